@@ -11,9 +11,9 @@ require (
 	github.com/lib/pq v1.12.3
 	github.com/prometheus/client_golang v1.25.0
 	github.com/rabbitmq/amqp091-go v1.17.0
-	github.com/sekali-mq/sekali v0.0.0
-	github.com/sekali-mq/sekali/middleware/sekaliotel v0.0.0
-	github.com/sekali-mq/sekali/middleware/sekaliprom v0.0.0
+	github.com/sekali-mq/sekali v0.1.0
+	github.com/sekali-mq/sekali/middleware/sekaliotel v0.1.0
+	github.com/sekali-mq/sekali/middleware/sekaliprom v0.1.0
 	go.opentelemetry.io/otel/sdk v1.48.0
 	modernc.org/sqlite v1.62.0
 )

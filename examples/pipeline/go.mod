@@ -6,9 +6,9 @@ require (
 	github.com/ThreeDotsLabs/watermill v1.5.1
 	github.com/lib/pq v1.12.3
 	github.com/prometheus/client_golang v1.25.0
-	github.com/sekali-mq/sekali v0.0.0
-	github.com/sekali-mq/sekali/middleware/sekaliotel v0.0.0
-	github.com/sekali-mq/sekali/middleware/sekaliprom v0.0.0
+	github.com/sekali-mq/sekali v0.1.0
+	github.com/sekali-mq/sekali/middleware/sekaliotel v0.1.0
+	github.com/sekali-mq/sekali/middleware/sekaliprom v0.1.0
 	go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp v0.73.0
 	go.opentelemetry.io/otel v1.48.0
 	go.opentelemetry.io/otel/sdk v1.48.0

@@ -17,9 +17,9 @@ require (
 	github.com/prometheus/client_golang v1.25.0
 	github.com/rabbitmq/amqp091-go v1.17.0
 	github.com/rs/zerolog v1.34.0
-	github.com/sekali-mq/sekali v0.0.0
-	github.com/sekali-mq/sekali/middleware/sekaliotel v0.0.0
-	github.com/sekali-mq/sekali/middleware/sekaliprom v0.0.0
+	github.com/sekali-mq/sekali v0.1.0
+	github.com/sekali-mq/sekali/middleware/sekaliotel v0.1.0
+	github.com/sekali-mq/sekali/middleware/sekaliprom v0.1.0
 	go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp v0.73.0
 	go.opentelemetry.io/otel/exporters/prometheus v0.70.0
 	go.opentelemetry.io/otel/sdk v1.48.0
