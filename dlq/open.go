@@ -47,7 +47,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 		}
 	}
 	c.Inboxes, c.Logger = maps.Clone(c.Inboxes), cmp.Or(c.Logger, slog.Default())
-	found, err := database.Open(ctx, db, "sekali_dead_letters")
+	found, err := migrations.Open(ctx, db, "sekali_dead_letters", c.Logger)
 	switch {
 	case errors.Is(err, database.ErrNoTable):
 		return nil, driver.ConfigErrorf(opOpen, "%w: call dlq.Migrate, or run the statements of dlq.Schema with your migration tool", ErrNoTable)
@@ -69,10 +69,12 @@ var ErrNoTable = errors.New("there is no table sekali_dead_letters")
 //go:embed schema
 var schema embed.FS
 
-// Migrate creates the tables that Open needs, if they are missing. It is safe to call
+var migrations = database.NewTables("dlq", schema, nil)
+
+// Migrate creates or upgrades the tables that Open needs. It is safe to call
 // from several processes at once, and at every start.
 func Migrate(ctx context.Context, db *sql.DB) error {
-	if err := (database.Tables{FS: schema}).Migrate(ctx, db); err != nil {
+	if err := migrations.Migrate(ctx, db); err != nil {
 		return fmt.Errorf("migrate dlq: %w", err)
 	}
 	return nil
@@ -81,7 +83,7 @@ func Migrate(ctx context.Context, db *sql.DB) error {
 // Schema returns the statements that create the tables. Paste them into any migration
 // tool. The dialect is "postgres", "mysql" (also for MariaDB) or "sqlite".
 func Schema(dialect string) (string, error) {
-	text, err := database.Tables{FS: schema}.Text(dialect)
+	text, err := migrations.Text(dialect)
 	if err != nil {
 		return "", driver.ConfigErrorf("schema of dlq", "%w", err)
 	}

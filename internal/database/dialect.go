@@ -14,7 +14,7 @@ import (
 // Dialect says how a database writes our statements.
 type Dialect struct {
 	name    string
-	migrate migrate.Dialect
+	migrate *migrate.Dialect
 	// words replaces what the database writes in another way.
 	words *strings.Replacer
 	// micros reads a time column in microseconds since 1970. at is the opposite.

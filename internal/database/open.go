@@ -3,12 +3,8 @@ package database
 import (
 	"context"
 	"database/sql"
-	"embed"
 	"errors"
 	"fmt"
-	"io/fs"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/migrate"
@@ -24,6 +20,8 @@ type DB struct {
 	Schema string
 	// Loss says why a crash of the server could lose commits. Empty if it could not.
 	Loss string
+	// Catalog shows which optional columns and tables existed at Tables.Open.
+	Catalog migrate.Catalog
 
 	settings string // the first statement of each transaction
 	lock     string // takes the write lock of a database that has only one
@@ -68,33 +66,4 @@ func find(ctx context.Context, pool *sql.DB) (*Dialect, error) {
 		return dialects["postgres"], nil
 	}
 	return dialects["mysql"], nil
-}
-
-// Tables are the migrations of one package: a folder "schema" with a folder for each dialect.
-type Tables struct{ embed.FS }
-
-func (t Tables) files(d *Dialect) migrate.Set {
-	files, err := fs.Sub(t, "schema/"+d.name)
-	if err != nil {
-		panic(err) // the folder is embedded
-	}
-	return migrate.Set{Dialect: d.migrate, Files: files}
-}
-
-// Migrate creates the tables that are missing. It is safe to call from several processes at once.
-func (t Tables) Migrate(ctx context.Context, pool *sql.DB) error {
-	d, err := find(ctx, pool)
-	if err != nil {
-		return err
-	}
-	return t.files(d).Run(ctx, pool)
-}
-
-// Text returns the statements for a dialect: "postgres", "mysql" (also for MariaDB) or "sqlite".
-func (t Tables) Text(dialect string) (string, error) {
-	d, ok := dialects[dialect]
-	if !ok {
-		return "", fmt.Errorf("dialect %q: use one of %s", dialect, strings.Join(slices.Sorted(maps.Keys(dialects)), ", "))
-	}
-	return t.files(d).Text(), nil
 }

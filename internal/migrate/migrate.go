@@ -6,94 +6,144 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"io/fs"
-	"strings"
+	"slices"
 	"time"
 )
 
-// Dialect says how one database keeps two migrations apart.
-type Dialect struct {
-	begin string // opens a transaction that other migrations wait for
-	// lock keeps others out where DDL ends every transaction. Nil: begin is enough.
-	lock func(ctx context.Context, conn *sql.Conn) (unlock func(context.Context) error, err error)
-}
-
-// Set is the files of one package in one dialect. A file for MySQL has only one statement.
-type Set struct {
-	// Dialect of the files.
-	Dialect Dialect
-	// Files run in the order of their names.
-	Files fs.FS
-	// Rename puts other table names into a file's text. Defaults to nil.
-	Rename func(text string) string
-}
+// lockWaits limit how long DDL waits for a table in each attempt, because writers queue behind it.
+// They grow, so that a migration also succeeds beside slow handlers.
+var lockWaits = []time.Duration{250 * time.Millisecond, 500 * time.Millisecond, time.Second, 2 * time.Second}
 
 // unlockTimeout limits the return of a lock.
 const unlockTimeout = 5 * time.Second
 
-// statements returns the names and texts of the files, in order.
-func (s Set) statements() (names, texts []string) {
-	names, err := fs.Glob(s.Files, "*.sql")
-	if err != nil {
-		panic(err) // the pattern is constant
+// Run is Apply for a service that starts: if the tables are usable, it is no error that this user may
+// not extend them, or that a long transaction prevents it. Check then logs what they lack.
+func (s Set) Run(ctx context.Context, db *sql.DB) error {
+	err := s.Apply(ctx, db)
+	if denied(err) || lockTimeout(err) {
+		if state, failed := s.inspect(ctx, db, true); failed == nil && state.usable() {
+			return nil
+		}
 	}
-	for _, name := range names {
-		text, err := fs.ReadFile(s.Files, name)
+	return err
+}
+
+// Apply takes the steps that are due. Without any, it takes no lock. It is safe to call from several
+// processes at once, and again after a crash.
+func (s Set) Apply(ctx context.Context, db *sql.DB) error {
+	state, err := s.Inspect(ctx, db)
+	if err != nil || len(state.Due) == 0 {
+		return err
+	}
+
+	for _, wait := range lockWaits {
 		if err != nil {
-			panic(err) // the files are embedded
+			select { // the writers that waited catch up
+			case <-ctx.Done():
+				return errors.Join(err, ctx.Err())
+			case <-time.After(wait):
+			}
 		}
-		if s.Rename != nil {
-			text = []byte(s.Rename(string(text)))
+
+		if err = s.attempt(ctx, db, wait); !lockTimeout(err) {
+			return err
 		}
-		texts = append(texts, string(text))
 	}
-	return names, texts
+	return fmt.Errorf("%w: long transactions use the table; try again after them, or pause the consumers", err)
 }
 
-// Text returns all statements. They can be pasted into any migration tool.
-func (s Set) Text() string {
-	names, texts := s.statements()
-	for i := range texts {
-		texts[i] = "-- " + names[i] + "\n" + texts[i]
-	}
-	return strings.Join(texts, "\n")
-}
-
-// Run runs all statements, in one transaction if the database can. It is safe to call from
-// several processes at once.
-func (s Set) Run(ctx context.Context, db *sql.DB) (err error) {
+func (s Set) attempt(ctx context.Context, db *sql.DB, wait time.Duration) error {
 	conn, err := db.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() {
-		if cerr := conn.Close(); !errors.Is(cerr, sql.ErrConnDone) {
-			err = errors.Join(err, cerr)
-		}
-	}()
+	defer func() { _ = conn.Close() }()
+
 	if s.Dialect.lock != nil {
-		unlock, err := s.Dialect.lock(ctx, conn)
-		if err != nil {
-			return err
-		}
 		defer func() {
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
-			defer cancel()
-			if unlock(ctx) != nil {
-				_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // the lock goes with the connection
+			if cleanUp(ctx, conn, s.Dialect.unlock) != nil {
+				discard(conn)
 			}
 		}()
-	}
-	if _, err := conn.ExecContext(ctx, s.Dialect.begin); err != nil {
-		return err
-	}
-	names, texts := s.statements()
-	for i, text := range texts {
-		if _, err := conn.ExecContext(ctx, text); err != nil {
-			_, _ = conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK")
-			return fmt.Errorf("migration %s: %w", names[i], err)
+		if err := s.Dialect.lock(ctx, conn, wait); err != nil {
+			return err
 		}
 	}
+
+	// The record has its own transaction: its table can belong to another component's user.
+	for _, steps := range [][]Step{slices.Concat(s.Upgrade, s.steps()), s.recordSteps()} {
+		if err := s.take(ctx, conn, steps, wait); err != nil {
+			// SQLite refuses ROLLBACK without a transaction, and its connection may hold the whole database.
+			if cleanUp(ctx, conn, "ROLLBACK") != nil && s.Dialect != SQLite {
+				discard(conn)
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// take runs those steps that are due, in one transaction if DDL is transactional.
+func (s Set) take(ctx context.Context, conn *sql.Conn, steps []Step, wait time.Duration) error {
+	begin := s.Dialect.begin(wait)
+	if _, err := conn.ExecContext(ctx, begin); err != nil {
+		return err
+	}
+
+	c, err := s.catalog(ctx, conn, false)
+	if err != nil {
+		return err
+	}
+
+	stale := false
+	for _, step := range steps {
+		if stale {
+			if c, err = s.catalog(ctx, conn, false); err != nil {
+				return err
+			}
+			stale = false
+		}
+		if !step.Due(c) {
+			continue
+		}
+
+		if err := s.execute(ctx, conn, step); err != nil {
+			return fmt.Errorf("%s: %w", step.Name, err)
+		}
+		if s.Dialect == MySQL { // which commits the step
+			if _, err := conn.ExecContext(ctx, begin); err != nil {
+				return err
+			}
+		}
+		stale = step.version == 0 // a statement of a file changes only what it creates
+	}
+
 	_, err = conn.ExecContext(ctx, "COMMIT")
 	return err
 }
+
+func (s Set) execute(ctx context.Context, conn *sql.Conn, step Step) error {
+	if step.Run != nil {
+		return step.Run(ctx, conn)
+	}
+
+	for _, text := range statements(step.SQL) {
+		if _, err := conn.ExecContext(ctx, s.rename(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cleanUp runs a statement, also after ctx has ended.
+func cleanUp(ctx context.Context, conn *sql.Conn, text string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
+	defer cancel()
+
+	_, err := conn.ExecContext(ctx, text)
+	return err
+}
+
+// discard closes the connection, which ends its transaction and its locks.
+func discard(conn *sql.Conn) { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }

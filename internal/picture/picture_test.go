@@ -70,7 +70,7 @@ var imports = map[string][]string{
 
 	"internal/ctxkey":       {},
 	"internal/migrate":      {},
-	"internal/database":     {"internal/migrate", "internal/backoff"},
+	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
 	"internal/settle":       {"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},

@@ -6,6 +6,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -45,7 +46,7 @@ var ErrNoTable = errors.New("there is no table sekali_calls")
 //
 // Open creates nothing, see Migrate. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
-	found, err := database.Open(ctx, db, "sekali_calls")
+	found, err := migrations.Open(ctx, db, "sekali_calls", slog.Default())
 	switch {
 	case errors.Is(err, database.ErrNoTable):
 		return nil, driver.ConfigErrorf("open ledger of calls", "%w: call calls.Migrate, or run the statements of calls.Schema with your migration tool", ErrNoTable)
@@ -58,10 +59,12 @@ func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 //go:embed schema
 var schema embed.FS
 
-// Migrate creates the table that Open needs, if it is missing. It is safe to call from several processes at
+var migrations = database.NewTables("calls", schema, nil)
+
+// Migrate creates or upgrades the table that Open needs. It is safe to call from several processes at
 // once, and at every start.
 func Migrate(ctx context.Context, db *sql.DB) error {
-	if err := (database.Tables{FS: schema}).Migrate(ctx, db); err != nil {
+	if err := migrations.Migrate(ctx, db); err != nil {
 		return fmt.Errorf("migrate calls: %w", err)
 	}
 	return nil
@@ -70,7 +73,7 @@ func Migrate(ctx context.Context, db *sql.DB) error {
 // Schema returns the statements that create the table. Paste them into any migration tool. The dialect is
 // "postgres", "mysql" (also for MariaDB) or "sqlite".
 func Schema(dialect string) (string, error) {
-	text, err := database.Tables{FS: schema}.Text(dialect)
+	text, err := migrations.Text(dialect)
 	if err != nil {
 		return "", driver.ConfigErrorf("schema of calls", "%w", err)
 	}

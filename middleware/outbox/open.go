@@ -60,7 +60,7 @@ var _ middleware.Outbox = (*Outbox)(nil)
 func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	const op = "open outbox"
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	found, err := database.Open(ctx, db, "sekali_outbox")
+	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {
 	case errors.Is(err, database.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call outbox.Migrate, or run the statements of outbox.Schema with your migration tool", ErrNoTable)
@@ -88,10 +88,12 @@ var ErrNoTable = errors.New("there is no table sekali_outbox")
 //go:embed schema
 var schema embed.FS
 
-// Migrate creates the tables that Open needs, if they are missing. It is safe to call from several
+var migrations = database.NewTables("outbox", schema, nil)
+
+// Migrate creates or upgrades the tables that Open needs. It is safe to call from several
 // processes at once, and at every start.
 func Migrate(ctx context.Context, db *sql.DB) error {
-	if err := (database.Tables{FS: schema}).Migrate(ctx, db); err != nil {
+	if err := migrations.Migrate(ctx, db); err != nil {
 		return fmt.Errorf("migrate outbox: %w", err)
 	}
 	return nil
@@ -100,7 +102,7 @@ func Migrate(ctx context.Context, db *sql.DB) error {
 // Schema returns the statements that create the tables. Paste them into any migration tool. The
 // dialect is "postgres", "mysql" (also for MariaDB) or "sqlite".
 func Schema(dialect string) (string, error) {
-	text, err := database.Tables{FS: schema}.Text(dialect)
+	text, err := migrations.Text(dialect)
 	if err != nil {
 		return "", driver.ConfigErrorf("schema of outbox", "%w", err)
 	}

@@ -76,6 +76,9 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	if err != nil {
 		return nil, err
 	}
+	if _, err := migrations(t).Check(ctx, db, "mysqlinbox", c.Logger); err != nil {
+		return nil, err
+	}
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return nil, err
@@ -125,6 +128,8 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 //go:embed schema/*.sql
 var schema embed.FS
 
+func init() { sqlstore.RegisterMigrations(migrate.MySQL, schema, quote) }
+
 func migrations(t sqlstore.Table) migrate.Set { return t.Migrations(migrate.MySQL, schema, quote) }
 
 // Schema returns the statements that create the tables under their default names. Paste
@@ -133,7 +138,7 @@ func Schema() string {
 	return migrations(sqlstore.DefaultNames(quote)).Text()
 }
 
-// Migrate creates the tables that Open needs, if they are missing. After an error, the next call
+// Migrate creates or upgrades the tables that Open needs. After an error, the next call
 // continues. It is safe to call from several processes at once, and at every start. It uses only
 // Config.Table, whose database must exist.
 func Migrate(ctx context.Context, db *sql.DB, c Config) error {

@@ -77,7 +77,7 @@ func Schema() string {
 	return postgres.Migrations(sqlstore.DefaultNames(sqlstore.QuoteDouble)).Text()
 }
 
-// Migrate creates the tables that Open needs, if they are missing. It is safe to call from several processes at
+// Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at
 // once, and at every start. It uses only Config.Table, whose schema must exist.
 func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 	const op = "migrate pginbox"
@@ -85,7 +85,7 @@ func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 	if err != nil {
 		return driver.ConfigErrorf(op, "%w", err)
 	}
-	if err := postgres.Migrate(ctx, db, t); err != nil {
+	if err := postgres.Migrations(t).Run(ctx, db); err != nil {
 		return sqlstore.OpenError(op, postgres.Class, fmt.Errorf("create the tables: %w", err))
 	}
 	return nil

@@ -90,7 +90,7 @@ func Schema() string {
 	return postgres.Migrations(sqlstore.DefaultNames(sqlstore.QuoteDouble)).Text()
 }
 
-// Migrate creates the tables that Open needs, if they are missing. It is safe to call from several processes at
+// Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at
 // once, and at every start. It uses only Config.Table, whose schema must exist.
 func Migrate(ctx context.Context, pool *pgxpool.Pool, c Config) error {
 	const op = "migrate pgxinbox"
@@ -99,7 +99,7 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool, c Config) error {
 		return driver.ConfigErrorf(op, "%w", err)
 	}
 	db := stdlib.OpenDBFromPool(pool)
-	if err := errors.Join(postgres.Migrate(ctx, db, t), db.Close()); err != nil {
+	if err := errors.Join(postgres.Migrations(t).Run(ctx, db), db.Close()); err != nil {
 		return sqlstore.OpenError(op, postgres.Class, fmt.Errorf("create the tables: %w", err))
 	}
 	return nil

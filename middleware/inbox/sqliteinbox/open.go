@@ -43,6 +43,8 @@ func DSN(path string) string {
 //go:embed schema/*.sql
 var schema embed.FS
 
+func init() { sqlstore.RegisterMigrations(migrate.SQLite, schema, sqlstore.QuoteDouble) }
+
 func migrations(t sqlstore.Table) migrate.Set {
 	return t.Migrations(migrate.SQLite, schema, sqlstore.QuoteDouble)
 }
@@ -53,7 +55,7 @@ func Schema() string {
 	return migrations(sqlstore.DefaultNames(sqlstore.QuoteDouble)).Text()
 }
 
-// Migrate creates the tables that Open needs, if they are missing. It is safe to call from several
+// Migrate creates or upgrades the tables that Open needs. It is safe to call from several
 // processes at once, and at every start. It uses only Config.Table.
 func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 	const op = "migrate sqliteinbox"
@@ -90,6 +92,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error) {
 	t, err := c.table()
 	if err != nil {
+		return nil, err
+	}
+	if _, err := migrations(t).Check(ctx, db, "sqliteinbox", c.Logger); err != nil {
 		return nil, err
 	}
 	conn, release, err := fresh(ctx, db)

@@ -28,6 +28,9 @@ type CheckOptions struct {
 // Check reads the server and the live tables, and completes t. commit is the
 // synchronous_commit for claims; empty means the session's own.
 func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (commit SyncCommit, err error) {
+	if _, err := Migrations(*t).Check(ctx, db, o.Package, o.Logger); err != nil {
+		return "", err
+	}
 	// In one transaction, for poolers that change the server between statements. It is read-only,
 	// because lib/pq cannot begin another one on a standby.
 	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})

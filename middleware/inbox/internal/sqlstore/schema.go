@@ -13,12 +13,12 @@ var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
 // Migrations are a store's files, in its folder schema, for the names of t; quote
 // is that of ParseTable.
-func (t Table) Migrations(d migrate.Dialect, schema embed.FS, quote func(string) string) migrate.Set {
+func (t Table) Migrations(d *migrate.Dialect, schema embed.FS, quote func(string) string) migrate.Set {
 	files, err := fs.Sub(schema, "schema")
 	if err != nil {
 		panic(err) // the folder is embedded
 	}
-	s := migrate.Set{Dialect: d, Files: files}
+	s := migrate.Set{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, files), Schema: t.Schema, Table: t.Name}
 	if t.Name == DefaultTable && t.Schema == "" {
 		return s
 	}
@@ -34,4 +34,12 @@ func (t Table) Migrations(d migrate.Dialect, schema embed.FS, quote func(string)
 		})
 	}
 	return s
+}
+
+// RegisterMigrations lets the CLI find a store's migrations.
+func RegisterMigrations(d *migrate.Dialect, schema embed.FS, quote func(string) string) {
+	migrate.Register("inbox", d, func(table string) (migrate.Set, error) {
+		t, err := ParseTable(table, quote)
+		return t.Migrations(d, schema, quote), err
+	})
 }

@@ -1,0 +1,122 @@
+package migrate
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+)
+
+// State of a component's tables.
+type State struct {
+	// Catalog shows which additions the tables have.
+	Catalog Catalog
+	// Version is 0 without tables. It is above Set.Version if a later release has migrated them.
+	Version int
+	// Due are the steps that Run would take.
+	Due []Step
+}
+
+// VersionError means that this release cannot use the tables.
+type VersionError struct{ text string }
+
+func (e *VersionError) Error() string { return e.text }
+
+// Inspect reads the state of the tables. It changes nothing, and blocks no writer.
+func (s Set) Inspect(ctx context.Context, db *sql.DB) (State, error) {
+	return s.inspect(ctx, db, false)
+}
+
+func (s Set) inspect(ctx context.Context, db *sql.DB, search bool) (State, error) {
+	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+	if err != nil {
+		return State{}, err
+	}
+	defer tx.Rollback()
+
+	c, err := s.catalog(ctx, tx, search)
+	if err != nil {
+		return State{}, err
+	}
+	if c.record.oldestReader > s.Version() {
+		return State{}, &VersionError{fmt.Sprintf(
+			"the %s tables have schema version %d and need a reader of version %d, but this program has %d: upgrade Sekali",
+			s.Component, c.record.version, c.record.oldestReader, s.Version())}
+	}
+
+	if first := slices.IndexFunc(s.Upgrade, func(step Step) bool { return step.Due(c) }); first >= 0 {
+		return State{Catalog: c, Version: 1, Due: s.Since(1)[first:]}, nil
+	}
+
+	state := State{Catalog: c, Version: max(s.Version(), c.record.version)}
+	for _, step := range s.Since(0) {
+		if !step.Due(c) {
+			continue
+		}
+		state.Due = append(state.Due, step)
+		if step.version > Base {
+			state.Version = min(state.Version, step.version-1)
+		}
+	}
+	if !c.Table(s.main()) {
+		state.Version = 0
+	}
+	return state, nil
+}
+
+// Check is for the Open of package pkg. It refuses tables that are too old or too new, and logs the
+// additions that they lack. Missing tables are left to the caller.
+func (s Set) Check(ctx context.Context, db *sql.DB, pkg string, log *slog.Logger) (Catalog, error) {
+	state, err := s.inspect(ctx, db, true)
+	switch {
+	case err != nil:
+		return Catalog{}, err
+	case state.Version == 1:
+		return Catalog{}, &VersionError{fmt.Sprintf(
+			"the %s tables have schema version 1: stop the services that use them, then call %s.Migrate", s.Component, pkg)}
+	case state.Version == 0 || state.Version >= s.Version():
+		return state.Catalog, nil
+	}
+
+	var due []string
+	for _, step := range state.Due {
+		if step.version > Base {
+			due = append(due, step.Name)
+		}
+	}
+	log.WarnContext(ctx, fmt.Sprintf(`the %s tables have schema version %d, so features of version %d are off: `+
+		`run "sekali migrate --apply" as their owner, or give your migration tool the output of "sekali migrate --print"`,
+		s.Component, state.Version, s.Version()), "due", strings.Join(due, ", "))
+
+	return state.Catalog, nil
+}
+
+// usable reports whether only additions are due.
+func (s State) usable() bool {
+	return s.Version >= Base && !slices.ContainsFunc(s.Due, func(step Step) bool { return step.version == Base })
+}
+
+const recordTable = "sekali_schema"
+
+// record is a component's row in recordTable.
+type record struct{ version, oldestReader int }
+
+// recordSteps write the record. They never lower it, so a rollback leaves that of the later release.
+func (s Set) recordSteps() []Step {
+	create := Statement("CREATE TABLE IF NOT EXISTS " + recordTable + ` (
+    component     VARCHAR(32) NOT NULL PRIMARY KEY,
+    version       INTEGER     NOT NULL,
+    oldest_reader INTEGER     NOT NULL
+)` + s.Dialect.afterRecordTable)
+
+	version := s.Version()
+	return []Step{create, {
+		Name: fmt.Sprintf("record version %d", version),
+		Due:  func(c Catalog) bool { return c.record.version < version },
+		SQL: fmt.Sprintf("DELETE FROM %[1]s WHERE component = '%[2]s';\n"+
+			"INSERT INTO %[1]s (component, version, oldest_reader) VALUES ('%[2]s', %[3]d, %[4]d)",
+			recordTable, s.Component, version, Base),
+	}}
+}

@@ -1,0 +1,70 @@
+package sqlstore
+
+import (
+	"io/fs"
+	"regexp"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/migrate"
+)
+
+// upgrade returns the steps from schema version 1, which kept pauses in sekali_keeping and the audit
+// log in sekali_audit. Claims stay as they are.
+func upgrade(d *migrate.Dialect, files fs.FS) []migrate.Step {
+	consumers := embedded(files, "0002_sekali_consumers.sql")
+
+	// The last step adds this column, so its absence also marks an upgrade that was interrupted.
+	old := func(c migrate.Catalog) bool {
+		return c.Table(ConsumerTable) && !c.Column(ConsumerTable, "purger_until")
+	}
+	while := func(table, name, text string) migrate.Step {
+		return migrate.Step{Name: name, SQL: text, Due: func(c migrate.Catalog) bool { return old(c) && c.Table(table) }}
+	}
+	add := func(column string) migrate.Step {
+		definition := regexp.MustCompile(`(?m)^ +` + column + ` .*`).FindString(consumers)
+		step := migrate.Statement("ALTER TABLE sekali_consumers ADD COLUMN " + strings.Trim(definition, " ,\r"))
+		step.Due = func(c migrate.Catalog) bool { return old(c) && !c.Column(ConsumerTable, column) }
+		return step
+	}
+	kept := func(value string) string {
+		return "(SELECT " + value + " FROM sekali_keeping WHERE consumer_name = name)"
+	}
+
+	by, why, now := "held_by", "held_why", "clock_timestamp()"
+	switch d {
+	case migrate.MySQL: // the new columns are shorter; the audit log has the whole texts
+		by, why, now = "left(held_by, 255)", "left(held_why, 1000)", "UTC_TIMESTAMP(6)"
+	case migrate.SQLite:
+		now = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)"
+	}
+
+	const insertAction = "INSERT INTO sekali_actions (at, who, why, action, consumer, message_key, detail)\n"
+	return []migrate.Step{
+		add("paused_since"), add("paused_by"), add("paused_why"), add("purger"),
+		while("sekali_keeping", "copy the pauses", "UPDATE sekali_consumers SET\n    paused_since = "+kept("held_since")+
+			",\n    paused_by = "+kept("coalesce("+by+", '')")+",\n    paused_why = "+kept("coalesce("+why+", '')")+
+			"\nWHERE name IN (SELECT consumer_name FROM sekali_keeping WHERE held_since IS NOT NULL)"),
+		while("sekali_keeping", "drop table sekali_keeping", "DROP TABLE sekali_keeping"),
+		{
+			Name: "create table sekali_actions", SQL: embedded(files, "0003_sekali_actions.sql"),
+			Due: func(c migrate.Catalog) bool { return old(c) && !c.Table(ActionTable) },
+		},
+		while("sekali_audit", "move the audit log", insertAction+
+			"SELECT at, who, why, CASE act WHEN 'hold' THEN 'pause' ELSE act END, consumer, message_key, detail\n"+
+			"FROM sekali_audit ORDER BY id;\nDELETE FROM sekali_audit"),
+		while("sekali_audit", "drop table sekali_audit", "DROP TABLE sekali_audit"),
+		// Inbox.Register looks for these rows.
+		while(ConsumerTable, "note the upgrade of each consumer", insertAction+
+			"SELECT "+now+", 'sekali', 'migration from schema version 1', 'upgrade', name, '', '' FROM sekali_consumers\n"+
+			"WHERE name NOT IN (SELECT consumer FROM sekali_actions WHERE action = 'upgrade') ORDER BY name"),
+		add("purger_until"),
+	}
+}
+
+func embedded(files fs.FS, name string) string {
+	text, err := fs.ReadFile(files, name)
+	if err != nil {
+		panic(err) // the files are embedded
+	}
+	return string(text)
+}
