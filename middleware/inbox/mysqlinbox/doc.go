@@ -12,7 +12,7 @@
 //
 //	dsn, err := mysqlinbox.DSN("shop:secret@tcp(db:3306)/shop", mysqlinbox.Config{})
 //	...
-//	db, err := sql.Open("mysql", dsn) // for inboxes only; any other pool works, too
+//	db, err := sql.Open("mysql", dsn) // any other pool works, too
 //	...
 //	err = mysqlinbox.Migrate(ctx, db, mysqlinbox.Config{})
 //	...
@@ -26,13 +26,13 @@
 // The claim is the first statement of the transaction. Only the error "duplicate entry" means that
 // the key exists. The claim also sets a savepoint, and the inbox releases it before COMMIT. If it does
 // not exist any more, a deadlock, DDL or the handler has ended the transaction, and nothing is
-// committed.
+// committed. Autocommit is off while a handler runs, so what it sends after that is rolled back, too.
 //
 // Round trips of a message, besides those of the handler:
 //
-//	          pool opened with DSN   any other pool
-//	MariaDB   4                      6
-//	MySQL     5                      7
+//	          any pool   DSN with autocommit=0
+//	MariaDB   6          4
+//	MySQL     7          5
 //
 // LockWait counts in whole seconds. On MySQL it also limits the lock waits of the handler's
 // statements, and on MariaDB only in a pool that was opened with DSN.

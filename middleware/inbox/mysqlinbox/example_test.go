@@ -50,7 +50,7 @@ func takeOne(item string) func(context.Context) error {
 	}
 }
 
-// A data source name for a pool that only inboxes use.
+// A data source name for the pool of a service.
 func ExampleDSN() {
 	dsn, err := mysqlinbox.DSN("shop:secret@tcp(db:3306)/shop?parseTime=true", mysqlinbox.Config{})
 	fmt.Println(dsn, err)

@@ -25,7 +25,7 @@ type variant struct {
 	// dsn changes the data source name. Defaults to nil: no change.
 	dsn    func(*mysql.Config)
 	config mysqlinbox.Config
-	// own is a pool opened with mysqlinbox.DSN.
+	// own is a pool opened with mysqlinbox.DSN and autocommit=0.
 	own bool
 	// plain uses only statements that MySQL has, too.
 	plain bool
@@ -84,6 +84,7 @@ func (v variant) source(t *testing.T, dsn string, c mysqlinbox.Config) string {
 		dsn = changed(t, dsn, v.dsn)
 	}
 	if v.own {
+		dsn = changed(t, dsn, func(c *mysql.Config) { set(c, "autocommit", "0") })
 		var err error
 		if dsn, err = mysqlinbox.DSN(dsn, c); err != nil {
 			t.Fatal(err)

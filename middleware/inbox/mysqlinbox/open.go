@@ -44,8 +44,8 @@ const (
 // Migrate. An existing table without the column fingerprint is accepted; the log says what is
 // missing then. ctx limits only the check. The caller keeps db and closes it.
 //
-// db can be any pool of github.com/go-sql-driver/mysql. If it was opened with DSN, a message takes
-// two round trips less. Set db.SetMaxIdleConns to the number of handlers that run at once.
+// db can be any pool of github.com/go-sql-driver/mysql, with or without autocommit. Set
+// db.SetMaxIdleConns to the number of handlers that run at once.
 func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	store, err := openStore(ctx, db, c, false)
 	if err != nil {
@@ -118,6 +118,10 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	cl, err := newClaimer(v, columns["processed_at"], c)
 	if err != nil {
 		return nil, err
+	}
+	if !v.on("autocommit") && !c.AllowReadOnly {
+		c.Logger.WarnContext(ctx, "autocommit is off on this pool, so your own writes outside a transaction can be lost: "+
+			"set autocommit=1 in the data source name, unless only Sekali uses the pool")
 	}
 	if cl.local {
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")

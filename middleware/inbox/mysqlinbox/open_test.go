@@ -242,10 +242,7 @@ func TestSchemaIsComplete(t *testing.T) {
 func TestMigrateAtOnce(t *testing.T) {
 	t.Parallel()
 	direct := testservices.NewMariaDBDatabase(t)
-	own, err := mysqlinbox.DSN(direct, mysqlinbox.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	own := variant{own: true}.source(t, direct, mysqlinbox.Config{})
 	errs := make(chan error)
 	const processes = 8
 	for i := range processes {

@@ -82,13 +82,13 @@ func (c Config) session() ([4][2]string, error) {
 	return [4][2]string{{"transaction_isolation", "'" + isolation + "'"}, {"autocommit", "'OFF'"}, {"innodb_lock_wait_timeout", n}, {"lock_wait_timeout", n}}, nil
 }
 
-// DSN adds to dsn what a claim needs from its session. Open a pool for the inbox with it: each
-// message then takes two round trips less. It also sets rejectReadOnly, so that connections to a
-// server that became read-only are closed. Unless dsn says otherwise, the driver asks the server for
-// max_allowed_packet, so that a larger statement is an error and not a lost connection.
+// DSN adds to dsn the isolation level and the lock wait timeouts of a claim. They apply to every
+// statement on the pool. It also sets rejectReadOnly, so that connections to a server that became
+// read-only are closed. Unless dsn says otherwise, autocommit is on, and the driver asks the server
+// for max_allowed_packet, so that a larger statement is an error and not a lost connection.
 //
-// Use such a pool for inboxes only: what is written on it outside of a transaction is never
-// committed. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
+// If only Sekali uses the pool, put autocommit=0 into dsn: each message then takes two round trips
+// less. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
 func DSN(dsn string, c Config) (string, error) {
 	const op = "make a data source name"
 	session, err := c.session()
@@ -106,11 +106,21 @@ func DSN(dsn string, c Config) (string, error) {
 	if d.Params == nil {
 		d.Params = make(map[string]string)
 	}
-	for _, s := range session[1:] {
+	for _, s := range session[2:] {
 		d.Params[s[0]] = s[1]
 	}
+
+	// The claim switches autocommit off for its own transaction, see pin.
+	chosen := false
+	for name := range d.Params {
+		chosen = chosen || strings.HasSuffix(strings.ToLower(name), "autocommit")
+	}
+	if !chosen {
+		d.Params["autocommit"] = "1"
+	}
+
 	// MariaDB before 11.1 has the other name. Each server skips the comment for the other one.
 	isolation := session[0][1]
-	d.Params["autocommit"] += " /*!80000 , SESSION transaction_isolation = " + isolation + " */ /*M!100000 , SESSION tx_isolation = " + isolation + " */"
+	d.Params["lock_wait_timeout"] += " /*!80000 , SESSION transaction_isolation = " + isolation + " */ /*M!100000 , SESSION tx_isolation = " + isolation + " */"
 	return d.FormatDSN(), nil
 }

@@ -28,7 +28,7 @@ func TestDSN(t *testing.T) {
 			t.Fatal(err)
 		}
 		var session string
-		if err := openDB(t, dsn).QueryRowContext(t.Context(), "SELECT CONCAT_WS(' ', IF(@@autocommit, 'ON', 'OFF'), /*!80000 @@transaction_isolation, */ /*M!100000 @@tx_isolation, */ @@innodb_lock_wait_timeout, @@lock_wait_timeout)").Scan(&session); err != nil || session != "OFF "+want+" 2 2" {
+		if err := openDB(t, dsn).QueryRowContext(t.Context(), "SELECT CONCAT_WS(' ', IF(@@autocommit, 'ON', 'OFF'), /*!80000 @@transaction_isolation, */ /*M!100000 @@tx_isolation, */ @@innodb_lock_wait_timeout, @@lock_wait_timeout)").Scan(&session); err != nil || session != "ON "+want+" 2 2" {
 			t.Errorf("%s: session %s, %v", level, session, err)
 		}
 	}

@@ -19,7 +19,7 @@ func TestRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, want := range []struct{ writes, nothing, duplicate, failed int }{
-		// The session is set before and restored afterwards: two more than a pool opened with DSN.
+		// The session is set before and restored afterwards: two more than with DSN and autocommit=0.
 		{7, 5, 7, 5},
 		{5, 3, 5, 3}, // BEGIN; claim and savepoint; the handler's statement; proof; COMMIT
 		{8, 6, 7, 6}, // MySQL sends the savepoint by itself
