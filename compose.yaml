@@ -6,6 +6,7 @@
 #   SEKALI_RABBITMQ_URL='amqp://sekali:sekali@127.0.0.1:25672/'
 #   SEKALI_RABBITMQ_MANAGEMENT_URL='http://sekali:sekali@127.0.0.1:25673'
 #   SEKALI_REDIS_URL='redis://:sekali@127.0.0.1:26379/0'
+#   SEKALI_PGBOUNCER_URL='postgres://sekali:sekali@127.0.0.1:26432/sekali?sslmode=disable'
 #
 # No server keeps data of its own: the volumes are anonymous and go with the container.
 services:
@@ -20,6 +21,25 @@ services:
     healthcheck:
       # Over TCP: while the image sets the cluster up, its server listens on the Unix socket only.
       test: ["CMD", "pg_isready", "--host=127.0.0.1", "--username=sekali"]
+      interval: 1s
+      timeout: 5s
+      retries: 60
+
+  pgbouncer:
+    # Debian's package, because PgBouncer has no official image.
+    build:
+      context: scripts
+      dockerfile_inline: |
+        FROM debian:bookworm-slim
+        RUN apt-get update && apt-get install -y --no-install-recommends pgbouncer postgresql-client
+    user: postgres
+    command: ["/usr/sbin/pgbouncer", "/pgbouncer-ini"]
+    configs: [pgbouncer-ini, pgbouncer-users]
+    depends_on:
+      postgres: { condition: service_healthy }
+    ports: ["127.0.0.1:${SEKALI_PGBOUNCER_PORT:-26432}:6432"]
+    healthcheck:
+      test: ["CMD", "pg_isready", "--host=127.0.0.1", "--port=6432", "--username=sekali"]
       interval: 1s
       timeout: 5s
       retries: 60
@@ -79,3 +99,19 @@ configs:
     content: max_message_size = 134217728
   mariadb-grants:
     content: GRANT ALL ON *.* TO sekali@'%' WITH GRANT OPTION;
+  pgbouncer-ini:
+    content: |
+      [databases]
+      * = host=postgres user=sekali password=${SEKALI_POSTGRES_PASSWORD:-sekali}
+      [pgbouncer]
+      listen_addr = 0.0.0.0
+      unix_socket_dir =
+      auth_type = md5
+      auth_file = /pgbouncer-users
+      pool_mode = transaction
+      default_pool_size = 10
+      max_client_conn = 500
+      ignore_startup_parameters = extra_float_digits
+  pgbouncer-users:
+    content: |
+      "sekali" "${SEKALI_PGBOUNCER_PASSWORD:-sekali}"

@@ -22,6 +22,7 @@ func home(t *testing.T) []string {
 	return []string{
 		"SEKALI_SERVICES_DIR=" + dir, "SEKALI_SERVICES_VIA=local",
 		"SEKALI_POSTGRES_URL=", "SEKALI_MARIADB_DSN=", "SEKALI_RABBITMQ_URL=", "SEKALI_RABBITMQ_MANAGEMENT_URL=",
+		"SEKALI_PGBOUNCER_URL=",
 	}
 }
 
@@ -106,6 +107,7 @@ func TestScriptNamesWhatIsWrong(t *testing.T) {
 		{`unknown verb "begin": run scripts/services help`, []string{"begin"}},
 		{`postgres is not up: run scripts/services up postgres`, []string{"env", "postgres"}},
 		{`nothing is up: run scripts/services up`, []string{"env"}},
+		{`pgbouncer needs a PostgreSQL: run scripts/services up postgres`, []string{"up", "pgbouncer"}},
 		{`kill needs the name of a service`, []string{"kill"}},
 		{`instance "a/b": use lower-case letters`, []string{"--instance", "a/b", "up"}},
 	} {
