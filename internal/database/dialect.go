@@ -25,6 +25,8 @@ type Dialect struct {
 	binary bool
 	// oneWriter: the database has one write lock.
 	oneWriter bool
+	// implicitBegin: autocommit can be off, and then any statement begins a transaction.
+	implicitBegin bool
 	// GroupJumps: GROUP BY jumps from group to group in an index, instead of reading all of it.
 	GroupJumps bool
 	// settings is a SELECT of three texts, and of whether our_table exists. The first text
@@ -44,7 +46,7 @@ var dialects = map[string]*Dialect{
 			FROM (SELECT coalesce((SELECT quote_ident(nspname) FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE c.oid = to_regclass('our_table')), 'public') AS name) s`,
 	},
 	"mysql": {
-		name: "mysql", migrate: migrate.MySQL, binary: true, GroupJumps: true,
+		name: "mysql", migrate: migrate.MySQL, binary: true, GroupJumps: true, implicitBegin: true,
 		words:  strings.NewReplacer("now()", "UTC_TIMESTAMP(6)"),
 		micros: "TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', %s)", at: "TIMESTAMPADD(MICROSECOND, %s, '1970-01-01 00:00:00')",
 		settings: "SELECT concat('USE `', replace(DATABASE(), '`', '``'), '`'), concat('`', replace(DATABASE(), '`', '``'), '`.'), CASE WHEN @@GLOBAL.innodb_flush_log_at_trx_commit NOT IN (1, 3) " +

@@ -14,8 +14,6 @@ import (
 type DB struct {
 	*Dialect
 
-	// Pool is the caller's.
-	Pool *sql.DB
 	// Schema of our tables, quoted, with a dot behind it. Empty on SQLite.
 	Schema string
 	// Loss says why a crash of the server could lose commits. Empty if it could not.
@@ -23,8 +21,9 @@ type DB struct {
 	// Catalog shows which optional columns and tables existed at Tables.Open.
 	Catalog migrate.Catalog
 
-	settings string // the first statement of each transaction
-	lock     string // takes the write lock of a database that has only one
+	pool     *sql.DB // the caller's
+	settings string  // the first statement of each transaction
+	lock     string  // takes the write lock of a database that has only one
 }
 
 // ErrNoTable means that the database does not have our tables.
@@ -36,9 +35,9 @@ func Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{Dialect: d, Pool: pool}
+	db := &DB{Dialect: d, pool: pool}
 	var exists bool
-	if err := pool.QueryRowContext(ctx, strings.ReplaceAll(d.settings, "our_table", table)).Scan(&db.settings, &db.Schema, &db.Loss, &exists); err != nil {
+	if err := ask(ctx, pool, strings.ReplaceAll(d.settings, "our_table", table), &db.settings, &db.Schema, &db.Loss, &exists); err != nil {
 		return nil, fmt.Errorf("read the settings of the database: %w", err)
 	}
 	if !exists {
@@ -56,9 +55,9 @@ func find(ctx context.Context, pool *sql.DB) (*Dialect, error) {
 		return nil, errors.New("db is nil: open the database first")
 	}
 	var version string
-	err := pool.QueryRowContext(ctx, "SELECT version()").Scan(&version)
+	err := ask(ctx, pool, "SELECT version()", &version)
 	switch {
-	case err != nil && pool.QueryRowContext(ctx, "SELECT sqlite_version()").Scan(&version) == nil:
+	case err != nil && ask(ctx, pool, "SELECT sqlite_version()", &version) == nil:
 		return dialects["sqlite"], nil
 	case err != nil:
 		return nil, fmt.Errorf("ask the database for its version: %w", err)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/pooler"
 )
 
 const (
@@ -19,6 +20,9 @@ const (
 // Tx is a transaction. Its statements are written as Dialect.Compose reads them. After an error, it
 // sends nothing more, and Write or Read returns that error. So its users need not check each
 // statement.
+//
+// It is the only way to bind arguments or read rows. Drivers prepare and execute such statements in two requests.
+// Outside a transaction, a pooler can send the second one to another server, where it runs another client's statement.
 type Tx struct {
 	*Dialect
 
@@ -26,10 +30,7 @@ type Tx struct {
 	Err error
 
 	ctx context.Context //nolint:containedctx // of the transaction
-	sql interface {
-		ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
-		QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
-	}
+	sql *sql.Tx
 }
 
 // Write runs fn in a transaction. If a statement fails, it runs fn again: the database undid the
@@ -53,20 +54,28 @@ func (db *DB) Read(ctx context.Context, fn func(q *Tx)) error {
 	return err
 }
 
-// Direct runs statements without a transaction, which saves round trips. In them, DB.Schema must
-// stand before the names of tables, because the connection can have any search path.
-func (db *DB) Direct(ctx context.Context, fn func(q *Tx)) error {
-	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: db.Pool}
-	fn(q)
-	return q.Err
+// Poll is Read for frequent queries. It saves the round trip for the settings, so DB.Schema must stand before the
+// names of tables. On SQLite it never takes the write lock.
+func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) error {
+	t, end, err := db.begin(ctx, db.oneWriter)
+	if err != nil {
+		return err
+	}
+	defer end()
+
+	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t}
+	if fn(q); q.Err != nil {
+		return pooler.Explain(q.Err)
+	}
+	return t.Commit()
 }
 
 func (db *DB) transaction(ctx context.Context, lock string, fn func(q *Tx) error) (again bool, err error) {
-	t, err := db.Pool.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelReadCommitted})
+	t, end, err := db.begin(ctx, false)
 	if err != nil {
 		return true, err
 	}
-	defer func() { _ = t.Rollback() }()
+	defer end()
 	for _, first := range []string{db.settings, lock} {
 		if first == "" {
 			continue
@@ -79,7 +88,7 @@ func (db *DB) transaction(ctx context.Context, lock string, fn func(q *Tx) error
 	err = fn(q)
 	switch {
 	case q.Err != nil:
-		return true, q.Err
+		return true, pooler.Explain(q.Err)
 	case err != nil:
 		return false, err
 	}

@@ -21,8 +21,8 @@ var imports = map[string][]string{
 	"middleware/inbox":           {"middleware/inbox/driver", "internal/ctxkey"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
-	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate"},
-	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/migrate"},
+	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler"},
+	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/migrate", "internal/pooler"},
 	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
@@ -70,11 +70,12 @@ var imports = map[string][]string{
 
 	"internal/ctxkey":       {},
 	"internal/migrate":      {},
-	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff"},
+	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
 	"internal/settle":       {"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/picture":      {},
+	"internal/pooler":       {},
 	"internal/dashboard":    {},
 	"internal/testservices": {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5"},
 	"internal/testinbox": {

@@ -12,7 +12,7 @@ import (
 // The calls stay, so they are not made again. The key is in its stored form. n is for the list of changes beside the
 // inbox.
 func (l *Ledger) Erase(ctx context.Context, key string, n inbox.Note) (answers int64, err error) {
-	list, err := database.Open(ctx, l.db.Pool, "sekali_actions")
+	list, err := l.db.Beside(ctx, "sekali_actions")
 	if err != nil {
 		return 0, fmt.Errorf("erase the answers of calls: find the list of changes: %w", err)
 	}

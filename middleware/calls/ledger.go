@@ -165,7 +165,7 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, se
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
 	}
-	list, err := database.Open(ctx, l.db.Pool, "sekali_actions")
+	list, err := l.db.Beside(ctx, "sekali_actions")
 	if err != nil {
 		return fmt.Errorf("resolve call %d: find the list of changes: %w", id, err)
 	}

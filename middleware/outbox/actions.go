@@ -16,7 +16,7 @@ type actions struct {
 }
 
 func (o *Outbox) actions(ctx context.Context) (actions, error) {
-	list, err := database.Open(ctx, o.db.Pool, "sekali_actions")
+	list, err := o.db.Beside(ctx, "sekali_actions")
 	switch {
 	case errors.Is(err, database.ErrNoTable):
 		return actions{}, nil

@@ -51,6 +51,7 @@ type Tx struct {
 	outbox *Outbox
 	ctx    context.Context //nolint:containedctx // of the handler; background without one
 	exec   wsql.ContextExecutor
+	pool   pool // instead of exec, if In got no transaction
 }
 
 var _ message.Publisher = (*Tx)(nil)
@@ -77,7 +78,11 @@ func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 
 // In returns the outbox in a transaction of your own: a *sql.Tx, or that of a library on top of it.
 // After the commit, Wake makes the relay of this process send at once.
+// With a *sql.DB, each call is a transaction of its own. A *sql.Conn must be in a transaction.
 func (o *Outbox) In(tx driver.DBTX) *Tx {
+	if p, ok := tx.(pool); ok {
+		return &Tx{outbox: o, ctx: context.Background(), pool: p}
+	}
 	return &Tx{outbox: o, ctx: context.Background(), exec: executor{tx}}
 }
 
@@ -100,6 +105,14 @@ func (t *Tx) PublishAt(at time.Time, name, topic string, msgs ...*message.Messag
 // Cancel removes the messages of a name that are not sent yet. Wait for the result: if removed is 0,
 // they may have been sent a moment ago.
 func (t *Tx) Cancel(name string) (removed int64, err error) {
+	if t.pool != nil {
+		err = t.ownTransaction(func(inside *Tx) (err error) {
+			removed, err = inside.Cancel(name)
+			return err
+		})
+		return removed, err
+	}
+
 	text, args := t.outbox.db.Compose("DELETE FROM "+t.outbox.db.Schema+"sekali_outbox_later WHERE name = ?", name)
 	res, err := t.exec.ExecContext(t.ctx, text, args...)
 	if err != nil {
@@ -116,6 +129,10 @@ func (t *Tx) Close() error { return nil }
 const chunk = 100
 
 func (t *Tx) write(table, more string, values []any, topic string, msgs []*message.Message) error {
+	if t.pool != nil {
+		return t.ownTransaction(func(inside *Tx) error { return inside.write(table, more, values, topic, msgs) })
+	}
+
 	all, err := t.outbox.rows(t.ctx, topic, msgs)
 	if err != nil {
 		return err

@@ -92,13 +92,11 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 			page, t.limit = page[:i], i // MySQL reads whole payloads to find their lengths
 			break
 		}
-		if r.size > smallPayload {
-			if err := t.load(ctx, r); err != nil {
-				return nil, err
-			}
-		}
-		t.last = max(t.last, r.id)
 	}
+	if err := t.load(ctx, page); err != nil {
+		return nil, err
+	}
+	t.last = max(t.last, page[len(page)-1].id)
 	return slices.DeleteFunc(page, func(r *row) bool { return r.size > 0 && r.payload == nil }), nil // another relay has sent it
 }
 
@@ -111,7 +109,7 @@ func (t *table) read(ctx context.Context, from int64) (page []*row, err error) {
 	if len(t.late) > 0 && time.Now().Before(t.retryAt) {
 		where += " AND id NOT IN (" + numbers(slices.Sorted(maps.Keys(t.late))) + ")"
 	}
-	err = t.db.Direct(ctx, func(q *database.Tx) {
+	err = t.db.Poll(ctx, func(q *database.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			r := new(row)
 			scan(&r.id, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.size, &r.payload)
@@ -122,10 +120,27 @@ func (t *table) read(ctx context.Context, from int64) (page []*row, err error) {
 	return page, err
 }
 
-// load reads a large payload when its turn has come.
-func (t *table) load(ctx context.Context, r *row) error {
-	return t.db.Direct(ctx, func(q *database.Tx) {
-		q.One([]any{&r.payload}, "SELECT payload FROM "+t.db.Schema+"sekali_outbox WHERE id = ?", r.id)
+// load reads the large payloads of a page.
+func (t *table) load(ctx context.Context, page []*row) error {
+	large := make(map[int64]*row)
+	for _, r := range page {
+		if r.size > smallPayload {
+			large[r.id] = r
+		}
+	}
+	if len(large) == 0 {
+		return nil
+	}
+
+	ids := numbers(slices.Sorted(maps.Keys(large)))
+	return t.db.Poll(ctx, func(q *database.Tx) {
+		q.Each(func(scan func(into ...any)) {
+			var found row
+			scan(&found.id, &found.eventID, &found.payload)
+			if r := large[found.id]; r != nil && r.eventID == found.eventID { // an id can be used again after a TRUNCATE
+				r.payload = found.payload
+			}
+		}, "SELECT id, event_id, payload FROM "+t.db.Schema+"sekali_outbox WHERE id IN ("+ids+")")
 	})
 }
 
@@ -153,22 +168,39 @@ func (t *table) remove(ctx context.Context, rows []*row) error {
 	if last := rows[len(rows)-1].id; last < t.from { // the ids began again, because someone truncated the table
 		t.from, t.next, t.last = last, last, last
 	}
-	return t.db.Direct(ctx, func(q *database.Tx) { t.delete(q, rows) })
+	if statement, others := t.deletion(rows); len(others) == 0 {
+		return t.db.Autocommit(ctx, statement)
+	}
+	return t.db.Write(ctx, func(q *database.Tx) error {
+		t.delete(q, rows)
+		return nil
+	})
 }
 
-// delete looks at the event, too, because an id can be used again after a TRUNCATE.
+// delete deletes rows in a transaction.
 func (t *table) delete(q *database.Tx, rows []*row) {
-	from := q.DeleteByID(t.db.Schema + "sekali_outbox")
+	statement, others := t.deletion(rows)
+	q.Exec(statement)
+	for _, r := range others {
+		q.Exec(q.DeleteByID("sekali_outbox")+"id = ? AND event_id = ?", r.id, r.eventID)
+	}
+}
+
+// deletion forgets rows, and returns a statement without arguments that deletes them, except for others, which need
+// arguments. It looks at the event, too, because an id can be used again after a TRUNCATE.
+func (t *table) deletion(rows []*row) (statement string, others []*row) {
 	ids, events := []int64{0}, []string{"''"}
 	for _, r := range rows {
 		delete(t.late, r.id)
 		if !encoded(r.eventID) {
-			q.Exec(from+"id = ? AND event_id = ?", r.id, r.eventID)
+			others = append(others, r)
 			continue
 		}
 		ids, events = append(ids, r.id), append(events, "'"+r.eventID+"'")
 	}
-	q.Exec(from + "id IN (" + numbers(ids) + ") AND event_id IN (" + strings.Join(events, ", ") + ")")
+
+	from := t.db.DeleteByID(t.db.Schema + "sekali_outbox")
+	return from + "id IN (" + numbers(ids) + ") AND event_id IN (" + strings.Join(events, ", ") + ")", others
 }
 
 // setAside moves rows to the messages that were set aside.
@@ -189,7 +221,7 @@ func (t *table) due(ctx context.Context) error {
 		return nil
 	}
 	var some, more bool
-	err := t.db.Direct(ctx, func(q *database.Tx) {
+	err := t.db.Poll(ctx, func(q *database.Tx) {
 		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE send_at <= now())")
 	})
 	if err == nil && some {
@@ -217,7 +249,7 @@ func (t *table) due(ctx context.Context) error {
 
 // encoded reports whether a text can be a part of a statement. Only rows that someone wrote by hand have
 // others.
-func encoded(text string) bool { return !strings.ContainsAny(text, "'\\") }
+func encoded(text string) bool { return !strings.ContainsAny(text, "'\\?") }
 
 func numbers(ids []int64) string {
 	var b strings.Builder

@@ -18,7 +18,7 @@ import (
 // variables of the server, and of a session as the pool opens it.
 type variables map[string]string
 
-func readVariables(ctx context.Context, db sqlstore.Querier) (variables, error) {
+func readVariables(ctx context.Context, db *sql.Tx) (variables, error) {
 	v := make(variables)
 	return v, sqlstore.Each(ctx, db, "SHOW SESSION VARIABLES", nil, func(rows *sql.Rows) error {
 		var name string

@@ -60,6 +60,9 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	db := stdlib.OpenDBFromPool(pool)
 	commit, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pgxinbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
+	if err == nil && pool.Config().MaxConns > 1 {
+		err = postgres.CheckPooler(ctx, db)
+	}
 	err = errors.Join(err, db.Close())
 	store := newStore(pool, t, c, commit)
 	if err == nil {

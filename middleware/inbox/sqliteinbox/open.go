@@ -112,7 +112,12 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 	if err != nil {
 		return nil, err
 	}
-	if _, err := live(t).Check(ctx, conn, &t, c.Logger); err != nil {
+	tx, err := conn.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = tx.Rollback() }()
+	if _, err := live(t).Check(ctx, tx, &t, c.Logger); err != nil {
 		if s.file == "" {
 			err = fmt.Errorf("%w; a database in memory belongs to one connection: use a file, or call db.SetMaxOpenConns(1) before sqliteinbox.Migrate", err)
 		}

@@ -58,6 +58,9 @@ func (s Source) pool(ctx context.Context) (*sql.DB, error) {
 		if c.RuntimeParams["application_name"] == "" {
 			c.RuntimeParams["application_name"] = "sekali"
 		}
+		if c.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement && c.DescriptionCacheCapacity > 0 {
+			c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // named statements fail behind PgBouncer
+		}
 		return stdlib.OpenDB(*c), nil
 	case MySQL:
 		c, err := mysql.ParseDSN(s.dsn)

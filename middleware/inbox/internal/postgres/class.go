@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/pooler"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -144,5 +145,5 @@ func ClaimError(err error) error {
 	case lockNotAvailable:
 		return fmt.Errorf("%w: %w", driver.ErrBusy, err)
 	}
-	return err
+	return pooler.Explain(err)
 }

@@ -44,14 +44,9 @@ type Column struct {
 	Default string
 }
 
-// Querier is a *sql.DB, *sql.Conn or *sql.Tx.
-type Querier interface {
-	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
-}
-
 // Check returns an error with a sentence for each reason why claims would not hold in the table t.
 // It completes t, and logs what the table cannot do.
-func (l Live) Check(ctx context.Context, db Querier, t *Table, log *slog.Logger) (columns map[string]Column, err error) {
+func (l Live) Check(ctx context.Context, db *sql.Tx, t *Table, log *slog.Logger) (columns map[string]Column, err error) {
 	var errs []error
 	fault := func(format string, args ...any) {
 		errs = append(errs, fmt.Errorf("table %s %w", t.Claims, fmt.Errorf(format, args...)))
@@ -124,7 +119,7 @@ func (l Live) Check(ctx context.Context, db Querier, t *Table, log *slog.Logger)
 }
 
 // Each runs a query and calls fn for each row.
-func Each(ctx context.Context, db Querier, query string, args []any, fn func(rows *sql.Rows) error) (err error) {
+func Each(ctx context.Context, db *sql.Tx, query string, args []any, fn func(rows *sql.Rows) error) (err error) {
 	rows, err := db.QueryContext(ctx, query, args...)
 	if err != nil {
 		return err

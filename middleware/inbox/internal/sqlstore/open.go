@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/pooler"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -24,6 +25,8 @@ func OpenError(op string, class func(error) driver.Class, err error) error {
 	switch text := err.Error(); {
 	case strings.Contains(text, "SSL is not enabled on the server"), strings.Contains(text, "server refused TLS connection"): // lib/pq, pgx
 		c, err = driver.Config, fmt.Errorf("the server does not use TLS: turn it on there, or add sslmode=disable to the URL: %w", err)
+	case pooler.Caused(err):
+		err = pooler.Explain(err)
 	case Cancelled(err):
 		c, err = driver.Down, fmt.Errorf("no answer from the database in time: is it running, and is the address right? %w", err)
 	case c == driver.Down:
@@ -42,8 +45,8 @@ func (a *Admin) Ready(ctx context.Context, pkg string) error {
 	if err == nil {
 		_, err = a.Actions(ctx, 0)
 	}
-	if err == nil {
-		return nil
+	if err == nil || pooler.Caused(err) {
+		return err
 	}
 	if c := a.d.Class(err); c == driver.Plain || c == driver.Config { // SQLite has no class for a missing table
 		return fmt.Errorf("%v: create the table with %s.Migrate or %s.Schema, and let this user read and change it", err, pkg, pkg) //nolint:errorlint // its class says less
