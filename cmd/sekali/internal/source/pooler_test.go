@@ -1,0 +1,29 @@
+package source
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testservices"
+)
+
+func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
+	s, err := Parse("--db", testservices.BehindPgBouncer(t, testservices.NewPostgresDatabase(t)))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for range 2 { // the second one finds what the first one left on the server
+		db, err := s.Open(t.Context(), true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = db.Close() })
+
+		if err := s.Migrate(t.Context(), db, ""); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := s.Inbox(t.Context(), db, Options{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
