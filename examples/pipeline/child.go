@@ -21,12 +21,14 @@ import (
 // settings of a process. Promise is what the courier promises, see couriers.
 type settings struct {
 	Database, Broker, Courier, Promise string
+	Driver                             string
+	Body                               int
 	Observe                            bool
 }
 
 // runChild is one process of a service.
 func runChild(ctx context.Context, c *fleet.Child, s settings) error {
-	db, err := sql.Open("postgres", s.Database)
+	db, err := sql.Open(s.Driver, s.Database)
 	if err != nil {
 		return err
 	}
@@ -56,14 +58,14 @@ func runChild(ctx context.Context, c *fleet.Child, s settings) error {
 			return err
 		}
 	}
-	svc.Watermill().AddMiddleware(watchCalls(c))
+	svc.Watermill().AddMiddleware(watchCalls(c), watchBodies(c, s.Body))
 	switch c.Role {
 	case "stock":
 		err = addStock(svc)
 	case "shipping":
 		client := courier.NewClient(s.Courier)
 		client.HTTP.Transport = watchedRequests{o.client(client.HTTP.Transport), c}
-		err = addShipping(svc, out, couriers[s.Promise].config(client), client)
+		err = addShipping(svc, withNotes{out, s.Body}, couriers[s.Promise].config(client), client)
 	case "mail":
 		err = addMail(svc)
 	}

@@ -21,11 +21,15 @@
 // requests that were open. There are a few more calls than requests: a process can also die right before a
 // request, or after its answer and before the commit.
 //
+// The services can share PgBouncer with another busy client:
+//
+//	go run -C examples/pipeline . -messages 1000 -kill 20 -pgbouncer -body 9000 -driver pgx
+//
 // To see its metrics as the dashboard shows them, and one order as a trace over all services:
 //
 //	go run -C examples/pipeline . -observe /tmp/dashboard.svg
 //
-// It ends with 1 if an order was lost or took effect twice.
+// It ends with 1 if an order was lost, took effect twice, or arrived with another body.
 package main
 
 import (
@@ -48,6 +52,9 @@ type options struct {
 	messages, kills int
 	pieces          int    // in stock
 	courier         string // see couriers
+	body            int    // bytes of the note of an order
+	driver          string // of database/sql; empty is lib/pq
+	pgbouncer       bool
 	restartBroker   bool
 	observe         string // a file for the dashboard; empty without metrics and traces
 	verbose         bool
@@ -68,6 +75,9 @@ func parent() int {
 	flag.IntVar(&o.kills, "kill", 2, "how many times to kill a process while it works")
 	flag.IntVar(&o.pieces, "stock", math.MaxInt32, "how many pieces there are to sell")
 	flag.StringVar(&o.courier, "courier", "keys", "what the courier promises: it knows idempotency keys (keys), its labels can be searched (search), or nothing")
+	flag.IntVar(&o.body, "body", 0, "how many `bytes` to add to each order")
+	flag.StringVar(&o.driver, "driver", "postgres", "the services' database driver: postgres (lib/pq) or pgx")
+	flag.BoolVar(&o.pgbouncer, "pgbouncer", false, "connect the services through PgBouncer, beside another busy client")
 	flag.BoolVar(&o.restartBroker, "restart-broker", false, "restart RabbitMQ once, through scripts/services")
 	flag.StringVar(&o.observe, "observe", "", "collect metrics and traces, draw the dashboard into this SVG `file`, and print the trace of one order; needs the program prometheus")
 	flag.DurationVar(&o.timeout, "timeout", 10*time.Minute, "when to give up")
@@ -81,6 +91,10 @@ func parent() int {
 	}
 	if _, ok := couriers[o.courier]; !ok || o.pieces < 0 {
 		fmt.Fprintln(os.Stderr, "pipeline: -courier must be keys, search or nothing, and -stock must not be negative")
+		return 2
+	}
+	if o.driver != "postgres" && o.driver != "pgx" || o.body < 0 {
+		fmt.Fprintln(os.Stderr, "pipeline: -driver must be postgres or pgx, and -body must not be negative")
 		return 2
 	}
 	o.bar = fleet.NewProgress(3*o.messages, *asJSON)
@@ -105,6 +119,7 @@ type report struct {
 	Effects           []string `json:"effects"`
 	Lost              int      `json:"lost"`
 	Doubled           int      `json:"doubled"`
+	ForeignBodies     int      `json:"foreign_bodies"`
 	Kills             int      `json:"kills"`
 	KillsBeforeDelete int      `json:"kills_between_commit_and_delete"` // of a row of the outbox
 	KillsInCalls      int      `json:"kills_in_calls"`
@@ -121,7 +136,7 @@ type report struct {
 }
 
 func (r report) holds(kills int) bool {
-	return r.Lost == 0 && r.Doubled == 0 && r.Kills >= kills && r.Problem == "" && r.Uncertain <= r.OpenCalls
+	return r.Lost == 0 && r.Doubled == 0 && r.ForeignBodies == 0 && r.Kills >= kills && r.Problem == "" && r.Uncertain <= r.OpenCalls
 }
 
 func (r report) print(w io.Writer, asJSON bool) error {
@@ -134,6 +149,9 @@ func (r report) print(w io.Writer, asJSON bool) error {
 %d calls need an operator; %d of them were interrupted just before the request, and %d between its answer and the commit
 lost %d, doubled %d, in %.1f s %s
 `, r.Orders, strings.Join(r.Effects, ", "), r.Labels, r.Kills, r.KillsBeforeDelete, r.KillsInCalls, r.OpenRequests, r.Uncertain, r.UncertainBefore, r.UncertainAfter, r.Lost, r.Doubled, r.Seconds, r.Problem)
+	if r.ForeignBodies > 0 {
+		fmt.Fprintf(w, "%d messages arrived with another body\n", r.ForeignBodies)
+	}
 	if r.Trace != "" {
 		fmt.Fprintf(w, "\nthe last order, as one trace:\n\n%s", r.Trace)
 	}

@@ -1,9 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -67,6 +67,13 @@ func sell(ctx context.Context, o options) (rep report, err error) {
 		if err := r.open(ctx, s); err != nil {
 			return rep, err
 		}
+		if o.pgbouncer {
+			stop, startErr := r.behindPgBouncer(ctx, s)
+			if startErr != nil {
+				return rep, startErr
+			}
+			defer func() { err = errors.Join(err, stop()) }()
+		}
 	}
 	if _, err := r.stages[0].db.ExecContext(ctx, "CREATE TABLE stock AS SELECT $1::int AS n", o.pieces); err != nil {
 		return rep, err
@@ -84,7 +91,10 @@ func sell(ctx context.Context, o options) (rep report, err error) {
 	}
 	r.fleet.Verbose, r.fleet.Bar = o.verbose, o.bar
 	r.fleet.Settings = func(p *fleet.Process) any {
-		return settings{Database: r.stageOf(p).url, Broker: r.place.Broker, Courier: r.address, Promise: o.courier, Observe: r.watch != nil}
+		return settings{
+			Database: r.stageOf(p).url, Broker: r.place.Broker, Courier: r.address, Promise: o.courier, Observe: r.watch != nil,
+			Driver: cmp.Or(o.driver, "postgres"), Body: o.body,
+		}
 	}
 	r.fleet.Line = func(from *fleet.Process, word, more string) error {
 		switch word {
@@ -92,6 +102,8 @@ func sell(ctx context.Context, o options) (rep report, err error) {
 			r.batch[from] = more
 		case asking, answered, broken:
 			r.requests[more] = word
+		case foreign:
+			r.report.ForeignBodies++
 		case serving, spanned:
 			return r.watch.line(from, word, more)
 		}
@@ -189,11 +201,7 @@ func (r *run) trade(ctx context.Context) error {
 func (r *run) publish(ctx context.Context, from, end int) error {
 	var msgs []*message.Message
 	for id := from; id < end; id++ {
-		payload, err := json.Marshal(order{id})
-		if err != nil {
-			return err
-		}
-		msg := message.NewMessage(watermill.NewUUID(), payload)
+		msg := message.NewMessage(watermill.NewUUID(), body(id, r.body))
 		msg.Metadata.Set("event_id", fmt.Sprint("order-", id))
 		if r.watch != nil && id == r.messages-1 { // after the last kill, which could take spans along
 			r.watch.follow(msg)
