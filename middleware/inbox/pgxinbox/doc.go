@@ -24,8 +24,10 @@
 // that the key exists. A message costs two round trips besides the handler's: BEGIN with the claim,
 // and COMMIT. A duplicate costs three.
 //
-// All exec modes of pgx work, also behind a pooler in transaction mode. Only the default mode
-// prepares the claim. Tracers of pgx do not see BEGIN and the claim.
+// All exec modes of pgx work. Only the default mode prepares the claim. Behind a pooler that does not keep
+// prepared statements, add default_query_exec_mode=cache_describe to the URL.
+//
+// Tracers of pgx do not see BEGIN and the claim.
 //
 // The tables are those of pginbox, so both can work on one database at the same time.
 //
