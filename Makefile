@@ -16,7 +16,7 @@ GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1
 LICENCES := MIT,BSD-2-Clause,BSD-3-Clause,Apache-2.0,ISC,MPL-2.0
 # The published modules, and all modules: also those for tests, tools and examples with other dependencies.
 PUBLISHED := . middleware/sekaliprom middleware/sekaliotel
-MODULES := $(PUBLISHED) examples/more examples/pipeline internal/inttest tools
+MODULES := $(PUBLISHED) examples/more examples/pipeline internal/apicheck internal/inttest tools
 
 .PHONY: help
 help: ## List the targets
@@ -45,10 +45,18 @@ go-test:
 	go work init $(MODULES); go test $(TESTFLAGS) $(MODULES:%=./%/...)
 
 .PHONY: lint
-lint: fmt-check licences ## Run go vet and the linters in all modules, and check the words, the licences and the workflows
+lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
 	scripts/words
 	$(ACTIONLINT)
 	for module in $(MODULES); do (cd "$$module" && go vet ./... && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...); done
+
+.PHONY: api
+api: ## Check that the published modules keep the Go API of the releases
+	go -C internal/apicheck run . check released $(PUBLISHED:%=../../%)
+
+.PHONY: api-record
+api-record: api ## Record the Go API of a new release, as in: make api-record VERSION=v0.2.0
+	go -C internal/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../%)
 
 .PHONY: licences
 licences: ## Check the licence of each dependency of the published modules
