@@ -24,6 +24,19 @@ type CollectorConfig struct {
 	// Merged is called after a message became part of a waiting letter, because it is a copy of it.
 	// Defaults to nil.
 	Merged func()
+
+	// Source names the dead letter queue in the letters. Defaults to the message's queue or topic.
+	//
+	// Deprecated: Leave it at its default.
+	Source string
+	// UnstorableTopic names the topic of Unstorable. Defaults to the source and ".unstorable".
+	//
+	// Deprecated: Leave it at its default.
+	UnstorableTopic func(source string) string
+	// Timeout limits the storing of one letter. Defaults to 30 s.
+	//
+	// Deprecated: Leave it at its default.
+	Timeout time.Duration
 }
 
 const (
@@ -56,9 +69,9 @@ func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
 
 // collect stores one message. A shutdown does not interrupt it.
 func (l *Letters) collect(msg *message.Message, c CollectorConfig) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(msg.Context()), collectTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(msg.Context()), timeoutOr(c.Timeout, collectTimeout))
 	defer cancel()
-	d, err := readDeath(msg, c.Queue)
+	d, err := readDeath(msg, c.Queue, c.Source)
 	if err != nil {
 		return l.putAside(ctx, msg, c, d.Source, err)
 	}
@@ -99,7 +112,7 @@ func (l *Letters) putAside(ctx context.Context, msg *message.Message, c Collecto
 	if c.Unstorable == nil {
 		return fmt.Errorf("the database cannot keep it: set CollectorConfig.Unstorable to put it aside: %w", cause)
 	}
-	out, queue := msg.Copy(), source+".unstorable"
+	out, queue := msg.Copy(), c.unstorableTopic(source)
 	out.SetContext(ctx) // which has the typed headers
 	if err := c.Unstorable.PublishEach(ctx, queue, out)[0]; err != nil {
 		return fmt.Errorf("the database cannot keep it (%w), and queue %q does not accept it: %w", cause, queue, err)

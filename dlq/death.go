@@ -48,7 +48,7 @@ const (
 
 // readDeath reads a message. queue is where it died if it does not say so. An error means
 // that the message cannot be stored.
-func readDeath(msg *message.Message, queue string) (*death, error) {
+func readDeath(msg *message.Message, queue, source string) (*death, error) {
 	d := &death{}
 	if on, ok := letter.FromContext(msg.Context()); ok {
 		d.amqp, d.VirtualHost, d.Source = true, on.VirtualHost, on.Queue
@@ -61,6 +61,7 @@ func readDeath(msg *message.Message, queue string) (*death, error) {
 		}
 		d.Message = &Message{UUID: msg.UUID, Headers: headers, Body: msg.Payload}
 	}
+	d.Source = cmp.Or(source, d.Source)
 	d.origin(queue)
 	for _, name := range []string{d.Queue, d.Source, d.VirtualHost} {
 		if name != clean(name, maxName) {

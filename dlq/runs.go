@@ -45,6 +45,7 @@ func (q *tx) runs(where string, args ...any) (runs []*runner) {
 		}
 		r.run.State, r.run.BegunAt, r.run.ChangedAt, r.run.Stale = state, begun, changed, state == Running && live == 0
 		r.run.Silent, r.age = max(0, now.Sub(changed)), max(0, now.Sub(begun))
+		r.run.fillDeprecated()
 		runs = append(runs, r)
 	}, "SELECT state, details, "+q.Time("begun_at")+", "+q.Time("changed_at")+", "+q.Time("now()")+
 		", (SELECT count(*) FROM sekali_run_leases l WHERE l.run_id = r.id AND l.until > now()) FROM sekali_runs r"+where, args...)
@@ -194,6 +195,11 @@ type Run struct {
 	Counts
 	// Fates say what became of the letters that it sent. Runs leaves them out.
 	Fates `json:"fates,omitzero"`
+
+	// Note is a copy of Who and Why.
+	//
+	// Deprecated: Use Who and Why.
+	Note Note `json:"-"`
 }
 
 // Counts say what a run did with the letters. Each letter counts once, also if the run sent it again after a

@@ -101,7 +101,7 @@ func (r *runner) send(ctx context.Context, items []*item) error {
 
 // publish sends letters to their queues, many at once. Each item gets its error.
 func (r *runner) publish(ctx context.Context, items []*item) error {
-	pctx, cancel := context.WithTimeout(ctx, publishTimeout)
+	pctx, cancel := context.WithTimeout(ctx, timeoutOr(r.config.PublishTimeout, publishTimeout))
 	defer cancel()
 	full, err := r.l.page(ctx, withBody, " WHERE id IN ?", []any{ids(letters(items))})
 	if err != nil {

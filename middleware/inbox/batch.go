@@ -53,7 +53,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 		_, err = r.notBegun(err)
 		return done, err
 	}
-	if r.mode == Observe || b.config.Already != nil || b.around != nil {
+	if r.mode == Observe || b.config.Already != nil || b.config.Tenant != nil || b.around != nil {
 		return done, nil
 	}
 	defer func() {

@@ -26,6 +26,11 @@ type Change struct {
 	Horizon *time.Time
 	// Paused pauses the consumer, or resumes it.
 	Paused *bool
+
+	// Hold is the former name of Paused.
+	//
+	// Deprecated: Use Paused.
+	Hold *bool
 }
 
 // Change changes a consumer's row and returns the new row. The list of changes says
@@ -40,6 +45,9 @@ func (b *Inbox) Change(ctx context.Context, name string, ch Change, n Note) (row
 		if err := n.check(); err != nil {
 			return err
 		}
+		if err := ch.forwardDeprecated(); err != nil {
+			return err
+		}
 		if ch == (Change{}) {
 			return refuse("nothing to change: set Mode, Queue, KeyRule, Horizon or Paused")
 		}
@@ -48,7 +56,7 @@ func (b *Inbox) Change(ctx context.Context, name string, ch Change, n Note) (row
 		})
 		return err
 	})
-	return row, err
+	return withHeld(row), err
 }
 
 func (ch Change) edit(row Consumer, now time.Time, n Note) (_ Consumer, actions []Action, err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,11 @@ type CheckConfig struct {
 	// RetrySteps are the delays that have a retry queue. An empty slice that is not nil means
 	// none. Defaults to DefaultRetrySteps.
 	RetrySteps []time.Duration
+
+	// Client calls the management API. Defaults to http.DefaultClient.
+	//
+	// Deprecated: Leave it at its default.
+	Client *http.Client
 }
 
 // Severity of a Finding.
@@ -86,7 +92,7 @@ func Check(ctx context.Context, conn *Connection, queue string, c CheckConfig) (
 	k := checker{conn: conn, queue: queue, dlq: c.DeadLetterQueue(queue)}
 	var err error
 	if c.Management != "" {
-		k.api, err = newManagement(c.Management, conn.vhost)
+		k.api, err = newManagement(c.Management, conn.vhost, c.Client)
 	}
 	if err == nil {
 		err = k.all(ctx, c.RetrySteps)

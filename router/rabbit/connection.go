@@ -40,6 +40,15 @@ type ConnectionConfig struct {
 	// Logger for operators, also of the subscribers and publishers on this connection.
 	// Defaults to slog.Default().
 	Logger *slog.Logger
+
+	// Heartbeat is the interval offered to the broker, unless the URL has one. Defaults to 10 s.
+	//
+	// Deprecated: Add heartbeat=SECONDS to the URL.
+	Heartbeat time.Duration
+	// ReconnectMin is the first wait between two tries. Defaults to 100 ms.
+	//
+	// Deprecated: Leave it at its default.
+	ReconnectMin time.Duration
 }
 
 // Connection is what subscribers and publishers share: one TCP connection for consuming
@@ -71,6 +80,7 @@ func NewConnection(url string, c ConnectionConfig) (*Connection, error) {
 		errs = append(errs, errors.New("External needs an amqps:// URL, because the client certificate is the login"))
 	}
 	errs = append(errs, notNegative("DialTimeout", c.DialTimeout), notNegative("ReconnectMax", c.ReconnectMax))
+	errs = append(errs, c.forwardDeprecated())
 	c.Name = cmp.Or(c.Name, filepath.Base(os.Args[0]))
 	if len(c.Name) > 200 {
 		errs = append(errs, fmt.Errorf("Name has %d bytes: at most 200 are allowed", len(c.Name)))
@@ -104,7 +114,7 @@ func (c *Connection) dial(ctx context.Context, d Direction) (*amqp.Connection, e
 	props.SetClientConnectionName(c.config.Name + " (" + string(d) + ")")
 	release := func() bool { return true }
 	config := amqp.Config{
-		Heartbeat: 10 * time.Second, Locale: "en_US", Properties: props,
+		Heartbeat: c.config.Heartbeat, Locale: "en_US", Properties: props,
 		Dial: func(network, addr string) (net.Conn, error) {
 			dialer := net.Dialer{Timeout: c.config.DialTimeout}
 			conn, err := dialer.DialContext(ctx, network, addr)

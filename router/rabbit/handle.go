@@ -57,6 +57,15 @@ type HandleConfig struct {
 	InPlace time.Duration
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+
+	// Delays of the Delayer, as in middleware.StackConfig. Defaults to its steps.
+	//
+	// Deprecated: Pass the steps to NewDelayer.
+	Delays []time.Duration
+	// PublishTimeout limits one publish of a dead letter or delayed retry. Defaults to 30 s.
+	//
+	// Deprecated: Leave it at its default.
+	PublishTimeout time.Duration
 }
 
 // lettersTimeout limits one publish of a retry or dead letter.
@@ -98,6 +107,7 @@ func (c HandleConfig) withDefaults() (HandleConfig, settle.Policy, error) {
 	if c.Delayer != nil {
 		policy.Delays = c.Delayer.steps
 	}
+	errs = append(errs, c.forwardDeprecated(&policy))
 	return c, policy, errors.Join(errs...)
 }
 
@@ -158,7 +168,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 		return nil, driver.ConfigErrorf("rabbit.Handle", "%w", err)
 	}
 	l := &loop{ctx: ctx, config: c, letters: c.Letters.ToQueues(), open: make(map[*amqp.Channel]context.Context)}
-	start, cancel := context.WithTimeout(ctx, lettersTimeout)
+	start, cancel := context.WithTimeout(ctx, c.PublishTimeout)
 	defer cancel()
 	if t := c.topology(); t != nil {
 		if err := t.declareQueues(start, c.Letters.wire.conn.publish, c.Queue); err != nil {
@@ -176,7 +186,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	}
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused
 	context.AfterFunc(ctx, func() { b.Ended(context.WithoutCancel(ctx), c.Consumer) })
-	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: lettersTimeout, Logger: c.Logger})
+	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger})
 	return l, nil
 }
 
@@ -304,7 +314,7 @@ func (p *plain) Settle(ack bool) {
 		p.nacks.Store(0)
 		err = p.answer(true)
 	} else {
-		err = backoff.Sleep(p.message.Delivery.Until, requeueAfter(&p.message.Delivery, p.nacks.Add(1), requeueDelay))
+		err = backoff.Sleep(p.message.Delivery.Until, requeueAfter(&p.message.Delivery, p.nacks.Add(1), requeueDelay, 0))
 		if err == nil {
 			err = p.answer(false)
 		}

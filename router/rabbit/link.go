@@ -111,7 +111,7 @@ func (l *link) whyNot(ctx context.Context) error {
 
 func (l *link) run() {
 	defer close(l.done)
-	waits := backoff.New(reconnectFirst, l.owner.config.ReconnectMax)
+	waits := backoff.New(l.owner.config.ReconnectMin, l.owner.config.ReconnectMax)
 	for {
 		conn, err := l.owner.dial(l.ctx, l.direction)
 		if err == nil {

@@ -1,6 +1,7 @@
 package rabbit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -57,7 +58,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
 		out: make(chan *message.Message), items: make(chan *item), lanes: lanes{waiting: make(map[string][]*item)},
-		prefetch: s.config.Prefetch, careful: s.config.Prefetch > 1, waits: backoff.New(reconnectFirst, s.conn.config.ReconnectMax),
+		prefetch: s.config.Prefetch, careful: s.config.Prefetch > 1, waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax),
 	}
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
@@ -190,7 +191,7 @@ func (s *subscription) handle(it *item) {
 		s.settle(it, true)
 	case <-it.msg.Nacked():
 		s.owner.stats.requeued.Add(1)
-		wait := requeueAfter(&it.ctx.Delivery, s.nacks.Add(1), s.owner.config.RequeueDelay)
+		wait := requeueAfter(&it.ctx.Delivery, s.nacks.Add(1), s.owner.config.RequeueDelay, s.owner.config.RequeueMax)
 		go func() { // the worker is free for another message
 			_ = backoff.Sleep(until, wait)
 			s.settle(it, false)
@@ -323,11 +324,15 @@ const requeueDelay = 100 * time.Millisecond
 // message that always fails would otherwise run in a hot loop, and reach the delivery limit
 // of its queue in a moment. The wait doubles with each return. If the broker does not count
 // them, the nacks since the last ack count.
-func requeueAfter(d *letter.Delivery, nacks int64, first time.Duration) time.Duration {
+func requeueAfter(d *letter.Delivery, nacks int64, first, limit time.Duration) time.Duration {
 	n, counted := returns(d)
 	if !counted && d.Redelivered {
 		n = nacks
 	}
-	wait := min(first<<min(max(n, 0), 6), 50*first)
+	limit = cmp.Or(limit, 50*first)
+	wait := limit
+	if n = max(n, 0); first <= limit>>n {
+		wait = first << n
+	}
 	return wait/2 + rand.N(wait/2+1)
 }

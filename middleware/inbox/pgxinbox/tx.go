@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 )
@@ -32,7 +33,7 @@ func Tx(ctx context.Context) (pgx.Tx, error) {
 	case pgx.Tx:
 		return h, nil
 	case nil:
-		return nil, driver.ConfigErrorf("pgxinbox.Tx", "no claim's transaction in this context: pass on the context that the handler was given")
+		return nil, driver.ConfigErrorf("pgxinbox.Tx", "%w", inbox.ErrNoTx) //nolint:staticcheck // callers may test for it
 	}
 	return nil, driver.ConfigErrorf("pgxinbox.Tx", "this store has another handle: use inbox.Tx")
 }

@@ -1,0 +1,48 @@
+package middleware
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Set makes a handler of fn, which gets one message at a time.
+//
+// Deprecated: Use Stack.Batch.
+func Set(fn func(ctx context.Context, msgs []*message.Message) error) message.NoPublishHandlerFunc {
+	return func(msg *message.Message) error { return fn(msg.Context(), []*message.Message{msg}) }
+}
+
+// Plugin keeps the router from starting if the configuration names no consumer. The consumer is registered with its
+// first message, because a plugin cannot see the queue.
+//
+// Deprecated: Remove it. Stack.Register finds configuration errors at start.
+func (s *Stack) Plugin(*message.Router) error { return s.config.checkNamed() }
+
+// Plugin does what Stack.Plugin does.
+//
+// Deprecated: Remove it. The middleware registers its consumers.
+func (i *Idempotent) Plugin(*message.Router) error { return i.config.checkNamed() }
+
+func (c Config) checkNamed() error {
+	if c.Consumer == "" && !c.ConsumerIsHandler {
+		return driver.ConfigErrorf("plugin", "the configuration names no consumer: "+
+			"set Config.Consumer or ConsumerIsHandler, or remove the plugin if the subscriber is that of package rabbit")
+	}
+	return nil
+}
+
+// Register registers the consumer of a queue. It knows the virtual host only as rabbit.SubscriberConfig.Register.
+//
+// Deprecated: Remove the call. The middleware registers its consumers.
+func (i *Idempotent) Register(ctx context.Context, queue string) error {
+	registered := cmp.Or(i.config.Queue, queue)
+	if on, ok := letter.FromContext(ctx); ok {
+		registered = letter.QueueName(on.VirtualHost, queue)
+	}
+	return i.config.register(ctx, i.inbox, cmp.Or(i.config.Consumer, queue), registered, "")
+}
