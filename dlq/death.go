@@ -72,7 +72,7 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 	d.bodyPrint, d.Size = inbox.Fingerprint(m.Body), int64(len(m.Body))
 	d.Attempts = int(max(0, min(number(m.header(letter.HeaderAttempt)), maxCount)))
 	d.FirstFailure, d.ClaimedAt = textTime(m.header(letter.HeaderFirstFailure)), textTime(m.header(letter.HeaderClaimedAt))
-	d.redriven = max(0, number(m.header(letter.HeaderRedrive)))
+	d.redriven = redrivenID(m.header(letter.HeaderRedrive))
 	d.Fingerprint, d.FingerprintGuessed = d.bodyPrint, true
 	if f, err := hex.DecodeString(m.header(letter.HeaderFingerprint)); err == nil && len(f) > 0 && len(f) <= maxName {
 		d.Fingerprint, d.FingerprintGuessed = f, false

@@ -167,7 +167,7 @@ func (l *Letter) edited(e Edit, all []registered) (*death, error) {
 	if moved {
 		d.Queue, d.Consumer, d.Key = e.Queue, "", ""
 	}
-	c, err := consumerOf(all, d.Consumer, d.registeredQueue(), "", d.amqp)
+	c, err := consumerOf(all, d.Consumer, d.queueAmong(all), "", d.amqp)
 	if err == nil {
 		d.Consumer = c.Name
 		var key string

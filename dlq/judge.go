@@ -69,7 +69,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	for i, letter := range letters {
 		j := &judged[i]
 		j.Verdict = Unknown
-		c, err := consumerOf(all, letter.Consumer, letter.registeredQueue(), "", letter.amqp)
+		c, err := consumerOf(all, letter.Consumer, letter.queueAmong(all), "", letter.amqp)
 		if err != nil {
 			j.Why = err.Error()
 			continue

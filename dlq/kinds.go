@@ -32,6 +32,7 @@ type Kind struct {
 	Example int64 `json:"example"`
 
 	virtualHost string
+	amqp        bool
 }
 
 // Kinds groups the letters that f chooses, the largest group first. f must not have
@@ -60,13 +61,13 @@ func (l *Letters) Kinds(ctx context.Context, f Filter) (kinds []Kind, err error)
 	err = l.read(ctx, func(q *tx) {
 		q.Each(func(scan func(...any)) {
 			var k Kind
-			scan(&k.ID, &k.Queue, &k.virtualHost, &k.Reason, &k.Shape, &k.Count, database.Micros{Into: &k.Since}, database.Micros{Into: &k.Last}, &k.Example)
+			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, database.Micros{Into: &k.Since}, database.Micros{Into: &k.Last}, &k.Example)
 			if found[k.ID] == nil {
 				found[k.ID] = &k
 			} else {
 				found[k.ID].add(k)
 			}
-		}, "SELECT kind, queue, virtual_host, reason, shape, letters, "+q.Time("since")+", "+q.Time("last")+", id FROM ("+from+") g JOIN sekali_dead_letters ON id = newest", args...)
+		}, "SELECT kind, queue, virtual_host, amqp, reason, shape, letters, "+q.Time("since")+", "+q.Time("last")+", id FROM ("+from+") g JOIN sekali_dead_letters ON id = newest", args...)
 	})
 	for _, k := range found {
 		kinds = append(kinds, *k)

@@ -109,6 +109,8 @@ func appendValue(b []byte, v any, depth int) (_ []byte, err error) {
 type reader struct {
 	b      []byte
 	failed bool
+
+	format1 bool // see decodeFormat1
 }
 
 // take returns the next n bytes.
@@ -139,6 +141,9 @@ func (r *reader) value(depth int) any {
 	if r.failed = r.failed || depth > maxDepth; r.failed {
 		return nil
 	}
+	if v, ok := format1Constants[tag[0]]; ok && r.format1 {
+		return v
+	}
 	switch tag[0] {
 	case tagNil:
 		return nil
@@ -149,6 +154,9 @@ func (r *reader) value(depth int) any {
 	case tagTime:
 		var seconds int64
 		r.scalar(&seconds)
+		if r.format1 {
+			r.take(4) // nanoseconds, which AMQP does not have
+		}
 		return time.Unix(seconds, 0).UTC()
 	case tagList:
 		list := make([]any, r.length())

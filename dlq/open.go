@@ -69,7 +69,7 @@ var ErrNoTable = errors.New("there is no table sekali_dead_letters")
 //go:embed schema
 var schema embed.FS
 
-var migrations = database.NewTables("dlq", schema, nil)
+var migrations = database.NewTables("dlq", schema, upgradeSteps)
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call
 // from several processes at once, and at every start.

@@ -150,7 +150,7 @@ func (r *runner) results(ctx context.Context, before Fates) (open int, failed st
 			failed = l.Error
 		case l.State == Sent, l.State == Sending:
 			open++
-			if c, err := consumerOf(all, l.Consumer, l.registeredQueue(), "", l.amqp); err == nil && c.Paused() {
+			if c, err := consumerOf(all, l.Consumer, l.queueAmong(all), "", l.amqp); err == nil && c.Paused() {
 				paused = fmt.Errorf("consumer %q is paused, so letters get no result: resume the consumer, then this run", c.Name)
 			}
 		}

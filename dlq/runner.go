@@ -263,6 +263,9 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 			case send:
 				e.What, e.State, e.Text = "sending", Sending, "verdict: "+string(s.verdict)
 				if s.given != "" {
+					if s.given == l.ownKey() {
+						s.given = q.firstOwnKey(l)
+					}
 					e.Text += ", under key " + s.given
 				}
 				items = append(items, &item{Letter: l, step: s})

@@ -94,8 +94,12 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 	if err != nil {
 		return nil, err
 	}
+	consumers, err := l.consumers(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, k := range kinds {
-		queue := (&Letter{Queue: k.Queue, VirtualHost: k.virtualHost}).registeredQueue()
+		queue := (&Letter{Queue: k.Queue, VirtualHost: k.virtualHost, amqp: k.amqp}).queueAmong(consumers)
 		i := slices.IndexFunc(all, func(s Status) bool { return s.Queue == queue })
 		if i < 0 {
 			i, all = len(all), append(all, Status{Queue: queue, State: Absent, Why: "no consumer of this queue is registered"})
@@ -121,7 +125,7 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 		return nil, err
 	}
 	for _, k := range parked {
-		queue := (&Letter{Queue: k.Queue, VirtualHost: k.virtualHost}).registeredQueue()
+		queue := (&Letter{Queue: k.Queue, VirtualHost: k.virtualHost, amqp: k.amqp}).queueAmong(consumers)
 		if i := slices.IndexFunc(all, func(s Status) bool { return s.Queue == queue }); i >= 0 {
 			all[i].Parked += k.Count
 		}

@@ -22,6 +22,9 @@ func (l *Letters) store(ctx context.Context, d *death, merged func()) error {
 			return nil
 		}
 		same := q.find(d.identity)
+		if same == 0 {
+			same = q.findHostless(d)
+		}
 		if same != 0 && d.Key != "" {
 			q.seen(same, d)
 			return nil
@@ -96,6 +99,9 @@ func (q *tx) back(d *death) bool {
 	if d.ClaimedAt.IsZero() && d.Key == l.Key {
 		d.ClaimedAt = l.ClaimedAt // it still proves something
 	}
+	if l.hostUnknown() {
+		q.update(l.ID, []field{{"virtual_host", d.VirtualHost}})
+	}
 	d.FirstFailure = l.failedSince()
 	e := Event{Letter: l.ID, What: "back", State: Waiting, Run: l.Run, Text: d.Error}
 	if merged := q.wait(l.ID, d.claimIdentity(), append(d.facts(), field{"consumer_name", d.Consumer}, field{"seen", l.Seen + 1}, field{"redrives", l.Redrives})); merged != 0 {
@@ -113,7 +119,7 @@ func (l *Letter) sentAs(d *death) bool {
 		key = inbox.StoredKey(l.sentKey)
 	}
 	same := l.Consumer == d.Consumer || slices.Contains(d.former, l.Consumer) // it may have been renamed since
-	return same && l.registeredQueue() == d.registeredQueue() && key == d.Key && bytes.Equal(l.bodyPrint, d.bodyPrint)
+	return same && l.sameQueue(d) && key == d.Key && bytes.Equal(l.bodyPrint, d.bodyPrint)
 }
 
 // wait sets a letter to waiting, together with other fields. If another letter of the same claim

@@ -30,7 +30,7 @@ type Tx struct {
 	Err error
 
 	ctx context.Context //nolint:containedctx // of the transaction
-	sql *sql.Tx
+	sql openTx
 }
 
 // Write runs fn in a transaction. If a statement fails, it runs fn again: the database undid the

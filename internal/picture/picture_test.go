@@ -60,7 +60,7 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
-		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database",
+		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 

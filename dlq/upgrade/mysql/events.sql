@@ -1,0 +1,1 @@
+ALTER TABLE sekali_dead_letter_events DROP COLUMN n;

@@ -1,0 +1,1 @@
+ALTER TABLE sekali_runs ADD COLUMN details MEDIUMBLOB NOT NULL AFTER state;

@@ -1,0 +1,1 @@
+ALTER TABLE sekali_runs ADD COLUMN details TEXT NOT NULL DEFAULT '';
