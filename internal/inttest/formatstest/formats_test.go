@@ -1,0 +1,69 @@
+package formatstest
+
+import (
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
+	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
+)
+
+func TestFormat1OpensWholeAfterMigrate(t *testing.T) {
+	eachRecording(t, release1, migrateAndWork)
+}
+
+func TestFormat2OpensWholeAfterMigrate(t *testing.T) {
+	eachRecording(t, release2, migrateAndWork)
+}
+
+func migrateAndWork(t *testing.T, r recording) {
+	d := r.loadTables(t)
+	migrate(t, d)
+	migrate(t, d) // as the next instance does
+	r.checkAll(t, d, shop.VirtualHost)
+}
+
+func TestFormat2OpensWholeWithoutMigrate(t *testing.T) {
+	eachRecording(t, release2, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
+}
+
+func TestPgxMigratesBothFormats(t *testing.T) {
+	for _, release := range []string{release1, release2} {
+		t.Run(release, func(t *testing.T) {
+			r := recording{release, "postgres"}
+			d := r.loadTables(t)
+			pool, err := pgxpool.New(t.Context(), d.DSN)
+			shop.Must(t, err)
+			defer pool.Close()
+			d.DB = stdlib.OpenDBFromPool(pool)
+			defer d.DB.Close()
+
+			shop.Must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
+			migrateOthers(t, d.DB)
+
+			s := shop.Open(t, d)
+			s.Inbox, err = pgxinbox.Open(t.Context(), pool, pgxinbox.Config{})
+			shop.Must(t, err)
+			r.checkView(t, s)
+		})
+	}
+}
+
+// checkAll reads all that the release left, and then finishes its work.
+func (r recording) checkAll(t *testing.T, d shop.Database, virtualHost string) {
+	s := shop.Open(t, d)
+	r.checkView(t, s)
+	checkPause(t, s)
+
+	s.Connect(virtualHost)
+	r.loadQueues(t, s)
+	checkQueued(t, s)
+	checkDeaths(t, s)
+	checkRedrives(t, s)
+
+	if r.release == release2 {
+		checkOutboxAndCalls(t, s)
+	}
+}

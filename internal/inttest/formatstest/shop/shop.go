@@ -1,0 +1,151 @@
+// Package shop is the service whose data is recorded. It is compiled at each release and at HEAD, so it uses only
+// names that all of them have.
+package shop
+
+import (
+	"context"
+	"database/sql"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+const timeout = 2 * time.Minute
+
+// Note is what the operator says about each change.
+var Note = inbox.Note{Who: "Dewi O'Neil", Why: `harga "salah" \ 100% ☕?`}
+
+// Shop has the inbox and the dead letters of one database, and after Connect a broker.
+type Shop struct {
+	Database
+	Inbox     *inbox.Inbox
+	Letters   *dlq.Letters
+	Channel   *amqp.Channel
+	Publisher *rabbit.Publisher
+
+	t    testing.TB
+	url  string
+	conn *rabbit.Connection
+}
+
+// Open starts on the tables as they are.
+func Open(t testing.TB, d Database) *Shop {
+	t.Helper()
+	box, err := d.OpenInbox(t.Context())
+	Must(t, err)
+	letters, err := dlq.Open(t.Context(), d.DB, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": box}})
+	Must(t, err)
+
+	return &Shop{Database: d, Inbox: box, Letters: letters, t: t}
+}
+
+// Consume runs the service until it has settled all that is in Orders. Each message for which check returns nil
+// adds its name to the table effects.
+func (s *Shop) Consume(check func(name string, msg *message.Message) error) {
+	s.t.Helper()
+	ctx, stop := context.WithTimeout(s.t.Context(), timeout)
+	defer stop()
+
+	service, err := router.New(s.url, s.Inbox, router.Config{
+		Topology: topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
+		Logger: slog.New(slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+	})
+	Must(s.t, err)
+	Must(s.t, service.Handle(Orders, func(msg *message.Message) error {
+		name := msg.Metadata.Get("name")
+		tx, err := inbox.Tx(msg.Context())
+		if err != nil {
+			return err
+		}
+		if _, err := tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ('"+name+"')"); err != nil {
+			return err
+		}
+		return check(name, msg)
+	}))
+
+	// Messages are handled in order, so a last one shows that the others are settled.
+	s.Publish(Orders, Order("last"))
+	service.Watermill().AddMiddleware(func(next message.HandlerFunc) message.HandlerFunc {
+		return func(msg *message.Message) ([]*message.Message, error) {
+			if msg.Metadata.Get("name") != "last" {
+				return next(msg)
+			}
+			stop()
+			return nil, nil
+		}
+	})
+
+	Must(s.t, service.Run(ctx))
+	if left := s.Take(Orders); len(left) > 0 {
+		s.t.Fatalf("the service left %d messages, first %v", len(left), left[0].Headers)
+	}
+}
+
+// Succeed is the check of a healthy service.
+func Succeed(string, *message.Message) error { return nil }
+
+// Fail is the check that makes dead letters.
+func Fail(string, *message.Message) error { return inbox.Permanent(sql.ErrNoRows) }
+
+// Collect moves all that is in Dead to the table.
+func (s *Shop) Collect() {
+	s.t.Helper()
+	ctx, stop := context.WithTimeout(s.t.Context(), timeout)
+	defer stop()
+
+	n := s.Depth(Dead)
+	sub, err := rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Concurrency: 1})
+	Must(s.t, err)
+	defer sub.Close()
+	msgs, err := sub.Subscribe(ctx, Dead)
+	Must(s.t, err)
+
+	for range n {
+		msg := <-msgs
+		Must(s.t, ctx.Err())
+		Must(s.t, s.Letters.Collector(dlq.CollectorConfig{})(msg))
+		msg.Ack()
+	}
+}
+
+// Named selects the dead letters of the orders with these names, in any state.
+func (s *Shop) Named(names ...string) (f dlq.Filter) {
+	s.t.Helper()
+	for _, name := range names {
+		named := dlq.Filter{States: dlq.States(), Headers: map[string]string{"name": name}}
+		for l, err := range s.Letters.Each(s.t.Context(), named, dlq.OldestFirst) {
+			Must(s.t, err)
+			f.IDs = append(f.IDs, l.ID)
+		}
+	}
+	if len(f.IDs) < len(names) {
+		s.t.Fatalf("%q have only the dead letters %v", names, f.IDs)
+	}
+	return f
+}
+
+// Redrive runs a redrive to its end.
+func (s *Shop) Redrive(c dlq.RedriveConfig) dlq.Run {
+	s.t.Helper()
+	c.Note = Note
+	run, err := s.Letters.Redrive(s.t.Context(), s.Publisher.ToQueues(), c)
+	Must(s.t, err)
+	return run
+}
+
+// Must ends the test on an error.
+func Must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
