@@ -2,13 +2,13 @@ package dlq
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -93,18 +93,15 @@ func (l *Letters) collect(msg *message.Message, c CollectorConfig) error {
 	return l.putAside(ctx, msg, c, d.Source, err)
 }
 
-// probe stores a small letter and undoes that.
+// probe stores a small letter with its history, changes it, and undoes that.
 func (l *Letters) probe(ctx context.Context) error {
-	undo := errors.New("undo")
-	err := l.write(ctx, func(q *tx) error {
+	return l.db.Rehearse(ctx, func(t *database.Tx) {
+		q := &tx{t}
 		d := &death{Letter: Letter{Reason: Unexplained, Message: &Message{}, bodyPrint: []byte{0}}, envelope: []byte{0}}
-		q.insert(d.row(nil, 0))
-		return undo
+		id := q.insert(d.row(nil, 0))
+		q.update(id, []field{{"seen", 2}})
+		q.log(Event{Letter: id, State: Waiting})
 	})
-	if errors.Is(err, undo) {
-		return nil
-	}
-	return err
 }
 
 // putAside publishes a letter that the table cannot keep.

@@ -24,6 +24,9 @@ type Config struct {
 	// AllowLossOnCrash accepts a database that can lose its last commits in a crash. It can
 	// lose letters that have left the dead letter queue. Defaults to false.
 	AllowLossOnCrash bool
+	// AllowReadOnly skips the check that the tables can be written, for operators' tools. Defaults to false:
+	// Open refuses a table that does not accept its rows, and warns about missing privileges.
+	AllowReadOnly bool
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 }
@@ -57,6 +60,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 		return nil, driver.ConfigErrorf(opOpen, "%s, so a crash can lose dead letters that have left their queue: change it, or set AllowLossOnCrash", found.Loss)
 	}
 	l := &Letters{db: found, config: c}
+	if err := l.checkWritable(ctx); err != nil {
+		return nil, err
+	}
 	if err := l.read(ctx, func(q *tx) { q.letters(withBody, " WHERE 1 = 0") }); err != nil {
 		return nil, fmt.Errorf("%s: read the letters: %w", opOpen, err)
 	}

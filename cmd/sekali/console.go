@@ -82,7 +82,7 @@ func (a *app) traces(ctx context.Context, all []openInbox) (ledgers []*calls.Led
 		} else if !errors.Is(err, calls.ErrNoTable) {
 			a.stderr.Linef("sekali: calls to other services are not shown: %s", o.source.Explain(err))
 		}
-		box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, Logger: a.logger()})
+		box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 		if err == nil {
 			outboxes = append(outboxes, box)
 		} else if !errors.Is(err, outbox.ErrNoTable) {

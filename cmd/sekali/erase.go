@@ -72,7 +72,7 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 				would.Processed = append(would.Processed, claim.Claim.Consumer)
 			}
 		}
-		boxes[i], err = outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, Logger: a.logger()})
+		boxes[i], err = outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 		if errors.Is(err, outbox.ErrNoTable) {
 			boxes[i] = nil
 			continue

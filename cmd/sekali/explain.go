@@ -144,7 +144,7 @@ func (a *app) explainCalls(ctx context.Context, all []openInbox, key string) (kn
 
 func (a *app) explainOutbox(ctx context.Context, all []openInbox, key string) (known bool, err error) {
 	for _, o := range all {
-		box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, Logger: a.logger()})
+		box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 		if errors.Is(err, outbox.ErrNoTable) {
 			continue
 		}

@@ -167,6 +167,7 @@ func (a *app) lettersIfAny(ctx context.Context) (*openLetters, error) {
 
 func (a *app) lettersConfig(inboxes []openInbox, allowLoss bool) dlq.Config {
 	c := dlq.Config{Inboxes: make(map[string]*inbox.Inbox), AllowLossOnCrash: allowLoss, Logger: a.logger()}
+	c.AllowReadOnly = allowLoss // only the collector is strict
 	for _, o := range inboxes {
 		c.Inboxes[o.name] = o.box
 	}

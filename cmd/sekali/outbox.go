@@ -68,7 +68,7 @@ func (a *app) outbox(ctx context.Context) (*openOutbox, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	o.Outbox, err = outbox.Open(limited, o.db, outbox.Config{AllowLossOnCrash: true, Logger: a.logger()})
+	o.Outbox, err = outbox.Open(limited, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 	if errors.Is(err, outbox.ErrNoTable) {
 		return o, failf(`%w in %s: name the database of a service with an outbox, or run "sekali outbox migrate"`, outbox.ErrNoTable, o.source)
 	}

@@ -176,7 +176,7 @@ const asideLimit = 1000
 func (a *app) outboxStatus(ctx context.Context, in openInbox) (troubles int, err error) {
 	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	o, err := outbox.Open(limited, in.db, outbox.Config{AllowLossOnCrash: true, Logger: a.logger()})
+	o, err := outbox.Open(limited, in.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 	if errors.Is(err, outbox.ErrNoTable) {
 		return 0, nil
 	}

@@ -21,14 +21,14 @@ var imports = map[string][]string{
 	"middleware/inbox":           {"middleware/inbox/driver", "internal/ctxkey"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
-	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler"},
-	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/migrate", "internal/pooler"},
+	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/migrate", "internal/pooler", "internal/writable"},
 	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
 	"middleware/inbox/pgxinbox":    {"middleware/inbox/...", "internal/migrate", "github.com/jackc/pgx/v5/..."},
-	"middleware/inbox/mysqlinbox":  {"middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
-	"middleware/inbox/sqliteinbox": {"middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
+	"middleware/inbox/mysqlinbox":  {"internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
+	"middleware/inbox/sqliteinbox": {"internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
@@ -45,12 +45,12 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
+		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/calls": {
-		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
+		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
@@ -61,6 +61,7 @@ var imports = map[string][]string{
 	// Dead letters know no transport.
 	"dlq": {
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
+		"internal/writable",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
@@ -68,12 +69,13 @@ var imports = map[string][]string{
 	// The page gets its transport from the service.
 	"dlq/console": {"dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
+	"internal/writable":     {},
 	"internal/ctxkey":       {},
 	"internal/migrate":      {},
-	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler"},
+	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
-	"internal/settle":       {"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/settle":       {"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/picture":      {},
 	"internal/pooler":       {},
 	"internal/dashboard":    {},

@@ -254,7 +254,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		r.backoff = d.retries.Next()
 	}
 	r.trial = d.facts.Trial
-	r.alone = d.others > 0 && d.gate.successes() > d.others
+	r.alone = d.others > 0 && d.failsAlone(err)
 	next := d.config.Policy.decide(r)
 	// A message without a key and a conflict are the producer's fault. A message that an
 	// operator sent again is expected to fail. Many of one batch can fail in a row, although others succeed.

@@ -68,6 +68,9 @@ type caller struct {
 // empty if there are none.
 func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string, c Config) (*inbox.Inbox, error) {
 	c, err := c.withDefaults()
+	if l != nil {
+		err = errors.Join(err, l.denied)
+	}
 	if b == nil {
 		err = errors.Join(err, errors.New("inbox is nil: open one first, for instance with pginbox.Open"))
 	}
@@ -124,7 +127,7 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 	failed := &inbox.Error{Op: "call", Claim: c, Class: driver.Permanent, ClaimedAt: r.at}
 	switch next {
 	case settled:
-		return b.Do(ctx, c, func(ctx context.Context) error { return m.done(ctx, c, r) })
+		return b.Do(ctx, c, func(ctx context.Context) error { return m.done(ctx, b, c, r) })
 	case answered:
 		var answer *message.Message
 		if len(r.answer) > 0 {
@@ -259,7 +262,7 @@ func (m *caller) write(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row
 					return err
 				}
 			}
-			return m.done(ctx, c, r)
+			return m.done(ctx, b, c, r)
 		})
 		if inbox.ClassOf(err) == driver.Permanent {
 			return nil

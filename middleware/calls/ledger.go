@@ -23,6 +23,8 @@ type Ledger struct {
 	db    *database.DB
 	busy  chan struct{} // has a place for each connection in use
 	found atomic.Bool   // a transaction of the inbox has found a call: both use one database
+
+	denied error // why this user cannot make calls
 }
 
 // connections that calls use at once, however many calls there are. Each needs one only for moments.
@@ -53,7 +55,12 @@ func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 	case err != nil:
 		return nil, fmt.Errorf("open ledger of calls: %w", err)
 	}
-	return &Ledger{db: found, busy: make(chan struct{}, connections)}, nil
+
+	l := &Ledger{db: found, busy: make(chan struct{}, connections)}
+	if err := l.checkWritable(ctx); err != nil {
+		return nil, err
+	}
+	return l, nil
 }
 
 //go:embed schema

@@ -125,7 +125,7 @@ func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
 
 // done notes in the transaction of the claim that the answer is there. If a failover has lost the row, the claim is
 // enough. Another call can have its id then.
-func (m *caller) done(ctx context.Context, c inbox.Claim, r row) error {
+func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row) error {
 	tx, ok := ctx.Value(driver.HandleKey{}).(interface {
 		ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 	})
@@ -135,6 +135,9 @@ func (m *caller) done(ctx context.Context, c inbox.Claim, r row) error {
 	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', answer = NULL, until_at = now() WHERE message_key = ? AND consumer = ?", inbox.StoredKey(c.Key), c.Consumer)
 	res, err := tx.ExecContext(ctx, text, args...)
 	if err != nil {
+		if b.Class(err) == driver.Permanent { // the statement writes nothing of the message
+			return driver.ConfigErrorf("call", "table sekali_calls refuses a change: compare it with calls.Schema: %w", err)
+		}
 		return err
 	}
 	n, err := res.RowsAffected()

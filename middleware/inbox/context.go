@@ -28,7 +28,7 @@ func (r *run) Value(key any) any {
 		return r.claim
 	case ctxkey.Holds:
 		return r.holds
-	case runKey:
+	case runKey, ctxkey.Suspects:
 		return r
 	case unclaimedKey:
 		return nil // it was said of this run, not of those inside of it

@@ -35,7 +35,8 @@ type run struct {
 	used    atomic.Bool // the handler asked for the transaction
 
 	mu        sync.Mutex
-	committed []func() // to call after the commit
+	committed []func()        // to call after the commit
+	suspects  []ctxkey.Prober // see blameTables
 }
 
 func (r *run) afterCommit(fn func()) {
@@ -254,7 +255,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 	case e.Class == driver.Cancelled:
 		e.Class = driver.Plain
 	}
-	return Failed, e
+	return Failed, r.blameTables(e)
 }
 
 // failed rolls back after an error of the handler and finds its class. Only a broken
@@ -283,7 +284,7 @@ func (r *run) failed(session driver.Session, err error) (Outcome, error) {
 	case e.Class != driver.Transient && e.Class != driver.Down && e.Class != driver.Permanent && e.Class != driver.Config:
 		e.Class = driver.Plain
 	}
-	return Failed, e
+	return Failed, r.blameTables(e)
 }
 
 func (r *run) tooLong(err error) error {

@@ -56,8 +56,5 @@ var errAway = letter.FateError(letter.FateUnsent, "the database of the outbox ac
 
 // away reports whether the database refuses not only this message, but every write.
 func (o *Outbox) away(ctx context.Context) bool {
-	return o.db.Write(ctx, func(q *database.Tx) error {
-		q.Exec("UPDATE sekali_outbox_relay SET target = target WHERE id = 0")
-		return nil
-	}) != nil
+	return o.prober(laterTable.Name).Probe(ctx) != nil
 }

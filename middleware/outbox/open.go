@@ -22,6 +22,9 @@ type Config struct {
 	// AllowLossOnCrash accepts a database that can lose its last commits in a crash. Defaults to
 	// false.
 	AllowLossOnCrash bool
+	// AllowReadOnly skips the check that the tables can be written, for operators' tools. Defaults to false:
+	// Open refuses a table that does not accept its rows, and warns about missing privileges.
+	AllowReadOnly bool
 	// Hooks see each message when it is written and when it is sent. Defaults to none.
 	Hooks Hooks
 	// Logger defaults to slog.Default().
@@ -47,6 +50,8 @@ type Outbox struct {
 	sent   atomic.Int64
 	name   string      // of the database, see Tx.find
 	found  atomic.Bool // a transaction was in this database
+
+	refusing atomic.Bool // the last probe found a table unwritable
 }
 
 var _ middleware.Outbox = (*Outbox)(nil)
@@ -70,6 +75,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		return nil, driver.ConfigErrorf(op, "%s, so a crash can lose messages: change it, or set AllowLossOnCrash", found.Loss)
 	}
 	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1)}
+	if err := o.checkWritable(ctx, op); err != nil {
+		return nil, err
+	}
 	if _, err := o.Aside(ctx, 0, 1); err != nil { // the tables were made by another release, or not all of them
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}

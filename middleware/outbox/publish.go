@@ -116,7 +116,7 @@ func (t *Tx) Cancel(name string) (removed int64, err error) {
 	text, args := t.outbox.db.Compose("DELETE FROM "+t.outbox.db.Schema+"sekali_outbox_later WHERE name = ?", name)
 	res, err := t.exec.ExecContext(t.ctx, text, args...)
 	if err != nil {
-		return 0, err
+		return 0, t.writeFailed(laterTable.Name, err)
 	}
 	return res.RowsAffected()
 }
@@ -137,6 +137,9 @@ func (t *Tx) write(table, more string, values []any, topic string, msgs []*messa
 	if err != nil {
 		return err
 	}
+	if _, deferred := t.exec.(last); deferred { // its error comes with that of COMMIT
+		t.suspect(table)
+	}
 	known := t.outbox.found.Load()
 	for start := 0; start < len(all); start += chunk {
 		insert := insert{outbox: t.outbox, table: table, columns: more + columns, values: values, rows: all[start:min(start+chunk, len(all))]}
@@ -148,9 +151,9 @@ func (t *Tx) write(table, more string, values []any, topic string, msgs []*messa
 		one.SetContext(t.ctx)
 		switch err := p.Publish("outbox", one); {
 		case err != nil && !known:
-			return fmt.Errorf("%w (%s)", err, useSameDatabase)
+			return t.writeFailed(table, fmt.Errorf("%w (%s)", err, useSameDatabase))
 		case err != nil:
-			return err
+			return t.writeFailed(table, err)
 		}
 	}
 	if !known && len(all) > 0 {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -111,6 +112,9 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	columns, err := live(t, in).Check(ctx, tx, &t, c.Logger)
 	if err == nil && !c.AllowReadOnly {
 		err = mayUse(ctx, tx, t, c.Logger)
+	}
+	if err == nil && !c.AllowReadOnly {
+		err = in.CheckWritable(ctx, tx, writable.MySQL, c.Logger)
 	}
 	if err != nil {
 		return nil, err

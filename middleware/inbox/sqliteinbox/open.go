@@ -15,6 +15,7 @@ import (
 	"modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -122,6 +123,11 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 			err = fmt.Errorf("%w; a database in memory belongs to one connection: use a file, or call db.SetMaxOpenConns(1) before sqliteinbox.Migrate", err)
 		}
 		return nil, err
+	}
+	if !c.AllowReadOnly {
+		if err := t.CheckWritable(ctx, tx, writable.SQLite, c.Logger); err != nil {
+			return nil, err
+		}
 	}
 	return sqlstore.New(db, dialect(queueOf(s.file), s.file == ""), t, sql.LevelDefault), nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -56,7 +57,10 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	if t.Schema == "" { // a search_path that somebody left on a pooled connection cannot lead to another table
 		*t = t.In(schema, sqlstore.QuoteDouble)
 	}
-	return commit, nil
+	if o.AllowReadOnly {
+		return commit, nil
+	}
+	return commit, t.CheckWritable(ctx, tx, writable.Postgres, o.Logger)
 }
 
 // minVersion is the first one that says whether a collation is deterministic.

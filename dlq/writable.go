@@ -1,0 +1,42 @@
+package dlq
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+var writtenTables = []writable.Table{
+	{
+		Name: "sekali_dead_letters",
+		Inserted: "state, queue, virtual_host, source, consumer_name, message_key, no_key, guessed, body_print, reason, " +
+			"error_text, kind, shape, attempts, collected_at, changed_at, seen, redrives, run_id, sent_key, copy_of, " +
+			"merged_into, size, amqp, envelope, body",
+		Nullable:  "identity, fingerprint, first_failure, died_at, claimed_at, sent_at",
+		Defaulted: "id, failed_since, dead_since",
+		Updated:   true,
+	},
+	{Name: "sekali_dead_letter_events", Inserted: "letter_id, what, state, run_id, who, why, note, at", Defaulted: "id"},
+	{Name: "sekali_runs", Inserted: "id, state, details, begun_at, changed_at", Updated: true},
+	{Name: "sekali_run_leases", Inserted: "queue, run_id, owner, until", Updated: true},
+	{Name: "sekali_letter_actions", Inserted: "at, who, why, action, letters, detail", Defaulted: "id"},
+	{Name: "sekali_letter_originals", Inserted: "letter_id, message_key, queue, envelope, body", Defaulted: "id"},
+}
+
+// checkWritable refuses tables that do not accept our rows.
+func (l *Letters) checkWritable(ctx context.Context) error {
+	if l.config.AllowReadOnly {
+		return nil
+	}
+
+	report, err := l.db.Writable(ctx, writtenTables...)
+	if err != nil {
+		return fmt.Errorf("%s: %w", opOpen, err)
+	}
+	if err := report.Accept(ctx, l.config.Logger); err != nil {
+		return driver.ConfigErrorf(opOpen, "%w", err)
+	}
+	return nil
+}

@@ -1,0 +1,28 @@
+package database
+
+import (
+	"context"
+	"errors"
+
+	"github.com/sekali-mq/sekali/internal/writable"
+)
+
+// Writable reads from the catalog whether tables accept our rows.
+func (db *DB) Writable(ctx context.Context, tables ...writable.Table) (r writable.Report, err error) {
+	err = db.Read(ctx, func(q *Tx) { r, q.Err = writable.Dialect(db.name).Check(ctx, q.sql, "", tables...) })
+	return r, err
+}
+
+var errRehearsed = errors.New("the rehearsal is over")
+
+// Rehearse runs fn in a transaction and rolls it back. It returns the first error of its statements.
+func (db *DB) Rehearse(ctx context.Context, fn func(q *Tx)) error {
+	err := db.Write(ctx, func(q *Tx) error {
+		fn(q)
+		return errRehearsed
+	})
+	if errors.Is(err, errRehearsed) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,49 @@
+package inbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+var _ ctxkey.SuspectList = (*run)(nil)
+
+// Suspect implements ctxkey.SuspectList.
+func (r *run) Suspect(table ctxkey.Prober) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !slices.Contains(r.suspects, table) {
+		r.suspects = append(r.suspects, table)
+	}
+}
+
+// blameTables makes e a configuration error if the run wrote to a table of ours that refuses other rows, too. The
+// database's error does not tell: a violated constraint looks the same for a bad message and for a broken table.
+func (r *run) blameTables(e *Error) *Error {
+	if e.Class != driver.Plain && e.Class != driver.Permanent && e.Class != driver.Config {
+		return e
+	}
+
+	var table ctxkey.Prober
+	if errors.As(e.Err, &table) { // written without the handler's context
+		r.Suspect(table)
+	}
+	r.mu.Lock()
+	suspects := r.suspects
+	r.mu.Unlock()
+
+	for _, table := range suspects {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.caller), cleanUp)
+		err := table.Probe(ctx)
+		cancel()
+		if err != nil {
+			e.Class, e.Err = driver.Config, fmt.Errorf("%w: %w", err, e.Err)
+			break
+		}
+	}
+	return e
+}

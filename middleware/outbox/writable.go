@@ -1,0 +1,107 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/google/uuid"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+var (
+	outboxTable = writable.Table{Name: "sekali_outbox", Inserted: columns, Defaulted: "id, created_at"}
+	laterTable  = writable.Table{Name: "sekali_outbox_later", Inserted: "send_at, name, " + columns, Defaulted: "id, created_at"}
+	asideTable  = writable.Table{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason", Defaulted: "id"}
+	relayTable  = writable.Table{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until", Updated: true}
+)
+
+// checkWritable refuses tables that do not accept our rows.
+func (o *Outbox) checkWritable(ctx context.Context, op string) error {
+	if o.config.AllowReadOnly {
+		return nil
+	}
+
+	report, err := o.db.Writable(ctx, outboxTable, laterTable, asideTable, relayTable)
+	if err != nil {
+		return fmt.Errorf("%s: %w", op, err)
+	}
+	if err := report.Accept(ctx, o.config.Logger); err != nil {
+		return driver.ConfigErrorf(op, "%w", err)
+	}
+	return nil
+}
+
+// prober examines sekali_outbox or sekali_outbox_later after a failed write.
+type prober struct {
+	outbox *Outbox
+	table  string
+	// refusing is Outbox.refusing at the time of the write.
+	refusing bool
+}
+
+func (o *Outbox) prober(table string) prober { return prober{o, table, o.refusing.Load()} }
+
+// Probe implements ctxkey.Prober.
+func (p prober) Probe(ctx context.Context) error {
+	err := p.refusal(ctx)
+	p.outbox.refusing.Store(err != nil)
+	if err == nil && p.refusing { // the repair may have come between the write and the probe
+		return &writable.RefusedError{Certain: true, Err: fmt.Errorf("table %s accepts rows again", p.table)}
+	}
+	return err
+}
+
+// refusal asks the catalog first, which names the fix. A sample row finds what the catalog does not show:
+// constraints, triggers, row security and changed types.
+func (p prober) refusal(ctx context.Context) error {
+	table, values := outboxTable, "?, ?, ?, ?, ?"
+	if p.table == laterTable.Name {
+		table, values = laterTable, "now(), 'sekali probe', "+values
+	}
+
+	report, err := p.outbox.db.Writable(ctx, table)
+	if fault := errors.Join(report.Broken, report.Denied); fault != nil {
+		return &writable.RefusedError{Certain: true, Err: fault}
+	}
+
+	if err == nil {
+		id := uuid.NewString()
+		sample := newRow("sekali.probe", id, message.NewMessage(id, []byte("{}")), url.Values{"correlation_id": {id}})
+		err = p.outbox.db.Rehearse(ctx, func(q *database.Tx) {
+			q.Exec("INSERT INTO "+table.Name+" ("+table.Inserted+") VALUES ("+values+")", sample.values()...)
+		})
+	}
+	if err != nil {
+		return &writable.RefusedError{Err: fmt.Errorf(
+			"table %s refuses a sample row, too (%w): compare it with outbox.Schema", table.Name, err)}
+	}
+	return nil
+}
+
+// suspect makes the inbox probe a table if the handler's run fails, whatever the handler does with our error.
+func (t *Tx) suspect(table string) {
+	if list, ok := t.ctx.Value(ctxkey.Suspects{}).(ctxkey.SuspectList); ok {
+		list.Suspect(t.outbox.prober(table))
+	}
+}
+
+// writeFailed returns err with the table that refused the write.
+func (t *Tx) writeFailed(table string, err error) error {
+	t.suspect(table)
+	return &writeError{err, t.outbox.prober(table)}
+}
+
+// writeError leads the inbox to the table if the Tx has no handler's context, as that of Outbox.In.
+type writeError struct {
+	error
+	prober
+}
+
+func (e *writeError) Unwrap() error { return e.error }
