@@ -60,3 +60,26 @@ func TestOpenWarnsWithoutAutocommit(t *testing.T) {
 		}
 	}
 }
+
+// TestQueryLeavesTransactionOpen checks a pool without autocommit on which the service also reads.
+func TestQueryLeavesTransactionOpen(t *testing.T) {
+	t.Parallel()
+	_, other, dsn := stock(t, variant{}, mysqlinbox.Config{})
+	box, db := variant{own: true}.open(t, dsn, mysqlinbox.Config{})
+	db.SetMaxOpenConns(1)
+	const query = "SELECT sum(n) FROM stock"
+
+	count(t, db, query)
+	register(t, box)
+
+	count(t, db, query)
+	_, one := box.Do(t.Context(), claim("a"), func(ctx context.Context) error { return add(ctx, 1) })
+
+	count(t, db, query)
+	_, batch := box.DoBatch(t.Context(), "stock", []inbox.Claim{claim("b")},
+		func(ctx context.Context, _ []int) error { return add(ctx, 1) })
+
+	if n := count(t, other, query); n != 2 || one != nil || batch != nil {
+		t.Errorf("%d of 2 effects: %v, %v", n, one, batch)
+	}
+}

@@ -53,6 +53,17 @@ func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, fn
 	for ; err != nil && idle > 0 && a.d.Class(err) == driver.Down; idle-- { // connections that died in the pool
 		tx, err = db.BeginTx(ctx, &o)
 	}
+	if err != nil && a.d.LeftOpen != nil && a.d.LeftOpen(err) {
+		var conn *sql.Conn
+		if conn, err = db.Conn(ctx); err != nil {
+			return err
+		}
+		defer func() { _ = conn.Close() }()
+
+		if _, err = conn.ExecContext(ctx, "COMMIT"); err == nil { // as START TRANSACTION would
+			tx, err = conn.BeginTx(ctx, &o)
+		}
+	}
 	if err != nil {
 		return err
 	}

@@ -55,6 +55,9 @@ type Dialect struct {
 	Register func(b *Binder, t Table, c driver.Consumer, formerNames string) string
 	// Duplicate defaults to nil: Register does not fail.
 	Duplicate func(err error) bool
+	// LeftOpen reports whether BEGIN failed because the pool has no autocommit, and a query of the service has
+	// left a transaction open on the connection. Defaults to nil: never.
+	LeftOpen func(err error) bool
 	// Admin is for the registry and for operators.
 	Admin AdminDialect
 
