@@ -1,0 +1,109 @@
+//go:build long
+
+package rollingtest
+
+import (
+	"net/http"
+	"path"
+	"sync"
+)
+
+// steps of each order: in its handler, through the outbox, through a timer, and after a call.
+var steps = []string{"ordered", "shipped", "reminded", "charged"}
+
+const countLetters = "SELECT COUNT(DISTINCT message_key) FROM sekali_dead_letters"
+
+type effect struct{ order, step string }
+
+// signatures name the builds that handled a message, wrote it to the outbox, and relayed it.
+type signatures struct{ handler, writer, relay string }
+
+// provider charges an order once for each idempotency key.
+type provider struct {
+	mu   sync.Mutex
+	keys map[string]map[string]bool // by order
+}
+
+func (p *provider) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	order := path.Base(r.URL.Path)
+	if p.keys[order] == nil {
+		p.keys[order] = map[string]bool{}
+	}
+	p.keys[order][r.Header.Get("Idempotency-Key")] = true
+}
+
+func (w *world) readEffects() {
+	rows, err := w.db.Query("SELECT order_id, step, handled_by, written_by, relayed_by FROM effects")
+	w.must(err)
+	defer rows.Close()
+
+	w.effects = map[effect]signatures{}
+	for rows.Next() {
+		var e effect
+		var by signatures
+		w.must(rows.Scan(&e.order, &e.step, &by.handler, &by.writer, &by.relay))
+		if first, doubled := w.effects[e]; doubled {
+			w.t.Fatalf("doubled: %v, by %+v and %+v", e, first, by)
+		}
+		w.effects[e] = by
+	}
+	w.must(rows.Err())
+}
+
+func (w *world) happened(order, step string) bool {
+	_, ok := w.effects[effect{order, step}]
+	return ok
+}
+
+func (w *world) missing(orders []string) (all []effect) {
+	for _, order := range orders {
+		for _, step := range steps {
+			if !w.happened(order, step) {
+				all = append(all, effect{order, step})
+			}
+		}
+	}
+	return all
+}
+
+// audit checks the final state, when no instance runs.
+func (w *world) audit() {
+	w.readEffects()
+	if lost := w.missing(w.orders); len(lost) > 0 || len(w.effects) != len(w.orders)*len(steps) {
+		w.t.Errorf("%d effects of %d orders; lost: %v", len(w.effects), len(w.orders), lost)
+	}
+
+	w.provider.mu.Lock()
+	defer w.provider.mu.Unlock()
+	for _, order := range w.orders {
+		if keys := w.provider.keys[order]; len(keys) != 1 || keys[""] {
+			w.t.Errorf("%s was charged with the keys %v; want one key", order, keys)
+		}
+	}
+
+	for query, want := range map[string]int{
+		countLetters: w.letters,
+		"SELECT COUNT(*) FROM sekali_dead_letters WHERE state <> 'resolved'": 0,
+		"SELECT COUNT(*) FROM sekali_calls WHERE state <> 'done'":            0,
+		"SELECT COUNT(*) FROM sekali_outbox_aside":                           0,
+	} {
+		if got := w.count(query); got != want {
+			w.t.Errorf("%s: got %d, want %d", query, got, want)
+		}
+	}
+
+	handled, relayed := map[string]int{}, map[string]int{}
+	for _, by := range w.effects {
+		handled[by.handler]++
+		if by.writer != by.relay {
+			relayed[by.relay]++
+		}
+	}
+	if relayed["old"] == 0 || relayed["new"] == 0 {
+		w.t.Error("each build must relay rows of the other")
+	}
+	w.t.Logf("%d orders; effects by build: %v; rows relayed for the other build: %v", len(w.orders), handled, relayed)
+}

@@ -1,0 +1,151 @@
+//go:build long
+
+package rollingtest
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/inttest/release"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+)
+
+func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
+	testservices.RabbitMQ(t)
+	old := build{"old", release.Build(t, release.Format2, "service")}
+	head := build{"new", release.Build(t, release.Checkout, "service")}
+
+	for _, database := range []struct {
+		name, driver string
+		create       func(testing.TB) string
+	}{
+		{"pq", "postgres", testservices.NewPostgresDatabase},
+		{"pgx", "pgx", testservices.NewPostgresDatabase},
+		{"mariadb", "mysql", testservices.NewMariaDBDatabase},
+		{"sqlite", "sqlite", func(t testing.TB) string { return sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")) }},
+	} {
+		t.Run(database.name, func(t *testing.T) {
+			upgradeAndRollBack(newWorld(t, database.driver, database.create(t)), old, head)
+		})
+	}
+}
+
+func upgradeAndRollBack(w *world, old, head build) {
+	w.stage("old only")
+	firstOld := w.start(old, "-migrate")
+	w.loaded = true
+	w.awaitWork(old)
+	w.crash(w.start(old), "before the ack")
+	w.leaveUnfinished()
+
+	w.stage("new beside old, on the old tables")
+	w.crash(w.start(head), "before the commit")
+	unmigrated := w.start(head)
+	w.awaitWork(old, head)
+
+	w.stage("migration")
+	w.crash(w.start(head, "-migrate"), "after the call")
+	if n := w.count("SELECT COUNT(*) FROM sekali_schema"); n != 4 { // Migrate returns nil if usable tables are busy
+		w.t.Fatalf("%d components were migrated under load; want inbox, outbox, calls and dead letters", n)
+	}
+	w.awaitWork(old, head)
+
+	w.stage("new only")
+	w.stop(unmigrated)
+	w.crash(firstOld, "after the relay's publish")
+	w.fixes++
+	lastNew := w.start(head, "-migrate")
+	w.takeOver(head)
+	w.crash(w.start(head, "-migrate"), "before the ack")
+	w.leaveUnfinished()
+
+	w.stage("rollback: old beside new, on the new tables")
+	w.fixes++
+	w.crash(w.start(old), "after the call")
+	lastOld := w.start(old, "-migrate")
+	w.awaitWork(old, head)
+
+	w.stage("old only, on the new tables")
+	w.stop(lastNew)
+	w.takeOver(old)
+
+	w.stage("drain")
+	w.drain(lastOld)
+	w.run(head, "-migrate", "-redrive") // a second upgrade is possible, and finds every letter processed
+	w.audit()
+}
+
+// leaveUnfinished makes the running build store a queued retry, a dead letter, a timer and an open call. They stay
+// until an instance has the next fix.
+func (w *world) leaveUnfinished() {
+	fix := w.fixes + 1
+	retry, call, timer := w.order("retry", fix), w.order("call", fix), w.order("timer", fix)
+	w.letters++
+	w.order("dead", fix)
+
+	w.until("unfinished work of each kind", func() bool {
+		return w.reports.has("failed "+retry) && w.reports.has("failed "+call) &&
+			w.happened(timer, "ordered") && w.count(countLetters) == w.letters
+	})
+}
+
+// takeOver has b, the only build that runs, finish all that the other one left, and skip a copy of every order.
+func (w *world) takeOver(b build) {
+	orders := w.orders
+	w.run(b, "-redrive")
+	w.exec("UPDATE sekali_outbox_later SET send_at = created_at WHERE name LIKE 'timer%'") // a day passes
+	w.until("the effects of all earlier orders", func() bool { return len(w.missing(orders)) == 0 })
+
+	w.reports.forget()
+	for _, id := range orders {
+		w.publish(id)
+	}
+	for _, id := range orders {
+		w.until("a copy of "+id+" to be skipped", func() bool { return w.reports.has("skipped " + id) })
+	}
+}
+
+// awaitWork waits until each build has committed each step, and has written each kind of message. If there are two
+// builds, one must have relayed a row of the other.
+func (w *world) awaitWork(builds ...build) {
+	w.readEffects()
+	before := w.effects
+	await := func(what string, matches func(effect, signatures) bool) {
+		w.until(what, func() bool {
+			for e, by := range w.effects {
+				if _, earlier := before[e]; !earlier && matches(e, by) {
+					return true
+				}
+			}
+			return false
+		})
+	}
+
+	for _, b := range builds {
+		for _, step := range steps {
+			await(b.name+" to commit "+step, func(e effect, by signatures) bool { return e.step == step && by.handler == b.name })
+		}
+		for _, step := range steps[1:] {
+			await(b.name+" to write "+step, func(e effect, by signatures) bool { return e.step == step && by.writer == b.name })
+		}
+	}
+	if len(builds) > 1 {
+		await("a row that the other build relays", func(_ effect, by signatures) bool { return by.writer != by.relay })
+	}
+}
+
+// drain ends the load, and stops the last instance when no message is left that could double an effect.
+func (w *world) drain(last *instance) {
+	w.loaded = false
+	w.until("all effects", func() bool { return len(w.missing(w.orders)) == 0 })
+
+	for {
+		w.until("empty queues and an empty outbox", w.empty)
+		w.stop(last)
+		if w.empty() { // the broker did not count unacknowledged messages
+			return
+		}
+		last = w.start(last.build)
+	}
+}

@@ -1,0 +1,114 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
+)
+
+var errNotFixed = errors.New("this order needs a later fix")
+
+// blocked reports whether the order of msg has this kind, and waits for a fix. Each body is "kind-fix-number".
+func blocked(msg *message.Message, kind string) bool {
+	parts := strings.Split(string(msg.Payload), "-")
+	fix, _ := strconv.Atoi(parts[1])
+	return parts[0] == kind && fix > *fixes
+}
+
+func (s *shop) order(msg *message.Message) error {
+	id := string(msg.Payload)
+	if err := record(msg, "ordered"); err != nil {
+		return err
+	}
+
+	remindAt := time.Now().Add(100 * time.Millisecond)
+	if blocked(msg, "timer") {
+		remindAt = remindAt.Add(24 * time.Hour)
+	}
+	tx, err := s.outbox.Tx(msg.Context())
+	if err != nil {
+		return err
+	}
+	if err := tx.Publish("events", next(msg, "shipped")); err != nil {
+		return err
+	}
+	if err := tx.Publish("charges", next(msg, "charge")); err != nil {
+		return err
+	}
+	if err := tx.PublishAt(remindAt, id, "events", next(msg, "reminded")); err != nil {
+		return err
+	}
+
+	crashIfAsked("before the commit")
+	switch {
+	case blocked(msg, "dead"):
+		return inbox.Permanent(errNotFixed)
+	case blocked(msg, "retry"):
+		fmt.Println("failed", id)
+		return inbox.RetryAfter(errNotFixed, retryDelay)
+	}
+	return nil
+}
+
+func event(msg *message.Message) error { return record(msg, msg.Metadata.Get("step")) }
+
+func charge(msg *message.Message) ([]*message.Message, error) {
+	req, err := http.NewRequestWithContext(msg.Context(), http.MethodPost, *provider+"/"+string(msg.Payload), nil)
+	if err != nil {
+		return nil, err
+	}
+	res, err := (&http.Client{Transport: calls.Transport{}}).Do(req)
+	if err != nil {
+		return nil, err
+	}
+	res.Body.Close()
+
+	crashIfAsked("after the call")
+	if blocked(msg, "call") { // the provider has charged, and the call stays open
+		fmt.Println("failed", string(msg.Payload))
+		return nil, errNotFixed
+	}
+	return []*message.Message{next(msg, "charged")}, nil
+}
+
+// next returns the message for a later step of the same order.
+func next(cause *message.Message, step string) *message.Message {
+	msg := message.NewMessage(watermill.NewUUID(), cause.Payload)
+	msg.Metadata.Set("step", step)
+	msg.Metadata.Set("writer", *build)
+	return msg
+}
+
+// record writes an effect. Its table has no unique key, so only the inbox prevents a second row.
+func record(msg *message.Message, step string) error {
+	ctx := msg.Context()
+	args := []any{string(msg.Payload), step, *build, msg.Metadata.Get("writer"), msg.Metadata.Get("relay")}
+	insert := "INSERT INTO effects VALUES ($1, $2, $3, $4, $5)"
+	if *driver == "mysql" {
+		insert = "INSERT INTO effects VALUES (?, ?, ?, ?, ?)"
+	}
+
+	if *driver == "pgx" {
+		tx, err := pgxinbox.Tx(ctx)
+		if err == nil {
+			_, err = tx.Exec(ctx, insert, args...)
+		}
+		return err
+	}
+
+	tx, err := inbox.Tx(ctx)
+	if err == nil {
+		_, err = tx.ExecContext(ctx, insert, args...)
+	}
+	return err
+}

@@ -1,0 +1,139 @@
+//go:build long
+
+package rollingtest
+
+import (
+	"database/sql"
+	"fmt"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
+)
+
+const (
+	waitLimit     = 2 * time.Minute
+	tick          = 50 * time.Millisecond
+	ordersPerTick = 3
+	// maxBacklog is the number of missing effects at which the producer waits, so the load fits the machine.
+	maxBacklog = 120
+)
+
+// world is one deployment, with its producer and its payment provider.
+type world struct {
+	t        *testing.T
+	began    time.Time
+	db       *sql.DB
+	channel  *amqp.Channel
+	provider provider
+
+	flags     []string // of all instances
+	fixes     int      // that the next instance has
+	instances []*instance
+	reports   output
+
+	loaded  bool // the producer sends orders
+	orders  []string
+	letters int // orders that are meant to become dead letters
+	effects map[effect]signatures
+}
+
+func newWorld(t *testing.T, driver, dsn string) *world {
+	w := &world{t: t, began: time.Now(), db: testinbox.Open(t, driver, dsn)}
+	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
+
+	broker := testservices.NewVirtualHost(t)
+	conn, err := amqp.Dial(broker)
+	w.must(err)
+	t.Cleanup(func() { conn.Close() })
+	w.channel, err = conn.Channel()
+	w.must(err)
+
+	w.provider.keys = map[string]map[string]bool{}
+	server := httptest.NewServer(&w.provider)
+	t.Cleanup(server.Close)
+
+	w.flags = []string{"-driver", driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
+	return w
+}
+
+func (w *world) stage(name string) {
+	w.t.Helper()
+	w.t.Logf("%4.1f s, %d orders: %s", time.Since(w.began).Seconds(), len(w.orders), name)
+}
+
+// until keeps up the load until done reports true. It fails at the first doubled effect or unexpected exit.
+func (w *world) until(what string, done func() bool) {
+	w.t.Helper()
+	ticks, deadline := time.Tick(tick), time.Now().Add(waitLimit)
+
+	for !done() {
+		missing := w.missing(w.orders)
+		if time.Now().After(deadline) {
+			w.t.Fatalf("waited %s for %s; missing effects: %v", waitLimit, what, missing)
+		}
+		if w.loaded && len(missing) < maxBacklog {
+			for range ordersPerTick {
+				w.order("plain", 0)
+			}
+			w.publish(w.orders[len(w.orders)-1]) // this copy races with its original
+		}
+
+		<-ticks
+		w.checkInstances()
+		w.readEffects()
+	}
+}
+
+// order sends a new order, and returns its ID. The kind says how it fails in an instance that lacks the fix.
+func (w *world) order(kind string, fix int) string {
+	id := fmt.Sprintf("%s-%d-%d", kind, fix, len(w.orders))
+	w.orders = append(w.orders, id)
+	w.publish(id)
+	return id
+}
+
+func (w *world) publish(id string) {
+	msg := amqp.Publishing{Headers: amqp.Table{"event_id": id}, Body: []byte(id), DeliveryMode: amqp.Persistent}
+	w.must(w.channel.PublishWithContext(w.t.Context(), "", "orders", false, false, msg))
+}
+
+func (w *world) empty() bool {
+	n := w.count("SELECT COUNT(*) FROM sekali_outbox_later") + w.count("SELECT COUNT(*) FROM sekali_outbox")
+	for _, queue := range []string{"orders", "charges", "events"} {
+		for _, suffix := range []string{".retry.1s", "", ".dlq"} {
+			q, err := w.channel.QueueDeclarePassive(queue+suffix, true, false, false, false, nil)
+			w.must(err)
+			n += q.Messages
+		}
+	}
+	return n == 0
+}
+
+// exec repeats the statement if it fails, because it competes with the instances for locks.
+func (w *world) exec(statement string) {
+	w.until(statement, func() bool {
+		_, err := w.db.Exec(statement)
+		if err != nil {
+			w.t.Log(err)
+		}
+		return err == nil
+	})
+}
+
+func (w *world) count(query string) (n int) {
+	w.t.Helper()
+	w.must(w.db.QueryRow(query).Scan(&n))
+	return n
+}
+
+func (w *world) must(err error) {
+	w.t.Helper()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
