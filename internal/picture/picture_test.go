@@ -77,6 +77,7 @@ var imports = map[string][]string{
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
 	"internal/settle":       {"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/picture":      {},
+	"internal/pinned":       {},
 	"internal/pooler":       {},
 	"internal/dashboard":    {},
 	"internal/testservices": {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5"},

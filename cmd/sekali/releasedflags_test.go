@@ -1,0 +1,80 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/sekali-mq/sekali/internal/pinned"
+)
+
+func TestReleasedCommandsAndFlags(t *testing.T) {
+	t.Parallel()
+
+	root := newApp(nil, io.Discard, io.Discard, nil).root()
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	root.InitDefaultVersionFlag()
+
+	facts := pinned.Facts{}
+	observeFlags(facts, "sekali", root)
+	facts.Check(t, "testdata/released/flags.txt")
+}
+
+// observeFlags records what a command and its subcommands accept, wherever it is declared. Aliases and hidden flags
+// count, because scripts keep working with them.
+func observeFlags(facts pinned.Facts, path string, c *cobra.Command) {
+	c.InitDefaultHelpFlag() // also merges the inherited flags
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		facts.Addf(path, "--%s:%s=%s", f.Name, f.Value.Type(), f.DefValue)
+		if f.Shorthand != "" {
+			facts.Addf(path, "-%s:--%s", f.Shorthand, f.Name)
+		}
+	})
+
+	for _, sub := range c.Commands() {
+		for _, name := range append([]string{sub.Name()}, sub.Aliases...) {
+			observeFlags(facts, path+" "+name, sub)
+		}
+	}
+}
+
+func TestReleasedEnvironmentVariables(t *testing.T) {
+	t.Parallel()
+
+	d := newDesk(t, places[0])
+	with := func(env ...string) caller { return caller{t: t, env: env} }
+	stock := "SEKALI_INBOX=stock=" + d.dsn
+
+	with(stock).call("inbox", "stats", "--json").wants(0, `"inbox":"stock"`)
+	with("SEKALI_INBOX="+d.dsn).call("inbox", "stats", "--json").wants(0, `"inbox":"inbox"`)
+	with("SEKALI_INBOX_MAIL="+d.dsn).call("inbox", "stats", "--json").wants(0, `"inbox":"mail"`)
+	with("SEKALI_DB="+d.dsn).call("dlq", "count", "--json").wants(0, `"count":0`)
+	with(stock, "SEKALI_AMQP_URL="+d.url).call("dlq", "collect", d.queue+".dlq", "--until-empty").wants(0)
+	with(stock, "SEKALI_WHO=grace").call("pause", d.queue, "--why", "x", "--json").wants(0, `"paused_by":"grace"`)
+
+	custom := with("SEKALI_INBOX="+filepath.Join(t.TempDir(), "new.db"), "SEKALI_TABLE=from_variable")
+	custom.call("inbox", "migrate").wants(0)
+	custom.call("inbox", "stats").wants(0)
+	custom.call("inbox", "stats", "--table", "from_variable").wants(0)
+	custom.call("inbox", "stats", "--table", "from_flag").wants(1)
+
+	var asked atomic.Bool
+	management := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		asked.Store(true)
+		http.NotFound(w, r)
+	}))
+	defer management.Close()
+
+	d.env = append(d.env, "SEKALI_MANAGEMENT_URL=http://operator:s3cret@"+management.Listener.Addr().String())
+	r := d.call("inbox", "check")
+	if !asked.Load() {
+		t.Errorf("inbox check ignores SEKALI_MANAGEMENT_URL:\n%s", r.both)
+	}
+}
