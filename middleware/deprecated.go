@@ -44,5 +44,5 @@ func (i *Idempotent) Register(ctx context.Context, queue string) error {
 	if on, ok := letter.FromContext(ctx); ok {
 		registered = letter.QueueName(on.VirtualHost, queue)
 	}
-	return i.config.register(ctx, i.inbox, cmp.Or(i.config.Consumer, queue), registered, "")
+	return i.config.register(ctx, i.settler, i.inbox, cmp.Or(i.config.Consumer, queue), registered, "")
 }

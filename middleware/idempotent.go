@@ -79,8 +79,8 @@ func (c Config) consumer(ctx context.Context) (string, error) {
 
 // register registers the consumer of a handler. handler is empty if the first message
 // has not come yet.
-func (c Config) register(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
-	if err := b.Register(ctx, inbox.Consumer{Name: consumer, Queue: queue, KeyRule: c.Key.String(), Mode: c.Mode}); err != nil {
+func (c Config) register(ctx context.Context, s *settle.Settler, b *inbox.Inbox, consumer, queue, handler string) error {
+	if err := s.Register(ctx, inbox.Consumer{Name: consumer, Queue: queue, Mode: c.Mode}); err != nil {
 		return err
 	}
 	return c.checkOwner(b, consumer, handler)
@@ -136,7 +136,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		if on, ok := letter.FromContext(ctx); ok {
 			queue = letter.QueueName(on.VirtualHost, queue)
 		}
-		return i.config.register(ctx, b, consumer, queue, handler)
+		return i.config.register(ctx, i.settler, b, consumer, queue, handler)
 	}}
 	return func(msg *message.Message) ([]*message.Message, error) {
 		consumer, err := i.config.consumer(msg.Context())

@@ -185,5 +185,5 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if broker, ok := s.letters.(interface{ VirtualHost() string }); ok {
 		queue = letter.QueueName(broker.VirtualHost(), queue)
 	}
-	return s.config.register(ctx, b, consumer, queue, handler)
+	return s.config.register(ctx, s.settler, b, consumer, queue, handler)
 }

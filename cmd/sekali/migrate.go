@@ -19,8 +19,9 @@ services start. You can run it again at any time, also from several places at on
 The user of the DSN must be allowed to create tables. An SQLite file is created,
 too.
 
-It never changes or drops an existing table. With --print, it only prints the
-statements for your own migration tool.`,
+It also upgrades existing tables, see "sekali migrate", and never touches your own.
+With --print, it only prints
+the statements that create new tables, for your own migration tool.`,
 		Example: `  sekali inbox migrate --inbox stock=postgres://db/shop
   sekali inbox migrate --print --inbox stock=postgres://db/shop > migrations/0007_inbox.sql`,
 	}, a.sources, func(o openInbox) (string, error) { return o.source.Schema(), nil }, func(ctx context.Context, o openInbox) error {
@@ -39,8 +40,9 @@ func (a *app) dlqMigrate() *cobra.Command {
 are in the database of --db, or in that of the only inbox. The user of the DSN must
 be allowed to create tables.
 
-It never changes or drops an existing table. With --print, it only prints the
-statements for your own migration tool.`,
+It also upgrades existing tables, see "sekali migrate", and never touches your own.
+With --print, it only prints
+the statements that create new tables, for your own migration tool.`,
 		Example: "  sekali dlq migrate --db postgres://db/shop",
 	}, func() ([]openInbox, error) {
 		var inboxes []openInbox
@@ -64,8 +66,9 @@ func (a *app) outboxMigrate() *cobra.Command {
 		Long: `Creates the tables of the outbox beside those of the inbox. Run it before the
 services start. The user of the DSN must be allowed to create tables.
 
-It never changes or drops an existing table. With --print, it only prints the
-statements for your own migration tool.`,
+It also upgrades existing tables, see "sekali migrate", and never touches your own.
+With --print, it only prints
+the statements that create new tables, for your own migration tool.`,
 		Example: "  sekali outbox migrate\n  sekali outbox migrate --print > migrations/0008_outbox.sql",
 	}, func() ([]openInbox, error) {
 		o, err := a.outboxSource()
@@ -81,8 +84,9 @@ func (a *app) callsMigrate() *cobra.Command {
 		Long: `Creates the table for calls beside those of the inbox. Run it before the services
 start. The user of the DSN must be allowed to create tables.
 
-It never changes or drops an existing table. With --print, it only prints the
-statements for your own migration tool.`,
+It also upgrades existing tables, see "sekali migrate", and never touches your own.
+With --print, it only prints
+the statements that create new tables, for your own migration tool.`,
 		Example: "  sekali calls migrate\n  sekali calls migrate --print > migrations/0009_calls.sql",
 	}, func() ([]openInbox, error) {
 		o, err := a.outboxSource()

@@ -56,6 +56,8 @@ type Settler struct {
 	stopped func(consumer string, why error)
 	once    func(ctx context.Context, claim *inbox.Claim, m Message, handle func(ctx context.Context) error) (inbox.Outcome, error) // Once, but for tests
 
+	onFirstDefault sync.Map // names of consumers, see Register
+
 	mu    sync.Mutex
 	gates map[string]*gate
 }
@@ -215,7 +217,7 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	case noKey && s.config.ProcessUnclaimed, s.config.Inbox.Observes(claim.Consumer):
 		return s.config.Inbox.DoUnclaimed(ctx, claim.Consumer, handle)
 	}
-	err = fmt.Errorf("key for consumer %q by rule %q: %w", claim.Consumer, s.config.Key, err)
+	err = fmt.Errorf("key for consumer %q by rule %q: %w", claim.Consumer, s.rule(claim.Consumer), err)
 	if noKey { // it will have none next time; the error of a func may go away
 		err = inbox.Permanent(err)
 	}
@@ -227,7 +229,7 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 func (s *Settler) key(ctx context.Context, consumer string, m Message) (string, error) {
 	v, ok := m.Header(letter.HeaderKey)
 	if !ok {
-		return s.config.Key.Of(m)
+		return s.rule(consumer).Of(m)
 	}
 	value, _ := letter.Text(v)
 	if key, ok := letter.KeyFor(value, consumer); ok {
@@ -241,7 +243,7 @@ func (s *Settler) key(ctx context.Context, consumer string, m Message) (string, 
 	if key, ok := letter.KeyFor(value, c.FormerNames...); ok {
 		return key, nil
 	}
-	return s.config.Key.Of(m)
+	return s.rule(consumer).Of(m)
 }
 
 // decide applies the policy to the result of a run, and counts it.

@@ -102,7 +102,7 @@ func (b *Inbox) registered(ctx context.Context, c Consumer) (Consumer, error) {
 	}
 	for _, row := range rows {
 		if row.Name == c.Name {
-			return row, nil
+			return b.adoptVirtualHost(ctx, row, c)
 		}
 		if row.Queue == c.Queue && slices.Contains(row.FormerNames, c.Name) {
 			return row, driver.ConfigErrorf(fmt.Sprintf("register consumer %q", c.Name), "the consumer of queue %q was renamed to %q with all its claims (did an old deployment come back?): deploy with the new name", c.Queue, row.Name)

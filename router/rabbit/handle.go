@@ -181,12 +181,12 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	case err != nil:
 		return nil, fmt.Errorf("rabbit.Handle: %w", err)
 	}
-	if err := b.Register(ctx, inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), KeyRule: c.Key.String(), Mode: c.Mode}); err != nil {
+	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger})
+	if err := l.settler.Register(ctx, inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}); err != nil {
 		return nil, err
 	}
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused
 	context.AfterFunc(ctx, func() { b.Ended(context.WithoutCancel(ctx), c.Consumer) })
-	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger})
 	return l, nil
 }
 

@@ -1,0 +1,190 @@
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/internal/migrate"
+)
+
+// components have tables, each with a schema version of its own.
+var components = []string{"inbox", "outbox", "calls", "dlq"}
+
+// migration is what "sekali migrate" was asked to do.
+type migration struct {
+	apply, print bool
+	from         int
+	offline      bool // from was given
+}
+
+// schemaReport is the result for one component in one database.
+type schemaReport struct {
+	Database  string   `json:"database"`
+	Component string   `json:"component"`
+	Version   int      `json:"version"`
+	Latest    int      `json:"latest"`
+	Due       []string `json:"due"`
+	SQL       string   `json:"sql,omitempty"`
+
+	left bool // something remains for the operator
+}
+
+func (a *app) migrateAll() *cobra.Command {
+	var m migration
+	c := &cobra.Command{
+		Use:   "migrate [COMPONENT...]",
+		Short: "Show, print or apply the schema migrations that are due",
+		Long: `Shows the schema version of each component (` + strings.Join(components, ", ") + `) that has tables in
+the databases of --inbox and --db, and exits with status 3 if a migration is due. Name a component to
+include it although it has no tables yet.
+
+--apply is safe beside running services, from several places at once, and after a crash. Only the
+upgrade from version 1 needs the services stopped, and cannot be rolled back. It never touches your own tables.`,
+		Example: `  sekali migrate
+  sekali migrate --apply
+  sekali migrate inbox outbox --print --from 2 > migrations/0012_sekali.sql`,
+	}
+	c.Flags().BoolVar(&m.apply, "apply", false, "run the migrations that are due")
+	c.Flags().BoolVar(&m.print, "print", false, "print their SQL, for your own migration tool")
+	c.Flags().IntVar(&m.from, "from", 0, "with --print: start at this `version`, without connecting; 0 has no tables")
+
+	c.RunE = func(c *cobra.Command, named []string) error {
+		m.offline = c.Flags().Changed("from")
+		if err := m.check(named); err != nil {
+			return err
+		}
+		return a.migrateDatabases(c.Context(), m, named)
+	}
+	return c
+}
+
+func (m migration) check(named []string) error {
+	for _, name := range named {
+		if !slices.Contains(components, name) {
+			return usagef("there is no component %q: use %s", name, strings.Join(components, ", "))
+		}
+	}
+
+	switch {
+	case m.apply && m.print:
+		return usagef("--apply and --print: give only one of them")
+	case m.offline && (!m.print || len(named) == 0):
+		return usagef("--from needs --print and a component, as in: sekali migrate inbox --print --from 2")
+	}
+	return nil
+}
+
+// migrationTargets returns the databases of the inboxes, and that of --db, which has no name.
+func (a *app) migrationTargets() (all []openInbox, err error) {
+	given, err := a.givenInboxes()
+	if err != nil {
+		return nil, err
+	}
+
+	dsn, _ := a.either("", a.flags.db, "SEKALI_DB")
+	if len(given) > 0 || dsn == "" {
+		if all, err = a.sources(); err != nil || dsn == "" {
+			return all, err
+		}
+	}
+
+	letters, err := a.lettersSource(nil)
+	return append(all, letters), err
+}
+
+func (a *app) migrateDatabases(ctx context.Context, m migration, named []string) error {
+	targets, err := a.migrationTargets()
+	if err != nil {
+		return err
+	}
+	if m.print && len(targets) > 1 && targets[1].name != "" {
+		return usagef("there are several inboxes, and a script is for one database: choose it with --in NAME")
+	}
+	ownLetters := len(targets) > 1 && targets[len(targets)-1].name == ""
+
+	found, left := false, false
+	for _, o := range targets {
+		if !m.offline {
+			if err := a.connect(ctx, &o, m.apply && len(named) > 0); err != nil {
+				return err
+			}
+		}
+
+		for _, component := range components {
+			elsewhere := ownLetters && (component == "dlq") != (o.name == "")
+			if elsewhere || len(named) > 0 && !slices.Contains(named, component) {
+				continue
+			}
+
+			r, err := a.migrateComponent(ctx, m, o, component, len(named) > 0)
+			if err != nil {
+				return err
+			}
+			if r != nil {
+				found, left = true, left || r.left
+				a.out.Object(r, func() { a.printSchemaReport(r, m.print) })
+			}
+		}
+	}
+
+	switch {
+	case !found:
+		return failf("there are no tables of Sekali: check the DSN, or create them: sekali migrate inbox --apply")
+	case left && m.print:
+		return leftf("SQL cannot express all steps: after the script, run: sekali migrate --apply")
+	case left:
+		return leftf("migrations are due: add --apply to run them, or --print for your migration tool")
+	}
+	return nil
+}
+
+// migrateComponent returns nil for a component that is not named and has no tables.
+func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, name string, named bool) (*schemaReport, error) {
+	table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
+	set, err := migrate.Find(name, dialects[o.source.Kind], table)
+	if err != nil {
+		return nil, usagef("%s", err)
+	}
+	if m.from < 0 || m.from > set.Version() {
+		return nil, usagef("--from %d: %s has the versions 0 to %d", m.from, name, set.Version())
+	}
+
+	state := migrate.State{Version: m.from, Due: set.Since(m.from)}
+	if !m.offline {
+		if state, err = set.Inspect(ctx, o.db); err != nil || state.Version == 0 && !named {
+			return nil, o.source.Explain(err)
+		}
+	}
+	if m.apply {
+		if err := set.Apply(ctx, o.db); err != nil {
+			return nil, o.source.Explain(err)
+		}
+		state = migrate.State{Version: max(state.Version, set.Version())}
+	}
+
+	r := &schemaReport{Database: o.source.String(), Component: name, Version: state.Version, Latest: set.Version()}
+	r.Due, r.left = make([]string, len(state.Due)), len(state.Due) > 0
+	for i, step := range state.Due {
+		r.Due[i] = step.Name
+	}
+	if m.print {
+		text, complete := set.Script(state.Due)
+		r.SQL, r.left = text, !complete
+	}
+	return r, nil
+}
+
+func (a *app) printSchemaReport(r *schemaReport, script bool) {
+	switch {
+	case script:
+		a.out.Linef("-- %s, version %d to %d, in %q\n%s", r.Component, r.Version, r.Latest, r.Database, r.SQL)
+	case len(r.Due) == 0:
+		a.out.Linef("%s in %s: version %d, up to date", r.Component, r.Database, r.Version)
+	default:
+		a.out.Linef("%s in %s: version %d of %d, due:", r.Component, r.Database, r.Version, r.Latest)
+		a.out.Linef("  %s", strings.Join(r.Due, "\n  "))
+	}
+}

@@ -1,0 +1,43 @@
+package settle
+
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// firstDefaultKey was inbox.DefaultKey in schema version 1.
+var firstDefaultKey, _ = inbox.ParseKey("header:event_id, message-id")
+
+// Register registers a consumer with the key rule of the configuration. A consumer on the default rule
+// keeps the default that it was registered with: under another one, copies would get new keys.
+func (s *Settler) Register(ctx context.Context, c inbox.Consumer) error {
+	box := s.config.Inbox
+
+	c.KeyRule = s.config.Key.String()
+	refused := box.Register(ctx, c)
+	if refused == nil || inbox.ClassOf(refused) != driver.Config || c.KeyRule != inbox.DefaultKey.String() {
+		return refused
+	}
+
+	row, _, err := box.Consumer(ctx, c.Name)
+	if err != nil || row.KeyRule != firstDefaultKey.String() {
+		return refused
+	}
+
+	c.KeyRule = row.KeyRule
+	if err := box.Register(ctx, c); err != nil {
+		return err
+	}
+	s.onFirstDefault.Store(c.Name, true)
+	return nil
+}
+
+// rule returns the key rule of a consumer that is registered.
+func (s *Settler) rule(consumer string) inbox.Key {
+	if _, ok := s.onFirstDefault.Load(consumer); ok {
+		return firstDefaultKey
+	}
+	return s.config.Key
+}

@@ -1,0 +1,52 @@
+package inbox
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+)
+
+// upgradeActions is how many of the newest actions adoptVirtualHost reads.
+const upgradeActions = 10_000
+
+// adoptVirtualHost completes a row of schema version 1, whose queue had no virtual host. It does so
+// only for the first registration after the migration: later, a bare name means the host "/", and
+// the same name in another host is another queue.
+func (b *Inbox) adoptVirtualHost(ctx context.Context, row, c Consumer) (Consumer, error) {
+	parts := strings.SplitN(c.Queue, "/", 3) // "", host, queue
+	if row.Service != c.Service || len(parts) != 3 || parts[0] != "" || parts[2] != row.Queue {
+		return row, nil
+	}
+
+	first, err := b.untouchedSinceUpgrade(ctx, c.Name)
+	if err != nil {
+		return row, err
+	}
+	if !first { // another instance may just have done it
+		row, _, err = b.store.Consumer(ctx, c.Name)
+		return row, err
+	}
+
+	note := Note{Who: "sekali", Why: "first registration after the migration from schema version 1"}
+	return b.store.Change(ctx, c.Name, func(locked Consumer, now time.Time) (Consumer, []Action, error) {
+		if locked.Queue != row.Queue {
+			return locked, nil, nil
+		}
+		return Change{Queue: &c.Queue}.edit(locked, now, note)
+	})
+}
+
+// untouchedSinceUpgrade reports whether the consumer was migrated, and has neither run nor moved since.
+func (b *Inbox) untouchedSinceUpgrade(ctx context.Context, consumer string) (bool, error) {
+	actions, err := b.store.Actions(ctx, upgradeActions)
+	last := slices.IndexFunc(actions, func(a Action) bool {
+		return a.Consumer == consumer && (a.Action == "upgrade" || a.Action == "queue")
+	})
+	if err != nil || last < 0 || actions[last].Action != "upgrade" {
+		return false, err
+	}
+
+	processes, err := b.store.Processes(ctx)
+	return !slices.ContainsFunc(processes, func(p Process) bool { return p.Consumer == consumer }), err
+}
