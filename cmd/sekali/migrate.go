@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/migrate"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -24,7 +25,14 @@ With --print, it only prints
 the statements that create new tables, for your own migration tool.`,
 		Example: `  sekali inbox migrate --inbox stock=postgres://db/shop
   sekali inbox migrate --print --inbox stock=postgres://db/shop > migrations/0007_inbox.sql`,
-	}, a.sources, func(o openInbox) (string, error) { return o.source.Schema(), nil }, func(ctx context.Context, o openInbox) error {
+	}, a.sources, func(o openInbox) (string, error) {
+		table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
+		set, err := migrate.Find("inbox", dialects[o.source.Kind], table)
+		if err != nil {
+			return "", usagef("%s", err)
+		}
+		return set.Text(), nil
+	}, func(ctx context.Context, o openInbox) error {
 		table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
 		return o.source.Migrate(ctx, o.db, table)
 	}, `start the services, or run "sekali inbox check"`)

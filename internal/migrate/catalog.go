@@ -78,10 +78,11 @@ func (s Set) objects(ctx context.Context, tx transaction, search bool) (map[obje
 	objects := make(map[object]bool)
 	for rows.Next() {
 		var o object
-		if err := rows.Scan(&o.table, &o.kind, &o.name); err != nil {
+		var table sql.NullString // MariaDB has a mode in which '' is NULL
+		if err := rows.Scan(&table, &o.kind, &o.name); err != nil {
 			return nil, err
 		}
-		o.table, o.name = cmp.Or(o.table, main), strings.ToLower(o.name)
+		o.table, o.name = cmp.Or(table.String, main), strings.ToLower(o.name)
 		objects[o], objects[object{table: o.table}] = true, true
 	}
 	return objects, rows.Err()

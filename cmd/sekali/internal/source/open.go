@@ -126,15 +126,3 @@ func (s Source) Migrate(ctx context.Context, db *sql.DB, table string) (err erro
 	}
 	return s.Explain(err)
 }
-
-// Schema returns the statements of Migrate, with the default name of the claims table.
-func (s Source) Schema() string {
-	switch s.Kind {
-	case Postgres:
-		return pginbox.Schema()
-	case MySQL:
-		return mysqlinbox.Schema()
-	default:
-		return sqliteinbox.Schema()
-	}
-}

@@ -13,7 +13,7 @@ import (
 func upgrade(d *migrate.Dialect, files fs.FS) []migrate.Step {
 	consumers := embedded(files, "0002_sekali_consumers.sql")
 
-	// The last step adds this column, so its absence also marks an upgrade that was interrupted.
+	// The last step adds purger_until, so its absence also marks an upgrade that was interrupted.
 	old := func(c migrate.Catalog) bool {
 		return c.Table(ConsumerTable) && !c.Column(ConsumerTable, "purger_until")
 	}
