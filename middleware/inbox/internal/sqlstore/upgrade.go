@@ -15,7 +15,7 @@ func upgrade(d *migrate.Dialect, files fs.FS) []migrate.Step {
 
 	// The last step adds purger_until, so its absence also marks an upgrade that was interrupted.
 	old := func(c migrate.Catalog) bool {
-		return c.Table(ConsumerTable) && !c.Column(ConsumerTable, "purger_until")
+		return c.Column(ConsumerTable, "former_names") && !c.Column(ConsumerTable, "purger_until")
 	}
 	while := func(table, name, text string) migrate.Step {
 		return migrate.Step{Name: name, SQL: text, Due: func(c migrate.Catalog) bool { return old(c) && c.Table(table) }}
