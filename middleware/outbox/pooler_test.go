@@ -54,11 +54,12 @@ func (r *rig) relayLarge(n int) {
 
 func TestBehindPgBouncerNoStatementOfAnotherClientRuns(t *testing.T) {
 	for name, c := range map[string]struct{ driver, parameter string }{
-		"pq":                  {"postgres", ""},
-		"pgx cache_describe":  {"pgx", "default_query_exec_mode=cache_describe"},
-		"pgx describe_exec":   {"pgx", "default_query_exec_mode=describe_exec"},
-		"pgx exec":            {"pgx", "default_query_exec_mode=exec"},
-		"pgx simple_protocol": {"pgx", "default_query_exec_mode=simple_protocol"},
+		"pq":                   {"postgres", ""},
+		"pq binary_parameters": {"postgres", "binary_parameters=yes"},
+		"pgx cache_describe":   {"pgx", "default_query_exec_mode=cache_describe"},
+		"pgx describe_exec":    {"pgx", "default_query_exec_mode=describe_exec"},
+		"pgx exec":             {"pgx", "default_query_exec_mode=exec"},
+		"pgx simple_protocol":  {"pgx", "default_query_exec_mode=simple_protocol"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
