@@ -46,7 +46,7 @@ func record(name string, current *build) error {
 		return err
 	}
 
-	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // the developer names it
 	if err != nil {
 		return fmt.Errorf("each release needs a new baseline file: %w", err)
 	}

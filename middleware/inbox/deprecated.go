@@ -8,15 +8,25 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Types that moved.
+// Class moved to package driver.
 //
-// Deprecated: Use the same names in package driver.
-type (
-	Class          = driver.Class
-	PurgeCandidate = driver.PurgeCandidate
-	PurgeResult    = driver.PurgeResult
-	PurgeWindow    = driver.PurgeWindow
-)
+// Deprecated: Use driver.Class.
+type Class = driver.Class
+
+// PurgeCandidate moved to package driver.
+//
+// Deprecated: Use driver.PurgeCandidate.
+type PurgeCandidate = driver.PurgeCandidate
+
+// PurgeResult moved to package driver.
+//
+// Deprecated: Use driver.PurgeResult.
+type PurgeResult = driver.PurgeResult
+
+// PurgeWindow moved to package driver.
+//
+// Deprecated: Use driver.PurgeWindow.
+type PurgeWindow = driver.PurgeWindow
 
 // Limits that moved.
 //

@@ -68,7 +68,7 @@ func TestDeprecatedHoldPausesTheConsumer(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []inbox.Consumer{changed, read, all[0]} {
-		if !c.Held() || c.HeldSince.IsZero() || c.HeldBy != "ana" || c.HeldWhy != "repair" {
+		if !c.Held() || c.HeldSince.IsZero() || c.HeldBy != "ana" || c.HeldWhy != "repair" { //nolint:staticcheck // under test
 			t.Errorf("consumer: %+v", c)
 		}
 	}

@@ -28,7 +28,7 @@ func TestDeprecatedRegisterAgreesWithTheFirstMessage(t *testing.T) {
 
 	idempotent, err := middleware.NewIdempotent(box, middleware.Config{})
 	r.must(err)
-	msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{Register: idempotent.Register}), queue)
+	msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{Register: idempotent.Register}), queue) //nolint:staticcheck // under test
 	if _, ok, err := box.Consumer(t.Context(), queue); !ok {
 		t.Fatalf("not registered at start: %v", err)
 	}
