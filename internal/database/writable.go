@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 
 	"github.com/sekali-mq/sekali/internal/writable"
@@ -9,7 +10,10 @@ import (
 
 // Writable reads from the catalog whether tables accept our rows.
 func (db *DB) Writable(ctx context.Context, tables ...writable.Table) (r writable.Report, err error) {
-	err = db.Read(ctx, func(q *Tx) { r, q.Err = writable.Dialect(db.name).Check(ctx, q.sql, "", tables...) })
+	err = db.Read(ctx, func(q *Tx) {
+		tx, _ := q.sql.(*sql.Tx) // Read always begins one
+		r, q.Err = writable.Dialect(db.name).Check(ctx, tx, "", tables...)
+	})
 	return r, err
 }
 
