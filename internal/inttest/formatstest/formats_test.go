@@ -59,6 +59,7 @@ func (r recording) checkAll(t *testing.T, d shop.Database, virtualHost string) {
 
 	s.Connect(virtualHost)
 	r.loadQueues(t, s)
+	s.Collect() // a collector can start before the service has registered
 	checkQueued(t, s)
 	checkDeaths(t, s)
 	checkRedrives(t, s)

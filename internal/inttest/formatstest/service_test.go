@@ -54,7 +54,7 @@ func checkQueued(t *testing.T, s *shop.Shop) {
 	want(t, "attempts", attempts, map[string][]int{
 		"retry": {2}, "sent": {1}, "as-new": {1}, "keyless-sent": {1}, "run-sent": {1}, "run-sending": {1},
 	})
-	want(t, "dead letters: three old ones, and sent", s.Depth(shop.Dead), 4)
+	want(t, "new dead letters", s.Depth(shop.Dead), 1)
 }
 
 // checkDeaths wants a message that dies again to find its old letter, and other content to be a conflict.

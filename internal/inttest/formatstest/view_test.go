@@ -16,6 +16,11 @@ func (r recording) checkView(t *testing.T, s *shop.Shop) {
 	t.Helper()
 	var then shop.View
 	shop.Must(t, json.Unmarshal(r.file(t, ".view.json"), &then))
+	if r.release == release1 {
+		for name := range maps.Clone(then) {
+			translate(then, name)
+		}
+	}
 	now := format2.Open(t, s).View()
 
 	for name, fields := range now {
@@ -28,9 +33,6 @@ func (r recording) checkView(t *testing.T, s *shop.Shop) {
 		if now[name] == nil {
 			t.Errorf("%s is lost: %v", name, then[name])
 			continue
-		}
-		if r.release == release1 {
-			translate(name, then[name])
 		}
 		for field, was := range then[name] {
 			if is, ok := now[name][field]; !ok || is != was {
@@ -47,7 +49,8 @@ var renamed = map[string]string{
 }
 
 // translate applies each difference that the migration from format 1 may make.
-func translate(name string, f shop.Fields) {
+func translate(v shop.View, name string) {
+	f := v[name]
 	for from, to := range renamed {
 		if value, ok := f[from]; ok {
 			f[to] = value
@@ -59,10 +62,14 @@ func translate(name string, f shop.Fields) {
 	case "letter": // recomputed; checkDeaths compares them with those of a new letter
 		delete(f, "Kind")
 		delete(f, "Shape")
+		if f["State"] == "resolved" && f["Redrives"] == "0" {
+			f["Run"] = "" // it names only a run that sent the letter; the history has the others
+		}
 	case "action":
 		if f["Action"] == "hold" {
 			f["Action"] = "pause"
 		}
+		v["letter-"+name] = f // Letters.Actions lists those of the inboxes, too
 	case "event":
 		if f["What"] == "sending" {
 			f["Text"] = "redrive " + f["N"] + ", " + f["Text"]

@@ -80,12 +80,13 @@ func (s *Shop) View() shop.View {
 	t, ctx, v := s.t, s.t.Context(), s.Shop.View()
 	t.Helper()
 
+	ofMigration := func(a inbox.Action) bool { return a.Action == "upgrade" }
 	actions, err := s.Inbox.Actions(ctx, 100)
 	shop.Must(t, err)
-	shop.Add(v, "action", slices.DeleteFunc(actions, func(a inbox.Action) bool { return a.Action == "upgrade" }))
+	shop.Add(v, "action", slices.DeleteFunc(actions, ofMigration))
 	actions, err = s.Letters.Actions(ctx, 100)
 	shop.Must(t, err)
-	shop.Add(v, "letter-action", actions)
+	shop.Add(v, "letter-action", slices.DeleteFunc(actions, ofMigration))
 
 	queue, original, err := s.Letters.Original(ctx, s.Named("came-back").IDs[0])
 	if !errors.Is(err, dlq.ErrNotEdited) {
