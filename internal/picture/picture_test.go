@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"middleware/inbox/driver", "internal/ctxkey"},
+	"middleware/inbox":           {"middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
@@ -36,7 +36,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
-		"middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff",
+		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
 	"router": {
@@ -76,6 +76,7 @@ var imports = map[string][]string{
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
 	"internal/settle":       {"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/shell":        {},
 	"internal/picture":      {},
 	"internal/pinned":       {},
 	"internal/pooler":       {},

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log"
 	"net/http"
+	"net/url"
 	"path/filepath"
 	"testing"
 	"time"
@@ -81,7 +82,7 @@ var courierHTTP = &http.Client{Transport: calls.Transport{}} // sends the key
 
 // book makes the call, and nothing else.
 func book(msg *message.Message) ([]*message.Message, error) {
-	req, err := http.NewRequestWithContext(msg.Context(), http.MethodPost, "https://courier.example/labels?order="+string(msg.Payload), http.NoBody)
+	req, err := http.NewRequestWithContext(msg.Context(), http.MethodPost, "https://courier.example/labels?order="+url.QueryEscape(string(msg.Payload)), http.NoBody)
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +147,7 @@ func ExampleLedger_Inbox() {
 func ExampleConfig() {
 	_ = calls.Config{
 		Find: func(ctx context.Context, key string) (*message.Message, error) {
-			req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://courier.example/labels?reference="+key, http.NoBody)
+			req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://courier.example/labels?reference="+url.QueryEscape(key), http.NoBody)
 			if err != nil {
 				return nil, err
 			}

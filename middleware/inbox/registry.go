@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -74,11 +75,11 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	case row.Service != c.Service:
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: set Service in the inbox.Config to the old name if it is the same service, or give this consumer another name", row.Service, c.Service)
 	case row.Queue != c.Queue:
-		return driver.ConfigErrorf(op, "the name belongs to queue %q, and this is queue %q: give this consumer another name; if the queue moved, run: sekali inbox accept-queue %s %s --why \"...\"", row.Queue, c.Queue, shell(c.Name), shell(c.Queue))
+		return driver.ConfigErrorf(op, "the name belongs to queue %q, and this is queue %q: give this consumer another name; if the queue moved, run: %s", row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
 	case c.KeyRule != "" && strings.HasPrefix(row.KeyRule, callMark) != (b.around != nil):
-		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: it did not make calls before, or does not make them now, and the two do not see what the other is doing; stop all old processes, then run: sekali inbox accept-key-rule %s %s --why \"...\"", row.KeyRule, c.KeyRule, shell(c.Name), shell(c.KeyRule))
+		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: it did not make calls before, or does not make them now, and the two do not see what the other is doing; stop all old processes, then run: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	case c.KeyRule != "" && row.KeyRule != c.KeyRule:
-		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: keys of one rule do not recognise messages of the other; rename the consumer, or accept the new rule when no copy of an old message can come any more: sekali inbox accept-key-rule %s %s --why \"...\"", row.KeyRule, c.KeyRule, shell(c.Name), shell(c.KeyRule))
+		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: keys of one rule do not recognise messages of the other; rename the consumer, or accept the new rule when no copy of an old message can come any more: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	}
 	b.registry.set(row)
 	b.state(ctx, c.Name, nil)
@@ -111,8 +112,10 @@ func (b *Inbox) registered(ctx context.Context, c Consumer) (Consumer, error) {
 	return b.store.Register(ctx, c)
 }
 
-// shell quotes a word of a command.
-func shell(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
+// suggest returns the command that accepts a change of a consumer.
+func suggest(verb, consumer, value string) string {
+	return shell.Command("sekali inbox "+verb, `--why "..."`, shell.Quote(consumer), shell.Quote(value))
+}
 
 func (g *registry) set(row Consumer) {
 	g.mu.Lock()

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"regexp"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/shell"
 )
 
 // unlimited is a delivery limit that no message reaches, for brokers that have no word for
@@ -166,7 +168,8 @@ func (q *queueInfo) policy(add map[string]any) string {
 	if err != nil {
 		return "set a policy" // cannot happen, because it came from JSON
 	}
-	return fmt.Sprintf("rabbitmqctl set_policy -p '%s' --priority 100 --apply-to queues '%s' '^%s$' '%s'", q.vhost, q.Name, regexp.QuoteMeta(q.Name), definition)
+	return shell.Command("rabbitmqctl set_policy -p "+shell.Quote(q.vhost)+" --priority 100 --apply-to queues", "",
+		shell.Quote(q.Name), shell.Quote("^"+regexp.QuoteMeta(q.Name)+"$"), shell.Quote(string(definition)))
 }
 
 // without says how to remove a setting.
