@@ -72,7 +72,12 @@ func (f Filter) check() error {
 
 // checkChoice refuses a Filter without any condition.
 func (f Filter) checkChoice() error {
-	if reflect.DeepEqual(f, Filter{UpTo: f.UpTo, Limit: f.Limit}) {
+	if f.MinAge < 0 || f.MaxAge < 0 {
+		return errors.New("MinAge and MaxAge must not be negative")
+	}
+
+	lists := Filter{IDs: f.IDs, States: f.States, Headers: f.Headers, Verdicts: f.Verdicts, UpTo: f.UpTo, Limit: f.Limit}
+	if len(f.IDs)+len(f.States)+len(f.Headers)+len(f.Verdicts) == 0 && reflect.DeepEqual(f, lists) {
 		return ErrNoFilter
 	}
 	return f.check()

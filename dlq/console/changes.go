@@ -30,7 +30,7 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 		return
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
-	if err := r.ParseForm(); err != nil {
+	if err := parseForm(r); err != nil {
 		h.fail(w, r, http.StatusBadRequest, err)
 		return
 	}
@@ -156,6 +156,9 @@ func (h *Handler) changeConsumer(r *http.Request, note dlq.Note) (string, error)
 		return "", errors.New("there is no such inbox")
 	}
 	pause := r.PostFormValue("do") == "pause"
+	if !pause && r.PostFormValue("do") != "resume" {
+		return "", errors.New("a consumer can be paused or resumed")
+	}
 	_, err := box.Change(r.Context(), r.PostFormValue("consumer"), inbox.Change{Paused: &pause}, note)
 	return "./", err
 }

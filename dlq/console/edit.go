@@ -120,6 +120,9 @@ func headerChanges(before map[string]string, text string) (set map[string]string
 		if !ok || strings.TrimSpace(name) == "" {
 			return nil, nil, fmt.Errorf("header %q: write it as name=value", line)
 		}
+		if other, ok := set[name]; ok && other != value {
+			return nil, nil, fmt.Errorf("header %q has two values: remove one line", name)
+		}
 		set[name] = value
 	}
 	for name, value := range before {
