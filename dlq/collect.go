@@ -2,6 +2,7 @@ package dlq
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -24,6 +25,11 @@ type CollectorConfig struct {
 	// Merged is called after a message became part of a waiting letter, because it is a copy of it.
 	// Defaults to nil.
 	Merged func()
+	// Confirm decides about messages without a sign of death: no header says that they failed elsewhere, their queue
+	// is not named like a dead letter queue, and Queue is not set. It is called once for each queue. If it returns
+	// false, they are nacked: stop the subscription then. In the queue of a registered consumer they always stay.
+	// Defaults to nil: they are collected, with one warning.
+	Confirm func(queue string) bool
 
 	// Source names the dead letter queue in the letters. Defaults to the message's queue or topic.
 	//
@@ -54,12 +60,15 @@ const (
 // With our subscriber, a letter keeps everything that was on the wire. With others, it
 // keeps the metadata, the payload and the UUID.
 func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
+	c.Confirm = l.confirmOnce(c.Confirm)
 	return func(msg *message.Message) error {
 		err := l.collect(msg, c)
 		if err == nil {
 			return nil
 		}
-		l.config.Logger.Error("dead letter could not be stored, it goes back to its queue", "uuid", msg.UUID, "err", err)
+		if !errors.Is(err, errAlive) { // Confirm knows
+			l.config.Logger.Error("dead letter could not be stored, it goes back to its queue", "uuid", msg.UUID, "err", err)
+		}
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()
 		_ = backoff.Sleep(ctx, returnPause)
@@ -69,16 +78,25 @@ func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
 
 // collect stores one message. A shutdown does not interrupt it.
 func (l *Letters) collect(msg *message.Message, c CollectorConfig) error {
+	d, unstorable := readDeath(msg, c.Queue, c.Source)
+	dead := d.evident(c.Queue)
+	if !dead && !c.Confirm(d.Source) {
+		return errAlive
+	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(msg.Context()), timeoutOr(c.Timeout, collectTimeout))
 	defer cancel()
-	d, err := readDeath(msg, c.Queue, c.Source)
-	if err != nil {
-		return l.putAside(ctx, msg, c, d.Source, err)
-	}
 	all, err := l.consumers(ctx)
+	if err == nil && !dead {
+		err = d.refuseWorkQueue(all)
+	}
 	if err != nil {
 		return err
 	}
+	if unstorable != nil {
+		return l.putAside(ctx, msg, c, d.Source, unstorable)
+	}
+
 	d.assign(all)
 	if err = l.store(ctx, d, c.Merged); err == nil {
 		return nil

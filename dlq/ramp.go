@@ -5,13 +5,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/letter"
 )
 
 const (
@@ -64,29 +62,49 @@ func (r *runner) collect(ctx context.Context) (stop func(), err error) {
 			sources = append(sources, source)
 		}, "SELECT DISTINCT source FROM sekali_dead_letters WHERE queue IN ?", r.run.Queues)
 	})
-	// Someone may have collected from a retry queue. The messages that are there now are tried again by themselves.
-	sources = slices.DeleteFunc(sources, func(source string) bool { return strings.Contains(source, retryQueue) })
-	handle := r.l.Collector(CollectorConfig{})
-	for _, source := range sources {
-		if err != nil {
-			break
+	// Someone may have collected from a retry queue, or by mistake from a work queue.
+	for _, source := range slices.DeleteFunc(sources, r.live) {
+		if err == nil {
+			err = r.collectFrom(ctx, source, &running)
 		}
-		var messages <-chan *message.Message
-		if messages, err = r.config.DeadLetters.Subscribe(ctx, source); err != nil {
-			err = fmt.Errorf("collect from %q: %w", source, err)
-			break
-		}
-		running.Go(func() {
-			for msg := range messages {
-				if handle(msg) == nil {
-					msg.Ack()
-				} else {
-					msg.Nack()
-				}
-			}
-		})
 	}
 	return stop, err
+}
+
+// collectFrom collects from one queue until ctx ends, or until a message shows that it may be a work queue.
+func (r *runner) collectFrom(ctx context.Context, source string, running *sync.WaitGroup) error {
+	ctx, leave := context.WithCancel(ctx)
+	messages, err := r.config.DeadLetters.Subscribe(ctx, source)
+	if err != nil {
+		leave()
+		return fmt.Errorf("collect from %q: %w", source, err)
+	}
+
+	takeAll := r.l.Collector(CollectorConfig{Confirm: func(string) bool { return true }})
+	takeDead := r.l.Collector(CollectorConfig{Confirm: func(string) bool {
+		r.l.config.Logger.Warn("the ramp leaves a queue whose messages show no sign of death: "+
+			"if it is a dead letter queue, run a collector on it", "queue", source)
+		leave()
+		return false
+	}})
+
+	running.Go(func() {
+		defer leave()
+		for msg := range messages {
+			handle := takeDead
+			// Other subscribers than ours do not say where a message is from, so its queue's name is checked here.
+			if msg.Metadata[letter.HeaderTrial] != "" || deadLetterName.MatchString(source) {
+				handle = takeAll
+			}
+			if handle(msg) == nil {
+				msg.Ack()
+			} else {
+				msg.Nack()
+			}
+		}
+	})
+
+	return nil
 }
 
 // prove waits until each letter of this step has a result. It returns ErrPaused if more than one in ten
