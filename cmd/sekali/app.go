@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -31,6 +32,8 @@ type app struct {
 	// onTerminal: results are printed on a terminal.
 	onTerminal func() bool
 	opened     []io.Closer
+	args       []string
+	deprecated deprecatedFlags
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {
@@ -78,6 +81,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 	for _, arg := range args {
 		a.secrets.Guess(arg)
 	}
+	a.args = args
 	root := a.root()
 	root.SetArgs(args)
 	command, err := root.ExecuteContextC(ctx)
@@ -104,7 +108,10 @@ func (a *app) run(ctx context.Context, args []string) int {
 }
 
 // begin is called when the arguments are right, before anything is done.
-func (a *app) begin(_ *cobra.Command, _ []string) error {
+func (a *app) begin(c *cobra.Command, operands []string) error {
+	if err := a.checkArguments(c, operands); err != nil {
+		return err
+	}
 	if a.flags.timeout <= 0 {
 		return usagef("--timeout is %s: must be positive", a.flags.timeout)
 	}
@@ -113,7 +120,9 @@ func (a *app) begin(_ *cobra.Command, _ []string) error {
 	return nil
 }
 
-var printed = regexp.MustCompile(`\bsekali (status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls)\b`)
+// printed matches a suggested command up to its last quoted word, so that nothing in quotes is taken for a command.
+var printed = regexp.MustCompile(`\bsekali (status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls)\b` +
+	`(?:(?: ` + shell.Any + `)* ` + shell.Quoted + `)?`)
 
 // commands adds --in to the commands in a text, if this one was called with it. So they work as they are printed.
 func (a *app) commands(text string) string {
@@ -121,7 +130,7 @@ func (a *app) commands(text string) string {
 		return text
 	}
 	return printed.ReplaceAllStringFunc(text, func(command string) string {
-		return "sekali --in " + a.flags.in + strings.TrimPrefix(command, "sekali")
+		return "sekali --in " + shell.Word(a.flags.in) + strings.TrimPrefix(command, "sekali")
 	})
 }
 

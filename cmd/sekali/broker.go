@@ -23,6 +23,7 @@ type broker struct {
 	host    string // virtual host
 	timeout time.Duration
 	conn    *rabbit.Connection
+	workers int // of a collector; 0 means the default
 }
 
 func (a *app) brokerURL() (url, from string) {
@@ -139,7 +140,7 @@ func check(all []target, ramp bool) (faults, warnings []string) {
 		case t.itself:
 			faults = append(faults, fmt.Sprintf("queue %q is itself a dead letter queue, and nothing says where its %s died: say where they belong with sekali dlq edit --to QUEUE", t.queue, plural(t.letters, "letter")))
 		case ramp && t.status != nil && t.status.State == dlq.PausedByOperator:
-			faults = append(faults, fmt.Sprintf("consumer %q is paused, so a ramp gets no results: first sekali resume %s --why ...", t.status.Consumer, t.status.Consumer))
+			faults = append(faults, fmt.Sprintf("consumer %q is paused, so a ramp gets no results: first %s", t.status.Consumer, suggestResume(t.status.Consumer)))
 		case ramp && t.known && t.consumers == 0 && (t.status == nil || t.status.State != dlq.StoppedItself):
 			faults = append(faults, fmt.Sprintf("queue %q has no consumer, so a ramp gets no results: start its service first", t.queue))
 		case t.status != nil && (t.status.State == dlq.PausedByOperator || t.status.State == dlq.StoppedItself):

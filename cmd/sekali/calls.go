@@ -314,7 +314,8 @@ func (a *app) readFile(name string) ([]byte, error) {
 
 // sendBack redrives the dead letter of a call.
 func (a *app) sendBack(ctx context.Context, call calls.Call, note inbox.Note) error {
-	later := fmt.Sprintf("its dead letter is not in the table: collect its dead letter queue (sekali dlq collect), then: sekali dlq redrive --key '%s' --why ...", report.Printable(call.Key))
+	later := "its dead letter is not in the table: collect its dead letter queue (sekali dlq collect), then: " +
+		suggestRedrive(call.Key)
 	l, err := a.letters(ctx)
 	if _, ok := errors.AsType[*exitError](err); ok {
 		return leftf("%s", later)

@@ -139,7 +139,7 @@ func (k *checker) queues(ctx context.Context, queues map[string]bool, management
 			return b.explain(err)
 		}
 		if depth.Dead > 0 {
-			k.found("remark", "queue", depth.DeadLetterQueue, fmt.Sprintf("%s not collected: sekali dlq collect %s", plural(depth.Dead, "dead letter"), depth.DeadLetterQueue))
+			k.found("remark", "queue", depth.DeadLetterQueue, fmt.Sprintf("%s not collected: %s", plural(depth.Dead, "dead letter"), suggestCollect("", depth.DeadLetterQueue)))
 		}
 		for _, f := range findings {
 			k.found(f.Severity.String(), "queue", f.Queue, f.Text)

@@ -95,7 +95,7 @@ the handler wrote, and sends nothing.`,
 			}
 			a.out.Object(newClaimOut(o.name, records[0]), func() {
 				a.out.Linef("Forgotten: %s of %s (it was %s).", report.Printable(claim.Key), consumer.Name, describe(records[0]))
-				a.out.Linef("Next: the next copy runs again. To send its dead letter: sekali dlq redrive --key '%s' --why ...", report.Printable(claim.Key))
+				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", suggestRedrive(claim.Key))
 			})
 			return nil
 		},
@@ -122,6 +122,7 @@ keeps split claims. Interrupt it at any time: the next call continues.`,
 		if o.Keep <= 0 {
 			return usagef("--keep is missing: say how old a claim must be, as in --keep 30d")
 		}
+		o.Batch, o.Pause = a.deprecated.batch, a.deprecated.pause
 		var err error
 		if o.Note, err = a.note(); err != nil {
 			return err

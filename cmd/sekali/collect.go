@@ -33,7 +33,11 @@ at once.
 
 Alarms on the depth of these queues see nothing any more: use "sekali dlq count
 --fail-over N" instead. If the database refuses a letter, it goes to
-<DLQ>.unstorable. Without such a queue, it stays. Work queues are refused.
+<DLQ>.unstorable. Without such a queue, it stays.
+
+Known work queues are refused. If neither a message nor the name of its queue shows
+that it is dead, it asks; in a script, it stops and leaves the message, unless you
+give --died-in or --yes.
 
 You can also collect from a retry queue, such as orders.stock.retry.10m. This ends the
 automatic retries of its messages: they wait as dead letters until you redrive them.
@@ -56,6 +60,7 @@ It never sends a letter back, and never runs a handler.`,
 		if err != nil {
 			return err
 		}
+		b.workers = a.deprecated.concurrency
 		slices.Sort(queues)
 		queues = slices.Compact(queues)
 		question, err := a.collectable(c.Context(), l, b, queues)
@@ -78,15 +83,28 @@ It never sends a letter back, and never runs a handler.`,
 		all := make([]*collector, len(queues))
 		errs := make([]error, len(queues))
 		show, end := a.stderr.Progress("letters collected")
+		ctx, stop := context.WithCancel(c.Context())
+		defer stop()
+		asked := &consent{app: a, hideProgress: end, stop: stop}
 		var total atomic.Int64
 		var running sync.WaitGroup
 		for i, queue := range queues {
 			all[i] = &collector{broker: b, queue: queue, untilEmpty: untilEmpty, aside: aside{Confirmed: pub}, stored: func() { show(total.Add(1), 0) }}
-			all[i].handle = l.Collector(dlq.CollectorConfig{Queue: diedIn, Unstorable: &all[i].aside, Merged: func() { all[i].merged.Add(1) }})
-			running.Go(func() { errs[i] = all[i].run(c.Context()) })
+			all[i].handle = l.Collector(dlq.CollectorConfig{
+				Queue: diedIn, Unstorable: &all[i].aside, Merged: func() { all[i].merged.Add(1) },
+				Confirm: func(queue string) bool { return asked.given(ctx, queue) },
+			})
+			running.Go(func() { errs[i] = all[i].run(ctx) })
 		}
 		running.Wait()
 		end()
+		if n := total.Load(); asked.refusal != nil && n > 0 {
+			return leftf("collected %s, then stopped at a message without a sign of death, which stays in its queue: "+
+				"if that is no work queue, give --yes", plural(n, "letter"))
+		}
+		if asked.refusal != nil {
+			return asked.refusal
+		}
 		if err := errors.Join(errs...); err != nil && c.Context().Err() == nil {
 			return err
 		}

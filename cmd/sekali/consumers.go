@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -242,7 +243,7 @@ message takes effect twice.`,
 		next: func(after inbox.Consumer) []string {
 			return []string{
 				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",
-				"Next: messages wait in queue " + after.Queue + ". To continue: sekali resume " + after.Name + " --why ...",
+				"Next: messages wait in queue " + report.Printable(after.Queue) + ". To continue: " + suggestResume(after.Name),
 			}
 		},
 	})
@@ -401,7 +402,7 @@ services are not affected.`,
 		next: func(after inbox.Consumer) []string {
 			return []string{
 				"The horizon of " + after.Name + " is " + report.Time(after.Horizon) + ".",
-				"Next: look at the letters from before it: sekali dlq list --consumer " + after.Name + " --verdict unknown",
+				"Next: look at the letters from before it: sekali dlq list --consumer " + shell.Word(after.Name) + " --verdict unknown",
 			}
 		},
 	})
@@ -456,7 +457,7 @@ leaves a claim behind.`,
 			a.out.Linef("Renamed %s to %s, with %s.", before.Name, report.Printable(args[1]), plural(moved, "claim"))
 			a.out.Linef("Next: deploy the version with this name. A process with the old one is refused.")
 			if before.Paused() {
-				a.out.Linef("The consumer is still paused. To continue: sekali resume %s --why ...", report.Printable(args[1]))
+				a.out.Linef("The consumer is still paused. To continue: %s", suggestResume(args[1]))
 			}
 		})
 		return nil

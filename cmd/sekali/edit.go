@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/shell"
 )
 
 func (a *app) dlqEdit() *cobra.Command {
@@ -50,15 +49,9 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 		if err := f.read(ids); err != nil {
 			return err
 		}
-		for _, text := range headers {
-			name, value, ok := strings.Cut(text, "=")
-			if !ok || name == "" {
-				return usagef("--set-header %q: write it as name=value", text)
-			}
-			if e.Headers == nil {
-				e.Headers = make(map[string]string)
-			}
-			e.Headers[name] = value
+		var err error
+		if e.Headers, err = headerPairs("--set-header", headers); err != nil {
+			return err
 		}
 		if body == "" && len(headers)+len(e.Remove) == 0 && e.Queue == "" {
 			return usagef("what should change? Give --body, --set-header, --remove-header or --to")
@@ -135,7 +128,7 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 		case n == 1 && len(f.IDs) == 1:
 			a.out.Linef("Next: sekali dlq show %d", f.IDs[0])
 		case e.Queue != "":
-			a.out.Linef("Next: sekali dlq redrive --queue %s --dry-run", report.Printable(e.Queue))
+			a.out.Linef("Next: sekali dlq redrive --queue %s --dry-run", shell.Word(e.Queue))
 		default:
 			a.out.Linef("Next: sekali dlq redrive --dry-run")
 		}

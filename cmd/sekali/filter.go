@@ -19,11 +19,13 @@ type filter struct {
 
 	reason                    string
 	states, verdicts, headers []string
+	given                     func(flag string) bool
 }
 
 // register adds the flags. If limit is negative, it leaves out those that the database cannot count.
 func (f *filter) register(c *cobra.Command, limit int) {
 	fs := c.Flags()
+	f.given = fs.Changed
 	fs.StringVar(&f.Queue, "queue", "", "letters that died in this `queue`")
 	fs.StringVar(&f.Consumer, "consumer", "", "letters of this `consumer`")
 	fs.StringVar(&f.Kind, "kind", "", "letters of this `kind`, see sekali dlq kinds")
@@ -52,6 +54,9 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 	if f.Limit < 0 || f.MinAge < 0 || f.MaxAge < 0 {
 		return usagef("--limit, --min-age and --max-age must not be negative")
 	}
+	if f.MaxAge == 0 && f.given("max-age") {
+		return usagef("--max-age is 0: give a longer time, or leave the flag out")
+	}
 	for _, text := range ids {
 		id, err := letterID(text)
 		if err != nil {
@@ -74,17 +79,8 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 	if f.Verdicts, err = allOf("--verdict", f.verdicts, dlq.Verdicts()); err != nil {
 		return err
 	}
-	for _, text := range f.headers {
-		name, value, ok := strings.Cut(text, "=")
-		if !ok || name == "" {
-			return usagef("--header %q: write it as name=value", text)
-		}
-		if f.Headers == nil {
-			f.Headers = make(map[string]string)
-		}
-		f.Headers[name] = value
-	}
-	return nil
+	f.Headers, err = headerPairs("--header", f.headers)
+	return err
 }
 
 // few is how many letters or messages a command changes without a question.

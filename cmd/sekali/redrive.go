@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ func (a *app) dlqRedrive() *cobra.Command {
 		switch {
 		case f.resume != "" && f.cancel != "":
 			return usagef("--resume and --cancel: choose one")
-		case (f.resume != "" || f.cancel != "") && (f.chooses() || f.dryRun):
+		case (f.resume != "" || f.cancel != "") && (f.chooses() || f.Limit > 0 || f.dryRun):
 			return usagef("a run keeps its letters: give --resume or --cancel without ids, filters or --dry-run")
 		case f.resume != "":
 			return a.resumeRun(c.Context(), f)
@@ -111,6 +112,7 @@ func (f *redriveFlags) readConfig(a *app) (err error) {
 	} else {
 		c.Note, err = a.note()
 	}
+	c.Cap, c.Batch = a.deprecated.cap, a.deprecated.batch
 	c.Filter = f.Filter
 	c.Filter.All = !f.chooses()
 	return err
@@ -310,7 +312,7 @@ func (b *broker) publisher() (middleware.Confirmed, error) {
 
 // letters returns a subscriber for dead letter queues.
 func (b *broker) letters() (*rabbit.Subscriber, error) {
-	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{Concurrency: 8})
+	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{Concurrency: cmp.Or(b.workers, 8)})
 	return sub, b.explain(err)
 }
 

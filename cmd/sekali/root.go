@@ -58,6 +58,7 @@ func (a *app) root() *cobra.Command {
 		return usagef("%s", line)
 	})
 	a.flags.register(root)
+	a.addDeprecated(root)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprintf(".FlagUsagesWrapped %d", report.Width)))
 	fit(root)
 	return root

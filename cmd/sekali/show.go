@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
@@ -151,16 +152,21 @@ func (a *app) show(l *dlq.Letter, j dlq.Judgement, events []dlq.Event) {
 			"Collected at", moment(l.CollectedAt), "Seen", number(l.Seen), "Redrives", strconv.Itoa(l.Redrives), "Last run", l.Run,
 			"Copy of", number(l.CopyOf), "Merged into", number(l.MergedInto))
 		a.out.Linef("\nHistory")
-		table := a.out.Table("AT", "WHAT", "STATE", "WHO")
-		for _, e := range events {
-			table.Row(nil, e.At, e.What, e.State, e.Who)
-			table.Notef("%s", strings.Join(slices.DeleteFunc([]string{e.Run, e.Why, report.Short(e.Text, 200)}, func(text string) bool { return text == "" }), ": "))
-		}
-		table.End("nothing")
+		a.history(events)
 		a.message(l.Message, fmt.Sprintf("sekali dlq show %d --body", l.ID))
 		a.out.Linef("")
 		a.out.Wrap("Next: ", report.Printable(out.Next))
 	})
+}
+
+// history prints the events of a letter.
+func (a *app) history(events []dlq.Event) {
+	table := a.out.Table("AT", "WHAT", "STATE", "WHO")
+	for _, e := range events {
+		table.Row(e, e.At, e.What, e.State, e.Who)
+		table.Notef("%s", strings.Join(slices.DeleteFunc([]string{e.Run, e.Why, report.Short(e.Text, 200)}, func(text string) bool { return text == "" }), ": "))
+	}
+	table.End("nothing")
 }
 
 // message prints properties, headers and the beginning of the body. all is the command for the rest.
@@ -187,14 +193,15 @@ const shown = 2000
 func (a *app) bodyPart(b []byte, all string) {
 	a.out.Linef("\nBody (%s)", plural(len(b), "byte"))
 	if len(b) <= shown {
-		a.out.Linef("%s", body(b))
+		a.out.Verbatim(body(b))
 		return
 	}
 	cut := b[:shown]
 	for utf8.Valid(b) && !utf8.Valid(cut) {
 		cut = cut[:len(cut)-1]
 	}
-	a.out.Linef("%s\n... (all of it: %s)", body(cut), all)
+	a.out.Verbatim(body(cut))
+	a.out.Linef("... (all of it: %s)", all)
 }
 
 // body prints a body alone. A producer's bytes must not reach a terminal.
@@ -275,7 +282,8 @@ func next(l *dlq.Letter, j dlq.Judgement) string {
 	case dlq.Conflict:
 		return fmt.Sprintf("this letter has the second content. The first one is not stored here: see what %s wrote for this key, and ask the producer which content is right. To process this one, too: sekali dlq redrive %d --as-new --why ...; to give it up: sekali dlq discard %d --why ...", cmp.Or(l.Consumer, "its consumer"), l.ID, l.ID)
 	case dlq.Split:
-		return fmt.Sprintf("find out what its handler wrote; then sekali inbox forget %s '%s' --why ... and redrive it, or sekali dlq discard %d --why ...", l.Consumer, l.Key, l.ID)
+		forget := shell.Command("sekali inbox forget", "--why ...", shell.Word(l.Consumer), shell.Quote(l.Key))
+		return fmt.Sprintf("find out what its handler wrote; then %s and redrive it, or sekali dlq discard %d --why ...", forget, l.ID)
 	case dlq.Unknown:
 	}
 	return fmt.Sprintf("find out whether its work was done; then sekali dlq redrive %d --accept-unknown --why ..., or sekali dlq discard %d --why ...", l.ID, l.ID)

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -73,7 +74,7 @@ no message.`,
 				troubles += trouble
 				next := "sekali calls list"
 				if len(l.inboxes) > 1 {
-					next += " --in " + o.name
+					next += " --in " + shell.Word(o.name)
 				}
 				if trouble, err = a.callsStatus(c.Context(), o, next); err != nil {
 					return err
@@ -115,7 +116,7 @@ func notes(table *report.Table, s dlq.Status) {
 		if retired(s) {
 			table.Notef("Its queue does not exist, so nothing waits.")
 		} else {
-			table.Notef("To continue: sekali resume %s --why ...", s.Consumer)
+			table.Notef("To continue: %s", suggestResume(s.Consumer))
 		}
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
@@ -127,7 +128,8 @@ func notes(table *report.Table, s dlq.Status) {
 	case dlq.Absent:
 		table.Notef("Nothing handles its messages%s: %s", since, s.Why)
 		if s.Consumer != "" && s.Broker != nil && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
-			table.Notef("If it is not needed any more: delete its queues, then sekali pause %s --why ...", s.Consumer)
+			table.Notef("If it is not needed any more: delete its queues, then %s",
+				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
 		}
 	}
 	if s.Letters > 0 {
@@ -140,12 +142,12 @@ func notes(table *report.Table, s dlq.Status) {
 	}
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
-		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", s.Top.Queue)
+		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", shell.Word(s.Top.Queue))
 	}
 	uncollected(table.Notef, s)
 	if s.Broker != nil && s.Broker.Retrying > 0 {
 		table.Notef("Failed, tried again later: %s. The log of the service says why. To see them here, and send them yourself, end their automatic retries:", plural(s.Broker.Retrying, "message"))
-		table.Notef("sekali dlq collect %s --until-empty", strings.Join(s.Broker.RetryQueues, " "))
+		table.Notef("%s", suggestCollect("--until-empty", s.Broker.RetryQueues...))
 	}
 }
 
@@ -153,7 +155,7 @@ func notes(table *report.Table, s dlq.Status) {
 func uncollected(notef func(format string, args ...any), s dlq.Status) {
 	if n := s.Uncollected(); n > 0 {
 		notef("Not collected yet: %s in %s", plural(n, "dead letter"), s.Broker.DeadLetterQueue)
-		notef("Next: sekali dlq collect %s --until-empty", s.Broker.DeadLetterQueue)
+		notef("Next: %s", suggestCollect("--until-empty", s.Broker.DeadLetterQueue))
 	}
 }
 

@@ -5,11 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"time"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/shell"
 )
 
 // Printer prints results: text for people, or one JSON object a line for scripts. It keeps the
@@ -71,8 +74,13 @@ func hidden(r rune) bool { return r > '~' && !unicode.IsPrint(r) }
 
 // Linef prints a line for people. Texts from outside must be made Printable first.
 func (p *Printer) Linef(format string, args ...any) {
+	p.Verbatim(p.edited(fmt.Sprintf(format, args...)))
+}
+
+// Verbatim prints a line for people that Edit must not change.
+func (p *Printer) Verbatim(text string) {
 	if !p.json {
-		_, err := fmt.Fprintln(p.w, p.edited(fmt.Sprintf(format, args...)))
+		_, err := fmt.Fprintln(p.w, text)
 		p.keep(err)
 	}
 }
@@ -213,22 +221,38 @@ func (t *Table) flush() {
 	t.lines = nil
 }
 
+// command matches a suggested command, up to its last flag or quoted word.
+var command = regexp.MustCompile(`^sekali(?: ` + shell.Any + `)* (?:` + shell.Quoted + `|--[a-z-]+|\.\.\.)`)
+
+// unbroken splits a text at the blanks where a line may end. A command stays on one line: a shell would run each part
+// of it, and the first one could lack a filter.
+func unbroken(text string) (parts []string) {
+	for {
+		whole := command.FindString(text)
+		word, rest, more := strings.Cut(text[len(whole):], " ")
+		parts, text = append(parts, whole+word), rest
+		if !more {
+			return parts
+		}
+	}
+}
+
 // Wrap prints a text in lines that are at most Width wide, as far as its words allow. The first one
 // begins with first, and the others with as many blanks.
 func (p *Printer) Wrap(first, text string) {
 	line, indent := first, strings.Repeat(" ", utf8.RuneCountInString(first))
 	width := utf8.RuneCountInString(first) // of the line
-	for i, word := range strings.Split(p.edited(text), " ") {
+	for i, word := range unbroken(p.edited(text)) {
 		n := utf8.RuneCountInString(word)
 		switch {
 		case i == 0:
 		case width+1+n > Width:
-			p.Linef("%s", line)
+			p.Verbatim(line)
 			line, width = indent, len(indent)
 		default:
 			line, width = line+" ", width+1
 		}
 		line, width = line+word, width+n
 	}
-	p.Linef("%s", line)
+	p.Verbatim(line)
 }

@@ -92,6 +92,8 @@ type Options struct {
 	// Strict refuses a server that can lose commits in a crash, and a user that may only read.
 	// Services need both, but the command must work without. Defaults to false.
 	Strict bool
+	// Deadline and LockWait of the services, for which a rename waits. Default to those of inbox.Config.
+	Deadline, LockWait time.Duration
 	// Logger for operators.
 	Logger *slog.Logger
 }
@@ -99,6 +101,7 @@ type Options struct {
 // Inbox opens the inbox in db.
 func (s Source) Inbox(ctx context.Context, db *sql.DB, o Options) (b *inbox.Inbox, err error) {
 	c := inbox.Config{Service: "sekali", Logger: o.Logger, AllowReadOnly: !o.Strict}
+	c.Deadline, c.LockWait = o.Deadline, o.LockWait
 	switch s.Kind {
 	case Postgres:
 		b, err = pginbox.Open(ctx, db, pginbox.Config{Config: c, Table: o.Table, AllowLossOnCrash: !o.Strict})
