@@ -61,8 +61,15 @@ func (r recording) checkAll(t *testing.T, d shop.Database, virtualHost string) {
 	r.loadQueues(t, s)
 	s.Collect() // a collector can start before the service has registered
 	checkQueued(t, s)
-	checkDeaths(t, s)
-	checkRedrives(t, s)
+
+	// Format 1 stored no virtual host. Merging a letter of another one would lose it, so outside "/" a copy with a key
+	// becomes a second letter, and its consumer skips it.
+	var unmerged []string
+	if r.release == release1 && virtualHost != "/" {
+		unmerged = []string{"twice", "ce-dead"}
+	}
+	checkDeaths(t, s, unmerged)
+	checkRedrives(t, s, unmerged)
 
 	if r.release == release2 {
 		checkOutboxAndCalls(t, s)

@@ -58,7 +58,7 @@ func checkQueued(t *testing.T, s *shop.Shop) {
 }
 
 // checkDeaths wants a message that dies again to find its old letter, and other content to be a conflict.
-func checkDeaths(t *testing.T, s *shop.Shop) {
+func checkDeaths(t *testing.T, s *shop.Shop, unmerged []string) {
 	changed := shop.Order("number")
 	changed.Body = []byte("other content")
 	s.Publish(shop.Orders, changed)
@@ -71,6 +71,9 @@ func checkDeaths(t *testing.T, s *shop.Shop) {
 		"twice": {1, 3, 0}, "ce-dead": {1, 2, 0}, "keyless": {3, 1, 0}, "uncollected": {1, 1, 0}, "number": {1, 1, 0},
 		"coming-back": {1, 2, 1}, "sent": {1, 2, 1},
 	} {
+		if slices.Contains(unmerged, name) {
+			wanted = count{2, 1, 0}
+		}
 		l := newest(t, s, name)
 		want(t, "state of "+name, l.State, dlq.Waiting)
 		want(t, "letters, deaths and redrives of "+name, count{len(s.Named(name).IDs), l.Seen, l.Redrives}, wanted)
@@ -92,7 +95,7 @@ func newest(t *testing.T, s *shop.Shop, name string) *dlq.Letter {
 }
 
 // checkRedrives wants each old letter to be sent once, as its producer wrote it, and to take effect once.
-func checkRedrives(t *testing.T, s *shop.Shop) {
+func checkRedrives(t *testing.T, s *shop.Shop, unmerged []string) {
 	run, err := s.Letters.Resume(t.Context(), s.Publisher.ToQueues(), newest(t, s, "run-sending").Run, dlq.ResumeConfig{Note: shop.Note})
 	shop.Must(t, err)
 	want(t, "state of the resumed run", run.State, dlq.Done)
@@ -103,7 +106,7 @@ func checkRedrives(t *testing.T, s *shop.Shop) {
 	all := dlq.RedriveConfig{Filter: dlq.Filter{Queue: shop.Orders}}
 	s.Redrive(all)
 	proven := []string{"typed", "twice", "ce-dead", "parked", "came-back", "coming-back", "sent", "uncollected", "fresh"}
-	wantSent(t, s, proven...)
+	wantSent(t, s, slices.Concat(proven, unmerged)...)
 
 	all.AcceptUnknown = true
 	s.Redrive(all)
