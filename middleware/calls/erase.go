@@ -2,6 +2,7 @@ package calls
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/database"
@@ -12,6 +13,10 @@ import (
 // The calls stay, so they are not made again. The key is in its stored form. n is for the list of changes beside the
 // inbox.
 func (l *Ledger) Erase(ctx context.Context, key string, n inbox.Note) (answers int64, err error) {
+	if key == "" {
+		return 0, errors.New("erase the answers of calls: the key is empty: pass the stored key of a message")
+	}
+
 	list, err := l.db.Beside(ctx, "sekali_actions")
 	if err != nil {
 		return 0, fmt.Errorf("erase the answers of calls: find the list of changes: %w", err)

@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 
@@ -14,6 +15,10 @@ import (
 // of it. They are not sent any more. Those that were sent already are not in the outbox. It reads the whole
 // outbox. n is for the list of changes beside the inbox, which keeps the key.
 func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
+	if key == "" {
+		return 0, errors.New("erase messages that are not sent: the key is empty: pass an event_id or correlation_id")
+	}
+
 	list, err := o.actions(ctx)
 	if err != nil {
 		return 0, err

@@ -103,8 +103,12 @@ func (t *Tx) PublishAt(at time.Time, name, topic string, msgs ...*message.Messag
 }
 
 // Cancel removes the messages of a name that are not sent yet. Wait for the result: if removed is 0,
-// they may have been sent a moment ago.
+// they may have been sent a moment ago. An empty name is refused, because all unnamed messages have it.
 func (t *Tx) Cancel(name string) (removed int64, err error) {
+	if name == "" {
+		return 0, errors.New("cancel scheduled messages: the name is empty: pass the same name to PublishAt and Cancel")
+	}
+
 	if t.pool != nil {
 		err = t.ownTransaction(func(inside *Tx) (err error) {
 			removed, err = inside.Cancel(name)

@@ -1,0 +1,17 @@
+package calls_test
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func TestAnEmptyKeyIsNotErased(t *testing.T) {
+	t.Parallel()
+	everywhere(t, courier.Config{}, func(r *rig) {
+		if n, err := r.ledger.Erase(r.Context(), "", inbox.Note{Who: "ada", Why: "request"}); err == nil {
+			r.Errorf("erased %d answers, want a refusal", n)
+		}
+	})
+}
