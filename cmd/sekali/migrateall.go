@@ -104,6 +104,10 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 		return usagef("there are several inboxes, and a script is for one database: choose it with --in NAME")
 	}
 	ownLetters := len(targets) > 1 && targets[len(targets)-1].name == ""
+	both := len(named) == 0 || len(named) > 1 && slices.Contains(named, "dlq")
+	if m.print && ownLetters && both && targets[0].source.String() != targets[1].source.String() {
+		return usagef("--db is another database, and a script is for one: name the components, and print dlq separately")
+	}
 
 	found, left := false, false
 	for _, o := range targets {
@@ -154,8 +158,11 @@ func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, na
 
 	state := migrate.State{Version: m.from, Due: set.Since(m.from)}
 	if !m.offline {
-		if state, err = set.Inspect(ctx, o.db); err != nil || state.Version == 0 && !named {
+		if state, err = set.Inspect(ctx, o.db); err != nil {
 			return nil, o.source.Explain(err)
+		}
+		if err := checkLocation(set, state, table); err != nil || state.Version == 0 && !named {
+			return nil, err
 		}
 	}
 	if m.apply {
@@ -175,6 +182,17 @@ func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, na
 		r.SQL, r.left = text, !complete
 	}
 	return r, nil
+}
+
+// checkLocation refuses to overlook tables in another schema or under another name, or to create empty twins of them.
+func checkLocation(set migrate.Set, state migrate.State, table string) error {
+	switch c := state.Catalog; {
+	case state.Shadowed > 0:
+		return failf("%s", set.ShadowError())
+	case set.Component == "inbox" && table == "" && c.Table("sekali_consumers") && !c.Table("processed_messages"):
+		return failf("there is an inbox, but no table processed_messages: give the service's Table with --table")
+	}
+	return nil
 }
 
 func (a *app) printSchemaReport(r *schemaReport, script bool) {

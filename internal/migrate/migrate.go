@@ -36,6 +36,9 @@ func (s Set) Apply(ctx context.Context, db *sql.DB) error {
 	if err != nil || len(state.Due) == 0 {
 		return err
 	}
+	if state.Shadowed == 1 { // in front of usable tables, a tenant may create its own
+		return s.ShadowError()
+	}
 
 	for _, wait := range lockWaits {
 		if err != nil {

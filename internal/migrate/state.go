@@ -17,6 +17,8 @@ type State struct {
 	Version int
 	// Due are the steps that Run would take.
 	Due []Step
+	// Shadowed is the version of tables further down PostgreSQL's search path, which new ones would hide.
+	Shadowed int
 }
 
 // VersionError means that this release cannot use the tables.
@@ -26,7 +28,20 @@ func (e *VersionError) Error() string { return e.text }
 
 // Inspect reads the state of the tables. It changes nothing, and blocks no writer.
 func (s Set) Inspect(ctx context.Context, db *sql.DB) (State, error) {
-	return s.inspect(ctx, db, false)
+	state, err := s.inspect(ctx, db, false)
+	if err != nil || state.Version > 0 || s.Dialect != Postgres {
+		return state, err
+	}
+
+	found, err := s.inspect(ctx, db, true)
+	state.Shadowed = found.Version
+	return state, err
+}
+
+// ShadowError is the refusal to hide tables, see State.Shadowed.
+func (s Set) ShadowError() error {
+	return &VersionError{fmt.Sprintf("the %s tables are not in the first schema of the search path, and new ones "+
+		"would hide their rows: connect with search_path set to only the schema to migrate", s.Component)}
 }
 
 func (s Set) inspect(ctx context.Context, db *sql.DB, search bool) (State, error) {

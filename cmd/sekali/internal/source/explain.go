@@ -57,6 +57,7 @@ func explain(name string, err error, known func(error) string) error {
 const (
 	login     = "login refused: check user and password, and whether the server accepts that user from this host"
 	migrate   = `is this the database that the services use? If it is, run "sekali inbox migrate" and, if you use them, "sekali dlq migrate" and "sekali outbox migrate"`
+	asOwner   = `connect as the owner of the tables, or give the owner the output of "sekali migrate --print"`
 	startsNow = "the server is starting or stopping: try again in a moment"
 	full      = "the server has no free connection: try again, or raise its limit"
 	noAnswer  = "no answer in time: check host, port and firewalls, or allow more time with --timeout"
@@ -89,6 +90,9 @@ func postgres(e *pgconn.PgError) string {
 	case "3D000":
 		return "there is no such database: check the name at the end of the URL"
 	case "42501":
+		if strings.HasPrefix(e.Message, "must be owner") { // no GRANT allows ALTER TABLE
+			return e.Message + ": " + asOwner
+		}
 		return e.Message + ": grant this user the privilege, as the owner: GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO the user"
 	case "42P01", "42703":
 		return e.Message + ": " + migrate
@@ -102,6 +106,8 @@ func postgres(e *pgconn.PgError) string {
 	return e.Message + " (SQLSTATE " + e.Code + ")"
 }
 
+var deniedDDL = regexp.MustCompile(`^(ALTER|CREATE|DROP|INDEX)\b`)
+
 func mySQL(e *mysql.MySQLError) string {
 	switch e.Number {
 	case 1045, 1698:
@@ -111,6 +117,9 @@ func mySQL(e *mysql.MySQLError) string {
 	case 1049:
 		return "there is no such database: check the name after the slash"
 	case 1142, 1143, 1227:
+		if deniedDDL.MatchString(e.Message) {
+			return e.Message + ": " + asOwner
+		}
 		return e.Message + ": grant this user the privilege, as an administrator: GRANT SELECT, INSERT, UPDATE, DELETE ON the database TO the user"
 	case 1146, 1054:
 		return e.Message + ": " + migrate
@@ -205,6 +214,9 @@ func network(err error) string {
 // migrateCall is how the libraries say that tables are missing.
 var migrateCall = regexp.MustCompile(`(?:call|create the table with) (\w+)\.Migrate(?:, or run the statements of \w+\.Schema(?:\([^)]*\))? with your migration tool| or \w+\.Schema)?`)
 
+// upgradeCall is how they say that tables are too old.
+var upgradeCall = regexp.MustCompile(`(use them, then) call \w+\.Migrate`)
+
 // Sentence returns the text of an error as an operator needs it: with commands instead of Go
 // functions.
 func Sentence(err error) string {
@@ -212,6 +224,7 @@ func Sentence(err error) string {
 	if e, ok := errors.AsType[*inboxdriver.Error](err); ok {
 		text = strings.Replace(text, e.Op+": ", "", 1) // the operator knows the command
 	}
+	text = upgradeCall.ReplaceAllString(text, `$1 make a backup and run "sekali migrate --apply"`)
 	return migrateCall.ReplaceAllStringFunc(text, func(call string) string {
 		command := "sekali inbox migrate"
 		for _, name := range []string{"dlq", "outbox"} {
