@@ -70,6 +70,7 @@ var imports = map[string][]string{
 	"dlq/console": {"dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/writable":     {},
+	"internal/content":      {},
 	"internal/ctxkey":       {},
 	"internal/migrate":      {},
 	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
