@@ -133,7 +133,7 @@ func (r rig) reader() (reader rig, name string) {
 		c, err := mysql.ParseDSN(testservices.MariaDB(r))
 		r.must(err)
 		c.User, c.Passwd, c.DBName = name, name, r.text("SELECT DATABASE()")
-		r.exec("CREATE USER "+name+" IDENTIFIED BY '"+name+"'", "GRANT SELECT ON "+c.DBName+".* TO "+name)
+		r.exec("CREATE USER "+name+" IDENTIFIED BY '"+name+"'", "GRANT SELECT ON "+c.DBName+".* TO "+name) //nolint:unqueryvet // no query
 		r.Cleanup(func() { r.exec("DROP USER " + name) })
 		reader.db = testinbox.Open(r, "mysql", c.FormatDSN())
 		return reader, name
