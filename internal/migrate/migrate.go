@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 )
@@ -38,6 +39,11 @@ func (s Set) Apply(ctx context.Context, db *sql.DB) error {
 	}
 	if state.Shadowed == 1 { // in front of usable tables, a tenant may create its own
 		return s.ShadowError()
+	}
+	if state.Shadowed > 1 {
+		log := slog.Default()
+		log.WarnContext(ctx, "new tables hide the rows of those further down the search path: "+
+			"unless that is intended, drop the new ones and correct search_path", "component", s.Component)
 	}
 
 	for _, wait := range lockWaits {

@@ -109,6 +109,9 @@ func (b *Inbox) registered(ctx context.Context, c Consumer) (Consumer, error) {
 			return row, driver.ConfigErrorf(fmt.Sprintf("register consumer %q", c.Name), "the consumer of queue %q was renamed to %q with all its claims (did an old deployment come back?): deploy with the new name", c.Queue, row.Name)
 		}
 	}
+	if err := b.checkLeftBehind(ctx, rows, c); err != nil {
+		return Consumer{}, err
+	}
 	return b.store.Register(ctx, c)
 }
 

@@ -2,9 +2,13 @@ package inbox
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // upgradeActions is how many of the newest actions adoptVirtualHost reads.
@@ -49,4 +53,26 @@ func (b *Inbox) untouchedSinceUpgrade(ctx context.Context, consumer string) (boo
 
 	processes, err := b.store.Processes(ctx)
 	return !slices.ContainsFunc(processes, func(p Process) bool { return p.Consumer == consumer }), err
+}
+
+// checkLeftBehind refuses a new consumer that takes the place of a migrated one. In schema version 1,
+// the queues of rabbit.TopicExchange did not end in "@exchange".
+func (b *Inbox) checkLeftBehind(ctx context.Context, rows []Consumer, c Consumer) error {
+	for _, row := range rows {
+		if row.Service != c.Service || !strings.HasPrefix(c.Name, row.Name+"@") {
+			continue
+		}
+
+		left, err := b.untouchedSinceUpgrade(ctx, row.Name)
+		if err != nil {
+			return err
+		}
+		if left {
+			return driver.ConfigErrorf(fmt.Sprintf("register consumer %q", c.Name),
+				"the messages and claims of %[1]q would be left behind: let Topics.Queue return %[1]q; "+
+					`or drain that queue, then run: sekali inbox rename %s %s --why "..."`,
+				row.Name, shell.Quote(row.Name), shell.Quote(c.Name))
+		}
+	}
+	return nil
 }

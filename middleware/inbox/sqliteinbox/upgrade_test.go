@@ -32,6 +32,8 @@ func TestOnlyTheFirstRegistrationAfterAnUpgradeAddsAVirtualHost(t *testing.T) {
 		name, queue string
 		accepted    bool
 	}{
+		{"old@events", "q@events", false},
+		{"new@events", "q@events", true},
 		{"old", "/north/other", false},
 		{"old", "/north/q", true},
 		{"old", "/north/q", true},
