@@ -99,7 +99,7 @@ func TestDelayWhileTheDatabaseIsAway(t *testing.T) {
 		}
 		return letter.FateOf(err)
 	}
-	_, err := r.db.Exec("ALTER TABLE sekali_outbox_later ADD CONSTRAINT refuse CHECK (id < 0)")
+	_, err := r.db.Exec("ALTER TABLE sekali_outbox_later ADD CONSTRAINT refuse CHECK (topic <> 'stock')")
 	must(t, err)
 	if fate := delay(); fate == letter.FateUnsent {
 		t.Error("a message that is refused must not wait")

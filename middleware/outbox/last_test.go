@@ -74,7 +74,8 @@ func TestRefusedWithTheCommit(t *testing.T) {
 				ddl  string
 				want driver.Class
 			}{
-				{"ALTER TABLE sekali_outbox ADD CONSTRAINT refuse CHECK (id < 0) NOT VALID", driver.Permanent},
+				{"ALTER TABLE sekali_outbox ADD CONSTRAINT refuse CHECK (topic <> 'events') NOT VALID", driver.Permanent},
+				{"ALTER TABLE sekali_outbox DROP CONSTRAINT refuse, ADD CONSTRAINT refuse CHECK (id < 0) NOT VALID", driver.Config},
 				{"ALTER TABLE sekali_outbox DROP CONSTRAINT refuse", 0},
 			} {
 				_, err := pool.Exec(t.Context(), step.ddl)

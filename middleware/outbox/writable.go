@@ -79,8 +79,9 @@ func (p prober) refusal(ctx context.Context) error {
 		})
 	}
 	if err != nil {
+		p.outbox.config.Logger.DebugContext(ctx, "outbox: a sample row was refused", "table", table.Name, "err", err)
 		return &writable.RefusedError{Err: fmt.Errorf(
-			"table %s refuses a sample row, too (%w): compare it with outbox.Schema", table.Name, err)}
+			"table %s refuses a sample row, too: compare it with outbox.Schema", table.Name)}
 	}
 	return nil
 }
