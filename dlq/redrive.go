@@ -154,7 +154,7 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 
 // virtualHost returns that of a publisher to RabbitMQ, and "" for others.
 func virtualHost(pub middleware.Confirmed) string {
-	if p, ok := pub.(interface{ VirtualHost() string }); ok {
+	if p, ok := pub.(middleware.VirtualHoster); ok {
 		return p.VirtualHost()
 	}
 	return ""

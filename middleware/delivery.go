@@ -163,7 +163,7 @@ func (d *delivery) handle(ctx context.Context) error {
 func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	msg := &message.Message{UUID: d.msg.UUID, Metadata: make(message.Metadata, len(d.msg.Metadata)), Payload: bytes.Clone(d.msg.Payload)}
 	maps.Copy(msg.Metadata, d.msg.Metadata)
-	msg.SetContext(context.WithValue(ctx, ctxkey.Metadata{}, map[string]string(d.msg.Metadata)))
+	msg.SetContext(ctxkey.WithMetadata(ctx, d.msg.Metadata))
 	delete(msg.Metadata, reasonPoisoned) // of an earlier delivery
 	return msg
 }
@@ -174,7 +174,7 @@ func (d *delivery) publish(ctx context.Context, produced []*message.Message) err
 	if d.config.Outbox == nil || topic == "" {
 		return driver.ConfigErrorf("handle", "handler %q returned messages, and there is no outbox that keeps them: %s", message.HandlerNameFromCtx(ctx), useOutbox)
 	}
-	ctx = context.WithValue(ctx, ctxkey.Last{}, true)
+	ctx = ctxkey.WithLast(ctx)
 	copies := make([]*message.Message, len(produced)) // the handler may return the same slice again
 	for i, msg := range produced {
 		copies[i] = &message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: msg.Payload}

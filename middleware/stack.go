@@ -170,9 +170,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see the runbook
 		return s.config.checkOwner(b, consumer, handler)
 	}
-	if finder, ok := s.letters.(interface {
-		FindTopic(ctx context.Context, topic string) error
-	}); ok {
+	if finder, ok := PublisherAs[TopicFinder](s.letters); ok {
 		err := finder.FindTopic(ctx, s.config.DeadLetterTopic(queue))
 		switch {
 		case err == nil:
@@ -182,7 +180,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 			return &driver.Error{Op: "find the dead letter queue", Class: driver.Down, Err: err}
 		}
 	}
-	if broker, ok := s.letters.(interface{ VirtualHost() string }); ok {
+	if broker, ok := s.letters.(VirtualHoster); ok {
 		queue = letter.QueueName(broker.VirtualHost(), queue)
 	}
 	return s.config.register(ctx, s.settler, b, consumer, queue, handler)

@@ -193,7 +193,7 @@ func (w waiting) Value(key any) any {
 
 // Incoming returns a header of the message whose handler has this context, as text.
 func Incoming(ctx context.Context, name string) string {
-	if metadata, _ := ctx.Value(ctxkey.Metadata{}).(map[string]string); metadata[name] != "" {
+	if metadata := ctxkey.MetadataOf(ctx); metadata[name] != "" {
 		return metadata[name]
 	}
 	d, ok := FromContext(ctx)

@@ -44,6 +44,11 @@ func FateOf(err error) Fate {
 	return FateUnknown
 }
 
+type (
+	wrappedError interface{ Unwrap() error }
+	joinedError  interface{ Unwrap() []error }
+)
+
 // walk visits everything that err wraps: an error may say that a message was not sent
 // because the publisher was closed.
 func walk(err error, visit func(Fate)) {
@@ -52,9 +57,9 @@ func walk(err error, visit func(Fate)) {
 			visit(f.fate)
 		}
 		switch e := err.(type) { //nolint:errorlint // the tree is walked here
-		case interface{ Unwrap() error }:
+		case wrappedError:
 			err = e.Unwrap()
-		case interface{ Unwrap() []error }:
+		case joinedError:
 			for _, inner := range e.Unwrap() {
 				walk(inner, visit)
 			}

@@ -67,7 +67,7 @@ func (r rig) publishersWait(out *outbox.Outbox) {
 	publish := publisher(out, "paid")
 	handlers := map[string]handler{
 		"returns the error": publish,
-		"with the commit":   func(ctx context.Context) error { return publish(context.WithValue(ctx, ctxkey.Last{}, true)) },
+		"with the commit":   func(ctx context.Context) error { return publish(ctxkey.WithLast(ctx)) },
 		"replaces the error": func(ctx context.Context) error {
 			if publish(ctx) != nil {
 				return inbox.Permanent(errors.New("no event"))

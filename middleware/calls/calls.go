@@ -165,7 +165,7 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 		return m.do(ctx, b, c, fn)
 	}
 	var published answer
-	err = fn(context.WithValue(limited, ctxkey.Later{}, published.add))
+	err = fn(ctxkey.WithLater(limited, published.add))
 	parts := published.end()
 	if err == nil {
 		return m.write(ctx, b, c, r, parts...)

@@ -195,7 +195,7 @@ func (l *Ledger) Rename(ctx context.Context, b *inbox.Inbox, from, to string, n 
 		_, err := tx.ExecContext(ctx, text, args...)
 		return err
 	}
-	return b.Rename(context.WithValue(ctx, driver.RenameKey{}, move), from, to, n)
+	return b.Rename(driver.WithRename(ctx, move), from, to, n)
 }
 
 // purgePage is how many rows one statement of Purge deletes.

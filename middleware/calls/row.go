@@ -123,12 +123,15 @@ func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
 	})
 }
 
+// execer is what the handles of all SQL stores have in common.
+type execer interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+}
+
 // done notes in the transaction of the claim that the answer is there. If a failover has lost the row, the claim is
 // enough. Another call can have its id then.
 func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row) error {
-	tx, ok := ctx.Value(driver.HandleKey{}).(interface {
-		ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
-	})
+	tx, ok := ctx.Value(driver.HandleKey{}).(execer)
 	if !ok {
 		return driver.ConfigErrorf("call", "the transactions of this inbox have no ExecContext")
 	}

@@ -121,7 +121,7 @@ func (r *run) beginBatch() (driver.Session, error) {
 	return session, err
 }
 
-// holds reports whether the transaction has made the claim of a key.
-func (r *run) holds(key string) bool {
+// Holds reports whether the transaction has made the claim of a key.
+func (r *run) Holds(key string) bool {
 	return key == r.claim.Key || slices.ContainsFunc(r.batch, func(p part) bool { return p.record.Claim.Key == key })
 }

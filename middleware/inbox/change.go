@@ -159,7 +159,7 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 					return row, nil, err
 				}
 			}
-			if strings.HasPrefix(row.KeyRule, callMark) && ctx.Value(driver.RenameKey{}) == nil {
+			if strings.HasPrefix(row.KeyRule, callMark) && driver.RenameOf(ctx) == nil {
 				return row, nil, refuse("the consumer makes calls, which must move with it: use Ledger.Rename of package calls")
 			}
 			row.FormerNames = slices.DeleteFunc(slices.Clone(row.FormerNames), func(f string) bool { return f == to || f == from })

@@ -22,13 +22,9 @@ func (r *run) Value(key any) any {
 	case driver.HandleKey:
 		r.used.Store(true)
 		return r.handle
-	case ctxkey.AfterCommit:
-		return r.afterCommit
 	case ctxkey.Claim:
 		return r.claim
-	case ctxkey.Holds:
-		return r.holds
-	case runKey, ctxkey.Suspects:
+	case runKey, ctxkey.Running:
 		return r
 	case unclaimedKey:
 		return nil // it was said of this run, not of those inside of it

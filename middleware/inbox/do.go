@@ -39,7 +39,8 @@ type run struct {
 	suspects  []ctxkey.Prober // see blameTables
 }
 
-func (r *run) afterCommit(fn func()) {
+// AfterCommit implements ctxkey.Run.
+func (r *run) AfterCommit(fn func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.committed = append(r.committed, fn)
@@ -403,7 +404,7 @@ func (r *run) report(out Outcome, err error) {
 	if e.Wait = e.Duration; !r.called.IsZero() {
 		e.Wait = r.called.Sub(r.began)
 	}
-	e.Redelivered, _ = r.caller.Value(ctxkey.Redelivered{}).(bool)
+	e.Redelivered = ctxkey.IsRedelivered(r.caller)
 	if out == Processed && r.wouldBe != Failed {
 		e.WouldBe = r.wouldBe
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var _ ctxkey.SuspectList = (*run)(nil)
+var _ ctxkey.Run = (*run)(nil)
 
-// Suspect implements ctxkey.SuspectList.
+// Suspect implements ctxkey.Run.
 func (r *run) Suspect(table ctxkey.Prober) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

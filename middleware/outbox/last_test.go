@@ -48,7 +48,7 @@ func TestRefusedWithTheCommit(t *testing.T) {
 			handle := func(key string, n int, want driver.Class) {
 				t.Helper()
 				outcome, err := box.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: key}, func(ctx context.Context) error {
-					ctx = context.WithValue(ctx, ctxkey.Last{}, true) // as for messages that a handler returns
+					ctx = ctxkey.WithLast(ctx) // as for messages that a handler returns
 					msgs := make([]*message.Message, n)
 					for i := range msgs {
 						msgs[i] = event(ctx, "", fmt.Sprint(i))

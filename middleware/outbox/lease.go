@@ -79,7 +79,7 @@ func (o *Outbox) Target(ctx context.Context) (target string, err error) {
 
 // nameOf tells brokers apart, as far as their publisher does.
 func nameOf(target middleware.Confirmed) string {
-	if t, ok := target.(interface{ VirtualHost() string }); ok {
+	if t, ok := target.(middleware.VirtualHoster); ok {
 		return fmt.Sprintf("RabbitMQ, virtual host %q", t.VirtualHost())
 	}
 	return "another publisher"

@@ -24,9 +24,9 @@ func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 		return nil
 	}
 	ctx := msgs[0].Context()
-	if later, ok := ctx.Value(ctxkey.Later{}).(func(func(context.Context) error) error); ok {
+	if later, ok := ctxkey.LaterOf(ctx); ok {
 		return later(func(inside context.Context) error {
-			tx, err := o.Tx(context.WithValue(inside, ctxkey.Metadata{}, ctx.Value(ctxkey.Metadata{})))
+			tx, err := o.Tx(ctxkey.WithMetadata(inside, ctxkey.MetadataOf(ctx)))
 			if err != nil {
 				return err
 			}
@@ -64,14 +64,14 @@ func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 		tx.exec = executor{h}
 	case pgx.Tx:
 		tx.exec = wsql.TxFromPgx(h)
-		if l, ok := h.(laster); ok && ctx.Value(ctxkey.Last{}) != nil && o.found.Load() {
+		if l, ok := h.(laster); ok && ctxkey.IsLast(ctx) && o.found.Load() {
 			tx.exec = last{tx.exec, l}
 		}
 	default:
 		return nil, driver.ConfigErrorf("publish", "%w", errNoTx)
 	}
-	if after, ok := ctx.Value(ctxkey.AfterCommit{}).(func(func())); ok {
-		after(o.Wake)
+	if run, ok := ctxkey.RunOf(ctx); ok {
+		run.AfterCommit(o.Wake)
 	}
 	return tx, nil
 }

@@ -204,9 +204,7 @@ func (r *relay) protect(hook func()) {
 // publish sends messages in order. A publisher that cannot take several topics at once gets the
 // messages of each topic in a row.
 func publish(ctx context.Context, target middleware.Confirmed, topics []string, msgs []*message.Message) []error {
-	if t, ok := target.(interface {
-		PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error
-	}); ok {
+	if t, ok := target.(middleware.TopicsPublisher); ok {
 		return t.PublishTopics(ctx, topics, msgs)
 	}
 	errs := make([]error, 0, len(msgs))

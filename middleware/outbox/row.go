@@ -77,7 +77,7 @@ func decode(text string) string {
 
 // rows makes the rows for the messages of one publish. ctx is that of the handler, if there is one.
 func (o *Outbox) rows(ctx context.Context, topic string, msgs []*message.Message) ([]*row, error) {
-	holds, inside := ctx.Value(ctxkey.Holds{}).(func(key string) bool)
+	run, inside := ctxkey.RunOf(ctx)
 	seen := make(map[string]bool, len(msgs))
 	made := make([]*row, len(msgs))
 	for i, msg := range msgs {
@@ -92,7 +92,7 @@ func (o *Outbox) rows(ctx context.Context, topic string, msgs []*message.Message
 			event = msg.UUID // a producer may choose it, so that it is the same when the producer runs again
 		}
 		// msg.Copy keeps the id of the incoming message. The next consumer would skip the new one.
-		if event == "" || event == incoming || inside && holds(inbox.StoredKey(event)) {
+		if event == "" || event == incoming || inside && run.Holds(inbox.StoredKey(event)) {
 			id, err := uuid.NewV7() // in the order of time, which keeps the next inbox fast
 			if err != nil {
 				return nil, err

@@ -88,8 +88,8 @@ func (p prober) refusal(ctx context.Context) error {
 
 // suspect makes the inbox probe a table if the handler's run fails, whatever the handler does with our error.
 func (t *Tx) suspect(table string) {
-	if list, ok := t.ctx.Value(ctxkey.Suspects{}).(ctxkey.SuspectList); ok {
-		list.Suspect(t.outbox.prober(table))
+	if run, ok := ctxkey.RunOf(t.ctx); ok {
+		run.Suspect(t.outbox.prober(table))
 	}
 }
 

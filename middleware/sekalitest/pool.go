@@ -191,8 +191,11 @@ func connectPool[DB any](ctx context.Context, t testing.TB, connect func(ctx con
 	if err != nil {
 		return none, fmt.Errorf("connect: %w", err)
 	}
-	if c, ok := any(db).(interface{ Close() }); ok {
+	if c, ok := any(db).(poolCloser); ok {
 		t.Cleanup(c.Close)
 	}
 	return db, nil
 }
+
+// poolCloser is a pool whose Close returns no error, such as that of pgx.
+type poolCloser interface{ Close() }

@@ -69,5 +69,5 @@ type SQLHandle interface {
 type HandleKey struct{}
 
 // RenameKey is the context key under which the context of Admin.Rename may have a
-// func(ctx context.Context, tx *sql.Tx) error. A store must call it in the transaction that moves the claims.
+// RenameFunc, see RenameOf. A store must call it in the transaction that moves the claims.
 type RenameKey struct{}

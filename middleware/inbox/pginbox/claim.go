@@ -113,7 +113,7 @@ func isPQ(conn any) bool {
 		return false
 	}
 	for range 4 {
-		outer, ok := conn.(interface{ Raw() driversql.Conn })
+		outer, ok := conn.(sqlstore.WrappedConn)
 		if !ok {
 			break
 		}

@@ -2,12 +2,12 @@ package sqliteinbox
 
 import (
 	"database/sql"
-	driversql "database/sql/driver"
 	"sync/atomic"
 
 	"modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // pin keeps the handler's writes from being committed after SQLite has undone the claim's
@@ -43,7 +43,7 @@ func withHooks(c *sql.Conn, fn func(h sqlite.HookRegisterer)) error {
 				fn(h)
 				return nil
 			}
-			outer, ok := conn.(interface{ Raw() driversql.Conn })
+			outer, ok := conn.(sqlstore.WrappedConn)
 			if !ok {
 				break
 			}

@@ -67,7 +67,7 @@ func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsume
 		moved, err = a.exec(ctx, tx, func(b *Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "consumer_name = " + b.Text(row.Name) + " WHERE consumer_name = " + b.Text(name)
 		})
-		if also, ok := ctx.Value(driver.RenameKey{}).(func(context.Context, *sql.Tx) error); ok && err == nil {
+		if also := driver.RenameOf(ctx); also != nil && err == nil {
 			err = also(ctx, tx)
 		}
 		return err
