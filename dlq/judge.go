@@ -1,11 +1,11 @@
 package dlq
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -103,9 +103,21 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		if err != nil {
 			return nil, fmt.Errorf("inbox %q: %w", name, err)
 		}
+
+		var undecided []*Letter
 		for n, record := range records {
-			j := &judged[up.of[n]]
-			j.Verdict, j.Compared, j.Why = letters[up.of[n]].verdict(record, now)
+			if letter := letters[up.of[n]]; letter.needsContent(record) {
+				undecided = append(undecided, letter)
+			}
+		}
+		contents, err := l.contents(ctx, undecided)
+		if err != nil {
+			return nil, err
+		}
+
+		for n, record := range records {
+			j, letter := &judged[up.of[n]], letters[up.of[n]]
+			j.Verdict, j.Compared, j.Why = letter.verdict(record, contents[letter.ID], now)
 		}
 	}
 	return judged, nil
@@ -123,8 +135,12 @@ func (l *Letter) claim() (key string, unprocessed time.Time) {
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // verdict judges a letter by its claim and the consumer's horizon, which were read together.
-func (l *Letter) verdict(r inbox.Record, now time.Time) (v Verdict, compared bool, why string) {
+func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdict, compared bool, why string) {
 	at := stamp(r.ProcessedAt)
+	result := fingerprint.Compare(
+		fingerprint.Pair{Fingerprint: r.Fingerprint, Content: r.Content},
+		fingerprint.Pair{Fingerprint: l.Fingerprint, Content: content})
+
 	switch {
 	case !r.Found:
 		v, why = l.unclaimed(r, now)
@@ -133,10 +149,12 @@ func (l *Letter) verdict(r inbox.Record, now time.Time) (v Verdict, compared boo
 		return Split, false, "its claim was committed at " + at + " without all of its writes: find out what was written, then forget the claim, or discard the letter"
 	case len(r.Fingerprint) == 0:
 		return Processed, false, "processed at " + at + ", but its claim has no fingerprint to compare the content with"
-	case r.Fingerprint[0] != l.Fingerprint[0]:
+	case result == fingerprint.NotCompared:
 		return Processed, false, "processed at " + at + ", but the fingerprint of its claim has another version, so the content was not compared"
-	case bytes.Equal(r.Fingerprint, l.Fingerprint):
+	case result == fingerprint.Same:
 		return Processed, true, "processed at " + at + " with the same content"
+	case result == fingerprint.OtherType:
+		return Conflict, true, "its key was processed at " + at + " with another message type: the producer used one key for two messages"
 	case l.FingerprintGuessed:
 		return Conflict, true, "its key was processed at " + at + " with another body, unless its consumer compares something else than bodies"
 	}

@@ -21,7 +21,10 @@ func (l *Letters) store(ctx context.Context, d *death, merged func()) error {
 		if q.back(d) {
 			return nil
 		}
-		same := q.find(d.identity)
+		same, own := q.find(d.identity), d.identity
+		if same != 0 && d.Key != "" {
+			same, own = q.findOfType(same, own, d.envelope)
+		}
 		if same == 0 {
 			same = q.findHostless(d)
 		}
@@ -30,7 +33,7 @@ func (l *Letters) store(ctx context.Context, d *death, merged func()) error {
 			return nil
 		}
 		e := Event{What: "collected", State: Waiting, Text: d.Error}
-		var identity any = d.identity
+		var identity any = own
 		if same != 0 {
 			identity, e.What, e.Text = nil, "copy", fmt.Sprintf("it has no key and the content of letter %d, so it may be a second delivery of it", same)
 		}
@@ -127,6 +130,9 @@ func (l *Letter) sentAs(d *death) bool {
 func (q *tx) wait(id int64, identity string, fields []field) (merged int64) {
 	if identity != "" {
 		if merged = q.find(identity); merged != 0 && merged != id {
+			merged, identity = q.findOfType(merged, identity, q.envelope(id, fields))
+		}
+		if merged != 0 && merged != id {
 			q.Exec("UPDATE sekali_dead_letters SET state = ?, identity = NULL, merged_into = ?, changed_at = now() WHERE id = ?", Resolved, merged, id)
 			return merged
 		}

@@ -91,6 +91,9 @@ func (d *delivery) Fingerprint() []byte {
 	return inbox.Fingerprint(d.msg.Payload)
 }
 
+// CustomFingerprint implements settle.Message.
+func (d *delivery) CustomFingerprint() bool { return d.config.Fingerprint != nil }
+
 // Delay implements settle.Message.
 func (d *delivery) Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error) {
 	return d.stack.config.Delayer.Delay(ctx, d.with(ctx, f), wait)

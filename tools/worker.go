@@ -131,6 +131,9 @@ func (m *stormMessage) Body() []byte { return []byte(m.MessageID()) }
 // Fingerprint implements settle.Message.
 func (m *stormMessage) Fingerprint() []byte { return inbox.Fingerprint(m.Body()) }
 
+// CustomFingerprint implements settle.Message.
+func (*stormMessage) CustomFingerprint() bool { return false }
+
 // Register implements settle.Message.
 func (m *stormMessage) Register(ctx context.Context) error {
 	if m.box.Observes(stormConsumer) {

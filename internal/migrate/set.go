@@ -24,6 +24,8 @@ type Set struct {
 	// Upgrade converts tables of version 1, in order and before Files. While one of its steps is due,
 	// the tables cannot be opened.
 	Upgrade []Step
+	// Adoptable lists the tables that a user may have made, each with the columns of our CREATE TABLE.
+	Adoptable map[string][]string
 
 	// Schema of the tables, not quoted. Defaults to that of the connection.
 	Schema string
@@ -97,7 +99,7 @@ func statements(text string) (all []string) {
 func (s Set) steps() (steps []Step) {
 	for _, f := range s.files() {
 		for _, text := range statements(f.text) {
-			step := Statement(text)
+			step := s.spare(Statement(text))
 			step.version = f.version
 			steps = append(steps, step)
 		}

@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/fingerprint", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
@@ -50,7 +50,7 @@ var imports = map[string][]string{
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/calls": {
-		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
+		"internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
@@ -60,10 +60,12 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
-		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
+		"internal/fingerprint", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
 		"internal/writable",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
+
+	"internal/fingerprint": {"internal/content"},
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
@@ -76,7 +78,7 @@ var imports = map[string][]string{
 	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
-	"internal/settle":       {"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/settle":       {"internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/picture":      {},
 	"internal/pinned":       {},

@@ -119,7 +119,7 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 	if err != nil {
 		return c, false
 	}
-	return inbox.Claim{Consumer: consumer, Key: key, Fingerprint: m.Fingerprint()}, true
+	return claimOf(consumer, key, m), true
 }
 
 // run runs one batch after the other, until no message waits.

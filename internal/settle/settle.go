@@ -39,6 +39,8 @@ type Message interface {
 	Register(ctx context.Context) error
 	// Fingerprint identifies the content. It is called only if there is a key.
 	Fingerprint() []byte
+	// CustomFingerprint reports whether a func of the user makes the fingerprint.
+	CustomFingerprint() bool
 	// Delay publishes a copy that comes back after about wait. It returns the delay that
 	// it chose. Nil means that the broker confirmed the copy.
 	Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error)
@@ -210,7 +212,7 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	noKey := errors.Is(err, inbox.ErrNoKey)
 	switch {
 	case err == nil:
-		claim.Key, claim.Fingerprint = key, m.Fingerprint()
+		*claim = claimOf(claim.Consumer, key, m)
 		return s.config.Inbox.Do(ctx, *claim, handle)
 	case errors.Is(err, inbox.Skip):
 		return inbox.Unclaimed, nil

@@ -1,7 +1,6 @@
 package calls
 
 import (
-	"bytes"
 	"context"
 	"database/sql"
 	"time"
@@ -9,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -47,14 +47,20 @@ func (r row) ahead() int64 { return r.began.Round(0).Sub(r.at).Microseconds() }
 // until its deadline.
 func (m *caller) take(ctx context.Context, c inbox.Claim) (next step, r row, err error) {
 	key, timeout := inbox.StoredKey(c.Key), m.config.Timeout
+	content, prints, marks, values := "NULL", "fingerprint", "?", []any{append([]byte{}, c.Fingerprint...)}
+	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
+		content, prints, marks = "content_print", "fingerprint, content_print", "?, ?"
+		values = append(values, append([]byte{}, c.Content...))
+	}
+
 	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
-		var fingerprint []byte
+		var stored fingerprint.Pair
 		var state string
 		var first, remembered time.Time
 		var ahead int64
 		r = row{began: time.Now()}
-		found := q.One([]any{&r.id, &fingerprint, &r.key, &r.requests, &state, &r.answer, &r.searchable, &ahead, database.Micros{Into: &first}, database.Micros{Into: &remembered}, database.Micros{Into: &r.until}, database.Micros{Into: &r.at}},
-			"SELECT id, fingerprint, call_key, requests, state, answer, searchable, ahead, "+q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
+		found := q.One([]any{&r.id, &stored.Fingerprint, &stored.Content, &r.key, &r.requests, &state, &r.answer, &r.searchable, &ahead, database.Micros{Into: &first}, database.Micros{Into: &remembered}, database.Micros{Into: &r.until}, database.Micros{Into: &r.at}},
+			"SELECT id, fingerprint, "+content+", call_key, requests, state, answer, searchable, ahead, "+q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
 				" FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT", key, c.Consumer)
 		if q.Err != nil {
 			return q.Err
@@ -62,8 +68,8 @@ func (m *caller) take(ctx context.Context, c inbox.Claim) (next step, r row, err
 		if !found {
 			next, r.key, r.requests, r.first = request, uuid.NewString(), 1, true
 			q.One([]any{database.Micros{Into: &r.at}}, "SELECT "+q.Time("now()"))
-			r.id = q.Insert("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, first_at, key_until, searchable, until_at, ahead, state) VALUES (?, ?, ?, ?, 1, now(), ?, ?, ?, ?, 'open')",
-				c.Consumer, key, append([]byte{}, c.Fingerprint...), r.key, m.config.Remembers, m.config.Find != nil, timeout, r.ahead())
+			r.id = q.Insert("INSERT INTO sekali_calls ("+prints+", consumer, message_key, call_key, requests, first_at, key_until, searchable, until_at, ahead, state) VALUES ("+marks+", ?, ?, ?, 1, now(), ?, ?, ?, ?, 'open')",
+				append(values, c.Consumer, key, r.key, m.config.Remembers, m.config.Find != nil, timeout, r.ahead())...)
 			return nil
 		}
 		r.first = first.IsZero()
@@ -73,7 +79,7 @@ func (m *caller) take(ctx context.Context, c inbox.Claim) (next step, r row, err
 			early, late = late, early
 		}
 		switch {
-		case len(fingerprint) > 0 && len(c.Fingerprint) > 0 && fingerprint[0] == c.Fingerprint[0] && !bytes.Equal(fingerprint, c.Fingerprint):
+		case fingerprint.Compare(stored, fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict():
 			next = conflict
 		case state == "done":
 			next = settled

@@ -18,7 +18,12 @@ var callsTable = writable.Table{
 // an error only in Ledger.Inbox.
 func (l *Ledger) checkWritable(ctx context.Context) error {
 	const op = "open ledger of calls"
-	report, err := l.db.Writable(ctx, callsTable)
+	table := callsTable
+	if l.db.Catalog.Column(table.Name, "content_print") {
+		table.Nullable += ", content_print"
+	}
+
+	report, err := l.db.Writable(ctx, table)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", op, err)

@@ -33,7 +33,8 @@ func (b *Inbox) outer(ctx context.Context, consumer string) *run {
 }
 
 func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Context) error) (out Outcome, err error) {
-	r := &run{caller: ctx, inbox: b, began: time.Now(), claim: Claim{Consumer: c.Consumer, Key: StoredKey(c.Key), Fingerprint: c.Fingerprint}}
+	r := &run{caller: ctx, inbox: b, began: time.Now(), claim: c}
+	r.claim.Key = StoredKey(c.Key)
 	defer func() { r.report(out, err) }()
 	if _, err := b.mode(ctx, c.Consumer); err != nil {
 		return r.notBegun(err)

@@ -63,7 +63,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 	}()
 	for i, c := range cs {
 		if !isBlank(c.Key) {
-			r.join(i, Claim{Consumer: consumer, Key: StoredKey(c.Key), Fingerprint: c.Fingerprint})
+			r.join(i, Claim{Consumer: consumer, Key: StoredKey(c.Key), Fingerprint: c.Fingerprint, Content: c.Content})
 		}
 	}
 	if len(r.batch) == 0 {

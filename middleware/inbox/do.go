@@ -1,7 +1,6 @@
 package inbox
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -185,15 +184,14 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 
 // compare says what a committed claim means for this copy of the message.
 func (r *run) compare() (Outcome, error) {
-	found, mine := r.record.Fingerprint, r.claim.Fingerprint
-	cause := ErrConflict
+	cause := conflict(r.claim, r.record)
 	switch {
 	case !r.record.Found:
 		return Failed, &Error{Op: "claim", Claim: r.claim, Class: driver.Config, Err: errContradiction}
 	case r.record.Split():
 		cause = ErrSplit
-	case len(found) == 0 || len(mine) == 0 || found[0] != mine[0] || bytes.Equal(found, mine):
-		return Duplicate, nil // fingerprints of different versions are not compared
+	case cause == nil:
+		return Duplicate, nil
 	}
 	return Conflict, &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: cause}
 }

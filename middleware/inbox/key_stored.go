@@ -50,18 +50,3 @@ func checkConsumer(name string) error {
 	}
 	return nil
 }
-
-// fingerprintVersion is the first byte of what Fingerprint returns. Raise it when
-// the rule changes: fingerprints of different versions are not compared.
-const fingerprintVersion = 1
-
-// fingerprintBytes of the digest are kept: 128 bits find a changed payload, they
-// are not a signature.
-const fingerprintBytes = 16
-
-// Fingerprint returns a short hash of what identifies the content of a message. If
-// the same key comes with another fingerprint, the outcome is Conflict.
-func Fingerprint(content []byte) []byte {
-	sum := sha256.Sum256(content)
-	return append([]byte{fingerprintVersion}, sum[:fingerprintBytes]...)
-}

@@ -97,9 +97,6 @@ func (c HandleConfig) withDefaults() (HandleConfig, settle.Policy, error) {
 	if c.DeadLetterQueue == nil {
 		c.DeadLetterQueue = DeadLetterQueue
 	}
-	if c.Fingerprint == nil {
-		c.Fingerprint = func(d amqp.Delivery) []byte { return inbox.Fingerprint(d.Body) }
-	}
 	c.Consumer = cmp.Or(c.Consumer, c.Queue)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	policy := settle.DefaultPolicy()
@@ -285,7 +282,15 @@ func (p *plain) MessageID() string { return p.message.Delivery.MessageID() }
 func (p *plain) Body() []byte { return p.d.Body }
 
 // Fingerprint implements settle.Message.
-func (p *plain) Fingerprint() []byte { return p.config.Fingerprint(p.d) }
+func (p *plain) Fingerprint() []byte {
+	if p.CustomFingerprint() {
+		return p.config.Fingerprint(p.d)
+	}
+	return inbox.Fingerprint(p.d.Body)
+}
+
+// CustomFingerprint implements settle.Message.
+func (p *plain) CustomFingerprint() bool { return p.config.Fingerprint != nil }
 
 // Delay implements settle.Message.
 func (p *plain) Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error) {

@@ -26,6 +26,9 @@ type Claim struct {
 	Key string
 	// Fingerprint identifies the content, see inbox.Fingerprint. Nil is not compared.
 	Fingerprint []byte
+	// Content identifies the decoded body and the message type, see inbox.Fingerprints. It is opaque, and has at most
+	// 255 bytes. If it is nil, or the store does not keep it, Fingerprint decides alone.
+	Content []byte
 }
 
 // String quotes the key, because it may hold any bytes.

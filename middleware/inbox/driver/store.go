@@ -84,6 +84,8 @@ type Record struct {
 	Found bool
 	// Fingerprint of the claim that was found; nil if it has none.
 	Fingerprint []byte
+	// Content of the claim that was found; nil if it has none.
+	Content []byte
 	// ProcessedAt is when the claim was inserted, by the clock of the database. With
 	// the key it identifies one insertion.
 	ProcessedAt time.Time

@@ -150,6 +150,9 @@ func (c *claimer) insertion(t sqlstore.Table, cs []driver.Claim, aside string) s
 	if t.Fingerprint {
 		columns += ", fingerprint"
 	}
+	if t.Content {
+		columns += ", content_print"
+	}
 	if c.timestamp { // the server converts it from the time zone of the session
 		clock = "CURRENT_TIMESTAMP(6)"
 	}
@@ -161,6 +164,9 @@ func (c *claimer) insertion(t sqlstore.Table, cs []driver.Claim, aside string) s
 		row := "(" + consumer + ", " + text(claim.Key) + ", " + clock
 		if t.Fingerprint {
 			row += ", " + bind().Bytes(claim.Fingerprint)
+		}
+		if t.Content {
+			row += ", " + bind().Bytes(claim.Content)
 		}
 		return row + ")"
 	})

@@ -89,13 +89,10 @@ func (c *claimer) admin() sqlstore.AdminDialect {
 }
 
 func (c *claimer) lookup(_ *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
-	fingerprint := "NULL"
-	if t.Fingerprint {
-		fingerprint = "p.fingerprint"
-	}
+	prints := t.Prints("NULL")
 	at := c.micros("p.processed_at")
 	// MySQL and MariaDB write a list of VALUES differently.
-	return "SELECT v.n, p.message_key IS NOT NULL, " + fingerprint + ", " + at + ", " + now + " - " + at + ", " + datetimeMicros("r.horizon") +
+	return "SELECT v.n, p.message_key IS NOT NULL, " + prints + ", " + at + ", " + now + " - " + at + ", " + datetimeMicros("r.horizon") +
 		" FROM (" + sqlstore.Join(cs, " UNION ALL ", func(n int, c driver.Claim) string {
 		return "SELECT " + strconv.Itoa(n) + " AS n, " + text(c.Consumer) + " AS c, " + text(c.Key) + " AS k"
 	}) + ") v LEFT JOIN " + t.Claims + " p ON p.consumer_name = v.c AND p.message_key = v.k" +

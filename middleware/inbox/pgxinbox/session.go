@@ -68,9 +68,11 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	add(textBegin)
 	batch.ExecParams(postgres.Limit(postgres.Locks, wait), nil, nil, nil, nil)
 	if c.Key != "" {
-		values := [][]byte{[]byte(c.Consumer), []byte(c.Key), c.Fingerprint}
+		values := [][]byte{[]byte(c.Consumer), []byte(c.Key), c.Fingerprint, c.Content}
 		if !s.store.table.Fingerprint {
 			values = values[:2]
+		} else if !s.store.table.Content {
+			values = values[:3]
 		}
 		add(textClaim, values...)
 	} else {

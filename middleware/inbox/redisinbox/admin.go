@@ -64,7 +64,7 @@ func (s *store) Lookup(ctx context.Context, cs []driver.Claim) ([]driver.Record,
 	var rows *redis.MapStringStringCmd
 	var values *redis.SliceCmd
 	_, err := s.client.TxPipelined(ctx, func(p redis.Pipeliner) error {
-		now, rows, values = p.Time(ctx), p.HGetAll(ctx, consumersKey), p.MGet(ctx, claimKeys(cs)...)
+		now, rows, values = p.Time(ctx), p.HGetAll(ctx, consumersKey), p.MGet(ctx, recordKeys(cs)...)
 		return nil
 	})
 	if err != nil {
@@ -86,6 +86,7 @@ func (s *store) Lookup(ctx context.Context, cs []driver.Claim) ([]driver.Record,
 		if records[i], err = decode(c, values.Val()[i], now.Val()); err != nil {
 			return nil, err
 		}
+		records[i].Content = decodeContent(records[i], values.Val()[len(cs)+i])
 		records[i].Horizon = horizons[c.Consumer]
 	}
 	return records, nil
@@ -272,7 +273,7 @@ var replace = redis.NewScript(`
 local field, before, after = ARGV[1], ARGV[2], ARGV[3]
 if field == '' then
   if redis.call('GET', KEYS[1]) ~= before then return 0 end
-  redis.call('DEL', KEYS[1])
+  redis.call('DEL', KEYS[1], KEYS[3])
 else
   if redis.call('HGET', KEYS[1], field) ~= before then return 0 end
   redis.call('HSET', KEYS[1], field, after)
@@ -280,7 +281,7 @@ end
 for i = 4, #ARGV do redis.call('LPUSH', KEYS[2], ARGV[i]) end
 return 1`)
 
-func (s *store) replace(ctx context.Context, now time.Time, key, field, before, after string, actions ...driver.Action) (done bool, err error) {
+func (s *store) replace(ctx context.Context, now time.Time, keys []string, field, before, after string, actions ...driver.Action) (done bool, err error) {
 	args := []any{field, before, after}
 	for _, a := range actions {
 		a.At = now
@@ -290,7 +291,7 @@ func (s *store) replace(ctx context.Context, now time.Time, key, field, before, 
 		}
 		args = append(args, text)
 	}
-	return replace.Run(ctx, s.client, []string{key, actionsKey}, args...).Bool()
+	return replace.Run(ctx, s.client, keys, args...).Bool()
 }
 
 // Forget implements driver.Admin.
@@ -314,7 +315,7 @@ func (s *store) Forget(ctx context.Context, c driver.Claim, a driver.Action) (ok
 	if r.Split() {
 		a.Detail += " (split)"
 	}
-	return s.replace(ctx, now, claimKey(c), "", value, "", a)
+	return s.replace(ctx, now, []string{claimKey(c), actionsKey, contentKey(c)}, "", value, "", a)
 }
 
 // Change implements driver.Admin.
@@ -343,7 +344,7 @@ func (s *store) Change(ctx context.Context, name string, edit driver.EditConsume
 		if err != nil {
 			return c, err
 		}
-		if done, err := s.replace(ctx, now, consumersKey, name, before, after, actions...); done || err != nil {
+		if done, err := s.replace(ctx, now, []string{consumersKey, actionsKey}, name, before, after, actions...); done || err != nil {
 			return c, err
 		}
 	}

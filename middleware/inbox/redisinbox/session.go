@@ -129,6 +129,7 @@ func (s *session) Commit(ctx context.Context) error {
 		token, keep, keys, values = "", again, []string{prefix + "run:" + rand.Text()}, []any{encode(s.at, nil)}
 	}
 	args := append([]any{token, keep.Milliseconds(), encode(s.at, driver.SplitMark())}, values...)
+	args = append(args, s.contentCommands()...)
 	err := ctx.Err()
 	if err == nil {
 		var failed string

@@ -123,7 +123,7 @@ func (s *store) begin(ctx context.Context, cs []driver.Claim) (_ *session, _ []d
 	if deadline, ok := ctx.Deadline(); ok {
 		lease += time.Until(deadline)
 	}
-	keys := claimKeys(cs)
+	keys := recordKeys(cs)
 	var now *redis.TimeCmd
 	var values *redis.SliceCmd
 	defer func() {
@@ -133,7 +133,7 @@ func (s *store) begin(ctx context.Context, cs []driver.Claim) (_ *session, _ []d
 	}()
 	_, err = s.client.TxPipelined(ctx, func(p redis.Pipeliner) error {
 		now = p.Time(ctx)
-		for _, key := range keys {
+		for _, key := range keys[:len(cs)] {
 			p.SetNX(ctx, key, run.token, lease)
 		}
 		values = p.MGet(ctx, keys...)
@@ -154,6 +154,7 @@ func (s *store) begin(ctx context.Context, cs []driver.Claim) (_ *session, _ []d
 		}
 		var wrong error
 		records[i], wrong = decode(c, value, run.at)
+		records[i].Content = decodeContent(records[i], values.Val()[len(cs)+i])
 		err = errors.Join(err, wrong)
 		busy = busy || !records[i].Found
 	}

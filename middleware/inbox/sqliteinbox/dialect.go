@@ -80,10 +80,16 @@ func claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Cla
 		if t.Fingerprint {
 			columns += ", fingerprint"
 		}
+		if t.Content {
+			columns += ", content_print"
+		}
 		values := sqlstore.Join(cs, ", ", func(_ int, c driver.Claim) string {
 			row := "(" + b.Text(c.Consumer) + ", " + b.Text(c.Key)
 			if t.Fingerprint {
 				row += ", " + b.Bytes(c.Fingerprint)
+			}
+			if t.Content {
+				row += ", " + b.Bytes(c.Content)
 			}
 			return row + ")"
 		})
@@ -110,14 +116,11 @@ func prove(ctx context.Context, tx *sql.Tx, _ sqlstore.Inserted) error {
 }
 
 func lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
-	fingerprint := "NULL"
-	if t.Fingerprint {
-		fingerprint = "p.fingerprint"
-	}
+	prints := t.Prints("NULL")
 	at := processedAt("p.processed_at")
 	return "WITH v(n, c, k) AS (VALUES " + sqlstore.Join(cs, ", ", func(n int, c driver.Claim) string {
 		return "(" + b.Int(int64(n)) + ", " + b.Text(c.Consumer) + ", " + b.Text(c.Key) + ")"
-	}) + ") SELECT v.n, p.message_key IS NOT NULL, " + fingerprint + ", " + at + ", " + now + " - " + at + ", r.horizon * 1000 FROM v" +
+	}) + ") SELECT v.n, p.message_key IS NOT NULL, " + prints + ", " + at + ", " + now + " - " + at + ", r.horizon * 1000 FROM v" +
 		" LEFT JOIN " + t.Claims + " p ON p.consumer_name = v.c AND p.message_key = v.k" +
 		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c"
 }

@@ -44,7 +44,7 @@ func TestPurgeTakesTurns(t *testing.T) {
 	t.Parallel()
 	db := newFile(t)
 	box := boxOn(t, db, sqliteinbox.Config{})
-	run(t, db, "WITH RECURSIVE n(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM n WHERE n < 4000) INSERT INTO processed_messages SELECT 'c', printf('k%06d', n), 0, NULL FROM n")
+	run(t, db, "WITH RECURSIVE n(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM n WHERE n < 4000) INSERT INTO processed_messages (consumer_name, message_key, processed_at, fingerprint) SELECT 'c', printf('k%06d', n), 0, NULL FROM n")
 	done := make(chan error, 1)
 	stepped := make(chan struct{}, 1)
 	go func() {

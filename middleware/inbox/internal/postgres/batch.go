@@ -32,9 +32,9 @@ func (c SyncCommit) StartBatch(t sqlstore.Table, consumer string, wait time.Dura
 // ClaimAll makes the claims of one consumer that do not exist yet. It returns the key of each, and
 // processed_at in microseconds.
 func ClaimAll(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
-	list := make([][2]string, len(cs))
+	list := make([][3]string, len(cs))
 	for i, c := range cs {
-		list[i] = [2]string{c.Key, hex.EncodeToString(c.Fingerprint)}
+		list[i] = [3]string{c.Key, hex.EncodeToString(c.Fingerprint), hex.EncodeToString(c.Content)}
 	}
 	text, err := json.Marshal(list)
 	if err != nil {
@@ -43,6 +43,9 @@ func ClaimAll(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	columns, values := "consumer_name, message_key", b.Text(cs[0].Consumer)+", c->>0"
 	if t.Fingerprint {
 		columns, values = columns+", fingerprint", values+", decode(nullif(c->>1, ''), 'hex')"
+	}
+	if t.Content {
+		columns, values = columns+", content_print", values+", decode(nullif(c->>2, ''), 'hex')"
 	}
 	return "INSERT INTO " + t.Claims + " (" + columns + ") SELECT " + values + " FROM jsonb_array_elements(" + b.Text(string(text)) + "::jsonb) c" +
 		" ON CONFLICT (consumer_name, message_key) DO NOTHING RETURNING message_key, " + Micros("processed_at")

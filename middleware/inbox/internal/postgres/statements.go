@@ -100,6 +100,9 @@ func insert(b *sqlstore.Binder, t sqlstore.Table, c driver.Claim) string {
 	if t.Fingerprint {
 		columns, values = columns+", fingerprint", values+", "+b.Bytes(c.Fingerprint)
 	}
+	if t.Content {
+		columns, values = columns+", content_print", values+", "+b.Bytes(c.Content)
+	}
 	return "INSERT INTO " + t.Claims + " (" + columns + ") VALUES (" + values + ") ON CONFLICT (consumer_name, message_key) DO NOTHING"
 }
 
@@ -125,11 +128,8 @@ const replicate = "(SELECT count(pg_logical_emit_message(true, 'sekali', '')) WH
 // Lookup is sqlstore.Dialect's. It also makes the settings, because a handler can run although
 // the claim exists.
 func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
-	fingerprint := "NULL::bytea"
-	if t.Fingerprint {
-		fingerprint = "p.fingerprint"
-	}
-	return "SELECT v.n, (p.message_key IS NOT NULL)::int, " + fingerprint + ", " + Micros("p.processed_at") + ", " +
+	prints := t.Prints("NULL::bytea")
+	return "SELECT v.n, (p.message_key IS NOT NULL)::int, " + prints + ", " + Micros("p.processed_at") + ", " +
 		Micros("clock_timestamp() - p.processed_at") + ", " + Micros("r.horizon") + " FROM (VALUES " +
 		sqlstore.Join(cs, ", ", func(n int, c driver.Claim) string {
 			return "(" + strconv.Itoa(n) + ", " + b.Text(c.Consumer) + ", " + b.Text(c.Key) + ")"

@@ -47,7 +47,7 @@ type Dialect struct {
 	Pin func(ctx context.Context, c *sql.Conn) (restore func(broken bool) (usable bool), err error)
 
 	// Lookup makes a statement that returns a row for each claim: its index in cs, 1 if it
-	// exists, the fingerprint, processed_at, its age, and the consumer's horizon. Times and
+	// exists, Table.Prints, processed_at, its age, and the consumer's horizon. Times and
 	// ages are microseconds.
 	Lookup func(b *Binder, t Table, cs []driver.Claim) string
 	// Register makes an INSERT of the consumer. It does nothing if the name exists, or fails

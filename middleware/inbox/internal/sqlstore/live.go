@@ -115,7 +115,18 @@ func (l Live) Check(ctx context.Context, db *sql.Tx, t *Table, log *slog.Logger)
 	if _, t.Fingerprint = columns["fingerprint"]; !t.Fingerprint && errs == nil {
 		log.WarnContext(ctx, "table "+t.Claims+" has no column fingerprint, so one key with two contents looks like a duplicate, and split claims cannot be marked; to add it: ALTER TABLE "+t.Claims+" ADD COLUMN fingerprint "+l.Fingerprint)
 	}
+	if t.Fingerprint && errs == nil {
+		l.checkContent(ctx, t, columns, log)
+	}
 	return columns, errors.Join(errs...)
+}
+
+// checkContent sets t.Content. It logs the statement, because Migrate does not alter a table that the user made.
+func (l Live) checkContent(ctx context.Context, t *Table, columns map[string]Column, log *slog.Logger) {
+	if _, t.Content = columns["content_print"]; !t.Content {
+		log.WarnContext(ctx, "table "+t.Claims+" has no column content_print, so JSON is compared byte by byte, and "+
+			"message types are not compared; to add it: ALTER TABLE "+t.Claims+" ADD COLUMN content_print "+l.Fingerprint)
+	}
 }
 
 // Each runs a query and calls fn for each row.

@@ -23,9 +23,9 @@ func ReadRecords(rows Rows, cs []driver.Claim) ([]driver.Record, error) {
 	seen := 0
 	for rows.Next() {
 		var n, found int
-		var fingerprint []byte
+		var fingerprint, content []byte
 		var at, age, horizon sql.NullInt64
-		if err := rows.Scan(&n, &found, &fingerprint, &at, &age, &horizon); err != nil {
+		if err := rows.Scan(&n, &found, &fingerprint, &content, &at, &age, &horizon); err != nil {
 			return nil, err
 		}
 		if n < 0 || n >= len(cs) {
@@ -34,7 +34,7 @@ func ReadRecords(rows Rows, cs []driver.Claim) ([]driver.Record, error) {
 		seen++
 		records[n] = driver.Record{Claim: cs[n], Found: found != 0, Horizon: micros(horizon)}
 		if records[n].Found {
-			records[n].Fingerprint, records[n].ProcessedAt = fingerprint, micros(at)
+			records[n].Fingerprint, records[n].Content, records[n].ProcessedAt = fingerprint, content, micros(at)
 			records[n].Age = max(0, time.Duration(age.Int64)*time.Microsecond)
 		}
 	}

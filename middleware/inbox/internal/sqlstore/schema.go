@@ -19,6 +19,7 @@ func (t Table) Migrations(d *migrate.Dialect, schema embed.FS, quote func(string
 		panic(err) // the folder is embedded
 	}
 	s := migrate.Set{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, files), Schema: t.Schema, Table: t.Name}
+	s.Adoptable = map[string][]string{DefaultTable: {"consumer_name", "message_key", "processed_at", "fingerprint"}}
 	if t.Name == DefaultTable && t.Schema == "" {
 		return s
 	}

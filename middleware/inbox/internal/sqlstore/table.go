@@ -23,6 +23,19 @@ type Table struct {
 	Claims, Consumers, Actions, Processes string
 	// Fingerprint: the claims table has the column.
 	Fingerprint bool
+	// Content: it has the column content_print, too.
+	Content bool
+}
+
+// Prints selects the fingerprint and the content print of the claim p, with null for a missing column.
+func (t Table) Prints(null string) string {
+	switch {
+	case t.Content:
+		return "p.fingerprint, p.content_print"
+	case t.Fingerprint:
+		return "p.fingerprint, " + null
+	}
+	return null + ", " + null
 }
 
 // DefaultNames returns the table without a schema.

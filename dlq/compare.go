@@ -1,0 +1,79 @@
+package dlq
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Limits of one read of messages for their content prints.
+const (
+	compareLetters = 500
+	compareBytes   = 8 << 20
+)
+
+// needsContent reports whether the fingerprints alone cannot decide the verdict.
+func (l *Letter) needsContent(r inbox.Record) bool {
+	return len(r.Content) > 0 || len(r.Fingerprint) > 0 && !bytes.Equal(r.Fingerprint, l.Fingerprint)
+}
+
+// contents returns content prints by letter ID. They are computed and not stored, so they also hold for letters that an
+// older release collected or edited.
+func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]byte, error) {
+	contents := make(map[int64][]byte, len(letters))
+	for len(letters) > 0 {
+		n := 0
+		for size := int64(0); n < min(len(letters), compareLetters) && size < compareBytes; n++ {
+			size += letters[n].Size
+		}
+
+		var page []*Letter
+		if err := l.read(ctx, func(q *tx) { page = q.letters(withBody, " WHERE id IN ?", ids(letters[:n])) }); err != nil {
+			return nil, err
+		}
+		for _, one := range page {
+			custom := !bytes.Equal(one.Fingerprint, one.bodyPrint)
+			contents[one.ID] = fingerprint.Content(view{&death{Letter: *one}}, custom)
+		}
+		letters = letters[n:]
+	}
+	return contents, nil
+}
+
+// findOfType follows find, which returned the letter found. If that has another type than the envelope, it is no copy:
+// the message gets an identity that includes its type. Other identities stay those that older releases compute.
+func (q *tx) findOfType(found int64, identity string, envelope []byte) (int64, string) {
+	types := q.types(envelope)
+	if types == q.types(q.envelope(found, nil)) {
+		return found, identity
+	}
+
+	identity = digest(identity, types)
+	return q.find(identity), identity
+}
+
+func (q *tx) types(envelope []byte) string {
+	if q.Err != nil {
+		return ""
+	}
+
+	d := &death{Letter: Letter{amqp: true}} // other letters have no properties
+	if d.Message, q.Err = decodeMessage(envelope); q.Err != nil {
+		return ""
+	}
+	return string(fingerprint.AppendTypes(nil, view{d}))
+}
+
+// envelope returns that of a letter as it is after the changes.
+func (q *tx) envelope(id int64, changes []field) (envelope []byte) {
+	for _, f := range changes {
+		if b, ok := f.value.([]byte); ok && f.column == "envelope" {
+			return b
+		}
+	}
+
+	q.One([]any{&envelope}, "SELECT envelope FROM sekali_dead_letters WHERE id = ? FOR UPDATE", id)
+	return envelope
+}

@@ -1,0 +1,135 @@
+// Package fingerprint decides whether two messages with one key have the same content.
+//
+// A claim has two hashes. The fingerprint covers the bytes of the body, or what the user's func returns. Its version
+// stays 1, because older releases take every other version for a duplicate. The content print is stored beside it:
+//
+//	method  1 byte    what made the fingerprint
+//	value   16 bytes  hash of the decoded body; JSON by value
+//	body    17 bytes  default fingerprint, only with methodCustom
+//	types   9 bytes   for each place in which the message names its type: the place, and a hash
+//
+// A content print with an unknown method counts as absent.
+package fingerprint
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"sync"
+
+	"github.com/sekali-mq/sekali/internal/content"
+)
+
+const (
+	version   = 1
+	hashBytes = 16
+
+	methodBody   = 1
+	methodCustom = 2
+
+	// maxPooled is the largest buffer that is kept for the next message.
+	maxPooled = 1 << 20
+)
+
+// Message is the part of inbox.Message that has content.
+type Message interface {
+	Header(name string) (any, bool)
+	Body() []byte
+}
+
+// Bytes returns the fingerprint of b.
+func Bytes(b []byte) []byte {
+	sum := sha256.Sum256(b)
+	return append(append(make([]byte, 0, 1+hashBytes), version), sum[:hashBytes]...)
+}
+
+// Content returns the content print of m. custom says that a func of the user makes its fingerprint.
+func Content(m Message, custom bool) []byte {
+	sum := valueHash(m.Body())
+	out := append(append(make([]byte, 0, 1+hashBytes+typeBytes), methodBody), sum[:hashBytes]...)
+	if custom {
+		out[0] = methodCustom
+		out = append(out, Bytes(m.Body())...)
+	}
+	return AppendTypes(out, m)
+}
+
+var canonicals = sync.Pool{New: func() any { return new(canonical) }}
+
+func valueHash(body []byte) [sha256.Size]byte {
+	text, err := content.Text(body)
+	if err != nil {
+		return sha256.Sum256(body)
+	}
+
+	c, _ := canonicals.Get().(*canonical)
+	defer func() {
+		if cap(c.out) <= maxPooled {
+			canonicals.Put(c)
+		}
+	}()
+
+	switch {
+	case c.document(text):
+		sum := sha256.Sum256(c.out)
+		sum[0] ^= 1 // differs from a body that happens to be the canonical form
+		return sum
+	case bytes.HasPrefix(body, []byte("\x1f\x8b")), bytes.HasPrefix(body, []byte("\xef\xbb\xbf")): // gzip, UTF-8
+		return sha256.Sum256(text)
+	}
+	return sha256.Sum256(body) // other encodings are guessed, which could merge binary bodies
+}
+
+// Pair is the two hashes of a message. Each may be absent.
+type Pair struct{ Fingerprint, Content []byte }
+
+// Result of Compare.
+type Result int
+
+// The results.
+const (
+	NotCompared Result = iota // a fingerprint is absent, or the versions differ
+	Same
+	OtherContent
+	OtherType
+)
+
+// Conflict reports whether the messages are known to differ.
+func (r Result) Conflict() bool { return r == OtherContent || r == OtherType }
+
+// Compare compares two messages with one key. Their order does not matter.
+func Compare(a, b Pair) Result {
+	x, y := parse(a.Content), parse(b.Content)
+	bothCustom := x.method == methodCustom && y.method == methodCustom // the func may read headers, too
+
+	switch {
+	case len(a.Fingerprint) == 0 || len(b.Fingerprint) == 0:
+		return NotCompared
+	case typesDiffer(x.types, y.types):
+		return OtherType
+	case bytes.Equal(a.Fingerprint, b.Fingerprint),
+		x.method != 0 && !bothCustom && bytes.Equal(x.value, y.value),
+		x.method == 0 && bytes.Equal(a.Fingerprint, y.body),
+		y.method == 0 && bytes.Equal(b.Fingerprint, x.body):
+		return Same
+	case a.Fingerprint[0] != b.Fingerprint[0]:
+		return NotCompared
+	}
+	return OtherContent
+}
+
+// fields of a content print. They are zero if it is absent.
+type fields struct {
+	method             byte
+	value, body, types []byte
+}
+
+func parse(b []byte) fields {
+	const n = 1 + hashBytes
+	switch {
+	case len(b) >= n && b[0] == methodBody:
+		return fields{method: b[0], value: b[1:n], types: b[n:]}
+	case len(b) >= 2*n && b[0] == methodCustom:
+		return fields{method: b[0], value: b[1:n], body: b[n : 2*n], types: b[2*n:]}
+	}
+	return fields{}
+}

@@ -1,0 +1,99 @@
+package fingerprint
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/content"
+)
+
+// typeBytes is the length of one type in a content print.
+const typeBytes = 9
+
+// typeProperty is the AMQP property, which a content.Lister need not list.
+const typeProperty = "amqp-type"
+
+// typeHeaders name the type of a message. Only values of the same place are compared, since each has its own
+// vocabulary. The numbers are stored. The routing key is no type: one event can come by two routes.
+var typeHeaders = [...]struct {
+	place byte
+	name  string
+}{
+	{1, typeProperty},
+	{2, "cloudEvents:type"}, {2, "cloudEvents_type"}, {2, "ce-type"}, {2, "ce_type"},
+	{3, "type"},
+	{4, "event_type"}, {4, "event-type"}, {4, "eventType"},
+	{5, "name"},       // Watermill's CQRS
+	{6, "__TypeId__"}, // Spring
+	{7, "JMSType"},
+}
+
+func isTypeHeader(name, _ string) bool {
+	for i := range typeHeaders {
+		if want := typeHeaders[i].name; len(name) == len(want) && strings.EqualFold(name, want) {
+			return true
+		}
+	}
+	return false
+}
+
+// AppendTypes appends the types of a message, as a content print has them.
+func AppendTypes(out []byte, m content.Headers) []byte {
+	var listed []string
+	lister, lists := m.(content.Lister)
+	if lists { // one pass is cheaper than a search for each name
+		listed = lister.HeaderNames("", isTypeHeader)
+		slices.Sort(listed)
+	}
+
+	var done byte
+	for _, h := range typeHeaders {
+		name := h.name
+		if i := slices.IndexFunc(listed, func(n string) bool { return strings.EqualFold(n, h.name) }); i >= 0 {
+			name = listed[i]
+		} else if lists && name != typeProperty {
+			continue
+		}
+
+		if text := headerText(m, name); text != "" && h.place != done {
+			sum := sha256.Sum256([]byte(text))
+			out, done = append(append(out, h.place), sum[:typeBytes-1]...), h.place
+		}
+	}
+	return out
+}
+
+func headerText(m content.Headers, name string) string {
+	value, ok := m.Header(name)
+	if !ok {
+		return ""
+	}
+
+	switch v := value.(type) {
+	case nil:
+		return ""
+	case string:
+		return v
+	case []byte:
+		return string(v)
+	}
+
+	if digits, ok := content.Integer(value); ok {
+		return digits
+	}
+	return fmt.Sprint(value)
+}
+
+func typesDiffer(a, b []byte) bool {
+	for x := range slices.Chunk(a, typeBytes) {
+		for y := range slices.Chunk(b, typeBytes) {
+			if x[0] == y[0] && !bytes.Equal(x, y) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,32 @@
+package inbox
+
+import (
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/fingerprint"
+)
+
+// Fingerprint returns a short hash of what identifies the content of a message. If
+// the same key comes with another fingerprint, the outcome is Conflict.
+func Fingerprint(content []byte) []byte { return fingerprint.Bytes(content) }
+
+// Fingerprints returns Claim.Fingerprint and Claim.Content for a loop of your own. With both, JSON is compared by
+// value, and a message of another type is a Conflict.
+func Fingerprints(m Message) (body, content []byte) {
+	return Fingerprint(m.Body()), fingerprint.Content(m, false)
+}
+
+// conflict returns why the message is no copy of the one that made the record, or nil.
+func conflict(c Claim, r Record) error {
+	result := fingerprint.Compare(
+		fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content},
+		fingerprint.Pair{Fingerprint: r.Fingerprint, Content: r.Content})
+
+	switch {
+	case result == fingerprint.OtherType:
+		return fmt.Errorf("%w: the message type differs; give each event its own id, or join the type to the key", ErrConflict)
+	case result.Conflict():
+		return ErrConflict
+	}
+	return nil
+}

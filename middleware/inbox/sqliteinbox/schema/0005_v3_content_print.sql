@@ -1,0 +1,2 @@
+-- A hash of the decoded body and of the message type. Without it, only the fingerprint is compared.
+ALTER TABLE processed_messages ADD COLUMN content_print BLOB;
