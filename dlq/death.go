@@ -173,7 +173,8 @@ func (c *registered) keyOf(d *death) (string, error) {
 	if c.keyError != nil {
 		return "", c.keyError
 	}
-	key, err := c.key.Of(view{d})
+	found, err := inbox.ReadKey(c.key, view{d})
+	key := found.Key
 	switch {
 	case errors.Is(err, inbox.Skip):
 		return "", errors.New("its consumer skips such messages")

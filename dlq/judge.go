@@ -66,6 +66,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		return nil, err
 	}
 	lookups := make(map[string]*lookup)
+	aliases := make(map[int64]aliasJudge)
 	for i, letter := range letters {
 		j := &judged[i]
 		j.Verdict = Unknown
@@ -85,6 +86,9 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		case key == "":
 			j.Why = "no key: " + letter.NoKey
 			continue
+		}
+		if c.keyError == nil {
+			aliases[letter.ID] = aliasJudge{letter, c, j}
 		}
 		up := lookups[c.name]
 		up.claims, up.of = append(up.claims, inbox.Claim{Consumer: c.Name, Key: key}), append(up.of, i)
@@ -120,7 +124,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 			j.Verdict, j.Compared, j.Why = letter.verdict(record, contents[letter.ID], now)
 		}
 	}
-	return judged, nil
+	return judged, l.judgeAliases(ctx, aliases)
 }
 
 // claim returns the key of the letter's claim, in stored form, and a time before which this

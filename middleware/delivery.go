@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -70,6 +71,17 @@ func (d *delivery) Header(name string) (any, bool) {
 	}
 	s, ok := d.msg.Metadata[name]
 	return s, ok
+}
+
+var _ content.Lister = (*delivery)(nil)
+
+// HeaderNames implements content.Lister.
+func (d *delivery) HeaderNames(want string, match content.Match) []string {
+	names := content.Names(d.msg.Metadata, want, match)
+	if on, ok := letter.FromContext(d.msg.Context()); ok {
+		names = append(names, content.Names(on.Headers, want, match)...)
+	}
+	return names
 }
 
 // MessageID implements inbox.Message.

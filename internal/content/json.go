@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 )
 
 // MaxDepth is the deepest nesting of JSON. It is the limit of encoding/json.
@@ -16,14 +17,32 @@ const MaxDepth = 10000
 var ErrNotJSON = errors.New("the body is not JSON")
 
 // JSON returns the Text of a body if that is valid JSON. As in Python's and .NET's JSON, NaN, Infinity and -Infinity
-// can stand for a number. JSON also reads raw deflate, which has no signature: so a body in another format is costly.
+// can stand for a number. JSON also reads raw deflate, which has no signature: so a binary body is costly.
 func JSON(body []byte) ([]byte, error) {
+	text, _, err := ConvertJSON(body)
+	return text, err
+}
+
+// ConvertJSON is JSON, and reports whether the body is anything but standard JSON in UTF-8.
+func ConvertJSON(body []byte) (text []byte, converted bool, err error) {
+	if json.Valid(body) {
+		return body, false, nil
+	}
+	text, err = convert(body)
+	return text, true, err
+}
+
+func convert(body []byte) ([]byte, error) {
 	text, err := Text(body)
 	if err == nil {
 		err = validate(text)
 	}
 	if err == nil {
 		return text, nil
+	}
+
+	if utf8.Valid(body) && !bytes.ContainsFunc(body, func(r rune) bool { return r < '\t' }) {
+		return nil, err // text, such as XML
 	}
 
 	text, notDeflate := expand(flate.NewReader(bytes.NewReader(body)), nil)

@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/fingerprint", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
@@ -32,10 +32,12 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
+		"internal/content",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
+		"internal/content",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
@@ -50,17 +52,20 @@ var imports = map[string][]string{
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/calls": {
-		"internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
+		"internal/alias", "internal/fingerprint",
+		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
 	"middleware/sekalitest": {
+		"internal/content",
 		"middleware/calls", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "github.com/ThreeDotsLabs/watermill/message",
 		"github.com/rabbitmq/amqp091-go",
 	},
 	// Dead letters know no transport.
 	"dlq": {
-		"internal/fingerprint", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
+		"internal/alias", "internal/fingerprint", "internal/content",
+		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
 		"internal/writable",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
@@ -72,6 +77,7 @@ var imports = map[string][]string{
 	"dlq/console": {"dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/writable":     {},
+	"internal/alias":        {"middleware/inbox/driver"},
 	"internal/content":      {},
 	"internal/ctxkey":       {},
 	"internal/migrate":      {},

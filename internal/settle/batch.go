@@ -115,8 +115,9 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 			ok = false
 		}
 	}()
-	key, err := b.settler.key(ctx, consumer, m)
-	if err != nil {
+	found, err := b.settler.key(ctx, consumer, m)
+	key := found.Key
+	if err != nil || found.Alias != "" { // two keys are claimed alone
 		return c, false
 	}
 	return claimOf(consumer, key, m), true

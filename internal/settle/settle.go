@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
@@ -59,6 +60,8 @@ type Settler struct {
 	once    func(ctx context.Context, claim *inbox.Claim, m Message, handle func(ctx context.Context) error) (inbox.Outcome, error) // Once, but for tests
 
 	onFirstDefault sync.Map // names of consumers, see Register
+	keyWarned      sync.Map // see readKey
+	keyWarnings    atomic.Int32
 
 	mu    sync.Mutex
 	gates map[string]*gate
@@ -208,15 +211,16 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	if err := m.Register(ctx); err != nil {
 		return inbox.Failed, err
 	}
-	key, err := s.key(ctx, claim.Consumer, m)
+	found, err := s.key(ctx, claim.Consumer, m)
+	key := found.Key
 	noKey := errors.Is(err, inbox.ErrNoKey)
 	switch {
 	case err == nil:
 		*claim = claimOf(claim.Consumer, key, m)
-		return s.config.Inbox.Do(ctx, *claim, handle)
+		return s.config.Inbox.Do(found.Context(ctx), *claim, handle)
 	case errors.Is(err, inbox.Skip):
 		return inbox.Unclaimed, nil
-	case noKey && s.config.ProcessUnclaimed, s.config.Inbox.Observes(claim.Consumer):
+	case noKey && s.config.ProcessUnclaimed && !errors.Is(err, inbox.ErrUnreadable), s.config.Inbox.Observes(claim.Consumer):
 		return s.config.Inbox.DoUnclaimed(ctx, claim.Consumer, handle)
 	}
 	err = fmt.Errorf("key for consumer %q by rule %q: %w", claim.Consumer, s.rule(claim.Consumer), err)
@@ -228,24 +232,24 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 
 // key returns the key of the message. A key that an operator gave it for this
 // consumer comes before the rule.
-func (s *Settler) key(ctx context.Context, consumer string, m Message) (string, error) {
+func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
 	v, ok := m.Header(letter.HeaderKey)
 	if !ok {
-		return s.rule(consumer).Of(m)
+		return s.readKey(ctx, consumer, m)
 	}
 	value, _ := letter.Text(v)
 	if key, ok := letter.KeyFor(value, consumer); ok {
-		return key, nil
+		return inbox.Reading{Key: key}, nil
 	}
 	// It was given under a former name of this consumer, or for another one.
 	c, _, err := s.config.Inbox.Consumer(ctx, consumer)
 	if err != nil {
-		return "", err
+		return inbox.Reading{}, err
 	}
 	if key, ok := letter.KeyFor(value, c.FormerNames...); ok {
-		return key, nil
+		return inbox.Reading{Key: key}, nil
 	}
-	return s.rule(consumer).Of(m)
+	return s.readKey(ctx, consumer, m)
 }
 
 // decide applies the policy to the result of a run, and counts it.

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
+	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -121,6 +122,9 @@ func Key(ctx context.Context) string {
 // do makes the call of one message and writes its answer, see inbox.Around.
 func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(ctx context.Context) error) (inbox.Outcome, error) {
 	next, r, err := m.next(ctx, b, c)
+	if errors.Is(err, alias.ErrAmbiguous) {
+		return inbox.Conflict, &inbox.Error{Op: "call", Claim: c, Class: driver.Permanent, Err: fmt.Errorf("%w: %w", inbox.ErrConflict, err)}
+	}
 	if err != nil {
 		return inbox.Failed, notBegun(ctx, b, c, err)
 	}
@@ -223,11 +227,11 @@ func (m *caller) next(caller context.Context, b *inbox.Inbox, c inbox.Claim) (st
 	ctx, cancel := context.WithTimeout(caller, prepare)
 	defer cancel()
 	// It may have been handled before this consumer made calls.
-	records, err := b.Lookup(ctx, inbox.Claim{Consumer: c.Consumer, Key: inbox.StoredKey(c.Key)})
-	if err != nil || records[0].Found {
+	home, err := m.locate(ctx, b, c)
+	if err != nil || home == "" {
 		return settled, row{}, err
 	}
-	next, r, err := m.take(ctx, c)
+	next, r, err := m.follow(ctx, c, home)
 	if err != nil && r.id != 0 && next == request && r.first { // it may be committed, and only this process has the key
 		m.repeat(caller, c, func(ctx context.Context) error { return m.notMade(ctx, r, false) })
 	}

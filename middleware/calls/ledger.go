@@ -119,12 +119,17 @@ type Filter struct {
 
 // List returns calls in the order of their ids.
 func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
-	where, args := "id > ?", []any{f.After}
+	keys, err := l.pointers(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("list calls: %w", err)
+	}
+
+	where, args := "id > ? AND call_key <> ?", []any{f.After, pointerKey}
 	if f.ID != 0 {
 		where, args = where+" AND id = ?", append(args, f.ID)
 	}
 	if f.Key != "" {
-		where, args = where+" AND message_key = ?", append(args, f.Key)
+		where, args = keys.filter(where, args, f.Key)
 	}
 	if f.State != "" {
 		where, args = where+" AND state = ?", append(args, f.State)
@@ -136,6 +141,9 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 		q.Each(func(scan func(into ...any)) {
 			var c Call
 			scan(&c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, database.Micros{Into: &c.First}, database.Micros{Into: &c.Until})
+			if key, ok := keys[aliasID{c.Consumer, c.Key}]; ok {
+				c.Key = key
+			}
 			all = append(all, c)
 		}, "SELECT id, consumer, message_key, call_key, state, requests, "+q.Time("first_at")+", "+q.Time("until_at")+
 			" FROM sekali_calls WHERE "+where+" ORDER BY id LIMIT ?", append(args, f.Limit)...)

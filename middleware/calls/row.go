@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"time"
@@ -30,6 +31,8 @@ const (
 type row struct {
 	id       int64
 	requests int
+	home     string // its message_key
+	located  string // that of the pointer to it, or else home
 	key      string // for the provider
 	first    bool   // no earlier request can have taken effect, so the key is new
 	answer   []byte
@@ -45,8 +48,8 @@ func (r row) ahead() int64 { return r.began.Round(0).Sub(r.at).Microseconds() }
 
 // take decides what to do next, and commits it. A request or a search keeps other copies of the message away
 // until its deadline.
-func (m *caller) take(ctx context.Context, c inbox.Claim) (next step, r row, err error) {
-	key, timeout := inbox.StoredKey(c.Key), m.config.Timeout
+func (m *caller) take(ctx context.Context, c inbox.Claim, key string) (next step, r row, err error) {
+	timeout := m.config.Timeout
 	content, prints, marks, values := "NULL", "fingerprint", "?", []any{append([]byte{}, c.Fingerprint...)}
 	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
 		content, prints, marks = "content_print", "fingerprint, content_print", "?, ?"
@@ -141,7 +144,8 @@ func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row)
 	if !ok {
 		return driver.ConfigErrorf("call", "the transactions of this inbox have no ExecContext")
 	}
-	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', answer = NULL, until_at = now() WHERE message_key = ? AND consumer = ?", inbox.StoredKey(c.Key), c.Consumer)
+	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', answer = NULL, until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
+		cmp.Or(r.located, inbox.StoredKey(c.Key)), cmp.Or(r.home, inbox.StoredKey(c.Key)), c.Consumer)
 	res, err := tx.ExecContext(ctx, text, args...)
 	if err != nil {
 		if b.Class(err) == driver.Permanent { // the statement writes nothing of the message

@@ -168,15 +168,13 @@ func (b *Inbox) Actions(ctx context.Context, limit int) (actions []Action, err e
 // Forget deletes one claim, its key in stored form, so that the next copy of the
 // message runs as if it were the first. Use it for a split claim once you know what
 // the handler wrote, and for a message that must run again. ok is false if there is
-// no such claim.
+// no such claim. A key and its alias are forgotten together.
 func (b *Inbox) Forget(ctx context.Context, c Claim, n Note) (ok bool, err error) {
 	err = b.admin(fmt.Sprintf("forget claim %s", c), func() (err error) {
 		if err := errors.Join(checkStored(c), n.check()); err != nil {
 			return err
 		}
-		a := n.action("forget", c.Consumer, "")
-		a.Key = c.Key
-		ok, err = b.store.Forget(ctx, c, a)
+		ok, err = b.forget(ctx, c, n.action("forget", c.Consumer, ""))
 		return err
 	})
 	return ok, err

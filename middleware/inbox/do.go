@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -28,7 +29,8 @@ type run struct {
 	turn    *turn  // nil without a key
 	batch   []part // of DoBatch, in the order of keys; nil for one message
 	record  driver.Record
-	wouldBe Outcome // of Enforce, in mode Observe
+	aliased *aliased // nil for most
+	wouldBe Outcome  // of Enforce, in mode Observe
 	handle  any
 	open    bool        // the transaction is neither committed nor rolled back
 	used    atomic.Bool // the handler asked for the transaction
@@ -136,7 +138,9 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	unbind := context.AfterFunc(r.caller, cancel)
 	var session driver.Session
 	var record driver.Record
-	if r.batch == nil {
+	if p := alias.From(r.caller, r.claim.Key); p != nil {
+		session, record, err = r.beginAliased(p)
+	} else if r.batch == nil {
 		session, record, err = r.inbox.store.Begin(r, r.claim, r.inbox.config.LockWait)
 	} else {
 		session, err = r.beginBatch()
@@ -159,7 +163,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 		return r.notBegun(context.Cause(r.caller))
 	}
 	if r.turn != nil && !record.New {
-		out, err = r.compare()
+		out, err = r.judge()
 		if r.mode == Enforce || out == Failed {
 			return r.finish(session, out, err)
 		}
@@ -204,6 +208,9 @@ func (r *run) already() error {
 		return nil
 	}
 	done, err := r.inbox.config.Already(r, r.claim)
+	if err == nil && !done && r.aliased != nil && r.aliased.record.New {
+		done, err = r.inbox.config.Already(r, r.aliased.record.Claim)
+	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("Already: %w", err)
@@ -351,6 +358,9 @@ func (r *run) split(err error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.caller), cleanUp+time.Duration(len(r.batch))*cleanUp/50)
 	defer cancel()
 	marked, merr := r.mark(ctx, &r.record, r.turn)
+	if r.aliased != nil && merr == nil {
+		_, merr = r.mark(ctx, &r.aliased.record, r.turn)
+	}
 	for i := range r.batch {
 		one, oneErr := r.mark(ctx, &r.batch[i].record, r.batch[i].turn)
 		marked, merr = marked || one, cmp.Or(merr, oneErr)

@@ -43,6 +43,7 @@
 // Watermill has a subscriber for most brokers, and package middleware works with all of them. Code of
 // your own that calls Do also needs these. The example OtherBroker shows them.
 //
+//   - [ReadKey] for each message. It returns a [Reading], or an error such as [ErrUnreadable].
 //   - [CheckKey] at start, and [HeaderText] for headers that are not text. Then a key rule gives the same keys
 //     as everywhere else.
 //   - [WithAttempt], before it calls Do again for a message that failed.

@@ -23,6 +23,8 @@ type Message interface {
 type Key interface {
 	// Of returns the key. It returns an error that wraps ErrNoKey when the message
 	// has none, and Skip when the message is to be acknowledged unhandled.
+	// Built-in keys take the message literally here, the same in every release.
+	// Consumers use ReadKey.
 	Of(m Message) (string, error)
 	// String is the rule's registered form.
 	String() string

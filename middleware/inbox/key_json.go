@@ -69,6 +69,21 @@ func jsonText(body []byte, path []string) (text string, isString bool, why strin
 	if !json.Valid(body) {
 		return "", false, "the body is not JSON"
 	}
+	return jsonValue(body, path)
+}
+
+// Reasons why a value that exists is no key.
+const (
+	jsonTwice     = "an object on the path has the name twice"
+	jsonBroken    = "the string has broken UTF-8 or half a surrogate pair"
+	jsonObject    = "the value is an object"
+	jsonArray     = "the value is an array"
+	jsonBoolean   = "the value is a boolean"
+	jsonNotFinite = "the value is NaN or infinite"
+)
+
+// jsonValue is jsonText for a body that content.JSON accepts.
+func jsonValue(body []byte, path []string) (text string, isString bool, why string) {
 	start := jsonBlanks(body, 0)
 	v, why := jsonFind(body[start:jsonEnd(body, start)], path)
 	if why != "" {
@@ -79,19 +94,22 @@ func jsonText(body []byte, path []string) (text string, isString bool, why strin
 		s, ok := jsonString(v)
 		switch {
 		case !ok:
-			return "", true, "the string has broken UTF-8 or half a surrogate pair"
+			return "", true, jsonBroken
 		case isBlank(s):
 			return "", true, "the string is blank"
 		}
 		return s, true, ""
 	case '{':
-		return "", false, "the value is an object"
+		return "", false, jsonObject
 	case '[':
-		return "", false, "the value is an array"
+		return "", false, jsonArray
 	case 'n':
 		return "", false, "the value is null"
 	case 't', 'f':
-		return "", false, "the value is a boolean"
+		return "", false, jsonBoolean
+	}
+	if bytes.ContainsAny(v, "NI") {
+		return "", false, jsonNotFinite
 	}
 	return string(v), false, ""
 }
@@ -124,7 +142,7 @@ func jsonMember(v []byte, name string) (found []byte, why string) {
 		end = jsonEnd(v, i)
 		if ok && n == name {
 			if found != nil {
-				return nil, "an object on the path has the name twice"
+				return nil, jsonTwice
 			}
 			found = v[i:end]
 		}

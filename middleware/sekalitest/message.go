@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	reader "github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -70,6 +71,13 @@ type watermill struct{ *message.Message }
 // Header implements inbox.Message.
 func (m watermill) Header(name string) (any, bool) { v, ok := m.Metadata[name]; return v, ok }
 
+var _ reader.Lister = (*watermill)(nil)
+
+// HeaderNames implements reader.Lister.
+func (m watermill) HeaderNames(want string, match reader.Match) []string {
+	return reader.Names(m.Metadata, want, match)
+}
+
 // MessageID implements inbox.Message.
 func (m watermill) MessageID() string { return m.UUID }
 
@@ -80,6 +88,13 @@ type delivery struct{ amqp.Delivery }
 
 // Header implements inbox.Message.
 func (d delivery) Header(name string) (any, bool) { v, ok := d.Headers[name]; return v, ok }
+
+var _ reader.Lister = (*delivery)(nil)
+
+// HeaderNames implements reader.Lister.
+func (d delivery) HeaderNames(want string, match reader.Match) []string {
+	return reader.Names(d.Headers, want, match)
+}
 
 // MessageID implements inbox.Message.
 func (d delivery) MessageID() string { return d.MessageId }
@@ -166,11 +181,11 @@ func keyOf(rule inbox.Key, msg any) (string, error) {
 	if m == nil {
 		return "event", nil // the caller of inbox.Do gives the key
 	}
-	key, err := rule.Of(m)
+	key, err := readKey(rule, m)
 	if err != nil {
 		return "", fmt.Errorf("the message has no key by the rule %s: %w", rule, err)
 	}
-	other, err := rule.Of(envelope(sentAgain(msg)))
+	other, err := readKey(rule, envelope(sentAgain(msg)))
 	if err != nil || other != key {
 		return "", fmt.Errorf("copies of the message have different keys, so each of them takes effect: the rule %s gives %q, and for a copy %q: use only what stays the same when the producer sends the event again, and no time and no random value", rule, key, other)
 	}
@@ -197,4 +212,10 @@ func returned[M any](msgs []M) *content {
 		c.rows = append(c.rows, []string{m.MessageID(), fmt.Sprint(headers), string(m.Body())})
 	}
 	return c
+}
+
+// readKey returns the key that a consumer finds.
+func readKey(rule inbox.Key, m inbox.Message) (string, error) {
+	found, err := inbox.ReadKey(rule, m)
+	return found.Key, err
 }

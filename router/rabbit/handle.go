@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -273,6 +274,13 @@ func (p *plain) Header(name string) (any, bool) {
 		}
 	}
 	return p.message.Delivery.Header(name)
+}
+
+var _ content.Lister = (*plain)(nil)
+
+// HeaderNames implements content.Lister.
+func (p *plain) HeaderNames(want string, match content.Match) []string {
+	return content.Names(p.message.Delivery.Headers, want, match)
 }
 
 // MessageID implements inbox.Message.

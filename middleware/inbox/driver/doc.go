@@ -11,7 +11,7 @@
 //	}
 //
 // A message needs [Store.Begin] and the [Session] that it returns. [Admin] serves operators. Each error has a [Class],
-// which decides what happens to the message.
+// which decides what happens to the message. A message with two keys needs a [MultiSession].
 //
 // # What a store must do
 //

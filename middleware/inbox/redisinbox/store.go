@@ -84,9 +84,14 @@ func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 	if c.Key == "" {
 		return &session{store: s}, driver.Record{Claim: c}, s.client.Ping(ctx).Err()
 	}
+	return s.await(ctx, openMark+rand.Text(), c, wait)
+}
+
+// await opens one claim with the token of a session, as soon as no other handler has it.
+func (s *store) await(ctx context.Context, token string, c driver.Claim, wait time.Duration) (driver.Session, driver.Record, error) {
 	over := time.Now().Add(wait)
 	for {
-		session, records, err := s.begin(ctx, []driver.Claim{c})
+		session, records, err := s.begin(ctx, token, []driver.Claim{c})
 		if !errors.Is(err, driver.ErrBusy) || time.Now().After(over) {
 			if err != nil {
 				return nil, driver.Record{}, err
@@ -103,7 +108,7 @@ func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 
 // BeginBatch implements driver.Store.
 func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, _ time.Duration) (driver.Session, []driver.Record, error) {
-	session, records, err := s.begin(ctx, cs)
+	session, records, err := s.begin(ctx, openMark+rand.Text(), cs)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -117,8 +122,8 @@ func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, _ time.Durati
 }
 
 // begin opens the claims that do not exist. If the handler of another one runs, it opens none.
-func (s *store) begin(ctx context.Context, cs []driver.Claim) (_ *session, _ []driver.Record, err error) {
-	run := &session{store: s, token: openMark + rand.Text()}
+func (s *store) begin(ctx context.Context, token string, cs []driver.Claim) (_ *session, _ []driver.Record, err error) {
+	run := &session{store: s, token: token}
 	lease := grace
 	if deadline, ok := ctx.Deadline(); ok {
 		lease += time.Until(deadline)

@@ -1,0 +1,97 @@
+package dlq
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// HeaderNames implements content.Lister.
+func (v view) HeaderNames(want string, match content.Match) []string {
+	return content.Names(v.Message.Headers, want, match)
+}
+
+// aliasJudge corrects the verdict on a letter if its message has two keys. The letter has only one of them, depending
+// on the release in which it died.
+type aliasJudge struct {
+	letter    *Letter
+	consumer  *registered
+	judgement *Judgement
+}
+
+// judgeAliases reads the messages of letters, by their IDs. It loads only the bodies that a key rule asks for.
+func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge) error {
+	const pageLetters, pageBytes = 500, 16 << 20
+
+	for _, p := range []part{withHeaders, withBody} {
+		for left := slices.Sorted(maps.Keys(judges)); len(left) > 0; {
+			n := 0
+			for size := int64(0); n < min(len(left), pageLetters) && size < pageBytes; n++ {
+				size += judges[left[n]].letter.Size
+			}
+
+			var page []*Letter
+			if err := l.read(ctx, func(q *tx) { page = q.letters(p, " WHERE id IN ?", left[:n]) }); err != nil {
+				return err
+			}
+			left = left[n:]
+
+			for _, stored := range page {
+				j, m := judges[stored.ID], &bodyProbe{view: view{&death{Letter: *stored}}}
+				found, _ := inbox.ReadKey(j.consumer.key, m) // without a key, there is no alias
+				if m.asked && p != withBody {
+					continue
+				}
+
+				delete(judges, stored.ID)
+				if err := j.judge(ctx, l, found); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (j aliasJudge) judge(ctx context.Context, l *Letters, found inbox.Reading) error {
+	p := alias.From(found.Context(ctx), inbox.StoredKey(found.Key))
+	if key, _ := j.letter.claim(); p == nil || key != p.Key && key != p.Alias { // an operator can give a third one
+		return nil
+	}
+
+	state, err := p.Lookup(ctx, j.consumer.inbox, j.consumer.Name)
+	if err != nil {
+		return err
+	}
+
+	to := j.judgement
+	record, ambiguous := p.Deciding(&state)
+	if ambiguous {
+		to.Verdict, to.Compared, to.Why = Conflict, false, alias.ErrAmbiguous.Error()
+		return nil
+	}
+
+	var contents map[int64][]byte
+	if j.letter.needsContent(record) {
+		contents, err = l.contents(ctx, []*Letter{j.letter})
+	}
+	to.Verdict, to.Compared, to.Why = j.letter.verdict(record, contents[j.letter.ID], to.at)
+	return err
+}
+
+// bodyProbe notes whether a key rule reads the body.
+type bodyProbe struct {
+	view
+
+	asked bool
+}
+
+// Body implements inbox.Message.
+func (p *bodyProbe) Body() []byte {
+	p.asked = true
+	return p.view.Body()
+}

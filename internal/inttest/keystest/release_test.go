@@ -1,0 +1,59 @@
+//go:build long
+
+package keystest
+
+import (
+	"bytes"
+	"encoding/json"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/inttest/release"
+	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+)
+
+func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
+	url, program := testservices.NewPostgresDatabase(t), release.Build(t, release.Format2, "testdata/consumer")
+	released := func(want string, all ...sent) {
+		t.Helper()
+		input, err := json.Marshal(all)
+		must(t, err)
+
+		cmd := exec.CommandContext(t.Context(), program, url, t.Name(), rule)
+		cmd.Stdin, cmd.Stderr = bytes.NewReader(input), t.Output()
+		if got, err := cmd.Output(); err != nil || string(got) != strings.Repeat(want+"\n", len(all)) {
+			t.Fatalf("the release says %q, %v, want %s for each", got, err, want)
+		}
+	}
+
+	db := testinbox.Open(t, "postgres", url)
+	for _, tables := range []string{"released", "migrated"} {
+		up, down := forms(t, tables+"up"), append(forms(t, tables+"down"), knative("/north", tables+"17"))
+		released("ran", up...)
+		released("ran", knative("/north", tables))
+
+		box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
+		must(t, err)
+		r := newRig(t, box)
+		for _, s := range up {
+			r.ran(0, r.send(s))
+		}
+		r.refused(alias.ErrAmbiguous, r.send(knative("/north", tables)))
+
+		for _, s := range down {
+			r.ran(1, r.send(s))
+		}
+		released("duplicate", down...)
+		for i := range down {
+			down[i].Body = []byte("other")
+		}
+		released("conflict", down...)
+
+		must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
+	}
+}

@@ -1,0 +1,274 @@
+package inbox
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/content"
+)
+
+// ErrUnreadable means that a source of the key is there, but is damaged, ambiguous or too large. The next source is
+// not tried, because it may differ between copies. It wraps ErrNoKey.
+var ErrUnreadable = fmt.Errorf("correct the producer, or put another source first in the key rule: %w", ErrNoKey)
+
+// Reading is what [ReadKey] found in a message.
+type Reading struct {
+	// Key is the idempotency key.
+	Key string
+	// Alias is the key that Key.Of and earlier releases give, if that is another one. Such a message must go to Do
+	// with [Reading.Context], and not to DoBatch.
+	Alias string
+	// Warning says that a source was passed over which may have been meant as the key. Log it once.
+	Warning string
+
+	shared bool
+}
+
+// Context returns the context for [Inbox.Do], which then claims the alias together with the key.
+func (r Reading) Context(ctx context.Context) context.Context {
+	if r.Alias == "" {
+		return ctx
+	}
+	return alias.With(ctx, alias.Pair{Key: StoredKey(r.Key), Alias: StoredKey(r.Alias), Shared: r.shared})
+}
+
+// ReadKey returns the key of a message as Sekali's consumers read it. Unlike with Key.Of, it does not depend on
+// compression, text encoding or the type of a number. Errors are those of Key.Of, and [ErrUnreadable].
+func ReadKey(rule Key, m Message) (Reading, error) {
+	r := keyReader{m: m}
+	key, err := r.read(rule)
+	if err != nil {
+		return Reading{Warning: r.warning}, err
+	}
+
+	found := Reading{Key: key, Warning: r.warning, shared: r.shared}
+	if !r.converted {
+		return found, nil
+	}
+
+	old, err := rule.Of(m)
+	switch {
+	case errors.Is(err, ErrNoKey), errors.Is(err, Skip):
+	case err != nil:
+		return Reading{}, err
+	case old != key:
+		found.Alias = old
+	}
+	return found, nil
+}
+
+// keyReader reads one message.
+type keyReader struct {
+	m    Message
+	json []byte // the body, once it is known to be valid
+
+	converted bool // Key.Of may give another key
+	shared    bool // see alias.Pair
+	warning   string
+}
+
+func (r *keyReader) read(k Key) (string, error) {
+	switch k := k.(type) {
+	case callKey:
+		return r.read(k.Key)
+	case *firstOf:
+		return r.first(k.keys)
+	case *joinKey:
+		return r.join(k.parts)
+	case headerKey:
+		return r.header(k)
+	case *jsonKey:
+		return r.value(k, k.path)
+	case cloudEventsKey:
+		return r.event(k)
+	}
+	return k.Of(r.m)
+}
+
+func (r *keyReader) first(keys []Key) (string, error) {
+	var whys []string
+	for _, k := range keys {
+		key, err := r.read(k)
+		if err == nil && isBlank(key) {
+			err = absentf("%s gives a blank key", k)
+		}
+		if !errors.Is(err, ErrNoKey) || errors.Is(err, Skip) || errors.Is(err, ErrUnreadable) {
+			return key, err
+		}
+		whys = append(whys, whyAbsent(err))
+	}
+	return "", &absent{why: strings.Join(whys, "; ")}
+}
+
+func (r *keyReader) join(parts []Key) (_ string, err error) {
+	values := make([]string, len(parts))
+	for i, part := range parts {
+		if values[i], err = r.read(part); err != nil {
+			return "", fmt.Errorf("join: %w", err)
+		}
+	}
+	return FrameKey(values[0], values[1:]...), nil
+}
+
+// passOver is the error of a source that has something, but no key.
+func (r *keyReader) passOver(k Key, why string) error {
+	r.warning = cmp.Or(r.warning, k.String()+": "+why)
+	return absentf("%s: %s", k, why)
+}
+
+func (r *keyReader) header(k headerKey) (string, error) {
+	text, err := r.headerText(k.name)
+	if text != "" || err != nil {
+		return text, err
+	}
+
+	if names := content.Similar(r.m, k.name); len(names) > 0 {
+		return "", r.passOver(k, fmt.Sprintf("the message has %q instead; if that identifies the event, set the key rule %s",
+			names[0], headerKey{name: names[0]}))
+	}
+	return k.Of(r.m) // for the reason
+}
+
+// headerText returns "" for a header that is absent or blank.
+func (r *keyReader) headerText(name string) (text string, err error) {
+	v, exact := r.m.Header(name)
+	if !exact {
+		if v, _, err = content.Header(r.m, name); err != nil {
+			return "", fmt.Errorf("%w: %w", err, ErrUnreadable)
+		}
+	}
+	if v == nil {
+		return "", nil
+	}
+
+	text, whole := content.Integer(v)
+	r.converted = r.converted || whole || !exact
+	if whole {
+		return text, nil
+	}
+
+	text, ok := HeaderText(v)
+	if !ok {
+		r.warning = cmp.Or(r.warning, fmt.Sprintf("header %q holds a %T: send a string or a number", name, v))
+	}
+	if isBlank(text) {
+		return "", nil
+	}
+	return text, nil
+}
+
+// value returns the string or number at path in the body.
+func (r *keyReader) value(k Key, path []string) (string, error) {
+	if r.json == nil {
+		text, converted, err := content.ConvertJSON(r.m.Body())
+		if errors.Is(err, content.ErrNotJSON) {
+			return "", r.passOver(k, err.Error())
+		}
+		if err != nil {
+			return "", fmt.Errorf("%s: %w: %w", k, err, ErrUnreadable)
+		}
+		r.json, r.converted = text, r.converted || converted
+	}
+
+	text, isString, why := jsonValue(r.json, path)
+	switch why {
+	case "":
+	case jsonTwice, jsonBroken:
+		return "", fmt.Errorf("%s: %s: %w", k, why, ErrUnreadable)
+	case jsonObject, jsonArray, jsonBoolean, jsonNotFinite:
+		return "", r.passOver(k, why)
+	default:
+		return "", absentf("%s: %s", k, why)
+	}
+	if isString {
+		return text, nil
+	}
+
+	digits := wholeNumber(text)
+	r.converted = r.converted || digits != text || k == Key(cloudEventsKey{}) // whose Of takes only strings
+	return digits, nil
+}
+
+// wholeNumber writes 17.0 and 1.7E1 as 17, without rounding. Other numbers stay as they are.
+func wholeNumber(number string) string {
+	const maxLength, largest = 64, 1e40 // they limit the work
+	if !strings.ContainsAny(number, ".eE") || len(number) > maxLength {
+		return number
+	}
+
+	f, _ := strconv.ParseFloat(number, 64) // infinite if out of range
+	if math.Abs(f) > largest || f == 0 && strings.ContainsAny(number, "eE") {
+		return number
+	}
+	if exact, ok := new(big.Rat).SetString(number); ok && exact.IsInt() {
+		return exact.Num().String()
+	}
+	return number
+}
+
+func (r *keyReader) event(k cloudEventsKey) (string, error) {
+	media := content.MediaType(r.m)
+	if !strings.HasPrefix(media, "application/cloudevents") {
+		return r.binaryEvent(k)
+	}
+
+	r.converted = r.converted || media != contentType(r.m)
+	if media != "application/cloudevents+json" {
+		return "", r.passOver(k, "only the format application/cloudevents+json can be read")
+	}
+
+	var pair [2]string
+	for i, name := range [...]string{"source", "id"} {
+		var err error
+		if pair[i], err = r.value(k, []string{name}); errors.Is(err, ErrUnreadable) {
+			return "", err
+		} else if err != nil {
+			return "", r.passOver(k, name+" in the body: "+strings.TrimPrefix(whyAbsent(err), "cloudevents: "))
+		}
+	}
+	return FrameKey(pair[0], pair[1]), nil
+}
+
+func (r *keyReader) binaryEvent(k cloudEventsKey) (string, error) {
+	for _, prefix := range content.EventPrefixes {
+		if key, err := r.attributes(prefix); key != "" || err != nil {
+			return key, err
+		}
+	}
+
+	// Without specversion, source and id may be business fields.
+	if _, ok, _ := content.Header(r.m, "specversion"); ok {
+		r.converted = true
+		if key, err := r.attributes(""); key != "" || err != nil {
+			return key, err
+		}
+	}
+	return "", absentf("%s: no source and id in headers", k)
+}
+
+// attributes returns the key of the headers with one prefix, or "".
+func (r *keyReader) attributes(prefix string) (string, error) {
+	id, err := r.headerText(prefix + "id")
+	if id == "" {
+		return "", err
+	}
+
+	source, err := r.headerText(prefix + "source")
+	if source == "" {
+		r.warning = cmp.Or(r.warning, "cloudevents: the producer must send "+prefix+"source with "+prefix+"id")
+		return "", err
+	}
+
+	if r.converted {
+		_, _, unseen := binaryEvent(r.m)
+		r.shared = unseen != ""
+	}
+	return FrameKey(source, id), nil
+}
