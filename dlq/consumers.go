@@ -106,6 +106,9 @@ const metadataMessageID = "amqp-message-id"
 // metadata returns the properties under the names that our AMQP marshaler gives them.
 func (m *Message) metadata() map[string]string {
 	p, all := m.Properties, make(map[string]string)
+	if exchange, key, ok := m.route(); ok {
+		all[letter.MetadataExchange], all[letter.MetadataRoutingKey] = exchange, key
+	}
 	for name, text := range map[string]string{
 		"amqp-content-type": p.ContentType, "amqp-content-encoding": p.ContentEncoding, "amqp-correlation-id": p.CorrelationID,
 		"amqp-reply-to": p.ReplyTo, "amqp-type": p.Type, "amqp-app-id": p.AppID, "amqp-expiration": p.Expiration, "amqp-user-id": p.UserID,

@@ -193,9 +193,10 @@ func (d *death) identify() string {
 		return d.claimIdentity()
 	}
 	same, envelope := *d.Message, d.envelope
-	if _, ok := same.Headers[headerDeliveryCount]; ok {
+	if _, ok := same.Headers[headerDeliveryCount]; ok || same.Headers[headerAcquiredCount] != nil {
 		same.Headers = maps.Clone(same.Headers)
 		delete(same.Headers, headerDeliveryCount)
+		delete(same.Headers, headerAcquiredCount)
 		envelope, _ = same.encode() // it could be encoded before
 	}
 	return "content:" + digest(d.Source, d.registeredQueue(), string(envelope), string(same.Body))[:56]
@@ -209,8 +210,11 @@ func (l *Letter) claimIdentity() string {
 	return digest(l.registeredQueue(), l.Consumer, l.Key, string(l.Fingerprint))
 }
 
-// headerDeliveryCount differs between two deliveries of one letter.
-const headerDeliveryCount = "x-delivery-count"
+// These headers differ between two deliveries of one letter.
+const (
+	headerDeliveryCount = "x-delivery-count"
+	headerAcquiredCount = "x-acquired-count"
+)
 
 // digest returns the hash of texts in 64 hex digits.
 func digest(texts ...string) string {

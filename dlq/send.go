@@ -224,6 +224,10 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 	}
 	if it.amqp {
 		maps.Copy(out.Metadata, m.metadata())
+		if exchange, key, ok := m.route(); ok {
+			out.Metadata[letter.HeaderQueue] = it.Queue
+			out.Metadata[letter.HeaderExchange], out.Metadata[letter.HeaderRoutingKey] = exchange, key
+		}
 		ctx = letter.WithDelivery(ctx, &letter.Delivery{Queue: it.Queue, RoutingKey: it.Queue, Properties: m.Properties, Headers: headers, Body: m.Body})
 	}
 	out.SetContext(ctx)

@@ -122,6 +122,8 @@ func (b *broker) look(ctx context.Context, all []target) error {
 			_ = channel.Close()
 		case e != nil && e.Code == amqp.NotFound:
 			t.missing = true
+		case e != nil && e.Code == amqp.AccessRefused: // publishing needs no permission on the queue
+			continue
 		default:
 			return b.explain(err)
 		}

@@ -102,13 +102,28 @@ func (d *Delivery) MessageID() string {
 // Origin returns where the message was first consumed from, and where it was first
 // published to. After a retry, our headers say so.
 func (d *Delivery) Origin() (queue, exchange, routingKey string) {
-	q, ok := d.Headers[HeaderQueue].(string)
-	if !ok {
+	if !d.CameBack() {
 		return d.Queue, d.Exchange, d.RoutingKey
 	}
+	queue, _ = d.Headers[HeaderQueue].(string)
 	exchange, _ = d.Headers[HeaderExchange].(string)
 	routingKey, _ = d.Headers[HeaderRoutingKey].(string)
-	return q, exchange, routingKey
+	return queue, exchange, routingKey
+}
+
+// CameBack reports whether this is a retry or redrive whose headers name its origin. A new message has such headers,
+// too, if its producer copied them from one that it consumed. But it is routed like any other.
+func (d *Delivery) CameBack() bool {
+	queue, ok := d.Headers[HeaderQueue].(string)
+	if !ok {
+		return false
+	}
+	if d.Exchange == "" || d.RoutingKey == d.Queue {
+		return true
+	}
+
+	// An operator's retry queue may lead back through an exchange of its own.
+	return queue == d.Queue && d.Headers[HeaderExchange] != d.Exchange && d.Headers[headerDeath] != nil
 }
 
 // QueueName names a queue for the registry of consumers: "orders" in the virtual host

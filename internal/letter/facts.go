@@ -2,6 +2,7 @@ package letter
 
 import (
 	"encoding/hex"
+	"errors"
 	"maps"
 	"strconv"
 	"time"
@@ -18,6 +19,8 @@ type Facts struct {
 	Waits int
 	// FirstFailure of the message. Zero if no attempt failed.
 	FirstFailure time.Time
+	// NotBefore is the earliest time of the next attempt. Zero if the handler asked for none.
+	NotBefore time.Time
 	// Queue, Exchange and RoutingKey that the message first came by, see Delivery.Origin.
 	Queue, Exchange, RoutingKey string
 
@@ -46,6 +49,7 @@ type Facts struct {
 func (f Facts) Write(headers map[string]string) {
 	for _, name := range []string{
 		HeaderAttempt, HeaderWaits, HeaderFirstFailure, HeaderLastError, HeaderReason, HeaderConsumer, HeaderLetterKey, HeaderFingerprint, HeaderClaimedAt, HeaderDiedAt,
+		HeaderNotBefore,
 	} {
 		delete(headers, name)
 	}
@@ -55,6 +59,7 @@ func (f Facts) Write(headers map[string]string) {
 		headers[HeaderWaits] = strconv.Itoa(f.Waits)
 	}
 	setTime(headers, HeaderFirstFailure, f.FirstFailure)
+	setTime(headers, HeaderNotBefore, f.NotBefore)
 	setTime(headers, HeaderClaimedAt, f.ClaimedAt)
 	if f.LastError != nil {
 		headers[HeaderLastError] = Reason(f.LastError)
@@ -100,6 +105,23 @@ func Before(m inbox.Message) (f Facts) {
 	f.Attempts, f.Waits = count(attempts), count(header(m, HeaderWaits))
 	f.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(m, HeaderFirstFailure))
 	return f
+}
+
+// Early reports whether a retry came back before the time that its handler asked for. If so, it returns the facts
+// with which the message goes on waiting.
+func Early(m inbox.Message) (f Facts, early bool) {
+	due, err := time.Parse(time.RFC3339Nano, header(m, HeaderNotBefore))
+	if err != nil || !time.Now().Before(due) {
+		return f, false
+	}
+
+	f = Before(m)
+	f.NotBefore = due
+	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
+	if text := header(m, HeaderLastError); text != "" {
+		f.LastError = errors.New(text)
+	}
+	return f, true
 }
 
 func header(m inbox.Message, name string) string {

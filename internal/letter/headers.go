@@ -13,6 +13,8 @@ const (
 	HeaderWaits = Prefix + "waits"
 	// HeaderFirstFailure is the time of the first failed attempt, RFC 3339 in UTC.
 	HeaderFirstFailure = Prefix + "first-failure"
+	// HeaderNotBefore is the earliest time of the next attempt, RFC 3339 in UTC. See inbox.RetryAfter.
+	HeaderNotBefore = Prefix + "not-before"
 	// HeaderDiedAt is when the message became a dead letter, RFC 3339 in UTC.
 	HeaderDiedAt = Prefix + "died-at"
 	// HeaderClaimedAt is when a failed attempt inserted the claim, by the database's clock,
@@ -61,10 +63,17 @@ const (
 const (
 	headerDeath         = "x-death"
 	headerDeliveryCount = "x-delivery-count"
+	headerAcquiredCount = "x-acquired-count"
 	prefixFirstDeath    = "x-first-death-"
 	prefixLastDeath     = "x-last-death-"
 	headerCC            = "CC"
 	headerBCC           = "BCC"
 	// headerRedelivered is the metadata in which watermill-amqp marks a redelivery.
 	headerRedelivered = "_watermill_amqp_redelivered"
+)
+
+// Metadata with the route of a received message. They are never sent as headers, see Broker.
+const (
+	MetadataExchange   = "amqp-exchange"
+	MetadataRoutingKey = "amqp-routing-key"
 )

@@ -11,11 +11,12 @@ import (
 const MaxHistory = 4 << 10
 
 // Broker reports whether a header belongs to one delivery and must not be sent again:
-// x-death, x-first-death-*, x-last-death-*, x-delivery-count, CC, BCC, and the mark with
+// x-death, x-first-death-*, x-last-death-*, x-delivery-count, x-acquired-count, CC, BCC, the route, and the mark with
 // which watermill-amqp says that a message was redelivered.
 func Broker(name string) bool {
 	switch name {
-	case headerDeath, headerDeliveryCount, headerCC, headerBCC, headerRedelivered:
+	case headerDeath, headerDeliveryCount, headerAcquiredCount, headerCC, headerBCC, headerRedelivered,
+		MetadataExchange, MetadataRoutingKey:
 		return true
 	}
 	return strings.HasPrefix(name, prefixFirstDeath) || strings.HasPrefix(name, prefixLastDeath)

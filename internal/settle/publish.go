@@ -24,6 +24,7 @@ const (
 func (d *Delivery) delay(next decision) bool {
 	facts := d.facts
 	facts.LastError, facts.ClaimedAt = next.reason, claimedAt(next.reason)
+	facts.NotBefore = d.notBefore(next)
 	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
 		wait, err := d.message.Delay(ctx, facts, next.wait)
 		if err != nil {

@@ -113,6 +113,11 @@ func (d *Delivery) Settle() {
 			d.left(recover())
 		}
 	}()
+	if postponed, ack := d.postpone(); postponed {
+		settled = true
+		d.message.Settle(ack)
+		return
+	}
 	for {
 		next, entered := decision{action: requeue}, time.Now()
 		probe, err := d.gate.enter(d.ctx, &d.patience)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"sync"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -46,10 +47,9 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		if err != nil {
 			return fmt.Errorf("consume from %q: %w", l.config.Queue, err)
 		}
-		defer context.AfterFunc(ctx, func() { _ = ch.Cancel(tag, false) })()
 		a := &answers{to: ch}
 		var handling sync.WaitGroup
-		for d := range deliveries {
+		for d := range receive(ctx, deliveries) {
 			a.take(d.DeliveryTag)
 			p := l.plain(d)
 			p.answers = a
@@ -61,4 +61,20 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		}
 		return nil
 	}, nil
+}
+
+// receive yields deliveries until ctx ends. It does not cancel the consumer, so a single active consumer stays
+// active until its channel is closed.
+func receive(ctx context.Context, deliveries <-chan amqp.Delivery) iter.Seq[amqp.Delivery] {
+	return func(yield func(amqp.Delivery) bool) {
+		for ctx.Err() == nil {
+			select {
+			case d, ok := <-deliveries:
+				if !ok || !yield(d) {
+					return
+				}
+			case <-ctx.Done():
+			}
+		}
+	}
 }

@@ -35,7 +35,7 @@ type CheckConfig struct {
 type Severity uint8
 
 const (
-	// NotChecked: this needs the management API.
+	// NotChecked: this needs the management API or a permission, or the broker does not report it yet.
 	NotChecked Severity = iota
 	// Remark: it works, but could be better.
 	Remark
@@ -142,7 +142,7 @@ func (k *checker) all(ctx context.Context, steps []time.Duration) error {
 
 // one applies the rules to a queue.
 func (k *checker) one(ctx context.Context, name string, rules func(queueInfo)) (exists bool, err error) {
-	err = k.conn.FindQueue(ctx, name)
+	err = k.find(ctx, name)
 	switch {
 	case errors.Is(err, ErrNoQueue):
 		return false, nil
@@ -156,8 +156,29 @@ func (k *checker) one(ctx context.Context, name string, rules func(queueInfo)) (
 	if err != nil {
 		return true, err
 	}
+	if info.Policies == nil && k.api.mayHavePolicy(ctx, name) {
+		k.add(name, NotChecked, "its policies are not known yet: check again when the broker has statistics for it")
+	}
 	rules(info)
 	return true, k.deadLetters(ctx, info)
+}
+
+// find looks for a queue. If the AMQP user may not see it, it asks the management API.
+func (k *checker) find(ctx context.Context, name string) error {
+	err := k.conn.FindQueue(ctx, name)
+	if !errors.Is(err, errHidden) {
+		return err
+	}
+	if k.api == nil {
+		k.add(name, NotChecked, "whether it exists: "+errHidden.Error())
+		return nil
+	}
+
+	err = k.api.get(ctx, k.api.queuePath(name), &queueInfo{})
+	if errors.Is(err, errNotThere) {
+		return ErrNoQueue
+	}
+	return err
 }
 
 func (k *checker) add(queue string, s Severity, text string) {
@@ -175,7 +196,7 @@ func (k *checker) deadLetters(ctx context.Context, q queueInfo) error {
 		if !hasKey {
 			return nil // the routing key of each message names its queue
 		}
-		err := k.conn.FindQueue(ctx, key)
+		err := k.find(ctx, key)
 		if errors.Is(err, ErrNoQueue) {
 			k.add(q.Name, Fault, fmt.Sprintf("sends its dead letters to queue %q, which does not exist, so they are dropped or block the queue: create it", key))
 			return nil

@@ -44,3 +44,12 @@ func TestDeliveryLimitsAreReadAsTheServerReadsThem(t *testing.T) {
 		})
 	}
 }
+
+func TestCheckWarnsOfAClassicQueueWithASingleActiveConsumer(t *testing.T) {
+	t.Parallel()
+	k := &checker{}
+	k.work(queueInfo{Type: "classic", server: 3, Arguments: map[string]any{"x-single-active-consumer": true}})
+	if len(k.found) != 2 || !strings.Contains(k.found[1].Text, "OrderBy") {
+		t.Errorf("got %v", k.found)
+	}
+}

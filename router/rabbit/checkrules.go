@@ -25,12 +25,16 @@ func (k *checker) work(q queueInfo) {
 	if q.Type == "classic" {
 		k.add(q.Name, Remark, "is a classic queue, which counts no deliveries: a message that kills its reader comes back forever; use a quorum queue with another name")
 	}
+	if single, _ := q.Arguments["x-single-active-consumer"].(bool); single && q.Type == "classic" && q.server < 4 {
+		k.add(q.Name, Remark, "can crash in RabbitMQ 3 when its single active consumer is cancelled: "+
+			"consume with OrderBy or a Concurrency of 1, or use a quorum queue")
+	}
 	if n, ok := q.number("message-ttl"); ok && !routed {
 		k.add(q.Name, Fault, fmt.Sprintf("drops messages after %s, because it has no dead-letter exchange: %s", time.Duration(n)*time.Millisecond, toDLQ))
 	}
 	k.overflow(q)
 	strategy, _ := q.text("dead-letter-strategy")
-	if overflow, _ := q.text("overflow"); strategy == "at-least-once" && overflow != "reject-publish" {
+	if strategy == "at-least-once" && q.dropsHead() {
 		k.add(q.Name, Remark, "can lose dead letters, because the strategy at-least-once needs the overflow reject-publish: "+q.policy(map[string]any{"overflow": "reject-publish"}))
 	}
 }
@@ -85,10 +89,9 @@ func (k *checker) retry(q queueInfo, step time.Duration) {
 
 // overflow has the rules for all queues.
 func (k *checker) overflow(q queueInfo) {
-	overflow, _ := q.text("overflow")
 	for _, limit := range []string{"max-length", "max-length-bytes"} {
 		n, ok := q.number(limit)
-		if ok && overflow != "reject-publish" && overflow != "reject-publish-dlx" {
+		if ok && q.dropsHead() {
 			k.add(q.Name, Fault, fmt.Sprintf("drops its oldest messages beyond a %s of %d, although they are confirmed: %s", limit, n, q.policy(map[string]any{"overflow": "reject-publish"})))
 		}
 	}
@@ -120,6 +123,18 @@ func (q *queueInfo) text(name string) (string, bool) {
 	}
 	s, ok := q.Policies[name].(string)
 	return s, ok
+}
+
+// dropsHead reports whether a full queue drops its oldest messages. In a quorum queue, the policy counts before the
+// argument, and reject-publish-dlx is not supported and means drop-head.
+func (q *queueInfo) dropsHead() bool {
+	overflow, _ := q.text("overflow")
+	if q.Type != "quorum" {
+		return overflow != "reject-publish" && overflow != "reject-publish-dlx"
+	}
+
+	policy, _ := q.Policies["overflow"].(string)
+	return cmp.Or(policy, overflow) != "reject-publish"
 }
 
 // number returns a limit. The smaller one of argument and policy counts.

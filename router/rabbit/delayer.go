@@ -58,6 +58,8 @@ func (d *Delayer) Check(ctx context.Context, queue string) error {
 // step that is not longer than want, or to the first one. It returns the step. Nil means
 // confirmed: only then may the delivery be acknowledged. See Publisher.ToQueues for what is
 // sent.
+//
+// After inbox.RetryAfter, the consumer delays a message again until its time has come.
 func (d *Delayer) Delay(ctx context.Context, msg *message.Message, want time.Duration) (time.Duration, error) {
 	del, ok := letter.FromContext(msg.Context())
 	if !ok {

@@ -41,10 +41,17 @@ func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err erro
 	return d, err
 }
 
+// errHidden means that the broker does not say whether a queue exists.
+var errHidden = errors.New("RabbitMQ 4.3 and later show a queue only to users with a permission on it: " +
+	"add it to the write pattern with rabbitmqctl set_permissions")
+
 // declared returns a queue that exists.
 func (l *link) declared(ctx context.Context, name string) (q amqp.Queue, err error) {
 	err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) (err error) {
 		q, err = ch.QueueDeclarePassive(name, true, false, false, false, nil)
+		if isCode(err, amqp.AccessRefused) {
+			return fmt.Errorf("%w (%w)", errHidden, err)
+		}
 		return err
 	})
 	switch {

@@ -137,6 +137,7 @@ func (c HandleConfig) topology() *Topology {
 // wrong. When ctx ends, a running fn can finish and commit. Deliveries that wait stay
 // unsettled, and return to the queue when the channel is closed. So end in this order:
 // cancel the consumer (ch.Cancel), end ctx, wait for the calls to return, close the channel.
+// With x-single-active-consumer, do not cancel: the next consumer would overtake the running calls.
 //
 // Do not set amqp091-go's Config.Recovery on the loop's connection. It sends delivery tags of
 // a dead channel on the new one, where they settle other messages.
@@ -206,6 +207,7 @@ func (l *loop) plain(d amqp.Delivery) *plain {
 	p := &plain{loop: l, d: d}
 	p.message.Context = l.until(d) //nolint:fatcontext // each message has a new one
 	p.message.Delivery = delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d)
+	restore(&p.d, &p.message.Delivery)
 	return p
 }
 

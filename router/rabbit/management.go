@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -84,12 +85,41 @@ func (m *management) queue(ctx context.Context, name string) (queueInfo, error) 
 		}
 		m.server = majorOf(overview.Version)
 	}
-	err := m.get(ctx, "/api/queues/"+url.PathEscape(m.vhost)+"/"+url.PathEscape(name), &q)
+	err := m.get(ctx, m.queuePath(name), &q)
+	if err == nil && m.server >= 4 { // the policies in the statistics are some seconds old
+		var now queueInfo
+		if err = m.get(ctx, m.queuePath(name)+"?disable_stats=true", &now); now.Policies != nil {
+			q.Policy, q.Policies = now.Policy, now.Policies
+		}
+	}
 	if errors.Is(err, errNotThere) {
 		return q, fmt.Errorf("%w at %s does not know queue %q of virtual host %q: does it belong to another broker?", ErrManagement, m.base, name, m.vhost)
 	}
 	q.server = m.server
 	return q, err
+}
+
+func (m *management) queuePath(name string) string {
+	return "/api/queues/" + url.PathEscape(m.vhost) + "/" + url.PathEscape(name)
+}
+
+// mayHavePolicy is false only if it is certain that no policy matches the queue. Not every user may list policies.
+func (m *management) mayHavePolicy(ctx context.Context, queue string) bool {
+	for _, path := range []string{"/api/policies/", "/api/operator-policies/"} {
+		var policies []struct {
+			Pattern string `json:"pattern"`
+		}
+		if m.get(ctx, path+url.PathEscape(m.vhost), &policies) != nil {
+			return true
+		}
+
+		for _, p := range policies {
+			if matches, err := regexp.MatchString(p.Pattern, queue); matches || err != nil {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // exchange returns the type of an exchange and the keys of its bindings.

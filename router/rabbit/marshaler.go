@@ -34,6 +34,8 @@ const (
 	MetadataExpiration      = "amqp-expiration"       // milliseconds
 	MetadataUserID          = "amqp-user-id"
 	MetadataDeliveryMode    = "amqp-delivery-mode" // 1 transient, 2 persistent
+	MetadataExchange        = "amqp-exchange"      // of the first delivery; absent for the default exchange
+	MetadataRoutingKey      = "amqp-routing-key"   // of the first delivery
 )
 
 // Marshaler converts Watermill messages to AMQP messages and back. It is the Marshaler of
@@ -69,7 +71,7 @@ func (DefaultMarshaler) Unmarshal(d amqp.Delivery) (*message.Message, error) {
 		}
 		text, ok := letter.Text(v)
 		switch {
-		case !ok:
+		case !ok, name == MetadataExchange, name == MetadataRoutingKey:
 		case name != UUIDHeader:
 			msg.Metadata[name] = text
 		case text != "":
@@ -87,7 +89,7 @@ func (DefaultMarshaler) Unmarshal(d amqp.Delivery) (*message.Message, error) {
 }
 
 // properties returns the metadata name and the text of each property.
-func properties(d *amqp.Delivery) [12][2]string {
+func properties(d *amqp.Delivery) [14][2]string {
 	number := func(n uint8) string {
 		if n == 0 {
 			return ""
@@ -103,7 +105,7 @@ func properties(d *amqp.Delivery) [12][2]string {
 		{MetadataCorrelationID, d.CorrelationId}, {MetadataReplyTo, d.ReplyTo}, {MetadataType, d.Type},
 		{MetadataAppID, d.AppId}, {MetadataPriority, number(d.Priority)}, {MetadataMessageID, d.MessageId},
 		{MetadataTimestamp, timestamp}, {MetadataExpiration, d.Expiration}, {MetadataUserID, d.UserId},
-		{MetadataDeliveryMode, number(d.DeliveryMode)},
+		{MetadataDeliveryMode, number(d.DeliveryMode)}, {MetadataExchange, d.Exchange}, {MetadataRoutingKey, d.RoutingKey},
 	}
 }
 
@@ -162,6 +164,19 @@ func delivered(until context.Context, virtualHost, queue string, d *amqp.Deliver
 	}
 }
 
+// restore gives a retry or redrive the route and expiration of its first delivery. The user-id stays empty: handlers
+// trust it because the broker checks it, and anyone can write a header.
+func restore(d *amqp.Delivery, received *letter.Delivery) {
+	if !received.CameBack() {
+		return
+	}
+
+	_, d.Exchange, d.RoutingKey = received.Origin()
+	if d.Expiration == "" {
+		d.Expiration, _ = d.Headers[letter.HeaderExpiration].(string)
+	}
+}
+
 // neutral returns a header table without types of the client. It does not change t, and
 // shares with it what needs no conversion.
 func neutral(t amqp.Table) map[string]any {
@@ -213,14 +228,10 @@ func again(d *letter.Delivery, set map[string]string) amqp.Publishing {
 	props, headers := letter.Outgoing(d, set)
 	table := make(amqp.Table, len(headers))
 	maps.Copy(table, headers)
-	p := amqp.Publishing{
+	return amqp.Publishing{
 		Headers: table, ContentType: props.ContentType, ContentEncoding: props.ContentEncoding,
 		DeliveryMode: amqp.Persistent, // it must survive a restart, even if its producer did not ask for that
 		Priority:     props.Priority, CorrelationId: props.CorrelationID, ReplyTo: props.ReplyTo, MessageId: props.MessageID,
 		Timestamp: props.Timestamp, Type: props.Type, AppId: props.AppID, Body: d.Body,
 	}
-	if p.Timestamp.IsZero() {
-		p.Timestamp = time.Now()
-	}
-	return p
 }

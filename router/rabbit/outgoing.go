@@ -35,7 +35,7 @@ func prepareMessage(exchange, key string, p amqp.Publishing) (outgoing, error) {
 		return outgoing{}, err
 	}
 	p.Headers = table
-	size := frameOverhead + n
+	size := frameOverhead + n + brokerRoom(key, table)
 	for _, s := range []struct{ name, value string }{
 		{"exchange", exchange}, {"routing key", key},
 		{"content-type", p.ContentType}, {"content-encoding", p.ContentEncoding}, {"correlation-id", p.CorrelationId},
@@ -48,6 +48,16 @@ func prepareMessage(exchange, key string, p amqp.Publishing) (outgoing, error) {
 		size += 1 + len(s.value)
 	}
 	return outgoing{exchange: exchange, key: key, Publishing: p, headerSize: size}, nil
+}
+
+// brokerRoom is the space that a retry, dead letter or redrive leaves for the broker's headers. The broker adds them
+// even beyond the size of a frame, and then no consumer can read the message or those behind it. There is room for
+// two deaths (expiry and delivery limit), which name a queue six times.
+func brokerRoom(queue string, headers amqp.Table) int {
+	if headers[letter.HeaderQueue] == nil && headers[letter.HeaderRedrive] == nil {
+		return 0
+	}
+	return 768 + 6*len(queue)
 }
 
 // checkName refuses a name that AMQP cannot carry. The client would close the connection.

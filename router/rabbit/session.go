@@ -18,6 +18,7 @@ type session struct {
 	closed     <-chan *amqp.Error
 	cancelled  <-chan string
 	since      time.Time
+	noStream   bool            // see isStream
 	until      context.Context //nolint:containedctx // ends when the channel dies or the subscription stops
 	answers
 }
@@ -91,6 +92,29 @@ func (s *subscription) widen(ses *session) error {
 		ses.tag, ses.deliveries = tag, deliveries
 	}
 	return err
+}
+
+// isStream asks the broker whether the queue is a stream. The header x-stream-offset does not prove it: a message
+// that was forwarded from a stream has it, too.
+//
+// AMQP does not tell the type of a queue. But a stream reports no consumers, although the session is one, and it
+// refuses a consumer without a prefetch limit. The count comes first, because asking for it takes no message.
+func (s *subscription) isStream(ses *session) bool {
+	if ses.noStream {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ses.until, s.owner.config.StartTimeout)
+	defer cancel()
+
+	err := s.owner.conn.consume.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+		q, err := ch.QueueDeclarePassive(s.queue, true, false, false, false, nil)
+		if err == nil && q.Consumers == 0 {
+			_, err = ch.Consume(s.queue, "", false, false, false, false, nil)
+		}
+		return err
+	})
+	ses.noStream = err == nil || isCode(err, amqp.AccessRefused)
+	return isCode(err, amqp.PreconditionFailed)
 }
 
 // cancel ends the consumer, and returns the deliveries that no worker has taken.

@@ -36,7 +36,7 @@ type SubscriberConfig struct {
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
 	// other, in the order of the queue. A returned message may be overtaken, and other
 	// instances on the same queue have lanes of their own. Set Prefetch to a multiple of
-	// Concurrency. Defaults to nil: no lanes.
+	// Concurrency; it is not lowered for large or redelivered messages. Defaults to nil: no lanes.
 	OrderBy func(msg *message.Message) string
 	// CloseTimeout limits how long running handlers can take at the end. After that, the
 	// broker delivers their messages again. Defaults to 25 s.

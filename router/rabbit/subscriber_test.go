@@ -26,7 +26,7 @@ func TestMessageArrivesAndIsAcked(t *testing.T) {
 	r.must(pub.Publish(q, out))
 
 	msg := r.receive(r.subscribe(sub, q))
-	if !msg.Equals(want(out, map[string]string{rabbit.MetadataMessageID: "u1"}, msg)) {
+	if !msg.Equals(want(out, map[string]string{rabbit.MetadataMessageID: "u1", rabbit.MetadataRoutingKey: q}, msg)) {
 		t.Errorf("got %q %v %q", msg.UUID, msg.Metadata, msg.Payload)
 	}
 	if d, _ := letter.FromContext(msg.Context()); d.Queue != q || "/"+d.VirtualHost != "/"+r.vhost() {

@@ -37,6 +37,10 @@ type subscription struct {
 	messages context.Context    //nolint:containedctx // of the messages: ends when CloseTimeout is over
 	abandon  context.CancelFunc
 
+	// ordered subscriptions keep one consumer until its channel closes. After a cancel, a queue with a single active
+	// consumer would give later messages to another instance while earlier ones are still here.
+	ordered bool
+
 	prefetch int  // see resize
 	small    int  // deliveries in a row that would allow a larger prefetch
 	careful  bool // see harmless
@@ -55,10 +59,12 @@ type item struct {
 }
 
 func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *subscription {
+	ordered := s.config.OrderBy != nil || s.config.Concurrency == 1
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
 		out: make(chan *message.Message), items: make(chan *item), lanes: lanes{waiting: make(map[string][]*item)},
-		prefetch: s.config.Prefetch, careful: s.config.Prefetch > 1, waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax),
+		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered,
+		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax),
 	}
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
@@ -97,7 +103,7 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			if !ok {
 				return true
 			}
-			if _, stream := d.Headers["x-stream-offset"]; stream {
+			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses) {
 				s.log.Error("the queue is a stream, and a stream cannot take a message back: use a quorum queue or a classic queue")
 				return false
 			}
@@ -125,6 +131,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	ses.take(d.DeliveryTag)
 	it := &item{session: ses, tag: d.DeliveryTag}
 	it.ctx.Delivery = delivered(ses.until, s.owner.conn.vhost, s.queue, d)
+	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {
 		s.log.Error("the Marshaler cannot read a message, so DefaultMarshaler reads it", "err", err)
@@ -203,6 +210,10 @@ func (s *subscription) handle(it *item) {
 
 func (s *subscription) settle(it *item, ack bool) {
 	it.cancel()
+	if !ack && s.ordered && s.stopping.Err() != nil {
+		it.session.needed.Done() // closing the channel returns it to its place, which a nack may not
+		return
+	}
 	it.session.settle(answer{it.tag, ack}, &s.owner.stats.late)
 }
 
@@ -250,7 +261,9 @@ func (s *subscription) shutDown(ses *session) {
 	})
 	defer timeout.Stop()
 	if ses != nil {
-		ses.cancel()
+		if !s.ordered {
+			ses.cancel()
+		}
 		s.sessions.Go(ses.end)
 	}
 	close(s.items)
@@ -296,6 +309,10 @@ const unsettledBytes = 256 << 20
 // resize reports whether the consumer needs another prefetch, because messages have become larger, or
 // smaller for a while.
 func (s *subscription) resize(size int) bool {
+	if s.ordered {
+		return false
+	}
+
 	fits := max(1, min(s.owner.config.Prefetch, unsettledBytes/max(1, size)))
 	s.small++
 	if fits <= s.prefetch {
@@ -308,13 +325,20 @@ func (s *subscription) resize(size int) bool {
 	return true
 }
 
+// acquiredCount is the header that counts all returns from RabbitMQ 4.3 on, where x-delivery-count leaves nacks out.
+const acquiredCount = "x-acquired-count"
+
 // returns reports how often a delivery was returned to its queue. Classic queues do not
 // count that. A producer can set the header itself, so it counts for redeliveries only.
 func returns(d *letter.Delivery) (n int64, counted bool) {
 	if !d.Redelivered {
 		return 0, false
 	}
-	return letter.Int(d.Headers["x-delivery-count"])
+	if n, ok := letter.Int(d.Headers["x-delivery-count"]); ok {
+		return n, true
+	}
+	_, counted = d.Headers[acquiredCount] // it was only nacked
+	return 0, counted
 }
 
 // requeueDelay is the default of SubscriberConfig.RequeueDelay.
@@ -328,6 +352,9 @@ func requeueAfter(d *letter.Delivery, nacks int64, first, limit time.Duration) t
 	n, counted := returns(d)
 	if !counted && d.Redelivered {
 		n = nacks
+	}
+	if all, ok := letter.Int(d.Headers[acquiredCount]); ok && d.Redelivered {
+		n = max(n, all)
 	}
 	limit = cmp.Or(limit, 50*first)
 	wait := limit

@@ -222,15 +222,21 @@ func (c *Connection) differs(queue string, err error) {
 	c.config.Logger.Warn("the queue exists with other arguments, and is used as it is: sekali inbox check --management URL shows whether it can lose messages, and the policy that prevents it", "queue", queue, "argument", cmp.Or(argument, err.Error()))
 }
 
-// find looks for a queue.
+// find looks for a queue to publish to. One that the user may not see is assumed to exist: publishing needs no
+// permission on it, and fails if it is missing.
 func (l *link) find(ctx context.Context, name string) error {
 	_, err := l.declared(ctx, name)
+	if errors.Is(err, errHidden) {
+		l.owner.config.Logger.Warn("cannot check that the queue exists, assuming it does", "queue", name, "err", err)
+		return nil
+	}
 	return err
 }
 
 // FindQueue returns nil if the queue exists. If it does not, the error wraps ErrNoQueue.
 func (c *Connection) FindQueue(ctx context.Context, name string) error {
-	return c.consume.find(ctx, name)
+	_, err := c.consume.declared(ctx, name)
+	return err
 }
 
 func isCode(err error, code int) bool {

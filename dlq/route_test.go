@@ -1,0 +1,34 @@
+package dlq_test
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/letter"
+)
+
+func TestRedriveKeepsTheFirstRoute(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	death := func(queue, exchange, key string) any {
+		return map[string]any{"queue": queue, "reason": "rejected", "exchange": exchange, "routing-keys": []any{key}}
+	}
+	for by, recorded := range map[string]map[string]any{
+		"consumer": {letter.HeaderExchange: "shop", letter.HeaderRoutingKey: "order.paid"},
+		"spring":   {"x-original-exchange": "shop", "x-original-routingKey": "order.paid"},
+		"broker":   {"x-death": []any{death(queue, "shop", "order.paid"), death("later", "", "later")}},
+	} {
+		r.store(r.died(by, "x", recorded))
+		r.redrive(all())
+		sent := r.pub.take()
+		if len(sent) != 1 {
+			t.Fatalf("%s: %d sent", by, len(sent))
+		}
+
+		_, headers := wire(sent[0])
+		back := letter.Delivery{Queue: queue, RoutingKey: queue, Headers: headers}
+		if _, exchange, key := back.Origin(); exchange != "shop" || key != "order.paid" {
+			t.Errorf("%s: exchange %q, routing key %q", by, exchange, key)
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package rabbit_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+func TestStreamOffsetEndsOnlyTheConsumerOfAStream(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, kind := range []string{"quorum", "classic", "stream"} {
+		q := r.queue(amqp.Table{"x-queue-type": kind})
+		msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), q)
+		r.send(q, amqp.Publishing{Headers: amqp.Table{"x-stream-offset": int64(7)}})
+
+		if kind == "stream" {
+			r.eventually("it is refused", func() bool { return r.log.count("the queue is a stream") == 1 })
+		} else {
+			r.receive(msgs).Ack()
+		}
+	}
+}
+
+func TestSingleActiveConsumerKeepsTheOrderAtStartAndShutdown(t *testing.T) {
+	t.Parallel()
+	const n = 20
+	r := newRig(t)
+	lanes := rabbit.SubscriberConfig{Concurrency: 4, OrderBy: func(*message.Message) string { return "one" }}
+	for _, kind := range []string{"quorum", "classic"} {
+		for _, c := range []rabbit.SubscriberConfig{lanes, {}} {
+			c.CloseTimeout = patience
+			q := r.queue(amqp.Table{"x-queue-type": kind, "x-single-active-consumer": true})
+			ctx, stop := context.WithCancel(t.Context())
+			msgs, err := r.subscriber(c).Subscribe(ctx, q)
+			r.must(err)
+			standby := r.subscribe(r.subscriber(c), q)
+			for i := range n {
+				r.send(q, amqp.Publishing{MessageId: fmt.Sprint(i)})
+			}
+
+			for i := range n {
+				msg := r.receive(msgs)
+				if msg.UUID != fmt.Sprint(i) {
+					t.Errorf("%s: message %s came as number %d", kind, msg.UUID, i)
+				}
+				if i == 2 {
+					stop()
+					d, _ := letter.FromContext(msg.Context())
+					<-d.Until.Done()
+					msgs = standby
+				}
+				msg.Ack()
+			}
+			stop()
+		}
+	}
+}
+
+func TestCheckKnowsWhenAFullQuorumQueueDrops(t *testing.T) {
+	t.Parallel()
+	for _, overflow := range []string{"drop-head", "reject-publish-dlx", "reject-publish"} {
+		t.Run(overflow, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.policy("q", fmt.Sprintf(`{"max-length": 5, "overflow": %q}`, overflow))
+			r.declare("q", amqp.Table{"x-queue-type": "quorum", "x-overflow": "reject-publish"})
+
+			var found string
+			r.eventually("the policy is known", func() bool {
+				found = fmt.Sprint(r.check("q", true))
+				return !strings.Contains(found, "not known yet")
+			})
+
+			pub, confirmed := r.publisher(rabbit.PublisherConfig{}), 0
+			for confirmed < 20 && pub.Publish("q", numbered(1)...) == nil {
+				confirmed++
+			}
+			if kept := r.ready("q"); kept < confirmed != strings.Contains(found, "drops its oldest") {
+				t.Errorf("%d confirmed, %d kept, and Check says %s", confirmed, kept, found)
+			}
+		})
+	}
+}
+
+func TestServiceNeedsNoPermissionOnItsOtherQueues(t *testing.T) {
+	t.Parallel()
+	owner := newRig(t)
+	q := owner.declaredByTopology("quorum")
+	r := newRigAt(t, testservices.NewUser(t, owner.url, "^$", `^amq\.default$`, "^"+q+"$"))
+
+	pub := r.publisher(rabbit.PublisherConfig{})
+	delayer, err := rabbit.NewDelayer(pub, checkSteps)
+	r.must(err)
+	r.must(delayer.Check(t.Context(), q))
+	r.must(pub.ToQueues().FindTopic(t.Context(), rabbit.DeadLetterQueue(q)))
+	r.must(r.check(q, false).Err())
+	r.must(r.check(q, true).Err())
+
+	msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), q)
+	r.send(q, amqp.Publishing{MessageId: "m"})
+	r.receive(msgs).Nack()
+	msg := r.receive(msgs)
+	_, err = delayer.Delay(t.Context(), msg, 0)
+	r.must(err)
+	msg.Ack()
+	r.receive(msgs).Ack()
+
+	forwarded, err := rabbit.DefaultMarshaler{}.Marshal(msg)
+	r.must(err)
+	if len(forwarded.Headers) != 1 {
+		t.Errorf("a copy has the counts or route of the delivery: %v", forwarded.Headers)
+	}
+}
