@@ -93,7 +93,7 @@ func (m *metrics) state(ctx context.Context, e inbox.Event) {
 
 // labels are the attributes of a value.
 func labels(consumer string, more ...attribute.KeyValue) metric.MeasurementOption {
-	return metric.WithAttributeSet(attribute.NewSet(append(more, attribute.String("consumer", consumer))...))
+	return metric.WithAttributeSet(attribute.NewSet(append(more, attribute.String("consumer", validText(consumer)))...))
 }
 
 func outcome(o inbox.Outcome) attribute.KeyValue { return attribute.String("outcome", o.String()) }
@@ -117,7 +117,7 @@ func (t *Telemetry) Outbox(o interface {
 	errs[2] = err
 	aside, err := t.meter.Int64ObservableGauge("sekali.outbox.aside", metric.WithDescription("Messages that the broker refused, and that wait for an operator."))
 	errs[3] = err
-	_, errs[4] = t.meter.RegisterCallback(func(ctx context.Context, to metric.Observer) error {
+	_, errs[4] = t.meter.RegisterCallback(isolated("the outbox", func(ctx context.Context, to metric.Observer) error {
 		to.ObserveInt64(sent, o.Sent())
 		n, oldest, err := o.Waiting(ctx)
 		if err != nil {
@@ -134,7 +134,7 @@ func (t *Telemetry) Outbox(o interface {
 			to.ObserveInt64(aside, refused)
 		}
 		return err
-	}, sent, waiting, age, aside)
+	}), sent, waiting, age, aside)
 	return errors.Join(errs[:]...)
 }
 
@@ -143,13 +143,17 @@ func (t *Telemetry) Calls(l interface {
 	CountUncertain(ctx context.Context) (int64, error)
 },
 ) error {
-	_, err := t.meter.Int64ObservableGauge("sekali.uncertain_calls", metric.WithDescription("Calls of which an operator has to find out whether they took effect."),
-		metric.WithInt64Callback(func(ctx context.Context, to metric.Int64Observer) error {
-			n, err := l.CountUncertain(ctx)
-			if err == nil {
-				to.Observe(n)
-			}
-			return err
-		}))
+	uncertain, err := t.meter.Int64ObservableGauge("sekali.uncertain_calls", metric.WithDescription("Calls of which an operator has to find out whether they took effect."))
+	if err != nil {
+		return err
+	}
+
+	_, err = t.meter.RegisterCallback(isolated("calls", func(ctx context.Context, to metric.Observer) error {
+		n, err := l.CountUncertain(ctx)
+		if err == nil {
+			to.ObserveInt64(uncertain, n)
+		}
+		return err
+	}), uncertain)
 	return err
 }

@@ -2,6 +2,7 @@ package sekaliotel
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -28,7 +29,7 @@ func (t *Telemetry) Middleware(h message.HandlerFunc) message.HandlerFunc {
 }
 
 func (t *Telemetry) consume(ctx context.Context, headers propagation.TextMapCarrier, name string) (context.Context, trace.Span) {
-	return t.tracer.Start(t.propagator.Extract(ctx, headers), "handle "+name, trace.WithSpanKind(trace.SpanKindConsumer)) //nolint:spancheck // the caller ends it
+	return t.tracer.Start(t.propagator.Extract(ctx, headers), "handle "+validText(name), trace.WithSpanKind(trace.SpanKindConsumer)) //nolint:spancheck // the caller ends it
 }
 
 // Batch is for the handler of a batch. Each message has a span already, in its own trace. The batch gets another one
@@ -91,7 +92,7 @@ func (t *Telemetry) Publish(topics []string, msgs []*message.Message) (done func
 		if !trace.SpanContextFromContext(ctx).IsValid() {
 			continue
 		}
-		ctx, spans[i] = t.tracer.Start(ctx, "publish "+topics[i], trace.WithSpanKind(trace.SpanKindProducer)) //nolint:spancheck // done ends it
+		ctx, spans[i] = t.tracer.Start(ctx, "publish "+validText(topics[i]), trace.WithSpanKind(trace.SpanKindProducer)) //nolint:spancheck // done ends it
 		t.propagator.Inject(ctx, headers)
 	}
 	return func(errs []error) {
@@ -106,6 +107,9 @@ func (t *Telemetry) Publish(topics []string, msgs []*message.Message) (done func
 
 func fail(span trace.Span, err error) {
 	if err != nil {
+		if text := validText(err.Error()); text != err.Error() {
+			err = errors.New(text)
+		}
 		span.RecordError(err)
 		span.SetStatus(codes.Error, err.Error())
 	}
@@ -117,12 +121,13 @@ func annotate(ctx context.Context, e inbox.Event) {
 	if !span.IsRecording() {
 		return
 	}
-	span.SetAttributes(attribute.String("sekali.consumer", e.Claim.Consumer), attribute.String("sekali.key", e.Claim.Key))
+	span.SetAttributes(attribute.String("sekali.consumer", validText(e.Claim.Consumer)),
+		attribute.String("sekali.key", validText(e.Claim.Key)))
 	span.AddEvent(e.Outcome.String(), trace.WithAttributes(
 		attribute.String("sekali.cause", e.Cause()), attribute.Int("sekali.attempt", e.Attempt),
 		attribute.Float64("sekali.claim_wait", e.Wait.Seconds()), attribute.Float64("sekali.handler", e.Handler.Seconds())))
 	if e.Err != nil {
-		span.SetStatus(codes.Error, e.Err.Error())
+		span.SetStatus(codes.Error, validText(e.Err.Error()))
 	} else {
 		span.SetStatus(codes.Ok, "") // an earlier attempt may have failed
 	}
