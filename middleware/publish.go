@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
 )
 
 // Confirmed publishes messages and reports for each whether the broker has stored it.
@@ -52,6 +54,11 @@ type trusted struct{ message.Publisher }
 func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
+		if cause := context.Cause(ctx); cause != nil {
+			errs[i] = fmt.Errorf("%w: %w", letter.ErrNotBegun, cause)
+			continue
+		}
+
 		// Publish takes no context and may block forever.
 		done := make(chan error, 1)
 		go func() { done <- t.publish(topic, msg) }()

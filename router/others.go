@@ -28,7 +28,7 @@ func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 	if r.ran.Load() {
 		return nil, errors.New("subscriber: Run was called already: add all handlers before")
 	}
-	sub, err := r.another(t, r.config.Concurrency, r.config.OrderBy)
+	sub, err := r.another(t, r.config.Concurrency, r.config.Prefetch, r.config.OrderBy)
 	if err != nil {
 		return nil, err
 	}
@@ -36,18 +36,18 @@ func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 }
 
 // another returns a subscriber beside that of Handle. Run closes it.
-func (r *Router) another(t rabbit.Topics, concurrency int, orderBy func(*message.Message) string) (*rabbit.Subscriber, error) {
-	sub, err := r.subscriber(t, concurrency, orderBy)
+func (r *Router) another(t rabbit.Topics, concurrency, prefetch int, orderBy func(*message.Message) string) (*rabbit.Subscriber, error) {
+	sub, err := r.subscriber(t, concurrency, prefetch, orderBy)
 	if err == nil {
 		r.others.subscribers = append(r.others.subscribers, sub)
 	}
 	return sub, err
 }
 
-func (r *Router) subscriber(t rabbit.Topics, concurrency int, orderBy func(*message.Message) string) (*rabbit.Subscriber, error) {
+func (r *Router) subscriber(t rabbit.Topics, concurrency, prefetch int, orderBy func(*message.Message) string) (*rabbit.Subscriber, error) {
 	c := r.config
 	return rabbit.NewSubscriber(r.conn, rabbit.SubscriberConfig{
-		Topics: t, Topology: c.Topology, Concurrency: concurrency, OrderBy: orderBy,
+		Topics: t, Topology: c.Topology, Concurrency: concurrency, Prefetch: prefetch, OrderBy: orderBy,
 		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout,
 	})
 }

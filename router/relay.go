@@ -6,15 +6,31 @@ import (
 	"sync"
 )
 
+// subscribed waits for the start, and reports whether every handler has its queue. An event that is sent earlier
+// misses the queues that are not bound yet.
+func (r *Router) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
+	select {
+	case <-r.router.Running(): // also after a start that failed or was interrupted, see subscriber.Subscribe
+		return ctx.Err() == nil && r.others.err() == nil
+	case <-stopped:
+		return false
+	}
+}
+
 // relay sends the messages of the outbox until stop is called. If it cannot start, it closes the router.
 func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func() error) {
 	if r.config.Outbox == nil {
 		return func() error { return nil }
 	}
-	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	relaying, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	go func() {
-		err := r.config.Outbox.Relay(ctx, r.pub)
+		if !r.subscribed(ctx, relaying.Done()) {
+			ended <- nil
+			return
+		}
+
+		err := r.config.Outbox.Relay(relaying, r.pub)
 		if err != nil {
 			err = fmt.Errorf("run: outbox: %w", err)
 			go func() { _ = closeRouter() }() // Run waits for it, too

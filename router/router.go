@@ -33,6 +33,14 @@ type Config struct {
 	// than one, messages overtake each other. It is lowered to the number of connections that
 	// the inbox's pool allows. Defaults to 32.
 	Concurrency int
+	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
+	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
+	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency.
+	Prefetch int
+	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
+	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox sets them
+	// aside, and Publisher returns an error.
+	AllowUnroutable bool
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
 	// other. Defaults to nil: no lanes.
 	OrderBy func(msg *message.Message) string
@@ -64,6 +72,9 @@ func (c Config) withDefaults() (Config, error) {
 	var err error
 	if c.Concurrency < 0 || c.CallConcurrency < 0 || c.StartTimeout < 0 || c.CloseTimeout < 0 {
 		err = fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: must not be negative", c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout)
+	}
+	if _, ok := c.Stack.Delayer.(middleware.Outbox); ok && c.AllowUnroutable {
+		err = errors.Join(err, errors.New("AllowUnroutable could drop retries that wait in the outbox: unset Stack.Delayer"))
 	}
 	c.Concurrency = cmp.Or(c.Concurrency, 32)
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
@@ -133,8 +144,11 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 		return nil, fmt.Errorf("new router: %w", err)
 	}
 	var pubErr, subErr, millErr error
-	r.pub, pubErr = rabbit.NewPublisher(r.conn, rabbit.PublisherConfig{Topics: c.Topics, Topology: c.Topology, Window: 1000}) // for the outbox
-	r.sub, subErr = r.subscriber(c.Topics, c.Concurrency, c.OrderBy)
+	r.pub, pubErr = rabbit.NewPublisher(r.conn, rabbit.PublisherConfig{
+		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
+		Window: 1000, // for the outbox
+	})
+	r.sub, subErr = r.subscriber(c.Topics, c.Concurrency, c.Prefetch, c.OrderBy)
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, millErr = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))
 	if err := errors.Join(pubErr, subErr, millErr); err != nil {
@@ -167,7 +181,7 @@ func (r *Router) HandleAndPublish(topic, publishTo string, h message.HandlerFunc
 // a queue run one after the other.
 func (r *Router) HandleBatch(topic string, h middleware.BatchHandler) (err error) {
 	if r.batches == nil {
-		if r.batches, err = r.another(r.config.Topics, rabbit.BatchPrefetch, nil); err != nil {
+		if r.batches, err = r.another(r.config.Topics, rabbit.BatchPrefetch, 0, nil); err != nil {
 			return err
 		}
 	}
@@ -193,7 +207,7 @@ func (r *Router) HandleCall(topic, publishTo string, c calls.Config, h message.H
 		return fmt.Errorf("handle %q: %w", topic, err)
 	}
 	if r.calls == nil {
-		if r.calls, err = r.another(r.config.Topics, r.config.CallConcurrency, r.config.OrderBy); err != nil {
+		if r.calls, err = r.another(r.config.Topics, r.config.CallConcurrency, 0, r.config.OrderBy); err != nil {
 			return err
 		}
 	}

@@ -15,6 +15,13 @@ const (
 	FateClosed
 )
 
+var (
+	// ErrNacked marks a refusal that passes by itself. Other queues of the topic may have the message.
+	ErrNacked = FateError(FateRefused, "a queue is full or unavailable")
+	// ErrNotBegun marks a message whose turn came after its context had ended. It says nothing about its topic.
+	ErrNotBegun = FateError(FateUnsent, "the publish did not begin")
+)
+
 type fateError struct {
 	text string
 	fate Fate

@@ -105,10 +105,14 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 	})
 }
 
-// Waiting returns how many messages are not sent yet, and when the oldest one was written.
+// Waiting returns how many messages are not sent yet, and when the oldest one was written. A scheduled
+// message counts from the time at which it is due.
 func (o *Outbox) Waiting(ctx context.Context) (n int64, oldest time.Time, err error) {
 	err = o.db.Read(ctx, func(q *database.Tx) {
-		q.One([]any{&n, database.Micros{Into: &oldest}}, "SELECT count(*), "+q.Time("min(created_at)")+" FROM sekali_outbox")
+		q.One([]any{&n, database.Micros{Into: &oldest}}, "SELECT count(*), "+q.Time("min(created_at)")+
+			" FROM (SELECT created_at FROM sekali_outbox"+
+			" UNION ALL SELECT CASE WHEN send_at > created_at THEN send_at ELSE created_at END"+
+			" FROM sekali_outbox_later WHERE send_at <= now()) AS waiting")
 	})
 	return n, oldest, err
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
@@ -30,7 +32,8 @@ const (
 )
 
 // Relay sends messages to target until ctx ends. target must return nil only after its broker has
-// stored the message: a *rabbit.Publisher does, and middleware.Trust adapts others.
+// stored the message: a *rabbit.Publisher does, and middleware.Trust adapts others. A message whose
+// error is marked with inbox.Permanent is set aside.
 //
 // Run it in every instance of the service, or alone. One of them sends, and another one takes over
 // within about 5 s if that one dies. All relays of an outbox must have the same target.
@@ -151,21 +154,29 @@ func (r *relay) send(ctx context.Context, page []*row) error {
 	// The table gets its own time: if a slow target has used up all of it, what was sent must still be deleted.
 	ctx, cancel = lasting(ctx)
 	defer cancel()
-	var sent, refused, left []*row
+	var sent, nacked, refused, left []*row
 	taken := make(map[string]int64) // the last id by topic
 	var reasons []error
-	var failed error
+	var failed, full error
 	for i, err := range errs {
 		switch {
 		case err == nil:
 			sent = append(sent, page[i])
 			taken[page[i].topic] = page[i].id
-		case letter.FateOf(err) == letter.FateRefused:
+		case errors.Is(err, letter.ErrNotBegun): // the next page has it, without the topic that took the time
+		case errors.Is(err, letter.ErrNacked):
+			nacked, full = append(nacked, page[i]), err
+		case letter.FateOf(err) == letter.FateRefused, inbox.ClassOf(err) == driver.Permanent:
 			refused, reasons = append(refused, page[i]), append(reasons, err)
 			taken[page[i].topic] = page[i].id
 		default:
 			left, failed = append(left, page[i]), err
 		}
+	}
+	r.table.full.update(sent, nacked, time.Now())
+	if full != nil {
+		r.outbox.config.Logger.WarnContext(ctx,
+			"outbox: a topic waits for a full queue: start its consumers, or raise its length limit", "err", full)
 	}
 	r.outbox.sent.Add(int64(len(sent)))
 	if err := r.table.remove(ctx, sent); err != nil {
@@ -209,6 +220,11 @@ func publish(ctx context.Context, target middleware.Confirmed, topics []string, 
 	}
 	errs := make([]error, 0, len(msgs))
 	for start := 0; start < len(msgs); start = len(errs) {
+		if cause := context.Cause(ctx); cause != nil {
+			errs = append(errs, fmt.Errorf("%w: %w", letter.ErrNotBegun, cause))
+			continue
+		}
+
 		end := start + 1
 		for end < len(msgs) && topics[end] == topics[start] {
 			end++

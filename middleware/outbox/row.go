@@ -111,7 +111,7 @@ func (o *Outbox) rows(ctx context.Context, topic string, msgs []*message.Message
 			msg.SetContext(from)
 			hook(topic, msg)
 		}
-		made[i] = rowOf(topic, event, msg, add)
+		made[i] = rowOf(topic, event, msg, letter.MarkReply(from, topic, add))
 	}
 	return made, nil
 }

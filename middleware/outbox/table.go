@@ -49,6 +49,7 @@ type table struct {
 	moveAt  time.Time
 	skipped map[string]bool // topics, until retryAt
 	late    map[int64]bool  // messages that others of their topic have overtaken, likewise
+	full    throttles
 	retryAt time.Time
 	sweepAt time.Time
 	dueAt   time.Time
@@ -57,6 +58,7 @@ type table struct {
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
 	*t = table{db: t.db, limit: cmp.Or(t.limit, firstRows), skipped: make(map[string]bool), late: make(map[int64]bool)}
+	t.full = make(throttles)
 }
 
 // page returns the messages to send now.
@@ -72,14 +74,14 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 	if sweep {
 		from = 0
 	}
-	page, err := t.read(ctx, from)
+	page, err := t.read(ctx, t.full.rewind(from, now), t.full.paused(now))
 	if err != nil {
 		return nil, err
 	}
 	if sweep && (len(page) == 0 || page[len(page)-1].id > t.from) {
 		t.sweepAt = now.Add(max(sweepEvery, 20*time.Since(now)))
 	}
-	if len(page) == 0 {
+	if page = t.full.trim(page, len(page) < t.limit, now); len(page) == 0 {
 		return nil, nil
 	}
 	if t.last == 0 {
@@ -100,11 +102,11 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 	return slices.DeleteFunc(page, func(r *row) bool { return r.size > 0 && r.payload == nil }), nil // another relay has sent it
 }
 
-// read returns the first rows with larger ids than from.
-func (t *table) read(ctx context.Context, from int64) (page []*row, err error) {
+// read returns the first rows with larger ids than from, except those of paused topics.
+func (t *table) read(ctx context.Context, from int64, paused []string) (page []*row, err error) {
 	where := fmt.Sprintf("id > %d", from)
-	if len(t.skipped) > 0 {
-		where += " AND topic NOT IN ('" + strings.Join(slices.Sorted(maps.Keys(t.skipped)), "', '") + "')"
+	if paused = slices.AppendSeq(paused, maps.Keys(t.skipped)); len(paused) > 0 {
+		where += " AND topic NOT IN ('" + strings.Join(slices.Sorted(slices.Values(paused)), "', '") + "')"
 	}
 	if len(t.late) > 0 && time.Now().Before(t.retryAt) {
 		where += " AND id NOT IN (" + numbers(slices.Sorted(maps.Keys(t.late))) + ")"

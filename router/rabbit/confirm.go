@@ -14,6 +14,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 )
 
+// maxDeclared limits the names that a publisher remembers, because those of temporary queues never repeat.
+const maxDeclared = 10_000
+
 // confirmer sends messages on one channel, and waits for the result of each. It opens
 // another channel when that one has died.
 type confirmer struct {
@@ -32,28 +35,21 @@ func newConfirmer(conn *Connection, c PublisherConfig) *confirmer {
 	return &confirmer{conn: conn, config: c, opening: make(chan struct{}, 1), declared: make(map[string]*amqp.Connection)}
 }
 
-// each publishes the messages that have no error yet, and writes the errors of those that
-// fail. Unless topic is empty, its exchange is declared or looked for first.
-func (f *confirmer) each(ctx context.Context, topic string, out []outgoing, errs []error) {
+// begin counts a call that close waits for, until end is called.
+func (f *confirmer) begin() (end func(), err error) {
 	f.mu.Lock()
-	closed := f.closed
-	if !closed {
-		f.calls.Add(1)
-		defer f.calls.Done()
+	defer f.mu.Unlock()
+
+	if f.closed {
+		return func() {}, fmt.Errorf("publisher: %w: %w", ErrNotSent, ErrClosed)
 	}
-	f.mu.Unlock()
-	var err error
-	if closed {
-		err = fmt.Errorf("publisher: %w: %w", ErrNotSent, ErrClosed)
-	} else if topic != "" {
-		err = f.prepare(ctx, topic)
-	}
-	if err != nil {
-		for i := range errs {
-			errs[i] = cmp.Or(errs[i], err)
-		}
-		return
-	}
+	f.calls.Add(1)
+	return f.calls.Done, nil
+}
+
+// each publishes the messages that have no error yet, and writes the errors of those that
+// fail. Call begin first.
+func (f *confirmer) each(ctx context.Context, out []outgoing, errs []error) {
 	s := sending{confirmer: f, ctx: ctx, out: out, errs: errs, timer: time.NewTimer(f.config.Timeout)}
 	defer s.timer.Stop()
 	s.run()
@@ -61,9 +57,9 @@ func (f *confirmer) each(ctx context.Context, topic string, out []outgoing, errs
 
 // prepare makes sure that the exchange exists, once for each connection. A message for a
 // missing exchange closes the channel.
-func (f *confirmer) prepare(ctx context.Context, topic string) error {
+func (f *confirmer) prepare(ctx context.Context, topic string, topology *Topology) error {
 	exchange := f.config.Topics.Exchange(topic)
-	if exchange == "" && f.config.Topology == nil {
+	if exchange == "" && topology == nil {
 		return nil
 	}
 	name := exchange
@@ -86,8 +82,8 @@ func (f *confirmer) prepare(ctx context.Context, topic string) error {
 	if known {
 		return nil
 	}
-	if f.config.Topology != nil {
-		err = f.config.Topology.declare(ctx, l, f.config.Topics, topic, false)
+	if topology != nil {
+		err = f.declareMissing(ctx, topic, topology)
 	} else {
 		err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
 			return ch.ExchangeDeclarePassive(exchange, cmp.Or(f.config.Topics.ExchangeKind, "topic"), true, false, false, false, nil)
@@ -102,6 +98,9 @@ func (f *confirmer) prepare(ctx context.Context, topic string) error {
 		return fmt.Errorf("%w: exchange %q: %w", ErrNotSent, exchange, err)
 	}
 	f.mu.Lock()
+	if len(f.declared) >= maxDeclared {
+		clear(f.declared)
+	}
 	f.declared[name] = conn
 	f.mu.Unlock()
 	return nil

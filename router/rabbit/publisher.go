@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -103,30 +104,7 @@ func (p *Publisher) Publish(topic string, msgs ...*message.Message) error {
 // PublishEach returns one result for each message, in order. Nil means confirmed. If ctx
 // ends first, the error is ErrNotSent or ErrUnknown.
 func (p *Publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
-	errs := make([]error, len(msgs))
-	out := make([]outgoing, len(msgs))
-	for i, msg := range msgs {
-		out[i], errs[i] = p.marshal(topic, msg)
-	}
-	declare := topic
-	if p.queues {
-		declare = ""
-	}
-	p.wire.each(ctx, declare, out, errs)
-	for i, msg := range msgs {
-		for step := 0; p.queues && errors.Is(errs[i], errHeaders); step++ {
-			o, ok := out[i].lighter(step)
-			if !ok {
-				break
-			}
-			out[i], errs[i] = o, nil
-			p.wire.each(ctx, "", out[i:i+1], errs[i:i+1])
-		}
-		if errs[i] != nil {
-			errs[i] = &PublishError{Topic: topic, MessageUUID: msg.UUID, Err: errs[i]}
-		}
-	}
-	return errs
+	return p.PublishTopics(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)
 }
 
 // PublishTopics is PublishEach for messages of several topics: topics[i] is that of msgs[i]. The
@@ -134,22 +112,35 @@ func (p *Publisher) PublishEach(ctx context.Context, topic string, msgs ...*mess
 func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	errs := make([]error, len(msgs))
 	out := make([]outgoing, len(msgs))
-	ready := make(map[string]error)
-	var away error // the broker cannot be reached, so no other topic needs to wait for it
+	end, away := p.wire.begin() // away: the broker cannot be reached, so no other topic needs to wait for it
+	defer end()
+
+	ready := make(map[recipient]destination)
 	for i, msg := range msgs {
-		topic := topics[i]
-		if _, known := ready[topic]; !known && away == nil {
-			ready[topic] = p.wire.prepare(ctx, topic)
-			if letter.FateOf(ready[topic]) == letter.FateUnsent && !p.wire.conn.publish.open() {
-				away = ready[topic]
+		a := recipientOf(topics[i], msg)
+		to, known := ready[a]
+		if !known && away == nil && !p.queues {
+			to = p.wire.resolve(ctx, a)
+			ready[a] = to
+			if letter.FateOf(to.err) == letter.FateUnsent && !p.wire.conn.publish.open() {
+				away = to.err
 			}
 		}
-		if errs[i] = cmp.Or(away, ready[topic]); errs[i] == nil {
-			out[i], errs[i] = p.marshal(topic, msg)
+		if errs[i] = cmp.Or(away, to.err); errs[i] == nil {
+			out[i], errs[i] = p.marshal(a.topic, to.direct, msg)
 		}
 	}
-	p.wire.each(ctx, "", out, errs)
+
+	p.wire.each(ctx, out, errs)
 	for i, msg := range msgs {
+		for step := 0; p.queues && errors.Is(errs[i], errHeaders); step++ {
+			o, ok := out[i].lighter(step)
+			if !ok {
+				break
+			}
+			out[i], errs[i] = o, nil
+			p.wire.each(ctx, out[i:i+1], errs[i:i+1])
+		}
 		if errs[i] != nil {
 			errs[i] = &PublishError{Topic: topics[i], MessageUUID: msg.UUID, Err: errs[i]}
 		}
@@ -157,7 +148,7 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 	return errs
 }
 
-func (p *Publisher) marshal(topic string, msg *message.Message) (outgoing, error) {
+func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (outgoing, error) {
 	if p.queues {
 		if d, ok := letter.FromContext(msg.Context()); ok {
 			return prepareMessage("", topic, again(d, msg.Metadata))
@@ -168,6 +159,12 @@ func (p *Publisher) marshal(topic string, msg *message.Message) (outgoing, error
 	err := protect(func() (err error) { publishing, err = p.config.Marshaler.Marshal(msg); return err })
 	if err != nil {
 		return outgoing{}, fmt.Errorf("marshal: %w: %w", ErrNotSent, err)
+	}
+	if direct {
+		// A server-named address ends with its client, and RabbitMQ 3 returns even a direct reply that it delivered.
+		out, err := prepareMessage("", topic, publishing)
+		out.optional = p.config.AllowUnroutable || serverNamed(topic)
+		return out, err
 	}
 	out, err := prepareMessage(p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic), publishing)
 	out.optional = p.config.AllowUnroutable
@@ -206,7 +203,7 @@ func (p *Publisher) FindTopic(ctx context.Context, topic string) error {
 	if p.config.Topics.Exchange(topic) == "" && p.config.Topology == nil {
 		return p.wire.conn.publish.find(ctx, p.config.Topics.RoutingKey(topic))
 	}
-	return p.wire.prepare(ctx, topic)
+	return p.wire.prepare(ctx, topic, p.config.Topology)
 }
 
 // VirtualHost returns the name of the broker's virtual host.

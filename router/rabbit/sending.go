@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/letter"
 )
 
 // sending is one PublishEach.
@@ -68,6 +70,10 @@ func (s *sending) send(i int) error {
 		}
 		if err != nil {
 			return fmt.Errorf("%w: %d messages are not confirmed: %w", ErrNotSent, cap(p.slots), err)
+		}
+		if cause := context.Cause(s.ctx); cause != nil {
+			<-p.slots
+			return fmt.Errorf("%w: %w: %w", ErrNotSent, letter.ErrNotBegun, cause)
 		}
 		r := &request{out: &s.out[i], written: make(chan struct{})}
 		p.requests <- r // has as many places as there are slots

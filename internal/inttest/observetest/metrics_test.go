@@ -15,7 +15,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/dashboard"
 	"github.com/sekali-mq/sekali/internal/testservices"
@@ -52,7 +51,8 @@ func family(series string) string {
 // with Prometheus, and a real server must answer all queries of the dashboard and the alerts.
 func TestMetrics(t *testing.T) {
 	r := newRig(t)
-	r.must(r.svc.HandleAndPublish("orders", "full", func(msg *message.Message) ([]*message.Message, error) {
+	tooLong := strings.Repeat("t", 256) // its messages are set aside
+	r.must(r.svc.HandleAndPublish("orders", tooLong, func(msg *message.Message) ([]*message.Message, error) {
 		switch body := string(msg.Payload); body {
 		case "fails":
 			return nil, errors.New("no price")
@@ -73,13 +73,6 @@ func TestMetrics(t *testing.T) {
 		return err
 	}))
 	r.must(r.svc.Handle("paused", func(msg *message.Message) error { return write(msg.Context(), "") }))
-	conn, err := amqp.Dial(r.broker)
-	r.must(err)
-	defer conn.Close()
-	ch, err := conn.Channel()
-	r.must(err)
-	_, err = ch.QueueDeclare("full", true, false, false, false, amqp.Table{"x-max-length": 0, "x-overflow": "reject-publish"})
-	r.must(err)
 	stop := r.run()
 
 	before := r.scrape(r.prometheus)
