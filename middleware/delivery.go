@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -179,6 +180,7 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	msg := &message.Message{UUID: d.msg.UUID, Metadata: make(message.Metadata, len(d.msg.Metadata)), Payload: bytes.Clone(d.msg.Payload)}
 	maps.Copy(msg.Metadata, d.msg.Metadata)
 	msg.SetContext(ctxkey.WithMetadata(ctx, d.msg.Metadata))
+	txscope.Handling(msg.Context())
 	delete(msg.Metadata, reasonPoisoned) // of an earlier delivery
 	return msg
 }

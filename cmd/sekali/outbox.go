@@ -57,7 +57,9 @@ func (a *app) outboxSource() (openInbox, error) {
 	return all[0], nil
 }
 
-func (a *app) outbox(ctx context.Context) (*openOutbox, error) {
+func (a *app) outbox(ctx context.Context) (*openOutbox, error) { return a.outboxOf(ctx, "") }
+
+func (a *app) outboxOf(ctx context.Context, owner string) (*openOutbox, error) {
 	source, err := a.outboxSource()
 	if err != nil {
 		return nil, err
@@ -68,7 +70,7 @@ func (a *app) outbox(ctx context.Context) (*openOutbox, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	o.Outbox, err = outbox.Open(limited, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
+	o.Outbox, err = outbox.Open(limited, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger(), Owner: owner})
 	if errors.Is(err, outbox.ErrNoTable) {
 		return o, failf(`%w in %s: name the database of a service with an outbox, or run "sekali outbox migrate"`, outbox.ErrNoTable, o.source)
 	}

@@ -14,7 +14,7 @@ import (
 
 func (a *app) outboxRelay() *cobra.Command {
 	var pubSub, unroutable bool
-	var exchange string
+	var exchange, owner string
 	c := &cobra.Command{
 		Use:   "relay",
 		Short: "Send messages until it is interrupted",
@@ -33,6 +33,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
 	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is the name of a fanout exchange, as with rabbit.PubSub")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
 	c.Flags().BoolVar(&unroutable, "allow-unroutable", false, "drop messages for which no queue is bound, instead of setting them aside")
+	c.Flags().StringVar(&owner, "owner", "", "send the messages of the service with this `name` in outbox.Config.Owner")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		config := rabbit.PublisherConfig{AllowUnroutable: unroutable}
 		switch {
@@ -43,7 +44,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		case exchange != "":
 			config.Topics = rabbit.TopicExchange(exchange, "")
 		}
-		o, err := a.outbox(c.Context())
+		o, err := a.outboxOf(c.Context(), owner)
 		if err != nil {
 			return err
 		}

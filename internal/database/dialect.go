@@ -64,6 +64,9 @@ var dialects = map[string]*Dialect{
 	},
 }
 
+// MySQL reports whether the database is MySQL or MariaDB.
+func (d *Dialect) MySQL() bool { return d.name == "mysql" }
+
 // Time reads a time column; scan it with Micros.
 func (d *Dialect) Time(column string) string { return fmt.Sprintf(d.micros, column) }
 

@@ -206,6 +206,12 @@ func (w waiting) Value(key any) any {
 	return w.values.Value(key)
 }
 
+// HasIncoming reports whether ctx is that of one incoming message.
+func HasIncoming(ctx context.Context) bool {
+	_, delivered := FromContext(ctx)
+	return delivered || ctxkey.MetadataOf(ctx) != nil
+}
+
 // Incoming returns a header of the message whose handler has this context, as text.
 func Incoming(ctx context.Context, name string) string {
 	if metadata := ctxkey.MetadataOf(ctx); metadata[name] != "" {

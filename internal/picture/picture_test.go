@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
@@ -26,13 +26,13 @@ var imports = map[string][]string{
 	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
-	"middleware/inbox/pgxinbox":    {"middleware/inbox/...", "internal/migrate", "github.com/jackc/pgx/v5/..."},
+	"middleware/inbox/pgxinbox":    {"middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
-		"internal/content",
+		"internal/txscope", "internal/content",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
@@ -47,6 +47,7 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
+		"internal/txscope", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
@@ -79,12 +80,13 @@ var imports = map[string][]string{
 	"internal/writable":     {},
 	"internal/alias":        {"middleware/inbox/driver"},
 	"internal/content":      {},
+	"internal/txscope":      {},
 	"internal/ctxkey":       {},
 	"internal/migrate":      {},
 	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
-	"internal/settle":       {"internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/settle":       {"internal/txscope", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/picture":      {},
 	"internal/pinned":       {},

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -210,6 +211,7 @@ func (b *Batcher[M]) try(batch []*member[M]) (done []bool, failures inbox.Failur
 			for n, i := range claimed {
 				batch[i].ran = true
 				msgs[n], each[n] = batch[i].message, &inBatch{ctx, batch[i].ctx, claims[i]}
+				txscope.Handling(each[n])
 			}
 			defer context.AfterFunc(ctx, func() { b.late(ended, claims[0].Consumer) })()
 			err := b.handle(ctx, msgs, each)

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -21,7 +22,10 @@ func (r *run) Value(key any) any {
 	switch key.(type) {
 	case driver.HandleKey:
 		r.used.Store(true)
+		r.scope.Bind(r.handle)
 		return r.handle
+	case txscope.Key:
+		return r.scope
 	case ctxkey.Claim:
 		return r.claim
 	case runKey, ctxkey.Running:
@@ -64,7 +68,11 @@ func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 func SQLTx(ctx context.Context) (*sql.Tx, error) {
 	handle := ctx.Value(driver.HandleKey{})
 	if h, ok := handle.(driver.SQLHandle); ok {
-		return h.SQLTx()
+		tx, err := h.SQLTx()
+		if err == nil {
+			txscope.From(ctx).Bind(tx)
+		}
+		return tx, err
 	}
 	return nil, driver.ConfigErrorf("inbox.SQLTx", "%w", noTx(handle))
 }

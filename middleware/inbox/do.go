@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -32,6 +33,7 @@ type run struct {
 	aliased *aliased // nil for most
 	wouldBe Outcome  // of Enforce, in mode Observe
 	handle  any
+	scope   *txscope.Scope
 	open    bool        // the transaction is neither committed nor rolled back
 	used    atomic.Bool // the handler asked for the transaction
 
@@ -135,6 +137,8 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	ctx, cancel := context.WithTimeout(context.Background(), r.inbox.config.Deadline)
 	defer cancel()
 	r.Context = ctx
+	r.scope = &txscope.Scope{Handler: r, Observing: r.mode == Observe, Checked: &r.inbox.outboxes}
+	defer r.scope.End()
 	unbind := context.AfterFunc(r.caller, cancel)
 	var session driver.Session
 	var record driver.Record

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -101,6 +102,8 @@ type Inbox struct {
 	registry registry
 	reporter reporter
 	around   Around // nil for most inboxes
+
+	outboxes sync.Map // see txscope.Scope.Checked
 }
 
 // New is for implementers of stores. Services call the Open function of their

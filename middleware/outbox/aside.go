@@ -39,7 +39,7 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 			a.Topic, a.Message = r.message()
 			a.Reason = decode(a.Reason)
 			all = append(all, a)
-		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE id > ? ORDER BY id LIMIT ?", after, limit)
+		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+o.owner.visible()+" AND id > ? ORDER BY id LIMIT ?", after, limit)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the messages that were set aside: %w", err)
@@ -49,7 +49,9 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 
 // CountAside returns how many messages are set aside.
 func (o *Outbox) CountAside(ctx context.Context) (n int64, err error) {
-	err = o.db.Read(ctx, func(q *database.Tx) { q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside") })
+	err = o.db.Read(ctx, func(q *database.Tx) {
+		q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside WHERE "+o.owner.visible())
+	})
 	return n, err
 }
 
@@ -60,7 +62,7 @@ var ErrNotAside = errors.New("no message with this id is set aside")
 // returns ErrNotAside and changes nothing. n is for the list of changes beside the inbox.
 func (o *Outbox) Retry(ctx context.Context, n inbox.Note, ids ...int64) error {
 	err := o.change(ctx, "outbox retry", n, ids, func(q *database.Tx) {
-		q.Exec("INSERT INTO sekali_outbox ("+columns+", created_at) SELECT "+columns+", created_at FROM sekali_outbox_aside WHERE id IN ? ORDER BY id", ids)
+		q.Exec("INSERT INTO sekali_outbox ("+o.owner.moved()+", created_at) SELECT "+o.owner.moved()+", created_at FROM sekali_outbox_aside WHERE id IN ? ORDER BY id", ids)
 	})
 	if err == nil {
 		o.Wake()
@@ -91,7 +93,7 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 			var a aside
 			scan(&id, &a.event, &a.topic, &a.reason)
 			found[id] = a
-		}, "SELECT id, event_id, topic, reason FROM sekali_outbox_aside WHERE id IN ? FOR UPDATE", ids)
+		}, "SELECT id, event_id, topic, reason FROM sekali_outbox_aside WHERE id IN ? AND "+o.owner.visible()+" FOR UPDATE", ids)
 		for _, id := range ids {
 			a, ok := found[id]
 			if q.Err == nil && !ok {
@@ -110,9 +112,9 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 func (o *Outbox) Waiting(ctx context.Context) (n int64, oldest time.Time, err error) {
 	err = o.db.Read(ctx, func(q *database.Tx) {
 		q.One([]any{&n, database.Micros{Into: &oldest}}, "SELECT count(*), "+q.Time("min(created_at)")+
-			" FROM (SELECT created_at FROM sekali_outbox"+
+			" FROM (SELECT created_at FROM sekali_outbox WHERE "+o.owner.visible()+
 			" UNION ALL SELECT CASE WHEN send_at > created_at THEN send_at ELSE created_at END"+
-			" FROM sekali_outbox_later WHERE send_at <= now()) AS waiting")
+			" FROM sekali_outbox_later WHERE send_at <= now() AND "+o.owner.visible()+") AS waiting")
 	})
 	return n, oldest, err
 }

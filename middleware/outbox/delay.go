@@ -31,13 +31,14 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 	}
 	metadata := make(url.Values, len(msg.Metadata))
 	for name, value := range msg.Metadata {
-		if name != eventID {
+		if name != eventID && name != letter.HeaderSendExpiration {
 			metadata.Set(name, value)
 		}
 	}
 	r := newRow(topic, msg.Metadata.Get(eventID), msg, metadata)
+	names, places := o.owner.inserted()
 	err := o.db.Write(ctx, func(q *database.Tx) error {
-		q.Exec("INSERT INTO sekali_outbox_later (send_at, name, "+columns+") VALUES (?, ?, ?, ?, ?, ?, ?)", append([]any{d, retryName}, r.values()...)...)
+		q.Exec("INSERT INTO sekali_outbox_later (send_at, name, "+names+") VALUES (?, ?, "+places+")", append([]any{d, retryName}, r.values()...)...)
 		return nil
 	})
 	if err != nil {

@@ -17,6 +17,7 @@ const leaseTime = 5 * time.Second
 // same ids.
 type lease struct {
 	db             *database.DB
+	id             int64
 	holder, target string
 	renewed        time.Time
 }
@@ -33,17 +34,19 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	err = l.db.Write(ctx, func(q *database.Tx) error {
 		var holder, target string
 		var free bool
-		found := q.One([]any{&holder, &target, &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = 1 FOR UPDATE", 2*leaseTime) // the clock may have been wrong
+		found := q.One([]any{&holder, &target, &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = ? FOR UPDATE", 2*leaseTime, l.id) // the clock may have been wrong
 		leads = !found || free || holder == l.holder
 		switch {
 		case q.Err != nil:
 			return q.Err
 		case !found:
-			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, ?, ?, ?)", l.holder, l.target, leaseTime)
+			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)", l.id, l.holder, l.target, leaseTime)
 		case leads:
-			q.Exec("UPDATE sekali_outbox_relay SET holder = ?, target = ?, until = ? WHERE id = 1", l.holder, l.target, leaseTime)
+			q.Exec("UPDATE sekali_outbox_relay SET holder = ?, target = ?, until = ? WHERE id = ?", l.holder, l.target, leaseTime, l.id)
 		case target != l.target:
 			return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target", errOtherTarget, target, l.target)
+		default:
+			return l.checkRouting(holder)
 		}
 		return nil
 	})
@@ -62,7 +65,7 @@ func (l *lease) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finish)
 	defer cancel()
 	_ = l.db.Write(ctx, func(q *database.Tx) error { // if it fails, the lease ends by itself
-		q.Exec("DELETE FROM sekali_outbox_relay WHERE id = 1 AND holder = ?", l.holder)
+		q.Exec("DELETE FROM sekali_outbox_relay WHERE id = ? AND holder = ?", l.id, l.holder)
 		return nil
 	})
 }
@@ -70,9 +73,14 @@ func (l *lease) release(ctx context.Context) {
 // Target says where the relay that runs now sends messages, as a text for operators. It is empty if no
 // relay runs. If a relay crashed, that is known after a minute.
 func (o *Outbox) Target(ctx context.Context) (target string, err error) {
+	whose := "id > 0"
+	if o.owner.name != "" {
+		whose = fmt.Sprint("id = ", o.owner.leaseID())
+	}
+
 	err = o.db.Read(ctx, func(q *database.Tx) {
 		// While the broker is away, a relay waits for it longer than its lease.
-		q.One([]any{&target}, "SELECT target FROM sekali_outbox_relay WHERE until > ?", -time.Minute)
+		q.One([]any{&target}, "SELECT target FROM sekali_outbox_relay WHERE "+whose+" AND until > ? ORDER BY id LIMIT 1", -time.Minute)
 	})
 	return target, err
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -29,6 +30,10 @@ type Config struct {
 	Hooks Hooks
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+	// Owner names this service among those that share the tables. Its relay sends only its messages, and Cancel
+	// removes only its timers. Set it after all instances of all these services are upgraded, and see Adopt.
+	// Defaults to none: all services without an Owner share one relay and the names of their timers.
+	Owner string
 }
 
 // Hooks observe the messages of an outbox, for traces and metrics. Each one defaults to nil. They must
@@ -48,8 +53,10 @@ type Outbox struct {
 	config Config
 	woken  chan struct{} // has a place for one signal to the relay
 	sent   atomic.Int64
-	name   string      // of the database, see Tx.find
-	found  atomic.Bool // a transaction was in this database
+	name   string // of the database, see Tx.checkDatabase
+	owner  owner
+
+	maxPacket int // MySQL's limit for a statement
 
 	refusing atomic.Bool // the last probe found a table unwritable
 }
@@ -74,14 +81,23 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	case found.Loss != "" && !c.AllowLossOnCrash:
 		return nil, driver.ConfigErrorf(op, "%s, so a crash can lose messages: change it, or set AllowLossOnCrash", found.Loss)
 	}
-	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1)}
+	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1), maxPacket: math.MaxInt}
 	if err := o.checkWritable(ctx, op); err != nil {
+		return nil, err
+	}
+	if err := o.openOwner(ctx, op); err != nil {
 		return nil, err
 	}
 	if _, err := o.Aside(ctx, 0, 1); err != nil { // the tables were made by another release, or not all of them
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
-	if err := found.Read(ctx, func(q *database.Tx) { q.One([]any{&o.name}, selectName) }); err != nil {
+	err = found.Read(ctx, func(q *database.Tx) {
+		q.One([]any{&o.name}, selectName)
+		if q.MySQL() {
+			q.One([]any{&o.maxPacket}, "SELECT @@max_allowed_packet")
+		}
+	})
+	if err != nil {
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
 	if o.name == "" {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
-	"strings"
 	"time"
 
 	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
@@ -52,6 +50,7 @@ type Tx struct {
 	ctx    context.Context //nolint:containedctx // of the handler; background without one
 	exec   wsql.ContextExecutor
 	pool   pool // instead of exec, if In got no transaction
+	given  any  // the argument of In or InPgx
 }
 
 var _ message.Publisher = (*Tx)(nil)
@@ -64,7 +63,7 @@ func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 		tx.exec = executor{h}
 	case pgx.Tx:
 		tx.exec = wsql.TxFromPgx(h)
-		if l, ok := h.(laster); ok && ctxkey.IsLast(ctx) && o.found.Load() {
+		if l, ok := h.(laster); ok && ctxkey.IsLast(ctx) && o.checked(tx.currentScope()) {
 			tx.exec = last{tx.exec, l}
 		}
 	default:
@@ -83,23 +82,23 @@ func (o *Outbox) In(tx driver.DBTX) *Tx {
 	if p, ok := tx.(pool); ok {
 		return &Tx{outbox: o, ctx: context.Background(), pool: p}
 	}
-	return &Tx{outbox: o, ctx: context.Background(), exec: executor{tx}}
+	return &Tx{outbox: o, ctx: context.Background(), exec: executor{tx}, given: tx}
 }
 
 // InPgx is In for a transaction of pgx.
 func (o *Outbox) InPgx(tx pgx.Tx) *Tx {
-	return &Tx{outbox: o, ctx: context.Background(), exec: wsql.TxFromPgx(tx)}
+	return &Tx{outbox: o, ctx: context.Background(), exec: wsql.TxFromPgx(tx), given: tx}
 }
 
 // Publish writes messages in the transaction. They are sent after the commit.
 func (t *Tx) Publish(topic string, msgs ...*message.Message) error {
-	return t.write("sekali_outbox", "", nil, topic, msgs)
+	return t.write(nil, topic, msgs)
 }
 
 // PublishAt writes messages that are sent at a later time. Until then, Cancel with the same name
 // removes them. The name is a text of at most 255 bytes.
 func (t *Tx) PublishAt(at time.Time, name, topic string, msgs ...*message.Message) error {
-	return t.write("sekali_outbox_later", "send_at, name, ", []any{at, name}, topic, msgs)
+	return t.write(&timer{at, name}, topic, msgs)
 }
 
 // Cancel removes the messages of a name that are not sent yet. Wait for the result: if removed is 0,
@@ -117,101 +116,11 @@ func (t *Tx) Cancel(name string) (removed int64, err error) {
 		return removed, err
 	}
 
-	text, args := t.outbox.db.Compose("DELETE FROM "+t.outbox.db.Schema+"sekali_outbox_later WHERE name = ?", name)
-	res, err := t.exec.ExecContext(t.ctx, text, args...)
-	if err != nil {
-		return 0, t.writeFailed(laterTable.Name, err)
-	}
-	return res.RowsAffected()
+	return t.cancel(name)
 }
 
 // Close implements message.Publisher. It does nothing.
 func (t *Tx) Close() error { return nil }
-
-// chunk is the number of rows of one INSERT. pgx and PostgreSQL keep a prepared statement for each number,
-// and longer ones are slower.
-const chunk = 100
-
-func (t *Tx) write(table, more string, values []any, topic string, msgs []*message.Message) error {
-	if t.pool != nil {
-		return t.ownTransaction(func(inside *Tx) error { return inside.write(table, more, values, topic, msgs) })
-	}
-
-	all, err := t.outbox.rows(t.ctx, topic, msgs)
-	if err != nil {
-		return err
-	}
-	if _, deferred := t.exec.(last); deferred { // its error comes with that of COMMIT
-		t.suspect(table)
-	}
-	known := t.outbox.found.Load()
-	for start := 0; start < len(all); start += chunk {
-		insert := insert{outbox: t.outbox, table: table, columns: more + columns, values: values, rows: all[start:min(start+chunk, len(all))]}
-		p, err := wsql.NewPublisher(t.exec, wsql.PublisherConfig{SchemaAdapter: insert}, nil)
-		if err != nil {
-			return err
-		}
-		one := new(message.Message) // the publisher takes the context from it, and the adapter has the rows
-		one.SetContext(t.ctx)
-		switch err := p.Publish("outbox", one); {
-		case err != nil && !known:
-			return t.writeFailed(table, fmt.Errorf("%w (%s)", err, useSameDatabase))
-		case err != nil:
-			return t.writeFailed(table, err)
-		}
-	}
-	if !known && len(all) > 0 {
-		return t.find()
-	}
-	return nil
-}
-
-const useSameDatabase = "the transaction must be in the database of the outbox: call outbox.Open with the database of the inbox"
-
-// find looks for the database of the outbox in the first transaction. No relay would find messages in
-// another one. It comes after the first write, because SQLite refuses to write after a read if another
-// transaction has written in between.
-func (t *Tx) find() error {
-	rows, err := t.exec.QueryContext(t.ctx, strings.Replace(selectName, " FROM ", " FROM "+t.outbox.db.Schema, 1))
-	if err != nil {
-		return fmt.Errorf("%s: %w", useSameDatabase, err)
-	}
-	var name string
-	if rows.Next() {
-		err = rows.Scan(&name)
-	}
-	switch err := errors.Join(err, rows.Close()); {
-	case err != nil:
-		return err
-	case name != t.outbox.name:
-		return driver.ConfigErrorf("publish", useSameDatabase)
-	}
-	t.outbox.found.Store(true)
-	return nil
-}
-
-const selectName = "SELECT holder FROM sekali_outbox_relay WHERE id = 0"
-
-// insert is watermill-sql's adapter for our tables. Only its publisher is in use.
-type insert struct {
-	wsql.SchemaAdapter // nil: the publisher calls only InsertQuery
-
-	outbox         *Outbox
-	table, columns string
-	values         []any // of the columns that all rows share
-	rows           []*row
-}
-
-// InsertQuery implements wsql.SchemaAdapter.
-func (i insert) InsertQuery(wsql.InsertQueryParams) (wsql.Query, error) {
-	args := make([]any, 0, len(i.rows)*(len(i.values)+5))
-	for _, r := range i.rows {
-		args = append(append(args, i.values...), r.values()...)
-	}
-	places := "(?" + strings.Repeat(", ?", len(i.values)+4) + ")"
-	text, args := i.outbox.db.Compose("INSERT INTO "+i.outbox.db.Schema+i.table+" ("+i.columns+") VALUES "+places+strings.Repeat(", "+places, len(i.rows)-1), args...)
-	return wsql.Query{Query: text, Args: args}, nil
-}
 
 // executor is a transaction as watermill-sql wants it.
 type executor struct{ tx driver.DBTX }

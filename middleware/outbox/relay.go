@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
@@ -44,14 +43,14 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
-	r := &relay{outbox: o, lease: lease{db: o.db, holder: uuid.NewString(), target: nameOf(target)}, table: table{db: o.db}, target: target, waits: backoff.New(failFirst, failLimit)}
+	r := &relay{outbox: o, lease: o.newLease(target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
 	r.table.restart()
 	defer r.release(ctx)
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {
 		idle, err := r.step(ctx)
 		switch {
-		case errors.Is(err, errOtherTarget):
+		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
 			return fmt.Errorf("relay: %w", err)
 		case ctx.Err() != nil:
 		case err != nil:

@@ -1,16 +1,13 @@
 package outbox
 
 import (
-	"context"
+	"crypto/sha256"
 	"fmt"
 	"net/url"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // eventID is the metadata that identifies an event, however often it is sent.
@@ -23,6 +20,10 @@ type row struct {
 	eventID, topic, uuid, metadata string
 	payload                        []byte
 	size                           int64
+
+	// Only while it is written:
+	timer   *timer
+	content *[sha256.Size]byte // nil if we made the id
 }
 
 // columns of a row without its id, in the order of row.values.
@@ -30,22 +31,21 @@ const columns = "event_id, topic, uuid, metadata, payload"
 
 func (r *row) values() []any { return []any{r.eventID, r.topic, r.uuid, r.metadata, r.payload} }
 
-// rowOf takes what the relay needs from a message. The message is not changed: the handler may run
-// again with it.
-func rowOf(topic, event string, msg *message.Message, add map[string]string) *row {
-	metadata := make(url.Values, len(msg.Metadata)+len(add))
-	for name, value := range add {
-		metadata.Set(name, value)
+func (r *row) table() string {
+	if r.timer != nil {
+		return laterTable.Name
 	}
-	for name, value := range msg.Metadata {
-		if name != eventID && !letter.Ours(name) && !letter.Broker(name) { // a copy of an incoming message has them
-			metadata.Set(name, value)
-		}
-	}
-	return newRow(topic, event, msg, metadata)
+	return outboxTable.Name
 }
 
+// nilPayload marks a row whose payload is nil, not empty. On Kafka, that is a tombstone.
+const nilPayload = letter.Prefix + "nil-payload"
+
 func newRow(topic, event string, msg *message.Message, metadata url.Values) *row {
+	if msg.Payload == nil {
+		metadata.Set(nilPayload, "1")
+	}
+
 	r := &row{eventID: url.QueryEscape(event), topic: url.QueryEscape(topic), uuid: url.QueryEscape(msg.UUID), metadata: metadata.Encode(), payload: msg.Payload}
 	if r.payload == nil {
 		r.payload = []byte{}
@@ -60,6 +60,13 @@ func (r *row) message() (topic string, msg *message.Message) {
 	for name := range metadata {
 		msg.Metadata.Set(name, metadata.Get(name))
 	}
+	delete(msg.Metadata, nilPayload)
+	if len(r.payload) == 0 {
+		msg.Payload = []byte{}
+		if metadata.Has(nilPayload) {
+			msg.Payload = nil
+		}
+	}
 	if r.eventID != "" { // a delayed retry may have none
 		msg.Metadata.Set(eventID, decode(r.eventID))
 	}
@@ -73,47 +80,6 @@ func decode(text string) string {
 		return decoded
 	}
 	return text
-}
-
-// rows makes the rows for the messages of one publish. ctx is that of the handler, if there is one.
-func (o *Outbox) rows(ctx context.Context, topic string, msgs []*message.Message) ([]*row, error) {
-	run, inside := ctxkey.RunOf(ctx)
-	seen := make(map[string]bool, len(msgs))
-	made := make([]*row, len(msgs))
-	for i, msg := range msgs {
-		from := ctx
-		if _, ok := inbox.Current(msg.Context()); ok { // in a batch, each can come from another message
-			from = msg.Context()
-		}
-		claim, _ := inbox.Current(from)
-		incoming, add := letter.Incoming(from, eventID), letter.Passed(from, claim.Key)
-		event := msg.Metadata.Get(eventID)
-		if event == "" && !inside {
-			event = msg.UUID // a producer may choose it, so that it is the same when the producer runs again
-		}
-		// msg.Copy keeps the id of the incoming message. The next consumer would skip the new one.
-		if event == "" || event == incoming || inside && run.Holds(inbox.StoredKey(event)) {
-			id, err := uuid.NewV7() // in the order of time, which keeps the next inbox fast
-			if err != nil {
-				return nil, err
-			}
-			event = id.String()
-		}
-		if seen[event] {
-			return nil, inbox.Permanent(fmt.Errorf("publish: two messages to %q have the event_id %q, so consumers would skip the second one: give each event its own", topic, event))
-		}
-		seen[event] = true
-		if hook := o.config.Hooks.Write; hook != nil {
-			if !inside {
-				from = msg.Context()
-			}
-			msg = msg.Copy()
-			msg.SetContext(from)
-			hook(topic, msg)
-		}
-		made[i] = rowOf(topic, event, msg, letter.MarkReply(from, topic, add))
-	}
-	return made, nil
 }
 
 // errNoTx is for a publish without a transaction.

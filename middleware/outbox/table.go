@@ -42,6 +42,7 @@ const (
 // rows, too, while an old snapshot needs them.
 type table struct {
 	db      *database.DB
+	owner   owner
 	limit   int   // of rows in a page, smaller for a slow target
 	from    int64 // pages have larger ids
 	next    int64 // becomes from at moveAt
@@ -57,7 +58,7 @@ type table struct {
 
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
-	*t = table{db: t.db, limit: cmp.Or(t.limit, firstRows), skipped: make(map[string]bool), late: make(map[int64]bool)}
+	*t = table{db: t.db, owner: t.owner, limit: cmp.Or(t.limit, firstRows), skipped: make(map[string]bool), late: make(map[int64]bool)}
 	t.full = make(throttles)
 }
 
@@ -104,7 +105,7 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 
 // read returns the first rows with larger ids than from, except those of paused topics.
 func (t *table) read(ctx context.Context, from int64, paused []string) (page []*row, err error) {
-	where := fmt.Sprintf("id > %d", from)
+	where := fmt.Sprintf("id > %d", from) + t.owner.own()
 	if paused = slices.AppendSeq(paused, maps.Keys(t.skipped)); len(paused) > 0 {
 		where += " AND topic NOT IN ('" + strings.Join(slices.Sorted(slices.Values(paused)), "', '") + "')"
 	}
@@ -209,7 +210,7 @@ func (t *table) deletion(rows []*row) (statement string, others []*row) {
 func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) error {
 	return t.db.Write(ctx, func(q *database.Tx) error {
 		for i, r := range rows {
-			q.Exec("INSERT INTO sekali_outbox_aside ("+columns+", created_at, refused_at, reason) SELECT "+columns+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
+			q.Exec("INSERT INTO sekali_outbox_aside ("+t.owner.moved()+", created_at, refused_at, reason) SELECT "+t.owner.moved()+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
 				time.Duration(0), url.QueryEscape(reasons[i].Error()), r.id, r.eventID)
 		}
 		t.delete(q, rows)
@@ -224,7 +225,7 @@ func (t *table) due(ctx context.Context) error {
 	}
 	var some, more bool
 	err := t.db.Poll(ctx, func(q *database.Tx) {
-		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE send_at <= now())")
+		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE send_at <= now()"+t.owner.own()+")")
 	})
 	if err == nil && some {
 		err = t.db.Write(ctx, func(q *database.Tx) error {
@@ -234,10 +235,10 @@ func (t *table) due(ctx context.Context) error {
 				var id int64
 				scan(&id)
 				ids = append(ids, id)
-			}, "SELECT id FROM sekali_outbox_later WHERE send_at <= now() ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
+			}, "SELECT id FROM sekali_outbox_later WHERE send_at <= now()"+t.owner.own()+" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
 			more = len(ids) == pageRows
 			if len(ids) > 0 {
-				q.Exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)
+				q.Exec("INSERT INTO sekali_outbox ("+t.owner.moved()+") SELECT "+t.owner.moved()+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)
 				q.Exec(q.DeleteByID("sekali_outbox_later")+"id IN ?", ids)
 			}
 			return nil

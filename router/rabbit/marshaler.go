@@ -31,7 +31,7 @@ const (
 	MetadataPriority        = "amqp-priority"         // sent, decimal
 	MetadataMessageID       = "amqp-message-id"       // sent if the message has no UUID
 	MetadataTimestamp       = "amqp-timestamp"        // RFC 3339, UTC
-	MetadataExpiration      = "amqp-expiration"       // milliseconds
+	MetadataExpiration      = "amqp-expiration"       // milliseconds; an outbox sends one that the sender chose
 	MetadataUserID          = "amqp-user-id"
 	MetadataDeliveryMode    = "amqp-delivery-mode" // 1 transient, 2 persistent
 	MetadataExchange        = "amqp-exchange"      // of the first delivery; absent for the default exchange
@@ -122,6 +122,9 @@ func marshal(msg *message.Message, ours bool) amqp.Publishing {
 		ContentType: m[MetadataContentType], ContentEncoding: m[MetadataContentEncoding],
 		CorrelationId: m[MetadataCorrelationID], ReplyTo: m[MetadataReplyTo], Type: m[MetadataType], AppId: m[MetadataAppID],
 		MessageId: cmp.Or(msg.UUID, m[MetadataMessageID]), Headers: make(amqp.Table, len(m)+1),
+	}
+	if !ours {
+		p.Expiration = m[letter.HeaderSendExpiration]
 	}
 	if n, err := strconv.ParseUint(m[MetadataPriority], 10, 8); err == nil {
 		p.Priority = uint8(n)

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -250,6 +251,7 @@ func (h *handle) Begin(ctx context.Context) (pgx.Tx, error) {
 	if _, err := s.conn.Exec(ctx, "SAVEPOINT "+nested.name); err != nil {
 		return nil, s.sent(false, err)
 	}
+	txscope.From(s.ctx).Bind(nested)
 	return nested, nil
 }
 

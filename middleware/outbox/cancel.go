@@ -1,0 +1,102 @@
+package outbox
+
+import (
+	"database/sql"
+	"errors"
+	"strings"
+
+	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const (
+	maxName   = 255
+	nameIndex = "sekali_outbox_later_name"
+)
+
+// cancel deletes the timers of a name that belong to this outbox.
+func (t *Tx) cancel(name string) (int64, error) {
+	res, err := t.deleteTimers(name)
+	if err != nil {
+		return 0, t.writeFailed(laterTable.Name, err)
+	}
+	if err := t.checkDatabase(t.currentScope()); err != nil {
+		return 0, err
+	}
+
+	if t.outbox.owner.name != "" {
+		unowned, err := t.exists("sekali_outbox_later WHERE name = ? AND sekali_owner IS NULL", name)
+		if err != nil {
+			return 0, err
+		}
+		if unowned {
+			return 0, driver.ConfigErrorf("cancel", "a scheduled message named %q has no owner: %s", name, useAdopt)
+		}
+	}
+	return res.RowsAffected()
+}
+
+// deleteTimers runs the DELETE.
+//
+// At REPEATABLE READ, InnoDB locks the index gaps around the name. Transactions with different names share a gap, and
+// deadlock when they insert into it. Temporary rows right before and after the name leave no other name in those gaps.
+// A SELECT of the ids would lock nothing, but miss timers that are newer than the snapshot.
+func (t *Tx) deleteTimers(name string) (res wsql.Result, err error) {
+	db := t.outbox.db
+	table, where := db.Schema+laterTable.Name, " WHERE name = ?"+t.outbox.owner.own()
+	if !db.MySQL() || len(name) > maxName || !db.Catalog.Index(laterTable.Name, nameIndex) {
+		return t.run("DELETE FROM "+table+where, name)
+	}
+
+	var fences []int64
+	for _, neighbour := range neighbours(name) {
+		var id int64
+		if id, err = t.insertFence(table, neighbour); err != nil {
+			break
+		}
+		fences = append(fences, id)
+	}
+	if err == nil {
+		res, err = t.run("DELETE "+table+" FROM "+table+" FORCE INDEX ("+nameIndex+")"+where, name)
+	}
+
+	for _, id := range fences {
+		if _, failed := t.run(db.DeleteByID(table)+"id = ?", id); err == nil {
+			err = failed
+		}
+	}
+	return res, err
+}
+
+func (t *Tx) insertFence(table, name string) (id int64, err error) {
+	res, err := t.run("INSERT INTO "+table+" ("+laterTable.Inserted+") VALUES ('9999-01-01', ?, '-', '-', '-', '-', '-')", name)
+	if err != nil {
+		return 0, err
+	}
+
+	inserted, ok := res.(sql.Result)
+	if !ok {
+		return 0, errors.New(useSameDatabase)
+	}
+	return inserted.LastInsertId()
+}
+
+// neighbours returns the closest names before and after a name, in byte order.
+func neighbours(name string) []string {
+	stem, end := name[:len(name)-1], name[len(name)-1]
+
+	before, after := stem, name+"\x00"
+	if end > 0 {
+		before += string([]byte{end - 1}) + strings.Repeat("\xff", maxName-len(name))
+	}
+	if len(after) > maxName {
+		after = stem + string([]byte{end + 1})
+	}
+	return []string{before, after}
+}
+
+func (t *Tx) run(text string, args ...any) (wsql.Result, error) {
+	text, args = t.outbox.db.Compose(text, args...)
+	return t.exec.ExecContext(t.ctx, text, args...)
+}

@@ -1,0 +1,192 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/google/uuid"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// publication is one call of Publish or PublishAt. It holds the lock of scope.Published.
+type publication struct {
+	*Tx
+
+	scope *txscope.Scope
+	topic string
+}
+
+// row makes the row of a message. The message is not changed: the handler may run again with it.
+func (p publication) row(msg *message.Message) (*row, error) {
+	given := msg.Metadata.Get(eventID)
+	if given == "" && p.given != nil {
+		given = msg.UUID // a producer may choose it, so that it is the same when the producer runs again
+	}
+
+	cause := p.cause(msg, given)
+	claim, _ := inbox.Current(cause)
+	inherited := p.inherited(cause, given)
+	event, err := p.eventID(given, inherited, claim)
+	if err != nil {
+		return nil, err
+	}
+
+	hooked := p.hooked(msg)
+	metadata := outgoingMetadata(cause, claim, p.topic, hooked)
+	if inherited {
+		metadata.Set(letter.HeaderInherited, cmp.Or(letter.Incoming(cause, letter.HeaderInherited), given))
+	}
+	if err := keepExpiration(cause, metadata); err != nil {
+		return nil, err
+	}
+
+	r := newRow(p.topic, event, hooked, metadata)
+	if event == given {
+		r.content = contentOf(msg)
+	}
+	r.timer, err = delayOf(cause, hooked)
+	return r, err
+}
+
+// cause returns the context of the incoming message that msg came of, as far as that is known.
+func (p publication) cause(msg *message.Message, given string) context.Context {
+	own := msg.Context()
+	claim, inside := inbox.Current(own)
+	if inside && letter.HasIncoming(own) {
+		return own
+	}
+	if original := p.incoming(given); original != nil {
+		return original
+	}
+
+	if handled := p.scope.Messages(); len(handled) > 0 {
+		latest := handled[len(handled)-1]
+		if keyOf(p.scope.Handler) == keyOf(latest) { // a batch has no key
+			return latest
+		}
+	}
+
+	switch {
+	case claim.Key != "":
+		return own
+	case p.given != nil && p.scope.Handler != nil:
+		return p.scope.Handler
+	}
+	return p.ctx
+}
+
+func keyOf(ctx context.Context) string {
+	claim, _ := inbox.Current(ctx)
+	return claim.Key
+}
+
+// incoming returns the context of the handled message that has or carries an id, or nil.
+func (p publication) incoming(id string) context.Context {
+	if id == "" {
+		return nil
+	}
+
+	published := &p.scope.Published
+	if len(published.Incoming) == 0 {
+		published.Incoming = make(map[string]context.Context)
+		for _, ctx := range p.scope.Messages() {
+			published.Incoming[letter.IncomingAnyCase(ctx, eventID)] = ctx
+			published.Incoming[letter.Incoming(ctx, letter.HeaderInherited)] = ctx
+		}
+	}
+	return published.Incoming[id]
+}
+
+// inherited reports whether the next consumer could take a message with this id for the incoming one, or for one
+// of its predecessors.
+func (p publication) inherited(cause context.Context, id string) bool {
+	switch {
+	case id == "":
+		return false
+	case id == letter.IncomingAnyCase(cause, eventID), id == letter.Incoming(cause, letter.HeaderInherited):
+		return true
+	case letter.HasIncoming(cause) || len(p.scope.Messages()) > 0:
+		return p.incoming(id) != nil
+	}
+
+	// Inbox.Do alone sees no message, so the key stands for its id.
+	run, inside := ctxkey.RunOf(p.ctx)
+	return inside && run.Holds(inbox.StoredKey(id))
+}
+
+// eventID returns the id that a message is sent with.
+func (p publication) eventID(given string, inherited bool, claim inbox.Claim) (string, error) {
+	switch {
+	case given != "" && !inherited:
+		return given, nil
+	case inherited && p.scope.Observing && claim.Key != "":
+		return p.derive(claim), nil
+	}
+
+	id, err := uuid.NewV7() // in the order of time, which keeps the next inbox fast
+	return id.String(), err
+}
+
+// derive returns the same id for each copy of an incoming message, because mode Observe handles all of them.
+func (p publication) derive(c inbox.Claim) string {
+	published := &p.scope.Published
+	if published.Derived == nil {
+		published.Derived = make(map[string]int)
+	}
+	published.Derived[p.topic]++
+
+	name := fmt.Appendf(nil, "%x %x %x %x %x %d",
+		p.outbox.name, c.Consumer, c.Key, c.Fingerprint, p.topic, published.Derived[p.topic])
+	return uuid.NewSHA1(uuid.Nil, name).String()
+}
+
+// hooked returns the message as Hooks.Write leaves it.
+func (p publication) hooked(msg *message.Message) *message.Message {
+	hook := p.outbox.config.Hooks.Write
+	if hook == nil {
+		return msg
+	}
+
+	ctx := p.ctx
+	if _, inside := inbox.Current(msg.Context()); inside || p.given != nil {
+		ctx = msg.Context()
+	}
+
+	msg = msg.Copy()
+	msg.SetContext(ctx)
+	hook(p.topic, msg)
+	return msg
+}
+
+// outgoingMetadata returns the metadata of msg with its cause, and without what a copy has of its original's history.
+func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, msg *message.Message) url.Values {
+	metadata := make(url.Values, len(msg.Metadata))
+	for name, value := range letter.MarkReply(cause, topic, letter.Passed(cause, claim.Key)) {
+		metadata.Set(name, value)
+	}
+
+	for name, value := range msg.Metadata {
+		switch name {
+		case eventID, letter.HeaderInherited, letter.HeaderCauseConsumer, letter.HeaderCauseKey:
+		default:
+			if !letter.Ours(name) && !letter.Broker(name) {
+				metadata.Set(name, value)
+			}
+		}
+	}
+
+	if claim.Consumer != "" {
+		metadata.Set(letter.HeaderCauseConsumer, claim.Consumer)
+	}
+	if claim.Key != "" {
+		metadata.Set(letter.HeaderCauseKey, claim.Key)
+	}
+	return metadata
+}

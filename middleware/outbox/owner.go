@@ -1,0 +1,140 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"net/url"
+	"regexp"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const useAdopt = "set Config.Owner in the service that wrote it, and call Outbox.Adopt there with its topics"
+
+// ownerName admits only what is safe in a statement, so that the relay's queries need no arguments.
+var ownerName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
+
+// messageTables are in the order in which the relay moves rows.
+var messageTables = []string{"sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside"}
+
+// owner writes Config.Owner into statements.
+type owner struct {
+	name   string
+	column bool // all tables have sekali_owner
+}
+
+// own continues a condition: the rows to send and to cancel.
+func (w owner) own() string {
+	switch {
+	case w.name != "":
+		return " AND sekali_owner = '" + w.name + "'"
+	case w.column:
+		return " AND sekali_owner IS NULL"
+	}
+	return ""
+}
+
+// visible is a condition: the rows to report. An owner also sees those without one, which no relay may be sending.
+func (w owner) visible() string {
+	if w.name == "" {
+		return "1 = 1"
+	}
+	return "(sekali_owner IS NULL OR sekali_owner = '" + w.name + "')"
+}
+
+// moved returns the columns that a row takes from table to table.
+func (w owner) moved() string {
+	if w.column {
+		return columns + ", sekali_owner"
+	}
+	return columns
+}
+
+// inserted returns the columns of a new row, and the placeholders for row.values.
+func (w owner) inserted() (names, places string) {
+	if w.name == "" {
+		return columns, "?, ?, ?, ?, ?"
+	}
+	return w.moved(), "?, ?, ?, ?, ?, '" + w.name + "'"
+}
+
+// leaseID is the row of the owner's relay. Two owners with one number refuse each other, as their targets differ.
+func (w owner) leaseID() int64 {
+	if w.name == "" {
+		return 1
+	}
+	return 2 + int64(crc32.ChecksumIEEE([]byte(w.name))>>2)
+}
+
+// openOwner checks that Config.Owner can be honoured.
+func (o *Outbox) openOwner(ctx context.Context, op string) error {
+	o.owner = owner{name: o.config.Owner, column: true}
+	for _, table := range messageTables {
+		o.owner.column = o.owner.column && o.db.Catalog.Column(table, "sekali_owner")
+	}
+
+	switch {
+	case o.owner.name == "":
+		return nil
+	case !ownerName.MatchString(o.owner.name):
+		return driver.ConfigErrorf(op, "Owner is %q: use at most 64 ASCII letters, digits, '.', '_' and '-'", o.owner.name)
+	case !o.owner.column:
+		return driver.ConfigErrorf(op, "Owner needs the column sekali_owner: call outbox.Migrate")
+	}
+
+	var holder, topic string
+	var runs, unowned bool
+	err := o.db.Read(ctx, func(q *database.Tx) {
+		runs = q.One([]any{&holder}, "SELECT holder FROM sekali_outbox_relay WHERE id = 1 AND until > now()")
+		for _, table := range messageTables {
+			unowned = unowned || q.One([]any{&topic}, "SELECT topic FROM "+table+" WHERE sekali_owner IS NULL LIMIT 1")
+		}
+	})
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", op, err)
+	case runs && !parseHolder(holder).Has(knowsOwners):
+		return driver.ConfigErrorf(op, "a running relay would send the messages of every owner: "+
+			"upgrade and restart all services of this database before you set Owner")
+	case unowned:
+		o.config.Logger.WarnContext(ctx, "outbox: a message has no owner, so this service will not send it: "+useAdopt,
+			"topic", decode(topic))
+	}
+	return nil
+}
+
+// Adopt gives Config.Owner the unsent messages of these topics that have no owner, and returns their number. Call it
+// when you begin to use Owner, and again after the last instance without it has stopped.
+func (o *Outbox) Adopt(ctx context.Context, topics ...string) (adopted int64, err error) {
+	if o.owner.name == "" || len(topics) == 0 {
+		return 0, errors.New("adopt messages: set Config.Owner, and pass the topics that this service publishes to")
+	}
+
+	stored := make([]string, len(topics))
+	for i, topic := range topics {
+		stored[i] = url.QueryEscape(topic)
+	}
+
+	err = o.db.Write(ctx, func(q *database.Tx) error {
+		adopted = 0
+		for _, table := range messageTables {
+			res := q.Exec("UPDATE "+table+" SET sekali_owner = ? WHERE sekali_owner IS NULL AND topic IN ?", o.owner.name, stored)
+			if q.Err != nil {
+				return q.Err
+			}
+			n, err := res.RowsAffected()
+			if err != nil {
+				return err
+			}
+			adopted += n
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, fmt.Errorf("adopt messages: %w", err)
+	}
+	return adopted, nil
+}

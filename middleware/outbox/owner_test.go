@@ -1,0 +1,93 @@
+package outbox_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+func ownersKeepTheirRows(r *rig) {
+	services := map[string]*rig{"shop": r.ownedBy("shop"), "billing": r.ownedBy("billing"), "none": r}
+	later := time.Now().Add(time.Hour)
+	for name, s := range services {
+		tx := s.outbox.In(r.db)
+		must(r, tx.Publish(name, withID("now", name)))
+		must(r, tx.PublishAt(time.Now().Add(-time.Hour), "due", name, withID("due", name)))
+		must(r, tx.PublishAt(later, "order-7", name, withID("later", name)))
+
+		retry := withID("retry", name)
+		retry.Metadata.Set("sekali-queue", name)
+		_, err := s.outbox.Delay(r.Context(), retry, 0)
+		must(r, err)
+	}
+
+	for name, s := range services {
+		for _, msg := range s.relayed(3) {
+			if string(msg.Payload) != name {
+				r.Errorf("%s sent a message of %s", name, msg.Payload)
+			}
+		}
+	}
+	r.empty()
+
+	shop := services["shop"].outbox
+	_, err := shop.In(r.db).Cancel("order-7")
+	wantError(r, err, "Adopt")
+	if n, err := shop.Adopt(r.Context(), "none", "billing"); n != 1 || err != nil {
+		r.Errorf("adopted %d, %v", n, err)
+	}
+	for name, want := range map[string]int64{"shop": 2, "billing": 1, "none": 0} {
+		if n, err := services[name].outbox.In(r.db).Cancel("order-7"); n != want || err != nil {
+			r.Errorf("%s cancelled %d, want %d, %v", name, n, want, err)
+		}
+	}
+}
+
+func TestOtherTopicsNeedAnOwner(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "sqlite")
+	r.relay(r.target)
+	r.write("nowhere", "a")
+	r.empty()
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	wantError(t, r.outbox.Relay(ctx, r.publisher(rabbit.PublisherConfig{Topics: rabbit.PubSub("billing")})), "Owner")
+}
+
+func TestOwnerSurvivesSettingAside(t *testing.T) {
+	t.Parallel()
+	operator := newRig(t, "sqlite")
+	shop := operator.ownedBy("shop")
+	shop.write("late", "a")
+	shop.relay(shop.target)
+	shop.empty()
+
+	if n, err := operator.ownedBy("billing").outbox.CountAside(t.Context()); n != 0 || err != nil {
+		t.Errorf("another owner counts %d, %v", n, err)
+	}
+
+	shop.queue("late")
+	must(t, operator.outbox.Retry(t.Context(), note, 1))
+	same(t, "sent", bodies(shop.receive("late", 1)), []string{"a"})
+}
+
+func TestOwnerIsRefusedBesideEarlierReleases(t *testing.T) {
+	t.Parallel()
+	r := withoutBroker(t, "sqlite")
+	for _, step := range []struct{ sql, owner, want string }{
+		{"SELECT 1", "it's", "letters"},
+		{"INSERT INTO sekali_outbox_relay VALUES (1, 'uuid', '', 9e15)", "shop", "upgrade"},
+		{"DELETE FROM sekali_outbox_relay WHERE id = 1; ALTER TABLE sekali_outbox DROP sekali_owner", "shop", "Migrate"},
+	} {
+		_, err := r.db.Exec(step.sql)
+		must(t, err)
+		_, err = outbox.Open(t.Context(), r.db, outbox.Config{Owner: step.owner})
+		wantError(t, err, step.want)
+	}
+
+	nilPayloadStaysNil(r.ownedBy(""))
+}

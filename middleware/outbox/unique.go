@@ -1,0 +1,89 @@
+package outbox
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// contentOf tells apart messages with one id.
+func contentOf(msg *message.Message) *[sha256.Size]byte {
+	h := sha256.New()
+	_, _ = fmt.Fprintf(h, "%q", msg.Metadata)
+	_, _ = h.Write(msg.Payload)
+	return (*[sha256.Size]byte)(h.Sum(nil))
+}
+
+// checkUnique refuses an id that this call has twice, or that the transaction has written with other content.
+func (p publication) checkUnique(rows []*row) error {
+	seen := make(map[string]bool)
+	for _, r := range rows {
+		if r.content == nil {
+			continue
+		}
+
+		taken, err := p.taken(r)
+		if err != nil {
+			return err
+		}
+		if taken || seen[r.eventID] {
+			return inbox.Permanent(fmt.Errorf("publish: two messages to %q have the event_id %q, "+
+				"so consumers would skip the second one: give each event its own", p.topic, decode(r.eventID)))
+		}
+		seen[r.eventID] = true
+	}
+	return nil
+}
+
+// taken reports whether an earlier write has the id of r and other content. It asks the table, because Cancel or a
+// rollback to a savepoint may have removed that row.
+func (p publication) taken(r *row) (bool, error) {
+	event := txscope.Event{Topic: r.topic, ID: r.eventID}
+	earlier := p.scope.Published.Chosen[event]
+	differs := func(w txscope.Write) bool { return w.Content != *r.content }
+
+	for _, w := range earlier {
+		if !differs(w) {
+			continue
+		}
+
+		from, args := "sekali_outbox WHERE ", []any{r.topic, r.eventID}
+		if w.Timer {
+			from, args = "sekali_outbox_later WHERE name = ? AND ", []any{w.Name, r.topic, r.eventID}
+		}
+		if found, err := p.exists(from+"topic = ? AND event_id = ?"+p.outbox.owner.own(), args...); found || err != nil {
+			return found, err
+		}
+	}
+
+	if len(earlier) > 0 {
+		p.scope.Published.Chosen[event] = slices.DeleteFunc(earlier, differs)
+	}
+	return false, nil
+}
+
+// remember records written rows for checkUnique.
+func (p publication) remember(rows []*row) {
+	published := &p.scope.Published
+	for _, r := range rows {
+		if r.content == nil {
+			continue
+		}
+		if published.Chosen == nil {
+			published.Chosen = make(map[txscope.Event][]txscope.Write)
+		}
+
+		event, w := txscope.Event{Topic: r.topic, ID: r.eventID}, txscope.Write{Content: *r.content}
+		if r.timer != nil {
+			w.Timer, w.Name = true, r.timer.name
+		}
+		if !slices.Contains(published.Chosen[event], w) {
+			published.Chosen[event] = append(published.Chosen[event], w)
+		}
+	}
+}

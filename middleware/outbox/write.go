@@ -1,0 +1,191 @@
+package outbox
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const (
+	// chunkRows is the number of rows of one INSERT. pgx and PostgreSQL keep a prepared statement for each number,
+	// and longer ones are slower.
+	chunkRows = 100
+	// chunkBytes limits an INSERT of several rows.
+	chunkBytes = 1 << 20
+)
+
+// currentScope returns what is known of the transaction.
+func (t *Tx) currentScope() *txscope.Scope {
+	if t.given != nil {
+		return txscope.Of(t.given)
+	}
+	if s := txscope.From(t.ctx); s != nil {
+		return s
+	}
+	return &txscope.Scope{Checked: new(sync.Map)}
+}
+
+// write is the one way of all messages into the tables. later is nil for Publish.
+func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
+	if len(msgs) == 0 {
+		return nil
+	}
+	if t.pool != nil {
+		return t.ownTransaction(func(inside *Tx) error { return inside.write(later, topic, msgs) })
+	}
+
+	p := publication{Tx: t, scope: t.currentScope(), topic: topic}
+	p.scope.Published.Lock()
+	defer p.scope.Published.Unlock()
+
+	rows, err := p.rows(later, msgs)
+	if err != nil {
+		return err
+	}
+
+	for len(rows) > 0 {
+		n := t.outbox.chunk(rows)
+		if err := p.insert(rows[:n]); err != nil {
+			return err
+		}
+		p.remember(rows[:n])
+		rows = rows[n:]
+	}
+	return t.checkDatabase(p.scope)
+}
+
+// rows makes and checks all rows before the first one is written.
+func (p publication) rows(later *timer, msgs []*message.Message) ([]*row, error) {
+	rows := make([]*row, len(msgs))
+	for i, msg := range msgs {
+		r, err := p.row(msg)
+		if err != nil {
+			return nil, err
+		}
+		if limit := p.outbox.maxPacket; len(r.payload) > limit { // the server would close the connection
+			return nil, inbox.Permanent(fmt.Errorf("publish: a message to %q has %d bytes, and max_allowed_packet is %d: "+
+				"raise it and restart the service, or send less", p.topic, len(r.payload), limit))
+		}
+		if later != nil {
+			r.timer = later
+		}
+		rows[i] = r
+	}
+	return rows, p.checkUnique(rows)
+}
+
+// chunk returns how many of the first rows go into one INSERT.
+func (o *Outbox) chunk(rows []*row) int {
+	const syntax = 200                     // of a row
+	left := min(chunkBytes, o.maxPacket/3) // escaping can double the bytes
+
+	for i, r := range rows {
+		left -= syntax + len(r.eventID) + len(r.topic) + len(r.uuid) + len(r.metadata) + len(r.payload)
+		if i > 0 && (i == chunkRows || left < 0 || r.table() != rows[0].table()) {
+			return i
+		}
+	}
+	return len(rows)
+}
+
+// insert writes rows of one table with one statement.
+func (p publication) insert(rows []*row) error {
+	table := rows[0].table()
+	if _, deferred := p.exec.(last); deferred { // its error comes with that of COMMIT
+		p.suspect(table)
+	}
+
+	publisher, err := wsql.NewPublisher(p.exec, wsql.PublisherConfig{SchemaAdapter: insert{outbox: p.outbox, rows: rows}}, nil)
+	if err != nil {
+		return err
+	}
+
+	one := new(message.Message) // the publisher takes the context from it, and the adapter has the rows
+	one.SetContext(p.ctx)
+	switch err := publisher.Publish("outbox", one); {
+	case err == nil:
+		return nil
+	case !p.outbox.checked(p.scope):
+		return p.writeFailed(table, fmt.Errorf("%w (%s)", err, useSameDatabase))
+	default:
+		return p.writeFailed(table, err)
+	}
+}
+
+const (
+	useSameDatabase = "the transaction must be in the database of the outbox: call outbox.Open with the database of the inbox"
+	selectName      = "SELECT holder FROM sekali_outbox_relay WHERE id = 0"
+)
+
+func (o *Outbox) checked(s *txscope.Scope) bool {
+	_, ok := s.Checked.Load(o.name)
+	return ok
+}
+
+// checkDatabase refuses a transaction of another database, where no relay would find the messages. It asks once for
+// each inbox, and once in each transaction of a producer. It comes after the first write, because SQLite refuses to
+// write after a read if another transaction has written in between.
+func (t *Tx) checkDatabase(s *txscope.Scope) error {
+	if t.outbox.checked(s) {
+		return nil
+	}
+
+	found, err := t.exists("sekali_outbox_relay WHERE id = 0 AND holder = ?", t.outbox.name)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", useSameDatabase, err)
+	case !found:
+		return driver.ConfigErrorf("publish", useSameDatabase)
+	}
+	s.Checked.Store(t.outbox.name, true)
+	return nil
+}
+
+// exists reports whether the transaction sees a row. from is a table and a condition.
+func (t *Tx) exists(from string, args ...any) (found bool, err error) {
+	text, args := t.outbox.db.Compose("SELECT EXISTS (SELECT 1 FROM "+t.outbox.db.Schema+from+")", args...)
+	rows, err := t.exec.QueryContext(t.ctx, text, args...)
+	if err != nil {
+		return false, err
+	}
+
+	rows.Next() // there is always a row; without one, Scan reports the failure
+	err = rows.Scan(&found)
+	return found, errors.Join(err, rows.Close())
+}
+
+// insert is watermill-sql's adapter for our tables. Only its publisher is in use.
+type insert struct {
+	wsql.SchemaAdapter // nil: the publisher calls only InsertQuery
+
+	outbox *Outbox
+	rows   []*row
+}
+
+// InsertQuery implements wsql.SchemaAdapter.
+func (i insert) InsertQuery(wsql.InsertQueryParams) (wsql.Query, error) {
+	names, places := i.outbox.owner.inserted()
+	if i.rows[0].timer != nil {
+		names, places = "send_at, name, "+names, "?, ?, "+places
+	}
+
+	args := make([]any, 0, len(i.rows)*strings.Count(places, "?"))
+	for _, r := range i.rows {
+		if r.timer != nil {
+			args = append(args, r.timer.at, r.timer.name)
+		}
+		args = append(args, r.values()...)
+	}
+
+	values := "(" + places + strings.Repeat("), ("+places, len(i.rows)-1) + ")"
+	text, args := i.outbox.db.Compose("INSERT INTO "+i.outbox.db.Schema+i.rows[0].table()+" ("+names+") VALUES "+values, args...)
+	return wsql.Query{Query: text, Args: args}, nil
+}
