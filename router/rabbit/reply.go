@@ -29,7 +29,7 @@ type destination struct {
 	err    error
 }
 
-// serverNamed reports whether the broker made up this address for one client. Nobody can declare it.
+// serverNamed reports whether the broker made up this address for one client. No one can declare it.
 func serverNamed(topic string) bool {
 	return strings.HasPrefix(topic, "amq.gen-") || strings.HasPrefix(topic, "amq.rabbitmq.reply-to.")
 }

@@ -91,7 +91,7 @@ func TestMetrics(t *testing.T) {
 	})
 
 	yes := true
-	_, err = r.box.Change(t.Context(), "paused", inbox.Change{Paused: &yes}, inbox.Note{Who: "ann", Why: "test"})
+	_, err := r.box.Change(t.Context(), "paused", inbox.Change{Paused: &yes}, inbox.Note{Who: "ann", Why: "test"})
 	r.must(err)
 	for _, m := range [][3]string{
 		{"orders", "1", "sold"},
