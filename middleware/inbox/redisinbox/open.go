@@ -26,23 +26,19 @@ type Config struct {
 
 // Open returns an inbox on a Redis server of version 6.2 or later. The keys of its data begin with
 // "sekali:". ctx limits only the check of the server. The caller keeps client and closes it.
+// Open refuses cluster mode, and a user who could open claims but not commit them.
 func Open(ctx context.Context, client *redis.Client, c Config) (*inbox.Inbox, error) {
-	const op = "open redisinbox"
 	if client == nil {
-		return nil, driver.ConfigErrorf(op, "client is nil: make one with redis.NewClient")
+		return nil, driver.ConfigErrorf(opOpen, "client is nil: make one with redis.NewClient")
 	}
 	if c.Keep < 0 {
-		return nil, driver.ConfigErrorf(op, "Keep is %s: must not be negative", c.Keep)
+		return nil, driver.ConfigErrorf(opOpen, "Keep is %s: must not be negative", c.Keep)
 	}
 	c.Keep = cmp.Or(c.Keep, 7*24*time.Hour)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	s := &store{client: client, keep: c.Keep}
-	info, err := client.Info(ctx, "memory").Result()
-	if err != nil {
-		return nil, &driver.Error{Op: op, Class: s.Class(err), Err: err}
-	}
-	if policy := field(info, "maxmemory_policy"); policy != "noeviction" && field(info, "maxmemory") != "0" {
-		c.Logger.WarnContext(ctx, "Redis can delete claims when its memory is full, so that messages run again: set maxmemory-policy to noeviction", "policy", policy)
+	if err := s.check(ctx, c.Logger); err != nil {
+		return nil, err
 	}
 	return inbox.New(s, c.Config)
 }
@@ -69,7 +65,7 @@ func (s *store) Class(err error) driver.Class {
 	case errors.Is(err, errors.ErrUnsupported), redis.IsAuthError(err), redis.IsPermissionError(err):
 		return driver.Config
 	case sqlstore.Lost(err), errors.Is(err, redis.ErrClosed), errors.Is(err, redis.ErrPoolTimeout), redis.IsLoadingError(err), redis.IsReadOnlyError(err),
-		redis.IsMasterDownError(err), redis.IsMaxClientsError(err), redis.IsOOMError(err), redis.IsNoReplicasError(err):
+		redis.IsMasterDownError(err), redis.IsMaxClientsError(err), redis.IsOOMError(err), redis.IsNoReplicasError(err), replied(err, "MISCONF ", "BUSY "):
 		return driver.Down
 	}
 	return driver.Plain
