@@ -92,6 +92,9 @@ func (m Micros) Scan(src any) error {
 	return err
 }
 
+// UTF8 is an argument for a text column in the transaction of someone else, which can have any client_encoding.
+type UTF8 string
+
 // statement is a text with its arguments.
 type statement struct {
 	d    *Dialect
@@ -117,6 +120,10 @@ func (s *statement) argument(v any) string {
 	switch v := v.(type) {
 	case nil, []byte:
 		return s.bind(v)
+	case UTF8:
+		if s.d.name == "postgres" {
+			return "convert_from(" + s.bind([]byte(v)) + "::bytea, 'UTF8')"
+		}
 	case time.Time:
 		if v.IsZero() {
 			return "NULL"

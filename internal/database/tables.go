@@ -60,6 +60,10 @@ func (t Tables) Migrate(ctx context.Context, pool *sql.DB) error {
 
 // Open is the func Open, but it also checks the schema version, and sets DB.Catalog.
 func (t Tables) Open(ctx context.Context, pool *sql.DB, table string, log *slog.Logger) (*DB, error) {
+	if err := checkSession(ctx, pool, t.component); err != nil {
+		return nil, err
+	}
+
 	db, err := Open(ctx, pool, table)
 	if err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/pooler"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -83,6 +84,11 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (commit SyncCo
 		errs = append(errs, errors.New("the server is older than PostgreSQL 13: upgrade it"))
 	case readOnly && !o.AllowReadOnly:
 		errs = append(errs, errors.New("default_transaction_read_only is on for this user or database, but an inbox must write: ALTER ROLE ... SET default_transaction_read_only = off"))
+	}
+	if err := pooler.CheckBytea(ctx, tx); errors.Is(err, pooler.ErrBytea) {
+		errs = append(errs, err)
+	} else if err != nil {
+		return "", err
 	}
 	if fsync == "off" && !o.AllowLossOnCrash {
 		errs = append(errs, errors.New("fsync is off on the server, so a power failure can lose commits whose messages were acknowledged: switch it on, or set AllowLossOnCrash"))
