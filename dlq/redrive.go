@@ -103,7 +103,7 @@ var (
 )
 
 // Redrive sends letters back to the queues they died in. It returns after it has looked at
-// all letters that existed when it began. Topics of pub are queues: use ToQueues of
+// all letters that existed when it began. Topics of pub are queues: use
 // rabbit's Publisher, or middleware.Trust with another publisher.
 //
 // It resolves letters that were processed, without sending them. Letters in conflict, split
@@ -154,7 +154,7 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 
 // virtualHost returns that of a publisher to RabbitMQ, and "" for others.
 func virtualHost(pub middleware.Confirmed) string {
-	if p, ok := pub.(middleware.VirtualHoster); ok {
+	if p, ok := middleware.PublisherAs[middleware.VirtualHoster](pub); ok {
 		return p.VirtualHost()
 	}
 	return ""

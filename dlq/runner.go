@@ -40,6 +40,8 @@ type runner struct {
 
 	step  int     // letters that a ramp sends before the next proof
 	trial []int64 // those of this step that were sent
+
+	warnedHost bool // see warnHiddenHost
 }
 
 // drive works until the run is done or cannot continue.

@@ -119,11 +119,12 @@ func (r *runner) publish(ctx context.Context, items []*item) error {
 		queues[it.Queue] = append(queues[it.Queue], it)
 	}
 	for queue, items := range queues {
+		r.warnHiddenHost(items[0].VirtualHost)
 		out := make([]*message.Message, len(items))
 		for i, it := range items {
 			out[i] = it.message(context.WithoutCancel(ctx), messages[it.ID], r.config.Ramp)
 		}
-		errs := r.pub.PublishEach(pctx, queue, out...)
+		errs := r.pub.PublishEach(letter.ToQueue(pctx, queue), queue, out...)
 		for i, it := range items {
 			if it.err = errors.New("the publisher returned no result"); i < len(errs) {
 				it.err = errs[i]
@@ -230,6 +231,16 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		}
 		ctx = letter.WithDelivery(ctx, &letter.Delivery{Queue: it.Queue, RoutingKey: it.Queue, Properties: m.Properties, Headers: headers, Body: m.Body})
 	}
-	out.SetContext(ctx)
+	out.SetContext(letter.ToQueue(ctx, it.Queue))
 	return out
+}
+
+// warnHiddenHost warns once if a letter of a virtual host may be sent to another one.
+func (r *runner) warnHiddenHost(host string) {
+	if host == "" || r.config.Filter.VirtualHost != "" || r.warnedHost {
+		return
+	}
+	r.warnedHost = true
+	r.l.config.Logger.Warn("the publisher hides its virtual host, so it gets the letters of all hosts: "+
+		"set Filter.VirtualHost, or give its wrapper the method Unwrap() middleware.Confirmed", "run", r.run.ID)
 }

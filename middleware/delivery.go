@@ -115,7 +115,9 @@ func (d *delivery) Delay(ctx context.Context, f letter.Facts, wait time.Duration
 // DeadLetter implements settle.Message.
 func (d *delivery) DeadLetter(ctx context.Context, f letter.Facts) error {
 	queue := d.config.queue(d.msg.Context(), "")
-	return d.stack.letters.PublishEach(ctx, d.stack.config.DeadLetterTopic(queue), d.with(ctx, f))[0]
+	topic := d.stack.config.DeadLetterTopic(queue)
+	ctx = letter.ToQueue(ctx, topic)
+	return d.stack.letters.PublishEach(ctx, topic, d.with(ctx, f))[0]
 }
 
 // with returns the message as it came, with the facts in its metadata.

@@ -167,11 +167,13 @@ func (s *Stack) Register(ctx context.Context, queue string) error {
 }
 
 func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
+	s.warnHiddenHost(ctx)
 	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see the runbook
 		return s.config.checkOwner(b, consumer, handler)
 	}
 	if finder, ok := PublisherAs[TopicFinder](s.letters); ok {
-		err := finder.FindTopic(ctx, s.config.DeadLetterTopic(queue))
+		topic := s.config.DeadLetterTopic(queue)
+		err := finder.FindTopic(letter.ToQueue(ctx, topic), topic)
 		switch {
 		case err == nil:
 		case letter.FateOf(err) == letter.FateRefused:
@@ -180,8 +182,9 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 			return &driver.Error{Op: "find the dead letter queue", Class: driver.Down, Err: err}
 		}
 	}
-	if broker, ok := s.letters.(VirtualHoster); ok {
-		queue = letter.QueueName(broker.VirtualHost(), queue)
+	queue, err := s.registeredQueue(ctx, b, consumer, queue)
+	if err != nil {
+		return err
 	}
 	return s.config.register(ctx, s.settler, b, consumer, queue, handler)
 }

@@ -32,7 +32,7 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
-		"internal/txscope", "internal/content",
+		"internal/txscope", "internal/content", "internal/shell",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},

@@ -70,6 +70,9 @@ func (r *row) message() (topic string, msg *message.Message) {
 	if r.eventID != "" { // a delayed retry may have none
 		msg.Metadata.Set(eventID, decode(r.eventID))
 	}
+	if queue := msg.Metadata[letter.HeaderQueue]; queue != "" { // only a delayed retry has it
+		msg.SetContext(letter.ToQueue(msg.Context(), queue))
+	}
 	return decode(r.topic), msg
 }
 

@@ -117,9 +117,14 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 
 	ready := make(map[recipient]destination)
 	for i, msg := range msgs {
+		if away == nil && p.isQueue(ctx, topics[i], msg) {
+			out[i], errs[i] = p.ToQueues().marshal(topics[i], false, msg)
+			continue
+		}
+
 		a := recipientOf(topics[i], msg)
 		to, known := ready[a]
-		if !known && away == nil && !p.queues {
+		if !known && away == nil {
 			to = p.wire.resolve(ctx, a)
 			ready[a] = to
 			if letter.FateOf(to.err) == letter.FateUnsent && !p.wire.conn.publish.open() {
@@ -133,7 +138,7 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 
 	p.wire.each(ctx, out, errs)
 	for i, msg := range msgs {
-		for step := 0; p.queues && errors.Is(errs[i], errHeaders); step++ {
+		for step := 0; errors.Is(errs[i], errHeaders) && p.isQueue(ctx, topics[i], msg); step++ {
 			o, ok := out[i].lighter(step)
 			if !ok {
 				break
@@ -146,6 +151,11 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 		}
 	}
 	return errs
+}
+
+// isQueue reports whether a message is published as by ToQueues. A wrapper may have replaced one of the contexts.
+func (p *Publisher) isQueue(ctx context.Context, topic string, msg *message.Message) bool {
+	return p.queues || letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
 }
 
 func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (outgoing, error) {
@@ -181,6 +191,9 @@ func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (ou
 // largest headers of others and names them in sekali-dropped. Other messages are published
 // with all their metadata.
 //
+// Every Publisher treats the letters of Sekali's own packages in this way, unless a wrapper
+// replaces their contexts.
+//
 // It shares the channel with p, and its Close does nothing.
 func (p *Publisher) ToQueues() *Publisher {
 	return &Publisher{config: p.config, wire: p.wire, queues: true, shared: true}
@@ -197,7 +210,7 @@ func (p *Publisher) Shared() *Publisher {
 // that are queues, it looks for the queue. The error then wraps ErrNoQueue. Package middleware
 // finds missing dead letter queues with it.
 func (p *Publisher) FindTopic(ctx context.Context, topic string) error {
-	if p.queues {
+	if p.queues || letter.IsQueue(ctx, topic) {
 		return p.wire.conn.publish.find(ctx, topic)
 	}
 	if p.config.Topics.Exchange(topic) == "" && p.config.Topology == nil {
