@@ -199,7 +199,8 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, se
 // make calls, and all of it is one transaction. b is the inbox in the database of the ledger.
 func (l *Ledger) Rename(ctx context.Context, b *inbox.Inbox, from, to string, n inbox.Note) (claims int64, err error) {
 	move := func(ctx context.Context, tx *sql.Tx) error {
-		text, args := l.db.Compose("UPDATE "+l.db.Schema+"sekali_calls SET consumer = ? WHERE consumer = ?", to, from)
+		text, args := l.db.Compose("UPDATE "+l.db.Schema+"sekali_calls SET consumer = ? WHERE consumer = ?",
+			database.UTF8(to), database.UTF8(from))
 		_, err := tx.ExecContext(ctx, text, args...)
 		return err
 	}

@@ -145,7 +145,8 @@ func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row)
 		return driver.ConfigErrorf("call", "the transactions of this inbox have no ExecContext")
 	}
 	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', answer = NULL, until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
-		cmp.Or(r.located, inbox.StoredKey(c.Key)), cmp.Or(r.home, inbox.StoredKey(c.Key)), c.Consumer)
+		database.UTF8(cmp.Or(r.located, inbox.StoredKey(c.Key))), database.UTF8(cmp.Or(r.home, inbox.StoredKey(c.Key))),
+		database.UTF8(c.Consumer))
 	res, err := tx.ExecContext(ctx, text, args...)
 	if err != nil {
 		if b.Class(err) == driver.Permanent { // the statement writes nothing of the message
