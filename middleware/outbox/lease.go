@@ -20,6 +20,7 @@ type lease struct {
 	id             int64
 	holder, target string
 	renewed        time.Time
+	wrapped        bool // the target has no method VirtualHost of its own
 }
 
 var errOtherTarget = errors.New("another relay sends the messages of this outbox to another broker")
@@ -36,6 +37,9 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 		var free bool
 		found := q.One([]any{&holder, &target, &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = ? FOR UPDATE", 2*leaseTime, l.id) // the clock may have been wrong
 		leads = !found || free || holder == l.holder
+		if l.wrapped && target == unnamedTarget && !free { // older releases name it so, and accept no other name
+			l.target = target
+		}
 		switch {
 		case q.Err != nil:
 			return q.Err
@@ -85,10 +89,12 @@ func (o *Outbox) Target(ctx context.Context) (target string, err error) {
 	return target, err
 }
 
+const unnamedTarget = "another publisher"
+
 // nameOf tells brokers apart, as far as their publisher does.
 func nameOf(target middleware.Confirmed) string {
-	if t, ok := target.(middleware.VirtualHoster); ok {
+	if t, ok := middleware.PublisherAs[middleware.VirtualHoster](target); ok {
 		return fmt.Sprintf("RabbitMQ, virtual host %q", t.VirtualHost())
 	}
-	return "another publisher"
+	return unnamedTarget
 }

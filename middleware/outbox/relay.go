@@ -45,6 +45,8 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	}
 	r := &relay{outbox: o, lease: o.newLease(target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
 	r.table.restart()
+	_, direct := target.(middleware.VirtualHoster)
+	r.wrapped = !direct
 	defer r.release(ctx)
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {

@@ -51,9 +51,18 @@ func TestWrappedPublishers(t *testing.T) {
 
 			s.Collect()
 			redriveAsNew(t, s, pub, name, transparent)
-			relayRetry(t, s, pub)
+			if target := relayRetry(t, s, pub); strings.Contains(target, `"shop"`) != transparent {
+				t.Errorf("the relay sends to %s", target)
+			}
 		})
 	}
+
+	t.Run("relay of an older release", func(t *testing.T) {
+		_, err := s.DB.ExecContext(t.Context(), "INSERT INTO sekali_outbox_relay (id, holder, target, until) "+
+			"VALUES (1, 'old', 'another publisher', ?)", time.Now().Add(time.Second).UnixMilli())
+		must(t, err)
+		relayRetry(t, s, middleware.Trust(s.Publisher))
+	})
 
 	t.Run("registered by an older release", func(t *testing.T) {
 		var log strings.Builder
@@ -108,7 +117,7 @@ type otherHost struct{ middleware.Confirmed }
 
 func (otherHost) VirtualHost() string { return "other" }
 
-func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) {
+func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target string) {
 	t.Helper()
 	out, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
 	must(t, err)
@@ -119,14 +128,18 @@ func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) {
 
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
+	targets := make(chan string, 1)
 	go func() {
 		defer stop()
 		for tick := time.Tick(10 * time.Millisecond); out.Sent() == 0 && ctx.Err() == nil; {
 			<-tick
 		}
+		name, _ := out.Target(ctx) // empty after an error
+		targets <- name
 	}()
 	must(t, out.Relay(ctx, pub))
 	wantHeaders(t, s, letter.HeaderQueue)
+	return <-targets
 }
 
 func wantHeaders(t *testing.T, s *shop.Shop, names ...string) {
