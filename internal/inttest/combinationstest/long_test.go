@@ -1,0 +1,8 @@
+//go:build long
+
+package combinationstest
+
+import "testing"
+
+// TestAllPairs runs the part of the covering array that TestCombinations leaves out.
+func TestAllPairs(t *testing.T) { runSeeds(t, coveringSeeds(t)[quickDraws:]) }
