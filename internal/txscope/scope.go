@@ -17,6 +17,8 @@ type Scope struct {
 	Handler context.Context //nolint:containedctx // for its values
 	// Observing is true in mode Observe.
 	Observing bool
+	// Original is the stored fingerprint of the message that an observed duplicate is a copy of, or nil.
+	Original []byte
 	// Checked has the names of the outboxes that were found in this database. The runs of an inbox share it.
 	Checked *sync.Map
 	// Published belongs to the outbox.

@@ -172,6 +172,9 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 			return r.finish(session, out, err)
 		}
 		r.wouldBe = out
+		if out == Duplicate {
+			r.scope.Original = record.Fingerprint
+		}
 	}
 	out, err = Processed, r.already()
 	if err == nil {

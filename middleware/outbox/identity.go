@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
@@ -25,7 +26,7 @@ type publication struct {
 
 // row makes the row of a message. The message is not changed: the handler may run again with it.
 func (p publication) row(msg *message.Message) (*row, error) {
-	given := msg.Metadata.Get(eventID)
+	given := p.givenID(msg)
 	if given == "" && p.given != nil {
 		given = msg.UUID // a producer may choose it, so that it is the same when the producer runs again
 	}
@@ -53,6 +54,21 @@ func (p publication) row(msg *message.Message) (*row, error) {
 	}
 	r.timer, err = delayOf(cause, hooked)
 	return r, err
+}
+
+// givenID returns the event_id of msg. Another letter case counts only in a forwarded header: the sender's own
+// EVENT_ID may be a business field that several events share.
+func (p publication) givenID(msg *message.Message) string {
+	if id := msg.Metadata.Get(eventID); id != "" {
+		return id
+	}
+
+	for name, id := range msg.Metadata {
+		if strings.EqualFold(name, eventID) && p.inherited(p.cause(msg, id), id) {
+			return id
+		}
+	}
+	return ""
 }
 
 // cause returns the context of the incoming message that msg came of, as far as that is known.
@@ -142,6 +158,9 @@ func (p publication) derive(c inbox.Claim) string {
 	}
 	published.Derived[p.topic]++
 
+	if p.scope.Original != nil {
+		c.Fingerprint = p.scope.Original // a copy can have other bytes
+	}
 	name := fmt.Appendf(nil, "%x %x %x %x %x %d",
 		p.outbox.name, c.Consumer, c.Key, c.Fingerprint, p.topic, published.Derived[p.topic])
 	return uuid.NewSHA1(uuid.Nil, name).String()
