@@ -110,6 +110,13 @@ func (p *Publisher) PublishEach(ctx context.Context, topic string, msgs ...*mess
 // PublishTopics is PublishEach for messages of several topics: topics[i] is that of msgs[i]. The
 // messages are sent in their order.
 func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	errs := p.send(ctx, topics, msgs, false)
+	p.reroute(ctx, topics, msgs, errs)
+	return errs
+}
+
+// send publishes each message once. With fallback, letters take their second route.
+func (p *Publisher) send(ctx context.Context, topics []string, msgs []*message.Message, fallback bool) []error {
 	errs := make([]error, len(msgs))
 	out := make([]outgoing, len(msgs))
 	end, away := p.wire.begin() // away: the broker cannot be reached, so no other topic needs to wait for it
@@ -117,8 +124,9 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 
 	ready := make(map[recipient]destination)
 	for i, msg := range msgs {
-		if away == nil && p.isQueue(ctx, topics[i], msg) {
-			out[i], errs[i] = p.ToQueues().marshal(topics[i], false, msg)
+		ours := p.isLetter(ctx, topics[i], msg)
+		if away == nil && ours && (p.queues || isRedrive(msg) != fallback) {
+			out[i], errs[i] = p.marshalLetter(topics[i], true, msg)
 			continue
 		}
 
@@ -131,14 +139,18 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 				away = to.err
 			}
 		}
-		if errs[i] = cmp.Or(away, to.err); errs[i] == nil {
+		switch errs[i] = cmp.Or(away, to.err); {
+		case errs[i] != nil:
+		case ours:
+			out[i], errs[i] = p.marshalLetter(a.topic, to.direct, msg)
+		default:
 			out[i], errs[i] = p.marshal(a.topic, to.direct, msg)
 		}
 	}
 
 	p.wire.each(ctx, out, errs)
 	for i, msg := range msgs {
-		for step := 0; errors.Is(errs[i], errHeaders) && p.isQueue(ctx, topics[i], msg); step++ {
+		for step := 0; errors.Is(errs[i], errHeaders) && p.isLetter(ctx, topics[i], msg); step++ {
 			o, ok := out[i].lighter(step)
 			if !ok {
 				break
@@ -153,18 +165,7 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 	return errs
 }
 
-// isQueue reports whether a message is published as by ToQueues. A wrapper may have replaced one of the contexts.
-func (p *Publisher) isQueue(ctx context.Context, topic string, msg *message.Message) bool {
-	return p.queues || letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
-}
-
 func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (outgoing, error) {
-	if p.queues {
-		if d, ok := letter.FromContext(msg.Context()); ok {
-			return prepareMessage("", topic, again(d, msg.Metadata))
-		}
-		return prepareMessage("", topic, marshal(msg, true))
-	}
 	var publishing amqp.Publishing
 	err := protect(func() (err error) { publishing, err = p.config.Marshaler.Marshal(msg); return err })
 	if err != nil {
@@ -191,8 +192,8 @@ func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (ou
 // largest headers of others and names them in sekali-dropped. Other messages are published
 // with all their metadata.
 //
-// Every Publisher treats the letters of Sekali's own packages in this way, unless a wrapper
-// replaces their contexts.
+// Other Publishers keep the headers of Sekali's letters, too, unless a wrapper replaces their
+// contexts. They route dead letters and retries by Topics, and to the queue if nothing is bound.
 //
 // It shares the channel with p, and its Close does nothing.
 func (p *Publisher) ToQueues() *Publisher {
@@ -210,9 +211,18 @@ func (p *Publisher) Shared() *Publisher {
 // that are queues, it looks for the queue. The error then wraps ErrNoQueue. Package middleware
 // finds missing dead letter queues with it.
 func (p *Publisher) FindTopic(ctx context.Context, topic string) error {
-	if p.queues || letter.IsQueue(ctx, topic) {
+	if p.queues {
 		return p.wire.conn.publish.find(ctx, topic)
 	}
+
+	err := p.findRoute(ctx, topic)
+	if noRoute(err) && letter.IsQueue(ctx, topic) && p.wire.conn.publish.find(ctx, topic) == nil {
+		return nil
+	}
+	return err
+}
+
+func (p *Publisher) findRoute(ctx context.Context, topic string) error {
 	if p.config.Topics.Exchange(topic) == "" && p.config.Topology == nil {
 		return p.wire.conn.publish.find(ctx, p.config.Topics.RoutingKey(topic))
 	}

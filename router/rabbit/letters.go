@@ -1,0 +1,72 @@
+package rabbit
+
+import (
+	"context"
+	"errors"
+	"maps"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+)
+
+// isLetter reports whether a message is a retry, dead letter or redrive. A wrapper may have replaced one context.
+func (p *Publisher) isLetter(ctx context.Context, topic string, msg *message.Message) bool {
+	return p.queues || letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
+}
+
+// isRedrive reports whether a letter is being redriven. It tries its queue before Topics, where a wildcard binding of
+// another queue could take it.
+func isRedrive(msg *message.Message) bool {
+	return msg.Metadata[letter.HeaderRedrive] != "" && msg.Metadata[letter.HeaderAttempt] == ""
+}
+
+// noRoute reports whether it is certain that no queue has the message.
+func noRoute(err error) bool {
+	return errors.Is(err, ErrUnroutable) || errors.Is(err, ErrNoExchange) || errors.Is(err, ErrNoQueue)
+}
+
+// reroute sends the letters that reached no queue by their second route, and updates errs.
+func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
+	for i, msg := range msgs {
+		if p.queues || !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) {
+			continue
+		}
+		if err := p.send(ctx, topics[i:i+1], msgs[i:i+1], true)[0]; !noRoute(err) {
+			errs[i] = err
+		}
+	}
+}
+
+// marshalLetter keeps our headers. AllowUnroutable never applies.
+func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Message) (outgoing, error) {
+	exchange, key := "", topic
+	if !direct {
+		exchange, key = p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic)
+	}
+
+	_, standard := p.config.Marshaler.(DefaultMarshaler)
+	switch d, received := letter.FromContext(msg.Context()); {
+	case received && (p.queues || standard || isRedrive(msg)):
+		return prepareMessage(exchange, key, again(d, msg.Metadata))
+	case p.queues || standard:
+		return prepareMessage(exchange, key, marshal(msg, true))
+	}
+
+	// Its reader expects the format of the user's Marshaler.
+	out, err := p.marshal(topic, direct, msg)
+	if err != nil {
+		return out, err
+	}
+
+	headers := make(amqp.Table)
+	maps.Copy(headers, out.Headers)
+	for name, value := range msg.Metadata {
+		if letter.Ours(name) {
+			headers[name] = value
+		}
+	}
+	out.Headers = headers
+	return prepareMessage(exchange, key, out.Publishing)
+}
