@@ -52,6 +52,7 @@ type member[M Message] struct {
 	ran     bool         // the handler got it in the last run
 	named   bool         // see delivery
 	split   *inbox.Error // the handler ended the transaction of the batch
+	asked   *inbox.Error // the handler returned inbox.RetryAfter for it
 }
 
 // NewBatcher returns a Batcher. handle gets the messages, and the context of each one in the transaction.
@@ -84,7 +85,9 @@ func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 		return
 	}
 	d.named, d.turns = w.named, b.turns
-	d.Settle()
+	if w.asked == nil || !d.waitAfterBatch(w.asked) {
+		d.Settle()
+	}
 }
 
 // process reports whether a batch has processed the message. A message that failed before, or that may
@@ -160,6 +163,9 @@ func (b *Batcher[M]) together(batch []*member[M]) {
 		done, failures, err := b.try(batch)
 		e, _ := errors.AsType[*inbox.Error](err)
 		again := e != nil && e.Claimed && (e.Class == driver.Transient || e.Class == driver.Plain || e.Class == driver.Permanent)
+		if again && noteWaits(batch, failures, e) {
+			again = false
+		}
 		switch {
 		case !again || len(batch) <= batchFew:
 			// Processed, or each message has to run alone.
@@ -189,6 +195,23 @@ func (b *Batcher[M]) together(batch []*member[M]) {
 			batch, try = batch[len(batch)/2:], 0
 		}
 	}
+}
+
+// noteWaits marks the members for which the handler returned inbox.RetryAfter. It reports whether that was for the
+// whole batch.
+func noteWaits[M Message](batch []*member[M], failures inbox.Failures, e *inbox.Error) (whole bool) {
+	for i, w := range batch {
+		err := failures[i]
+		if len(failures) == 0 && w.ran && e.Class == driver.Plain {
+			err = e.Err
+		}
+
+		if _, wanted := inbox.RetryDelay(err); wanted && inbox.ClassOf(err) == driver.Plain {
+			w.asked = &inbox.Error{Op: e.Op, Claim: w.claim, Class: driver.Plain, Claimed: true, Err: err}
+			whole = len(failures) == 0
+		}
+	}
+	return whole
 }
 
 // try runs a batch once. failures has the messages that the handler named, by their index in the batch.

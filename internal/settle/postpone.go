@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -34,4 +35,50 @@ func (d *Delivery) postpone() (postponed, acknowledge bool) {
 		return err
 	})
 	return confirmed || d.ctx.Err() != nil, confirmed
+}
+
+// shutdownWait is the longest that inbox.RetryAfter holds up a shutdown.
+const shutdownWait = 5 * time.Second
+
+// waitInPlace waits for the next run, and reports whether this process makes it. A shutdown lets a wait that the
+// handler asked for run out: another instance would get the message at once, and a retry queue would reorder it.
+func (d *Delivery) waitInPlace(next decision) bool {
+	due := time.Now().Add(next.wait)
+	if backoff.Sleep(d.ctx, next.wait) == nil {
+		return true
+	}
+
+	if _, wanted := inbox.RetryDelay(next.reason); wanted && time.Until(due) <= shutdownWait {
+		_ = backoff.Sleep(context.WithoutCancel(d.ctx), time.Until(due))
+	}
+	return false
+}
+
+// waitAfterBatch counts a batch that asked for a wait as the first attempt, and reports whether that settled the
+// delivery. Only a run of its own makes a message a dead letter.
+func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
+	first := run{outcome: inbox.Failed, err: asked, attempts: 1, spent: time.Since(d.started), trial: d.facts.Trial}
+	next := d.config.Policy.decide(first)
+	if next.action == deadLetter {
+		return false
+	}
+
+	d.claim = asked.Claim
+	d.facts.Attempts, d.facts.Waits = 1, 0
+	if d.facts.FirstFailure.IsZero() {
+		d.facts.FirstFailure = time.Now()
+	}
+
+	if next.action == retry && d.waitInPlace(next) {
+		return false
+	}
+	if next.action == delay && d.delay(next) {
+		d.message.Settle(true)
+		return true
+	}
+	if d.ctx.Err() == nil { // the retry queue refuses it
+		return false
+	}
+	d.message.Settle(false)
+	return true
 }

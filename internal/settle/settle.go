@@ -128,7 +128,7 @@ func (d *Delivery) Settle() {
 			// Not back to the queue: that counts against the delivery limit of the broker.
 			next = decision{action: delay, wait: d.config.Policy.Delays[0], reason: err}
 		}
-		if next.action == retry && backoff.Sleep(d.ctx, next.wait) == nil || next.action == pause {
+		if next.action == retry && d.waitInPlace(next) || next.action == pause {
 			continue
 		}
 		ack := d.carryOut(next)

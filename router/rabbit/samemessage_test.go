@@ -42,9 +42,13 @@ func (r *rig) consumeAs(style string, fn func(sight) error) {
 		r.must(err)
 		_, stop := r.loop(style, handle)
 		r.Cleanup(stop)
-	case "batch":
+	case "batch", "named":
 		batch := func(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
-			return plain(each[0], ds[0])
+			err := plain(each[0], ds[0])
+			if err != nil && style == "named" {
+				return inbox.Failures{0: err}
+			}
+			return err
 		}
 		consume, err := rabbit.HandleBatch(r.Context(), box, c, batch)
 		r.must(err)
@@ -75,7 +79,7 @@ func TestRetryIsTheSameMessageAndNeverEarly(t *testing.T) {
 	t.Parallel()
 	const wait = 620 * time.Millisecond
 	r := newRig(t)
-	for _, style := range []string{"plain", "batch", "watermill"} {
+	for _, style := range []string{"plain", "batch", "named", "watermill"} {
 		var mu sync.Mutex
 		var failed, retried time.Time
 		r.consumeAs(style, func(got sight) error {
@@ -87,6 +91,9 @@ func TestRetryIsTheSameMessageAndNeverEarly(t *testing.T) {
 			if got.attempt > 1 {
 				retried = time.Now()
 				return nil
+			}
+			if !failed.IsZero() {
+				t.Errorf("%s: it ran again at once", style)
 			}
 			failed = time.Now()
 			return inbox.RetryAfter(errors.New("busy"), wait)
