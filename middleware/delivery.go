@@ -99,9 +99,26 @@ func (d *delivery) Body() []byte { return d.msg.Payload }
 // Fingerprint implements settle.Message.
 func (d *delivery) Fingerprint() []byte {
 	if d.config.Fingerprint != nil {
-		return d.config.Fingerprint(d.msg)
+		return d.config.Fingerprint(withoutRoute(d.msg))
 	}
 	return inbox.Fingerprint(d.msg.Payload)
+}
+
+// withoutRoute hides the route from a func that hashes all metadata: stored fingerprints lack it, and copies can come
+// by different routes. A producer's own headers with these names count.
+func withoutRoute(msg *message.Message) *message.Message {
+	out := msg.Copy()
+	out.SetContext(msg.Context())
+
+	for _, name := range [...]string{letter.MetadataExchange, letter.MetadataRoutingKey} {
+		delete(out.Metadata, name)
+		if on, ok := letter.FromContext(msg.Context()); ok {
+			if text, sent := letter.Text(on.Headers[name]); sent {
+				out.Metadata[name] = text
+			}
+		}
+	}
+	return out
 }
 
 // CustomFingerprint implements settle.Message.

@@ -104,7 +104,7 @@ func Compare(a, b Pair) Result {
 	switch {
 	case len(a.Fingerprint) == 0 || len(b.Fingerprint) == 0:
 		return NotCompared
-	case typesDiffer(x.types, y.types):
+	case typesDiffer(x.types, y.types, x.method == methodCustom || y.method == methodCustom):
 		return OtherType
 	case bytes.Equal(a.Fingerprint, b.Fingerprint),
 		x.method != 0 && !bothCustom && bytes.Equal(x.value, y.value),

@@ -87,8 +87,15 @@ func headerText(m content.Headers, name string) string {
 	return fmt.Sprint(value)
 }
 
-func typesDiffer(a, b []byte) bool {
+// guessed are the places that can differ between true copies: type and name may mean anything, and __TypeId__ is a
+// class of the sender. A func of the user overrules them.
+var guessed = []byte{3, 5, 6}
+
+func typesDiffer(a, b []byte, custom bool) bool {
 	for x := range slices.Chunk(a, typeBytes) {
+		if custom && slices.Contains(guessed, x[0]) {
+			continue
+		}
 		for y := range slices.Chunk(b, typeBytes) {
 			if x[0] == y[0] && !bytes.Equal(x, y) {
 				return true

@@ -24,7 +24,8 @@ func conflict(c Claim, r Record) error {
 
 	switch {
 	case result == fingerprint.OtherType:
-		return fmt.Errorf("%w: the message type differs; give each event its own id, or join the type to the key", ErrConflict)
+		return fmt.Errorf("%w: the message type differs; give each event its own id, or join the type to the key; "+
+			"if the header type, name or __TypeId__ differs between copies, set Fingerprint", ErrConflict)
 	case result.Conflict():
 		return ErrConflict
 	}
