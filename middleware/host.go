@@ -14,13 +14,9 @@ func (s *Stack) registeredQueue(ctx context.Context, b *inbox.Inbox, consumer, q
 		return letter.QueueName(broker.VirtualHost(), queue), nil
 	}
 
-	var name string
-	if broker, ok := PublisherAs[VirtualHoster](s.letters); ok {
-		name = letter.QueueName(broker.VirtualHost(), queue)
-	} else if d, ok := letter.FromContext(ctx); ok && d.VirtualHost != "" {
-		name = letter.QueueName(d.VirtualHost, queue)
-	}
-	if name == "" || name == queue {
+	host := s.virtualHost(ctx)
+	name := letter.QueueName(host, queue)
+	if host == "" || name == queue {
 		return queue, nil
 	}
 
@@ -42,4 +38,15 @@ func (s *Stack) warnHiddenHost(ctx context.Context) {
 		s.config.Logger.WarnContext(ctx, "the publisher for dead letters hides its virtual host and its queues, "+
 			"so they are not checked: give its wrapper the method Unwrap() middleware.Confirmed")
 	}
+}
+
+// virtualHost returns that of the publisher, or else of the message, or "".
+func (s *Stack) virtualHost(ctx context.Context) string {
+	if broker, ok := PublisherAs[VirtualHoster](s.letters); ok {
+		return broker.VirtualHost()
+	}
+	if d, ok := letter.FromContext(ctx); ok {
+		return d.VirtualHost
+	}
+	return ""
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -186,5 +187,5 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if err != nil {
 		return err
 	}
-	return s.config.register(ctx, s.settler, b, consumer, queue, handler)
+	return s.config.register(ctxkey.WithHost(ctx, s.virtualHost(ctx)), s.settler, b, consumer, queue, handler)
 }

@@ -37,7 +37,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
-		"internal/content",
+		"internal/content", "internal/ctxkey",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},

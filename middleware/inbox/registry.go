@@ -81,6 +81,9 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	case c.KeyRule != "" && row.KeyRule != c.KeyRule:
 		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: keys of one rule do not recognise messages of the other; rename the consumer, or accept the new rule when no copy of an old message can come any more: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	}
+	if err := b.checkHost(ctx, op, row); err != nil {
+		return err
+	}
 	b.registry.set(row)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -181,7 +182,8 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 		return nil, fmt.Errorf("rabbit.Handle: %w", err)
 	}
 	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger})
-	if err := l.settler.Register(ctx, inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}); err != nil {
+	consumer := inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}
+	if err := l.settler.Register(ctxkey.WithHost(ctx, c.Letters.VirtualHost()), consumer); err != nil {
 		return nil, err
 	}
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused

@@ -155,7 +155,7 @@ type Action struct {
 	// Who did it, and Why.
 	Who string `json:"who"`
 	Why string `json:"why"`
-	// Action is what was done: forget, pause, resume, mode, queue, key-rule, horizon,
+	// Action is what was done: forget, pause, resume, mode, queue, host, key-rule, horizon,
 	// rename, purge, for messages of an outbox "outbox retry" and "outbox discard", and
 	// for calls "calls resolve".
 	Action string `json:"action"`

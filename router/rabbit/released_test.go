@@ -1,0 +1,125 @@
+package rabbit_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+type enveloping struct{ rabbit.DefaultMarshaler }
+
+func (enveloping) Marshal(*message.Message) (amqp.Publishing, error) {
+	return amqp.Publishing{Body: []byte("envelope")}, nil
+}
+
+func TestLettersKeepTheirRouteAndMarshaler(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, q := range []string{"bound", "dead", "unbound"} {
+		r.declare(q, nil)
+	}
+	r.must(r.raw.ExchangeDeclare("dead", "fanout", true, false, false, false, nil))
+	r.must(r.raw.QueueBind("bound", "", "dead", false, nil))
+	r.must(r.raw.QueueBind("bound", "dead", "amq.topic", false, nil))
+
+	for body, c := range map[string]rabbit.PublisherConfig{
+		"body":     {Topics: rabbit.PubSub("s")},
+		"envelope": {Topics: rabbit.TopicExchange("amq.topic", "s"), Marshaler: enveloping{}, AllowUnroutable: true},
+	} {
+		pub := r.publisher(c)
+		for _, tt := range []struct{ header, topic, queue string }{
+			{letter.HeaderAttempt, "dead", "bound"}, {letter.HeaderAttempt, "unbound", "unbound"},
+			{letter.HeaderRedrive, "dead", "dead"},
+		} {
+			ctx, msg := letter.ToQueue(t.Context(), tt.topic), message.NewMessage("1", []byte("body"))
+			msg.Metadata.Set(tt.header, "1")
+			r.must(pub.FindTopic(ctx, tt.topic))
+			r.must(pub.PublishEach(ctx, tt.topic, msg)[0])
+
+			if d, _, err := r.raw.Get(tt.queue, true); string(d.Body) != body || d.Headers[tt.header] != "1" {
+				t.Errorf("%v: got %q with %v, want %q: %v", tt, d.Body, d.Headers, body, err)
+			}
+		}
+
+		if pub.PublishEach(letter.ToQueue(t.Context(), "nowhere"), "nowhere", numbered(1)...)[0] == nil {
+			t.Error("a letter was dropped")
+		}
+	}
+}
+
+// hosted counts what is published to a virtual host.
+type hosted struct {
+	message.Publisher
+
+	host string
+	sent int
+}
+
+func (h *hosted) VirtualHost() string { return h.host }
+
+func (h *hosted) Publish(string, ...*message.Message) error {
+	h.sent++
+	return nil
+}
+
+func TestOwnFingerprintIgnoresRouteAndGuessedTypes(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	box, _ := r.shop()
+	var c middleware.StackConfig
+	c.Consumer, c.Queue = "orders", "orders"
+	c.Fingerprint = func(msg *message.Message) []byte {
+		if len(msg.Metadata) != 3 {
+			t.Errorf("want only the headers: %v", msg.Metadata)
+		}
+		return inbox.Fingerprint(msg.Payload)
+	}
+	dead, runs := &hosted{}, 0
+	stack, err := middleware.NewStack(box, middleware.Trust(dead), c)
+	r.must(err)
+	handle := stack.Middleware(func(*message.Message) ([]*message.Message, error) {
+		runs++
+		return nil, nil
+	})
+
+	for _, via := range []string{"a", "b"} {
+		headers := amqp.Table{"event_id": "1", "name": via, "type": via}
+		msg, err := rabbit.DefaultMarshaler{}.Unmarshal(amqp.Delivery{Exchange: via, RoutingKey: via, Headers: headers})
+		r.must(err)
+		_, err = handle(msg)
+		r.must(err)
+	}
+	if runs != 1 || dead.sent != 0 {
+		t.Errorf("%d runs and %d dead letters, want a duplicate", runs, dead.sent)
+	}
+}
+
+func TestConsumerOfTheDefaultHostIsRefusedToOthers(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	box, _ := r.shop()
+	register := func(host string) error {
+		stack, err := middleware.NewStack(box, middleware.Trust(&hosted{host: host}), middleware.StackConfig{})
+		r.must(err)
+		return stack.Register(t.Context(), "orders")
+	}
+
+	for _, host := range []string{"", "second", "/", "/", ""} { // "" is what an older release sees
+		r.must(register(host))
+	}
+	if err := register("second"); !strings.Contains(fmt.Sprint(err), "accept-queue") {
+		t.Fatalf("a second host shares the claims: %v", err)
+	}
+
+	_, err := box.Change(t.Context(), "orders", inbox.Change{Queue: new("/second/orders")}, inbox.Note{Who: "a", Why: "b"})
+	r.must(err)
+	r.must(register("second"))
+}
