@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"sync"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 )
 
 // subscribed waits for the start, and reports whether every handler has its queue. An event that is sent earlier
@@ -30,7 +32,7 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 			return
 		}
 
-		err := r.config.Outbox.Relay(relaying, r.pub)
+		err := r.config.Outbox.Relay(ctxkey.WithService(relaying, r.inbox.Service()), r.pub)
 		if err != nil {
 			err = fmt.Errorf("run: outbox: %w", err)
 			go func() { _ = closeRouter() }() // Run waits for it, too

@@ -42,6 +42,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
 	"router": {
+		"internal/ctxkey",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
 	},

@@ -128,3 +128,6 @@ func newInbox(store driver.Store, c Config) *Inbox {
 // MaxConnections returns how many handlers can be inside claims at once, as far as
 // the pool of connections allows; 0 means no limit.
 func (b *Inbox) MaxConnections() int { return b.store.MaxOpen() }
+
+// Service returns Config.Service.
+func (b *Inbox) Service() string { return b.config.Service }

@@ -1,12 +1,15 @@
 package outbox
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/url"
 
 	"github.com/google/uuid"
 
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -15,6 +18,7 @@ import (
 const (
 	knowsOwners = "owners"
 	sampleRoute = "route"
+	serviceName = "service"
 )
 
 // routed is a target that maps topics to exchanges, as *rabbit.Publisher.
@@ -24,8 +28,9 @@ type routed interface {
 
 var errOtherRouting = errors.New("another relay of this outbox has other Topics")
 
-func (o *Outbox) newLease(target middleware.Confirmed) lease {
+func (o *Outbox) newLease(ctx context.Context, target middleware.Confirmed) lease {
 	holder := url.Values{"id": {uuid.NewString()}}
+	holder.Set(serviceName, cmp.Or(o.config.Service, o.owner.name, ctxkey.ServiceOf(ctx)))
 	if o.owner.column {
 		holder.Set(knowsOwners, "1")
 	}
@@ -46,12 +51,17 @@ func parseHolder(holder string) url.Values {
 	return values
 }
 
-// checkRouting refuses to share rows with a leader that sends them elsewhere.
+// checkRouting refuses to share rows with a leader of another service that sends them elsewhere.
 func (l *lease) checkRouting(leader string) error {
+	if service := parseHolder(leader).Get(serviceName); service != "" && service == parseHolder(l.holder).Get(serviceName) {
+		return nil
+	}
+
 	theirs, ours := parseHolder(leader).Get(sampleRoute), parseHolder(l.holder).Get(sampleRoute)
 	if theirs == "" || ours == "" || theirs == ours {
 		return nil
 	}
-	return fmt.Errorf(`%w: it sends "topic" to %s, this one to %s; give each service its own Owner in outbox.Config`,
+	return fmt.Errorf(`%w: it sends "topic" to %s, this one to %s; give each service its own Owner in outbox.Config; `+
+		"if both are one service, first deploy it with Service set there, then change Topics",
 		errOtherRouting, theirs, ours)
 }

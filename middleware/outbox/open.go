@@ -34,6 +34,9 @@ type Config struct {
 	// removes only its timers. Set it after all instances of all these services are upgraded, and see Adopt.
 	// Defaults to none: all services without an Owner share one relay and the names of their timers.
 	Owner string
+	// Service names the service of this relay. Relays of one service may have different Topics, as in a rolling deploy
+	// that changes them. Defaults to Owner, or in package router to the inbox's Service.
+	Service string
 }
 
 // Hooks observe the messages of an outbox, for traces and metrics. Each one defaults to nil. They must

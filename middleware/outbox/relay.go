@@ -43,7 +43,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
-	r := &relay{outbox: o, lease: o.newLease(target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
+	r := &relay{outbox: o, lease: o.newLease(ctx, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)
 	r.wrapped = !direct

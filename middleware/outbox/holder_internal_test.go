@@ -1,0 +1,37 @@
+package outbox
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware"
+)
+
+type toExchange struct {
+	middleware.Confirmed
+
+	name string
+}
+
+func (e toExchange) Route(topic string) (exchange, routingKey string) { return e.name, topic }
+
+func TestOneServiceCanChangeItsTopics(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		outbox          *Outbox
+		leader, standby string
+		refused         bool
+	}{
+		"one router":  {&Outbox{}, "shop", "shop", false},
+		"owner":       {&Outbox{owner: owner{name: "shop"}}, "", "", false},
+		"service":     {&Outbox{config: Config{Service: "shop"}}, "", "", false},
+		"two routers": {&Outbox{}, "shop", "mail", true},
+		"unnamed":     {&Outbox{}, "", "", true},
+	} {
+		leader := tt.outbox.newLease(ctxkey.WithService(t.Context(), tt.leader), toExchange{name: "old"})
+		standby := tt.outbox.newLease(ctxkey.WithService(t.Context(), tt.standby), toExchange{name: "new"})
+		if err := standby.checkRouting(leader.holder); (err != nil) != tt.refused {
+			t.Errorf("%s: got %v, want refused: %t", name, err, tt.refused)
+		}
+	}
+}
