@@ -186,7 +186,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	}
 	switch {
 	case err != nil && !succeeded(err): // a batch can return Failures without an error
-		return r.failed(session, err)
+		return r.failed(session, r.checkSkip(session, err))
 	case r.turn == nil && r.batch == nil:
 		out = Unclaimed
 	}

@@ -22,7 +22,8 @@ var (
 
 	// Skip is an instruction. If a Key returns it, the message is acknowledged without a
 	// claim and without a call of the handler. If a handler returns it, its transaction
-	// is rolled back and the message is acknowledged.
+	// is rolled back and the message is acknowledged. After a lost connection, a timeout or a
+	// deadlock of that transaction, the message is retried instead.
 	Skip = errors.New("skip this message") //nolint:errname,staticcheck // an instruction, not a failure
 
 	errNoTx = errors.New("no claim's transaction in this context: pass on the context that the handler was given")

@@ -200,6 +200,7 @@ func backendKilledInHandler(h *faultTest) {
 	for key, then := range map[string]func(ctx context.Context) error{
 		"returned":    h.write("returned"),
 		"ignored":     func(ctx context.Context) error { _ = h.write("ignored")(ctx); return nil },
+		"skipped":     func(ctx context.Context) error { _ = h.write("skipped")(ctx); return inbox.Skip },
 		"not noticed": func(context.Context) error { return nil },
 	} {
 		out, err := h.box.Do(h.ctx, h.claim(key), func(ctx context.Context) error {

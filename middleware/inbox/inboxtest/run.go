@@ -126,6 +126,8 @@ var properties = []property{
 	{"Refusals", refusals, nil},
 	{"Savepoints", savepoints, nil},
 	{"IgnoredErrors", ignoredErrors, nil},
+	{"SkipAfterAFailure", skipAfterAFailure, nil},
+	{"SkipAfterAViolation", skipAfterAViolation, func(c Config) bool { return !c.FailedStatementDooms }},
 	{"ResultsLeftOpen", resultsLeftOpen, func(c Config) bool { return c.NoSQLTx || c.NoReturning }},
 	{"DatabaseUndoes", databaseUndoes, func(c Config) bool { return len(c.Undoes) == 0 }},
 	{"LateUse", lateUse, nil},

@@ -172,9 +172,17 @@ func (s *session) look() {
 		s.failed = s.results.Close()
 	}
 	if s.failed == nil {
-		s.failed = errors.New("a statement on the connection failed")
+		s.failed = abortedError{}
 	}
 }
+
+// abortedError means that the transaction has failed, and only the handler saw why.
+type abortedError struct{}
+
+func (abortedError) Error() string { return "a statement on the connection failed" }
+
+// SQLState is what the server would answer to the next statement.
+func (abortedError) SQLState() string { return "25P02" }
 
 // Check implements driver.Session.
 func (s *session) Check(ctx context.Context) error {
