@@ -10,6 +10,8 @@ type Counter struct {
 	wire *wire // of the test
 	done []effect
 	keys map[string]bool
+
+	repeated *effect // the last one whose key was known
 }
 
 // effect is one call of Add.
@@ -38,6 +40,7 @@ func (c *Counter) add(key string, at site) *wire {
 		}
 	}
 	if key != "" && c.keys[key] {
+		c.repeated = &effect{at, key}
 		return c.wire
 	}
 	if c.keys == nil {
@@ -51,12 +54,12 @@ func (c *Counter) add(key string, at site) *wire {
 func (c *Counter) reset(w *wire) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.wire, c.done, c.keys = w, nil, nil
+	c.wire, c.done, c.keys, c.repeated = w, nil, nil, nil
 }
 
-// all returns the effects that count.
-func (c *Counter) all() []effect {
+// all returns the effects that count, and one that does not.
+func (c *Counter) all() (done []effect, repeated *effect) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.done
+	return c.done, c.repeated
 }

@@ -26,6 +26,8 @@ type dialect struct {
 	prepare string
 	// tables lists the tables and their columns that can be written.
 	tables string
+	// triggers lists those that restore leaves on: the table, and the statements that turn one off and on.
+	triggers string
 	// restore begins a transaction in which constraints and triggers do nothing, if the database can.
 	restore string
 	// goesOn: a transaction can go on after an error.
@@ -39,10 +41,22 @@ const prefix = "sekalitest_"
 var dialects = map[string]dialect{
 	"postgres": {
 		drivers: []string{"pgx", "postgres"}, name: postgresName, drop: " WITH (FORCE)",
-		tables: `SELECT quote_ident(n.nspname) || '.' || quote_ident(c.relname), replace(n.nspname || '.', 'public.', '') || c.relname, quote_ident(a.attname)
+		tables: `SELECT quote_ident(n.nspname) || '.' || quote_ident(c.relname), replace(n.nspname || '.', 'public.', '') || c.relname, quote_ident(a.attname),
+			CASE c.relkind WHEN 'r' THEN 'ONLY ' ELSE '' END
 			FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid
-			WHERE c.relkind = 'r' AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
+			WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition
+			AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
 			ORDER BY 1, a.attnum`,
+		triggers: `SELECT format('%I.%I', n.nspname, root.relname),
+			format('ALTER TABLE %s DISABLE %s %I', c.oid::regclass, g.kind, g.name),
+			format('ALTER TABLE %s ENABLE %s %s %I', c.oid::regclass,
+				CASE g.enabled WHEN 'A' THEN 'ALWAYS' WHEN 'R' THEN 'REPLICA' END, g.kind, g.name)
+			FROM (SELECT tgrelid, 'TRIGGER', tgname, tgenabled FROM pg_trigger WHERE NOT tgisinternal
+				UNION ALL SELECT ev_class, 'RULE', rulename, ev_enabled FROM pg_rewrite) g (rel, kind, name, enabled)
+			JOIN pg_class c ON c.oid = g.rel AND c.relkind IN ('r', 'p')
+			JOIN pg_class root ON root.oid = coalesce(pg_partition_root(c.oid), c.oid)
+			JOIN pg_namespace n ON n.oid = root.relnamespace
+			WHERE g.enabled IN ('A', 'R') OR g.enabled = 'O' AND current_setting('is_superuser') = 'off'`,
 		// Only a superuser can turn triggers off. For others, foreign keys wait until the commit.
 		prepare: `DO $$ DECLARE c record; BEGIN
 			FOR c IN SELECT conrelid::regclass AS t, conname FROM pg_constraint WHERE contype = 'f' AND NOT condeferrable AND conparentid = 0 LOOP
@@ -54,15 +68,23 @@ var dialects = map[string]dialect{
 	},
 	"mysql": {
 		drivers: []string{"mysql"}, goesOn: true, name: mysqlName,
-		tables: "SELECT concat('`', t.table_name, '`'), t.table_name, concat('`', c.column_name, '`') FROM information_schema.tables t " +
-			"JOIN information_schema.columns c ON c.table_schema = t.table_schema AND c.table_name = t.table_name " +
-			"WHERE t.table_schema = DATABASE() AND t.table_type = 'BASE TABLE' AND coalesce(c.generation_expression, '') = '' ORDER BY 1, c.ordinal_position",
+		tables: "SELECT concat('`', t.table_name, '`'), t.table_name, concat('`', c.column_name, '`'), '' FROM information_schema.tables t " +
+			"JOIN information_schema.columns c ON c.table_schema = DATABASE() AND c.table_name = t.table_name " +
+			"WHERE t.table_schema = DATABASE() AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') " +
+			"AND coalesce(c.generation_expression, '') = '' ORDER BY 1, c.ordinal_position",
+		triggers: "SELECT concat('`', event_object_table, '`'), concat('DROP TRIGGER `', trigger_name, '`'), " +
+			"concat('SHOW CREATE TRIGGER `', trigger_name, '`') FROM information_schema.triggers " +
+			"WHERE event_object_schema = DATABASE() ORDER BY action_order",
 		restore: "SET foreign_key_checks = 0",
 	},
 	"sqlite": {
 		drivers: []string{"sqlite"}, goesOn: true,
-		tables: `SELECT '"' || m.name || '"', m.name, '"' || c.name || '"' FROM sqlite_master m, pragma_table_xinfo(m.name) c
-			WHERE m.type = 'table' AND m.name NOT LIKE 'sqlite\_%' ESCAPE '\' AND c.hidden = 0 ORDER BY 1, c.cid`,
+		tables: `SELECT '"' || m.name || '"', m.name, '"' || c.name || '"', '' FROM sqlite_master m, pragma_table_xinfo(m.name) c
+			WHERE m.type = 'table' AND m.name NOT LIKE 'sqlite\_%' ESCAPE '\' AND c.hidden = 0
+			AND m.rootpage > 0 ORDER BY 1, c.cid`, // a virtual table keeps its rows in ordinary ones
+		triggers: `SELECT '"' || t.name || '"', 'DROP TRIGGER "' || g.name || '"', g.sql FROM sqlite_master g
+			JOIN sqlite_master t ON t.type = 'table' AND t.name = g.tbl_name COLLATE NOCASE
+			WHERE g.type = 'trigger' ORDER BY g.rowid`,
 		restore: "PRAGMA defer_foreign_keys = 1",
 	},
 }
@@ -104,14 +126,7 @@ type database struct {
 	direct *sql.DB // without the wire
 	tables []*table
 	seed   state
-}
-
-// table is one table of the database.
-type table struct {
-	name    string // quoted, with its schema
-	plain   string // as people write it
-	columns []string
-	copy    string // of its rows after the seed
+	used   bool // by a test
 }
 
 // kind finds out what a URL is for.
@@ -196,102 +211,4 @@ func (d *database) pool(w *wire) (*sql.DB, error) {
 	db := sql.OpenDB(connector{c, w})
 	db.SetMaxIdleConns(8)
 	return db, nil
-}
-
-// remember copies all tables, so that reset can restore them.
-func (d *database) remember(ctx context.Context) error {
-	if d.prepare != "" {
-		if _, err := d.direct.ExecContext(ctx, d.prepare); err != nil {
-			return err
-		}
-	}
-	rows, err := d.direct.QueryContext(ctx, d.dialect.tables)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = rows.Close() }()
-	for rows.Next() {
-		var name, plain, column string
-		if err := rows.Scan(&name, &plain, &column); err != nil {
-			return err
-		}
-		if n := len(d.tables); n == 0 || d.tables[n-1].name != name {
-			d.tables = append(d.tables, &table{name: name, plain: plain, copy: prefix + fmt.Sprint(n)})
-		}
-		last := d.tables[len(d.tables)-1]
-		last.columns = append(last.columns, column)
-	}
-	if err := rows.Err(); err != nil {
-		return err
-	}
-	for _, t := range d.tables {
-		if _, err := d.direct.ExecContext(ctx, "CREATE TABLE "+t.copy+" AS SELECT "+strings.Join(t.columns, ", ")+" FROM "+t.name); err != nil {
-			return err
-		}
-	}
-	d.seed, err = d.read(ctx)
-	return err
-}
-
-// reset makes all rows as they were after the seed. Sequences go on, as they do after a rollback. A
-// trigger may write to other tables when rows are restored, so they are compared again.
-func (d *database) reset(ctx context.Context) error {
-	for range 4 {
-		now, err := d.read(ctx)
-		if err != nil {
-			return err
-		}
-		changed := slices.DeleteFunc(slices.Clone(d.tables), func(t *table) bool { return now[t.plain].equal(d.seed[t.plain]) })
-		if len(changed) == 0 {
-			return nil
-		}
-		if err := d.restoreAll(ctx, changed); err != nil {
-			return fmt.Errorf("restore the tables after a run: %w", err)
-		}
-	}
-	return nil
-}
-
-func (d *database) restoreAll(ctx context.Context, changed []*table) error {
-	tx, err := d.direct.BeginTx(ctx, nil)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = tx.Rollback() }()
-	if _, err := tx.ExecContext(ctx, d.restore); err != nil {
-		return err
-	}
-	for _, t := range changed {
-		if _, err := tx.ExecContext(ctx, "DELETE FROM "+t.name); err != nil {
-			return err
-		}
-	}
-	for _, t := range changed {
-		columns := strings.Join(t.columns, ", ")
-		if _, err := tx.ExecContext(ctx, "INSERT INTO "+t.name+" ("+columns+")"+d.insert+" SELECT "+columns+" FROM "+t.copy); err != nil {
-			return err
-		}
-	}
-	return tx.Commit()
-}
-
-// read returns all rows of all tables.
-func (d *database) read(ctx context.Context) (state, error) {
-	all := make(state, len(d.tables))
-	for _, t := range d.tables {
-		rows, err := d.direct.QueryContext(ctx, "SELECT "+strings.Join(t.columns, ", ")+" FROM "+t.name)
-		if err != nil {
-			return nil, err
-		}
-		c := &content{}
-		if c.columns, err = rows.Columns(); err == nil {
-			err = c.scan(rows)
-		}
-		_ = rows.Close()
-		if err != nil {
-			return nil, fmt.Errorf("read table %s: %w", t.plain, err)
-		}
-		all[t.plain] = c
-	}
-	return all, nil
 }

@@ -15,8 +15,8 @@
 // request to the database, and cuts the connection there: once before the database gets the request, and
 // once when only the answer is missing. Each time it delivers the message until it succeeds, and once more.
 // At last it delivers two copies at once. The tables must always be the same, and a message that failed
-// must leave nothing. Columns that differ from run to run by nature do not count: random IDs, times,
-// numbers of a sequence.
+// must leave nothing. Of columns that differ from run to run, such as random IDs and times, only the stable parts
+// are compared. The test logs these columns.
 //
 // If the tables differ, the report begins with the line of your code that is the likely cause.
 //

@@ -2,6 +2,7 @@ package sekalitest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -31,6 +32,11 @@ func (f *finding) String() string {
 		c.write(&b)
 	}
 	return b.String()
+}
+
+// onlyInVarying reports whether all changes are in columns that also vary between undisturbed runs.
+func (f *finding) onlyInVarying() bool {
+	return len(f.changes) > 0 && !slices.ContainsFunc(f.changes, func(c change) bool { return !c.inVarying })
 }
 
 func (f *finding) how() string {

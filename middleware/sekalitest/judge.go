@@ -1,6 +1,7 @@
 package sekalitest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,8 +11,24 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// test plays all stories. It returns what is wrong, or "".
+// test returns what is wrong, or "". It begins again if a story changed a table that was not compared.
 func (b *bench[DB, M]) test() string {
+	for {
+		b.clean, b.vary = nil, make(nature)
+		failure := b.playAll()
+
+		more, err := b.database.findTouched(b.t.Context())
+		if err != nil {
+			return cmp.Or(failure, err.Error())
+		}
+		if !more {
+			return failure
+		}
+	}
+}
+
+// playAll plays all stories. It returns what is wrong, or "".
+func (b *bench[DB, M]) playAll() string {
 	var err error
 	if b.clean, err = b.run(story{}); err != nil {
 		return err.Error()
@@ -24,7 +41,7 @@ func (b *bench[DB, M]) test() string {
 		return err.Error()
 	}
 	b.vary.learn(b.clean.state, second.state)
-	if f := b.judge(story{}, second); f != nil {
+	if f := cmp.Or(b.judge(story{}, second), b.sharedKey(second)); f != nil {
 		return f.String()
 	}
 	if f := b.fails(); f != nil {
@@ -57,8 +74,8 @@ func (b *bench[DB, M]) fails() *finding {
 	if r.err == nil { // the ledger of calls does not give up
 		return nil
 	}
-	delete(r.state, messages) // no one sends them
-	changes := b.vary.compare(b.database.seed, r.state)
+	delete(r.state, messages)                      // no one sends them
+	changes := nature{}.compare(r.before, r.state) // exactly: not even a time may change
 	if len(changes) == 0 {
 		return nil
 	}
@@ -70,14 +87,14 @@ func (b *bench[DB, M]) fails() *finding {
 	return f
 }
 
-// refuses tests that the handler does not ignore the error of a write. PostgreSQL then refuses to go on
+// refuses tests that the handler does not ignore the error of a statement. PostgreSQL then refuses to go on
 // with the transaction, but other databases commit the rest.
 func (b *bench[DB, M]) refuses(undisturbed *result) *finding {
 	if !b.database.goesOn {
 		return nil
 	}
 	for _, q := range undisturbed.requests {
-		if !q.claimed || q.site.file == "" || !q.writes("") {
+		if !q.claimed || q.site.file == "" || !q.writes("") && !reads.MatchString(q.statement) {
 			continue
 		}
 		s := story{cutAt: q.number, fate: refuse, fails: true}
@@ -85,7 +102,14 @@ func (b *bench[DB, M]) refuses(undisturbed *result) *finding {
 		if err != nil {
 			return &finding{headline: err.Error()}
 		}
-		if f := b.manners(r); f != nil {
+		f := b.manners(r)
+		if f == nil && r.err == nil && b.wire.lost() != nil { // it went on without the result of a query
+			if r, f = b.confirm(s, r); f != nil && f.story != nil {
+				f.headline, f.statement = q.site.String()+" ignores the error of a statement.", q.statement
+				f.advice = "The handler went on without the result. Return every error but sql.ErrNoRows."
+			}
+		}
+		if f != nil {
 			f.story, f.cut = &s, r.cut
 			return f
 		}
@@ -113,22 +137,37 @@ func (b *bench[DB, M]) play(s story) (*result, string) {
 	if err != nil {
 		return r, err.Error()
 	}
-	f := b.judge(s, r)
+	r, f := b.confirm(s, r)
 	if f == nil {
 		return r, ""
 	}
-	// Perhaps a column differs only because the clock went on, or by chance.
-	for range 3 {
-		now, err := b.run(story{})
-		if err != nil {
-			return r, err.Error()
-		}
-		b.vary.learn(b.clean.state, now.state)
-	}
-	if f = b.judge(s, r); f == nil {
-		return r, ""
-	}
 	return r, f.String()
+}
+
+// confirm judges a run, and rules out that a column differs only because the clock went on, or by chance. A
+// difference within a varying column must show in three runs.
+func (b *bench[DB, M]) confirm(s story, r *result) (*result, *finding) {
+	for round := 1; b.judge(s, r) != nil; round++ {
+		for range 3 {
+			now, err := b.run(story{})
+			if err != nil {
+				return r, &finding{headline: err.Error()}
+			}
+			b.vary.learn(b.clean.state, now.state)
+		}
+
+		f := b.judge(s, r)
+		if f == nil || round == 3 || !f.onlyInVarying() {
+			return r, f
+		}
+
+		again, err := b.run(s)
+		if err != nil {
+			return r, &finding{headline: err.Error()}
+		}
+		r = again
+	}
+	return r, nil
 }
 
 // undisturbed judges the first run.
@@ -182,8 +221,14 @@ func (b *bench[DB, M]) manners(r *result) *finding {
 		return &finding{headline: "The handler ends the message's transaction.", advice: "Remove the statement: the inbox commits when the handler returns nil, and rolls back when it returns an error."}
 	case r.ignored != nil:
 		return &finding{headline: r.ignored.site.String() + " ignores the error of a statement.", statement: r.ignored.statement, advice: "The handler returned nil although this statement failed. Return the error: then nothing is committed, and the message is delivered again."}
+	case r.skipped != nil:
+		return &finding{
+			headline:  r.skipped.site.String() + " fails, and the handler returns inbox.Skip.",
+			statement: r.skipped.statement,
+			advice:    "A failed query does not mean that the row is missing. Skip only on ErrNoRows, and return other errors.",
+		}
 	}
-	return nil
+	return r.sharedID
 }
 
 // judge compares a run with the undisturbed one.
@@ -203,6 +248,9 @@ func (b *bench[DB, M]) judge(s story, r *result) *finding {
 		if want, got := b.clean.effects[i], r.effects[i]; len(got) > len(want) || len(got) < len(want) && !r.uncertain {
 			f = b.again(want, got)
 		}
+	}
+	if f == nil {
+		f = b.lostAnswer(r)
 	}
 	if f == nil && len(changes) > 0 {
 		if f = b.blame(r, changes); f == nil {
@@ -284,7 +332,7 @@ func (b *bench[DB, M]) again(want, got []effect) *finding {
 	last := all[len(all)-1]
 	f := &finding{headline: fmt.Sprintf("%s has %d effects outside of the database instead of %d.", last.withCaller(), len(got), len(want)), advice: "What a handler does outside of the database happens again with the next delivery. Send messages with an outbox. Give another service a key by which it recognises the repetition: claim, _ := inbox.Current(ctx), then claim.Key."}
 	if b.calls != nil {
-		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key."
+		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport, with the header that the service reads. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key."
 	}
 	first := all[slices.IndexFunc(all, func(e effect) bool { return e.site == last.site })]
 	if len(got) > len(want) && first.key != last.key {

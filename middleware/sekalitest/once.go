@@ -42,7 +42,7 @@ func test[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, c *calls
 			s.leave(p)
 		}
 	}()
-	b := &bench[DB, M]{place: p, t: t, effects: effects, vary: make(nature), start: func() function[M] { return uniform[M](handler(p.db)) }}
+	b := &bench[DB, M]{place: p, t: t, effects: effects, start: func() function[M] { return uniform[M](handler(p.db)) }}
 	for _, one := range split(msg) {
 		key, err := keyOf(cmp.Or(s.Key, inbox.DefaultKey), one)
 		if err != nil {
@@ -53,6 +53,9 @@ func test[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, c *calls
 	if len(b.msgs) == 0 {
 		t.Fatalf("sekalitest: the batch is empty: give it two messages or more")
 	}
+	if err := p.database.startTest(t.Context()); err != nil {
+		t.Fatalf("sekalitest: %v", err)
+	}
 	if c != nil {
 		if err := b.makesCalls(*c); err != nil {
 			t.Fatalf("sekalitest: %v", err)
@@ -60,6 +63,12 @@ func test[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, c *calls
 	}
 	if failure := b.test(); failure != "" {
 		t.Errorf("\n%s", failure)
+	}
+	if len(b.vary) > 0 {
+		t.Logf("sekalitest: compared only in part, because they differ between undisturbed runs: %s", b.vary)
+	}
+	if len(effects) == 0 {
+		t.Logf("sekalitest: not compared: effects outside of the database, because the test has no Counter")
 	}
 }
 
@@ -86,6 +95,8 @@ type parcel struct {
 type ledger struct {
 	box   *inbox.Inbox
 	found []*message.Message // the answer that Config.Find returned
+
+	remembers bool // the other service deduplicates by key
 }
 
 // callTimeout is how long a message waits if the answer to its call was lost.
@@ -104,7 +115,7 @@ func (b *bench[DB, M]) makesCalls(c calls.Config) error {
 	if err != nil {
 		return err
 	}
-	b.calls = &ledger{}
+	b.calls = &ledger{remembers: c.Remembers > 0}
 	if b.calls.box, err = l.Inbox(b.box, b.calls, "answers", c); err != nil {
 		return err
 	}

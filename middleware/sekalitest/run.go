@@ -1,6 +1,7 @@
 package sekalitest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"runtime/pprof"
@@ -26,8 +27,10 @@ type story struct {
 
 // result is what one run left.
 type result struct {
+	before   state // of a story in which the message fails
 	state    state
 	effects  [][]effect
+	repeated *effect // a Counter got its key twice
 	requests []*request
 	cut      *request
 
@@ -38,6 +41,10 @@ type result struct {
 	acked   *site    // where the handler acknowledged a message
 	ignored *request // the handler reported success although this request failed
 	failed  *failure // the first error that the handler got from its transaction
+
+	skipped    *request // the handler returned Skip after this request failed
+	sharedID   *finding // about the returned messages
+	unanswered *content // what the handler returned with nil, although the answer to its call was lost
 }
 
 // messages is the name under which returned messages are compared.
@@ -57,6 +64,12 @@ func (b *bench[DB, M]) run(s story) (*result, error) {
 		return nil, errors.New("the handler is nil")
 	}
 	r := &result{state: state{messages: &content{}}}
+	if s.fails {
+		var err error
+		if r.before, err = b.database.read(ctx); err != nil {
+			return nil, err
+		}
+	}
 	b.wire.arm(s, b.calls == nil) // the ledger of calls hides its own failures from the handler
 	if b.calls != nil {
 		b.calls.found = nil
@@ -85,7 +98,13 @@ func (b *bench[DB, M]) run(s story) (*result, error) {
 		r.uncertain, r.err, r.state[messages] = true, nil, b.clean.state[messages]
 	}
 	for _, e := range b.effects {
-		r.effects = append(r.effects, e.all())
+		done, repeated := e.all()
+		r.effects, r.repeated = append(r.effects, done), cmp.Or(r.repeated, repeated)
+	}
+	if b.clean == nil {
+		if _, err := b.database.findTouched(ctx); err != nil {
+			return nil, err
+		}
 	}
 	left, err := b.database.read(ctx)
 	if err != nil {
@@ -206,12 +225,14 @@ func (b *bench[DB, M]) handle(ctx context.Context, handler function[M], msgs []p
 	produced, err := call(w, handler, join[M](received), each)
 	b.wire.returned.Store(true)
 	b.wire.wait() // with the commit, so that a goroutine that still uses the transaction is seen
-	if err == nil {
-		err = answered()
-	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if err == nil {
+		if err = answered(); err != nil {
+			r.unanswered = returned(produced)
+		}
+	}
 	for _, msg := range received {
 		acks.look(msg)
 	}
@@ -220,9 +241,15 @@ func (b *bench[DB, M]) handle(ctx context.Context, handler function[M], msgs []p
 	}
 	if err == nil { // if the commit is lost, the next delivery finds the claim, or calls the handler again
 		r.state[messages] = returned(produced)
+		r.sharedID = sharedEventID(msgs, produced)
 	}
-	if cut := b.wire.lost(); cut != nil && cut != before && cut.claimed && cut.site.file != "" && cut.writes("") && (err == nil || errors.Is(err, inbox.Skip)) {
-		r.ignored = cut
+	if cut := b.wire.lost(); cut != nil && cut != before && cut.claimed && cut.site.file != "" {
+		switch skips := errors.Is(err, inbox.Skip); {
+		case cut.writes("") && (err == nil || skips):
+			r.ignored = cut
+		case skips:
+			r.skipped = cut
+		}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

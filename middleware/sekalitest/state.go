@@ -55,14 +55,14 @@ func (c *content) equal(other *content) bool {
 }
 
 // minus returns the rows that other does not have. Columns that vary do not count.
-func (c *content) minus(other *content, vary map[string]bool) [][]string {
-	if c == nil {
+func (c *content) minus(other *content, vary map[string]*varying) [][]string {
+	if c == nil || c == other {
 		return nil
 	}
 	has := make(map[string]int)
 	if other != nil {
 		for _, row := range other.rows {
-			has[c.key(row, vary)]++
+			has[other.key(row, vary)]++
 		}
 	}
 	var more [][]string
@@ -76,10 +76,10 @@ func (c *content) minus(other *content, vary map[string]bool) [][]string {
 	return more
 }
 
-func (c *content) key(row []string, vary map[string]bool) string {
+func (c *content) key(row []string, vary map[string]*varying) string {
 	var b strings.Builder
 	for i, value := range row {
-		if !vary[c.columns[i]] {
+		if vary[c.columns[i]] == nil {
 			fmt.Fprintf(&b, "%q ", value)
 		}
 	}
@@ -88,21 +88,24 @@ func (c *content) key(row []string, vary map[string]bool) string {
 
 // nature has the columns, by their tables, that differ between two undisturbed runs: random ids, times,
 // numbers from a sequence.
-type nature map[string]map[string]bool
+type nature map[string]map[string]*varying
 
 // learn adds the columns that differ between two states.
 func (n nature) learn(a, b state) {
 	for name, was := range a {
 		is := b[name]
-		if is == nil || len(is.rows) != len(was.rows) {
+		if is == nil || is == was || len(was.rows) == 0 || isOurs(name) || len(is.rows) != len(was.rows) {
 			continue
 		}
 		for i, column := range was.columns {
 			if !slices.Equal(was.column(i), is.column(i)) {
 				if n[name] == nil {
-					n[name] = make(map[string]bool)
+					n[name] = make(map[string]*varying)
 				}
-				n[name][column] = true
+				if n[name][column] == nil {
+					n[name][column] = newVarying(was.column(i))
+				}
+				n[name][column].learn(is.column(i))
 			}
 		}
 	}
@@ -122,6 +125,7 @@ type change struct {
 	table         string
 	columns       []string
 	more, missing [][]string
+	inVarying     bool // only columns differ that also vary between undisturbed runs
 }
 
 // compare returns the tables that differ, in the order of their names.
@@ -129,16 +133,43 @@ func (n nature) compare(want, got state) (changes []change) {
 	names := maps.Clone(want)
 	maps.Copy(names, got)
 	for _, name := range slices.Sorted(maps.Keys(names)) {
-		if slices.Contains(ours, name[strings.LastIndex(name, ".")+1:]) || want[name] == nil && len(got[name].rows) == 0 {
+		if isOurs(name) || want[name] == nil && len(got[name].rows) == 0 {
 			continue
 		}
 		c := change{table: name, columns: names[name].columns, more: got[name].minus(want[name], n[name]), missing: want[name].minus(got[name], n[name])}
+		if len(c.more)+len(c.missing) == 0 && !n.allows(name, got[name]) {
+			c.more, c.missing, c.inVarying = got[name].minus(want[name], nil), want[name].minus(got[name], nil), true
+		}
+		if c.columns == nil && want[name] != nil {
+			c.columns = want[name].columns
+		}
 		if len(c.more)+len(c.missing) > 0 {
 			changes = append(changes, c)
 		}
 	}
 	return changes
 }
+
+// allows reports whether the varying columns of a table have what all undisturbed runs have in common.
+func (n nature) allows(table string, got *content) bool {
+	for column, v := range n[table] {
+		if !v.allows(got.column(slices.Index(got.columns, column))) {
+			return false
+		}
+	}
+	return true
+}
+
+// String lists the columns by their tables.
+func (n nature) String() string {
+	var tables []string
+	for _, name := range slices.Sorted(maps.Keys(n)) {
+		tables = append(tables, name+" ("+strings.Join(slices.Sorted(maps.Keys(n[name])), ", ")+")")
+	}
+	return strings.Join(tables, ", ")
+}
+
+func isOurs(table string) bool { return slices.Contains(ours, table[strings.LastIndex(table, ".")+1:]) }
 
 // ours are the tables of the inbox and of the calls. They differ after each run.
 var ours = []string{"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes", "sekali_calls"}

@@ -47,6 +47,7 @@ type request struct {
 
 var (
 	locks = regexp.MustCompile(`(?i)\bFOR\s+(NO\s+KEY\s+)?UPDATE\b`)
+	reads = regexp.MustCompile(`(?i)\bSELECT\b`)
 	// commitWord is also in what MariaDB gets: BEGIN NOT ATOMIC ...; COMMIT; END.
 	commitWord = regexp.MustCompile(`(?i)\bCOMMIT\b`)
 	verbs      = regexp.MustCompile(`(?i)\b(INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE|COPY|CALL)\b`)

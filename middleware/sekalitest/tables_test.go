@@ -1,0 +1,86 @@
+package sekalitest
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+)
+
+// withUnrelated returns a seed with n tables that the handler does not use. Every tenth has a row.
+func withUnrelated(n int) string {
+	var seed strings.Builder
+	seed.WriteString("CREATE TABLE stock (n INT); INSERT INTO stock VALUES (10);")
+	for i := range n {
+		fmt.Fprintf(&seed, "CREATE TABLE unrelated_%d (id INT PRIMARY KEY, name VARCHAR(50));", i)
+		if i%10 == 0 {
+			fmt.Fprintf(&seed, "INSERT INTO unrelated_%d VALUES (1, 'a');", i)
+		}
+	}
+	return seed.String()
+}
+
+func takeThree(*sql.DB) func(context.Context, string) error {
+	return func(ctx context.Context, _ string) error {
+		tx, err := inbox.Tx(ctx)
+		for i := 0; i < 3 && err == nil; i++ {
+			_, err = tx.ExecContext(ctx, "UPDATE stock SET n = n - 1")
+		}
+		return err
+	}
+}
+
+func TestUnrelatedTablesAreReadTwice(t *testing.T) {
+	t.Parallel()
+	s := New(t, "sqlite", sqliteinbox.Migrate, sqliteinbox.Open, withUnrelated(100))
+	p, err := s.take()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	counting := &wire{armed: true}
+	_ = p.database.direct.Close()
+	p.database.dsn += "&_pragma=busy_timeout(10000)"
+	if p.database.direct, err = p.database.pool(counting); err != nil {
+		t.Fatal(err)
+	}
+	s.leave(p)
+	Once(t, s, "order", takeThree)
+
+	requests, _ := counting.disarm()
+	n := 0
+	for _, r := range requests {
+		if strings.Contains(r.statement, "unrelated_") {
+			n++
+		}
+	}
+	if want := 2 * (10 + 1); n != want { // each table with rows, and all empty ones at once
+		t.Errorf("%d statements on unrelated tables, want %d", n, want)
+	}
+}
+
+// BenchmarkUnrelatedTables reports how many times as long a test takes with 100 unrelated tables: the first one of
+// a Service, which also creates them, and the next one.
+func BenchmarkUnrelatedTables(b *testing.B) {
+	url := testservices.Postgres(b)
+	var first, next [2]time.Duration
+	for b.Loop() {
+		for i, tables := range []int{0, 100} {
+			s := New(b, url, pginbox.Migrate, pginbox.Open, withUnrelated(tables))
+			for _, sum := range []*time.Duration{&first[i], &next[i]} {
+				began := time.Now()
+				Once(b, s, "order", takeThree)
+				*sum += time.Since(began)
+			}
+		}
+	}
+	b.ReportMetric(first[1].Seconds()/first[0].Seconds(), "first-ratio")
+	b.ReportMetric(next[1].Seconds()/next[0].Seconds(), "next-ratio")
+}
