@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -226,6 +227,9 @@ It never changes anything.`,
 			a.out.Object(call, func() {
 				a.out.Fields("Call", number(call.ID), "State", call.State, "Consumer", call.Consumer, "Message", call.Key, "Key of the call", call.CallKey,
 					"Requests", number(int64(call.Requests)), "First request", report.Time(call.First), until, report.Time(call.Until))
+				if call.SentKeys != "" {
+					a.out.Fields("Keys in requests", call.SentKeys)
+				}
 				if call.State == "uncertain" {
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
 					a.out.Linef("  sekali calls resolve %d --made FILE --why ...   it took effect; FILE has the answer", call.ID)
@@ -323,8 +327,8 @@ func (a *app) sendBack(ctx context.Context, call calls.Call, note inbox.Note) er
 	if err != nil {
 		return err
 	}
-	f := redriveFlags{config: dlq.RedriveConfig{Note: note}}
-	f.States = []dlq.State{dlq.Waiting}
+	f := redriveFlags{config: dlq.RedriveConfig{Note: note, Cap: math.MaxInt32}} // earlier redrives could not succeed
+	f.States = []dlq.State{dlq.Waiting, dlq.Parked}
 	f.Key, f.Consumer = call.Key, call.Consumer
 	if f.IDs, err = l.ids(ctx, f.Filter); err == nil && len(f.IDs) == 0 {
 		if url, _ := a.brokerURL(); url == "" {
@@ -348,6 +352,11 @@ func (a *app) sendBack(ctx context.Context, call calls.Call, note inbox.Note) er
 	case len(f.IDs) == 0:
 		return leftf("%s", later)
 	}
+
+	if _, err := l.Reopen(ctx, dlq.Filter{IDs: f.IDs, States: []dlq.State{dlq.Parked}}, note); err != nil {
+		return l.explain(err)
+	}
+	f.States = []dlq.State{dlq.Waiting}
 	return a.redrive(ctx, f)
 }
 

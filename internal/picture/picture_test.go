@@ -55,6 +55,7 @@ var imports = map[string][]string{
 	},
 	"middleware/calls": {
 		"internal/alias", "internal/fingerprint",
+		"golang.org/x/time/rate",
 		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
@@ -130,12 +131,12 @@ var linked = map[string][]string{
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),
-	"middleware/calls":      and(watermill, "github.com/cenkalti/backoff/v5"),
-	"middleware/sekalitest": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
+	"middleware/calls":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
+	"middleware/sekalitest": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 
 	"dlq":         and(watermill, "github.com/cenkalti/backoff/v5"),
-	"dlq/console": and(watermill, "github.com/cenkalti/backoff/v5"),
-	"router":      and(watermill, "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
+	"dlq/console": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
+	"router":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 }
 
 // light are the packages whose users link no SQL driver and no AMQP client.

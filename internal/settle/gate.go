@@ -44,6 +44,7 @@ type gate struct {
 	deaths int  // dead letters in a row
 	good   int  // messages whose handlers succeeded, and 1
 	tried  int  // good at the last probe
+	outage outage
 }
 
 func newGate(log *slog.Logger, report func(why error)) *gate {
@@ -80,11 +81,7 @@ func (g *gate) enter(ctx context.Context, until *time.Time) (probe bool, err err
 		case g.probes <- struct{}{}:
 		}
 		g.mu.Lock()
-		if g.tried != g.good { // only then does a pause begin with a short wait
-			g.tried = g.good
-			g.waits.Reset()
-		}
-		wait := g.waits.Next()
+		wait := g.probeWait()
 		g.mu.Unlock()
 		if err := backoff.Sleep(ctx, wait); err != nil {
 			<-g.probes
@@ -116,7 +113,7 @@ func (g *gate) claimed() (ended bool) {
 func (g *gate) probed(settled bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if settled && g.deaths < deathLimit {
+	if settled && g.deaths < deathLimit && !g.outage.active() {
 		g.open()
 	}
 	<-g.probes
@@ -162,6 +159,9 @@ func (g *gate) pause(err error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if g.outage.active() && time.Now().After(g.outage.nextProbe) {
+		g.outage.nextProbe = time.Now().Add(g.waits.Next())
+	}
 	e, ok := errors.AsType[*inbox.Error](err)
 	g.close(!ok || !e.Claimed, text, fmt.Errorf("%s: %w", cause, err), "err", err)
 }

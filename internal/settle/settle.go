@@ -90,6 +90,7 @@ type Delivery struct {
 	named    bool          // as a failure, by the handler of a batch whose other messages succeeded
 	turns    chan struct{} // limits how many messages of batches run alone at once; nil for others
 	others   int           // messages that had succeeded when this one met a configuration error; 0 if it met none
+	call     callContext
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.
@@ -181,7 +182,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 			d.gate.probed(next.action != pause && next.action != requeue)
 		}
 	}()
-	ctx, handle := d.ctx, d.handle
+	ctx, handle := d.runContext(), d.handle
 	if d.facts.Attempts > 0 {
 		ctx = inbox.WithAttempt(ctx, d.facts.Attempts+1)
 	}
@@ -194,6 +195,8 @@ func (d *Delivery) run(probe bool) (next decision) {
 		}
 	}
 	out, err := d.once(ctx, &d.claim, d.message, handle)
+	d.started = d.started.Add(d.call.report.Throttled)
+	d.gate.called(&d.call.report, err, d.facts.Attempts > 0, probe)
 	return d.decide(out, err, false)
 }
 
@@ -312,9 +315,9 @@ func (d *Delivery) carryOut(next decision) (acknowledge bool) {
 		}
 		// The retry queue is missing or full.
 		next.reason = fmt.Errorf("the retry queue accepts no message: %w", next.reason)
-		return d.deadLetter(next)
+		return d.conclude(next)
 	case deadLetter:
-		return d.deadLetter(next)
+		return d.conclude(next)
 	case requeue, retry, pause:
 	}
 	d.log().Debug("message goes back to the queue", "err", next.reason)

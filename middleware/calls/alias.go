@@ -62,6 +62,8 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 		lock   = "SELECT fingerprint FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT"
 		insert = "INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, " +
 			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')"
+		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
+			"AND first_at IS NULL AND requests > 0"
 	)
 
 	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
@@ -83,8 +85,8 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 			return nil
 		case p.Shared && q.Err == nil:
 			return alias.ErrAmbiguous
-		case !bytes.Equal(fingerprint, c.Fingerprint): // a conflict must not lock the key
-			home = p.Alias
+		case !bytes.Equal(fingerprint, c.Fingerprint) && !q.One([]any{new(int64)}, neverMade, p.Alias, c.Consumer):
+			home = p.Alias // a conflict must not lock the key
 			return nil
 		}
 
@@ -95,12 +97,12 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 }
 
 // follow is take for the row of a stored key, or for the row to which that one points.
-func (m *caller) follow(ctx context.Context, c inbox.Claim, home string) (step, row, error) {
-	next, r, err := m.take(ctx, c, home)
+func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitted bool) (step, row, error) {
+	next, r, err := m.take(ctx, c, home, admitted)
 	located := home
 	if err == nil && next == wait && r.key == pointerKey && len(r.answer) > 0 {
 		home = string(r.answer)
-		next, r, err = m.take(ctx, c, home)
+		next, r, err = m.take(ctx, c, home, admitted)
 	}
 	r.located, r.home = located, home
 	return next, r, err

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
+	"golang.org/x/time/rate"
 
 	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/backoff"
@@ -39,6 +41,17 @@ type Config struct {
 	Find func(ctx context.Context, key string) (*message.Message, error)
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+	// Header is where the service reads the key, for example "PayPal-Request-Id". Defaults to "Idempotency-Key".
+	Header string
+	// StableKey declares that the handler sends a key of its own, the same in every attempt, such as the ID of a
+	// payment. Defaults to false: Remembers and Find count only for keys of Key and Transport.
+	StableKey bool
+	// FindAfter is how long the search of the service can lag behind. Find is called so long after Timeout.
+	// Defaults to 0: it finds an effect at once.
+	FindAfter time.Duration
+	// Rate limits the calls per second of this handler in this process. Waiting costs no attempt, and nothing of
+	// Timeout. Defaults to 0: no limit.
+	Rate float64
 }
 
 func (c Config) withDefaults() (Config, error) {
@@ -47,6 +60,10 @@ func (c Config) withDefaults() (Config, error) {
 	switch {
 	case c.Timeout < 0 || c.Remembers < 0:
 		return c, fmt.Errorf("Timeout is %s, Remembers %s: must not be negative", c.Timeout, c.Remembers)
+	case c.FindAfter < 0 || c.Rate < 0 || math.IsNaN(c.Rate):
+		return c, fmt.Errorf("FindAfter is %s, Rate %v: must be 0 or more", c.FindAfter, c.Rate)
+	case !headerName.MatchString(c.Header):
+		return c, fmt.Errorf("Header is %q: give only the name, such as %q", c.Header, defaultHeader)
 	case c.Remembers > 0 && c.Remembers <= c.Timeout:
 		return c, fmt.Errorf("Remembers is %s and Timeout %s: the service forgets a key before the request can be repeated; leave Remembers out", c.Remembers, c.Timeout)
 	}
@@ -58,7 +75,10 @@ type caller struct {
 	ledger  *Ledger
 	config  Config
 	outbox  message.Publisher
-	answers string // topic
+	answers string        // topic
+	limiter *rate.Limiter // nil without Config.Rate
+
+	sawKeyed, sawUnkeyed atomic.Bool // a run of the handler has used a key, or none
 }
 
 // Inbox returns an inbox for handlers that call another service. Give it to middleware.NewStack or
@@ -81,7 +101,12 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 	if err != nil {
 		return nil, driver.ConfigErrorf("inbox for calls", "%w", err)
 	}
-	return b.Around((&caller{ledger: l, config: c, outbox: outbox, answers: answers}).do), nil
+
+	m := &caller{ledger: l, config: c, outbox: outbox, answers: answers}
+	if c.Rate > 0 {
+		m.limiter = rate.NewLimiter(min(rate.Limit(c.Rate), rate.Inf), 1)
+	}
+	return b.Around(m.do), nil
 }
 
 // ErrUncertain means that a call may have taken effect, and that there is no way to find out but to ask the
@@ -90,12 +115,15 @@ var ErrUncertain = driver.ErrUncertain
 
 var errWaits = errors.New("an earlier request for this message can still take effect")
 
+var errThrottled = errors.New("too many calls wait for the rate limit")
+
 type notMadeError struct{ error }
 
 func (e notMadeError) Unwrap() error { return e.error }
 
 // NotMade marks an error of a handler after which the request has certainly not taken effect, and will not. The
-// next attempt is then a new call. After all other errors, the result is not known. Nil stays nil.
+// next attempt is then a new call, unless Transport saw another request of the handler that may have taken effect.
+// After all other errors, the result is not known. Nil stays nil.
 func NotMade(err error) error {
 	if err == nil {
 		return nil
@@ -103,32 +131,23 @@ func NotMade(err error) error {
 	return notMadeError{err}
 }
 
-type contextKey struct{}
-
-// current is the call of a handler.
-type current struct {
-	key       string
-	remembers bool
-	connected *atomic.Bool // a request has had a connection, see Transport
-}
-
-// Key returns the key of the call that the handler with this context makes. Send it to the other service, as its
-// idempotency key or as your reference. Transport sends it as the header Idempotency-Key.
-func Key(ctx context.Context) string {
-	c, _ := ctx.Value(contextKey{}).(current)
-	return c.key
-}
-
 // do makes the call of one message and writes its answer, see inbox.Around.
 func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(ctx context.Context) error) (inbox.Outcome, error) {
-	next, r, err := m.next(ctx, b, c)
+	turn := &run{caller: m, box: b, claim: c, handler: fn, report: ctxkey.CallOf(ctx, c.Consumer)}
+	turn.report.Conclude = nil
+	next, err := turn.begin(ctx)
 	if errors.Is(err, alias.ErrAmbiguous) {
 		return inbox.Conflict, &inbox.Error{Op: "call", Claim: c, Class: driver.Permanent, Err: fmt.Errorf("%w: %w", inbox.ErrConflict, err)}
 	}
 	if err != nil {
 		return inbox.Failed, notBegun(ctx, b, c, err)
 	}
-	failed := &inbox.Error{Op: "call", Claim: c, Class: driver.Permanent, ClaimedAt: r.at}
+
+	r := turn.row
+	if next == request || next == search || (next == wait || next == throttled) && !r.first {
+		turn.report.Conclude = func(reason error) error { return turn.conclude(ctx, reason) }
+	}
+
 	switch next {
 	case settled:
 		return b.Do(ctx, c, func(ctx context.Context) error { return m.done(ctx, b, c, r) })
@@ -139,58 +158,18 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 		}
 		return m.write(ctx, b, c, r, m.publish(answer))
 	case wait:
-		failed.Class, failed.Err = driver.Transient, fmt.Errorf("%w until %s", errWaits, r.until.Format(time.RFC3339))
-		return inbox.Later, failed
+		return inbox.Later, turn.failure(driver.Transient, fmt.Errorf("%w until %s", errWaits, r.until.Format(time.RFC3339)))
+	case throttled:
+		return inbox.Later, turn.failure(driver.Transient, errThrottled)
 	case conflict:
-		failed.Err = inbox.ErrConflict
-		return inbox.Conflict, failed
-	case lost:
-		return inbox.Conflict, uncertain(failed, r)
-	case request, search:
+		return inbox.Conflict, turn.failure(driver.Permanent, inbox.ErrConflict)
+	case lost: // the outcome is that of a split claim: nothing failed now
+		return inbox.Conflict, turn.failure(driver.Permanent, uncertain(r))
+	case search:
+		return turn.search(ctx)
+	case request:
 	}
-
-	// The handler can finish during a shutdown.
-	limited, cancel := context.WithDeadline(context.WithoutCancel(ctx), r.began.Add(m.config.Timeout))
-	defer cancel()
-	limited = context.WithValue(limited, contextKey{}, current{r.key, m.config.Remembers > 0, new(atomic.Bool)})
-	if next == search {
-		answer, err := m.config.Find(limited, r.key)
-		switch {
-		case err != nil:
-			failed.Class, failed.Err = driver.Plain, fmt.Errorf("find out whether the call took effect: %w", err)
-			return inbox.Failed, failed
-		case answer != nil:
-			return m.write(ctx, b, c, r, m.publish(answer))
-		case !r.searchable:
-			m.repeat(ctx, c, func(ctx context.Context) error { return m.giveUp(ctx, r) })
-			return inbox.Conflict, uncertain(failed, r)
-		}
-		m.repeat(ctx, c, func(ctx context.Context) error { return m.notMade(ctx, r, false) })
-		return m.do(ctx, b, c, fn)
-	}
-	var published answer
-	err = fn(ctxkey.WithLater(limited, published.add))
-	parts := published.end()
-	if err == nil {
-		return m.write(ctx, b, c, r, parts...)
-	}
-	if errors.Is(err, inbox.Skip) {
-		return m.write(ctx, b, c, r)
-	}
-	if _, ok := errors.AsType[notMadeError](err); ok {
-		m.repeat(ctx, c, func(ctx context.Context) error { return m.notMade(ctx, r, !r.first) })
-	}
-	failed.Err = err
-	if inbox.ClassOf(err) != driver.Permanent {
-		failed.Class = driver.Plain
-	}
-	return inbox.Failed, failed
-}
-
-// uncertain is the error of a call that needs an operator. Its outcome is that of a split claim: nothing failed now.
-func uncertain(failed *inbox.Error, r row) error {
-	failed.Err = fmt.Errorf("%w: ask the other service for %s, then run: sekali calls resolve %d", ErrUncertain, r.key, r.id)
-	return failed
+	return turn.request(ctx)
 }
 
 // answer is what a handler publishes. It is written when the handler has returned.
@@ -218,11 +197,12 @@ func (a *answer) end() []func(ctx context.Context) error {
 }
 
 // next finds out what to do for a message.
-func (m *caller) next(caller context.Context, b *inbox.Inbox, c inbox.Claim) (step, row, error) {
+func (m *caller) next(caller context.Context, b *inbox.Inbox, c inbox.Claim, admitted bool) (step, row, error) {
 	release, err := m.ledger.connect(caller)
 	if err != nil {
 		return settled, row{}, err
 	}
+	release = sync.OnceFunc(release)
 	defer release()
 	ctx, cancel := context.WithTimeout(caller, prepare)
 	defer cancel()
@@ -231,8 +211,9 @@ func (m *caller) next(caller context.Context, b *inbox.Inbox, c inbox.Claim) (st
 	if err != nil || home == "" {
 		return settled, row{}, err
 	}
-	next, r, err := m.follow(ctx, c, home)
+	next, r, err := m.follow(ctx, c, home, admitted)
 	if err != nil && r.id != 0 && next == request && r.first { // it may be committed, and only this process has the key
+		release()
 		m.repeat(caller, c, func(ctx context.Context) error { return m.notMade(ctx, r, false) })
 	}
 	return next, r, err

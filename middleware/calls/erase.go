@@ -22,7 +22,7 @@ func (l *Ledger) Erase(ctx context.Context, key string, n inbox.Note) (answers i
 		return 0, fmt.Errorf("erase the answers of calls: find the list of changes: %w", err)
 	}
 	err = l.db.Write(ctx, func(q *database.Tx) (err error) {
-		res := q.Exec("UPDATE sekali_calls SET answer = NULL WHERE message_key = ? AND answer IS NOT NULL AND call_key <> ?", key, pointerKey)
+		res := q.Exec("UPDATE sekali_calls SET answer = NULL WHERE message_key = ? AND answer IS NOT NULL AND state = 'made'", key)
 		if q.Err == nil {
 			answers, err = res.RowsAffected()
 		}

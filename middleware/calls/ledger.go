@@ -40,6 +40,19 @@ func (l *Ledger) connect(ctx context.Context) (release func(), err error) {
 	}
 }
 
+// write runs a transaction on one of these connections.
+func (l *Ledger) write(ctx context.Context, fn func(q *database.Tx) error) error {
+	release, err := l.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	ctx, cancel := context.WithTimeout(ctx, prepare)
+	defer cancel()
+	return l.db.Write(ctx, fn)
+}
+
 // ErrNoTable means that the database has no table for calls.
 var ErrNoTable = errors.New("there is no table sekali_calls")
 
@@ -106,6 +119,9 @@ type Call struct {
 	First time.Time `json:"first,omitzero"`
 	// Until is when the last request could take effect at the latest, or when the call was settled.
 	Until time.Time `json:"until"`
+	// SentKeys are the keys of an SDK or of steps that the other service got, separated by commas. They are kept
+	// until the call is answered or resolved.
+	SentKeys string `json:"sent_keys,omitempty"`
 }
 
 // Filter chooses calls. Empty fields choose all.
@@ -140,12 +156,16 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 	err = l.db.Read(ctx, func(q *database.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var c Call
-			scan(&c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, database.Micros{Into: &c.First}, database.Micros{Into: &c.Until})
+			var data []byte
+			scan(&data, &c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, database.Micros{Into: &c.First}, database.Micros{Into: &c.Until})
+			if j, ok := readJournal(data, c.CallKey); ok {
+				c.SentKeys = j.otherKeys(c.CallKey)
+			}
 			if key, ok := keys[aliasID{c.Consumer, c.Key}]; ok {
 				c.Key = key
 			}
 			all = append(all, c)
-		}, "SELECT id, consumer, message_key, call_key, state, requests, "+q.Time("first_at")+", "+q.Time("until_at")+
+		}, "SELECT answer, id, consumer, message_key, call_key, state, requests, "+q.Time("first_at")+", "+q.Time("until_at")+
 			" FROM sekali_calls WHERE "+where+" ORDER BY id LIMIT ?", append(args, f.Limit)...)
 	})
 	if err != nil {
@@ -172,7 +192,7 @@ func (l *Ledger) ResolveMade(ctx context.Context, id int64, answer []byte, n inb
 // ResolveNotMade says that an uncertain call did not take effect. When the message is handled again, the
 // call is made with a new key.
 func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) error {
-	return l.resolve(ctx, id, n, "not made", "state = 'open', first_at = NULL, call_key = ?", uuid.NewString())
+	return l.resolve(ctx, id, n, "not made", "state = 'open', first_at = NULL, answer = NULL, call_key = ?", uuid.NewString())
 }
 
 // resolve changes a call, and adds that to the list of changes in the same transaction.

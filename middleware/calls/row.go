@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -18,13 +19,14 @@ import (
 type step int
 
 const (
-	request  step = iota // make the request
-	search               // ask Find, because the provider may have forgotten the key
-	wait                 // an earlier request can still take effect
-	answered             // an operator gave the answer
-	settled              // the answer was committed
-	conflict             // the key came with other content
-	lost                 // an operator has to find out whether the call took effect
+	request   step = iota // make the request
+	search                // ask Find, because the provider may have forgotten the key
+	wait                  // an earlier request can still take effect
+	answered              // an operator gave the answer
+	settled               // the answer was committed
+	conflict              // the key came with other content
+	lost                  // an operator has to find out whether the call took effect
+	throttled             // the provider is to be asked, but the rate limit comes first
 )
 
 // row is the call of one message.
@@ -40,7 +42,9 @@ type row struct {
 	at       time.Time // by the clock of the database: then there was no claim
 	began    time.Time // by the clock of this process: then the time of the request began
 
-	searchable bool // Find knows all requests with this key
+	firstAt time.Time // by the clock of the database
+	quiet   time.Time // by the clock of this process: then no request can take effect any more
+	journal journal
 }
 
 // ahead is how far the clock of this process is ahead of the database's, in microseconds.
@@ -48,73 +52,127 @@ func (r row) ahead() int64 { return r.began.Round(0).Sub(r.at).Microseconds() }
 
 // take decides what to do next, and commits it. A request or a search keeps other copies of the message away
 // until its deadline.
-func (m *caller) take(ctx context.Context, c inbox.Claim, key string) (next step, r row, err error) {
-	timeout := m.config.Timeout
-	content, prints, marks, values := "NULL", "fingerprint", "?", []any{append([]byte{}, c.Fingerprint...)}
+func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted bool) (next step, r row, err error) {
+	content := "NULL"
 	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
-		content, prints, marks = "content_print", "fingerprint, content_print", "?, ?"
-		values = append(values, append([]byte{}, c.Content...))
+		content = "content_print"
 	}
 
 	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
-		var stored fingerprint.Pair
-		var state string
-		var first, remembered time.Time
-		var ahead int64
+		var s stored
 		r = row{began: time.Now()}
-		found := q.One([]any{&r.id, &stored.Fingerprint, &stored.Content, &r.key, &r.requests, &state, &r.answer, &r.searchable, &ahead, database.Micros{Into: &first}, database.Micros{Into: &remembered}, database.Micros{Into: &r.until}, database.Micros{Into: &r.at}},
-			"SELECT id, fingerprint, "+content+", call_key, requests, state, answer, searchable, ahead, "+q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
-				" FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT", key, c.Consumer)
+		into := []any{
+			&r.id, &s.prints.Fingerprint, &s.prints.Content, &r.key, &r.requests, &s.state, &r.answer, &s.searchable,
+			&s.ahead, database.Micros{Into: &r.firstAt}, database.Micros{Into: &s.keyUntil},
+			database.Micros{Into: &r.until}, database.Micros{Into: &r.at},
+		}
+		found := q.One(into, "SELECT id, fingerprint, "+content+", call_key, requests, state, answer, searchable, ahead, "+
+			q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
+			" FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT", key, c.Consumer)
 		if q.Err != nil {
 			return q.Err
 		}
-		if !found {
-			next, r.key, r.requests, r.first = request, uuid.NewString(), 1, true
+
+		next, r.first = request, r.firstAt.IsZero()
+		if found {
+			r.restore(s.keyUntil, s.searchable)
+			next = m.decide(c, &r, s)
+		} else {
 			q.One([]any{database.Micros{Into: &r.at}}, "SELECT "+q.Time("now()"))
-			r.id = q.Insert("INSERT INTO sekali_calls ("+prints+", consumer, message_key, call_key, requests, first_at, key_until, searchable, until_at, ahead, state) VALUES ("+marks+", ?, ?, ?, 1, now(), ?, ?, ?, ?, 'open')",
-				append(values, c.Consumer, key, r.key, m.config.Remembers, m.config.Find != nil, timeout, r.ahead())...)
-			return nil
 		}
-		r.first = first.IsZero()
-		// A clock can jump, and a failover changes the clock of the database. So two clocks must agree.
-		early, late := r.at, time.Now().Add(-time.Duration(ahead)*time.Microsecond)
-		if late.Before(early) {
-			early, late = late, early
-		}
+
 		switch {
-		case fingerprint.Compare(stored, fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict():
-			next = conflict
-		case state == "done":
-			next = settled
-		case state == "made":
-			next = answered
-		case early.Before(r.until):
-			next = wait
-		case r.first, m.config.Remembers > 0 && late.Add(timeout).Before(remembered):
-			next = request
-		case m.config.Find != nil:
-			next = search
-		default:
-			next = lost
+		case next == lost && r.journal.Unrecorded && !m.keyed(r.journal): // older releases ignore the state
+			q.Exec("UPDATE sekali_calls SET state = 'uncertain', key_until = NULL WHERE id = ?", r.id)
+		case next == lost:
 			q.Exec("UPDATE sekali_calls SET state = 'uncertain' WHERE id = ?", r.id)
-		}
-		if next == request || next == search {
-			r.requests++
-			q.Exec("UPDATE sekali_calls SET requests = ?, until_at = ?, ahead = ? WHERE id = ?", r.requests, timeout, r.ahead(), r.id)
-		}
-		if next == request && r.first {
-			r.key = uuid.NewString()
-			q.Exec("UPDATE sekali_calls SET call_key = ?, first_at = now(), key_until = ?, searchable = ? WHERE id = ?", r.key, m.config.Remembers, m.config.Find != nil, r.id)
+		case next != request && next != search:
+		case !admitted:
+			next = throttled
+		default:
+			if next == request {
+				r.quiet = r.began.Add(m.config.Timeout)
+			}
+			m.reserve(q, c, key, &r)
 		}
 		return nil
 	})
 	return next, r, err
 }
 
-// giveUp notes that only an operator can find out whether a request took effect.
-func (m *caller) giveUp(ctx context.Context, r row) error {
-	return m.ledger.db.Write(ctx, func(q *database.Tx) error {
-		q.Exec("UPDATE sekali_calls SET state = 'uncertain', until_at = now() WHERE id = ? AND call_key = ? AND requests = ? AND state IN ('open', 'uncertain')", r.id, r.key, r.requests)
+// stored has the columns that only decide the next step.
+type stored struct {
+	prints     fingerprint.Pair
+	state      string
+	keyUntil   time.Time
+	searchable bool
+	ahead      int64
+}
+
+func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
+	// A clock can jump, and a failover changes the clock of the database. So two clocks must agree.
+	early, late := r.at, time.Now().Add(-time.Duration(s.ahead)*time.Microsecond)
+	if late.Before(early) {
+		early, late = late, early
+	}
+	r.quiet = time.Now().Add(r.until.Sub(early))
+
+	neverMade := r.first && s.state == "open" && r.requests > 0 // so its message may have been edited
+	remembered := m.config.Remembers > 0 && late.Add(m.config.Timeout).Before(r.firstAt.Add(r.journal.Remembers))
+	switch {
+	case !neverMade && fingerprint.Compare(s.prints, fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict():
+		return conflict
+	case s.state == "done":
+		return settled
+	case s.state == "made":
+		return answered
+	case early.Before(r.until):
+		return wait
+	case r.first, remembered && m.keyed(r.journal):
+		return request
+	case m.config.Find == nil:
+		return lost
+	case early.Before(r.until.Add(m.config.FindAfter)):
+		r.until = r.until.Add(m.config.FindAfter)
+		return wait
+	}
+	return search
+}
+
+// reserve writes the row for one more request or search.
+func (m *caller) reserve(q *database.Tx, c inbox.Claim, key string, r *row) {
+	r.requests++
+	set, values := "state = ?, requests = ?, until_at = ?, ahead = ?, ", []any{"open", r.requests, m.config.Timeout, r.ahead()}
+	if r.first {
+		r.key, r.firstAt = uuid.NewString(), r.at
+		r.journal = journal{Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys()}
+		set += "call_key = ?, first_at = ?, fingerprint = ?, "
+		values = append(values, r.key, r.firstAt, append([]byte{}, c.Fingerprint...))
+		if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
+			set, values = set+"content_print = ?, ", append(values, append([]byte{}, c.Content...))
+		}
+	}
+	set, values = set+journalColumns, append(values, m.journalValues(*r)...)
+
+	if r.id != 0 {
+		q.Exec("UPDATE sekali_calls SET "+set+" WHERE id = ?", append(values, r.id)...)
+		return
+	}
+	r.id = q.Insert("INSERT INTO sekali_calls ("+strings.ReplaceAll(set, " = ?", "")+", consumer, message_key) VALUES ("+
+		strings.Repeat("?, ", len(values))+"?, ?)", append(values, c.Consumer, key)...)
+}
+
+// unchanged chooses a row by id, key and requests, unless it was taken over or has ended.
+const unchanged = "id = ? AND call_key = ? AND requests = ? AND state IN ('open', 'uncertain')"
+
+// giveUp notes that only an operator can find out whether a request took effect. quiet means that none still can.
+func (m *caller) giveUp(ctx context.Context, r row, quiet bool) error {
+	set := "state = 'uncertain'"
+	if quiet {
+		set += ", until_at = now()"
+	}
+	return m.ledger.write(ctx, func(q *database.Tx) error {
+		q.Exec("UPDATE sekali_calls SET "+set+" WHERE first_at IS NOT NULL AND "+unchanged, r.id, r.key, r.requests)
 		return nil
 	})
 }
@@ -122,12 +180,12 @@ func (m *caller) giveUp(ctx context.Context, r row) error {
 // notMade notes that the last request did not take effect, and cannot any more. If no earlier one with the same
 // key may have, the next request has a new key.
 func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
-	return m.ledger.db.Write(ctx, func(q *database.Tx) error {
-		set := "state = 'open', first_at = NULL, "
+	return m.ledger.write(ctx, func(q *database.Tx) error {
+		set := "state = 'open', first_at = NULL, answer = NULL, "
 		if earlier {
 			set = ""
 		}
-		q.Exec("UPDATE sekali_calls SET "+set+"until_at = now() WHERE id = ? AND call_key = ? AND requests = ? AND state IN ('open', 'uncertain')", r.id, r.key, r.requests)
+		q.Exec("UPDATE sekali_calls SET "+set+"until_at = now() WHERE "+unchanged, r.id, r.key, r.requests)
 		return nil
 	})
 }

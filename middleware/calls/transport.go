@@ -1,62 +1,206 @@
 package calls
 
 import (
+	"context"
+	"errors"
+	"io"
 	"net/http"
 	"net/http/httptrace"
 	"sync/atomic"
+	"time"
 )
 
-// Transport is an http.RoundTripper for handlers of calls. The request needs the context of the handler.
+// Transport is an http.RoundTripper for handlers of calls. The request needs the context of the handler, see For.
 //
-// If the service remembers keys, Transport adds the header Idempotency-Key. Without that promise the header
-// does harm: with it, net/http sends a POST again if a kept connection breaks.
+// If the service remembers keys, Transport sends the key in Config.Header. If the request has a key already, that one
+// is stored first, and sent with each repeat. A second, different request needs its own key, or Step.
 //
-// An error is marked with NotMade if none of the handler's requests has had a connection. For a service that
-// ignores keys, each request has a connection of its own. A kept one can be closed just when a request is sent,
-// and then nothing says whether it took effect.
+// If the service ignores keys, Transport does not let the client repeat a request that may have taken effect. Each
+// request has a connection of its own then, because a kept one can be closed just when the request is sent.
+//
+// An error is marked with NotMade if none of the handler's requests has had a connection. If the handler fails after
+// a response with Retry-After, the next attempt waits so long.
 type Transport struct {
-	// Base makes the requests. Defaults to http.DefaultTransport, or to a copy of it that keeps no connections.
+	// Base makes the requests. It must not set keys: put such a transport around this one. Defaults to
+	// http.DefaultTransport, or to a copy of it that keeps no connections.
 	Base http.RoundTripper
 }
 
-var keepsNone = func() http.RoundTripper {
-	t, ok := http.DefaultTransport.(*http.Transport)
-	if !ok {
-		return http.DefaultTransport
+// For returns a transport whose requests belong to the handler with this context. Use it with SDKs that do not pass
+// a context on, and make their client in the handler.
+func (t Transport) For(ctx context.Context) http.RoundTripper { return bound{t, ctx} }
+
+type bound struct {
+	transport Transport
+	ctx       context.Context //nolint:containedctx // in place of the request's
+}
+
+// RoundTrip implements http.RoundTripper.
+func (b bound) RoundTrip(req *http.Request) (*http.Response, error) {
+	s, own := scopeOf(b.ctx), scopeOf(req.Context())
+	if own.key != "" || s.key == "" {
+		return b.transport.RoundTrip(req)
 	}
-	t = t.Clone()
-	t.DisableKeepAlives = true
-	return t
-}()
+
+	s.harmless = s.harmless || own.harmless
+	ctx, cancel := context.WithCancel(s.in(req.Context()))
+	context.AfterFunc(b.ctx, cancel)
+	return b.transport.roundTrip(req.WithContext(ctx), true)
+}
+
+// initialTransport serves if http.DefaultTransport leads back to a Transport.
+var initialTransport = http.DefaultTransport
+
+func (t Transport) base(s scope) http.RoundTripper {
+	if t.Base != nil {
+		return t.Base
+	}
+
+	base := http.DefaultTransport
+	if s.nested {
+		base = initialTransport
+	}
+	if standard, ok := base.(*http.Transport); ok && s.attempt != nil && s.attempt.caller.config.Remembers == 0 {
+		standard = standard.Clone()
+		standard.DisableKeepAlives = true
+		return standard
+	}
+	return base
+}
 
 // RoundTrip implements http.RoundTripper.
 func (t Transport) RoundTrip(req *http.Request) (*http.Response, error) {
-	call, ok := req.Context().Value(contextKey{}).(current)
-	base := t.Base
-	switch {
-	case base != nil:
-	case ok && !call.remembers:
-		base = keepsNone
-	default:
-		base = http.DefaultTransport
-	}
-	if !ok {
+	return t.roundTrip(req, false)
+}
+
+func (t Transport) roundTrip(req *http.Request, adopted bool) (*http.Response, error) {
+	s := scopeOf(req.Context())
+	base, a := t.base(s), s.attempt
+	if s.nested {
 		return base.RoundTrip(req)
 	}
-	if err := req.Context().Err(); err != nil && !call.connected.Load() {
-		return nil, NotMade(err)
+	s.nested = true
+	req = req.Clone(s.in(req.Context()))
+
+	if a == nil {
+		if !s.harmless && !isRead(req) && !isStrayToken(req) {
+			if err := stray(req); err != nil {
+				return nil, unsent(req, err)
+			}
+		}
+		return base.RoundTrip(req)
 	}
-	var tried atomic.Bool // a Base that is not of net/http reports nothing
-	req = req.Clone(httptrace.WithClientTrace(req.Context(), &httptrace.ClientTrace{
-		GetConn: func(string) { tried.Store(true) },
-		GotConn: func(httptrace.GotConnInfo) { call.connected.Store(true) },
-	}))
-	if call.remembers && req.Header.Get("Idempotency-Key") == "" {
-		req.Header.Set("Idempotency-Key", call.key)
+
+	x := &exchange{attempt: a, harmless: s.harmless}
+	if err := x.prepare(req, &send{step: s.key, adopted: adopted}); err != nil {
+		return nil, unsent(req, a.unconnected(err))
 	}
-	res, err := base.RoundTrip(req)
-	if err != nil && tried.Load() && !call.connected.Load() {
-		err = NotMade(err)
+	req.Close = req.Close || t.Base == nil && a.caller.config.Remembers == 0
+	return x.run(base, req)
+}
+
+// unsent closes the body, as a RoundTripper must.
+func unsent(req *http.Request, err error) error {
+	if req.Body != nil {
+		_ = req.Body.Close()
 	}
-	return res, err
+	return err
+}
+
+// unconnected marks the error of a request that was not sent.
+func (a *attempt) unconnected(err error) error {
+	if a.connected.Load() {
+		return err
+	}
+	return NotMade(err)
+}
+
+// exchange is one request of a handler, and its response.
+type exchange struct {
+	attempt  *attempt
+	send     *send // nil for reads and harmless requests
+	harmless bool
+}
+
+func (x *exchange) prepare(req *http.Request, s *send) error {
+	if err := req.Context().Err(); err != nil || x.harmless {
+		return err
+	}
+	if req.Header == nil {
+		req.Header = make(http.Header)
+	}
+	if config := x.attempt.caller.config; isRead(req) {
+		if name, key := keyHeader(req.Header, config.Header); key == "" && config.Remembers > 0 {
+			req.Header.Set(name, s.step) // some providers act on a GET
+		}
+		return nil
+	}
+
+	body, err := peek(req)
+	if x.harmless = isTokenRequest(req, body); err != nil || x.harmless {
+		return err
+	}
+	x.send = s
+	x.attempt.unwatch()
+	return x.attempt.admit(req, body, s)
+}
+
+func (x *exchange) run(base http.RoundTripper, req *http.Request) (*http.Response, error) {
+	a := x.attempt
+	var traced atomic.Bool // a Base that is not of net/http reports nothing
+	var connections atomic.Int32
+	res, err := base.RoundTrip(req.WithContext(httptrace.WithClientTrace(req.Context(), &httptrace.ClientTrace{
+		GetConn: func(string) { traced.Store(true) },
+		GotConn: func(httptrace.GotConnInfo) { connections.Add(1) },
+	})))
+
+	_, declared := errors.AsType[notMadeError](err)
+	left := err == nil || connections.Load() > 0 || !traced.Load() && !declared
+	if left && !x.harmless {
+		a.connected.Store(true)
+	}
+	if err != nil {
+		x.end(0, left, 0)
+		if !left {
+			err = a.unconnected(err)
+		}
+		return nil, err
+	}
+
+	x.end(res.StatusCode, connections.Load() > 1, retryAfter(res.Header))
+	if res.Body != nil && res.StatusCode != http.StatusSwitchingProtocols {
+		res.Body = watchedBody{res.Body, x}
+	}
+	return res, nil
+}
+
+// end notes a response. The status is 0 if there is none.
+func (x *exchange) end(status int, unanswered bool, wait time.Duration) {
+	a := x.attempt
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	if at := time.Now().Add(wait); wait > 0 && at.After(a.retryAt) {
+		a.retryAt = at
+	}
+	a.readFailed = x.send == nil && (status == 0 || status >= http.StatusBadRequest && status != http.StatusNotFound)
+	if x.send != nil {
+		x.send.ended, x.send.status, x.send.unanswered = true, status, unanswered
+	}
+}
+
+// watchedBody makes a response that breaks off count as none.
+type watchedBody struct {
+	io.ReadCloser
+
+	exchange *exchange
+}
+
+// Read implements io.Reader.
+func (b watchedBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		b.exchange.end(0, true, 0)
+	}
+	return n, err
 }

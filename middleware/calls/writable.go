@@ -10,8 +10,8 @@ import (
 
 var callsTable = writable.Table{
 	Name:     "sekali_calls",
-	Inserted: "consumer, message_key, fingerprint, call_key, requests, key_until, searchable, until_at, ahead, state",
-	Nullable: "first_at, answer", Defaulted: "id", Updated: true,
+	Inserted: "consumer, message_key, fingerprint, call_key, requests, searchable, until_at, ahead, state",
+	Nullable: "first_at, key_until, answer", Defaulted: "id", Updated: true,
 }
 
 // checkWritable refuses a table that does not accept our rows. Operators open a ledger, too, so missing privileges are

@@ -1,0 +1,175 @@
+package calls
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+type contextKey struct{}
+
+// scope is what a context says about the requests that are made with it.
+type scope struct {
+	attempt  *attempt // nil outside a call
+	key      string   // of the call, or of a step
+	harmless bool
+	nested   bool // a Transport has seen the request already
+}
+
+func scopeOf(ctx context.Context) scope {
+	s, _ := ctx.Value(contextKey{}).(scope)
+	return s
+}
+
+func (s scope) in(ctx context.Context) context.Context {
+	return context.WithValue(ctx, contextKey{}, s)
+}
+
+// Key returns the key of the call that the handler with this context makes. Send it to the other service, as its
+// idempotency key or as your reference: the ledger takes a key that was read for one that was sent. Transport sends
+// it in Config.Header.
+func Key(ctx context.Context) string {
+	s := scopeOf(ctx)
+	if s.attempt != nil {
+		s.attempt.readKey(s.key)
+	}
+	return s.key
+}
+
+// Step returns the context for a further request of a handler, which has a key of its own. The name must be the same
+// in every attempt.
+func Step(ctx context.Context, name string) context.Context {
+	s := scopeOf(ctx)
+	if s.key == "" {
+		return ctx
+	}
+	s.key = uuid.NewSHA1(uuid.NameSpaceOID, []byte(s.key+"/"+name)).String()
+	return s.in(ctx)
+}
+
+// Harmless returns the context for a request that changes nothing, such as a login or a search by POST. Transport
+// gives it no key, and does not count it. GET, HEAD, OPTIONS and OAuth token requests do not need it.
+func Harmless(ctx context.Context) context.Context {
+	s := scopeOf(ctx)
+	s.harmless = true
+	return s.in(ctx)
+}
+
+// attempt is one run of a handler.
+type attempt struct {
+	caller    *caller
+	ctx       context.Context //nolint:containedctx // of the handler
+	connected atomic.Bool     // a request has had a connection
+	strayed   atomic.Bool     // a request without context and key may have been its own
+
+	mu         sync.Mutex
+	row        row
+	read       bool // the handler has called Key
+	readFailed bool // its last request was one without effect, and failed
+	sends      []*send
+	refusal    error // counts in place of the handler's result
+	retryAt    time.Time
+}
+
+// callContext returns the context for a handler or for Find. Both can finish during a shutdown.
+func (m *caller) callContext(ctx context.Context, c inbox.Claim, began time.Time) (context.Context, func()) {
+	c.Key = inbox.StoredKey(c.Key)
+	ctx = context.WithValue(context.WithoutCancel(ctx), ctxkey.Claim{}, c)
+	return context.WithDeadline(ctx, began.Add(m.config.Timeout))
+}
+
+func (a *attempt) readKey(key string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	j := &a.row.journal
+	step := key != a.row.key
+	news := !j.Keyed || step && !j.Fenced
+	a.read, j.Read, j.Keyed, j.Fenced = true, true, true, j.Fenced || step
+	if news && (j.Remembers > 0 || j.Searchable) {
+		_ = a.caller.save(a.ctx, a.row) // without it, a crash makes the call uncertain
+	}
+}
+
+// maxRetryAfter limits what a provider can ask for.
+const maxRetryAfter = 24 * time.Hour
+
+// retryAfter returns the wait that a response asks for, or 0.
+func retryAfter(h http.Header) time.Duration {
+	value := h.Get("Retry-After")
+	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
+		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
+	}
+
+	at, err := http.ParseTime(value)
+	if err != nil {
+		return 0
+	}
+	now, err := http.ParseTime(h.Get("Date")) // the provider's clock
+	if err != nil {
+		now = time.Now()
+	}
+	return min(at.Sub(now), maxRetryAfter)
+}
+
+// result is how an attempt ended.
+type result struct {
+	row     row
+	err     error
+	notMade bool // the handler says so, and no request contradicts it
+}
+
+// end compares what the handler returned with what was sent.
+func (a *attempt) end(c inbox.Claim, err error) result {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	if a.refusal != nil {
+		err = a.refusal
+	}
+	_, notMade := errors.AsType[notMadeError](err)
+	own, _ := inbox.RetryDelay(err)
+	if wait := time.Until(a.retryAt); wait > own {
+		err = inbox.RetryAfter(err, wait)
+	}
+
+	m, j := a.caller, &a.row.journal
+	switch {
+	case errors.Is(err, errUnknownKey):
+		j.Unkeyed = true
+	case m.config.StableKey, len(a.sends) > 0 && m.config.Remembers > 0, a.read && (len(a.sends) > 0 || !a.strayed.Load()):
+		j.Keyed = true
+		m.sawKeyed.Store(true)
+	case notMade && !a.mayHaveActed(), errors.Is(err, inbox.Skip):
+	case a.readFailed && len(a.sends) == 0 && !a.strayed.Load():
+		j.Keyed = true // it did not get to its request
+	default:
+		j.Unkeyed = true
+		if !m.sawUnkeyed.Swap(true) && (m.config.Remembers > 0 || m.config.Find != nil) {
+			m.config.Logger.WarnContext(a.ctx, "the handler of a call used no key, so a lost answer makes it uncertain: "+
+				"use calls.Transport with the handler's context, send calls.Key, or set StableKey", "consumer", c.Consumer)
+		}
+	}
+	return result{row: a.row, err: err, notMade: notMade && !a.mayHaveActed()}
+}
+
+// mayHaveActed reports whether a request contradicts NotMade. The handler has judged only the last answer.
+func (a *attempt) mayHaveActed() bool {
+	for _, s := range a.sends {
+		last := a.sends[len(a.sends)-1]
+		judged := s.digest == last.digest && s.status == last.status
+		if !s.ended || s.unanswered || !judged && (s.succeeded() || s.inDoubt()) {
+			return true
+		}
+	}
+	return false
+}

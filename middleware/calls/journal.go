@@ -1,0 +1,138 @@
+package calls
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/database"
+)
+
+// journal is what the provider may have seen of a call. It is in the column answer until there is an answer. Older
+// releases ignore it there, and it needs no migration.
+type journal struct {
+	// Key and Requests are those of the row. They differ after an older release has continued the call.
+	Key      string `json:"key"`
+	Requests int    `json:"requests"`
+
+	// The promises when the call began. The row has them only if an older release can rely on them, too.
+	Remembers  time.Duration `json:"remembers,omitempty"`
+	Searchable bool          `json:"searchable,omitempty"`
+	Fenced     bool          `json:"fenced,omitempty"` // an older release would send another key
+
+	Keyed      bool `json:"keyed,omitempty"`      // the handler uses a key
+	Read       bool `json:"read,omitempty"`       // it has called Key
+	Unkeyed    bool `json:"unkeyed,omitempty"`    // a request may have left with an unknown key, or with none
+	Unrecorded bool `json:"unrecorded,omitempty"` // an older release made a request
+	Partial    bool `json:"partial,omitempty"`    // a request has succeeded, so the call must not begin anew
+
+	Sent []sentKey `json:"sent,omitempty"`
+}
+
+// sentKey is the idempotency key of one request. Hashes stand for the request, which can have personal data.
+type sentKey struct {
+	Key      string `json:"key"`
+	Header   string `json:"header"`
+	Step     string `json:"step"`
+	Endpoint string `json:"endpoint"`
+	Digest   string `json:"digest"`
+}
+
+// readJournal returns the journal of a key, if data is one.
+func readJournal(data []byte, key string) (j journal, ok bool) {
+	if json.Unmarshal(data, &j) != nil || j.Key != key {
+		return journal{}, false
+	}
+	return j, true
+}
+
+// restore sets the journal of a row that was read.
+func (r *row) restore(keyUntil time.Time, searchable bool) {
+	j, ok := readJournal(r.answer, r.key)
+	if !ok {
+		j = journal{Keyed: true, Unrecorded: true, Searchable: searchable}
+	}
+	if !keyUntil.IsZero() {
+		j.Remembers = keyUntil.Sub(r.firstAt)
+		j.Unrecorded = j.Unrecorded || j.Requests != r.requests
+	}
+	r.journal = j
+}
+
+// otherKeys returns the keys that were sent in place of the call's key, or besides it.
+func (j journal) otherKeys(key string) string {
+	var keys []string
+	for _, s := range j.Sent {
+		if s.Key != key {
+			keys = append(keys, s.Key)
+		}
+	}
+	return strings.Join(keys, ", ")
+}
+
+// keyKnown reports whether the provider can have got the key of the call.
+func (r row) keyKnown() bool {
+	j := r.journal
+	return j.Read || len(j.Sent) == 0 || slices.ContainsFunc(j.Sent, func(s sentKey) bool { return s.Key == r.key })
+}
+
+// providerKey is the key under which the provider knows the call.
+func (r row) providerKey() string {
+	if r.keyKnown() {
+		return r.key
+	}
+	return r.journal.Sent[0].Key
+}
+
+// usesKeys reports whether the handler has used a key in every run in this process.
+func (m *caller) usesKeys() bool {
+	return m.config.StableKey || m.sawKeyed.Load() && !m.sawUnkeyed.Load()
+}
+
+// keyed reports whether the requests of a call had keys. A process can die before its handler gets to the key. Then,
+// and for calls of older releases, the other runs of the handler decide.
+func (m *caller) keyed(j journal) bool {
+	if j.Unkeyed || j.Unrecorded && m.sawUnkeyed.Load() && !m.sawKeyed.Load() {
+		return false
+	}
+	return j.Keyed || m.sawKeyed.Load() && !m.sawUnkeyed.Load()
+}
+
+// findable reports whether the call has had no effect if Find finds nothing.
+func (m *caller) findable(r row) bool {
+	j := r.journal
+	return j.Searchable && !j.Partial && (j.Read || m.keyed(j) && (r.keyKnown() || m.config.StableKey))
+}
+
+// journalColumns are set to the result of journalValues.
+const journalColumns = "answer = ?, key_until = ?, searchable = ?"
+
+// journalValues hides from older releases the promises on which they would wrongly repeat the call.
+func (m *caller) journalValues(r row) []any {
+	j := r.journal
+	j.Key, j.Requests = r.key, r.requests
+	data, _ := json.Marshal(j) //nolint:errchkjson // only strings, numbers and booleans
+
+	var keyUntil time.Time
+	if j.Keyed && m.keyed(j) && !j.Fenced {
+		keyUntil = r.firstAt.Add(j.Remembers)
+	}
+	return []any{data, keyUntil, m.findable(r) && r.keyKnown() && m.config.FindAfter == 0}
+}
+
+var errSuperseded = errors.New("another process or an operator has taken over the call")
+
+// save commits the journal of a row.
+func (m *caller) save(ctx context.Context, r row) error {
+	return m.ledger.write(ctx, func(q *database.Tx) error {
+		const lock = "SELECT id FROM sekali_calls WHERE " + unchanged + " FOR UPDATE"
+		if !q.One([]any{new(int64)}, lock, r.id, r.key, r.requests) && q.Err == nil {
+			return errSuperseded
+		}
+		q.Exec("UPDATE sekali_calls SET "+journalColumns+" WHERE id = ?", append(m.journalValues(r), r.id)...)
+		return nil
+	})
+}

@@ -1,0 +1,81 @@
+package calls
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+)
+
+// unseen has the running attempts, with Remembers, that have made no request through a Transport yet. A request
+// without a context may belong to any of them. The values are channels that close when the attempt leaves.
+var unseen sync.Map
+
+func (a *attempt) watch() {
+	if config := a.caller.config; config.Remembers > 0 && !config.StableKey {
+		unseen.Store(a, make(chan struct{}))
+	}
+}
+
+func (a *attempt) unwatch() {
+	v, _ := unseen.LoadAndDelete(a)
+	if left, ok := v.(chan struct{}); ok {
+		close(left)
+	}
+}
+
+// stray handles a request that can have an effect and has no handler's context. While a call of an older release is
+// repeated, it waits until that handler has shown that the request is not its own.
+func stray(req *http.Request) error {
+	suspects := make(map[*attempt]chan struct{})
+	for k, v := range unseen.Range {
+		a, _ := k.(*attempt)
+		if _, key := keyHeader(req.Header, a.caller.config.Header); strings.Contains(key, a.current().key) {
+			return nil
+		}
+		suspects[a], _ = v.(chan struct{})
+	}
+
+	var refusal error
+	for a, left := range suspects {
+		a.strayed.Store(true)
+		if a.current().journal.Unrecorded && !a.disowns(req, left) {
+			refusal = errUnknownKey
+		}
+	}
+	return refusal
+}
+
+// disowns waits until the handler goes on without the request. If it does not, its call is not repeated.
+func (a *attempt) disowns(req *http.Request, left <-chan struct{}) bool {
+	select {
+	case <-left:
+		return true
+	case <-a.ctx.Done():
+		if errors.Is(a.ctx.Err(), context.Canceled) {
+			return true
+		}
+	case <-req.Context().Done():
+	}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.refusal = errUnknownKey
+	return false
+}
+
+func (a *attempt) current() row {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.row
+}
+
+// isStrayToken recognises the token request of a library that has a context of its own. It reads no stream.
+func isStrayToken(req *http.Request) bool {
+	if req.GetBody == nil {
+		return false
+	}
+	body, err := peek(req)
+	return err == nil && isTokenRequest(req, body)
+}
