@@ -95,9 +95,9 @@ func book(msg *message.Message) ([]*message.Message, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case res.StatusCode == http.StatusTooManyRequests: // this courier promises that it did nothing
-		return nil, calls.NotMade(errors.New(res.Status))
-	case res.StatusCode >= http.StatusInternalServerError, res.StatusCode == http.StatusConflict:
+	case res.StatusCode == http.StatusTooManyRequests, res.StatusCode == http.StatusUnauthorized, res.StatusCode == http.StatusForbidden:
+		return nil, calls.NotMade(errors.New(res.Status)) // this courier promises that it did nothing
+	case res.StatusCode >= http.StatusInternalServerError, res.StatusCode == http.StatusConflict, res.StatusCode == http.StatusRequestTimeout:
 		return nil, errors.New(res.Status) // not known
 	}
 	answered := message.NewMessage(watermill.NewUUID(), answer) // a refusal is an answer, too
