@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptrace"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -66,10 +67,11 @@ func Harmless(ctx context.Context) context.Context {
 
 // attempt is one run of a handler.
 type attempt struct {
-	caller    *caller
-	ctx       context.Context //nolint:containedctx // of the handler
-	connected atomic.Bool     // a request has had a connection
-	strayed   atomic.Bool     // a request without context and key may have been its own
+	caller     *caller
+	ctx        context.Context //nolint:containedctx // of the handler
+	connected  atomic.Bool     // a request has had a connection
+	strayed    atomic.Bool     // a request without context and key may have been its own
+	unanswered atomic.Int32    // requests without a response, also of clients without Transport
 
 	mu         sync.Mutex
 	row        row
@@ -85,6 +87,14 @@ func (m *caller) callContext(ctx context.Context, c inbox.Claim, began time.Time
 	c.Key = inbox.StoredKey(c.Key)
 	ctx = context.WithValue(context.WithoutCancel(ctx), ctxkey.Claim{}, c)
 	return context.WithDeadline(ctx, began.Add(m.config.Timeout))
+}
+
+// handlerContext adds the call to a context, and counts the requests that net/http makes with it.
+func (a *attempt) handlerContext(ctx context.Context) context.Context {
+	return httptrace.WithClientTrace(scope{attempt: a, key: a.current().key}.in(ctx), &httptrace.ClientTrace{
+		GotConn:              func(httptrace.GotConnInfo) { a.unanswered.Add(1) },
+		GotFirstResponseByte: func() { a.unanswered.Add(-1) },
+	})
 }
 
 func (a *attempt) readKey(key string) {
@@ -164,6 +174,10 @@ func (a *attempt) end(c inbox.Claim, err error) result {
 
 // mayHaveActed reports whether a request contradicts NotMade. The handler has judged only the last answer.
 func (a *attempt) mayHaveActed() bool {
+	if len(a.sends) == 0 {
+		return a.read && !a.readFailed && a.unanswered.Load() > 0
+	}
+
 	for _, s := range a.sends {
 		last := a.sends[len(a.sends)-1]
 		judged := s.digest == last.digest && s.status == last.status

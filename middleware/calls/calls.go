@@ -158,6 +158,7 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 		}
 		return m.write(ctx, b, c, r, m.publish(answer))
 	case wait:
+		turn.row.journal.Searchable = false // another copy may still add to the journal
 		return inbox.Later, turn.failure(driver.Transient, fmt.Errorf("%w until %s", errWaits, r.until.Format(time.RFC3339)))
 	case throttled:
 		return inbox.Later, turn.failure(driver.Transient, errThrottled)

@@ -95,7 +95,7 @@ func (r *run) attempt(ctx context.Context, published *answer) (res result) {
 			r.recordFailure(ctx, res.notMade || errors.Is(res.err, errUnknownKey) && !a.connected.Load() && !r.row.first)
 		}
 	}()
-	return result{err: r.handler(ctxkey.WithLater(scope{attempt: a, key: r.row.key}.in(limited), published.add))}
+	return result{err: r.handler(ctxkey.WithLater(a.handlerContext(limited), published.add))}
 }
 
 func (r *run) recordFailure(ctx context.Context, notMade bool) {

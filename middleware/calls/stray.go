@@ -25,13 +25,14 @@ func (a *attempt) unwatch() {
 	}
 }
 
-// stray handles a request that can have an effect and has no handler's context. While a call of an older release is
-// repeated, it waits until that handler has shown that the request is not its own.
+// stray handles a request that can have an effect and has no handler's context. While a call without a recorded request
+// is repeated, it waits until that handler has shown that the request is not its own.
 func stray(req *http.Request) error {
 	suspects := make(map[*attempt]chan struct{})
 	for k, v := range unseen.Range {
 		a, _ := k.(*attempt)
 		if _, key := keyHeader(req.Header, a.caller.config.Header); strings.Contains(key, a.current().key) {
+			a.unanswered.Add(1) // its resends are not counted
 			return nil
 		}
 		suspects[a], _ = v.(chan struct{})
@@ -40,7 +41,7 @@ func stray(req *http.Request) error {
 	var refusal error
 	for a, left := range suspects {
 		a.strayed.Store(true)
-		if a.current().journal.Unrecorded && !a.disowns(req, left) {
+		if r := a.current(); !r.first && len(r.journal.Sent) == 0 && !a.disowns(req, left) {
 			refusal = errUnknownKey
 		}
 	}

@@ -40,6 +40,10 @@ func boundClient(ctx context.Context, b *bank) error {
 	return b.post(b.Context(), b.transport.For(ctx), "/charges", "a", "")
 }
 
+func noTransport(ctx context.Context, b *bank) error {
+	return b.post(ctx, b.transport.Base, "/charges", "a", calls.Key(ctx))
+}
+
 // token also leaves a kept connection.
 func token(ctx context.Context, b *bank) error {
 	return b.post(ctx, b.transport, "/oauth2/token", "grant_type=client_credentials", "")
@@ -81,26 +85,28 @@ func TestWireHasOneChargeForEachRequest(t *testing.T) {
 		want    error
 		charges int
 	}{
-		"random key":            {remembering, randomKey, lose, nil, 1},
-		"stable key":            {remembering, stableKey, lose, nil, 1},
-		"no context":            {remembering, noContext, lose, calls.ErrUncertain, 1},
-		"no context, key read":  {remembering, referenceOnly, lose, calls.ErrUncertain, 1},
-		"no context, key sent":  {remembering, keyByHand, lose, nil, 1},
-		"bound transport":       {remembering, boundClient, lose, nil, 1},
-		"other header":          {calls.Config{Remembers: time.Hour, Header: "X-Once"}, plainClient, lose, nil, 1},
-		"resent, then 429":      {remembering, both(token, plainClient), []int{dropped, 429}, nil, 1},
-		"500, then 429":         {remembering, retrying(plainClient), []int{500, 429}, nil, 1},
-		"retry with a new key":  {remembering, retrying(randomKey), lose, nil, 1},
-		"retry with a new body": {remembering, retrying(timestamped), lose, nil, 1},
-		"second request":        {remembering, both(plainClient, otherBody), nil, calls.ErrSecondRequest, 1},
-		"step after 429":        {remembering, both(plainClient, namedStep), []int{200, 429}, nil, 2},
-		"two random keys":       {remembering, both(randomKey, otherRandomKey), []int{200, 500}, nil, 2},
-		"login":                 {remembering, both(login, plainClient), nil, nil, 1},
-		"no keys, retry":        {none, retrying(plainClient), lose, calls.ErrUncertain, 1},
-		"no keys, retry of 429": {none, retrying(plainClient), []int{429}, nil, 1},
-		"no keys, resend":       {none, both(token, randomKey), lose, calls.ErrUncertain, 1},
-		"no keys, empty resend": {none, both(token, emptyBody), lose, calls.ErrUncertain, 1},
-		"nothing to search for": {calls.Config{Find: findsNothing}, plainClient, lose, calls.ErrUncertain, 1},
+		"random key":               {remembering, randomKey, lose, nil, 1},
+		"stable key":               {remembering, stableKey, lose, nil, 1},
+		"no context":               {remembering, noContext, lose, calls.ErrUncertain, 1},
+		"no context, key read":     {remembering, referenceOnly, lose, calls.ErrUncertain, 1},
+		"no context, key sent":     {remembering, keyByHand, lose, nil, 1},
+		"bound transport":          {remembering, boundClient, lose, nil, 1},
+		"other header":             {calls.Config{Remembers: time.Hour, Header: "X-Once"}, plainClient, lose, nil, 1},
+		"resent, then 429":         {remembering, both(token, plainClient), []int{dropped, 429}, nil, 1},
+		"resent without Transport": {remembering, both(token, noTransport), []int{dropped, 429}, nil, 1},
+		"resent without context":   {remembering, both(token, keyByHand), []int{dropped, 429}, nil, 1},
+		"500, then 429":            {remembering, retrying(plainClient), []int{500, 429}, nil, 1},
+		"retry with a new key":     {remembering, retrying(randomKey), lose, nil, 1},
+		"retry with a new body":    {remembering, retrying(timestamped), lose, nil, 1},
+		"second request":           {remembering, both(plainClient, otherBody), nil, calls.ErrSecondRequest, 1},
+		"step after 429":           {remembering, both(plainClient, namedStep), []int{200, 429}, nil, 2},
+		"two random keys":          {remembering, both(randomKey, otherRandomKey), []int{200, 500}, nil, 2},
+		"login":                    {remembering, both(login, plainClient), nil, nil, 1},
+		"no keys, retry":           {none, retrying(plainClient), lose, calls.ErrUncertain, 1},
+		"no keys, retry of 429":    {none, retrying(plainClient), []int{429}, nil, 1},
+		"no keys, resend":          {none, both(token, randomKey), lose, calls.ErrUncertain, 1},
+		"no keys, empty resend":    {none, both(token, emptyBody), lose, calls.ErrUncertain, 1},
+		"nothing to search for":    {calls.Config{Find: findsNothing}, plainClient, lose, calls.ErrUncertain, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBank(t, r, test.config, test.script...)
@@ -157,6 +163,18 @@ func TestWireKeyIsStoredOnUnmigratedTables(t *testing.T) {
 		must(r, err)
 		b.ends(client(randomKey).at(b), nil, 1)
 	})
+}
+
+func TestWireWithoutContextAfterACrash(t *testing.T) {
+	b := newBank(t, nil, remembering, dropped)
+	_, _ = b.attempt(func(ctx context.Context) error {
+		defer b.exec("CREATE TABLE crashed AS SELECT * FROM sekali_calls")
+		return referenceOnly(ctx, b)
+	})
+	b.exec("UPDATE sekali_calls SET (answer, key_until) = (SELECT answer, key_until FROM crashed)")
+
+	b.service = b.process(remembering)
+	b.ends(client(referenceOnly).at(b), calls.ErrUncertain, 1)
 }
 
 func TestWireRetryAfter(t *testing.T) {
