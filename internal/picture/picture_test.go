@@ -22,7 +22,7 @@ var imports = map[string][]string{
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
 	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},

@@ -58,6 +58,9 @@ func Of(tx any) *Scope {
 		if s := load(&handlers, v.Interface()); s != nil {
 			return s
 		}
+		if s := ofInner(v); s != nil {
+			return s
+		}
 		switch v.Interface().(type) {
 		case sqlTx, pgxTx:
 			innermost = v

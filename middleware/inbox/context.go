@@ -27,10 +27,13 @@ func (r *run) Value(key any) any {
 	case txscope.Key:
 		return r.scope
 	case ctxkey.Claim:
+		if r.claim.Consumer == "" { // InTx
+			return nil
+		}
 		return r.claim
 	case runKey, ctxkey.Running:
 		return r
-	case unclaimedKey:
+	case unclaimedKey, ctxkey.OnPool:
 		return nil // it was said of this run, not of those inside of it
 	}
 	if v := r.Context.Value(key); v != nil {

@@ -13,8 +13,9 @@ type pool interface {
 
 // ownTransaction runs fn in a new transaction, for a caller who passed a pool to In. Without one, a pooler could give
 // our arguments to another client's statement, and MySQL without autocommit would lose the write.
-func (t *Tx) ownTransaction(fn func(inside *Tx) error) error {
-	tx, err := t.pool.BeginTx(t.ctx, nil)
+// On Inbox.DB, the values of ctx make it a part of the handler's transaction.
+func (t *Tx) ownTransaction(ctx context.Context, fn func(inside *Tx) error) error {
+	tx, err := t.pool.BeginTx(context.WithoutCancel(ctx), nil)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@ func (t *Tx) Cancel(name string) (removed int64, err error) {
 	}
 
 	if t.pool != nil {
-		err = t.ownTransaction(func(inside *Tx) (err error) {
+		err = t.ownTransaction(t.ctx, func(inside *Tx) (err error) {
 			removed, err = inside.Cancel(name)
 			return err
 		})

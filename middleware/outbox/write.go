@@ -9,6 +9,7 @@ import (
 	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -39,7 +40,7 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 		return nil
 	}
 	if t.pool != nil {
-		return t.ownTransaction(func(inside *Tx) error { return inside.write(later, topic, msgs) })
+		return t.ownTransaction(msgs[0].Context(), func(inside *Tx) error { return inside.write(later, topic, msgs) })
 	}
 
 	p := publication{Tx: t, scope: t.currentScope(), topic: topic}
@@ -58,6 +59,12 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 		}
 		p.remember(rows[:n])
 		rows = rows[n:]
+	}
+
+	if t.given != nil && p.scope.Handler != nil { // the caller of In does not see the commit
+		if run, ok := ctxkey.RunOf(p.scope.Handler); ok {
+			run.AfterCommit(t.outbox.Wake)
+		}
 	}
 	return t.checkDatabase(p.scope)
 }

@@ -130,7 +130,9 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	if cl.local {
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")
 	}
-	return sqlstore.New(db, cl.dialect(), t, sql.LevelDefault), nil
+	d := cl.dialect()
+	d.Isolation = c.Isolation
+	return sqlstore.New(db, d, t, sql.LevelDefault), nil
 }
 
 //go:embed schema/*.sql

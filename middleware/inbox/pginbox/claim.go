@@ -32,6 +32,7 @@ func (c claimer) dialect() *sqlstore.Dialect {
 		Dooms:     func(error) bool { return true },
 		StalePlan: postgres.StalePlan,
 		OneResult: true,
+		Postgres:  true,
 
 		Lookup:   c.commit.Lookup,
 		Register: postgres.Register,

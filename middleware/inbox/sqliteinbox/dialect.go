@@ -36,6 +36,7 @@ func dialect(q *queue, inMemory bool) *sqlstore.Dialect {
 		ClaimAll:     claimAll,
 		Prove:        prove,
 		ProvesAlways: true,
+		Isolation:    sql.LevelSerializable,
 		Dooms:        dooms,
 		Enter:        q.enter,
 		Pin:          func(_ context.Context, c *sql.Conn) (func(bool) bool, error) { return pin(c, inMemory) },

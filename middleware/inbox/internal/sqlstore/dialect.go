@@ -37,6 +37,10 @@ type Dialect struct {
 	StalePlan func(err error) bool
 	// OneResult: a statement must not be sent while a result is open.
 	OneResult bool
+	// Isolation of a transaction that is begun with sql.LevelDefault. Defaults to READ COMMITTED.
+	Isolation sql.IsolationLevel
+	// Postgres: the database has SET LOCAL and read-only savepoints, and every error fails the transaction.
+	Postgres bool
 
 	// Enter waits until a transaction may begin. Defaults to nil: any number at once.
 	Enter func(ctx context.Context, wait time.Duration) (leave func(), err error)

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	driversql "database/sql/driver"
@@ -26,7 +27,8 @@ type session struct {
 	broken   bool // the connection must not be used again
 	proved   bool // the proof of some databases works only once
 
-	handle handle
+	isolation sql.IsolationLevel
+	handle    handle
 }
 
 // Handle implements driver.Session.
@@ -38,6 +40,9 @@ func (s *session) Check(ctx context.Context) error {
 	if s.handle.failed != nil {
 		return s.handle.failed
 	}
+	if fault := s.handle.joined.fault(); fault != nil && !errors.Is(fault, errLeftOpen) {
+		return fault
+	}
 	return s.prove(ctx)
 }
 
@@ -48,6 +53,9 @@ func (s *session) Commit(ctx context.Context) error {
 	failed := s.handle.failed
 	if failed != nil {
 		failed = fmt.Errorf("the handler ignored an error of its transaction (return it, or undo it with ROLLBACK TO SAVEPOINT): %w", failed)
+	}
+	if fault := s.handle.joined.fault(); fault != nil {
+		failed = errors.Join(fault, s.handle.failed)
 	}
 	if s.handle.mayHaveEnded || s.store.d.ProvesAlways && s.handle.used && failed == nil {
 		if err := s.prove(ctx); err != nil {
@@ -151,6 +159,7 @@ var _ driver.SQLHandle = (*handle)(nil)
 // handle is the driver.SQLHandle of a handler.
 type handle struct {
 	session *session
+	joined  joined
 
 	calls  sync.RWMutex // calls read; close writes, so it waits for them
 	closed bool
@@ -273,17 +282,20 @@ func (h *handle) limitResult(ctx context.Context) context.Context {
 
 // ExecContext implements driver.DBTX.
 func (h *handle) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	defer h.joined.lockFor(query).Unlock()
 	return h.exec(ctx, nil, query, args)
 }
 
 // QueryContext implements driver.DBTX.
 func (h *handle) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
+	defer h.joined.lockFor(query).Unlock()
 	return h.query(ctx, nil, query, args)
 }
 
 // QueryRowContext implements driver.DBTX. Scan returns the error of a refused statement,
 // as for all errors of a *sql.Row.
 func (h *handle) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	defer h.joined.lockFor(query).Unlock()
 	return h.queryRow(ctx, nil, query, args)
 }
 
@@ -399,16 +411,19 @@ func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) 
 
 // ExecContext implements driver.Stmt.
 func (s *statement) ExecContext(ctx context.Context, args ...any) (sql.Result, error) {
+	defer s.handle.joined.lockFor(s.query).Unlock()
 	return s.handle.exec(ctx, s.stmt, s.query, args)
 }
 
 // QueryContext implements driver.Stmt.
 func (s *statement) QueryContext(ctx context.Context, args ...any) (*sql.Rows, error) {
+	defer s.handle.joined.lockFor(s.query).Unlock()
 	return s.handle.query(ctx, s.stmt, s.query, args)
 }
 
 // QueryRowContext implements driver.Stmt.
 func (s *statement) QueryRowContext(ctx context.Context, args ...any) *sql.Row {
+	defer s.handle.joined.lockFor(s.query).Unlock()
 	return s.handle.queryRow(ctx, s.stmt, s.query, args)
 }
 
@@ -455,6 +470,7 @@ func (failedContext) Done() <-chan struct{} { return ended }
 func (f failedContext) Err() error { return f.err }
 
 func (s *session) begin(isolation sql.IsolationLevel) (err error) {
+	s.isolation = cmp.Or(isolation, s.store.d.Isolation, sql.LevelReadCommitted)
 	if s.store.d.Pin != nil {
 		if s.restore, err = s.store.d.Pin(s.ctx, s.conn); err != nil {
 			return fmt.Errorf("prepare the connection: %w", err)

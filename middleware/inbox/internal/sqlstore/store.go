@@ -101,7 +101,7 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 		return nil, fmt.Errorf("connect: %w", err)
 	}
 	session := &session{store: s, ctx: ctx, conn: conn, leave: leave}
-	session.handle.session = session
+	session.handle.session, session.handle.joined.handle = session, &session.handle
 	if err = session.begin(isolation); err == nil {
 		err = claim(session)
 	}

@@ -1,0 +1,87 @@
+package inbox
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// DBConfig configures [Inbox.DB]. Package driver documents its fields.
+type DBConfig = driver.DBConfig
+
+// ErrNoTransaction is the error of a statement that would have run outside of the handler's transaction.
+var ErrNoTransaction = driver.ErrNoTransaction
+
+// DB returns a *sql.DB for your repositories. A statement with the context of a handler or of InTx joins that
+// transaction, and BeginTx is a savepoint in it: others see nothing before the claim is committed. All other
+// statements go to the pool of the inbox, unless c.Strict refuses them.
+//
+// The run fails if it leaves a transaction open, or if a Rollback would undo writes that are not its own.
+//
+// The result has no connections of its own, and its Close leaves the pool of the inbox open. Set limits on that pool,
+// and pass that pool to Sekali's Open and Migrate functions.
+func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
+	store, ok := b.store.(driver.Joiner)
+	switch {
+	case !ok:
+		return nil, driver.ConfigErrorf("Inbox.DB", "this store does not use database/sql: open the inbox with "+
+			"pginbox, mysqlinbox or sqliteinbox (pginbox takes a pgx pool through stdlib.OpenDBFromPool)")
+	case c.MaxBuffer < 0:
+		return nil, driver.ConfigErrorf("Inbox.DB", "MaxBuffer is %d: must not be negative", c.MaxBuffer)
+	}
+
+	c.MaxBuffer = cmp.Or(c.MaxBuffer, 16<<20)
+	return store.DB(c, b.config.LockWait, b.config.Logger), nil
+}
+
+// OnPool returns a context whose statements on [Inbox.DB] join no transaction, and are allowed with Strict. Use it for
+// HTTP requests and migrations. Inside of a handler, such a write is repeated whenever the handler runs again.
+func OnPool(ctx context.Context) context.Context {
+	return context.WithValue(ctx, ctxkey.OnPool{}, true)
+}
+
+// InTx runs fn in a transaction without a claim, for an HTTP handler or a job. DB, Tx and the outbox work with the
+// context of fn as they do in a message handler. An error of fn rolls the transaction back, and is returned as it is.
+//
+// InTx neither deduplicates nor retries. As with Do, only Config.Deadline ends the context of fn once it runs.
+func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
+	for outer := runOf(ctx); outer != nil; outer = runOf(outer.caller) {
+		if outer.inbox == b {
+			return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox: "+
+				"call the function directly, or use BeginTx of Inbox.DB for a savepoint")
+		}
+	}
+
+	var returned error
+	r := &run{caller: ctx, inbox: b, mode: Enforce, began: time.Now()}
+	_, err := r.transaction(func(ctx context.Context) error {
+		returned = fn(ctx)
+		return returned
+	})
+	if returned != nil && !succeeded(returned) && !errors.Is(err, ErrSplit) {
+		return returned
+	}
+	return err
+}
+
+func runOf(ctx context.Context) *run {
+	r, _ := ctx.Value(runKey{}).(*run)
+	return r
+}
+
+var _ ctxkey.Nested = (*run)(nil)
+
+// Handles implements ctxkey.Nested.
+func (r *run) Handles(yield func(handle any) bool) {
+	for each := r; each != nil; each = runOf(each.caller) {
+		if !yield(each.handle) {
+			each.used.Store(true)
+			return
+		}
+	}
+}

@@ -1,0 +1,32 @@
+package driver
+
+import (
+	"database/sql"
+	"errors"
+	"log/slog"
+	"time"
+)
+
+// DBConfig configures the pool that Inbox.DB returns.
+type DBConfig struct {
+	// Strict refuses a statement unless its context comes from a handler, Inbox.InTx or inbox.OnPool. This catches
+	// calls such as db.Exec, which have no context. Defaults to false: they are committed apart from the claim.
+	Strict bool
+	// StatementSavepoints lets code go on after a failed write outside of BeginTx, such as a duplicate key. Only
+	// PostgreSQL needs it, and it costs two round trips per write there. Defaults to false: the run fails.
+	StatementSavepoints bool
+	// MaxBuffer is how many bytes of a result are read ahead, so that other statements can run inside of a rows
+	// loop. The rest of a larger result is streamed, and other statements are refused meanwhile. Defaults to 16 MiB.
+	MaxBuffer int
+}
+
+// Joiner is a Store that supports Inbox.DB.
+type Joiner interface {
+	// DB must return a new pool whose statements use the Session of this store's database in their context. wait
+	// limits how long a BeginTx waits for that of another goroutine.
+	DB(c DBConfig, wait time.Duration, log *slog.Logger) *sql.DB
+}
+
+// ErrNoTransaction is inbox.ErrNoTransaction.
+var ErrNoTransaction = errors.New("the context has no transaction of this inbox: pass the handler's context " +
+	"(ExecContext, BeginTx, WithContext); outside of handlers, use InTx or inbox.OnPool(ctx)")

@@ -1,0 +1,125 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	driversql "database/sql/driver"
+	"errors"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// request is one execution of a statement, and its answer.
+type request struct {
+	query    string
+	prepared *sql.Stmt // or nil
+	args     []any
+	rows     *joinRows // nil for Exec
+	result   sql.Result
+}
+
+// sendTo runs a request that joins no transaction.
+func (r *request) sendTo(ctx context.Context, db driver.DBTX) (err error) {
+	switch {
+	case r.rows != nil && r.prepared != nil:
+		err = r.rows.open(r.prepared.QueryContext(ctx, r.args...))
+	case r.rows != nil:
+		err = r.rows.open(db.QueryContext(ctx, r.query, r.args...))
+	case r.prepared != nil:
+		r.result, err = r.prepared.ExecContext(ctx, r.args...)
+	default:
+		r.result, err = db.ExecContext(ctx, r.query, r.args...)
+	}
+	return err
+}
+
+// joinStmt is a statement of a joinConn. Inside of BeginTx it is prepared on the server, as COPY of lib/pq needs.
+// Elsewhere it is sent as text, because each execution may belong to another connection.
+type joinStmt struct {
+	conn  *joinConn
+	query string
+
+	prepared *sql.Stmt // valid in one of these transactions
+	plain    *plainTx
+	inner    *innerTx
+}
+
+// Prepare implements driversql.Conn.
+func (c *joinConn) Prepare(query string) (driversql.Stmt, error) {
+	return c.PrepareContext(context.Background(), query)
+}
+
+// PrepareContext implements driversql.ConnPrepareContext.
+func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversql.Stmt, err error) {
+	s := &joinStmt{conn: c, query: query, plain: c.plain, inner: c.inner}
+	switch {
+	case c.plain != nil:
+		s.prepared, err = c.plain.tx.PrepareContext(ctx, query)
+	case c.inner != nil:
+		j := c.inner.joined
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		s.prepared, err = j.handle.PrepareContext(ctx, query)
+	}
+	return s, err
+}
+
+// Close implements driversql.Stmt.
+func (s *joinStmt) Close() error {
+	if s.prepared == nil {
+		return nil
+	}
+	if s.inner == nil {
+		return s.prepared.Close()
+	}
+
+	j := s.inner.joined
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.handle.calls.RLock()
+	defer j.handle.calls.RUnlock()
+	if j.handle.closed || j.streaming() { // the end of the transaction closes it
+		return nil
+	}
+	return j.handle.sent(Verdict{}, s.prepared.Close())
+}
+
+// NumInput implements driversql.Stmt.
+func (*joinStmt) NumInput() int { return -1 }
+
+// Exec implements driversql.Stmt. Package sql calls ExecContext instead.
+func (*joinStmt) Exec([]driversql.Value) (driversql.Result, error) { return nil, errors.ErrUnsupported }
+
+// Query implements driversql.Stmt. Package sql calls QueryContext instead.
+func (*joinStmt) Query([]driversql.Value) (driversql.Rows, error) { return nil, errors.ErrUnsupported }
+
+// ExecContext implements driversql.StmtExecContext.
+func (s *joinStmt) ExecContext(ctx context.Context, args []driversql.NamedValue) (driversql.Result, error) {
+	r := s.request(args)
+	err := s.conn.send(ctx, r)
+	return r.result, err
+}
+
+// QueryContext implements driversql.StmtQueryContext.
+func (s *joinStmt) QueryContext(ctx context.Context, args []driversql.NamedValue) (driversql.Rows, error) {
+	r := s.request(args)
+	r.rows = new(joinRows)
+	if err := s.conn.send(ctx, r); err != nil {
+		_ = r.rows.Close()
+		return nil, err
+	}
+	return r.rows, nil
+}
+
+func (s *joinStmt) request(args []driversql.NamedValue) *request {
+	r := &request{query: s.query, args: make([]any, len(args))}
+	if s.plain == s.conn.plain && s.inner == s.conn.inner {
+		r.prepared = s.prepared
+	}
+	for i, arg := range args {
+		if r.args[i] = arg.Value; arg.Name != "" {
+			r.args[i] = sql.Named(arg.Name, arg.Value)
+		}
+	}
+	return r
+}
