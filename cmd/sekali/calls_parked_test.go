@@ -10,11 +10,11 @@ func TestResolveSendsALetterThatCameBackTooOften(t *testing.T) {
 		d.uncertain("a")
 		for range 3 {
 			d.call("dlq", "collect", "courier.book.dlq", "--until-empty").wants(exitDone)
-			d.call("dlq", "redrive", "--key", "a", "--yes")
+			d.call("dlq", "redrive", "--key", "a", "--why", "try again")
 			d.until("the letter is back", func() bool { return d.depth("courier.book.dlq") == 1 })
 		}
 		d.call("dlq", "collect", "courier.book.dlq", "--until-empty").wants(exitDone)
-		d.call("dlq", "redrive", "--key", "a", "--yes").wants(exitLeft, "parked")
+		d.call("dlq", "redrive", "--key", "a", "--why", "try again").wants(exitLeft, "parked")
 
 		d.call("calls", "resolve", "1", "--not-made", "--why", "the courier found nothing").wants(exitDone)
 		d.until("the call is made again", func() bool { return d.depth("courier.answered") == 1 })
