@@ -37,6 +37,7 @@ type delivery struct {
 
 	copy  *message.Message // what the handler got, if it succeeded
 	acked bool
+	ran   bool
 }
 
 // handler is one handler of a router.
@@ -45,6 +46,8 @@ type handler struct {
 	inbox   *inbox.Inbox
 	prepare func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error
 	ready   atomic.Bool
+
+	neighbors neighbors
 }
 
 // Register implements settle.Message.
@@ -176,8 +179,8 @@ func (c Config) queue(ctx context.Context, fallback string) string {
 func (d *delivery) handle(ctx context.Context) error {
 	msg := d.forHandler(ctx)
 	ctx = msg.Context() // the handler may change that of msg
-	produced, err := d.handler.fn(msg)
-	d.copy = nil
+	produced, err := d.handler.neighbors.call(d.handler.fn, msg, d.ran)
+	d.copy, d.ran = nil, true
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -138,7 +139,9 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		}
 		return i.config.register(ctx, i.settler, b, consumer, queue, handler)
 	}}
+	h.neighbors.log = slog.Default()
 	return func(msg *message.Message) ([]*message.Message, error) {
+		h.neighbors.arrive(msg)
 		consumer, err := i.config.consumer(msg.Context())
 		if err != nil {
 			return nil, err

@@ -39,8 +39,11 @@ type Delayer interface {
 // Trust makes a Confirmed of any publisher. By that you promise that its Publish returns
 // nil only if the message is stored. With any other publisher, dead letters can be lost.
 func Trust(p message.Publisher) Confirmed {
-	if fmt.Sprintf("%T", p) == "*gochannel.GoChannel" {
+	switch fmt.Sprintf("%T", p) {
+	case "*gochannel.GoChannel":
 		warnGoChannel()
+	case "*middleware.deduplicatingPublisherDecorator":
+		slog.Default().Warn("Watermill's Deduplicator drops a message whose first publish failed: pass the publisher without it")
 	}
 	return trusted{p}
 }

@@ -121,9 +121,10 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
-	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox}
+	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, neighbors: neighbors{log: s.config.Logger}}
 	return func(msg *message.Message) ([]*message.Message, error) {
 		growStack()
+		h.neighbors.arrive(msg)
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()
 		consumer, _ := s.config.consumer(ctx) // delivery.Register returns the error

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -56,6 +55,7 @@ func (r *Router) subscriber(t rabbit.Topics, concurrency, prefetch int, orderBy 
 type others struct {
 	router      *Router
 	subscribers []*rabbit.Subscriber
+	arrivals    sync.Map // an arrival for each *message.Message at work
 
 	mu     sync.Mutex
 	stacks map[string]*middleware.Stack // by queue
@@ -108,6 +108,10 @@ func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.M
 	if err := s.others.prepare(ctx, s.topics.Queue(topic)); err != nil {
 		return nil, err
 	}
+
+	s.others.mu.Lock()
+	ctx = context.WithValue(ctx, stackKey{}, s.others.stacks[s.topics.Queue(topic)])
+	s.others.mu.Unlock()
 	return s.Subscriber.Subscribe(ctx, topic)
 }
 
@@ -133,23 +137,6 @@ func (o *others) prepare(ctx context.Context, queue string) error {
 
 func errShared(queue string) error {
 	return fmt.Errorf("queue %q already has a handler, so each would get only a part of the messages: give each handler a queue of its own, for instance with Subscriber(rabbit.PubSub(handlerName))", queue)
-}
-
-// middleware puts the stack of a queue around its handler.
-func (o *others) middleware(h message.HandlerFunc) message.HandlerFunc {
-	var find sync.Once
-	return func(msg *message.Message) ([]*message.Message, error) {
-		find.Do(func() { // a handler has one queue
-			if d, ok := letter.FromContext(msg.Context()); ok {
-				o.mu.Lock()
-				defer o.mu.Unlock()
-				if s := o.stacks[d.Queue]; s != nil {
-					h = s.Middleware(h)
-				}
-			}
-		})
-		return h(msg)
-	}
 }
 
 func (o *others) close() error {

@@ -154,6 +154,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 	if err := errors.Join(pubErr, subErr, millErr); err != nil {
 		return nil, fmt.Errorf("new router: %w", errors.Join(err, r.conn.Close()))
 	}
+	r.router.AddMiddleware(r.others.outermost)
 	return r, nil
 }
 

@@ -18,6 +18,13 @@ type Run interface {
 	Holds(key string) bool
 	// Suspect notes a table of ours that may be the reason if the run fails.
 	Suspect(table Prober)
+	// DiscountUse says that one request for the transaction was ours, not the handler's.
+	DiscountUse()
+}
+
+// Controller is a handle outside database/sql that runs statements such as SAVEPOINT.
+type Controller interface {
+	Control(ctx context.Context, statement string) error
 }
 
 // Prober is one of our tables. Its values must be comparable.

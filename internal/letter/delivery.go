@@ -33,6 +33,8 @@ type Delivery struct {
 	// Until ends when nothing may wait with the message any longer, see UntilStopping. Nil
 	// means that it never ends. It has no values.
 	Until context.Context //nolint:containedctx // belongs to the delivery
+	// Passage is nil unless the delivery is one of our Watermill subscriber.
+	Passage *Passage
 }
 
 // Properties are the AMQP basic properties. An empty value is an absent one, as it is

@@ -18,15 +18,15 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqlstore": {"middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/sqlstore": {"internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
 	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
-	"middleware/inbox/pgxinbox":    {"middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
+	"middleware/inbox/pgxinbox":    {"internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
@@ -90,6 +90,7 @@ var imports = map[string][]string{
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
 	"internal/settle":       {"internal/txscope", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
+	"internal/slots":        {},
 	"internal/picture":      {},
 	"internal/pinned":       {},
 	"internal/pooler":       {},
@@ -113,14 +114,14 @@ var watermill = []string{
 // linked lists the modules that a program links when it imports a public package.
 var linked = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {},
+	"middleware/inbox":           {"internal/slots", },
 	"middleware/inbox/inboxtest": {},
 	"middleware/inbox/pginbox":   {},
 	"middleware/inbox/sqliteinbox": {
 		"github.com/dustin/go-humanize", "github.com/google/uuid", "github.com/remyoudompheng/bigfft", "golang.org/x/sys",
 		"modernc.org/libc", "modernc.org/mathutil", "modernc.org/memory", "modernc.org/sqlite",
 	},
-	"middleware/inbox/pgxinbox": {
+	"middleware/inbox/pgxinbox": {"internal/slots", 
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/jackc/puddle/v2",
 		"golang.org/x/sync", "golang.org/x/text",
 	},

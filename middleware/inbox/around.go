@@ -17,7 +17,7 @@ type Around func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Con
 // pauses the consumer meanwhile.
 func (b *Inbox) Around(do Around) *Inbox {
 	n := newInbox(b.store, b.config)
-	n.around = do
+	n.around, n.slots = do, b.slots
 	return n
 }
 

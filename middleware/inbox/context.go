@@ -21,7 +21,7 @@ type (
 func (r *run) Value(key any) any {
 	switch key.(type) {
 	case driver.HandleKey:
-		r.used.Store(true)
+		r.uses.Add(1)
 		r.scope.Bind(r.handle)
 		return r.handle
 	case txscope.Key:

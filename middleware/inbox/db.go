@@ -80,7 +80,7 @@ var _ ctxkey.Nested = (*run)(nil)
 func (r *run) Handles(yield func(handle any) bool) {
 	for each := r; each != nil; each = runOf(each.caller) {
 		if !yield(each.handle) {
-			each.used.Store(true)
+			each.uses.Add(1)
 			return
 		}
 	}

@@ -34,8 +34,11 @@ type run struct {
 	wouldBe Outcome  // of Enforce, in mode Observe
 	handle  any
 	scope   *txscope.Scope
-	open    bool        // the transaction is neither committed nor rolled back
-	used    atomic.Bool // the handler asked for the transaction
+	open    bool         // the transaction is neither committed nor rolled back
+	uses    atomic.Int64 // how often the handler asked for the transaction
+
+	savepoints atomic.Int64
+	aborted    atomic.Pointer[error] // see abort
 
 	mu        sync.Mutex
 	committed []func()        // to call after the commit
@@ -140,6 +143,12 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	r.scope = &txscope.Scope{Handler: r, Observing: r.mode == Observe, Checked: &r.inbox.outboxes}
 	defer r.scope.End()
 	unbind := context.AfterFunc(r.caller, cancel)
+	slot, err := r.takeSlot()
+	if err != nil {
+		unbind()
+		return r.notBegun(err)
+	}
+	defer slot.Release()
 	var session driver.Session
 	var record driver.Record
 	if p := alias.From(r.caller, r.claim.Key); p != nil {
@@ -179,7 +188,8 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	out, err = Processed, r.already()
 	if err == nil {
 		r.called = time.Now()
-		err = fn(r)
+		r.uses.Store(0) // those of Already
+		err = r.unlessAborted(fn(r))
 		r.took = time.Since(r.called)
 	} else if errors.Is(err, errAlready) {
 		out, err = Duplicate, nil
@@ -396,8 +406,8 @@ func (r *run) mark(ctx context.Context, record *driver.Record, t *turn) (marked 
 
 // warnUnused warns once about a consumer whose handler does not use the transaction.
 func (r *run) warnUnused(out Outcome) {
-	if out == Processed && !r.used.Load() && r.inbox.registry.unused(r.claim.Consumer) {
-		r.inbox.config.Logger.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere can be lost or doubled by a crash; use inbox.Tx(ctx) (pgxinbox.Tx with pgx)",
+	if out == Processed && r.uses.Load() <= 0 && r.inbox.registry.unused(r.claim.Consumer) {
+		r.inbox.config.Logger.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere can be lost or doubled by a crash; use inbox.Tx(ctx) (pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes",
 			"consumer", r.claim.Consumer, "key", r.claim.Key)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/slots"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -99,6 +100,7 @@ type Inbox struct {
 	store    driver.Store
 	config   Config
 	copies   copies
+	slots    *slots.Pool
 	registry registry
 	reporter reporter
 	around   Around // nil for most inboxes
@@ -119,14 +121,14 @@ func New(store driver.Store, c Config) (*Inbox, error) {
 }
 
 func newInbox(store driver.Store, c Config) *Inbox {
-	b := &Inbox{store: store, config: c}
+	b := &Inbox{store: store, config: c, slots: slotsOf(store)}
 	b.reporter.timer = time.AfterFunc(time.Hour, b.report)
 	b.reporter.timer.Stop() // until a consumer is registered
 	return b
 }
 
-// MaxConnections returns how many handlers can be inside claims at once, as far as
-// the pool of connections allows; 0 means no limit.
+// MaxConnections returns the limit of the pool of connections; 0 means no limit. Claims
+// leave one connection free, unless it is the only one.
 func (b *Inbox) MaxConnections() int { return b.store.MaxOpen() }
 
 // Service returns Config.Service.

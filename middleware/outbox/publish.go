@@ -70,6 +70,7 @@ func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 		return nil, driver.ConfigErrorf("publish", "%w", errNoTx)
 	}
 	if run, ok := ctxkey.RunOf(ctx); ok {
+		run.DiscountUse()
 		run.AfterCommit(o.Wake)
 	}
 	return tx, nil

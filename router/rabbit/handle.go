@@ -30,7 +30,8 @@ type HandleConfig struct {
 	Queue string
 	// Letters publishes dead letters and delayed retries. Its Connection may be another one
 	// than the loop's, but must have the same virtual host. If it has a Topology, Handle
-	// declares Queue, its dead letter queue and its retry queues if they are missing.
+	// declares Queue, its dead letter queue and its retry queues if they are missing. So if you
+	// declare Queue yourself, do that before Handle.
 	Letters *Publisher
 	// DeadLetterQueue names the queue for dead letters, which must exist. Defaults to that of
 	// the Topology of Letters, or to DeadLetterQueue.

@@ -31,6 +31,8 @@ type subscription struct {
 	running      atomic.Int64   // handlers
 	nacks        atomic.Int64   // since the last ack
 	waits        *backoff.Backoff
+	chain        letter.Chain
+	bypassed     atomic.Uint64 // see acceptsAck
 
 	stopping context.Context    //nolint:containedctx // ends when the subscription stops
 	stop     context.CancelFunc //
@@ -56,6 +58,7 @@ type item struct {
 	ctx     letter.Context // of msg
 	cancel  context.CancelFunc
 	lane    string
+	passage letter.Passage
 }
 
 func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *subscription {
@@ -131,6 +134,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	ses.take(d.DeliveryTag)
 	it := &item{session: ses, tag: d.DeliveryTag}
 	it.ctx.Delivery = delivered(ses.until, s.owner.conn.vhost, s.queue, d)
+	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {
@@ -193,19 +197,27 @@ func (s *subscription) handle(it *item) {
 	defer s.running.Add(-1)
 	select {
 	case <-it.msg.Acked():
+		if !s.acceptsAck(it) {
+			s.requeue(it)
+			return
+		}
 		s.owner.stats.acked.Add(1)
 		s.nacks.Store(0)
 		s.settle(it, true)
 	case <-it.msg.Nacked():
-		s.owner.stats.requeued.Add(1)
-		wait := requeueAfter(&it.ctx.Delivery, s.nacks.Add(1), s.owner.config.RequeueDelay, s.owner.config.RequeueMax)
-		go func() { // the worker is free for another message
-			_ = backoff.Sleep(until, wait)
-			s.settle(it, false)
-		}()
+		s.requeue(it)
 	case <-s.messages.Done():
 		it.session.needed.Done() // the broker returns it when the channel is closed
 	}
+}
+
+func (s *subscription) requeue(it *item) {
+	s.owner.stats.requeued.Add(1)
+	wait := requeueAfter(&it.ctx.Delivery, s.nacks.Add(1), s.owner.config.RequeueDelay, s.owner.config.RequeueMax)
+	go func() { // the worker is free for another message
+		_ = backoff.Sleep(it.session.until, wait)
+		s.settle(it, false)
+	}()
 }
 
 func (s *subscription) settle(it *item, ack bool) {

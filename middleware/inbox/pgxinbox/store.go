@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/sekali-mq/sekali/internal/slots"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -46,7 +47,10 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, commit postgres.Sy
 }
 
 // MaxOpen implements driver.Store.
-func (s *store) MaxOpen() int { return int(s.pool.Config().MaxConns) }
+func (s *store) MaxOpen() int { return int(s.pool.Stat().MaxConns()) }
+
+// Slots implements slots.Sharer.
+func (s *store) Slots() *slots.Pool { return slots.Of(s.pool) }
 
 // Begin implements driver.Store.
 //

@@ -307,3 +307,9 @@ func (h *handle) raw() (closed bool) {
 	h.session.mayHaveEnded, h.session.broken = true, true
 	return h.session.closed
 }
+
+// Control implements ctxkey.Controller.
+func (h *handle) Control(ctx context.Context, statement string) error {
+	_, err := h.Exec(ctx, statement)
+	return err
+}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/slots"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -112,3 +113,6 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	}
 	return session, nil
 }
+
+// Slots implements slots.Sharer.
+func (s *Store) Slots() *slots.Pool { return slots.Of(s.db) }

@@ -1,0 +1,76 @@
+package inbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Savepoint calls fn and returns its error. After an error, the writes and outbox messages of fn are rolled back, and
+// the handler can go on: it can reply with a refusal, which is committed with the claim.
+//
+// A deadlock, a lost connection, a configuration error and RetryAfter are no refusals. They fail the whole run,
+// whatever the handler returns.
+//
+// It needs a SQL store. No other goroutine may use the transaction meanwhile.
+func Savepoint(ctx context.Context, fn func(ctx context.Context) error) error {
+	r, ok := ctx.Value(runKey{}).(*run)
+	if !ok || ctx.Value(driver.HandleKey{}) == nil {
+		return driver.ConfigErrorf("inbox.Savepoint", "%w", errNoTx)
+	}
+	r.DiscountUse()
+
+	name := fmt.Sprintf("SAVEPOINT sekali_part_%d", r.savepoints.Add(1))
+	if err := r.control(name); err != nil {
+		return r.abort(err)
+	}
+
+	refusal := fn(ctx)
+	if refusal != nil {
+		if r.isTemporary(refusal) {
+			return r.abort(refusal)
+		}
+		if err := r.control("ROLLBACK TO " + name); err != nil {
+			return r.abort(err)
+		}
+	}
+
+	if err := r.control("RELEASE " + name); err != nil {
+		return r.abort(err)
+	}
+	return refusal
+}
+
+func (r *run) isTemporary(err error) bool {
+	_, later := RetryDelay(err)
+	class := r.inbox.Class(err)
+	return later || class != driver.Plain && class != driver.Permanent
+}
+
+func (r *run) control(statement string) error {
+	switch h := r.handle.(type) {
+	case DBTX:
+		_, err := h.ExecContext(r, statement)
+		return err
+	case ctxkey.Controller:
+		return h.Control(r, statement)
+	}
+	return driver.ConfigErrorf("inbox.Savepoint", "this store has no savepoints: refuse before the first write")
+}
+
+// abort makes the run fail even if the handler drops err.
+func (r *run) abort(err error) error {
+	r.aborted.CompareAndSwap(nil, &err)
+	return err
+}
+
+// unlessAborted returns the error of abort in place of a result that would acknowledge the message.
+func (r *run) unlessAborted(err error) error {
+	if cause := r.aborted.Load(); cause != nil && (err == nil || succeeded(err) || errors.Is(err, Skip)) {
+		return *cause
+	}
+	return err
+}
