@@ -15,6 +15,8 @@ type finding struct {
 	story   *story // nil for the first run
 	cut     *request
 	changes []change
+
+	unexplained bool // no statement is to blame for the changes
 }
 
 // String returns the cause first, and then how it was found.

@@ -81,6 +81,14 @@ func TestHiddenMistakes(t *testing.T) {
 		}), `two messages with the event_id "sold-1"`)
 	})
 
+	t.Run("a row that is picked by chance is no mistake", func(t *testing.T) {
+		runs := 0
+		sekalitest.Once(t, s, order(), on(always(func(ctx context.Context, _ *sql.DB, _ *message.Message) error {
+			runs++
+			return run(ctx, fmt.Sprintf("INSERT INTO sales VALUES ('a', %d), ('b', %d)", runs%2, 1-runs%2))
+		})))
+	})
+
 	t.Run("what is not compared is logged", func(t *testing.T) {
 		l := &logged{TB: t}
 		sekalitest.Once(l, s, order(), on(always(logs(func(int) string { return id() }))))

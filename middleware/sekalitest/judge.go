@@ -144,19 +144,22 @@ func (b *bench[DB, M]) play(s story) (*result, string) {
 	return r, f.String()
 }
 
+// chanceRuns is enough undisturbed runs to see both sides of a coin that a handler tosses.
+const chanceRuns = 12
+
 // confirm judges a run, and rules out that a column differs only because the clock went on, or by chance. A
 // difference within a varying column must show in three runs.
 func (b *bench[DB, M]) confirm(s story, r *result) (*result, *finding) {
-	for round := 1; b.judge(s, r) != nil; round++ {
-		for range 3 {
+	for round := 1; ; round++ {
+		f := b.judge(s, r)
+		for runs := 0; f != nil && (runs < 3 || f.unexplained && round == 1 && runs < chanceRuns); runs++ {
 			now, err := b.run(story{})
 			if err != nil {
 				return r, &finding{headline: err.Error()}
 			}
 			b.vary.learn(b.clean.state, now.state)
+			f = b.judge(s, r)
 		}
-
-		f := b.judge(s, r)
 		if f == nil || round == 3 || !f.onlyInVarying() {
 			return r, f
 		}
@@ -167,7 +170,6 @@ func (b *bench[DB, M]) confirm(s story, r *result) (*result, *finding) {
 		}
 		r = again
 	}
-	return r, nil
 }
 
 // undisturbed judges the first run.
@@ -255,6 +257,7 @@ func (b *bench[DB, M]) judge(s story, r *result) *finding {
 	if f == nil && len(changes) > 0 {
 		if f = b.blame(r, changes); f == nil {
 			f = b.remembers(s)
+			f.unexplained = true
 		}
 	}
 	if f != nil {

@@ -97,18 +97,29 @@ func (n nature) learn(a, b state) {
 		if is == nil || is == was || len(was.rows) == 0 || isOurs(name) || len(is.rows) != len(was.rows) {
 			continue
 		}
+
 		for i, column := range was.columns {
 			if !slices.Equal(was.column(i), is.column(i)) {
-				if n[name] == nil {
-					n[name] = make(map[string]*varying)
-				}
-				if n[name][column] == nil {
-					n[name][column] = newVarying(was.column(i))
-				}
-				n[name][column].learn(is.column(i))
+				n.add(name, column, was.column(i), is.column(i))
+			}
+		}
+
+		if len(was.minus(is, n[name])) > 0 { // the same values in other rows: the handler picks a row by chance
+			for i, column := range was.columns {
+				n.add(name, column, was.column(i), is.column(i))
 			}
 		}
 	}
+}
+
+func (n nature) add(table, column string, was, is []string) {
+	if n[table] == nil {
+		n[table] = make(map[string]*varying)
+	}
+	if n[table][column] == nil {
+		n[table][column] = newVarying(was)
+	}
+	n[table][column].learn(is)
 }
 
 func (c *content) column(i int) []string {
