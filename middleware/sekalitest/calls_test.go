@@ -109,21 +109,22 @@ func TestMistakesInCalls(t *testing.T) {
 		start  func(c *courier, db *sql.DB) message.HandlerFunc
 		says   string
 	}{
-		"a key of its own": {remembers, func(c *courier, _ *sql.DB) message.HandlerFunc {
+		"a key of its own": {calls.Config{Remembers: time.Hour, StableKey: true}, func(c *courier, _ *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) {
 				return c.book(msg.Context(), plainHTTP, watermill.NewUUID())
 			}
 		}, "has 2 effects outside of the database instead of 1,Send it calls.Key(ctx),The key was not the same,its answer was lost"},
 		"no key": {remembers, func(c *courier, _ *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) { return c.book(msg.Context(), plainHTTP, "") }
-		}, "has 2 effects outside of the database instead of 1,calls.Transport"},
+		}, "becomes uncertain,calls.Transport"},
 		"a timeout is taken for a refusal": {remembers, func(c *courier, _ *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) {
-				answer, err := c.book(msg.Context(), sendsKeys, "")
-				return answer, calls.NotMade(err)
+				// With the context of the handler, the ledger would see the request and overrule NotMade.
+				answer, err := c.book(context.Background(), plainHTTP, calls.Key(msg.Context()))
+				return answer, calls.NotMade(errors.Join(err, msg.Context().Err()))
 			}
 		}, "has 2 effects outside of the database instead of 1,calls.NotMade only if"},
-		"a second call without a key": {remembers, func(c *courier, _ *sql.DB) message.HandlerFunc {
+		"a second call without a key": {calls.Config{Remembers: time.Hour, StableKey: true}, func(c *courier, _ *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) {
 				if _, err := c.book(msg.Context(), plainHTTP, ""); err != nil {
 					return nil, err
@@ -143,7 +144,7 @@ func TestMistakesInCalls(t *testing.T) {
 		}, "calls_test.go:,writes to log outside of the message's transaction,return the answer as a message"},
 		"a search that finds nothing": {calls.Config{Find: func(context.Context, string) (*message.Message, error) { return nil, nil }}, func(c *courier, _ *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) { return c.book(msg.Context(), sendsKeys, "") }
-		}, "has 2 effects outside of the database instead of 1,it must find each request"},
+		}, "becomes uncertain,it must find each request"},
 		"a call that no Counter sees": {remembers, func(*courier, *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) { return []*message.Message{msg}, nil }
 		}, "No Counter has seen a call"},

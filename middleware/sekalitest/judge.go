@@ -335,7 +335,7 @@ func (b *bench[DB, M]) again(want, got []effect) *finding {
 	last := all[len(all)-1]
 	f := &finding{headline: fmt.Sprintf("%s has %d effects outside of the database instead of %d.", last.withCaller(), len(got), len(want)), advice: "What a handler does outside of the database happens again with the next delivery. Send messages with an outbox. Give another service a key by which it recognises the repetition: claim, _ := inbox.Current(ctx), then claim.Key."}
 	if b.calls != nil {
-		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport, with the header that the service reads. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key."
+		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport, and set Config.Header to the header that the service reads. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key: set FindAfter if its search lags."
 	}
 	first := all[slices.IndexFunc(all, func(e effect) bool { return e.site == last.site })]
 	if len(got) > len(want) && first.key != last.key {

@@ -23,7 +23,7 @@ func Once[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, handler 
 }
 
 // OnceCall is Once for a handler that calls another service, see package calls. c is what you pass to
-// HandleCall. Only its Timeout is shorter here, because the test waits for it.
+// HandleCall. Its Timeout is 2 s here, FindAfter at most that, and Rate is off, because the test waits for them.
 //
 // Let your fake of the other service count the calls in effects. OnceCall also lets their answers get lost.
 func OnceCall[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, c calls.Config, handler func(db DB) H, effects ...*Counter) {
@@ -67,6 +67,9 @@ func test[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, c *calls
 	if len(b.vary) > 0 {
 		t.Logf("sekalitest: compared only in part, because they differ between undisturbed runs: %s", b.vary)
 	}
+	if c != nil && c.Find != nil {
+		t.Logf("sekalitest: not checked: that the search of the real service lags at most FindAfter (%s)", c.FindAfter)
+	}
 	if len(effects) == 0 {
 		t.Logf("sekalitest: not compared: effects outside of the database, because the test has no Counter")
 	}
@@ -96,7 +99,7 @@ type ledger struct {
 	box   *inbox.Inbox
 	found []*message.Message // the answer that Config.Find returned
 
-	remembers bool // the other service deduplicates by key
+	resolves bool // Remembers or Find is set, so one lost answer needs no operator
 }
 
 // callTimeout is how long a message waits if the answer to its call was lost.
@@ -106,6 +109,7 @@ const callTimeout = 2 * time.Second
 func (b *bench[DB, M]) makesCalls(c calls.Config) error {
 	ctx := b.t.Context()
 	c.Timeout, c.Logger = callTimeout, slog.New(slog.DiscardHandler)
+	c.FindAfter, c.Rate = min(c.FindAfter, callTimeout), 0
 	db, err := b.database.pool(b.wire)
 	if err != nil {
 		return err
@@ -115,7 +119,7 @@ func (b *bench[DB, M]) makesCalls(c calls.Config) error {
 	if err != nil {
 		return err
 	}
-	b.calls = &ledger{remembers: c.Remembers > 0}
+	b.calls = &ledger{resolves: c.Remembers > 0 || c.Find != nil}
 	if b.calls.box, err = l.Inbox(b.box, b.calls, "answers", c); err != nil {
 		return err
 	}

@@ -48,8 +48,8 @@ func (b *bench[DB, M]) sharedKey(second *result) *finding {
 	e := second.repeated
 	return &finding{
 		headline: fmt.Sprintf("%s gets two requests with the key %q in an undisturbed run.", e.withCaller(), e.key),
-		advice: "The other service takes the second one for a retry, so it has no effect. Give each request its own key. " +
-			"If the fake stands for several services, give each a Counter.",
+		advice: "The other service takes the second one for a retry, so it has no effect. Give each request its own key " +
+			"(in a call: calls.Step). If the fake stands for several services, give each a Counter.",
 	}
 }
 
@@ -62,11 +62,13 @@ func (b *bench[DB, M]) lostAnswer(r *result) *finding {
 		}
 	}
 
-	if r.uncertain && b.calls != nil && b.calls.remembers {
+	if r.uncertain && b.calls != nil && b.calls.resolves {
 		return &finding{
-			headline: "The call becomes uncertain, although Remembers is set.",
+			headline: "The call becomes uncertain, although Remembers or Find is set.",
 			advice: "The ledger repeats only a request whose key it knows. Send it calls.Key(ctx), or use calls.Transport " +
-				"and give the request the context of the handler. Do not return inbox.Permanent after a timeout.",
+				"and give the request the context of the handler. If it has a stable key of its own, set StableKey. " +
+				"Do not return inbox.Permanent after a timeout. " +
+				"If there is a Find, it must find each request by its key.",
 		}
 	}
 	return nil

@@ -33,7 +33,7 @@ func TestMistakesInRequests(t *testing.T) {
 		}, "ignores the error of a call"},
 		"a request without the context": {func(_ context.Context, c *courier) ([]*message.Message, error) {
 			return c.book(context.Background(), sendsKeys, "")
-		}, "calls.Transport,its answer was lost"},
+		}, "becomes uncertain,calls.Transport,its answer was lost"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCourier(t)

@@ -64,6 +64,8 @@ func here() site {
 			return s
 		case strings.HasPrefix(f.Function, kit+"Once"):
 			return site{} // the inbox
+		case s.file == "" && strings.HasPrefix(f.Function, module+"middleware/calls."):
+			return site{} // the ledger, which records a request of the handler
 		}
 		s.add(f.Function, f.File+":"+strconv.Itoa(f.Line))
 	}
