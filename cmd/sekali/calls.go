@@ -234,6 +234,7 @@ It never changes anything.`,
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
 					a.out.Linef("  sekali calls resolve %d --made FILE --why ...   it took effect; FILE has the answer", call.ID)
 					a.out.Linef("  sekali calls resolve %d --not-made --why ...    it did nothing; the call is made again", call.ID)
+					a.out.Linef("It may not have got the key. Before --not-made, also search by the message's content.")
 				}
 			})
 			return nil

@@ -171,5 +171,9 @@ func (r *run) conclude(ctx context.Context, reason error) error {
 // uncertain is the error of a call that needs an operator.
 func uncertain(r row) error {
 	const advice = "%w: ask the other service for %s, then run: sekali calls resolve %d"
-	return fmt.Errorf(advice, ErrUncertain, r.providerKey(), r.id)
+	what := r.providerKey()
+	if j := r.journal; j.Unkeyed || j.Unrecorded || !j.Read && len(j.Sent) == 0 {
+		what += " (it may not have got this key: also search by the content of the message)"
+	}
+	return fmt.Errorf(advice, ErrUncertain, what, r.id)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -175,6 +176,9 @@ func TestWireWithoutContextAfterACrash(t *testing.T) {
 
 	b.service = b.process(remembering)
 	b.ends(client(referenceOnly).at(b), calls.ErrUncertain, 1)
+	if _, err := b.attempt(nil); err == nil || !strings.Contains(err.Error(), "may not have got this key") {
+		t.Errorf("the operator is not warned: %v", err)
+	}
 }
 
 func TestWireRetryAfter(t *testing.T) {
