@@ -59,6 +59,7 @@ linters:
       exclude-functions:
         # Closing what was only read, or is given up anyway, has no error that anybody could use.
         - (io.Closer).Close
+        - (*github.com/sekali-mq/sekali/router/service.App).Close
         - (net.Conn).Close
         - (net.Listener).Close
         - (*database/sql.DB).Close

@@ -91,7 +91,7 @@ services-down: ## Stop what services-up started and delete its data
 
 .PHONY: demo
 demo: ## Show Sekali at work: no services needed
-	go run ./examples/quickstart
+	go run ./examples/faults
 
 # The race detector needs cgo, and cgo a C compiler.
 .PHONY: cc

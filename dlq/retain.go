@@ -21,6 +21,8 @@ type RetainConfig struct {
 	// yet. While there are any, all claims of the consumer are kept, because it is not known
 	// which ones they need. Defaults to nil: there are none.
 	Uncollected func(ctx context.Context, c inbox.Consumer) (int64, error)
+	// Only chooses the consumers whose claims are deleted. Defaults to nil: all, also those of other services.
+	Only func(c inbox.Consumer) bool
 }
 
 // Retained is what Retain deleted and kept.
@@ -51,6 +53,9 @@ func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err e
 	}
 	errs := []error{l.resolveSent(ctx, Filter{})}
 	for _, consumer := range consumers {
+		if c.Only != nil && !c.Only(consumer.Consumer) {
+			continue
+		}
 		deleted, kept, err := l.purge(ctx, c, consumer)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("consumer %q of inbox %q: %w", consumer.Name, consumer.name, err))

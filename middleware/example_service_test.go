@@ -29,16 +29,18 @@ func addStock(ctx context.Context, router *message.Router, subscriber message.Su
 	if err != nil {
 		return err
 	}
-	router.AddConsumerHandler("stock", "orders", subscriber, takeFromStock).AddMiddleware(stack.Middleware)
-	return nil
-}
-
-func takeFromStock(msg *message.Message) error {
-	tx, err := inbox.Tx(msg.Context()) // has the claim, too
+	joined, err := box.DB(inbox.DBConfig{Strict: true}) // for your repositories
 	if err != nil {
 		return err
 	}
-	_, err = tx.ExecContext(msg.Context(), "UPDATE stock SET n = n - 1 WHERE item = $1", string(msg.Payload))
+	router.AddConsumerHandler("stock", "orders", subscriber, warehouse{joined}.take).AddMiddleware(stack.Middleware)
+	return nil
+}
+
+type warehouse struct{ db *sql.DB }
+
+func (w warehouse) take(msg *message.Message) error {
+	_, err := w.db.ExecContext(msg.Context(), "UPDATE stock SET n = n - 1 WHERE item = $1", string(msg.Payload))
 	return err // return every error: then nothing is committed
 }
 

@@ -117,6 +117,7 @@ type handler struct {
 	publishTo string
 	publish   message.HandlerFunc
 	batch     middleware.BatchHandler
+	config    HandlerConfig
 	inbox     *inbox.Inbox
 }
 
@@ -402,7 +403,7 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 
 // stack makes the middleware for a queue, and registers its consumer.
 func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*middleware.Stack, error) {
-	c := r.config.Stack
+	c := r.stackConfig(queue)
 	if t := r.config.Topology; t != nil && c.DeadLetterTopic == nil {
 		c.DeadLetterTopic = t.DeadLetterQueue
 	}

@@ -15,7 +15,7 @@ import (
 // framesAbove are the names of the functions above the first handler that ran, see path.
 var framesAbove atomic.Pointer[[]string]
 
-// sekali is the service of the README. If returns is set, its handler returns a message. observe adds
+// sekali is a service on router.New. If returns is set, its handler returns a message. observe adds
 // hooks to the inbox, and a middleware; nil adds none.
 func sekali(name string, returns bool, observe func(c *inbox.Config) (message.HandlerMiddleware, error)) func(ctx context.Context, w work) error {
 	return func(ctx context.Context, w work) error {

@@ -42,6 +42,11 @@ func run(ctx context.Context, database, broker string) error {
 	if err != nil {
 		return err
 	}
+	joined, err := box.DB(inbox.DBConfig{Strict: true}) // for your repositories
+	if err != nil {
+		return err
+	}
+	defer joined.Close()
 	out, err := outbox.Open(ctx, db, outbox.Config{})
 	if err != nil {
 		return err
@@ -74,7 +79,7 @@ func run(ctx context.Context, database, broker string) error {
 		defer stop()
 		relay <- out.Relay(ctx, publisher) // sends the messages of the outbox
 	}()
-	err = consume(ctx, ch, box, publisher, (&bookkeeper{out}).book)
+	err = consume(ctx, ch, box, publisher, (&bookkeeper{joined, out}).book)
 	stop()
 	return errors.Join(err, <-relay) // close the database only after this
 }
@@ -97,15 +102,14 @@ func consume(ctx context.Context, ch *amqp.Channel, box *inbox.Inbox, publisher 
 	return nil
 }
 
-type bookkeeper struct{ out *outbox.Outbox }
+type bookkeeper struct {
+	db  *sql.DB // from box.DB
+	out *outbox.Outbox
+}
 
 func (b *bookkeeper) book(ctx context.Context, d amqp.Delivery) error {
-	tx, err := inbox.Tx(ctx) // with pgxinbox: pgxinbox.Tx(ctx)
-	if err != nil {
-		return err
-	}
 	payment := string(d.Body)
-	if _, err := tx.ExecContext(ctx, "INSERT INTO payments (id) VALUES ($1)", payment); err != nil {
+	if _, err := b.db.ExecContext(ctx, "INSERT INTO payments (id) VALUES ($1)", payment); err != nil {
 		return err
 	}
 	return b.out.Publish("payments.booked", message.NewMessageWithContext(ctx, "booked-"+payment, d.Body)) // sent after the commit

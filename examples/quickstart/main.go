@@ -1,70 +1,98 @@
-// Quickstart is a shop in one process. It needs no server: the database is SQLite, and the broker runs in the
-// same process. Three consumers handle each order: payment, stock and confirmation. The payment handler also
-// returns a message, and a fourth consumer ships the order. Meanwhile, this goes wrong:
+// Quickstart is a service to copy. It publishes one of two orders twice, and each takes effect once.
 //
-//   - The producer sends a third of the orders twice.
-//   - Two instances of the stock service get every order at the same time.
-//   - Consumers "crash" between commit and ack, so the broker delivers the order again.
-//   - For one order, that happens again and again, until the broker makes a dead letter of it.
-//   - The payment service does not know a currency. These orders become dead letters, too.
-//   - One message cannot be read.
-//
-// In the evening, the payment service is fixed, and the dead letters are sent again (letters.go). Only those that
-// were never processed are sent. The message that cannot be read comes back.
-//
-// Then the program counts. It ends with 1 if an order was lost or took effect twice, or if a dead letter is left
-// that can be processed.
+// It needs no server. For production, replace service.InProcess with an AMQP URL, open your own database, and remove
+// the lines marked "demo".
 package main
 
 import (
 	"context"
-	"flag"
+	"database/sql"
+	"errors"
 	"fmt"
-	"log/slog"
+	"log"
 	"os"
 	"os/signal"
 	"path/filepath"
+	"syscall"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
+type order struct {
+	ID   string `json:"id"`
+	Item string `json:"item"`
+}
+
+var placed = service.Topic[order]{Name: "orders.placed"}
+
+// stock is an ordinary repository. It knows nothing of Sekali.
+type stock struct{ db *sql.DB }
+
+func (s stock) reserve(ctx context.Context, o order) error {
+	_, err := s.db.ExecContext(ctx, "UPDATE stock SET n = n - 1 WHERE item = ?", o.Item)
+	return err
+}
+
 func main() {
-	asJSON := flag.Bool("json", false, "print one JSON object instead of the table")
-	orders := flag.Int("orders", 60, "how many orders to sell")
-	flag.Parse()
-	slog.SetDefault(slog.New(slog.DiscardHandler)) // the failures are on purpose, and the report counts them
-	if *orders < 3 {
-		fmt.Fprintln(os.Stderr, "quickstart: -orders must be 3 or more")
-		os.Exit(2)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	r, err := sell(ctx, *orders)
+	dir, err := os.MkdirTemp("", "shop-") // demo
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "quickstart:", err)
-		os.Exit(1)
+		log.Fatal(err)
 	}
-	if err := r.print(os.Stdout, *asJSON); err != nil {
-		fmt.Fprintln(os.Stderr, "quickstart: print the report:", err)
-		os.Exit(1)
-	}
-	if !r.correct() {
-		os.Exit(1)
+	if err := errors.Join(run(filepath.Join(dir, "shop.db")), os.RemoveAll(dir)); err != nil {
+		log.Fatal(err)
 	}
 }
 
-// sell runs the shop for a day, in a temporary folder.
-func sell(ctx context.Context, orders int) (report, error) {
-	dir, err := os.MkdirTemp("", "sekali-quickstart-")
+func run(path string) error {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+
+	db, err := sql.Open("sqlite", sqliteinbox.DSN(path))
 	if err != nil {
-		return report{}, err
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	s, err := openShop(ctx, filepath.Join(dir, "shop.db"), orders)
+	defer db.Close()
+
+	app, err := service.Open(ctx, sqliteinbox.Database(db, sqliteinbox.Config{}), service.InProcess, service.Config{
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
+	})
 	if err != nil {
-		return report{}, err
+		return err
 	}
-	defer s.close()
-	if err := s.day(ctx); err != nil {
-		return report{}, err
+	defer app.Close()
+
+	service.Handle(app, placed, stock{app.DB()}.reserve, service.Options{Key: "json:/id"})
+
+	if err := demo(ctx, app, stop); err != nil { // demo
+		return err
 	}
-	return s.check(ctx)
+
+	return app.Run(ctx)
+}
+
+// demo fills the stock and places the orders. A last message prints the stock and stops the service.
+func demo(ctx context.Context, app *service.App, stop func()) error {
+	report := service.Topic[string]{Name: "stock.report"}
+	service.Handle(app, report, func(ctx context.Context, item string) error {
+		var left int
+		if err := app.DB().QueryRowContext(ctx, "SELECT n FROM stock WHERE item = ?", item).Scan(&left); err != nil {
+			return err
+		}
+
+		fmt.Printf("3 messages for 2 orders: %d of 10 apples are left\n", left)
+		stop()
+		return nil
+	}, service.Options{})
+
+	return app.InTx(ctx, func(ctx context.Context) error { // as in an HTTP handler
+		_, err := app.DB().ExecContext(ctx, "CREATE TABLE stock AS SELECT 'apple' AS item, 10 AS n")
+
+		return errors.Join(err,
+			placed.Publish(ctx, app, order{ID: "order-1", Item: "apple"}),
+			placed.Publish(ctx, app, order{ID: "order-1", Item: "apple"}), // a duplicate
+			placed.Publish(ctx, app, order{ID: "order-2", Item: "apple"}),
+			report.Publish(ctx, app, "apple"),
+		)
+	})
 }

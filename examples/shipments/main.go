@@ -1,4 +1,4 @@
-// Shipments is the smallest Watermill service that also sends messages. It is the program of docs/outbox.md.
+// Shipments is the smallest Watermill service that also sends messages. See docs/outbox.md.
 package main
 
 import (

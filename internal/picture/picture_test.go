@@ -46,6 +46,11 @@ var imports = map[string][]string{
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
+	"router/service": {
+		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
+		"internal/backoff", "internal/content", "internal/ctxkey", "internal/letter",
+		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup",
+	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
 		"internal/txscope", "github.com/ThreeDotsLabs/watermill/components/delay",
@@ -129,6 +134,9 @@ var linked = map[string][]string{
 	"middleware/inbox/redisinbox": {"github.com/cespare/xxhash/v2", "github.com/redis/go-redis/v9", "go.uber.org/atomic", "golang.org/x/sys"},
 	"middleware":                  and(watermill, "github.com/cenkalti/backoff/v5"),
 	"router/rabbit":               and(watermill, "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
+	"router/service": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
+		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/sync", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),

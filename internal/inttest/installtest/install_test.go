@@ -56,7 +56,7 @@ func installEverything(t *testing.T, r *release) {
 	})
 
 	t.Run("quickstart", func(t *testing.T) {
-		run(t, t.TempDir(), r.install(t, "examples/quickstart")) // it fails if an order is lost or doubled
+		run(t, t.TempDir(), r.install(t, "examples/quickstart"))
 	})
 
 	t.Run("README", func(t *testing.T) { runReadme(t, r) })
@@ -87,7 +87,7 @@ func readmeProgram(t *testing.T, database, broker string) (source, schema string
 func runReadme(t *testing.T, r *release) {
 	database, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
 	source, schema := readmeProgram(t, database, broker)
-	service := exec.CommandContext(t.Context(), r.build(t, "router", source))
+	service := exec.CommandContext(t.Context(), r.build(t, "router/service", source))
 
 	db, err := sql.Open("postgres", database)
 	must(t, err)
@@ -120,7 +120,7 @@ func runReadme(t *testing.T, r *release) {
 	channel, err := conn.Channel()
 	must(t, err)
 	for _, event := range []string{"order-1", "order-1", "order-2"} {
-		order := amqp.Publishing{Headers: amqp.Table{"event_id": event}, Body: []byte("apple")}
+		order := amqp.Publishing{Body: []byte(`{"id": "` + event + `", "item": "apple"}`)}
 		must(t, channel.PublishWithContext(t.Context(), "", "orders.stock", false, false, order))
 	}
 	until(t, "both orders are processed", func() bool { return stock() <= want })

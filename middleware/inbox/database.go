@@ -1,0 +1,21 @@
+package inbox
+
+import (
+	"context"
+	"database/sql"
+)
+
+// Database is a SQL store that is not open yet, for service.Open. Get it from the function Database of
+// pginbox, pgxinbox, mysqlinbox or sqliteinbox.
+type Database struct {
+	// Pool is where the outbox, the calls and the dead letters are kept.
+	Pool *sql.DB
+	// OwnsPool reports that Pool was made for this value, so the receiver must close it.
+	OwnsPool bool
+	// Config is what the user has set. The receiver completes it, and passes it to Open.
+	Config Config
+	// Migrate creates or upgrades the tables of the inbox.
+	Migrate func(ctx context.Context) error
+	// Open opens the inbox.
+	Open func(ctx context.Context, c Config) (*Inbox, error)
+}

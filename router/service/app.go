@@ -1,0 +1,187 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+// App is one instance of a service.
+type App struct {
+	config    Config
+	inbox     *inbox.Inbox
+	db        *sql.DB
+	outbox    *outbox.Outbox
+	letters   *dlq.Letters
+	ledger    *calls.Ledger
+	ledgerErr error // why there is no ledger
+	transport transport
+	console   *console.Handler
+	closers   []io.Closer
+
+	routes  []route
+	refused []error // of handlers, for Run
+	ran     atomic.Bool
+}
+
+// transport is RabbitMQ, or its replacement in the process.
+type transport interface {
+	// run consumes, relays and collects dead letters until ctx ends. It calls started once the consumers run.
+	run(ctx context.Context, started func()) error
+	ready() error
+	// uncollected counts the dead letters of a queue that are still in the broker.
+	uncollected(ctx context.Context, queue string) (int64, error)
+	// consoleConfig has the console's access to the broker.
+	consoleConfig() console.Config
+}
+
+// Open opens the inbox, the outbox, the calls and the dead letters in db. broker is an AMQP URL, or [InProcess].
+// Open does not connect to it yet.
+func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
+	a := &App{config: c.withDefaults()}
+	if db.OwnsPool {
+		a.closers = append(a.closers, db.Pool)
+	}
+
+	err := c.check(db)
+	if err == nil && c.Migrate {
+		err = migrate(ctx, db)
+	}
+	if err == nil {
+		err = a.openTables(ctx, db)
+	}
+	if err == nil {
+		err = a.openTransport(broker)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open service: %w", errors.Join(err, a.Close()))
+	}
+
+	return a, nil
+}
+
+func migrate(ctx context.Context, db inbox.Database) error {
+	if err := db.Migrate(ctx); err != nil {
+		return err
+	}
+
+	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool))
+}
+
+func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
+	c := db.Config
+	c.Service, c.Hooks, c.Logger = a.config.Name, c.Hooks.And(a.config.Hooks), cmp.Or(c.Logger, a.config.Logger)
+	if a.inbox, err = db.Open(ctx, c); err != nil {
+		return err
+	}
+
+	if a.db, err = a.inbox.DB(*a.config.DB); err != nil {
+		a.db = sql.OpenDB(unusable{err}) // a service on native pgx does not need it
+	}
+	a.closers = append(a.closers, a.db)
+
+	if a.outbox, err = outbox.Open(ctx, db.Pool, a.config.Outbox); err != nil {
+		return err
+	}
+
+	a.ledger, a.ledgerErr = calls.Open(ctx, db.Pool)
+	if a.ledgerErr != nil && !errors.Is(a.ledgerErr, calls.ErrNoTable) {
+		return a.ledgerErr
+	}
+
+	a.letters, err = dlq.Open(ctx, db.Pool, dlq.Config{
+		Inboxes:          map[string]*inbox.Inbox{a.config.Name: a.inbox},
+		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash,
+		Logger:           a.config.Logger,
+	})
+
+	return err
+}
+
+func (a *App) openTransport(broker string) (err error) {
+	if broker == InProcess {
+		a.transport, err = newLocal(a)
+	} else {
+		a.transport, err = newRabbitMQ(a, broker)
+	}
+	if err != nil {
+		return err
+	}
+
+	return a.openConsole()
+}
+
+// Run handles messages until ctx ends, and lets running handlers finish. It also relays the outbox, moves dead letters
+// to their table, and purges old claims. It returns the errors of [Handle] and its siblings before it starts anything.
+// An App runs once.
+func (a *App) Run(ctx context.Context) error {
+	if a.ran.Swap(true) {
+		return errors.New("run: this service has been started before: open a new one")
+	}
+	if err := errors.Join(a.refused...); err != nil {
+		return err
+	}
+
+	var purging sync.WaitGroup
+	defer purging.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	return a.transport.run(ctx, func() { purging.Go(func() { a.retain(ctx) }) })
+}
+
+// Close releases what Open made. Call it after Run has returned. Your own pool stays open.
+func (a *App) Close() error {
+	var errs []error
+	for _, closer := range slices.Backward(a.closers) {
+		errs = append(errs, closer.Close())
+	}
+	a.closers = nil
+
+	return errors.Join(errs...)
+}
+
+// DB returns the pool for your repositories. With the context of a handler or of InTx, their statements and
+// transactions join that transaction, see [inbox.Inbox.DB]. With pgxinbox, every statement fails and names the alternative.
+func (a *App) DB() *sql.DB { return a.db }
+
+// InTx runs fn in one transaction, for HTTP handlers and jobs. With fn's context, repositories and
+// [Topic.Publish] work as in a message handler. Nothing is deduplicated.
+func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
+	return a.inbox.InTx(ctx, fn)
+}
+
+// Ready returns nil while the service runs and no consumer is paused, and otherwise what is wrong.
+func (a *App) Ready() error { return a.transport.ready() }
+
+// Inbox returns the inbox, for lookups and changes of consumers.
+func (a *App) Inbox() *inbox.Inbox { return a.inbox }
+
+// Outbox returns the outbox, for scheduled messages and metrics.
+func (a *App) Outbox() *outbox.Outbox { return a.outbox }
+
+// Calls returns the ledger of calls, or nil if its table does not exist.
+func (a *App) Calls() *calls.Ledger { return a.ledger }
+
+// Letters returns the table of dead letters.
+func (a *App) Letters() *dlq.Letters { return a.letters }
+
+// unusable is a database/sql driver that says why there is no connection.
+type unusable struct{ err error }
+
+func (u unusable) Connect(context.Context) (driver.Conn, error) { return nil, u.err }
+func (u unusable) Open(string) (driver.Conn, error)             { return nil, u.err }
+func (u unusable) Driver() driver.Driver                        { return u }

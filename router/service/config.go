@@ -1,0 +1,90 @@
+package service
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Day is the unit for Config.Keep.
+const Day = 24 * time.Hour
+
+// Config of a service. Only Name is required.
+type Config struct {
+	// Name of the service. It owns the consumers, so keep it the same in all releases.
+	Name string
+	// Migrate creates or upgrades Sekali's tables. Defaults to false: they must exist.
+	Migrate bool
+	// Keep is the retention of claims, at least a Day. A duplicate that comes later takes effect again, see
+	// docs/retention.md. Defaults to none: nothing is deleted, and the log says that the tables grow.
+	Keep time.Duration
+	// Hooks see every outcome, for metrics and traces. Defaults to none.
+	Hooks inbox.Hooks
+	// NoDeclare leaves queues and exchanges to operators. Defaults to false: missing ones are declared.
+	NoDeclare bool
+	// DB configures App.DB. Defaults to Strict: a statement that would escape the transaction is refused.
+	DB *inbox.DBConfig
+	// Router has exchanges and queue names (Topics), TLS, timeouts, and the defaults of all handlers. Open sets its
+	// Outbox and Calls. Defaults to one queue for each topic, with the topic's name.
+	Router router.Config
+	// Outbox has the hooks and the owner of the outbox. Defaults to the zero value.
+	Outbox outbox.Config
+	// Logger defaults to slog.Default().
+	Logger *slog.Logger
+}
+
+func (c Config) check(db inbox.Database) error {
+	var errs []error
+	if db.Pool == nil || db.Open == nil || db.Migrate == nil {
+		errs = append(errs, errors.New("there is no database: pass one such as pginbox.Database(db, pginbox.Config{})"))
+	}
+	if c.Name == "" {
+		errs = append(errs, errors.New("Name is empty: name the service"))
+	} else if other := db.Config.Service; other != "" && other != c.Name {
+		errs = append(errs, fmt.Errorf("Name is %q, but the store's Service is %q: set only Name", c.Name, other))
+	}
+	if c.Keep != 0 && c.Keep < Day {
+		errs = append(errs, fmt.Errorf("Keep is %s, but a retry can wait for a day: 30 * service.Day is usual", c.Keep))
+	}
+	if c.NoDeclare && c.Router.Topology != nil {
+		errs = append(errs, errors.New("NoDeclare and Router.Topology contradict each other: remove one"))
+	}
+	if c.Router.Outbox != nil || c.Router.Stack.Outbox != nil || c.Router.Calls != nil {
+		errs = append(errs, errors.New("Router has an Outbox or Calls: remove them, the service opens its own"))
+	}
+
+	return errors.Join(errs...)
+}
+
+func (c Config) withDefaults() Config {
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.DB = cmp.Or(c.DB, &inbox.DBConfig{Strict: true})
+	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
+	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
+
+	r := &c.Router
+	r.Logger = cmp.Or(r.Logger, c.Logger)
+	r.Stack.Logger = cmp.Or(r.Stack.Logger, r.Logger)
+	r.Connection.Logger = cmp.Or(r.Connection.Logger, r.Logger)
+	if r.Topics.Queue == nil && r.Topics.Exchange == nil && r.Topics.RoutingKey == nil && r.Topics.BindingKey == nil {
+		r.Topics = rabbit.Queues()
+	}
+	if !c.NoDeclare {
+		r.Topology = cmp.Or(r.Topology, &rabbit.Topology{})
+	}
+	if r.Stack.DeadLetterTopic == nil && r.Topology != nil {
+		r.Stack.DeadLetterTopic = r.Topology.DeadLetterQueue
+	}
+	if r.Stack.DeadLetterTopic == nil {
+		r.Stack.DeadLetterTopic = rabbit.DeadLetterQueue
+	}
+
+	return c
+}

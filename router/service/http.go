@@ -1,0 +1,66 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path"
+
+	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/middleware/calls"
+)
+
+type operatorKey struct{}
+
+// Handler serves the web console below any path that ends with a slash, and a readiness probe at "ready" below it.
+//
+// authorize returns the name of the operator, or an error to refuse the request. It guards reading, too, because
+// dead letters hold customers' data. If it is nil, only the probe is served. The probe needs no authorization.
+func (a *App) Handler(authorize func(r *http.Request) (operator string, err error)) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if path.Base(r.URL.Path) == "ready" {
+			a.serveReady(w)
+			return
+		}
+		if authorize == nil {
+			http.Error(w, "the console is off: pass an authorize function to app.Handler", http.StatusForbidden)
+			return
+		}
+
+		operator, err := authorize(r)
+		if err != nil || operator == "" {
+			http.Error(w, "log in as an operator", http.StatusForbidden)
+			return
+		}
+
+		a.console.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), operatorKey{}, operator)))
+	})
+}
+
+// serveReady does not show the cause, which can quote a message.
+func (a *App) serveReady(w http.ResponseWriter) {
+	if a.Ready() != nil {
+		http.Error(w, "not ready: see the log", http.StatusServiceUnavailable)
+		return
+	}
+
+	fmt.Fprintln(w, "ready")
+}
+
+func (a *App) openConsole() (err error) {
+	c := a.transport.consoleConfig()
+	c.Outboxes, c.Logger = []console.Outbox{a.outbox}, a.config.Logger
+	if a.ledger != nil {
+		c.Calls = []*calls.Ledger{a.ledger}
+	}
+	c.Authorize = func(r *http.Request) (string, error) {
+		operator, _ := r.Context().Value(operatorKey{}).(string)
+		return operator, nil
+	}
+
+	if a.console, err = console.New(a.letters, c); err == nil {
+		a.closers = append(a.closers, a.console)
+	}
+
+	return err
+}

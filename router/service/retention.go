@@ -1,0 +1,69 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	purgeInterval = 12 * time.Hour
+	purgeRetry    = 10 * time.Minute
+	// minHistory is how long finished calls and dead letters stay at least. Other services may share their tables.
+	minHistory = 30 * Day
+)
+
+// retain purges now and from time to time, until ctx ends. The inbox's lease lets one instance at a time purge a consumer.
+func (a *App) retain(ctx context.Context) {
+	if len(a.routes) == 0 {
+		return
+	}
+	if a.config.Keep == 0 {
+		a.config.Logger.WarnContext(ctx, "there is no retention, so the table of claims grows with every message: "+
+			"set Config.Keep, for instance to 30 * service.Day")
+		return
+	}
+
+	for ctx.Err() == nil {
+		wait := purgeInterval
+		if err := a.purge(ctx); err != nil && ctx.Err() == nil {
+			a.config.Logger.ErrorContext(ctx, "the purge failed, and will be retried", "err", err)
+			wait = purgeRetry
+		}
+
+		_ = backoff.Sleep(ctx, wait+rand.N(wait))
+	}
+}
+
+func (a *App) purge(ctx context.Context) error {
+	queues := map[string]string{} // by consumer
+	for _, r := range a.routes {
+		queue := a.config.Router.Topics.Queue(r.topic)
+		queues[cmp.Or(a.config.Router.Stack.Consumer, queue)] = queue
+	}
+
+	history := max(a.config.Keep, minHistory)
+	done, err := a.letters.Retain(ctx, dlq.RetainConfig{
+		Claims: a.config.Keep, Letters: history,
+		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" },
+		Uncollected: func(ctx context.Context, c inbox.Consumer) (int64, error) {
+			return a.transport.uncollected(ctx, queues[c.Name])
+		},
+	})
+	if a.ledger != nil {
+		_, callsErr := a.ledger.Purge(ctx, history)
+		err = errors.Join(err, callsErr)
+	}
+
+	if len(done.Claims) > 0 || len(done.Kept) > 0 {
+		a.config.Logger.InfoContext(ctx, "purged old claims", "deleted", done.Claims[a.config.Name], "kept", done.Kept)
+	}
+
+	return err
+}

@@ -1,0 +1,79 @@
+package service_test
+
+import (
+	"context"
+	"database/sql"
+	"path/filepath"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func sqlite(t *testing.T) inbox.Database {
+	db := testinbox.Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")))
+	return sqliteinbox.Database(db, sqliteinbox.Config{})
+}
+
+func open(t *testing.T, db inbox.Database, broker string, c service.Config) *service.App {
+	c.Migrate = true
+	app, err := service.Open(t.Context(), db, broker, c)
+	must(t, err)
+	t.Cleanup(func() { must(t, app.Close()) })
+
+	return app
+}
+
+func start(t *testing.T, app *service.App) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		if err := app.Run(ctx); err != nil {
+			t.Error(err)
+		}
+	})
+
+	stop = func() { cancel(); running.Wait() }
+	t.Cleanup(stop)
+	until(t, "the service is ready", func() bool { return app.Ready() == nil })
+
+	return stop
+}
+
+func until(t *testing.T, what string, condition func() bool) {
+	t.Helper()
+
+	tick := time.Tick(20 * time.Millisecond)
+	for deadline := time.Now().Add(time.Minute); !condition(); <-tick {
+		if t.Failed() || time.Now().After(deadline) {
+			t.Fatalf("gave up waiting until %s", what)
+		}
+	}
+}
+
+func count(t *testing.T, db *sql.DB, from string) (n int) {
+	t.Helper()
+	must(t, db.QueryRow("SELECT count(*) FROM "+from).Scan(&n))
+	return n
+}
+
+func send(t *testing.T, app *service.App, topic string, bodies ...string) {
+	for _, body := range bodies {
+		must(t, app.InTx(t.Context(), func(ctx context.Context) error {
+			return service.Topic[[]byte]{Name: topic}.Publish(ctx, app, []byte(body))
+		}))
+	}
+}
+
+func ignore(context.Context, Order) error { return nil }

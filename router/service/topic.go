@@ -1,0 +1,92 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Topic is a named stream of values of one type.
+type Topic[T any] struct {
+	// Name of the topic. Config.Router.Topics maps it to an exchange and a queue. Required.
+	Name string
+	// Codec reads and writes the body. Defaults to JSON; a Topic[[]byte] has the body as it is.
+	Codec Codec[T]
+	// EventID returns the event_id to publish a value with. Consumers take equal IDs for duplicates. Defaults to a new
+	// ID for each Publish.
+	EventID func(v T) string
+	// Metadata has headers and AMQP properties for all published messages, such as rabbit.MetadataType. Defaults to none.
+	Metadata map[string]string
+}
+
+// Publish writes v to the outbox, in the transaction of a handler or of [App.InTx]. It is sent after the commit.
+func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
+	if t.Name == "" {
+		return errors.New("publish: the topic has no Name: set it")
+	}
+	if _, inCall := ctxkey.LaterOf(ctx); !inCall && ctx.Value(driver.HandleKey{}) == nil {
+		return driver.ConfigErrorf("publish", "the context for %q has no transaction: pass that of the handler, or use app.InTx", t.Name)
+	}
+
+	msg, err := t.Message(ctx, v)
+	if err != nil {
+		return err
+	}
+
+	return app.outbox.Publish(t.Name, msg)
+}
+
+// Message encodes v as Publish does. Use it to add headers, to schedule a message, or in calls.Config.Find.
+func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
+	codec := t.codec()
+	body, err := codec.Encode(v)
+	if err != nil {
+		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
+	}
+
+	msg := message.NewMessageWithContext(ctx, watermill.NewUUID(), body)
+	if kind := codec.ContentType(); kind != "" {
+		msg.Metadata.Set(rabbit.MetadataContentType, kind)
+	}
+	maps.Copy(msg.Metadata, t.Metadata)
+
+	if t.EventID != nil {
+		id := t.EventID(v)
+		if inbox.BlankKey(id) {
+			return nil, fmt.Errorf("encode %T for %q: EventID returned nothing: give every value an ID", v, t.Name)
+		}
+		msg.Metadata.Set("event_id", id)
+	}
+
+	return msg, nil
+}
+
+// decode fails permanently, because a retry would get the same body.
+func (t Topic[T]) decode(msg *message.Message) (T, error) {
+	v, err := t.codec().Decode(msg.Payload)
+	if err != nil {
+		return v, inbox.Permanent(fmt.Errorf("decode the body as %T: %w", v, err))
+	}
+
+	return v, nil
+}
+
+func (t Topic[T]) codec() Codec[T] {
+	if t.Codec != nil {
+		return t.Codec
+	}
+	if raw, ok := any(rawCodec{}).(Codec[T]); ok {
+		return raw
+	}
+
+	return jsonCodec[T]{}
+}

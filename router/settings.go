@@ -1,0 +1,79 @@
+package router
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// HandlerConfig overrides the Config for one handler.
+type HandlerConfig struct {
+	// Key gives the idempotency key. Defaults to that of Config.Stack.
+	Key inbox.Key
+	// MaxAttempts before a message becomes a dead letter. Defaults to that of Config.Stack.
+	MaxAttempts int
+	// Concurrency is the number of messages or calls at once. A batch handler cannot have one. Defaults to
+	// Config.Concurrency or Config.CallConcurrency.
+	Concurrency int
+}
+
+// Configure changes the settings of a topic's handler. Call it after the handler was added, and before Run.
+func (r *Router) Configure(topic string, c HandlerConfig) error {
+	i := slices.IndexFunc(r.handlers, func(h handler) bool { return h.topic == topic })
+	switch {
+	case r.ran.Load():
+		return fmt.Errorf("configure %q: Run was called already: configure all handlers before", topic)
+	case i < 0:
+		return fmt.Errorf("configure %q: the topic has no handler: call Handle first", topic)
+	case c.MaxAttempts < 0 || c.Concurrency < 0:
+		return fmt.Errorf("configure %q: MaxAttempts is %d, Concurrency %d: must not be negative", topic, c.MaxAttempts, c.Concurrency)
+	case c.Concurrency > 0 && r.handlers[i].batch != nil:
+		return fmt.Errorf("configure %q: the batches of a queue run one after the other: remove Concurrency", topic)
+	}
+
+	h := &r.handlers[i]
+	h.config = c
+	if c.Concurrency == 0 {
+		return nil
+	}
+
+	isCall := h.inbox != r.inbox // a call holds no connection
+	if n := r.inbox.MaxConnections(); !isCall && n > 0 && n < c.Concurrency {
+		r.config.Logger.Warn("concurrency lowered to the connections of the pool: raise its limit",
+			"topic", topic, "concurrency", c.Concurrency, "connections", n)
+		c.Concurrency = n
+	}
+
+	prefetch := r.config.Prefetch
+	if isCall || prefetch < c.Concurrency {
+		prefetch = 0
+	}
+
+	sub, err := r.another(r.config.Topics, c.Concurrency, prefetch, r.config.OrderBy)
+	if err != nil {
+		return fmt.Errorf("configure %q: %w", topic, err)
+	}
+	h.sub = sub
+
+	return nil
+}
+
+// stackConfig returns Config.Stack with the settings of the queue's handler.
+func (r *Router) stackConfig(queue string) middleware.StackConfig {
+	c := r.config.Stack
+	for _, h := range r.handlers {
+		if r.config.Topics.Queue(h.topic) != queue {
+			continue
+		}
+
+		c.MaxAttempts = cmp.Or(h.config.MaxAttempts, c.MaxAttempts)
+		if h.config.Key != nil {
+			c.Key = h.config.Key
+		}
+	}
+
+	return c
+}
