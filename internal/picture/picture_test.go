@@ -26,7 +26,7 @@ var imports = map[string][]string{
 	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
-	"middleware/inbox/pgxinbox":    {"internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
+	"middleware/inbox/pgxinbox":    {"internal/ctxkey", "internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},

@@ -15,8 +15,8 @@
 //	...
 //	box, err := pgxinbox.Open(ctx, pool, pgxinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Then pass box to router.New or middleware.NewStack. Handlers get the transaction with
-// pgxinbox.Tx(ctx).
+// Then pass box to router.New or middleware.NewStack. Give your repositories [DB] in place of the pool,
+// or get the transaction with pgxinbox.Tx(ctx).
 //
 // # How
 //

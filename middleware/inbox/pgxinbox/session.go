@@ -30,6 +30,9 @@ type session struct {
 	socket net.Conn
 	unbind func() bool
 	handle handle
+	joined joined
+
+	isolation pgx.TxIsoLevel
 
 	clashed atomic.Bool // a statement was not sent, because another one was running
 
@@ -54,7 +57,7 @@ var binary = []int16{pgx.BinaryFormatCode}
 // A connection prepares these statements after its first claim, while the transaction is open. Before
 // it, DDL that has locked the table would block them without a limit.
 func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Record, err error) {
-	record.Claim = c
+	record.Claim, s.isolation = c, s.store.isolation
 	conn := s.conn.Conn().PgConn()
 	prepared, _ := conn.CustomData()[s.store.id].([]*pgconn.StatementDescription)
 	var batch pgconn.Batch
@@ -205,6 +208,7 @@ func (s *session) Commit(ctx context.Context) error {
 	if failed != nil {
 		failed = fmt.Errorf("the handler ignored an error of its transaction (return it, or undo it with ROLLBACK TO SAVEPOINT): %w", failed)
 	}
+	failed = errors.Join(s.joined.verdict(), failed)
 	if s.mayHaveEnded {
 		if err := s.prove(ctx); err != nil {
 			return errors.Join(failed, err)

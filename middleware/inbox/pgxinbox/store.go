@@ -28,6 +28,8 @@ type store struct {
 	id    string
 	// prepares: connections keep prepared statements, as in the default mode of pgx.
 	prepares bool
+	// isolation of all transactions but batches.
+	isolation pgx.TxIsoLevel
 }
 
 // Indexes of store.texts.
@@ -42,7 +44,7 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, commit postgres.Sy
 	texts := [...]string{textBegin: "BEGIN ISOLATION LEVEL " + string(c.Isolation), textClaim: commit.Claim(postgres.Parameters(), t, driver.Claim{})}
 	return &store{
 		Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit, texts: texts, id: strings.Join(texts[:], ";"),
-		prepares: pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
+		prepares: pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement, isolation: c.Isolation,
 	}
 }
 
@@ -71,6 +73,7 @@ func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Duration) (_ driver.Session, records []driver.Record, err error) {
 	text := "BEGIN ISOLATION LEVEL READ COMMITTED; " + s.commit.StartBatch(s.table, cs[0].Consumer, wait) + "; " + postgres.ClaimAll(postgres.Literals(), s.table, cs) + "; " + postgres.Limit(postgres.Locks, wait)
 	session, err := s.begin(ctx, func(session *session) error {
+		session.isolation = pgx.ReadCommitted
 		results, err := session.conn.Conn().PgConn().Exec(session.own, text).ReadAll()
 		if err != nil {
 			return err

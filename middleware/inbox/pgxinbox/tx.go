@@ -59,7 +59,7 @@ var (
 // session. undoes reports a ROLLBACK TO SAVEPOINT.
 func (h *handle) enter(queries ...string) (undoes bool, err error) {
 	s := h.session
-	if !s.mu.TryLock() {
+	if !s.mu.TryLock() && (!s.joined.used.Load() || !s.await()) {
 		s.clashed.Store(true)
 		return false, errInUse
 	}
@@ -69,6 +69,15 @@ func (h *handle) enter(queries ...string) (undoes bool, err error) {
 			return false, pgx.ErrTxClosed // as after the usual deferred Rollback
 		}
 	}
+	s.joined.note(nil, queries...)
+	if undoes, err = s.admit(queries...); err != nil {
+		s.mu.Unlock()
+	}
+	return undoes, err
+}
+
+// admit decides whether statements may be sent. The caller holds mu.
+func (s *session) admit(queries ...string) (undoes bool, err error) {
 	switch {
 	case s.closed:
 		err = errLate
@@ -90,7 +99,6 @@ func (h *handle) enter(queries ...string) (undoes bool, err error) {
 	}
 	if err != nil {
 		err = s.sent(false, err)
-		s.mu.Unlock()
 	}
 	return undoes, err
 }
@@ -225,7 +233,7 @@ func (h *handle) CopyFrom(ctx context.Context, table pgx.Identifier, columns []s
 		return 0, err
 	}
 	defer h.session.mu.Unlock()
-	n, err := h.session.conn.Conn().CopyFrom(ctx, table, columns, src)
+	n, err := h.session.conn.Conn().CopyFrom(ctx, table, columns, source{src, &h.session.joined})
 	return n, h.session.sent(false, err)
 }
 

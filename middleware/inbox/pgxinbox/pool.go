@@ -1,0 +1,121 @@
+package pgxinbox
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Pool has the query methods of a pgxpool.Pool, and joins the claim. It is safe for concurrent use. See [DB].
+type Pool struct {
+	pool   *pgxpool.Pool
+	config inbox.DBConfig
+}
+
+// DB is [inbox.Inbox.DB] for pgx. Pass the pool that [Open] got, and give the result to your repositories.
+//
+// With the context of a handler or of [inbox.Inbox.InTx], statements run in that transaction, one at a time, and
+// Begin makes a savepoint. Others see nothing before the handler has returned: notify them through the outbox.
+// With any other context, statements run on pool, unless c.Strict refuses them.
+//
+// The run fails if a transaction is left open, or if its Rollback would undo a write that was made outside of it.
+// Results are read into memory, so a loop over rows may write. Read more than c.MaxBuffer through [Tx].
+func DB(pool *pgxpool.Pool, c inbox.DBConfig) *Pool {
+	if c.MaxBuffer <= 0 {
+		c.MaxBuffer = defaultMaxBuffer
+	}
+	return &Pool{pool: pool, config: c}
+}
+
+const defaultMaxBuffer = 16 << 20
+
+// querier is where a statement goes.
+type querier interface {
+	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
+	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
+	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
+	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
+	CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error)
+}
+
+// session returns the transaction of ctx on this pool, or nil. It is an error if ctx has only others.
+func (p *Pool) session(ctx context.Context) (_ *session, err error) {
+	if ctxkey.IsOnPool(ctx) {
+		return nil, nil
+	}
+	for h := range ctxkey.HandlesOf(ctx) {
+		if h, ok := h.(*handle); ok && h.session.store.pool == p.pool {
+			return h.session, nil
+		}
+		err = errOtherPool
+	}
+	return nil, err
+}
+
+func (p *Pool) route(ctx context.Context) querier {
+	s, err := p.session(ctx)
+	switch {
+	case err != nil:
+		return refusal{err}
+	case s != nil:
+		s.joined.used.Store(true)
+		return member{session: s, config: &p.config}
+	case p.config.Strict && !ctxkey.IsOnPool(ctx):
+		return refusal{fmt.Errorf("pgxinbox.DB: %w", inbox.ErrNoTransaction)}
+	}
+	return p.pool
+}
+
+// Exec is that of pgxpool.Pool.
+func (p *Pool) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
+	return p.route(ctx).Exec(ctx, sql, args...)
+}
+
+// Query is that of pgxpool.Pool.
+func (p *Pool) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
+	return p.route(ctx).Query(ctx, sql, args...)
+}
+
+// QueryRow is that of pgxpool.Pool.
+func (p *Pool) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+	return p.route(ctx).QueryRow(ctx, sql, args...)
+}
+
+// SendBatch is that of pgxpool.Pool.
+func (p *Pool) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
+	return p.route(ctx).SendBatch(ctx, b)
+}
+
+// CopyFrom is that of pgxpool.Pool. In a handler, src must not send statements.
+func (p *Pool) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error) {
+	return p.route(ctx).CopyFrom(ctx, table, columns, src)
+}
+
+// Ping is that of pgxpool.Pool. It needs no transaction, even with Strict.
+func (p *Pool) Ping(ctx context.Context) error {
+	if m, ok := p.route(ctx).(member); ok {
+		_, err := m.Exec(ctx, "SELECT 1")
+		return err
+	}
+	return p.pool.Ping(ctx)
+}
+
+// Begin is BeginTx without options.
+func (p *Pool) Begin(ctx context.Context) (pgx.Tx, error) { return p.BeginTx(ctx, pgx.TxOptions{}) }
+
+// BeginTx begins a transaction. In a handler it is a savepoint, whose isolation cannot exceed Config.Isolation.
+func (p *Pool) BeginTx(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
+	switch q := p.route(ctx).(type) {
+	case member:
+		return q.begin(ctx, o)
+	case refusal:
+		return nil, q.err
+	}
+	return p.outside(p.pool.BeginTx(ctx, o))
+}
