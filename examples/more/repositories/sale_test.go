@@ -1,4 +1,4 @@
-package handlers
+package repositories
 
 import (
 	"context"
