@@ -30,7 +30,7 @@ func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 	switch {
 	case !ok:
 		return nil, driver.ConfigErrorf("Inbox.DB", "this store does not use database/sql: open the inbox with "+
-			"pginbox, mysqlinbox or sqliteinbox (pginbox takes a pgx pool through stdlib.OpenDBFromPool)")
+			"pginbox, mysqlinbox or sqliteinbox (for native pgx, use pgxinbox.DB)")
 	case c.MaxBuffer < 0:
 		return nil, driver.ConfigErrorf("Inbox.DB", "MaxBuffer is %d: must not be negative", c.MaxBuffer)
 	}

@@ -13,15 +13,18 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // innerTx is a transaction that a repository began inside a handler's: a savepoint. The session's mu guards it.
 type innerTx struct {
 	member
 
-	parent       *innerTx // nil if the Pool began it
-	savepoint    string   // the statement that creates it
-	writesBefore int      // an index into joined.writers
+	parent       *innerTx      // nil if the Pool began it
+	savepoint    string        // the statement that creates it
+	writesBefore int           // an index into joined.writers
+	goroutine    string        // that began it
+	done         chan struct{} // closed with ended
 	readOnly     bool
 	ended        bool
 	settings     []setting // to restore; only the outermost has them
@@ -57,7 +60,7 @@ func (s *session) checkOptions(o pgx.TxOptions) error {
 func (m member) begin(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
 	s, j := m.session, &m.session.joined
 	t := &innerTx{member: m, parent: m.tx, readOnly: o.AccessMode == pgx.ReadOnly || m.tx != nil && m.tx.readOnly}
-	t.tx = t
+	t.tx, t.goroutine, t.done = t, sqlstore.Goroutine(), make(chan struct{})
 
 	err := m.run(ctx, func(*pgx.Conn) error {
 		if err := s.checkOptions(o); err != nil {
@@ -113,6 +116,7 @@ func (t *innerTx) end(fn func() error) error {
 		}
 
 		t.ended = true
+		close(t.done)
 		s.look()
 		err := fn()
 
@@ -127,11 +131,17 @@ func (t *innerTx) end(fn func() error) error {
 	})
 }
 
+// overlapped reports whether others may have written since t began.
+func (t *innerTx) overlapped() bool {
+	since := t.session.joined.writers[t.writesBefore:]
+	return slices.ContainsFunc(since, func(author *innerTx) bool { return !t.contains(author) })
+}
+
 // undo rolls back the writes and the failure of t, if it has any.
 func (t *innerTx) undo() error {
 	s, j := t.session, &t.session.joined
 	since := j.writers[t.writesBefore:]
-	others := slices.ContainsFunc(since, func(author *innerTx) bool { return !t.contains(author) })
+	others := t.overlapped()
 	switch {
 	case !slices.ContainsFunc(since, t.contains) && (others || s.failed != nil):
 		return nil

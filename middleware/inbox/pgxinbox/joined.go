@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // joined is what a session knows about the users of a Pool.
@@ -27,7 +29,7 @@ var errLeftOpen = errors.New("the handler left a transaction open: call its Comm
 
 // note records who sent statements that a Rollback could undo.
 func (j *joined) note(author *innerTx, queries ...string) {
-	if len(j.stack) > 0 && slices.ContainsFunc(queries, mayWrite) {
+	if len(j.stack) > 0 && slices.ContainsFunc(queries, sqlstore.MayWrite) {
 		j.writers = append(j.writers, author)
 	}
 }

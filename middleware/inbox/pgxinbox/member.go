@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // member sends the statements of a Pool, or of one of its transactions, in a session.
@@ -23,6 +25,10 @@ type member struct {
 func (m member) run(ctx context.Context, send func(*pgx.Conn) error, statements ...*pgx.QueuedQuery) error {
 	s := m.session
 	return s.locked(func() error {
+		if err := m.awaitTurn(ctx, statements); err != nil {
+			return s.joined.spoil(err)
+		}
+
 		switch {
 		case s.closed:
 			return errLate
@@ -39,6 +45,9 @@ func (m member) run(ctx context.Context, send func(*pgx.Conn) error, statements 
 		}
 
 		undoes, err := s.admit(queries...)
+		if undoes && m.tx != nil && m.tx.overlapped() {
+			err = s.joined.spoil(errUndoesOthers)
+		}
 		if err == nil {
 			err = m.withSettings(statements, func() error {
 				return m.guarded(queries, func() error { return s.sent(undoes, send(s.conn.Conn())) })
@@ -54,12 +63,44 @@ func (m member) run(ctx context.Context, send func(*pgx.Conn) error, statements 
 	})
 }
 
+var errNoTurn = errors.New("waited longer than LockWait for the transaction of another goroutine of this handler: " +
+	"they share one connection, so end that one first")
+
+// awaitTurn lets a write or a Begin of the Pool wait for the transactions of other goroutines. On one connection, row
+// locks do not prevent lost updates. The caller holds mu, which is released meanwhile.
+func (m member) awaitTurn(ctx context.Context, statements []*pgx.QueuedQuery) (err error) {
+	s := m.session
+	for err == nil && m.tx == nil && !s.closed {
+		i := slices.IndexFunc(s.joined.stack, (*innerTx).open)
+		if i < 0 {
+			return nil
+		}
+
+		holder := s.joined.stack[i]
+		reads := len(statements) == 1 && !sqlstore.MayWrite(statements[0].SQL)
+		if reads && len(holder.settings) == 0 || holder.goroutine == sqlstore.Goroutine() {
+			return nil
+		}
+
+		s.mu.Unlock()
+		select {
+		case <-holder.done:
+		case <-ctx.Done():
+			err = ctx.Err()
+		case <-time.After(s.lockWait):
+			err = errNoTurn
+		}
+		s.mu.Lock()
+	}
+	return err
+}
+
 // guarded puts a savepoint around send where ReadOnly or StatementSavepoints needs one.
 func (m member) guarded(queries []string, send func() error) error {
 	readOnly := m.tx != nil && m.tx.readOnly
 	forgives := m.tx == nil && m.config.StatementSavepoints
-	if !readOnly && !forgives || !slices.ContainsFunc(queries, mayWrite) ||
-		slices.ContainsFunc(queries, savepointStatement.MatchString) {
+	if !readOnly && !forgives || !slices.ContainsFunc(queries, sqlstore.MayWrite) ||
+		slices.ContainsFunc(queries, sqlstore.MovesSavepoint) {
 		return send()
 	}
 

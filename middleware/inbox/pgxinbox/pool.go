@@ -2,7 +2,8 @@ package pgxinbox
 
 import (
 	"context"
-	"fmt"
+	"log/slog"
+	"sync"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -16,13 +17,15 @@ import (
 type Pool struct {
 	pool   *pgxpool.Pool
 	config inbox.DBConfig
+	warned sync.Once
 }
 
 // DB is [inbox.Inbox.DB] for pgx. Pass the pool that [Open] got, and give the result to your repositories.
 //
 // With the context of a handler or of [inbox.Inbox.InTx], statements run in that transaction, one at a time, and
 // Begin makes a savepoint. Others see nothing before the handler has returned: notify them through the outbox.
-// With any other context, statements run on pool, unless c.Strict refuses them.
+// Outside of handlers, statements run on pool, unless c.Strict refuses them. Transactions of several goroutines take
+// turns. A handler whose inbox has another pool must use [inbox.OnPool].
 //
 // The run fails if a transaction is left open, or if its Rollback would undo a write that was made outside of it.
 // Results are read into memory, so a loop over rows may write. Read more than c.MaxBuffer through [Tx].
@@ -67,7 +70,10 @@ func (p *Pool) route(ctx context.Context) querier {
 		s.joined.used.Store(true)
 		return member{session: s, config: &p.config}
 	case p.config.Strict && !ctxkey.IsOnPool(ctx):
-		return refusal{fmt.Errorf("pgxinbox.DB: %w", inbox.ErrNoTransaction)}
+		p.warned.Do(func() { // the caller may ignore the error, and there is no run to fail
+			slog.Default().WarnContext(ctx, "a strict pool refused a statement", "err", inbox.ErrNoTransaction)
+		})
+		return refusal{inbox.ErrNoTransaction}
 	}
 	return p.pool
 }
@@ -99,8 +105,8 @@ func (p *Pool) CopyFrom(ctx context.Context, table pgx.Identifier, columns []str
 
 // Ping is that of pgxpool.Pool. It needs no transaction, even with Strict.
 func (p *Pool) Ping(ctx context.Context) error {
-	if m, ok := p.route(ctx).(member); ok {
-		_, err := m.Exec(ctx, "SELECT 1")
+	if s, _ := p.session(ctx); s != nil {
+		_, err := p.Exec(ctx, "SELECT 1")
 		return err
 	}
 	return p.pool.Ping(ctx)

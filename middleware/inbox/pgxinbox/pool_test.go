@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -82,11 +83,18 @@ var asOnAPool = map[string]struct {
 		newer.Rollback(ctx)
 		db.Exec(ctx, insert("b"))
 	}},
-	"goroutines": {"a,a,a,a", func(ctx context.Context, db *pgxinbox.Pool) {
+	"goroutines lose no update": {"axxxxxxxx", func(ctx context.Context, db *pgxinbox.Pool) {
+		db.Exec(ctx, insert("a"))
 		var all sync.WaitGroup
 		for range 4 {
 			all.Go(func() {
-				pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error { return tx.QueryRow(ctx, note+" RETURNING n", "a").Scan(new(int)) })
+				var name string
+				tx, _ := db.Begin(ctx)
+				tx.QueryRow(ctx, "SELECT name FROM effects FOR UPDATE").Scan(&name)
+				all.Go(func() { db.Exec(ctx, "UPDATE effects SET name = name || 'x'") })
+				tx.Exec(ctx, "SELECT pg_sleep(0.002)") // invites the others
+				tx.Exec(ctx, "UPDATE effects SET name = $1", name+"x")
+				tx.Commit(ctx)
 			})
 		}
 		all.Wait()
@@ -146,10 +154,10 @@ var asOnAPool = map[string]struct {
 
 func TestPoolHasTheEffectsOfARealPoolOnce(t *testing.T) {
 	b := newBench(t, inbox.Config{})
-	for _, mode := range modes {
+	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeSimpleProtocol} {
 		outside := pgxinbox.DB(connect(t, b.url, mode, 2), inbox.DBConfig{})
 		b.pool = connect(t, b.url, mode, 1) // a second connection would never come
-		b.open(inbox.Config{})
+		b.open(inbox.Config{LockWait: 20 * time.Second})
 		db := pgxinbox.DB(b.pool, inbox.DBConfig{Strict: true, StatementSavepoints: true})
 
 		for name, c := range asOnAPool {
@@ -222,6 +230,16 @@ func TestPoolFailsTheRunThatItCannotServe(t *testing.T) {
 		if got := b.take(); got != "" || !strings.Contains(err.Error(), c.fix) {
 			t.Errorf("case %d: effects %q, %v; want %q", i, got, err, c.fix)
 		}
+	}
+
+	b.open(inbox.Config{LockWait: 50 * time.Millisecond})
+	stuck := rolledBack(insert("a"), func(ctx context.Context, db *pgxinbox.Pool) {
+		var other sync.WaitGroup
+		other.Go(func() { db.Exec(ctx, insert("b")) })
+		other.Wait()
+	})
+	if err := b.handle("stuck", db, stuck, nil); !strings.Contains(fmt.Sprint(err), "end that one first") {
+		t.Errorf("a transaction that waits for another goroutine's write: %v", err)
 	}
 
 	deadlock := rolledBack("DO $$ BEGIN RAISE SQLSTATE '40P01'; END $$", func(context.Context, *pgxinbox.Pool) {})

@@ -33,6 +33,7 @@ type session struct {
 	joined joined
 
 	isolation pgx.TxIsoLevel
+	lockWait  time.Duration
 
 	clashed atomic.Bool // a statement was not sent, because another one was running
 
@@ -57,7 +58,8 @@ var binary = []int16{pgx.BinaryFormatCode}
 // A connection prepares these statements after its first claim, while the transaction is open. Before
 // it, DDL that has locked the table would block them without a limit.
 func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Record, err error) {
-	record.Claim, s.isolation = c, s.store.isolation
+	record.Claim = c
+	s.isolation, s.lockWait = s.store.isolation, wait
 	conn := s.conn.Conn().PgConn()
 	prepared, _ := conn.CustomData()[s.store.id].([]*pgconn.StatementDescription)
 	var batch pgconn.Batch

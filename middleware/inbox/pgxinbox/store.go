@@ -73,7 +73,7 @@ func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Duration) (_ driver.Session, records []driver.Record, err error) {
 	text := "BEGIN ISOLATION LEVEL READ COMMITTED; " + s.commit.StartBatch(s.table, cs[0].Consumer, wait) + "; " + postgres.ClaimAll(postgres.Literals(), s.table, cs) + "; " + postgres.Limit(postgres.Locks, wait)
 	session, err := s.begin(ctx, func(session *session) error {
-		session.isolation = pgx.ReadCommitted
+		session.isolation, session.lockWait = pgx.ReadCommitted, wait
 		results, err := session.conn.Conn().PgConn().Exec(session.own, text).ReadAll()
 		if err != nil {
 			return err
