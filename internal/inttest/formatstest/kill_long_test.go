@@ -37,7 +37,7 @@ func TestMigrationKilledBeforeEachWriteRunsAgain(t *testing.T) {
 func rowsOf(t *testing.T, d shop.Database) (all []string) {
 	t.Helper()
 	for _, table := range []string{"sekali_consumers", "sekali_dead_letters", "sekali_runs"} {
-		rows, err := d.DB.Query("SELECT * FROM " + table + " ORDER BY 1")
+		rows, err := d.DB.Query("SELECT * FROM " + table + " ORDER BY 1") //nolint:unqueryvet // every column is compared
 		shop.Must(t, err)
 		columns, err := rows.Columns()
 		shop.Must(t, err)

@@ -49,6 +49,9 @@ func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, fn func(tx 
 
 func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, fn func(tx *sql.Tx) error) error {
 	idle := db.Stats().Idle
+	if a.d.Idle != nil {
+		idle = a.d.Idle()
+	}
 	tx, err := db.BeginTx(ctx, &o)
 	for ; err != nil && idle > 0 && a.d.Class(err) == driver.Down; idle-- { // connections that died in the pool
 		tx, err = db.BeginTx(ctx, &o)
