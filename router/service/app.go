@@ -88,7 +88,7 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 		return err
 	}
 
-	if a.db, err = a.inbox.DB(*a.config.DB); err != nil {
+	if a.db, err = a.inbox.DB(a.config.DB); err != nil {
 		a.db = sql.OpenDB(unusable{err}) // a service on native pgx does not need it
 	}
 	a.closers = append(a.closers, a.db)

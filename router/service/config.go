@@ -29,8 +29,11 @@ type Config struct {
 	Hooks inbox.Hooks
 	// NoDeclare leaves queues and exchanges to operators. Defaults to false: missing ones are declared.
 	NoDeclare bool
-	// DB configures App.DB. Defaults to Strict: a statement that would escape the transaction is refused.
-	DB *inbox.DBConfig
+	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
+	DB inbox.DBConfig
+	// Lenient lets App.DB run statements without a transaction in their context. If a handler drops its context, such a
+	// write can happen twice. Defaults to false: they are refused.
+	Lenient bool
 	// Router has exchanges and queue names (Topics), TLS, timeouts, and the defaults of all handlers. Open sets its
 	// Outbox and Calls. Defaults to one queue for each topic, with the topic's name.
 	Router router.Config
@@ -53,6 +56,9 @@ func (c Config) check(db inbox.Database) error {
 	if c.Keep != 0 && c.Keep < Day {
 		errs = append(errs, fmt.Errorf("Keep is %s, but a retry can wait for a day: 30 * service.Day is usual", c.Keep))
 	}
+	if c.DB.MaxBuffer < 0 {
+		errs = append(errs, fmt.Errorf("DB.MaxBuffer is %d: must not be negative", c.DB.MaxBuffer))
+	}
 	if c.NoDeclare && c.Router.Topology != nil {
 		errs = append(errs, errors.New("NoDeclare and Router.Topology contradict each other: remove one"))
 	}
@@ -65,7 +71,7 @@ func (c Config) check(db inbox.Database) error {
 
 func (c Config) withDefaults() Config {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	c.DB = cmp.Or(c.DB, &inbox.DBConfig{Strict: true})
+	c.DB.Strict = c.DB.Strict || !c.Lenient
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
 

@@ -195,7 +195,7 @@ func TestMistakesAreRefusedWithTheirFix(t *testing.T) {
 	_, err := service.Open(t.Context(), inbox.Database{}, service.InProcess, service.Config{Keep: 30})
 	mentions(t, err, "pginbox.Database", "Name is empty", "service.Day")
 
-	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop"})
+	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", DB: inbox.DBConfig{MaxBuffer: 1 << 20}})
 	mentions(t, placed.Publish(t.Context(), app, Order{}), "app.InTx")
 	if _, err := app.DB().Exec("CREATE TABLE escaped (n INT)"); !errors.Is(err, inbox.ErrNoTransaction) {
 		t.Errorf("a statement without a context: %v", err)
