@@ -85,12 +85,7 @@ func sekali(name string, returns bool, observe func(c *inbox.Config) (message.Ha
 		if err != nil {
 			return err
 		}
-		svc.Watermill().AddMiddleware(around, func(h message.HandlerFunc) message.HandlerFunc {
-			return func(msg *message.Message) ([]*message.Message, error) {
-				defer w.settle(0) // the message is committed, and Watermill acks it next
-				return h(msg)
-			}
-		})
+		svc.Watermill().AddMiddleware(around, w.count)
 		return svc.Run(ctx)
 	}
 }
