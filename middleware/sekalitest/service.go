@@ -22,6 +22,8 @@ type Service[DB any] struct {
 	connect   func(d *database, w *wire) (DB, error)
 	store     func(ctx context.Context, db DB) (*inbox.Inbox, error)
 
+	boxes sync.Map // *inbox.Inbox by *sql.DB, for Join
+
 	mu   sync.Mutex
 	free []*place[DB] // to be used again, because it takes long to create a database
 }
@@ -114,6 +116,9 @@ func (s *Service[DB]) create() (p *place[DB], err error) {
 	}
 	if p.box, err = s.store(ctx, p.db); err != nil {
 		return nil, err
+	}
+	if db, ok := any(p.db).(*sql.DB); ok {
+		s.boxes.Store(db, p.box)
 	}
 	if s.seed != "" {
 		if _, err := p.database.direct.ExecContext(ctx, s.seed); err != nil {
