@@ -23,7 +23,7 @@ type DBConfig struct {
 // Joiner is a Store that supports Inbox.DB.
 type Joiner interface {
 	// DB must return a new pool whose statements use the Session of this store's database in their context. wait
-	// limits how long a BeginTx waits for that of another goroutine.
+	// limits how long a write or a BeginTx waits for the transaction of another goroutine.
 	DB(c DBConfig, wait time.Duration, log *slog.Logger) *sql.DB
 }
 

@@ -82,6 +82,11 @@ func (j *joined) available(tx *innerTx) error {
 func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	if c.inner == nil && len(j.open) > 0 && effectOf(r.query) != readsOnly {
+		if err := j.awaitTurn(ctx, goroutineID(), c.pool.wait); err != nil {
+			return j.fail(err)
+		}
+	}
 	if err := j.available(c.inner); err != nil {
 		return err
 	}

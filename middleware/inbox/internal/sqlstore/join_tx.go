@@ -27,7 +27,7 @@ type innerTx struct {
 	settings     []localSetting
 }
 
-var errNoTurn = errors.New("BeginTx waited longer than LockWait for the transaction of another goroutine " +
+var errNoTurn = errors.New("waited longer than LockWait for the transaction of another goroutine " +
 	"of this handler: they share one connection, so end that one first")
 
 func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (_ *innerTx, err error) {
@@ -40,7 +40,7 @@ func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (_ *in
 		return nil, j.fail(fmt.Errorf("BeginTx asks for %s inside a transaction that is %s: set Isolation in the "+
 			"Config of the inbox (batches are always Read Committed)", o.Isolation, session.isolation))
 	}
-	if err := t.awaitTurn(ctx); err != nil {
+	if err := j.awaitTurn(ctx, t.goroutine, c.pool.wait); err != nil {
 		return nil, j.fail(err)
 	}
 	if err := j.available(nil); err != nil {
@@ -58,16 +58,15 @@ func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (_ *in
 
 // awaitTurn waits for the transactions of other goroutines. On one connection, row locks do not keep them apart, so
 // they would lose each other's updates. Transactions of one goroutine nest.
-func (t *innerTx) awaitTurn(ctx context.Context) (err error) {
-	j := t.joined
-	for err == nil && len(j.open) > 0 && j.open[0].goroutine != t.goroutine {
+func (j *joined) awaitTurn(ctx context.Context, goroutine string, wait time.Duration) (err error) {
+	for err == nil && len(j.open) > 0 && j.open[0].goroutine != goroutine {
 		ended := j.open[0].ended
 		j.mu.Unlock()
 		select {
 		case <-ended:
 		case <-ctx.Done():
 			err = ctx.Err()
-		case <-time.After(t.conn.pool.wait):
+		case <-time.After(wait):
 			err = errNoTurn
 		}
 		j.mu.Lock()
@@ -126,7 +125,8 @@ func (t *innerTx) Rollback() error {
 	defer j.mu.Unlock()
 	defer t.leave()
 
-	if t.writes == 0 && j.failure() == nil && (t.overlapped() || !t.newest()) {
+	wrote := t.writes > 0 && !t.readOnly
+	if !wrote && j.failure() == nil && (t.overlapped() || !t.newest()) {
 		return j.fail(t.release())
 	}
 	return t.undo()
