@@ -407,7 +407,7 @@ func (r *run) mark(ctx context.Context, record *driver.Record, t *turn) (marked 
 // warnUnused warns once about a consumer whose handler does not use the transaction.
 func (r *run) warnUnused(out Outcome) {
 	if out == Processed && r.uses.Load() <= 0 && r.inbox.registry.unused(r.claim.Consumer) {
-		r.inbox.config.Logger.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere can be lost or doubled by a crash; use inbox.Tx(ctx) (pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes",
+		r.inbox.config.Logger.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere can be lost or doubled by a crash; give repositories Inbox.DB, use inbox.Tx(ctx) (pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes",
 			"consumer", r.claim.Consumer, "key", r.claim.Key)
 	}
 }
