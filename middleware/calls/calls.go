@@ -102,6 +102,11 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 		return nil, driver.ConfigErrorf("inbox for calls", "%w", err)
 	}
 
+	if c.Find != nil && c.FindAfter == 0 {
+		c.Logger.Warn("Find is believed right after Timeout, so a search that lags repeats a call that took effect: " +
+			"set FindAfter to the longest lag of the search")
+	}
+
 	m := &caller{ledger: l, config: c, outbox: outbox, answers: answers}
 	if c.Rate > 0 {
 		m.limiter = rate.NewLimiter(min(rate.Limit(c.Rate), rate.Inf), 1)

@@ -89,3 +89,11 @@ func forbidReplay(req *http.Request) {
 		}
 	}
 }
+
+// knownHeader returns the header for the key at a provider that is known to ignore the default one, or "".
+func knownHeader(host string) string {
+	if strings.HasSuffix(strings.ToLower(host), ".paypal.com") {
+		return "PayPal-Request-Id"
+	}
+	return ""
+}

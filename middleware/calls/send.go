@@ -53,7 +53,7 @@ func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 	config := a.caller.config
 	s.host, s.endpoint = req.URL.Host, hash(req.Method+" "+req.URL.Host+req.URL.Path)
 	s.digest = hash(fmt.Sprintf("%s %q %d %s", s.endpoint, req.URL.RawQuery, req.ContentLength, body))
-	s.header, s.own = keyHeader(req.Header, config.Header)
+	s.header, s.own = keyHeader(req.Header, cmp.Or(config.Header, knownHeader(req.URL.Hostname())))
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
