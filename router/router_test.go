@@ -94,14 +94,14 @@ func TestConcurrencyIsLoweredToThePool(t *testing.T) {
 	})
 	r.says(r.logged("concurrency lowered"), "SetMaxOpenConns", "concurrency=20", "connections=3")
 	r.sendEvents(10, 1)
-	for range size {
+	for range size - 1 { // one connection stays free
 		<-running
 		most++
 	}
 	close(release)
 	r.eventually("all events took effect", func() bool { return e.of(inbox.Processed) == 10 })
-	if most != size || e.total() != 10 {
-		t.Errorf("%d at once and %d runs, want %d and 10", most, e.total(), size)
+	if most != size-1 || e.total() != 10 {
+		t.Errorf("%d at once and %d runs, want %d and 10", most, e.total(), size-1)
 	}
 	r.effects(10)
 }

@@ -119,14 +119,14 @@ var watermill = []string{
 // linked lists the modules that a program links when it imports a public package.
 var linked = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/slots", },
+	"middleware/inbox":           {},
 	"middleware/inbox/inboxtest": {},
 	"middleware/inbox/pginbox":   {},
 	"middleware/inbox/sqliteinbox": {
 		"github.com/dustin/go-humanize", "github.com/google/uuid", "github.com/remyoudompheng/bigfft", "golang.org/x/sys",
 		"modernc.org/libc", "modernc.org/mathutil", "modernc.org/memory", "modernc.org/sqlite",
 	},
-	"middleware/inbox/pgxinbox": {"internal/slots", 
+	"middleware/inbox/pgxinbox": {
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/jackc/puddle/v2",
 		"golang.org/x/sync", "golang.org/x/text",
 	},
