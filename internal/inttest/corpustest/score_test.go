@@ -73,3 +73,15 @@ func TestCorrectHandlers(t *testing.T) {
 		})
 	}
 }
+
+// These handlers also leave nothing of a failed message, ignore no error, and keep no state in memory.
+func TestHandlersThatKeepTheContractPass(t *testing.T) {
+	t.Parallel()
+	for _, s := range correctByContract {
+		t.Run(s.name, func(t *testing.T) {
+			if found := s.finding(t); found != "" {
+				t.Errorf("%s But the kit says: %s", s.why, found)
+			}
+		})
+	}
+}
