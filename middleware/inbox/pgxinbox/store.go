@@ -18,6 +18,7 @@ import (
 
 // store is a driver.Store on a pgx pool.
 type store struct {
+	size int // of the pool, which allocates when it is asked
 	*sqlstore.Admin
 
 	pool   *pgxpool.Pool
@@ -42,14 +43,14 @@ var _ driver.Store = (*store)(nil)
 
 func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, commit postgres.SyncCommit) *store {
 	texts := [...]string{textBegin: "BEGIN ISOLATION LEVEL " + string(c.Isolation), textClaim: commit.Claim(postgres.Parameters(), t, driver.Claim{})}
-	return &store{
+	return &store{size: int(pool.Config().MaxConns),
 		Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit, texts: texts, id: strings.Join(texts[:], ";"),
 		prepares: pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement, isolation: c.Isolation,
 	}
 }
 
 // MaxOpen implements driver.Store.
-func (s *store) MaxOpen() int { return int(s.pool.Stat().MaxConns()) }
+func (s *store) MaxOpen() int { return s.size }
 
 // Slots implements slots.Sharer.
 func (s *store) Slots() *slots.Pool { return slots.Of(s.pool) }
