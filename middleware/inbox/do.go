@@ -38,6 +38,7 @@ type run struct {
 	uses    atomic.Int64 // how often the handler asked for the transaction
 
 	savepoints atomic.Int64
+	innermost  atomic.Int64          // the number of the open Savepoint, or 0
 	aborted    atomic.Pointer[error] // see abort
 
 	mu        sync.Mutex

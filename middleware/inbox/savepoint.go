@@ -9,6 +9,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
+// savepointKey is the context key for the number of a run's enclosing Savepoint.
+type savepointKey struct{ run *run }
+
+var errSavepointsOverlap = errors.New("another Savepoint is open, and its rollback would undo this one: " +
+	"call them one after another, or nest them with the context of fn")
+
 // Savepoint calls fn and returns its error. After an error, the writes and outbox messages of fn are rolled back, and
 // the handler can go on: it can reply with a refusal, which is committed with the claim.
 //
@@ -23,12 +29,19 @@ func Savepoint(ctx context.Context, fn func(ctx context.Context) error) error {
 	}
 	r.DiscountUse()
 
-	name := fmt.Sprintf("SAVEPOINT sekali_part_%d", r.savepoints.Add(1))
+	outer, _ := ctx.Value(savepointKey{r}).(int64)
+	number := r.savepoints.Add(1)
+	if !r.innermost.CompareAndSwap(outer, number) {
+		return r.abort(errSavepointsOverlap)
+	}
+	defer r.innermost.Store(outer)
+
+	name := fmt.Sprintf("SAVEPOINT sekali_part_%d", number)
 	if err := r.control(name); err != nil {
 		return r.abort(err)
 	}
 
-	refusal := fn(ctx)
+	refusal := fn(context.WithValue(ctx, savepointKey{r}, number))
 	if refusal != nil {
 		if r.isTemporary(refusal) {
 			return r.abort(refusal)

@@ -27,6 +27,7 @@ type innerTx struct {
 	done         chan struct{} // closed with ended
 	readOnly     bool
 	ended        bool
+	seen         bool      // another goroutine may have read its writes
 	settings     []setting // to restore; only the outermost has them
 }
 
@@ -150,6 +151,8 @@ func (t *innerTx) undo() error {
 		return nil
 	case others:
 		return j.spoil(s.sent(false, errUndoesOthers))
+	case t.seen:
+		return j.spoil(s.sent(false, sqlstore.ErrDirtyRead))
 	}
 
 	statements := []string{"ROLLBACK TO " + t.savepoint}

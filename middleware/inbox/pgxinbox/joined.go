@@ -34,6 +34,26 @@ func (j *joined) note(author *innerTx, queries ...string) {
 	}
 }
 
+// noteRead records that another goroutine reads what the open transactions have written so far.
+func (j *joined) noteRead() {
+	for _, t := range j.stack {
+		t.seen = t.seen || !t.readOnly && slices.ContainsFunc(j.writers[t.writesBefore:], t.contains)
+	}
+}
+
+// takeTurn lets statements of Tx wait as those of a Pool do, or fails the run. The caller holds mu.
+func (s *session) takeTurn(queries []string) {
+	if len(s.joined.stack) == 0 || slices.ContainsFunc(queries, sqlstore.OfOutbox) {
+		return
+	}
+
+	statements := make([]*pgx.QueuedQuery, len(queries))
+	for i, query := range queries {
+		statements[i] = &pgx.QueuedQuery{SQL: query}
+	}
+	_ = s.joined.spoil(member{session: s}.awaitTurn(s.ctx, statements))
+}
+
 // spoil fails the run even if the handler ignores err, which it returns.
 func (j *joined) spoil(err error) error {
 	j.spoiled = cmp.Or(j.spoiled, err)

@@ -77,8 +77,11 @@ func (m member) awaitTurn(ctx context.Context, statements []*pgx.QueuedQuery) (e
 		}
 
 		holder := s.joined.stack[i]
-		reads := len(statements) == 1 && !sqlstore.MayWrite(statements[0].SQL)
-		if reads && len(holder.settings) == 0 || holder.goroutine == sqlstore.Goroutine() {
+		if holder.goroutine == sqlstore.Goroutine() {
+			return nil
+		}
+		if len(statements) == 1 && !sqlstore.MayWrite(statements[0].SQL) && len(holder.settings) == 0 {
+			s.joined.noteRead()
 			return nil
 		}
 

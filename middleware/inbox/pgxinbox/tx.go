@@ -69,6 +69,7 @@ func (h *handle) enter(queries ...string) (undoes bool, err error) {
 			return false, pgx.ErrTxClosed // as after the usual deferred Rollback
 		}
 	}
+	s.takeTurn(queries)
 	s.joined.note(nil, queries...)
 	if undoes, err = s.admit(queries...); err != nil {
 		s.mu.Unlock()

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -49,12 +50,33 @@ func (j *joined) fault() error {
 }
 
 // lockFor admits a statement of inbox.Tx or of the outbox. The caller unlocks the result.
-func (j *joined) lockFor(query string) *sync.Mutex {
+func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
 	j.mu.Lock()
-	if len(j.open) > 0 && effectOf(query) != readsOnly {
+	if len(j.open) == 0 {
+		return &j.mu
+	}
+
+	if !OfOutbox(query) {
+		_ = j.fail(j.admitOutsider(ctx, query, j.open[0].conn.pool.wait))
+	}
+	if effectOf(query) != readsOnly {
 		j.writes++
 	}
 	return &j.mu
+}
+
+// admitOutsider admits a statement that belongs to none of the open transactions. A write waits for its turn. A read
+// does not, because the transaction may be waiting for it.
+func (j *joined) admitOutsider(ctx context.Context, query string, wait time.Duration) error {
+	goroutine := goroutineID()
+	if effectOf(query) != readsOnly {
+		return j.awaitTurn(ctx, goroutine, wait)
+	}
+
+	for _, t := range j.open {
+		t.seen = t.seen || t.goroutine != goroutine && t.writes > 0 && !t.readOnly
+	}
+	return nil
 }
 
 func (j *joined) streaming() bool {
@@ -82,8 +104,8 @@ func (j *joined) available(tx *innerTx) error {
 func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if c.inner == nil && len(j.open) > 0 && effectOf(r.query) != readsOnly {
-		if err := j.awaitTurn(ctx, goroutineID(), c.pool.wait); err != nil {
+	if c.inner == nil && len(j.open) > 0 {
+		if err := j.admitOutsider(ctx, r.query, c.pool.wait); err != nil {
 			return j.fail(err)
 		}
 	}

@@ -21,6 +21,7 @@ type innerTx struct {
 	goroutine string
 	ended     chan struct{}
 	readOnly  bool
+	seen      bool // another goroutine may have read its writes
 
 	writesBefore int // joined.writes at its beginning
 	writes       int // its own
@@ -148,6 +149,10 @@ func (t *innerTx) undo() error {
 	if t.overlapped() || !t.newest() {
 		return t.joined.fail(errOverlap)
 	}
+	if t.seen {
+		return t.joined.fail(ErrDirtyRead)
+	}
+
 	t.joined.writes = t.writesBefore
 	return t.joined.undo(t.name)
 }

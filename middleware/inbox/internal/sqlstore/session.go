@@ -282,20 +282,20 @@ func (h *handle) limitResult(ctx context.Context) context.Context {
 
 // ExecContext implements driver.DBTX.
 func (h *handle) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
-	defer h.joined.lockFor(query).Unlock()
+	defer h.joined.lockFor(ctx, query).Unlock()
 	return h.exec(ctx, nil, query, args)
 }
 
 // QueryContext implements driver.DBTX.
 func (h *handle) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	defer h.joined.lockFor(query).Unlock()
+	defer h.joined.lockFor(ctx, query).Unlock()
 	return h.query(ctx, nil, query, args)
 }
 
 // QueryRowContext implements driver.DBTX. Scan returns the error of a refused statement,
 // as for all errors of a *sql.Row.
 func (h *handle) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
-	defer h.joined.lockFor(query).Unlock()
+	defer h.joined.lockFor(ctx, query).Unlock()
 	return h.queryRow(ctx, nil, query, args)
 }
 
@@ -411,19 +411,19 @@ func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) 
 
 // ExecContext implements driver.Stmt.
 func (s *statement) ExecContext(ctx context.Context, args ...any) (sql.Result, error) {
-	defer s.handle.joined.lockFor(s.query).Unlock()
+	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
 	return s.handle.exec(ctx, s.stmt, s.query, args)
 }
 
 // QueryContext implements driver.Stmt.
 func (s *statement) QueryContext(ctx context.Context, args ...any) (*sql.Rows, error) {
-	defer s.handle.joined.lockFor(s.query).Unlock()
+	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
 	return s.handle.query(ctx, s.stmt, s.query, args)
 }
 
 // QueryRowContext implements driver.Stmt.
 func (s *statement) QueryRowContext(ctx context.Context, args ...any) *sql.Row {
-	defer s.handle.joined.lockFor(s.query).Unlock()
+	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
 	return s.handle.queryRow(ctx, s.stmt, s.query, args)
 }
 
