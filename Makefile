@@ -35,6 +35,12 @@ test: cc ## Run all tests with -race on real servers, which it starts and stops
 .PHONY: test-long
 test-long: ## Run the tests that take long, too
 	$(MAKE) test TESTFLAGS='-tags long -timeout 2h $(TESTFLAGS)'
+	$(MAKE) test-cluster
+
+.PHONY: test-cluster
+test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time
+	SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local scripts/services run -- \
+		go -C internal/inttest test -tags cluster -count 1 -v -timeout 2h ./clustertest $(TESTFLAGS)
 
 .PHONY: test-short
 test-short: go-test ## Run the tests that need no servers
