@@ -18,12 +18,13 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"middleware/inbox/internal/goroutine", "internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
-	"middleware/inbox/internal/postgres": {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqlstore": {"internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqltest":  {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
+	"middleware/inbox/internal/postgres":  {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/sqlstore":  {"middleware/inbox/internal/goroutine", "internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/goroutine": {},
+	"middleware/inbox/internal/sqltest":   {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
 	"middleware/inbox/pgxinbox":    {"internal/ctxkey", "internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},

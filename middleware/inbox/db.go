@@ -5,10 +5,12 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 // DBConfig configures [Inbox.DB]. Package driver documents its fields.
@@ -65,6 +67,19 @@ func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) er
 	})
 	if returned != nil && !succeeded(returned) && !errors.Is(err, ErrSplit) {
 		return returned
+	}
+	return err
+}
+
+var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was refused: %w", ErrNoTransaction)
+
+// callStrictly calls fn, and aborts the run if a strict pool refused one of its statements. Such a statement has no
+// context that leads here, so it is known by its goroutine.
+func (r *run) callStrictly(fn func(ctx context.Context) error) error {
+	mark := goroutine.Mark()
+	err := fn(r)
+	if goroutine.RefusedSince(mark) {
+		_ = r.abort(errIgnoredRefusal)
 	}
 	return err
 }

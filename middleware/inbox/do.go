@@ -190,7 +190,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	if err == nil {
 		r.called = time.Now()
 		r.uses.Store(0) // those of Already
-		err = r.unlessAborted(fn(r))
+		err = r.unlessAborted(r.callStrictly(fn))
 		r.took = time.Since(r.called)
 	} else if errors.Is(err, errAlready) {
 		out, err = Duplicate, nil

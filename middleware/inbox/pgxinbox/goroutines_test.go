@@ -2,6 +2,7 @@ package pgxinbox_test
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -32,5 +33,17 @@ func TestPoolKeepsGoroutinesApart(t *testing.T) {
 			!strings.Contains(err.Error(), want) {
 			t.Errorf("effects %q and error %v, want none and %q", got, err, want)
 		}
+	}
+}
+
+func TestPoolFailsTheRunThatIgnoresARefusal(t *testing.T) {
+	b := newBench(t, inbox.Config{})
+	err := b.handle("k", pgxinbox.DB(b.pool, inbox.DBConfig{Strict: true}), func(ctx context.Context, db *pgxinbox.Pool) {
+		db.Exec(ctx, insert("a"))
+		db.Exec(context.Background(), insert("b"))
+	}, nil)
+
+	if got := b.take(); got != "" || !errors.Is(err, inbox.ErrNoTransaction) {
+		t.Errorf("effects %q and error %v, want none and ErrNoTransaction", got, err)
 	}
 }

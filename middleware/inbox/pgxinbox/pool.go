@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 // Pool has the query methods of a pgxpool.Pool, and joins the claim. It is safe for concurrent use. See [DB].
@@ -70,7 +71,8 @@ func (p *Pool) route(ctx context.Context) querier {
 		s.joined.used.Store(true)
 		return member{session: s, config: &p.config}
 	case p.config.Strict && !ctxkey.IsOnPool(ctx):
-		p.warned.Do(func() { // the caller may ignore the error, and there is no run to fail
+		goroutine.NoteRefusal()
+		p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
 			slog.Default().WarnContext(ctx, "a strict pool refused a statement", "err", inbox.ErrNoTransaction)
 		})
 		return refusal{inbox.ErrNoTransaction}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 var _ driver.Joiner = (*Store)(nil)
@@ -63,7 +64,8 @@ func (p *joinPool) admit(ctx context.Context, query string) error {
 		return nil
 	}
 
-	p.warned.Do(func() { // the caller may ignore the error, and there is no run to fail
+	goroutine.NoteRefusal()
+	p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
 		p.log.WarnContext(ctx, "a strict pool refused a statement", "err", driver.ErrNoTransaction)
 	})
 	return driver.ErrNoTransaction

@@ -43,6 +43,18 @@ var goroutineCases = map[string]func(t *testing.T, s shop){
 			return tx.Commit()
 		}), "deadline exceeded", 0, 0)
 	},
+	"an ignored refusal fails only its own run": func(t *testing.T, s shop) {
+		forgetful := func() error { return errOf(s.db.Exec(addFact)) }
+		s.expect(t, s.do(t, func(ctx context.Context) error {
+			_ = forgetful()
+			return s.sell(ctx)
+		}), "pass the handler's context", 0, 0)
+
+		s.expect(t, s.do(t, func(ctx context.Context) error {
+			_ = elsewhere(forgetful) // such as an HTTP request
+			return s.sell(ctx)
+		}), "", 1, 3)
+	},
 	"the outbox does not wait": func(t *testing.T, s shop) {
 		s.expect(t, s.do(t, func(ctx context.Context) error {
 			tx, msg := must(s.db.BeginTx(ctx, nil)), message.NewMessageWithContext(ctx, "", nil)

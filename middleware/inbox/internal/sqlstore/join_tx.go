@@ -5,12 +5,11 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 // innerTx is a repository's transaction inside of a run: a savepoint.
@@ -59,8 +58,8 @@ func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (_ *in
 
 // awaitTurn waits for the transactions of other goroutines. On one connection, row locks do not keep them apart, so
 // they would lose each other's updates. Transactions of one goroutine nest.
-func (j *joined) awaitTurn(ctx context.Context, goroutine string, wait time.Duration) (err error) {
-	for err == nil && len(j.open) > 0 && j.open[0].goroutine != goroutine {
+func (j *joined) awaitTurn(ctx context.Context, caller string, wait time.Duration) (err error) {
+	for err == nil && len(j.open) > 0 && j.open[0].goroutine != caller {
 		ended := j.open[0].ended
 		j.mu.Unlock()
 		select {
@@ -77,11 +76,7 @@ func (j *joined) awaitTurn(ctx context.Context, goroutine string, wait time.Dura
 
 // goroutineID returns the beginning of a stack trace, such as "goroutine 7". Nothing else tells a nested BeginTx from a
 // concurrent one: both have the handler's context.
-func goroutineID() string {
-	var trace [32]byte
-	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
-	return id
-}
+func goroutineID() string { return goroutine.ID() }
 
 // overlapped reports whether others may have written since t began.
 func (t *innerTx) overlapped() bool { return t.joined.writes != t.writesBefore+t.writes }

@@ -1,0 +1,54 @@
+// Package goroutine tells callers apart where their context cannot.
+package goroutine
+
+import (
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+)
+
+// ID returns the beginning of a stack trace, such as "goroutine 7".
+func ID() string {
+	var trace [32]byte
+	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
+	return id
+}
+
+// remembered bounds memory: a refusal is kept until at least this many other goroutines had one.
+const remembered = 1 << 14
+
+// refusals has the number of each goroutine's last statement that a strict pool refused.
+var refusals struct {
+	count atomic.Uint64
+
+	mu            sync.Mutex
+	recent, older map[string]uint64
+}
+
+// NoteRefusal records that a strict pool refused a statement of the caller.
+func NoteRefusal() {
+	id := ID()
+	refusals.mu.Lock()
+	defer refusals.mu.Unlock()
+
+	if refusals.recent == nil || len(refusals.recent) >= remembered {
+		refusals.older, refusals.recent = refusals.recent, map[string]uint64{}
+	}
+	refusals.recent[id] = refusals.count.Add(1)
+}
+
+// Mark returns the present moment, for RefusedSince.
+func Mark() uint64 { return refusals.count.Load() }
+
+// RefusedSince reports whether the caller had a refusal after mark. It is one atomic load if nobody had one.
+func RefusedSince(mark uint64) bool {
+	if Mark() == mark {
+		return false
+	}
+
+	id := ID()
+	refusals.mu.Lock()
+	defer refusals.mu.Unlock()
+	return max(refusals.recent[id], refusals.older[id]) > mark
+}
