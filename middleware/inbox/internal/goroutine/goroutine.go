@@ -41,7 +41,7 @@ func NoteRefusal() {
 // Mark returns the present moment, for RefusedSince.
 func Mark() uint64 { return refusals.count.Load() }
 
-// RefusedSince reports whether the caller had a refusal after mark. It is one atomic load if nobody had one.
+// RefusedSince reports whether the caller had a refusal after mark. It is one atomic load if no one had one.
 func RefusedSince(mark uint64) bool {
 	if Mark() == mark {
 		return false
