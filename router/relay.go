@@ -8,6 +8,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 )
 
+// readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.
+type readyReporter interface{ Ready() error }
+
 // subscribed waits for the start, and reports whether every handler has its queue. An event that is sent earlier
 // misses the queues that are not bound yet.
 func (r *Router) subscribed(ctx context.Context, stopped <-chan struct{}) bool {

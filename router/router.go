@@ -290,12 +290,16 @@ func (r *Router) Run(ctx context.Context) error {
 
 // Ready returns nil while the service handles messages, and otherwise what is wrong. Use it for a readiness
 // probe: a rollout then stops if the new version has a configuration error. Do not use it for a liveness
-// probe, because a restart does not bring a database back.
+// probe, because a restart does not bring a database back. It reports handlers, queues and a relay that have made no
+// progress for 12 s, see the Ready methods of the inbox, the outbox and the connection.
 func (r *Router) Ready() error {
 	if !r.router.IsRunning() || r.router.IsClosed() {
 		return errors.New("the service is starting or stopping")
 	}
-	var errs []error
+	errs := []error{r.conn.Ready()}
+	if o, ok := r.config.Outbox.(readyReporter); ok {
+		errs = append(errs, o.Ready())
+	}
 	for _, b := range r.inboxes() {
 		errs = append(errs, b.Ready())
 	}

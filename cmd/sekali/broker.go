@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 	"sync"
 	"time"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/nodes"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -37,6 +37,9 @@ func (a *app) broker(ctx context.Context) (*broker, error) {
 		return nil, usagef("which broker? Give --amqp URL, or set SEKALI_AMQP_URL")
 	}
 	a.secrets.Add(url)
+	for _, node := range nodes.Split(url) {
+		a.secrets.Add(node)
+	}
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{
 		Name: "sekali", DialTimeout: a.flags.timeout, ReconnectMax: 5 * time.Second, Logger: a.logger(), OnState: a.showState(),
 	})
@@ -44,8 +47,7 @@ func (a *app) broker(ctx context.Context) (*broker, error) {
 		return nil, usagef("%s: %s", from, strings.TrimPrefix(err.Error(), "new connection: "))
 	}
 	a.opened = append(a.opened, conn)
-	uri, _ := amqp.ParseURI(url) // NewConnection has checked it
-	b := &broker{url: url, from: from, host: uri.Vhost, timeout: a.flags.timeout, conn: conn}
+	b := &broker{url: url, from: from, host: conn.VirtualHost(), timeout: a.flags.timeout, conn: conn}
 	// The connection would try again and again, so this finds faults first.
 	return b, b.look(ctx, nil)
 }
@@ -96,39 +98,48 @@ type target struct {
 
 // look asks the broker for the depth and the consumers of queues.
 func (b *broker) look(ctx context.Context, all []target) error {
-	conn, err := amqp.DialConfig(b.url, amqp.Config{Locale: "en_US", Dial: func(network, addr string) (net.Conn, error) {
-		dialer := net.Dialer{Timeout: b.timeout}
-		c, err := dialer.DialContext(ctx, network, addr)
-		if err != nil {
-			return nil, err
-		}
-		return c, c.SetDeadline(time.Now().Add(b.timeout))
-	}})
+	dialer := nodes.Dialer{URLs: nodes.Split(b.url), Timeout: b.timeout, Config: func() amqp.Config { return amqp.Config{} }}
+	conn, err := dialer.Dial(ctx, nil)
 	if err != nil {
 		return b.explain(err)
 	}
-	defer func() { _ = conn.Close() }()
+	hangUp := func() { _ = conn.CloseDeadline(time.Now().Add(time.Second)) }
+	defer hangUp()
+
 	for i := range all {
-		t := &all[i]
-		channel, err := conn.Channel()
+		limited, cancel := context.WithTimeout(ctx, b.timeout)
+		stop := context.AfterFunc(limited, hangUp)
+		err := all[i].look(conn)
+		if !stop() {
+			err = context.Cause(limited)
+		}
+		cancel()
 		if err != nil {
 			return b.explain(err)
 		}
-		q, err := channel.QueueDeclarePassive(t.queue, true, false, false, false, nil)
-		e, _ := errors.AsType[*amqp.Error](err)
-		switch {
-		case err == nil:
-			t.ready, t.consumers = q.Messages, q.Consumers
-			_ = channel.Close()
-		case e != nil && e.Code == amqp.NotFound:
-			t.missing = true
-		case e != nil && e.Code == amqp.AccessRefused: // publishing needs no permission on the queue
-			continue
-		default:
-			return b.explain(err)
-		}
-		t.known = true
 	}
+	return nil
+}
+
+func (t *target) look(conn *amqp.Connection) error {
+	channel, err := conn.Channel()
+	if err != nil {
+		return err
+	}
+	q, err := channel.QueueDeclarePassive(t.queue, true, false, false, false, nil)
+	e, _ := errors.AsType[*amqp.Error](err)
+	switch {
+	case err == nil:
+		t.ready, t.consumers = q.Messages, q.Consumers
+		_ = channel.Close()
+	case e != nil && e.Code == amqp.NotFound:
+		t.missing = true
+	case e != nil && e.Code == amqp.AccessRefused: // publishing needs no permission on the queue
+		return nil
+	default:
+		return err
+	}
+	t.known = true
 	return nil
 }
 

@@ -16,6 +16,8 @@ const (
 	// The waits between two tries to publish a retry or dead letter.
 	publishFirst = 200 * time.Millisecond
 	publishLimit = 5 * time.Second
+	// firstConfirm limits the first try, so that a confirm lost in a failover does not hold a worker for long.
+	firstConfirm = 10 * time.Second
 	// publishTries before the message leaves in another way.
 	publishTries = 5
 )
@@ -101,7 +103,11 @@ func (d *Delivery) tell(hook inbox.Hook, reason error) {
 func (d *Delivery) publish(what string, reason error, tries int, fn func(ctx context.Context) error) bool {
 	waits, failed := backoff.New(publishFirst, publishLimit), 0
 	for try := 1; ; try++ {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(d.ctx), d.config.PublishTimeout)
+		limit := d.config.PublishTimeout
+		if try == 1 {
+			limit = min(limit, firstConfirm)
+		}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(d.ctx), limit)
 		err := fn(ctx)
 		cancel()
 		if err == nil {

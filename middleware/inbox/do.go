@@ -69,6 +69,9 @@ func (r *run) AfterCommit(fn func()) {
 // runs, only Config.Deadline ends its context: a handler that runs during a shutdown
 // can finish and commit.
 func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (out Outcome, err error) {
+	meter := b.stalls.begin(c.Consumer)
+	defer func() { meter.End(stalling(err)) }()
+
 	r := &run{caller: ctx, inbox: b, claim: c, began: time.Now()}
 	if b.around != nil {
 		if r.outer = b.outer(ctx, c.Consumer); r.outer == nil {

@@ -103,6 +103,7 @@ type Inbox struct {
 	slots    *slots.Pool
 	registry registry
 	reporter reporter
+	stalls   stalls
 	around   Around // nil for most inboxes
 
 	outboxes sync.Map // see txscope.Scope.Checked

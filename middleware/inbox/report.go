@@ -83,10 +83,12 @@ func (b *Inbox) state(ctx context.Context, consumer string, why error) {
 
 // Ready returns nil if no consumer of this process has stopped by itself, and otherwise why they have. A
 // pause by an operator is no error. It does not ask the database.
+//
+// A consumer that has messages and finishes none for 12 s, or a fifth of Deadline if that is longer, is an error, too.
 func (b *Inbox) Ready() error {
 	b.registry.mu.Lock()
 	defer b.registry.mu.Unlock()
-	var errs []error
+	errs := b.stalls.check(b.config.Deadline)
 	for _, consumer := range slices.Sorted(maps.Keys(b.registry.m)) {
 		if why := b.registry.m[consumer].stopped; why != "" {
 			errs = append(errs, fmt.Errorf("consumer %q is paused: %s", consumer, why))

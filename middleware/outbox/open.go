@@ -14,6 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/stall"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -58,6 +59,8 @@ type Outbox struct {
 	sent   atomic.Int64
 	name   string // of the database, see Tx.checkDatabase
 	owner  owner
+
+	progress stall.Meter // of the relay
 
 	maxPacket int // MySQL's limit for a statement
 

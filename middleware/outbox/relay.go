@@ -50,7 +50,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	defer r.release(ctx)
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {
-		idle, err := r.step(ctx)
+		idle, err := r.watchedStep(ctx)
 		switch {
 		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
 			return fmt.Errorf("relay: %w", err)
@@ -103,6 +103,8 @@ type relay struct {
 	table  table
 	target middleware.Confirmed
 	waits  *backoff.Backoff // for the target
+
+	setback setback
 }
 
 // step sends the next messages. It returns how long to wait before the next step.
@@ -191,9 +193,10 @@ func (r *relay) send(ctx context.Context, page []*row) error {
 		r.outbox.config.Logger.ErrorContext(ctx, "outbox: the broker refused messages, so they were set aside: see sekali outbox list", "messages", len(refused), "err", reasons[0])
 	}
 	if failed != nil {
+		r.setback.err, r.setback.at = failed, time.Now()
 		wait := r.waits.Next()
 		if letter.FateOf(failed) == letter.FateUnknown {
-			wait = max(wait, 4*took) // a queue that confirms nothing must not take the time of the others
+			wait = max(wait, r.setback.penalty(took, r.outbox.Sent()))
 		}
 		r.table.skip(left, taken, wait)
 		r.outbox.config.Logger.ErrorContext(ctx, "outbox: messages wait, and will be sent later", "sent", len(sent), "of", len(page), "next_try", wait.Round(time.Millisecond), "err", failed)

@@ -90,7 +90,7 @@ func (f *confirmer) prepare(ctx context.Context, topic string, topology *Topolog
 		})
 	}
 	switch {
-	case isCode(err, amqp.NotFound):
+	case isCode(err, amqp.NotFound) && !nodeIsDown(err):
 		return fmt.Errorf("exchange %q: %w: %s", exchange, ErrNoExchange, orDeclared)
 	case letter.FateOf(err) == letter.FateRefused: // no broker takes this name
 		return err
@@ -147,18 +147,29 @@ func (f *confirmer) current(ctx context.Context) (*pubChannel, error) {
 	}
 }
 
-// lost notes a message whose confirm did not come in time, and which keeps its place in the window. If
-// many do, as those for a queue that has lost its majority, others go on to a new channel.
-func (f *confirmer) lost(p *pubChannel) {
-	if p.lost.Add(1) <= int64(cap(p.slots)/2) {
+// lost notes a message whose confirm did not come in time, and which keeps its place in the window. If it is
+// overdue, or one of many, others go on to a new channel.
+func (f *confirmer) lost(p *pubChannel, waited time.Duration) {
+	crowded := p.lost.Add(1) > int64(cap(p.slots)/2)
+	if !crowded && waited < overdue {
 		return
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.channel == p {
-		f.channel = nil
-		go p.close()
+	if f.channel != p || f.closed {
+		return
 	}
+
+	f.channel = nil
+	go func() {
+		if !crowded {
+			select { // other callers can still get their confirms
+			case <-p.dead:
+			case <-time.After(overdue):
+			}
+		}
+		p.close()
+	}()
 }
 
 func (f *confirmer) close() error {

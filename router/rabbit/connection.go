@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,6 +16,9 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/nodes"
+	"github.com/sekali-mq/sekali/internal/stall"
 )
 
 // ConnectionConfig configures a Connection. The zero value works.
@@ -29,10 +32,13 @@ type ConnectionConfig struct {
 	// External logs in with the client certificate (SASL EXTERNAL) instead of user and
 	// password. It needs an amqps:// URL. Defaults to false.
 	External bool
+	// Credentials is called before each dial, possibly by two goroutines at once, so a rotated password needs no
+	// restart. Defaults to the URL's user, with its password or the content of its password_file.
+	Credentials func(ctx context.Context) (user, password string, err error)
 	// DialTimeout limits one try to connect, including TLS and login. Defaults to 15 s.
 	DialTimeout time.Duration
 	// ReconnectMax limits the wait between two tries. The waits grow from 100 ms, and the
-	// number of tries has no limit. Defaults to 30 s.
+	// number of tries has no limit. Defaults to 5 s.
 	ReconnectMax time.Duration
 	// OnState is called for each change of one of the two connections, in order. It must not
 	// block. Defaults to nil.
@@ -59,23 +65,26 @@ type ConnectionConfig struct {
 // on the new one, where they settle other messages.
 type Connection struct {
 	config           ConnectionConfig
-	url, addr, vhost string
+	urls             []string // one for each node
+	addr, vhost      string
 	consume, publish *link
 	subscribers      atomic.Int32 // that are not closed
 	differing        sync.Map     // names of queues that were logged as different
+	subscriptions    sync.Map     // that run, as keys
+	letters          stall.Meter
 }
 
 // NewConnection checks the configuration. It does not connect yet. Close the connection
 // after its subscribers and publishers.
 //
+// The URL may name several nodes of one cluster: amqp://user:password@a:5672,b:5672/vhost, or whole URLs separated by
+// commas. Every address of every host is tried.
+//
 // No error or log line of this package contains the user or the password of the URL.
 func NewConnection(url string, c ConnectionConfig) (*Connection, error) {
-	addr, err := address(url)
+	urls := nodes.Split(url)
+	addr, uri, err := cluster(urls)
 	errs := []error{err}
-	uri, err := amqp.ParseURI(url)
-	if err != nil && errs[0] == nil {
-		errs[0] = errURLParams
-	}
 	if c.External && err == nil && uri.Scheme != "amqps" {
 		errs = append(errs, errors.New("External needs an amqps:// URL, because the client certificate is the login"))
 	}
@@ -89,14 +98,14 @@ func NewConnection(url string, c ConnectionConfig) (*Connection, error) {
 		return nil, fmt.Errorf("new connection: %w", err)
 	}
 	c.DialTimeout = cmp.Or(c.DialTimeout, 15*time.Second)
-	c.ReconnectMax = cmp.Or(c.ReconnectMax, 30*time.Second)
+	c.ReconnectMax = cmp.Or(c.ReconnectMax, 5*time.Second)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	conn := &Connection{config: c, url: url, addr: addr, vhost: uri.Vhost}
+	conn := &Connection{config: c, urls: urls, addr: addr, vhost: uri.Vhost}
 	conn.consume, conn.publish = newLink(conn, Consume), newLink(conn, Publish)
 	return conn, nil
 }
 
-// Address returns host:port/vhost.
+// Address returns host:port/vhost, with commas between several hosts.
 func (c *Connection) Address() string { return c.addr }
 
 // Close closes both connections. Unsettled deliveries go back to their queues. It returns
@@ -107,41 +116,51 @@ func (c *Connection) Close() error {
 	return nil
 }
 
-// dial makes one TCP connection. It builds a new config each time, because the client
-// deletes the credentials after a login.
+// dial makes one TCP connection.
 func (c *Connection) dial(ctx context.Context, d Direction) (*amqp.Connection, error) {
-	props := amqp.NewConnectionProperties()
-	props.SetClientConnectionName(c.config.Name + " (" + string(d) + ")")
-	release := func() bool { return true }
-	config := amqp.Config{
-		Heartbeat: c.config.Heartbeat, Locale: "en_US", Properties: props,
-		Dial: func(network, addr string) (net.Conn, error) {
-			dialer := net.Dialer{Timeout: c.config.DialTimeout}
-			conn, err := dialer.DialContext(ctx, network, addr)
-			if err != nil {
-				return nil, err
-			}
-			// The client removes the deadline after the handshake.
-			if err := conn.SetDeadline(time.Now().Add(c.config.DialTimeout)); err != nil {
-				_ = conn.Close()
-				return nil, err
-			}
-			release = context.AfterFunc(ctx, func() { _ = conn.Close() })
-			return conn, nil
-		},
+	user, err := c.credentials(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("connect to %s: Credentials: %w", c.addr, err)
 	}
-	if c.config.TLS != nil {
-		config.TLSClientConfig = c.config.TLS.Clone()
+
+	l := c.consume
+	if d == Publish {
+		l = c.publish
 	}
-	if c.config.External {
-		config.SASL = []amqp.Authentication{&amqp.ExternalAuth{}}
-	}
-	conn, err := amqp.DialConfig(c.url, config)
-	release() // from now on, the link closes it
+	conn, err := l.dialer.Dial(ctx, user)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", c.addr, hint(err))
 	}
 	return conn, nil
+}
+
+// credentials returns nil if those of the URL apply.
+func (c *Connection) credentials(ctx context.Context) (*url.Userinfo, error) {
+	if c.config.Credentials == nil {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.config.DialTimeout)
+	defer cancel()
+
+	var user, password string
+	ask := func() (err error) { user, password, err = c.config.Credentials(ctx); return err }
+	if err := bounded(ctx, func() error { return protect(ask) }, nil); err != nil {
+		return nil, err
+	}
+	return url.UserPassword(user, password), nil
+}
+
+func (c *Connection) clientConfig(d Direction) amqp.Config {
+	props := amqp.NewConnectionProperties()
+	props.SetClientConnectionName(c.config.Name + " (" + string(d) + ")")
+
+	config := amqp.Config{
+		Heartbeat: c.config.Heartbeat, Locale: "en_US", Properties: props, TLSClientConfig: c.config.TLS.Clone(),
+	}
+	if c.config.External {
+		config.SASL = []amqp.Authentication{&amqp.ExternalAuth{}}
+	}
+	return config
 }
 
 var (
@@ -151,7 +170,9 @@ var (
 
 // lasting reports whether a dial failed because of the configuration. At the start of a
 // service, nothing waits for such an error to go away.
-func lasting(err error) bool { return errors.Is(err, errRefused) || errors.Is(err, errCertificate) }
+func lasting(err error) bool {
+	return errors.Is(err, errRefused) || errors.Is(err, errCertificate) || errors.Is(err, nodes.ErrPasswordFile)
+}
 
 // hint adds the likely fix to an error of the handshake.
 func hint(err error) error {

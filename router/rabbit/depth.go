@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -45,6 +46,13 @@ func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err erro
 var errHidden = errors.New("RabbitMQ 4.3 and later show a queue only to users with a permission on it: " +
 	"add it to the write pattern with rabbitmqctl set_permissions")
 
+// nodeIsDown reports whether a 404 is about a queue that exists.
+func nodeIsDown(err error) bool {
+	says := func(text string) bool { return strings.Contains(err.Error(), text) }
+	return isCode(err, amqp.NotFound) &&
+		(says("is down or inaccessible") || says("due to timeout") || says("stopped by supervisor"))
+}
+
 // declared returns a queue that exists.
 func (l *link) declared(ctx context.Context, name string) (q amqp.Queue, err error) {
 	err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) (err error) {
@@ -55,6 +63,8 @@ func (l *link) declared(ctx context.Context, name string) (q amqp.Queue, err err
 		return err
 	})
 	switch {
+	case nodeIsDown(err):
+		return q, fmt.Errorf("queue %q: %w (%s)", name, errUnavailable, err.Error())
 	case isCode(err, amqp.NotFound):
 		return q, fmt.Errorf("queue %q at %s: %w", name, l.owner.addr, ErrNoQueue)
 	case err != nil:

@@ -12,6 +12,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/nodes"
+	"github.com/sekali-mq/sekali/internal/stall"
 )
 
 const (
@@ -20,6 +22,8 @@ const (
 	// stable is how long a connection or consumer must live so that the next wait is a short
 	// one again. A message that the client cannot read ends each new connection at once.
 	stable = 10 * time.Second
+	// overdue is when a request probably waits for a lost node, and a new channel would find the queue's new leader.
+	overdue = 4 * time.Second
 	// closeTimeout limits how long a broker that does not answer can delay a Close.
 	closeTimeout = 5 * time.Second
 )
@@ -30,9 +34,12 @@ type link struct {
 	direction Direction
 	ctx       context.Context //nolint:containedctx // ends when the link is closed
 	stop      context.CancelFunc
+	dialer    nodes.Dialer
+	outage    stall.Meter
 
 	mu      sync.Mutex
 	started bool
+	down    bool // see noteOutage
 	ever    bool // it has been connected
 	conn    *amqp.Connection
 	blocked string // the broker's reason; empty if it accepts messages
@@ -43,6 +50,9 @@ type link struct {
 
 func newLink(c *Connection, d Direction) *link {
 	l := &link{owner: c, direction: d, changed: make(chan struct{}), done: make(chan struct{})}
+	l.dialer = nodes.Dialer{
+		URLs: c.urls, Timeout: c.config.DialTimeout, Config: func() amqp.Config { return c.clientConfig(d) },
+	}
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	return l
 }
@@ -74,6 +84,7 @@ func (l *link) wait(ctx context.Context, ready func() bool) (*amqp.Connection, e
 		}
 		if !l.started {
 			l.started = true
+			l.noteOutage(fmt.Errorf("connect to %s: no answer yet", l.owner.addr))
 			go l.run()
 		}
 		if ready() {
@@ -174,6 +185,11 @@ func unreadable(e *amqp.Error) error {
 func (l *link) set(conn *amqp.Connection, blocked string, err error) {
 	l.mu.Lock()
 	l.conn, l.blocked, l.lastErr = conn, blocked, err
+	if blocked != "" {
+		l.noteOutage(fmt.Errorf("the broker accepts no messages: %s", blocked))
+	} else {
+		l.noteOutage(err)
+	}
 	l.ever = l.ever || conn != nil
 	refused := !l.ever && lasting(err) // wait returns that error
 	close(l.changed)
@@ -196,7 +212,7 @@ func (l *link) set(conn *amqp.Connection, blocked string, err error) {
 		log.Error("RabbitMQ accepts no messages, publishers wait", "reason", blocked)
 	default:
 		change.State = Connected
-		log.Info("connected to RabbitMQ")
+		log.Info("connected to RabbitMQ", "node", conn.RemoteAddr().String())
 	}
 	if l.owner.config.OnState != nil {
 		l.owner.config.OnState(change)

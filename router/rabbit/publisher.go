@@ -110,7 +110,13 @@ func (p *Publisher) PublishEach(ctx context.Context, topic string, msgs ...*mess
 // PublishTopics is PublishEach for messages of several topics: topics[i] is that of msgs[i]. The
 // messages are sent in their order.
 func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
-	errs := p.send(ctx, topics, msgs, false)
+	var errs []error
+	if len(msgs) > 0 && p.isLetter(ctx, topics[0], msgs[0]) { // a worker waits for it
+		p.wire.conn.letters.Begin()
+		defer func() { p.wire.conn.letters.End(cmp.Or(errs...)) }()
+	}
+
+	errs = p.send(ctx, topics, msgs, false)
 	p.reroute(ctx, topics, msgs, errs)
 	return errs
 }

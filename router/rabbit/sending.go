@@ -64,6 +64,9 @@ func (s *sending) send(i int) error {
 		if err := s.out[i].fits(p.frameMax); err != nil {
 			return err
 		}
+		for len(s.mine) > 0 && s.mine[0].channel != p {
+			s.finish() // a new channel could overtake them
+		}
 		err = s.slot(p)
 		if errors.Is(err, errRetry) {
 			continue
@@ -129,7 +132,7 @@ func (s *sending) finish() {
 	case fl.channel.abandon(fl.request):
 		err = fmt.Errorf("%w: the connection to %s accepts nothing: %w", ErrNotSent, s.confirmer.conn.addr, err)
 	default:
-		s.confirmer.lost(fl.channel)
+		s.confirmer.lost(fl.channel, time.Since(fl.since))
 		err = fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
 	if errors.Is(err, errRetry) {

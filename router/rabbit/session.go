@@ -12,7 +12,9 @@ import (
 
 // session is one channel with a consumer. Delivery tags belong to it.
 type session struct {
+	conn       *amqp.Connection
 	ch         *amqp.Channel
+	active     atomic.Bool // a delivery came since the last probe
 	tag        string
 	deliveries <-chan amqp.Delivery
 	closed     <-chan *amqp.Error
@@ -29,7 +31,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	ses := &session{since: time.Now()}
+	ses := &session{conn: conn, since: time.Now()}
 	err = bounded(ctx, func() (err error) {
 		if ses.ch, err = conn.Channel(); err != nil {
 			return fmt.Errorf("open channel: %w", err)
@@ -141,7 +143,30 @@ func (ses *session) end() {
 	_ = ses.ch.Close()
 }
 
-var errCancelled = errors.New("the broker cancelled the consumer, because the queue was deleted or moved")
+var (
+	errCancelled = errors.New("the broker cancelled the consumer, because the queue was deleted or moved")
+	errTimedOut  = errors.New("the broker cancelled the consumer although the queue exists, probably at its consumer " +
+		"timeout: raise consumer-timeout, or lower Prefetch")
+)
+
+// whyLost asks the broker about a cancelled consumer, because a cancel carries no reason.
+func (s *subscription) whyLost(ses *session) error {
+	why := ses.why()
+	if !errors.Is(why, errCancelled) {
+		return why
+	}
+	ctx, cancel := context.WithTimeout(s.stopping, overdue)
+	defer cancel()
+
+	switch err := s.owner.conn.FindQueue(ctx, s.queue); {
+	case err == nil:
+		return errTimedOut
+	case errors.Is(err, ErrNoQueue):
+		return why
+	default:
+		return fmt.Errorf("the broker cancelled the consumer: %w", err)
+	}
+}
 
 // why returns the reason why the deliveries ended.
 func (ses *session) why() error {
@@ -167,6 +192,9 @@ func (s *subscription) explain(err error) error {
 	if ae, ok := errors.AsType[*amqp.Error](err); ok {
 		switch ae.Code {
 		case amqp.NotFound:
+			if nodeIsDown(err) {
+				return fmt.Errorf("consume from queue %q: %w (%s)", s.queue, errUnavailable, ae.Reason)
+			}
 			return fmt.Errorf("consume from queue %q: %w: %s (%s)", s.queue, ErrNoQueue, orDeclared, ae.Reason)
 		case amqp.AccessRefused:
 			return fmt.Errorf("consume from queue %q: %w: another consumer has it exclusively, or the user may not read it", s.queue, err)

@@ -3,6 +3,7 @@ package rabbit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/stall"
 )
 
 // subscription is one Subscribe. One goroutine takes the deliveries and gives them to the
@@ -33,6 +35,7 @@ type subscription struct {
 	waits        *backoff.Backoff
 	chain        letter.Chain
 	bypassed     atomic.Uint64 // see acceptsAck
+	alive        stall.Meter   // see probe
 
 	stopping context.Context    //nolint:containedctx // ends when the subscription stops
 	stop     context.CancelFunc //
@@ -76,11 +79,14 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 }
 
 func (s *subscription) run(ses *session) {
+	s.alive.Begin()
+	s.owner.conn.subscriptions.Store(s, nil)
+
 	for range s.owner.config.Concurrency {
 		s.workers.Go(s.work)
 	}
 	for ses != nil && s.consume(ses) {
-		err := ses.why()
+		err := s.whyLost(ses)
 		s.log.Error("consumer lost, opening it again", "err", s.explain(err))
 		s.sessions.Go(ses.end)
 		if time.Since(ses.since) >= stable {
@@ -88,12 +94,16 @@ func (s *subscription) run(ses *session) {
 		}
 		ses = s.reopen()
 	}
+	s.owner.conn.subscriptions.Delete(s)
 	s.shutDown(ses)
 }
 
 // consume gives deliveries to the workers. It returns true if the consumer was lost, and
 // false if the subscription stops.
 func (s *subscription) consume(ses *session) (lost bool) {
+	s.alive.Note(nil)
+	go s.probe(ses)
+
 	for {
 		select {
 		case <-s.stopping.Done():
@@ -132,6 +142,8 @@ func (s *subscription) consume(ses *session) (lost bool) {
 // take makes the message of a delivery.
 func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	ses.take(d.DeliveryTag)
+	ses.active.Store(true)
+	s.alive.Note(nil)
 	it := &item{session: ses, tag: d.DeliveryTag}
 	it.ctx.Delivery = delivered(ses.until, s.owner.conn.vhost, s.queue, d)
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
@@ -231,8 +243,13 @@ func (s *subscription) settle(it *item, ack bool) {
 
 // reopen tries until there is a consumer again. It returns nil if the subscription stops.
 func (s *subscription) reopen() *session {
-	for backoff.Sleep(s.stopping, s.waits.Next()) == nil {
-		ses, err := s.tryOpen()
+	longest := s.owner.config.StartTimeout
+	for limit := min(overdue, longest); backoff.Sleep(s.stopping, s.waits.Next()) == nil; {
+		ses, err := s.tryOpen(limit)
+		if errors.Is(err, context.DeadlineExceeded) {
+			limit = min(limit*3/2, longest)
+		}
+		s.alive.Note(err)
 		switch {
 		case err == nil:
 			s.owner.stats.reopened.Add(1)
@@ -245,11 +262,11 @@ func (s *subscription) reopen() *session {
 	return nil
 }
 
-func (s *subscription) tryOpen() (*session, error) {
+func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	if _, err := s.owner.conn.consume.get(s.stopping); err != nil { // this wait has no limit
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(s.stopping, s.owner.config.StartTimeout)
+	ctx, cancel := context.WithTimeout(s.stopping, limit)
 	defer cancel()
 	if t := s.owner.config.Topology; t != nil {
 		if err := t.declare(ctx, s.owner.conn.consume, s.owner.config.Topics, s.topic, true); err != nil {

@@ -201,6 +201,9 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string) erro
 			_, err := ch.QueueDeclare(q.name, true, false, false, false, q.args)
 			return err
 		})
+		if isCode(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), "queue limit") {
+			return fmt.Errorf("declare queue %q: %w: raise the broker's max-queues limit, or delete queues", q.name, err)
+		}
 		if isCode(err, amqp.PreconditionFailed) {
 			l.owner.differs(q.name, err)
 			continue

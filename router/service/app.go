@@ -164,7 +164,7 @@ func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) erro
 	return a.inbox.InTx(ctx, fn)
 }
 
-// Ready returns nil while the service runs and no consumer is paused, and otherwise what is wrong.
+// Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
 func (a *App) Ready() error { return a.transport.ready() }
 
 // Inbox returns the inbox, for lookups and changes of consumers.

@@ -166,7 +166,7 @@ func (l *local) ready() error {
 		return errors.New("the service is starting or stopping")
 	}
 
-	return l.app.inbox.Ready()
+	return errors.Join(l.app.inbox.Ready(), l.app.outbox.Ready())
 }
 
 func (l *local) uncollected(context.Context, string) (int64, error) { return 0, nil }

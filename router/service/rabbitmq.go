@@ -146,7 +146,7 @@ func (b *rabbitMQ) collect(ctx context.Context, queue string) error {
 
 func (b *rabbitMQ) ready() error {
 	if b.relaying.Load() {
-		return nil
+		return errors.Join(b.conn.Ready(), b.app.outbox.Ready())
 	}
 
 	return b.router.Ready()

@@ -1,0 +1,132 @@
+package rabbittest
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/inttest/faultproxy"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+func until(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for tick, late := time.Tick(50*time.Millisecond), time.After(time.Minute); !done(); {
+		select {
+		case <-tick:
+		case <-late:
+			t.Fatal("waited in vain for ", what)
+		}
+	}
+}
+
+// echo subscribes to a new queue. Its func returns when a new message has passed through that queue.
+func echo(t *testing.T, url string, c rabbit.ConnectionConfig) (*rabbit.Connection, func()) {
+	t.Helper()
+	conn, err := rabbit.NewConnection(url, c)
+	must(t, err)
+	topology := &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}}
+	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
+	must(t, err)
+	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
+	must(t, err)
+	t.Cleanup(func() { _ = errors.Join(sub.Close(), pub.Close(), conn.Close()) })
+
+	queue := testservices.Name(t)
+	msgs, err := sub.Subscribe(t.Context(), queue)
+	must(t, err)
+
+	return conn, func() {
+		t.Helper()
+		id := testservices.Name(t)
+		until(t, "a confirm", func() bool { return pub.Publish(queue, message.NewMessage(id, nil)) == nil })
+		until(t, "a delivery", func() bool { msg := receive(t, msgs); msg.Ack(); return msg.UUID == id })
+	}
+}
+
+func TestFailover(t *testing.T) {
+	t.Parallel()
+	direct := testservices.NewVirtualHost(t)
+	u, err := url.Parse(direct)
+	must(t, err)
+
+	t.Run("ReadyTellsAFrozenBrokerFromAnEmptyQueue", func(t *testing.T) {
+		t.Parallel()
+		proxy := faultproxy.New(t, u.Host)
+		idle, _ := echo(t, direct, rabbit.ConnectionConfig{})
+		conn, pass := echo(t, strings.Replace(direct, u.Host, proxy.Addr(), 1), rabbit.ConnectionConfig{})
+		pass()
+
+		proxy.BlackHole()
+		until(t, "an error of Ready", func() bool { return conn.Ready() != nil })
+		must(t, idle.Ready())
+
+		proxy.Heal()
+		pass()
+		until(t, "Ready", func() bool { return conn.Ready() == nil })
+	})
+
+	t.Run("FrozenAndDeadNodesAreLeft", func(t *testing.T) {
+		t.Parallel()
+		a, b, c := faultproxy.New(t, u.Host), faultproxy.New(t, u.Host), faultproxy.New(t, u.Host)
+		list := strings.Replace(direct, u.Host, a.Addr()+","+b.Addr()+","+c.Addr(), 1)
+		a.BlackHole()
+		_, pass := echo(t, list+"?heartbeat=2", rabbit.ConnectionConfig{})
+		pass()
+
+		b.Down()
+		pass()
+
+		a.Heal()
+		c.BlackHole()
+		pass()
+	})
+
+	t.Run("CredentialsAreReadAtEachDial", func(t *testing.T) {
+		t.Parallel()
+		proxy := faultproxy.New(t, u.Host)
+		password, _ := u.User.Password()
+		var asked atomic.Int32
+		_, pass := echo(t, "amqp://nobody:wrong@"+proxy.Addr()+u.Path, rabbit.ConnectionConfig{
+			Credentials: func(context.Context) (string, string, error) {
+				if asked.Add(1) == 1 {
+					return "", "", errors.New("the vault is unavailable")
+				}
+				return u.User.Username(), password, nil
+			},
+		})
+		pass()
+
+		before := asked.Load()
+		proxy.Cut()
+		pass()
+		if n := asked.Load() - before; n < 2 {
+			t.Errorf("asked %d times for two new connections", n)
+		}
+	})
+
+	t.Run("PasswordFile", func(t *testing.T) {
+		t.Parallel()
+		file := filepath.Join(t.TempDir(), "password")
+		login := "amqp://" + u.User.Username() + ":wrong@" + u.Host + u.Path + "?password_file=" + url.QueryEscape(file)
+		conn, err := rabbit.NewConnection(login, rabbit.ConnectionConfig{})
+		must(t, err)
+		defer conn.Close()
+		if err := conn.FindQueue(t.Context(), "none"); !errors.Is(err, os.ErrNotExist) {
+			t.Fatalf("without the file: %v", err)
+		}
+
+		password, _ := u.User.Password()
+		must(t, os.WriteFile(file, []byte(password+"\n"), 0o600))
+		until(t, "a login", func() bool { return errors.Is(conn.FindQueue(t.Context(), "none"), rabbit.ErrNoQueue) })
+	})
+}

@@ -1,0 +1,80 @@
+// Package stall tells work that makes no progress from having no work, for readiness probes.
+package stall
+
+import (
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	// After is how long work may stand still. An ordinary failover is shorter.
+	After = 12 * time.Second
+	// retryGap is how long failed work counts as pending. It exceeds the longest backoff of the callers.
+	retryGap = 6 * time.Second
+)
+
+// Meter watches one kind of work. The zero value is idle. It is safe for concurrent use.
+type Meter struct {
+	mu       sync.Mutex
+	active   int
+	since    time.Time // the last success, or the end of idleness
+	cause    error     // the last failure since then
+	failedAt time.Time
+}
+
+// Begin starts an attempt. Call End after it.
+func (m *Meter) Begin() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if !m.pending() {
+		m.since, m.cause = time.Now(), nil
+	}
+	m.active++
+}
+
+// End ends an attempt. A nil error is progress.
+func (m *Meter) End(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	m.active--
+	m.note(err)
+}
+
+// Note records progress or a failure of an attempt that goes on.
+func (m *Meter) Note(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	m.note(err)
+}
+
+func (m *Meter) note(err error) {
+	if m.cause = err; err == nil {
+		m.since = time.Now()
+	} else {
+		m.failedAt = time.Now()
+	}
+}
+
+func (m *Meter) pending() bool {
+	return m.active > 0 || m.cause != nil && time.Since(m.failedAt) < retryGap
+}
+
+// Check returns an error if pending work has made no progress within limit. The error begins with what. It ends with
+// the last failure, or with guess if no attempt has returned.
+func (m *Meter) Check(limit time.Duration, what, guess string) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	switch age := time.Since(m.since); {
+	case !m.pending() || age < limit:
+		return nil
+	case m.cause != nil:
+		return fmt.Errorf("%s: stalled for %s: %w", what, age.Round(time.Second), m.cause)
+	default:
+		return fmt.Errorf("%s: stalled for %s: %s", what, age.Round(time.Second), guess)
+	}
+}
