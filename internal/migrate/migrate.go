@@ -55,11 +55,22 @@ func (s Set) Apply(ctx context.Context, db *sql.DB) error {
 			}
 		}
 
-		if err = s.attempt(ctx, db, wait); !lockTimeout(err) {
+		if err = s.race(ctx, db, wait); !lockTimeout(err) {
 			return err
 		}
 	}
 	return fmt.Errorf("%w: long transactions use the table; try again after them, or pause the consumers", err)
+}
+
+// race repeats an attempt if another process took one of its steps first. On Galera, the lock holds on one node only.
+func (s Set) race(ctx context.Context, db *sql.DB, wait time.Duration) (err error) {
+	for range len(s.Upgrade) + len(s.steps()) + len(s.recordSteps()) + 1 {
+		// The table, column, index or row exists already.
+		if err = s.attempt(ctx, db, wait); !hasCode(err, "1050", "1060", "1061", "1062") {
+			break
+		}
+	}
+	return err
 }
 
 func (s Set) attempt(ctx context.Context, db *sql.DB, wait time.Duration) error {

@@ -204,6 +204,29 @@ func (a *Admin) await(ctx context.Context, tx *sql.Tx, c driver.Claim) error {
 
 // Register implements driver.Admin.
 func (a *Admin) Register(ctx context.Context, c driver.Consumer) (row driver.Consumer, err error) {
+	// With several writers, as on Galera, an insert on another node rolls this one back, and a read can lag behind.
+	giveUp := time.Now().Add(registerTime)
+	for {
+		row, err = a.register(ctx, c)
+		again := err != nil && (errors.Is(err, errRowMissing) || a.Class(err) == driver.Transient)
+		if !again || time.Now().After(giveUp) {
+			return row, err
+		}
+
+		select {
+		case <-ctx.Done():
+			return row, err
+		case <-time.After(registerPause):
+		}
+	}
+}
+
+// Register retries for so long, with these pauses.
+const registerTime, registerPause = 5 * time.Second, 50 * time.Millisecond
+
+var errRowMissing = errors.New("the consumer's row disappeared right after it was written")
+
+func (a *Admin) register(ctx context.Context, c driver.Consumer) (row driver.Consumer, err error) {
 	err = a.write(ctx, "insert the consumer's row", func(tx *sql.Tx) error {
 		former, err := formerNames(c)
 		if err != nil {
@@ -217,7 +240,7 @@ func (a *Admin) Register(ctx context.Context, c driver.Consumer) (row driver.Con
 	}
 	row, ok, err := a.Consumer(ctx, c.Name)
 	if err == nil && !ok {
-		err = errors.New("the consumer's row disappeared right after it was written")
+		err = errRowMissing
 	}
 	return row, err
 }
