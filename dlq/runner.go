@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -58,6 +59,7 @@ func (r *runner) drive(ctx context.Context) (run Run, err error) {
 }
 
 func (r *runner) work(ctx context.Context) error {
+	ctx = failover.WithLimit(ctx, failover.Work)
 	r.begun = time.Now()
 	if r.config.Progress != nil {
 		r.config.Progress(r.run)

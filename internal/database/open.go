@@ -24,6 +24,8 @@ type DB struct {
 	pool     *sql.DB // the caller's
 	settings string  // the first statement of each transaction
 	lock     string  // takes the write lock of a database that has only one
+
+	waitTimeout int // of MySQL's sessions, in seconds; 0 if writes leave it alone
 }
 
 // ErrNoTable means that the database does not have our tables.
@@ -42,6 +44,11 @@ func Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
 	}
 	if !exists {
 		return nil, fmt.Errorf("%s: %w", table, ErrNoTable)
+	}
+	if d.MySQL() && table != "sekali_calls" { // it would cost each call two round trips
+		if err := ask(ctx, pool, "SELECT @@wait_timeout", &db.waitTimeout); err != nil {
+			return nil, fmt.Errorf("read the settings of the database: %w", err)
+		}
 	}
 	if d.oneWriter {
 		db.lock = "UPDATE " + table + " SET id = id WHERE 1 = 0"

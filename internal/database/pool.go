@@ -3,8 +3,9 @@ package database
 import (
 	"context"
 	"database/sql"
-	"database/sql/driver"
+	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/pooler"
 )
 
@@ -17,60 +18,50 @@ func (db *DB) Beside(ctx context.Context, table string) (*DB, error) {
 // arguments nor rows: only then do lib/pq and all modes of pgx send it in one request, which a pooler cannot split.
 // DB.Schema must stand before the names of tables.
 func (db *DB) Autocommit(ctx context.Context, text string) error {
-	if !db.implicitBegin {
-		_, err := db.pool.ExecContext(ctx, text)
-		return err
-	}
-
-	conn, err := db.pool.Conn(ctx)
+	conn, err := failover.Connect(ctx, db.pool)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }()
 
-	if _, err = conn.ExecContext(ctx, text); err == nil {
-		_, err = conn.ExecContext(ctx, "COMMIT")
+	err = conn.Within(failover.Limit(ctx), func() error {
+		_, err := conn.ExecContext(ctx, text)
+		if err == nil && db.implicitBegin {
+			_, err = conn.ExecContext(ctx, "COMMIT")
+		}
+		return err
+	})
+	if err != nil && db.implicitBegin { // the transaction may be open
+		conn.Discard()
 	}
-	if err != nil { // the transaction may be open, so the connection must not return to the pool
-		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
-	}
+	conn.Release(err)
 	return err
 }
 
-// begin begins a transaction. end rolls it back, unless it has committed, and releases its connection.
-func (db *DB) begin(ctx context.Context, readOnly bool) (tx *sql.Tx, end func(), err error) {
-	options := &sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: readOnly}
-	tx, err = db.pool.BeginTx(ctx, options)
-	if err == nil {
-		return tx, func() { _ = tx.Rollback() }, nil
-	}
-	if !db.implicitBegin {
-		return nil, nil, err
-	}
+func (db *DB) begin(ctx context.Context, readOnly bool) (*failover.Tx, error) {
+	return failover.Begin(ctx, db.pool, sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: readOnly})
+}
 
-	// Without autocommit, any query on the pool leaves a transaction open, in which the isolation level cannot be
-	// set. Commit it, as START TRANSACTION would.
-	conn, err := db.pool.Conn(ctx)
-	if err != nil {
-		return nil, nil, err
+// startWrite returns the first statements of a transaction that writes. They make the server end it if this process
+// freezes. restore follows the transaction.
+func (db *DB) startWrite(ctx context.Context) (first []string, restore string) {
+	const setWait = "SET SESSION wait_timeout = "
+	idle := min(failover.Limit(ctx), failover.Work)
+	switch seconds := int(idle.Seconds()) + 1; {
+	case db.name == "postgres":
+		return []string{db.settings + "; " + failover.PostgresWrite(idle)}, ""
+	case db.waitTimeout > seconds:
+		return []string{db.settings, fmt.Sprint(setWait, seconds)}, fmt.Sprint(setWait, db.waitTimeout)
 	}
-	if _, err = conn.ExecContext(ctx, "COMMIT"); err == nil {
-		tx, err = conn.BeginTx(ctx, options)
-	}
-	if err != nil {
-		_ = conn.Close()
-		return nil, nil, err
-	}
-	return tx, func() { _, _ = tx.Rollback(), conn.Close() }, nil
+	return []string{db.settings, db.lock}, ""
 }
 
 // ask reads one row in a transaction of its own, before the database is known.
-func ask(ctx context.Context, pool *sql.DB, text string, into ...any) error {
-	tx, err := pool.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+func ask(ctx context.Context, pool *sql.DB, text string, into ...any) (err error) {
+	tx, err := failover.Begin(ctx, pool, sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return err
 	}
-	defer func() { _ = tx.Rollback() }()
+	defer tx.End(&err)
 
 	return pooler.Explain(tx.QueryRowContext(ctx, text).Scan(into...))
 }

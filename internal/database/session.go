@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/pooler"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -29,14 +30,14 @@ func checkSession(ctx context.Context, pool *sql.DB, component string) error {
 	return nil
 }
 
-func checkPostgres(ctx context.Context, pool *sql.DB) error {
-	tx, err := pool.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+func checkPostgres(ctx context.Context, pool *sql.DB) (err error) {
+	tx, err := failover.Begin(ctx, pool, sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return err
 	}
-	defer func() { _ = tx.Rollback() }()
+	defer tx.End(&err)
 
-	if err = pooler.CheckBytea(ctx, tx); errors.Is(err, pooler.ErrBytea) {
+	if err = pooler.CheckBytea(ctx, tx.Tx); errors.Is(err, pooler.ErrBytea) {
 		return driver.ConfigErrorf(opSession, "%w", err)
 	}
 	return pooler.Explain(err)

@@ -3,10 +3,12 @@ package database
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/pooler"
 )
 
@@ -38,7 +40,8 @@ type Tx struct {
 func (db *DB) Write(ctx context.Context, fn func(q *Tx) error) error {
 	waits := backoff.New(writeFirst, writeLimit)
 	for try := 1; ; try++ {
-		again, err := db.transaction(ctx, db.lock, fn)
+		again, err := db.transaction(ctx, true, fn)
+		again = again && !errors.Is(err, failover.ErrSilent) // the caller must hear of an outage
 		if err == nil || !again || try == writeTries || backoff.Sleep(ctx, waits.Next()) != nil {
 			return err
 		}
@@ -47,7 +50,7 @@ func (db *DB) Write(ctx context.Context, fn func(q *Tx) error) error {
 
 // Read runs fn in a transaction that changes nothing.
 func (db *DB) Read(ctx context.Context, fn func(q *Tx)) error {
-	_, err := db.transaction(ctx, "", func(q *Tx) error {
+	_, err := db.transaction(ctx, false, func(q *Tx) error {
 		fn(q)
 		return nil
 	})
@@ -56,27 +59,32 @@ func (db *DB) Read(ctx context.Context, fn func(q *Tx)) error {
 
 // Poll is Read for frequent queries. It saves the round trip for the settings, so DB.Schema must stand before the
 // names of tables. On SQLite it never takes the write lock.
-func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) error {
-	t, end, err := db.begin(ctx, db.oneWriter)
+func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) (err error) {
+	t, err := db.begin(ctx, db.oneWriter)
 	if err != nil {
 		return err
 	}
-	defer end()
+	defer t.End(&err)
 
-	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t}
+	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t.Tx}
 	if fn(q); q.Err != nil {
 		return pooler.Explain(q.Err)
 	}
 	return t.Commit()
 }
 
-func (db *DB) transaction(ctx context.Context, lock string, fn func(q *Tx) error) (again bool, err error) {
-	t, end, err := db.begin(ctx, false)
+func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error) (again bool, err error) {
+	t, err := db.begin(ctx, false)
 	if err != nil {
 		return true, err
 	}
-	defer end()
-	for _, first := range []string{db.settings, lock} {
+	defer t.End(&err)
+
+	start := []string{db.settings}
+	if writes {
+		start, t.Restore = db.startWrite(ctx)
+	}
+	for _, first := range start {
 		if first == "" {
 			continue
 		}
@@ -84,7 +92,7 @@ func (db *DB) transaction(ctx context.Context, lock string, fn func(q *Tx) error
 			return true, err
 		}
 	}
-	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t}
+	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t.Tx}
 	err = fn(q)
 	switch {
 	case q.Err != nil:

@@ -9,6 +9,8 @@ import (
 	"log/slog"
 	"slices"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/failover"
 )
 
 // lockWaits limit how long DDL waits for a table in each attempt, because writers queue behind it.
@@ -74,11 +76,12 @@ func (s Set) race(ctx context.Context, db *sql.DB, wait time.Duration) (err erro
 }
 
 func (s Set) attempt(ctx context.Context, db *sql.DB, wait time.Duration) error {
-	conn, err := db.Conn(ctx)
+	watched, err := failover.Connect(ctx, db)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }()
+	defer watched.Release(nil)
+	conn := watched.Conn
 
 	if s.Dialect.lock != nil {
 		defer func() {

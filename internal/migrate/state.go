@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/failover"
 )
 
 // State of a component's tables.
@@ -44,12 +46,13 @@ func (s Set) ShadowError() error {
 		"would hide their rows: connect with search_path set to only the schema to migrate", s.Component)}
 }
 
-func (s Set) inspect(ctx context.Context, db *sql.DB, search bool) (State, error) {
-	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+func (s Set) inspect(ctx context.Context, db *sql.DB, search bool) (_ State, err error) {
+	begun, err := failover.Begin(ctx, db, sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return State{}, err
 	}
-	defer tx.Rollback()
+	defer begun.End(&err)
+	tx := begun.Tx
 
 	c, err := s.catalog(ctx, tx, search)
 	if err != nil {

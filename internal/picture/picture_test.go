@@ -18,16 +18,16 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/stall", "middleware/inbox/internal/goroutine", "internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/failover", "internal/stall", "middleware/inbox/internal/goroutine", "internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
-	"middleware/inbox/internal/postgres":  {"middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqlstore":  {"middleware/inbox/internal/goroutine", "internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/postgres":  {"internal/failover", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/sqlstore":  {"internal/failover", "middleware/inbox/internal/goroutine", "internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
 	"middleware/inbox/internal/goroutine": {},
 	"middleware/inbox/internal/sqltest":   {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
-	"middleware/inbox/pginbox":     {"middleware/inbox/...", "internal/migrate"},
-	"middleware/inbox/pgxinbox":    {"internal/ctxkey", "internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
+	"middleware/inbox/pginbox":     {"internal/failover", "middleware/inbox/...", "internal/migrate"},
+	"middleware/inbox/pgxinbox":    {"internal/failover", "internal/ctxkey", "internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
@@ -55,14 +55,14 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"internal/stall",
+		"internal/failover", "internal/stall",
 		"internal/txscope", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/calls": {
-		"internal/alias", "internal/fingerprint",
+		"internal/failover", "internal/alias", "internal/fingerprint",
 		"golang.org/x/time/rate",
 		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
@@ -75,7 +75,7 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
-		"internal/alias", "internal/fingerprint", "internal/content",
+		"internal/failover", "internal/alias", "internal/fingerprint", "internal/content",
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
 		"internal/writable",
 		"github.com/ThreeDotsLabs/watermill/message",
@@ -92,14 +92,15 @@ var imports = map[string][]string{
 	"internal/content":      {},
 	"internal/txscope":      {},
 	"internal/ctxkey":       {},
-	"internal/migrate":      {},
-	"internal/database":     {"middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
+	"internal/migrate":      {"internal/failover"},
+	"internal/database":     {"internal/failover", "middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
 	"internal/settle":       {"internal/txscope", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
 	"internal/nodes":        {"github.com/rabbitmq/amqp091-go"},
+	"internal/failover":     {},
 	"internal/slots":        {},
 	"internal/picture":      {},
 	"internal/pinned":       {},

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -197,7 +198,7 @@ func (b *Inbox) mode(ctx context.Context, consumer string) (Mode, error) {
 func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Deadline)
 	defer cancel()
-	row, ok, err := b.store.Consumer(ctx, consumer)
+	row, ok, err := b.store.Consumer(failover.WithLimit(ctx, failover.Answer), consumer)
 	b.registry.mu.Lock()
 	defer b.registry.mu.Unlock()
 	defer func() { close(e.reading); e.reading = nil }()

@@ -39,7 +39,7 @@ func (r *relay) watchedStep(ctx context.Context) (idle time.Duration, err error)
 	retries := began.After(r.table.retryAt)
 
 	r.outbox.progress.Begin()
-	idle, err = r.step(ctx)
+	idle, err = r.limitedStep(ctx)
 
 	over := retries && r.setback.at.Before(began)
 	if r.renewed.IsZero() { // relays that wait for confirms take the lease in turns

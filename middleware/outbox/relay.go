@@ -104,7 +104,8 @@ type relay struct {
 	target middleware.Confirmed
 	waits  *backoff.Backoff // for the target
 
-	setback setback
+	setback  setback
+	recovery recovery
 }
 
 // step sends the next messages. It returns how long to wait before the next step.
@@ -184,7 +185,8 @@ func (r *relay) send(ctx context.Context, page []*row) error {
 	r.outbox.sent.Add(int64(len(sent)))
 	if err := r.table.remove(ctx, sent); err != nil {
 		r.table.restart()
-		return fmt.Errorf("messages were sent and cannot be deleted, so they will be sent again: %w", err)
+		r.recovery.undeleted = sent
+		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
 	if len(refused) > 0 {
 		if err := r.table.setAside(ctx, refused, reasons); err != nil {

@@ -1,6 +1,7 @@
 package mysqlinbox
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/hex"
@@ -54,6 +55,12 @@ func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
 		}
 	}
 	if len(set) > 0 {
+		// The server ends the transaction of a frozen instance. That is not worth two round trips of its own.
+		idle := seconds(cmp.Or(c.Deadline, defaultDeadline)) + 2
+		if now, _ := strconv.Atoi(v["wait_timeout"]); now > idle {
+			const setting = "SESSION wait_timeout = "
+			set, restore = append(set, setting+strconv.Itoa(idle)), append(restore, setting+strconv.Itoa(now))
+		}
 		cl.set, cl.restore = "SET "+strings.Join(set, ", "), "SET "+strings.Join(restore, ", ")
 	}
 	return cl, nil
@@ -197,7 +204,10 @@ func (c *claimer) pin(ctx context.Context, conn *sql.Conn) (restore func(broken 
 	}, err
 }
 
-const restoreTimeout = 5 * time.Second
+const (
+	restoreTimeout  = 5 * time.Second
+	defaultDeadline = time.Minute // of inbox.Config
+)
 
 // bind writes values into the text: a statement with arguments costs a second round trip.
 func bind() *sqlstore.Binder {

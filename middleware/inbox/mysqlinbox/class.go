@@ -15,7 +15,6 @@ const (
 	lockWaitTimeout = 1205
 	lockNoWait      = 3572
 	noSuchSavepoint = 1305
-	inTransaction   = 1568
 	// The server is read-only: a failover is under way.
 	readOnlyOption = 1290
 	readOnlyTx     = 1792

@@ -36,7 +36,6 @@ func (c *claimer) dialect() *sqlstore.Dialect {
 		Lookup:    c.lookup,
 		Register:  register,
 		Duplicate: func(err error) bool { return number(err) == duplicateEntry },
-		LeftOpen:  func(err error) bool { return number(err) == inTransaction },
 		Admin:     c.admin(),
 
 		Class:       class,

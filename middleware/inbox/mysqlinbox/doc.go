@@ -51,8 +51,7 @@
 //
 // At the deadline, the driver closes the connection. The server may notice that only when the running
 // statement ends, and keeps the locks until then. Limit statements with max_statement_time (MariaDB) or
-// max_execution_time (MySQL). COMMIT waits as long as the network is silent: set readTimeout in the DSN, longer than
-// your slowest statement.
+// max_execution_time (MySQL). A COMMIT without an answer ends a second after the deadline.
 //
 // If copies wait in several processes and the first one fails, the server makes most of the others
 // victims of a deadlock. They run again at once.

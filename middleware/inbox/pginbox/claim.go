@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -18,6 +19,7 @@ import (
 type claimer struct {
 	pq     bool // the driver is lib/pq
 	commit postgres.SyncCommit
+	idle   postgres.Idle
 }
 
 func (c claimer) dialect() *sqlstore.Dialect {
@@ -52,27 +54,30 @@ func (c claimer) bind() *sqlstore.Binder {
 	return postgres.Parameters()
 }
 
-// claim sends the limit for locks and the claim. lib/pq sends both in one round trip: SET has no
+// claim sends the limits and the claim. lib/pq sends them in one round trip: SET has no
 // result, so the only result is the claim's.
 func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim driver.Claim, wait time.Duration) (i sqlstore.Inserted, err error) {
-	limit := postgres.Limit(postgres.Locks, wait)
-	if !c.pq {
-		if _, err := tx.ExecContext(ctx, limit); err != nil {
-			return i, err
-		}
-		limit = ""
+	var limit, fence string
+	if c.pq {
+		limits := c.idle.Limits(ctx, wait)
+		limit, fence = limits.Locks+limits.Idle, "; "+failover.PostgresReadOnly
+	} else if _, err := tx.ExecContext(ctx, c.idle.LimitWithLocks(ctx, wait)); err != nil {
+		return i, err
 	}
 	if claim.Key == "" {
-		_, err := tx.ExecContext(ctx, limit+c.commit.Unclaimed())
+		_, err := tx.ExecContext(ctx, limit+c.commit.Unclaimed()+fence)
 		return i, err
 	}
 	b := c.bind()
-	statement := c.commit.Claim(b, t, claim)
+	statement := c.commit.Claim(b, t, claim) + ", current_setting('default_transaction_read_only')"
 	var micros int64
-	var commit string
-	err = tx.QueryRowContext(ctx, limit+statement, b.Args...).Scan(&micros, &i.Transaction, &commit)
+	var commit, readOnly string
+	err = tx.QueryRowContext(ctx, limit+statement, b.Args...).Scan(&micros, &i.Transaction, &commit, &readOnly)
 	if errors.Is(err, sql.ErrNoRows) {
 		return i, nil
+	}
+	if readOnly == "on" { // lib/pq overrides it
+		return i, &driver.Error{Op: "claim", Claim: claim, Class: driver.Down, Err: errReadOnly}
 	}
 	if missing := c.commit.Missing(commit); err == nil && missing != "" {
 		_, err = tx.ExecContext(ctx, missing)
@@ -81,9 +86,12 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 	return i, postgres.ClaimError(err)
 }
 
+var errReadOnly = errors.New("the server is read-only (default_transaction_read_only): connect to the primary")
+
 // claimAll implements sqlstore.Dialect.
 func (c claimer) claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (records []driver.Record, err error) {
-	if _, err = tx.ExecContext(ctx, c.commit.StartBatch(t, cs[0].Consumer, wait)); err == nil {
+	start := c.commit.StartBatch(t, cs[0].Consumer, wait) + "; " + failover.PostgresReadOnly
+	if _, err = tx.ExecContext(ctx, start); err == nil {
 		b := c.bind()
 		text := postgres.ClaimAll(b, t, cs)
 		records, err = sqlstore.ReadInserted(tx.QueryContext(ctx, text, b.Args...))

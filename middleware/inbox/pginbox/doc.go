@@ -39,7 +39,6 @@
 //
 // With synchronous replication, a message is acknowledged only after a standby has its claim.
 //
-// At the deadline, a running statement is cancelled. lib/pq asks the server to do that, and waits
-// for the answer. On a network that drops packets, it returns only when the socket does (set
-// tcp_user_timeout). pgx closes the connection and returns at once.
+// At the deadline, a running statement is cancelled. If the server is silent, the connection is closed a
+// second later. The server itself ends the transaction of a frozen instance, see docs/production.md.
 package pginbox

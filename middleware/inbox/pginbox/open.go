@@ -57,6 +57,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	if err == nil {
 		err = sqlstore.CheckPool(ctx, db, c.Logger, func(conn any) { claims.pq = isPQ(conn) })
 	}
+	if err == nil {
+		claims.idle, err = postgres.CheckFailover(ctx, db, c.Logger)
+	}
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)
 	}

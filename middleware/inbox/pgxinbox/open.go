@@ -60,11 +60,16 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	db := stdlib.OpenDBFromPool(pool)
 	commit, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pgxinbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
+	var idle postgres.Idle
+	if err == nil {
+		idle, err = postgres.CheckFailover(ctx, db, c.Logger)
+	}
 	if err == nil && pool.Config().MaxConns > 1 {
 		err = postgres.CheckPooler(ctx, db)
 	}
 	err = errors.Join(err, db.Close())
 	store := newStore(pool, t, c, commit)
+	store.idle = idle
 	if err == nil {
 		err = store.Ready(ctx, "pgxinbox")
 	}
@@ -84,8 +89,7 @@ func newAdmin(pool *pgxpool.Pool, t sqlstore.Table, commit postgres.SyncCommit) 
 	return sqlstore.NewAdmin(func() (*sql.DB, func() error) {
 		db := stdlib.OpenDBFromPool(pool)
 		return db, db.Close
-	}, &sqlstore.Dialect{Bind: postgres.Parameters, Lookup: commit.Lookup, Register: postgres.Register, Admin: postgres.Admin(), Class: postgres.Class,
-		Idle: func() int { return int(pool.Stat().IdleConns()) }}, t)
+	}, &sqlstore.Dialect{Bind: postgres.Parameters, Lookup: commit.Lookup, Register: postgres.Register, Admin: postgres.Admin(), Class: postgres.Class}, t)
 }
 
 // Schema returns the statements that create the tables under their default names. Paste

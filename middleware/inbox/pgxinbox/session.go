@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -15,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -23,15 +23,16 @@ import (
 // session is one open transaction that holds a claim.
 type session struct {
 	store  *store
-	ctx    context.Context //nolint:containedctx // ends the transaction, see expire
+	ctx    context.Context //nolint:containedctx // ends the transaction, see alarm
 	own    context.Context //nolint:containedctx // of the session's own statements: pgx would watch one that can end
 	conn   *pgxpool.Conn
 	number string // of the transaction, if it made the claim
-	socket net.Conn
+	alarm  *alarm
 	unbind func() bool
 	handle handle
 	joined joined
 
+	acquiring acquiring
 	isolation pgx.TxIsoLevel
 	lockWait  time.Duration
 
@@ -53,7 +54,7 @@ type session struct {
 // binary is the format of all parameters. For a text it makes no difference.
 var binary = []int16{pgx.BinaryFormatCode}
 
-// begin sends BEGIN, the limit for locks and the claim in one round trip.
+// begin sends BEGIN, the limits and the claim in one round trip.
 //
 // A connection prepares these statements after its first claim, while the transaction is open. Before
 // it, DDL that has locked the table would block them without a limit.
@@ -71,7 +72,9 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 		}
 	}
 	add(textBegin)
-	batch.ExecParams(postgres.Limit(postgres.Locks, wait), nil, nil, nil, nil)
+	limits := s.store.idle.Limits(s.ctx, wait)
+	batch.ExecParams(limits.Locks, nil, nil, nil, nil)
+	batch.ExecParams(limits.Idle, nil, nil, nil, nil)
 	if c.Key != "" {
 		values := [][]byte{[]byte(c.Consumer), []byte(c.Key), c.Fingerprint, c.Content}
 		if !s.store.table.Fingerprint {
@@ -87,7 +90,7 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	results := conn.ExecBatch(s.own, &batch)
 	for n := 0; results.NextResult(); n++ {
 		rows := results.ResultReader()
-		if n == 2 && c.Key != "" && rows.NextRow() { // of the claim
+		if n == 3 && c.Key != "" && rows.NextRow() { // of the claim
 			var micros int64
 			micros, err = strconv.ParseInt(string(rows.Values()[0]), 10, 64)
 			record.New, record.ProcessedAt = true, time.UnixMicro(micros)
@@ -134,10 +137,6 @@ func (s *session) found(c driver.Claim) (record driver.Record, err error) {
 
 // Handle implements driver.Session.
 func (s *session) Handle() any { return &s.handle }
-
-// expire ends the transaction with its context, whatever the handler does. Every call on the
-// connection returns when its socket is closed, and pgx cancels the statement on the server.
-func (s *session) expire() { _ = s.socket.Close() }
 
 // close makes the handle unusable. It closes a result that the handler left open, and then
 // also the connection: a goroutine that still reads that result must not reach another message's
@@ -288,7 +287,7 @@ const cleanUp = 5 * time.Second
 // of the transaction, which may have ended.
 func (s *session) end() {
 	conn := s.conn.Conn()
-	s.broken = !s.unbind() || s.broken
+	s.broken = !s.unbind() || s.broken || failover.ReadOnly(s.failed)
 	if s.broken || conn.PgConn().TxStatus() != 'I' {
 		ctx, cancel := context.WithTimeout(context.Background(), cleanUp)
 		defer cancel()
@@ -298,7 +297,24 @@ func (s *session) end() {
 		}
 		if s.broken {
 			_ = conn.Close(ctx)
+			s.release()
+			return
 		}
 	}
 	s.conn.Release()
+	s.alarm.recycle()
+}
+
+// release gives up a closed connection. The pool would keep its place for 15 s while pgx asks a frozen server to cancel
+// the statement, so such a connection is taken out of it.
+func (s *session) release() {
+	select {
+	case <-s.conn.Conn().PgConn().CleanupDone():
+		s.conn.Release()
+	default:
+		conn := s.conn.Hijack()
+		if hook := s.store.pool.Config().BeforeClose; hook != nil {
+			hook(conn)
+		}
+	}
 }

@@ -2,6 +2,7 @@ package pgxinbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/slots"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -24,6 +26,7 @@ type store struct {
 	pool   *pgxpool.Pool
 	table  sqlstore.Table
 	commit postgres.SyncCommit
+	idle   postgres.Idle
 	// texts of the statements that are prepared. id is different if one of them is.
 	texts [2]string
 	id    string
@@ -62,12 +65,27 @@ func (s *store) Slots() *slots.Pool { return slots.Of(s.pool) }
 // each that is idle and once more.
 func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (_ driver.Session, record driver.Record, err error) {
 	session, err := s.begin(ctx, func(session *session) (err error) {
+		session.alarm.timer.Reset(max(wait+lockSlack, failover.Answer))
 		if record, err = session.begin(c, wait); err == nil && c.Key != "" && !record.New {
 			record, err = session.found(c)
+		}
+		if !session.alarm.timer.Stop() {
+			s.dropIdle()
+			return failover.ErrSilent
 		}
 		return err
 	})
 	return session, record, err
+}
+
+// lockSlack is how long the server may take to say that the wait for a lock is over.
+const lockSlack = 2 * time.Second
+
+// dropIdle closes the idle connections, which probably lead to a server that is silent.
+func (s *store) dropIdle() {
+	if s.pool.Stat().IdleConns() > 0 {
+		s.pool.Reset()
+	}
 }
 
 // BeginBatch implements driver.Store. Everything is one round trip.
@@ -98,7 +116,7 @@ func (s *store) begin(ctx context.Context, claim func(*session) error) (driver.S
 		return session, nil
 	}
 	for idle := s.pool.Stat().IdleConns(); idle >= 0 && ctx.Err() == nil; idle-- {
-		if class := postgres.Class(err); class != driver.Down && class != driver.Config {
+		if class := postgres.Class(err); class != driver.Down && class != driver.Config || errors.Is(err, failover.ErrSilent) {
 			break
 		}
 		if session, err = s.try(ctx, claim); err == nil {
@@ -109,13 +127,11 @@ func (s *store) begin(ctx context.Context, claim func(*session) error) (driver.S
 }
 
 func (s *store) try(ctx context.Context, claim func(*session) error) (*session, error) {
-	conn, err := s.pool.Acquire(ctx)
-	if err != nil {
+	session := &session{store: s, ctx: ctx, own: context.WithoutCancel(ctx)}
+	session.handle.session = session
+	if err := session.connect(); err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}
-	session := &session{store: s, ctx: ctx, own: context.WithoutCancel(ctx), conn: conn, socket: conn.Conn().PgConn().Conn()}
-	session.handle.session = session
-	session.unbind = context.AfterFunc(ctx, session.expire)
 	if err := claim(session); err != nil {
 		session.broken = true
 		session.end()

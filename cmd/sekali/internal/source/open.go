@@ -52,9 +52,7 @@ func (s Source) pool(ctx context.Context) (*sql.DB, error) {
 		if err != nil {
 			return nil, err
 		}
-		if c.ConnectTimeout == 0 {
-			c.ConnectTimeout = timeout
-		}
+		s.findPrimary(&c.Config, timeout)
 		if c.RuntimeParams["application_name"] == "" {
 			c.RuntimeParams["application_name"] = "sekali"
 		}

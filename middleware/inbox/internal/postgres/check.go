@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/pooler"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -35,11 +36,12 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	}
 	// In one transaction, for poolers that change the server between statements. It is read-only,
 	// because lib/pq cannot begin another one on a standby.
-	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+	begun, err := failover.Begin(ctx, db, sql.TxOptions{ReadOnly: true})
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = tx.Rollback() }()
+	defer begun.End(&err)
+	tx := begun.Tx
 	if commit, err = checkServer(ctx, tx, o); err != nil {
 		return "", err
 	}

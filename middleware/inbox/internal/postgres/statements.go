@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -155,6 +156,8 @@ func Admin() sqlstore.AdminDialect {
 		ProcessedAt: Micros,
 		Text:        func(column string) string { return "convert_to(" + column + "::text, 'UTF8')" },
 		Among:       among,
+
+		Touch: func(sqlstore.Table) string { return failover.PostgresWrite(failover.Work) },
 
 		Await:      insert,
 		AwaitLimit: "SET LOCAL lock_timeout = '4s'", // shorter than the engine waits for the mark

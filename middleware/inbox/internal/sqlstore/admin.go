@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -47,31 +48,14 @@ func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, fn func(tx 
 	return nil
 }
 
-func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, fn func(tx *sql.Tx) error) error {
-	idle := db.Stats().Idle
-	if a.d.Idle != nil {
-		idle = a.d.Idle()
-	}
-	tx, err := db.BeginTx(ctx, &o)
-	for ; err != nil && idle > 0 && a.d.Class(err) == driver.Down; idle-- { // connections that died in the pool
-		tx, err = db.BeginTx(ctx, &o)
-	}
-	if err != nil && a.d.LeftOpen != nil && a.d.LeftOpen(err) {
-		var conn *sql.Conn
-		if conn, err = db.Conn(ctx); err != nil {
-			return err
-		}
-		defer func() { _ = conn.Close() }()
-
-		if _, err = conn.ExecContext(ctx, "COMMIT"); err == nil { // as START TRANSACTION would
-			tx, err = conn.BeginTx(ctx, &o)
-		}
-	}
+func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, fn func(tx *sql.Tx) error) (err error) {
+	tx, err := failover.Begin(ctx, db, o)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = tx.Rollback() }()
-	if err := fn(tx); err != nil {
+	defer tx.End(&err)
+
+	if err := fn(tx.Tx); err != nil {
 		return err
 	}
 	return tx.Commit()

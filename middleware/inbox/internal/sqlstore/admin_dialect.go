@@ -36,7 +36,7 @@ type AdminDialect struct {
 	ForUpdate, TryForUpdate string
 	// Locked defaults to nil: there is no such error.
 	Locked func(err error) bool
-	// Touch makes a statement that changes nothing but takes the database's write lock.
+	// Touch makes the first statement of a write. It takes the database's write lock, or sets limits.
 	// Defaults to nil: none is needed.
 	Touch func(t Table) string
 }

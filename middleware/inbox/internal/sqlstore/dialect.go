@@ -59,11 +59,6 @@ type Dialect struct {
 	Register func(b *Binder, t Table, c driver.Consumer, formerNames string) string
 	// Duplicate defaults to nil: Register does not fail.
 	Duplicate func(err error) bool
-	// Idle counts the unused connections of a pool below the *sql.DB. Nil: there is none.
-	Idle func() int
-	// LeftOpen reports whether BEGIN failed because the pool has no autocommit, and a query of the service has
-	// left a transaction open on the connection. Defaults to nil: never.
-	LeftOpen func(err error) bool
 	// Admin is for the registry and for operators.
 	Admin AdminDialect
 

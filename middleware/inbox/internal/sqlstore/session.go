@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -19,13 +20,14 @@ import (
 type session struct {
 	store    *Store
 	ctx      context.Context //nolint:containedctx // ends the transaction, as in database/sql
-	conn     *sql.Conn
+	conn     *failover.Conn
 	tx       *sql.Tx
 	inserted Inserted
 	restore  func(broken bool) (usable bool)
 	leave    func()
-	broken   bool // the connection must not be used again
-	proved   bool // the proof of some databases works only once
+	broken   bool  // the connection must not be used again
+	cause    error // why it could not begin
+	proved   bool  // the proof of some databases works only once
 
 	isolation sql.IsolationLevel
 	handle    handle
@@ -77,7 +79,15 @@ func (s *session) Commit(ctx context.Context) error {
 	case errors.Is(err, sql.ErrTxDone):
 		return s.done(err)
 	// database/sql returns these unwrapped if it did not send COMMIT.
-	case err == context.Canceled, err == context.DeadlineExceeded, s.store.d.Uncommitted(err): //nolint:errorlint,err113 // see above
+	case err == context.Canceled, err == context.DeadlineExceeded: //nolint:errorlint,err113 // see above
+		return Because(s.ctx, fmt.Errorf("not committed: %w", err))
+	case s.store.d.Uncommitted(err):
+		if !s.store.d.Postgres || failover.SQLState(err) != "" {
+			return Because(s.ctx, fmt.Errorf("not committed, the database refused COMMIT: %w", err))
+		}
+		if s.store.d.Class(err) != driver.Plain { // the connection was lost before
+			return Because(s.ctx, fmt.Errorf("not committed: %w", err))
+		}
 		return Because(s.ctx, fmt.Errorf("not committed, a statement failed and its error was not returned: %w", err))
 	}
 	s.broken = true
@@ -143,9 +153,9 @@ func (s *session) end() {
 		s.broken = s.broken || err != nil && !errors.Is(err, sql.ErrTxDone) || s.ctx.Err() != nil
 	}
 	if s.restore != nil && !s.restore(s.broken) || s.restore == nil && s.broken {
-		giveUp(s.conn)
+		s.conn.Discard()
 	}
-	_ = s.conn.Close()
+	s.conn.Release(cmp.Or(s.cause, s.handle.failed))
 	s.leave()
 }
 
@@ -472,7 +482,7 @@ func (f failedContext) Err() error { return f.err }
 func (s *session) begin(isolation sql.IsolationLevel) (err error) {
 	s.isolation = cmp.Or(isolation, s.store.d.Isolation, sql.LevelReadCommitted)
 	if s.store.d.Pin != nil {
-		if s.restore, err = s.store.d.Pin(s.ctx, s.conn); err != nil {
+		if s.restore, err = s.store.d.Pin(s.ctx, s.conn.Conn); err != nil {
 			return fmt.Errorf("prepare the connection: %w", err)
 		}
 	}
@@ -501,9 +511,4 @@ func (s *session) claim(c driver.Claim, wait time.Duration) (record driver.Recor
 		return record, fmt.Errorf("read the claim that exists: %w", err)
 	}
 	return records[0], nil
-}
-
-// giveUp closes a connection instead of returning it to the pool.
-func giveUp(conn *sql.Conn) {
-	_ = conn.Raw(func(any) error { return driversql.ErrBadConn })
 }

@@ -3,10 +3,12 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/slots"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -83,7 +85,8 @@ func (s *Store) begin(ctx context.Context, wait time.Duration, isolation sql.Iso
 			return session, nil
 		}
 		class := s.d.Class(err)
-		if left <= 0 || ctx.Err() != nil || class != driver.Down && class != driver.Config {
+		silent := errors.Is(err, failover.ErrSilent)
+		if left <= 0 || silent || ctx.Err() != nil || class != driver.Down && class != driver.Config {
 			return nil, Because(ctx, err)
 		}
 	}
@@ -96,18 +99,18 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 			return nil, err
 		}
 	}
-	conn, err := s.db.Conn(ctx)
+	conn, err := failover.Connect(ctx, s.db)
 	if err != nil {
 		leave()
 		return nil, fmt.Errorf("connect: %w", err)
 	}
 	session := &session{store: s, ctx: ctx, conn: conn, leave: leave}
 	session.handle.session, session.handle.joined.handle = session, &session.handle
-	if err = session.begin(isolation); err == nil {
+	if err = conn.Within(failover.Answer, func() error { return session.begin(isolation) }); err == nil {
 		err = claim(session)
 	}
 	if err != nil {
-		session.broken = true
+		session.broken, session.cause = true, err
 		session.end()
 		return nil, err
 	}
