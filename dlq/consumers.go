@@ -26,6 +26,9 @@ type registered struct {
 // Inbox returns an inbox by its name in Config.Inboxes, as in Status. It returns nil if there is none.
 func (l *Letters) Inbox(name string) *inbox.Inbox { return l.config.Inboxes[name] }
 
+// Inboxes returns a copy of Config.Inboxes.
+func (l *Letters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config.Inboxes) }
+
 // consumers returns the registered consumers of all inboxes. They are read each time, because a service
 // registers a consumer with its first message, which may be the one that died.
 func (l *Letters) consumers(ctx context.Context) (all []registered, err error) {

@@ -8,7 +8,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/internal/letter"
 )
 
@@ -74,12 +77,6 @@ func (r *runner) collect(ctx context.Context) (stop func(), err error) {
 // collectFrom collects from one queue until ctx ends, or until a message shows that it may be a work queue.
 func (r *runner) collectFrom(ctx context.Context, source string, running *sync.WaitGroup) error {
 	ctx, leave := context.WithCancel(ctx)
-	messages, err := r.config.DeadLetters.Subscribe(ctx, source)
-	if err != nil {
-		leave()
-		return fmt.Errorf("collect from %q: %w", source, err)
-	}
-
 	takeAll := r.l.Collector(CollectorConfig{Confirm: func(string) bool { return true }})
 	takeDead := r.l.Collector(CollectorConfig{Confirm: func(string) bool {
 		r.l.config.Logger.Warn("the ramp leaves a queue whose messages show no sign of death: "+
@@ -88,20 +85,21 @@ func (r *runner) collectFrom(ctx context.Context, source string, running *sync.W
 		return false
 	}})
 
+	wait, err := drain.Start(ctx, r.config.DeadLetters, source, drain.Config{Store: func(msg *message.Message) error {
+		// Other subscribers than ours do not say where a message is from, so its queue's name is checked here.
+		if msg.Metadata[letter.HeaderTrial] != "" || deadLetterName.MatchString(source) {
+			return takeAll(msg)
+		}
+		return takeDead(msg)
+	}})
+	if err != nil {
+		leave()
+		return err
+	}
+
 	running.Go(func() {
 		defer leave()
-		for msg := range messages {
-			handle := takeDead
-			// Other subscribers than ours do not say where a message is from, so its queue's name is checked here.
-			if msg.Metadata[letter.HeaderTrial] != "" || deadLetterName.MatchString(source) {
-				handle = takeAll
-			}
-			if handle(msg) == nil {
-				msg.Ack()
-			} else {
-				msg.Nack()
-			}
-		}
+		_ = wait() // only Config.Empty can fail
 	})
 
 	return nil

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -213,13 +214,4 @@ func atLeast(names ...string) cobra.PositionalArgs {
 	}
 }
 
-// plural returns "1 letter" or "2 letters".
-func plural[N int | int64](n N, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	if strings.HasSuffix(noun, "s") {
-		noun += "e"
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func plural[N int | int64](n N, noun string) string { return ops.Plural(n, noun) }

@@ -1,9 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"sync"
 	"time"
@@ -11,7 +11,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/nodes"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -86,17 +85,13 @@ func (a *app) showState() func(rabbit.StateChange) {
 
 // target is a queue, and what the broker says about it.
 type target struct {
-	queue     string
-	letters   int64 // that a redrive would send to it
-	itself    bool  // it is a dead letter queue from which letters were collected
-	known     bool  // the broker was asked
-	missing   bool
-	ready     int
-	consumers int
-	status    *dlq.Status // of its consumer; nil if none is registered
+	queue   string
+	known   bool // the broker was asked
+	missing bool
+	ready   int
 }
 
-// look asks the broker for the depth and the consumers of queues.
+// look asks the broker for the depth of queues.
 func (b *broker) look(ctx context.Context, all []target) error {
 	dialer := nodes.Dialer{URLs: nodes.Split(b.url), Timeout: b.timeout, Config: func() amqp.Config { return amqp.Config{} }}
 	conn, err := dialer.Dial(ctx, nil)
@@ -130,7 +125,7 @@ func (t *target) look(conn *amqp.Connection) error {
 	e, _ := errors.AsType[*amqp.Error](err)
 	switch {
 	case err == nil:
-		t.ready, t.consumers = q.Messages, q.Consumers
+		t.ready = q.Messages
 		_ = channel.Close()
 	case e != nil && e.Code == amqp.NotFound:
 		t.missing = true
@@ -143,31 +138,5 @@ func (t *target) look(conn *amqp.Connection) error {
 	return nil
 }
 
-// check returns why letters cannot be sent to these queues, and what else is worth a warning. A ramp needs the
-// results of their consumers.
-func check(all []target, ramp bool) (faults, warnings []string) {
-	for _, t := range all {
-		switch {
-		case t.missing:
-			faults = append(faults, fmt.Sprintf("queue %q does not exist: create it, or leave its %s out with --queue", t.queue, plural(t.letters, "letter")))
-		case t.itself:
-			faults = append(faults, fmt.Sprintf("queue %q is itself a dead letter queue, and nothing says where its %s died: say where they belong with sekali dlq edit --to QUEUE", t.queue, plural(t.letters, "letter")))
-		case ramp && t.status != nil && t.status.State == dlq.PausedByOperator:
-			faults = append(faults, fmt.Sprintf("consumer %q is paused, so a ramp gets no results: first %s", t.status.Consumer, suggestResume(t.status.Consumer)))
-		case ramp && t.known && t.consumers == 0 && (t.status == nil || t.status.State != dlq.StoppedItself):
-			faults = append(faults, fmt.Sprintf("queue %q has no consumer, so a ramp gets no results: start its service first", t.queue))
-		case t.status != nil && (t.status.State == dlq.PausedByOperator || t.status.State == dlq.StoppedItself):
-			warnings = append(warnings, fmt.Sprintf("letters will wait in the queue, because consumer %q is %s: %s", t.status.Consumer, t.status.State, t.status.Why))
-		case t.known && t.consumers == 0:
-			warnings = append(warnings, fmt.Sprintf("queue %q has no consumer: letters will wait there until its service is started", t.queue))
-		}
-		if t.status != nil && t.status.Uncollected() > 0 {
-			then := "not sent"
-			if ramp {
-				then = "not counted here, but --ramp collects and sends them, too"
-			}
-			warnings = append(warnings, fmt.Sprintf("%s in %s: not collected yet, so %s", plural(t.status.Uncollected(), "dead letter"), t.status.Broker.DeadLetterQueue, then))
-		}
-	}
-	return faults, warnings
-}
+// concurrency of a collector.
+func (b *broker) concurrency() int { return cmp.Or(b.workers, 8) }

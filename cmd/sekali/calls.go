@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"math"
 	"os"
-	"slices"
 	"strconv"
 	"time"
 
@@ -16,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -72,66 +71,6 @@ func (o *openCalls) find(ctx context.Context, text string) (calls.Call, error) {
 	return found[0], nil
 }
 
-// eachCall returns the calls in a state, or all if it is empty.
-func eachCall(ctx context.Context, ledger *calls.Ledger, state string) iter.Seq2[calls.Call, error] {
-	const page = 1000
-	return func(yield func(calls.Call, error) bool) {
-		for f := (calls.Filter{State: state, Limit: page}); ; {
-			found, err := ledger.List(ctx, f)
-			if err != nil {
-				yield(calls.Call{}, err)
-				return
-			}
-			for _, call := range found {
-				if !yield(call, nil) {
-					return
-				}
-				f.After = call.ID
-			}
-			if len(found) < page {
-				return
-			}
-		}
-	}
-}
-
-// callsStatus prints how many calls of each consumer are uncertain, and the next command. It prints nothing if
-// there are none.
-func (a *app) callsStatus(ctx context.Context, in openInbox, next string) (troubles int, err error) {
-	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
-	defer cancel()
-	ledger, err := calls.Open(limited, in.db)
-	switch {
-	case errors.Is(err, calls.ErrNoTable):
-		return 0, nil
-	case err != nil:
-		return 0, in.source.Explain(err)
-	}
-	type uncertain struct {
-		Calls     string    `json:"calls"` // the inbox
-		Consumer  string    `json:"consumer"`
-		Uncertain int64     `json:"uncertain"`
-		Since     time.Time `json:"since"`
-	}
-	var all []*uncertain
-	for call, err := range eachCall(limited, ledger, "uncertain") {
-		if err != nil {
-			return 0, in.source.Explain(err)
-		}
-		i := slices.IndexFunc(all, func(u *uncertain) bool { return u.Consumer == call.Consumer })
-		if i < 0 {
-			i, all = len(all), append(all, &uncertain{Calls: in.name, Consumer: call.Consumer, Since: call.First})
-		}
-		all[i].Uncertain++
-	}
-	for _, u := range all {
-		a.out.Object(u, func() {
-			a.out.Wrap("Calls "+in.name+": ", fmt.Sprintf("%d uncertain of %s, the oldest since %s: %s", u.Uncertain, report.Printable(u.Consumer), report.Time(u.Since), next))
-		})
-	}
-	return len(all), nil
-}
-
 func (a *app) callsTable() *report.Table {
 	return a.out.Table("ID", "STATE", "CONSUMER", "FIRST REQUEST", "REQUESTS")
 }
@@ -180,7 +119,7 @@ It never changes anything.`,
 			return err
 		}
 		table, rows, more := a.callsTable(), 0, false
-		for call, err := range eachCall(c.Context(), o.Ledger, wanted) {
+		for call, err := range ops.EachCall(c.Context(), o.Ledger, wanted) {
 			if err != nil {
 				return o.source.Explain(err)
 			}
@@ -320,7 +259,7 @@ func (a *app) readFile(name string) ([]byte, error) {
 // sendBack redrives the dead letter of a call.
 func (a *app) sendBack(ctx context.Context, call calls.Call, note inbox.Note) error {
 	later := "its dead letter is not in the table: collect its dead letter queue (sekali dlq collect), then: " +
-		suggestRedrive(call.Key)
+		ops.SuggestRedrive(call.Key)
 	l, err := a.letters(ctx)
 	if _, ok := errors.AsType[*exitError](err); ok {
 		return leftf("%s", later)

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -139,7 +140,7 @@ func (k *checker) queues(ctx context.Context, queues map[string]bool, management
 			return b.explain(err)
 		}
 		if depth.Dead > 0 {
-			k.found("remark", "queue", depth.DeadLetterQueue, fmt.Sprintf("%s not collected: %s", plural(depth.Dead, "dead letter"), suggestCollect("", depth.DeadLetterQueue)))
+			k.found("remark", "queue", depth.DeadLetterQueue, fmt.Sprintf("%s not collected: %s", plural(depth.Dead, "dead letter"), ops.SuggestCollect("", depth.DeadLetterQueue)))
 		}
 		for _, f := range findings {
 			k.found(f.Severity.String(), "queue", f.Queue, f.Text)

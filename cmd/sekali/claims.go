@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -95,7 +96,7 @@ the handler wrote, and sends nothing.`,
 			}
 			a.out.Object(newClaimOut(o.name, records[0]), func() {
 				a.out.Linef("Forgotten: %s of %s (it was %s).", report.Printable(claim.Key), consumer.Name, describe(records[0]))
-				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", suggestRedrive(claim.Key))
+				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", ops.SuggestRedrive(claim.Key))
 			})
 			return nil
 		},

@@ -3,18 +3,17 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -188,9 +187,6 @@ type collector struct {
 	merged       atomic.Int64 // those of done that are copies
 }
 
-// quiet is how long no letter may come from a queue that is empty before the collector ends.
-const quiet = 300 * time.Millisecond
-
 // run collects until ctx ends. With untilEmpty, it also ends when the queue is empty, or when a
 // letter could not be stored.
 func (c *collector) run(ctx context.Context) error {
@@ -199,57 +195,28 @@ func (c *collector) run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = sub.Close() }()
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	messages, err := sub.Subscribe(ctx, c.queue)
-	if err != nil {
-		return c.broker.explain(fmt.Errorf("collect from %q: %w", c.queue, err))
-	}
-	var working sync.WaitGroup
-	defer working.Wait()
-	var busy atomic.Int64
-	tick := time.NewTicker(quiet)
-	defer tick.Stop()
-	for empty := false; ; {
-		select {
-		case msg, ok := <-messages:
-			if !ok {
-				return nil
-			}
-			empty = false // others can be on their way
-			busy.Add(1)
-			working.Go(func() {
-				defer busy.Add(-1)
-				if c.store(msg); c.untilEmpty && c.failed.Load() > 0 {
-					stop()
-				}
-			})
-		case <-tick.C:
-			switch {
-			case !c.untilEmpty || busy.Load() > 0 || ctx.Err() != nil:
-			case empty:
-				stop()
-			default:
-				now := []target{{queue: c.queue}}
-				if err := c.broker.look(ctx, now); err != nil {
-					return err
-				}
-				empty = now[0].ready == 0
-			}
+
+	config := drain.Config{Store: c.store, Workers: c.broker.concurrency()}
+	if c.untilEmpty {
+		config.Empty = func(ctx context.Context) (bool, error) {
+			now := []target{{queue: c.queue}}
+			err := c.broker.look(ctx, now)
+			return now[0].ready == 0, err
 		}
 	}
+
+	return c.broker.explain(drain.Run(ctx, sub, c.queue, config))
 }
 
-// store stores one letter. The library logs why it failed.
-func (c *collector) store(msg *message.Message) {
-	if c.handle(msg) != nil {
+// store stores and counts one letter. The library logs why it failed.
+func (c *collector) store(msg *message.Message) error {
+	if err := c.handle(msg); err != nil {
 		c.failed.Add(1)
-		msg.Nack()
-		return
+		return err
 	}
 	c.done.Add(1)
 	c.stored()
-	msg.Ack()
+	return nil
 }
 
 // collected prints what was moved, and what is left.

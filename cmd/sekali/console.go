@@ -12,8 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 func (a *app) consoleCommand() *cobra.Command {
@@ -61,7 +59,11 @@ loses or doubles a letter.`,
 			}
 			config.Broker, config.DeadLetters = b.conn, sub
 		}
-		config.Calls, config.Outboxes = a.traces(c.Context(), l.inboxes)
+		system := a.system(c.Context(), l)
+		a.warnUnknown(system.Unknown)
+		for _, d := range system.Databases {
+			config.Calls, config.Outboxes = append(config.Calls, d.Calls), append(config.Outboxes, d.Outbox)
+		}
 		page, err := console.New(l.Letters, config)
 		if err != nil {
 			return err
@@ -70,26 +72,6 @@ loses or doubles a letter.`,
 		return a.serve(c.Context(), listen, page)
 	}
 	return c
-}
-
-// traces opens the ledgers of calls and the outboxes of all services that have them. The page is
-// useful without them.
-func (a *app) traces(ctx context.Context, all []openInbox) (ledgers []*calls.Ledger, outboxes []console.Outbox) {
-	for _, o := range all {
-		ledger, err := calls.Open(ctx, o.db)
-		if err == nil {
-			ledgers = append(ledgers, ledger)
-		} else if !errors.Is(err, calls.ErrNoTable) {
-			a.stderr.Linef("sekali: calls to other services are not shown: %s", o.source.Explain(err))
-		}
-		box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
-		if err == nil {
-			outboxes = append(outboxes, box)
-		} else if !errors.Is(err, outbox.ErrNoTable) {
-			a.stderr.Linef("sekali: messages that are not sent are not shown: %s", o.source.Explain(err))
-		}
-	}
-	return ledgers, outboxes
 }
 
 // serve a page to those who have the secret, until ctx ends.

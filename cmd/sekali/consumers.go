@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -243,7 +244,7 @@ message takes effect twice.`,
 		next: func(after inbox.Consumer) []string {
 			return []string{
 				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",
-				"Next: messages wait in queue " + report.Printable(after.Queue) + ". To continue: " + suggestResume(after.Name),
+				"Next: messages wait in queue " + report.Printable(after.Queue) + ". To continue: " + ops.SuggestResume(after.Name),
 			}
 		},
 	})
@@ -457,7 +458,7 @@ leaves a claim behind.`,
 			a.out.Linef("Renamed %s to %s, with %s.", before.Name, report.Printable(args[1]), plural(moved, "claim"))
 			a.out.Linef("Next: deploy the version with this name. A process with the old one is refused.")
 			if before.Paused() {
-				a.out.Linef("The consumer is still paused. To continue: %s", suggestResume(args[1]))
+				a.out.Linef("The consumer is still paused. To continue: %s", ops.SuggestResume(args[1]))
 			}
 		})
 		return nil

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -90,15 +89,12 @@ func (a *app) left(ctx context.Context, l *openLetters, f dlq.Filter) (n int64, 
 		a.stderr.Linef("sekali: dead letters that are not collected yet are not shown: set SEKALI_AMQP_URL")
 		return 0, nil
 	}
-	all, err := l.Queues(ctx, b)
+	system := a.lettersSystem(l, nil)
+	system.Broker = b
+	all, err := system.Uncollected(ctx, f)
 	for _, s := range all {
-		if f.Consumer != "" && s.Consumer != f.Consumer {
-			continue
-		}
-		if f.Queue == "" || s.Queue == f.Queue || strings.HasSuffix(s.Queue, "/"+f.Queue) {
-			n += int64(s.Uncollected())
-			uncollected(func(format string, args ...any) { a.stderr.Linef(format, args...) }, s)
-		}
+		n += int64(s.Uncollected())
+		uncollected(a.stderr.Linef, s)
 	}
 	return n, err
 }

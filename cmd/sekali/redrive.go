@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -144,8 +142,9 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	}
 	show, end := a.stderr.Progress("looking up what was processed")
 	f.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
-	plan, err := l.Plan(ctx, f.config)
+	checked, err := a.lettersSystem(l, b).Preflight(ctx, f.config)
 	end()
+	plan := checked.Plan
 	if err == nil && plan.Looked == 0 {
 		err = l.known(ctx, f.config.Filter)
 	}
@@ -157,23 +156,13 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 			return l.explain(err)
 		}
 	}
-	targets, err := a.targets(ctx, l, b, plan)
-	if err != nil {
+	if f.dryRun {
+		return a.dryRun(checked)
+	}
+	if err := checked.Refusal(); err != nil {
 		return err
 	}
-	faults, warnings := check(targets, f.config.Ramp)
-	stay, err := l.cannotGo(ctx, f.config.Filter)
-	if err != nil {
-		return l.explain(err)
-	}
-	warnings = append(warnings, stay...)
-	if f.dryRun {
-		return a.dryRun(plan, targets, faults, warnings)
-	}
-	if len(faults) > 0 {
-		return failf("nothing was sent: %s", strings.Join(faults, "; "))
-	}
-	for _, warning := range warnings {
+	for _, warning := range checked.Warnings {
 		a.stderr.Linef("sekali: warning: %s", warning)
 	}
 	if err := a.sure(ctx, plan.Sent+plan.Resolved+plan.Parked, f.config.Filter.All, "This sends "+plural(plan.Sent, "letter")+" and resolves "+plural(plan.Resolved, "letter")); err != nil {
@@ -198,41 +187,10 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	}
 	run, err := l.Redrive(ctx, pub, f.config)
 	end()
-	if err = a.ended(ctx, l, run, err); err == nil && len(stay) > 0 {
+	if err = a.ended(ctx, l, run, err); err == nil && checked.Incomplete {
 		err = leftf("some letters stay, see the warnings above")
 	}
 	return err
-}
-
-// cannotGo says which chosen letters this redrive cannot take: those of other virtual hosts, and those that were given
-// by their ids, but are set aside.
-func (l *openLetters) cannotGo(ctx context.Context, f dlq.Filter) (warnings []string, err error) {
-	aside := int64(0)
-	if len(f.IDs) > 0 {
-		if aside, err = l.Count(ctx, dlq.Filter{IDs: f.IDs, States: []dlq.State{dlq.Parked, dlq.Discarded}}); err != nil {
-			return nil, err
-		}
-	}
-	if aside > 0 {
-		warnings = append(warnings, plural(aside, "letter")+" of these: parked or discarded, so not sent: first sekali dlq reopen ID --why ...")
-	}
-	if f.VirtualHost == "" || f.Limit > 0 {
-		return warnings, nil
-	}
-	if len(f.States) == 0 {
-		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
-	}
-	here, err := l.Count(ctx, f)
-	if err != nil {
-		return nil, err
-	}
-	host := f.VirtualHost
-	f.VirtualHost = ""
-	all, err := l.Count(ctx, f)
-	if all > here {
-		warnings = append(warnings, plural(all-here, "letter")+" of other virtual hosts than "+host+": not sent: name their broker with --amqp")
-	}
-	return warnings, err
 }
 
 // collectFirst stores dead letters that are in their queues and that f can choose, so that a ramp sends them, too.
@@ -244,15 +202,12 @@ func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq
 		}
 		f.Queue = kinds[0].Queue
 	}
-	all, err := l.Queues(ctx, b.conn)
+	all, err := a.lettersSystem(l, b).Uncollected(ctx, f)
 	if err != nil {
 		return l.explain(err)
 	}
 	for _, s := range all {
 		n := int64(s.Uncollected())
-		if n == 0 || f.Queue != "" && s.Queue != letter.QueueName(b.host, f.Queue) || f.Consumer != "" && s.Consumer != f.Consumer {
-			continue
-		}
 		enough, stop := context.WithCancel(ctx) // others may die meanwhile
 		show, end := a.stderr.Progress("letters collected")
 		c := &collector{broker: b, queue: s.Broker.DeadLetterQueue, untilEmpty: true, handle: l.Collector(dlq.CollectorConfig{})}
@@ -272,35 +227,6 @@ func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq
 	return context.Cause(ctx)
 }
 
-// targets returns the queues of a plan. Without a broker, nothing is known about them.
-func (a *app) targets(ctx context.Context, l *openLetters, b *broker, plan dlq.Plan) (all []target, err error) {
-	for _, queue := range sorted(plan.Queues) {
-		t := target{queue: queue, letters: plan.Queues[queue]}
-		for one, err := range l.Each(ctx, dlq.Filter{Queue: queue, Limit: 1}, dlq.NewestFirst) {
-			if err != nil {
-				return nil, l.explain(err)
-			}
-			t.itself = one.Source == queue
-		}
-		all = append(all, t)
-	}
-	if b == nil || len(all) == 0 {
-		return all, nil
-	}
-	if err := b.look(ctx, all); err != nil {
-		return nil, err
-	}
-	states, err := l.Queues(ctx, b.conn)
-	for i := range all {
-		for _, s := range states {
-			if s.Queue == letter.QueueName(b.host, all[i].queue) {
-				all[i].status = &s
-			}
-		}
-	}
-	return all, l.explain(err)
-}
-
 // publisher returns a publisher whose topics are queues.
 func (b *broker) publisher() (middleware.Confirmed, error) {
 	pub, err := rabbit.NewPublisher(b.conn, rabbit.PublisherConfig{})
@@ -312,7 +238,7 @@ func (b *broker) publisher() (middleware.Confirmed, error) {
 
 // letters returns a subscriber for dead letter queues.
 func (b *broker) letters() (*rabbit.Subscriber, error) {
-	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{Concurrency: cmp.Or(b.workers, 8)})
+	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{Concurrency: b.concurrency()})
 	return sub, b.explain(err)
 }
 
@@ -353,15 +279,10 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	if err != nil {
 		return err
 	}
-	queues := make(map[string]int64)
-	for _, queue := range run.Queues {
-		queues[queue] = 0
-	}
-	targets, err := a.targets(ctx, l, b, dlq.Plan{Queues: queues})
+	warnings, err := a.lettersSystem(l, b).Waits(ctx, run)
 	if err != nil {
-		return err
+		return l.explain(err)
 	}
-	_, warnings := check(targets, false) // a ramp would wait, and not say for what
 	for _, warning := range warnings {
 		a.stderr.Linef("sekali: warning: %s", warning)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
 )
 
 // total is one line of a summary.
@@ -58,7 +59,8 @@ func (a *app) totals(all []total) {
 }
 
 // dryRun prints what would be done.
-func (a *app) dryRun(plan dlq.Plan, targets []target, faults, warnings []string) error {
+func (a *app) dryRun(p ops.Preflight) error {
+	plan, targets, faults, warnings := p.Plan, p.Targets, p.Faults, p.Warnings
 	a.out.Object(struct {
 		dlq.Plan
 		DryRun   bool     `json:"dry_run"`
@@ -71,13 +73,13 @@ func (a *app) dryRun(plan dlq.Plan, targets []target, faults, warnings []string)
 			a.out.Linef("")
 			table := a.out.Table("TO QUEUE", "LETTERS", "READY NOW", "CONSUMERS")
 			for _, t := range targets {
-				var ready, consumers any = t.ready, t.consumers
-				if t.missing {
-					ready, consumers = "missing", "missing"
-				} else if !t.known {
+				var ready, consumers any = "missing", "missing"
+				if t.Depth == nil {
 					ready, consumers = "not asked", "not asked"
+				} else if !t.Depth.Missing {
+					ready, consumers = t.Depth.Waiting, t.Depth.Consumers
 				}
-				table.Row(nil, t.queue, t.letters, ready, consumers)
+				table.Row(nil, t.Queue, t.Letters, ready, consumers)
 			}
 			table.End("")
 		}

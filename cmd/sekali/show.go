@@ -15,8 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/shell"
-	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/internal/ops"
 )
 
 func (a *app) dlqShow() *cobra.Command {
@@ -139,7 +138,7 @@ func newHeaderOut(v any) headerOut {
 }
 
 func (a *app) show(l *dlq.Letter, j dlq.Judgement, events []dlq.Event) {
-	out := showOut{letterOut{l, j}, newMessageOut(l.Message), events, next(l, j)}
+	out := showOut{letterOut{l, j}, newMessageOut(l.Message), events, ops.Next(l, j)}
 	a.out.Object(out, func() {
 		fingerprint := hex.EncodeToString(l.Fingerprint)
 		if l.FingerprintGuessed {
@@ -248,43 +247,8 @@ func body(b []byte) string {
 
 // verdict returns the verdict and more text. It says what a redrive would do, so a letter that needs none has no verdict.
 func verdict(l *dlq.Letter, j dlq.Judgement, more string) string {
-	if l.State == dlq.Resolved || l.State == dlq.Discarded || l.State == dlq.Sent && j.Verdict != dlq.Processed {
+	if !(ops.Judged{Letter: l, Judgement: j}).Proves() {
 		return ""
 	}
 	return string(j.Verdict) + more
-}
-
-// next says what to do with a letter.
-func next(l *dlq.Letter, j dlq.Judgement) string {
-	switch l.State {
-	case dlq.Sent:
-		if j.Verdict == dlq.Processed {
-			return "nothing, it was sent back and processed"
-		}
-		return "wait: it was sent back; if it dies again, it waits again"
-	case dlq.Resolved:
-		return "nothing, it is done"
-	case dlq.Parked, dlq.Discarded:
-		return fmt.Sprintf("sekali dlq reopen %d --why ... lets it wait again", l.ID)
-	case dlq.Waiting, dlq.Sending:
-	}
-	switch j.Verdict {
-	case dlq.New:
-		if strings.Contains(l.Error, calls.ErrUncertain.Error()) {
-			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %d --why ...", l.ID)
-		}
-		return fmt.Sprintf("sekali dlq redrive %d --why ... sends it", l.ID)
-	case dlq.Processed:
-		if j.Compared {
-			return fmt.Sprintf("sekali dlq redrive %d --why ... resolves it without sending it: its work is done", l.ID)
-		}
-		return fmt.Sprintf("if one key always means one content: sekali dlq redrive %d --trust-key --why ...", l.ID)
-	case dlq.Conflict:
-		return fmt.Sprintf("this letter has the second content. The first one is not stored here: see what %s wrote for this key, and ask the producer which content is right. To process this one, too: sekali dlq redrive %d --as-new --why ...; to give it up: sekali dlq discard %d --why ...", cmp.Or(l.Consumer, "its consumer"), l.ID, l.ID)
-	case dlq.Split:
-		forget := shell.Command("sekali inbox forget", "--why ...", shell.Word(l.Consumer), shell.Quote(l.Key))
-		return fmt.Sprintf("find out what its handler wrote; then %s and redrive it, or sekali dlq discard %d --why ...", forget, l.ID)
-	case dlq.Unknown:
-	}
-	return fmt.Sprintf("find out whether its work was done; then sekali dlq redrive %d --accept-unknown --why ..., or sekali dlq discard %d --why ...", l.ID, l.ID)
 }

@@ -2,18 +2,14 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 func (a *app) statusCommand() *cobra.Command {
@@ -41,70 +37,50 @@ no message.`,
 			if err != nil {
 				return err
 			}
-			b, err := a.queues(c.Context())
-			if err != nil {
+			system := a.system(c.Context(), l)
+			if system.Broker, err = a.queues(c.Context()); err != nil {
 				return err
 			}
-			all, err := l.Status(c.Context(), b)
-			if err != nil {
-				return l.explain(err)
-			}
-			table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD")
-			troubles := 0
-			for _, s := range all {
-				var waiting, retrying any = "?", "?"
-				if s.Broker != nil {
-					waiting, retrying = s.Broker.Waiting, s.Broker.Retrying
-				}
-				table.Row(s, nameIn(b, s.Queue), s.State, waiting, retrying, s.Dead())
-				if s.State != dlq.Runs && !retired(s) || s.Dead() > 0 {
-					troubles++
-				}
-				notes(table, s)
-			}
-			table.End("No consumer is registered yet: a service registers its own when it starts.")
-			if b == nil {
-				a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
-			}
-			for _, o := range l.inboxes {
-				trouble, err := a.outboxStatus(c.Context(), o)
-				if err != nil {
-					return err
-				}
-				troubles += trouble
-				next := "sekali calls list"
-				if len(l.inboxes) > 1 {
-					next += " --in " + shell.Word(o.name)
-				}
-				if trouble, err = a.callsStatus(c.Context(), o, next); err != nil {
-					return err
-				}
-				troubles += trouble
-			}
-			if troubles > 0 {
-				return leftf("something needs you, see above")
-			}
-			return nil
+			return a.status(system, system.Health(c.Context()))
 		},
 	}
 }
 
-// nameIn returns the name of a queue as the broker knows it, if it is in the same virtual host.
-func nameIn(b dlq.Broker, queue string) string {
-	if b == nil {
-		return queue
+// status prints the health of a system.
+func (a *app) status(system *ops.System, h ops.Health) error {
+	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD")
+	for _, q := range h.Queues {
+		var waiting, retrying any = "?", "?"
+		if q.Broker != nil {
+			waiting, retrying = q.Broker.Waiting, q.Broker.Retrying
+		}
+		table.Row(q.Status, q.Name, q.State, waiting, retrying, q.Dead())
+		notes(table, q)
 	}
-	return strings.TrimPrefix(queue, letter.QueueName(b.VirtualHost(), ""))
-}
+	table.End("No consumer is registered yet: a service registers its own when it starts.")
+	if url, _ := a.brokerURL(); url == "" {
+		a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
+	}
 
-// retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
-// have nowhere to go then, so they need the operator.
-func retired(s dlq.Status) bool {
-	return s.State == dlq.PausedByOperator && s.Broker != nil && s.Broker.Missing && s.Broker.Retrying == 0
+	for _, o := range h.Outboxes {
+		a.outboxStatus(o)
+	}
+	for _, u := range h.Uncertain {
+		a.callsStatus(u, len(system.Databases)+len(system.Unknown) > 1)
+	}
+
+	a.warnUnknown(h.Unknown)
+	switch {
+	case len(h.Unknown) > 0:
+		return failf("the status is incomplete, see above")
+	case len(h.Problems()) > 0:
+		return leftf("something needs you, see above")
+	}
+	return nil
 }
 
 // notes say what is wrong with a queue, and what to do.
-func notes(table *report.Table, s dlq.Status) {
+func notes(table *report.Table, s ops.Queue) {
 	since := ""
 	if !s.Since.IsZero() {
 		since = " since " + report.Time(s.Since)
@@ -113,10 +89,10 @@ func notes(table *report.Table, s dlq.Status) {
 	case dlq.Runs:
 	case dlq.PausedByOperator:
 		table.Notef("Paused%s %s", since, s.Why)
-		if retired(s) {
+		if s.Retired() {
 			table.Notef("Its queue does not exist, so nothing waits.")
 		} else {
-			table.Notef("To continue: %s", suggestResume(s.Consumer))
+			table.Notef("To continue: %s", ops.SuggestResume(s.Consumer))
 		}
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
@@ -144,10 +120,10 @@ func notes(table *report.Table, s dlq.Status) {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
 		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", shell.Word(s.Top.Queue))
 	}
-	uncollected(table.Notef, s)
+	uncollected(table.Notef, s.Status)
 	if s.Broker != nil && s.Broker.Retrying > 0 {
 		table.Notef("Failed, tried again later: %s. The log of the service says why. To see them here, and send them yourself, end their automatic retries:", plural(s.Broker.Retrying, "message"))
-		table.Notef("%s", suggestCollect("--until-empty", s.Broker.RetryQueues...))
+		table.Notef("%s", ops.SuggestCollect("--until-empty", s.Broker.RetryQueues...))
 	}
 }
 
@@ -155,7 +131,7 @@ func notes(table *report.Table, s dlq.Status) {
 func uncollected(notef func(format string, args ...any), s dlq.Status) {
 	if n := s.Uncollected(); n > 0 {
 		notef("Not collected yet: %s in %s", plural(n, "dead letter"), s.Broker.DeadLetterQueue)
-		notef("Next: %s", suggestCollect("--until-empty", s.Broker.DeadLetterQueue))
+		notef("Next: %s", ops.SuggestCollect("--until-empty", s.Broker.DeadLetterQueue))
 	}
 }
 
@@ -171,38 +147,8 @@ func (a *app) queues(ctx context.Context) (dlq.Broker, error) {
 	return b.conn, nil
 }
 
-// asideLimit is how far the messages that were set aside are counted.
-const asideLimit = 1000
-
-// outboxStatus prints what a service did not send. It prints nothing if there is no outbox.
-func (a *app) outboxStatus(ctx context.Context, in openInbox) (troubles int, err error) {
-	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
-	defer cancel()
-	o, err := outbox.Open(limited, in.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
-	if errors.Is(err, outbox.ErrNoTable) {
-		return 0, nil
-	}
-	out := struct {
-		Outbox  string    `json:"outbox"`
-		Waiting int64     `json:"waiting"`
-		Oldest  time.Time `json:"oldest,omitzero"`
-		Aside   int       `json:"aside"`
-		Relay   string    `json:"relay"`
-	}{Outbox: in.name}
-	var aside []outbox.Aside
-	if err == nil {
-		out.Waiting, out.Oldest, err = o.Waiting(limited)
-	}
-	if err == nil {
-		aside, err = o.Aside(limited, 0, asideLimit)
-	}
-	if err == nil {
-		out.Relay, err = o.Target(limited)
-	}
-	if err != nil {
-		return 0, in.source.Explain(err)
-	}
-	out.Aside = len(aside)
+// outboxStatus prints what a service did not send.
+func (a *app) outboxStatus(out ops.OutboxHealth) {
 	a.out.Object(out, func() {
 		text := fmt.Sprintf("%s to be sent", plural(out.Waiting, "message"))
 		if out.Waiting > 0 {
@@ -214,10 +160,19 @@ func (a *app) outboxStatus(ctx context.Context, in openInbox) (troubles int, err
 		if out.Aside > 0 {
 			text += fmt.Sprintf("; %d were refused by the broker: sekali outbox list", out.Aside)
 		}
-		a.out.Wrap("Outbox "+in.name+": ", text)
+		a.out.Wrap("Outbox "+out.Database+": ", text)
 	})
-	if out.Aside > 0 || out.Waiting > 0 && out.Relay == "" {
-		troubles = 1
+}
+
+// callsStatus prints how many calls of a consumer are uncertain.
+func (a *app) callsStatus(u ops.UncertainCalls, severalInboxes bool) {
+	next := "sekali calls list"
+	if severalInboxes {
+		next += " --in " + shell.Word(u.Database)
 	}
-	return troubles, nil
+
+	a.out.Object(u, func() {
+		a.out.Wrap("Calls "+u.Database+": ", fmt.Sprintf("%d uncertain of %s, the oldest since %s: %s",
+			u.Count, report.Printable(u.Consumer), report.Time(u.Since), next))
+	})
 }

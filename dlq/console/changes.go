@@ -1,16 +1,14 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -79,6 +77,10 @@ func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 			return "", err
 		}
 		c.Ramp = js[0].Inbox != "" && l.Consumer != ""
+	}
+	checked, err := h.preflight(r.Context(), c)
+	if err := cmp.Or(err, checked.Refusal()); err != nil {
+		return "", err
 	}
 	return h.begin(r, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
 		c.Progress = progress
@@ -178,46 +180,4 @@ func (h *Handler) setState(r *http.Request, note dlq.Note) (string, error) {
 	f.UpTo, _ = strconv.ParseInt(r.PostFormValue("upto"), 10, 64) // the page did not show later ones
 	_, err = change(h.letters, r.Context(), f, note)
 	return page, err
-}
-
-const (
-	// collectFor limits one collection, because a person waits for the next page.
-	collectFor = 8 * time.Second
-	// quiet is how long no letter may come before the collection ends.
-	quiet = time.Second
-)
-
-// collect moves dead letters of a queue into the table.
-func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
-	all, err := h.letters.Queues(r.Context(), h.config.Broker)
-	if err != nil {
-		return "", err
-	}
-	i := slices.IndexFunc(all, func(s dlq.Status) bool { return s.Queue == r.PostFormValue("queue") && s.Uncollected() > 0 })
-	if i < 0 || h.config.DeadLetters == nil {
-		return "", errors.New("there is nothing to collect")
-	}
-	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
-	defer cancel()
-	messages, err := h.config.DeadLetters.Subscribe(ctx, all[i].Broker.DeadLetterQueue)
-	if err != nil {
-		return "", err
-	}
-	end := time.AfterFunc(2*quiet, cancel) // the first one takes longer
-	store := h.letters.Collector(dlq.CollectorConfig{})
-	var workers sync.WaitGroup
-	for range 4 {
-		workers.Go(func() {
-			for msg := range messages {
-				if store(msg) == nil {
-					end.Reset(quiet)
-					msg.Ack()
-				} else {
-					msg.Nack()
-				}
-			}
-		})
-	}
-	workers.Wait()
-	return "./", nil
 }

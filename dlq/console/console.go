@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
@@ -69,6 +70,7 @@ const (
 // Handler serves the page.
 type Handler struct {
 	letters *dlq.Letters
+	system  *ops.System
 	config  Config
 	guard   http.Handler
 	readers chan struct{}
@@ -86,7 +88,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 		return nil, errors.New("new console: letters is nil: open them first")
 	}
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	h := &Handler{letters: l, config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
+	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.guard = http.NewCrossOriginProtection().Handler(http.HandlerFunc(h.serve))
 	return h, nil

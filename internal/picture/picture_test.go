@@ -49,6 +49,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
+		"internal/drain",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
 		"internal/backoff", "internal/content", "internal/ctxkey", "internal/letter",
 		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup",
@@ -75,17 +76,21 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
+		"internal/drain",
 		"internal/failover", "internal/alias", "internal/fingerprint", "internal/content",
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
 		"internal/writable",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
+	"internal/ops":   {"dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
+	"internal/drain": {"github.com/ThreeDotsLabs/watermill/message"},
+
 	"internal/fingerprint": {"internal/content"},
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
-	"dlq/console": {"dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/console": {"internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/writable":     {},
 	"internal/alias":        {"middleware/inbox/driver"},

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -127,18 +128,9 @@ func (b *rabbitMQ) collect(ctx context.Context, queue string) error {
 	}
 	defer func() { _ = sub.Close() }()
 
-	msgs, err := sub.Subscribe(ctx, queue)
-	if err != nil {
-		return err
-	}
-
 	store := b.app.letters.Collector(dlq.CollectorConfig{Unstorable: unstorable})
-	for msg := range msgs {
-		if store(msg) == nil {
-			msg.Ack()
-		} else {
-			msg.Nack()
-		}
+	if err := drain.Run(ctx, sub, queue, drain.Config{Store: store}); err != nil {
+		return err
 	}
 
 	return errors.New("the subscription has ended, the log has the cause")

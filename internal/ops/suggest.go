@@ -1,14 +1,14 @@
-package main
+package ops
 
 import "github.com/sekali-mq/sekali/internal/shell"
 
-// suggestResume returns the command that resumes a consumer.
-func suggestResume(consumer string) string {
+// SuggestResume returns the command that resumes a consumer.
+func SuggestResume(consumer string) string {
 	return shell.Command("sekali resume", "--why ...", shell.Word(consumer))
 }
 
-// suggestCollect returns the command that collects from queues.
-func suggestCollect(flags string, queues ...string) string {
+// SuggestCollect returns the command that collects from queues.
+func SuggestCollect(flags string, queues ...string) string {
 	operands := make([]string, len(queues))
 	for i, queue := range queues {
 		operands[i] = shell.Word(queue)
@@ -17,7 +17,7 @@ func suggestCollect(flags string, queues ...string) string {
 	return shell.Command("sekali dlq collect", flags, operands...)
 }
 
-// suggestRedrive returns the command that sends the dead letters of a key.
-func suggestRedrive(key string) string {
+// SuggestRedrive returns the command that sends the dead letters of a key.
+func SuggestRedrive(key string) string {
 	return "sekali dlq redrive --key " + shell.Quote(key) + " --why ..."
 }

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+var (
+	_ ops.OutboxMonitor = (*outbox.Outbox)(nil)
+	_ ops.OutboxEraser  = (*outbox.Outbox)(nil)
+)
+
+// system returns the letters and inboxes, with the outbox and the call ledger of each service that has them. It has
+// no broker.
+func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
+	s := a.lettersSystem(l, nil)
+	for _, o := range l.inboxes {
+		a.addDatabase(ctx, s, o)
+	}
+
+	return s
+}
+
+// lettersSystem is enough for commands about dead letters. The broker can be nil.
+func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
+	s := &ops.System{Letters: l.Letters, Timeout: a.flags.timeout}
+	if b != nil {
+		s.Broker = b.conn
+	}
+
+	return s
+}
+
+func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
+	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
+	defer cancel()
+	d := ops.Database{Name: o.name, Inbox: o.box, Explain: o.source.Explain}
+
+	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
+	if err == nil {
+		d.Outbox = box
+	} else if !errors.Is(err, outbox.ErrNoTable) {
+		s.Unknown = append(s.Unknown, ops.Unknown{What: "outbox " + o.name, Err: d.Explain(err)})
+	}
+
+	ledger, err := calls.Open(ctx, o.db)
+	if err == nil {
+		d.Calls = ledger
+	} else if !errors.Is(err, calls.ErrNoTable) {
+		s.Unknown = append(s.Unknown, ops.Unknown{What: "call ledger " + o.name, Err: d.Explain(err)})
+	}
+
+	s.Databases = append(s.Databases, d)
+}
+
+// warnUnknown says what an answer lacks.
+func (a *app) warnUnknown(all []ops.Unknown) {
+	for _, u := range all {
+		a.stderr.Linef("sekali: %s", u)
+	}
+}
+
+// incomplete prints what an explanation lacks, and fails. An outbox is only worth the warning.
+func (a *app) incomplete(all []ops.Unknown) error {
+	a.warnUnknown(all)
+	if slices.ContainsFunc(all, func(u ops.Unknown) bool { return !strings.HasPrefix(u.What, "outbox ") }) {
+		return failf("the answer is incomplete, see above")
+	}
+
+	return nil
+}
+
+// explainSystem needs no table of dead letters: the claims are an answer already.
+func (a *app) explainSystem(ctx context.Context) (*ops.System, error) {
+	all, err := a.inboxes(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	l, err := a.letters(ctx)
+	if _, ok := errors.AsType[*exitError](err); ok {
+		a.stderr.Linef("sekali: dead letters are not shown: %s", err)
+		l, err = &openLetters{inboxes: all}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	return a.system(ctx, l), nil
+}

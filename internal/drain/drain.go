@@ -1,0 +1,117 @@
+// Package drain is the loop that moves messages out of a dead letter queue. It acks a message only after it is stored.
+package drain
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// quiet is how long no message may come from an empty queue before the loop ends.
+const quiet = 300 * time.Millisecond
+
+// Config of one loop.
+type Config struct {
+	// Store keeps one message. If it fails, the message is nacked.
+	Store message.NoPublishHandlerFunc
+	// Workers store messages at once. Defaults to 1.
+	Workers int
+	// Empty asks the broker whether the queue is empty. The loop ends when it is, or when Store fails.
+	// Defaults to nil: it runs until the context or the subscription ends.
+	Empty func(context.Context) (bool, error)
+}
+
+// Run is Start, and waits for the end.
+func Run(ctx context.Context, sub message.Subscriber, queue string, c Config) error {
+	wait, err := Start(ctx, sub, queue, c)
+	if err != nil {
+		return err
+	}
+
+	return wait()
+}
+
+// Start subscribes and runs the loop. When wait returns, every message that was taken is acked or nacked. The end of
+// ctx and a failure of Store are no errors of the loop.
+func Start(ctx context.Context, sub message.Subscriber, queue string, c Config) (wait func() error, err error) {
+	ctx, stop := context.WithCancel(ctx)
+	messages, err := sub.Subscribe(ctx, queue)
+	if err != nil {
+		stop()
+		return nil, fmt.Errorf("collect from %q: %w", queue, err)
+	}
+
+	l := &loop{Config: c, stop: stop}
+	var workers, watcher sync.WaitGroup
+	for range max(1, c.Workers) {
+		workers.Go(func() { l.work(messages) })
+	}
+
+	var failure error
+	if c.Empty != nil {
+		watcher.Go(func() { failure = l.stopWhenEmpty(ctx) })
+	}
+
+	return func() error {
+		workers.Wait()
+		stop()
+		watcher.Wait()
+
+		return failure
+	}, nil
+}
+
+type loop struct {
+	Config
+
+	stop           context.CancelFunc
+	taken, settled atomic.Int64
+}
+
+func (l *loop) work(messages <-chan *message.Message) {
+	for msg := range messages {
+		l.taken.Add(1)
+		if l.Store(msg) == nil {
+			msg.Ack()
+		} else {
+			msg.Nack()
+			if l.Empty != nil {
+				l.stop()
+			}
+		}
+		l.settled.Add(1)
+	}
+}
+
+// stopWhenEmpty waits once more after the queue was empty, because messages can be on their way.
+func (l *loop) stopWhenEmpty(ctx context.Context) error {
+	defer l.stop()
+
+	for emptyAt := int64(-1); ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(quiet):
+		}
+
+		taken := l.taken.Load()
+		if taken == emptyAt {
+			return nil
+		}
+		if taken != l.settled.Load() {
+			continue
+		}
+
+		empty, err := l.Empty(ctx)
+		if err != nil && ctx.Err() == nil {
+			return err
+		}
+		if empty {
+			emptyAt = taken
+		}
+	}
+}

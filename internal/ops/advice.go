@@ -1,0 +1,98 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/middleware/calls"
+)
+
+// Judged is a letter with its verdict.
+type Judged struct {
+	*dlq.Letter
+	dlq.Judgement
+}
+
+// Proves reports whether the verdict says what a redrive would do. Without a claim, nothing follows for a letter that
+// was sent, is done or was given up.
+func (j Judged) Proves() bool {
+	return j.State != dlq.Resolved && j.State != dlq.Discarded && (j.State != dlq.Sent || j.Verdict == dlq.Processed)
+}
+
+// List returns letters with their verdicts, the newest first.
+func (s *System) List(ctx context.Context, f dlq.Filter) (all []Judged, err error) {
+	var letters []*dlq.Letter
+	for l, err := range s.Letters.Each(ctx, f, dlq.NewestFirst) {
+		if err != nil {
+			return nil, err
+		}
+		letters = append(letters, l)
+	}
+	js, err := s.Letters.Judge(ctx, letters...)
+	for i := range js {
+		all = append(all, Judged{letters[i], js[i]})
+	}
+	return all, err
+}
+
+// Next says what to do with a letter.
+func Next(l *dlq.Letter, j dlq.Judgement) string {
+	switch l.State {
+	case dlq.Sent:
+		if j.Verdict == dlq.Processed {
+			return "nothing, it was sent back and processed"
+		}
+		return "wait: it was sent back; if it dies again, it waits again"
+	case dlq.Resolved:
+		return "nothing, it is done"
+	case dlq.Parked, dlq.Discarded:
+		return fmt.Sprintf("sekali dlq reopen %d --why ... lets it wait again", l.ID)
+	case dlq.Waiting, dlq.Sending:
+	}
+	switch j.Verdict {
+	case dlq.New:
+		if strings.Contains(l.Error, calls.ErrUncertain.Error()) {
+			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %d --why ...", l.ID)
+		}
+		return fmt.Sprintf("sekali dlq redrive %d --why ... sends it", l.ID)
+	case dlq.Processed:
+		if j.Compared {
+			return fmt.Sprintf("sekali dlq redrive %d --why ... resolves it without sending it: its work is done", l.ID)
+		}
+		return fmt.Sprintf("if one key always means one content: sekali dlq redrive %d --trust-key --why ...", l.ID)
+	case dlq.Conflict:
+		return fmt.Sprintf("this letter has the second content. The first one is not stored here: see what %s wrote for this key, and ask the producer which content is right. To process this one, too: sekali dlq redrive %d --as-new --why ...; to give it up: sekali dlq discard %d --why ...", cmp.Or(l.Consumer, "its consumer"), l.ID, l.ID)
+	case dlq.Split:
+		forget := shell.Command("sekali inbox forget", "--why ...", shell.Word(l.Consumer), shell.Quote(l.Key))
+		return fmt.Sprintf("find out what its handler wrote; then %s and redrive it, or sekali dlq discard %d --why ...", forget, l.ID)
+	case dlq.Unknown:
+	}
+	return fmt.Sprintf("find out whether its work was done; then sekali dlq redrive %d --accept-unknown --why ..., or sekali dlq discard %d --why ...", l.ID, l.ID)
+}
+
+// Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.
+func Offer(j Judged) (offer, exception string) {
+	if j.State != dlq.Waiting && j.State != dlq.Sending || j.Queue == "" {
+		return "", ""
+	}
+
+	switch j.Verdict {
+	case dlq.New:
+		return "Send it back", ""
+	case dlq.Processed:
+		if !j.Compared {
+			exception = "trust-key"
+		}
+		return "Resolve it: its work is done", exception
+	case dlq.Conflict:
+		return "Process it as a new message", "as-new"
+	case dlq.Unknown:
+		return "Send it although nothing is proven", "accept-unknown"
+	default: // an operator must find out what was written, and forget the claim
+		return "", ""
+	}
+}

@@ -1,0 +1,133 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+)
+
+// Health is the state of the whole system. It is healthy if it has no Problems.
+type Health struct {
+	Queues    []Queue
+	Outboxes  []OutboxHealth
+	Uncertain []UncertainCalls
+	Unknown   []Unknown
+}
+
+// Queue with its consumer and dead letters.
+type Queue struct {
+	dlq.Status
+
+	// Name as the broker knows it, if it is in the broker's virtual host.
+	Name string
+}
+
+// Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
+// have nowhere to go then, so they need the operator.
+func (q Queue) Retired() bool {
+	return q.State == dlq.PausedByOperator && q.Broker != nil && q.Broker.Missing && q.Broker.Retrying == 0
+}
+
+// Down reports whether the consumer should run, and does not.
+func (q Queue) Down() bool { return q.State != dlq.Runs && !q.Retired() }
+
+// OutboxHealth says what a service did not send.
+type OutboxHealth struct {
+	Database string    `json:"outbox"`
+	Waiting  int64     `json:"waiting"`
+	Oldest   time.Time `json:"oldest,omitzero"`
+	Aside    int64     `json:"aside"`
+	Relay    string    `json:"relay"`
+}
+
+// UncertainCalls of one consumer.
+type UncertainCalls struct {
+	Database string    `json:"calls"`
+	Consumer string    `json:"consumer"`
+	Count    int64     `json:"uncertain"`
+	Since    time.Time `json:"since"`
+}
+
+var errOutboxWrapped = errors.New("it has only some methods of an outbox: pass the *outbox.Outbox itself, or embed it")
+
+// Health reads as much of the state as it can.
+func (s *System) Health(ctx context.Context) Health {
+	h := Health{Unknown: slices.Clone(s.Unknown)}
+	h.readQueues(ctx, s)
+
+	for _, d := range s.Databases {
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if err := h.readOutbox(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.unknown("outbox", err))
+		}
+		if err := h.readCalls(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.unknown("call ledger", err))
+		}
+		cancel()
+	}
+
+	return h
+}
+
+func (h *Health) readQueues(ctx context.Context, s *System) {
+	all, err := s.Letters.Status(ctx, s.broker())
+	if unknown, ok := errors.AsType[Unknown](err); ok {
+		h.Unknown = append(h.Unknown, unknown)
+		all, err = s.Letters.Status(ctx, nil)
+	}
+	if err != nil {
+		h.Unknown = append(h.Unknown, Unknown{LettersTable, err})
+	}
+
+	for _, status := range all {
+		h.Queues = append(h.Queues, Queue{Status: status, Name: strings.TrimPrefix(status.Queue, s.registryName(""))})
+	}
+}
+
+func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
+	if d.Outbox == nil {
+		return nil
+	}
+	box, ok := d.Outbox.(OutboxMonitor)
+	if !ok {
+		return errOutboxWrapped
+	}
+
+	o := OutboxHealth{Database: d.Name}
+	if o.Waiting, o.Oldest, err = box.Waiting(ctx); err != nil {
+		return err
+	}
+	if o.Aside, err = box.CountAside(ctx); err != nil {
+		return err
+	}
+	if o.Relay, err = box.Target(ctx); err != nil {
+		return err
+	}
+	h.Outboxes = append(h.Outboxes, o)
+
+	return nil
+}
+
+func (h *Health) readCalls(ctx context.Context, d Database) error {
+	if d.Calls == nil {
+		return nil
+	}
+
+	index := make(map[string]int) // by consumer
+	for call, err := range EachCall(ctx, d.Calls, "uncertain") {
+		if err != nil {
+			return err
+		}
+		if _, ok := index[call.Consumer]; !ok {
+			index[call.Consumer] = len(h.Uncertain)
+			h.Uncertain = append(h.Uncertain, UncertainCalls{Database: d.Name, Consumer: call.Consumer, Since: call.First})
+		}
+		h.Uncertain[index[call.Consumer]].Count++
+	}
+
+	return nil
+}

@@ -1,0 +1,172 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+)
+
+// Preflight says what a redrive would do, and what is in its way.
+type Preflight struct {
+	Plan    dlq.Plan
+	Targets []Target
+	// Faults refuse the redrive. Warnings do not.
+	Faults, Warnings []string
+	// Incomplete reports that it cannot take some chosen letters. A warning says why.
+	Incomplete bool
+}
+
+// Target is a queue that letters are sent to.
+type Target struct {
+	Queue   string
+	Letters int64
+	// Depth is nil if the broker was not asked, or does not say.
+	Depth *dlq.Depth
+
+	itself bool       // it is a dead letter queue from which letters were collected
+	status dlq.Status // of its consumer; zero if none is registered
+}
+
+// Refusal returns the faults as an error, or nil.
+func (p Preflight) Refusal() error {
+	if len(p.Faults) == 0 {
+		return nil
+	}
+
+	return errors.New("nothing was sent: " + strings.Join(p.Faults, "; "))
+}
+
+// Preflight plans a redrive and checks its queues. It changes nothing.
+func (s *System) Preflight(ctx context.Context, c dlq.RedriveConfig) (Preflight, error) {
+	if s.Broker != nil {
+		c.Filter.VirtualHost = s.Broker.VirtualHost() // the publisher reaches no other queues
+	}
+	plan, err := s.Letters.Plan(ctx, c)
+	if err != nil {
+		return Preflight{}, err
+	}
+
+	p, err := s.checkQueues(ctx, plan, c.Ramp)
+	if err != nil {
+		return p, err
+	}
+
+	stay, err := s.cannotGo(ctx, c.Filter)
+	p.Warnings, p.Incomplete = append(p.Warnings, stay...), len(stay) > 0
+
+	return p, err
+}
+
+// Waits says why the letters of a run may get no result.
+func (s *System) Waits(ctx context.Context, run dlq.Run) ([]string, error) {
+	plan := dlq.Plan{Queues: make(map[string]int64)}
+	for _, queue := range run.Queues {
+		plan.Queues[queue] = 0
+	}
+	p, err := s.checkQueues(ctx, plan, false)
+
+	return p.Warnings, err
+}
+
+func (s *System) checkQueues(ctx context.Context, plan dlq.Plan, ramp bool) (Preflight, error) {
+	p, broker := Preflight{Plan: plan}, s.broker()
+	states, err := s.Letters.Queues(ctx, broker)
+	if unknown, ok := errors.AsType[Unknown](err); ok {
+		p.Warnings, broker = []string{"the queues were not checked: " + unknown.Error()}, nil
+		states, err = s.Letters.Queues(ctx, nil)
+	}
+	if err != nil {
+		return p, err
+	}
+
+	for _, queue := range slices.Sorted(maps.Keys(plan.Queues)) {
+		t := Target{Queue: queue, Letters: plan.Queues[queue]}
+		for one, err := range s.Letters.Each(ctx, dlq.Filter{Queue: queue, Limit: 1}, dlq.NewestFirst) {
+			if err != nil {
+				return p, err
+			}
+			t.itself = one.Source == queue
+		}
+
+		if i := slices.IndexFunc(states, func(q dlq.Status) bool { return q.Queue == s.registryName(queue) }); i >= 0 {
+			t.status, t.Depth = states[i], states[i].Broker
+		} else if broker != nil {
+			if depth, err := broker.Depth(ctx, queue); err == nil { // publishing needs no permission on the queue
+				t.Depth = &depth
+			}
+		}
+
+		p.Targets = append(p.Targets, t)
+		p.check(t, ramp)
+	}
+
+	return p, nil
+}
+
+// check adds what is wrong with one queue. A ramp needs the results of its consumer.
+func (p *Preflight) check(t Target, ramp bool) {
+	faultf := func(format string, args ...any) { p.Faults = append(p.Faults, fmt.Sprintf(format, args...)) }
+	warnf := func(format string, args ...any) { p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...)) }
+	letters, c := Plural(t.Letters, "letter"), t.status
+	unattended := t.Depth != nil && t.Depth.Consumers == 0
+
+	switch {
+	case t.Depth != nil && t.Depth.Missing:
+		faultf("queue %q does not exist: create it, or leave its %s out with --queue", t.Queue, letters)
+	case t.itself:
+		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: "+
+			"say where they belong with sekali dlq edit --to QUEUE", t.Queue, letters)
+	case ramp && c.State == dlq.PausedByOperator:
+		faultf("consumer %q is paused, so a ramp gets no results: first %s", c.Consumer, SuggestResume(c.Consumer))
+	case ramp && unattended && c.State != dlq.StoppedItself:
+		faultf("queue %q has no consumer, so a ramp gets no results: start its service first", t.Queue)
+	case unattended && c.State != dlq.PausedByOperator && c.State != dlq.StoppedItself:
+		warnf("queue %q has no consumer: letters will wait there until its service is started", t.Queue)
+	case c.Consumer != "" && c.State != dlq.Runs:
+		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, c.Why)
+	}
+
+	if n := c.Uncollected(); n > 0 {
+		then := "not sent"
+		if ramp {
+			then = "not counted here, but --ramp collects and sends them, too"
+		}
+		warnf("%s in %s: not collected yet, so %s", Plural(n, "dead letter"), c.Broker.DeadLetterQueue, then)
+	}
+}
+
+// cannotGo says which chosen letters this redrive cannot take: those of other virtual hosts, and those that were given
+// by their ids, but are set aside.
+func (s *System) cannotGo(ctx context.Context, f dlq.Filter) (warnings []string, err error) {
+	aside := int64(0)
+	if len(f.IDs) > 0 {
+		if aside, err = s.Letters.Count(ctx, dlq.Filter{IDs: f.IDs, States: []dlq.State{dlq.Parked, dlq.Discarded}}); err != nil {
+			return nil, err
+		}
+	}
+	if aside > 0 {
+		warnings = append(warnings, Plural(aside, "letter")+" of these: parked or discarded, so not sent: first sekali dlq reopen ID --why ...")
+	}
+	if f.VirtualHost == "" || f.Limit > 0 {
+		return warnings, nil
+	}
+	if len(f.States) == 0 {
+		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
+	}
+	here, err := s.Letters.Count(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	host := f.VirtualHost
+	f.VirtualHost = ""
+	all, err := s.Letters.Count(ctx, f)
+	if all > here {
+		warnings = append(warnings, Plural(all-here, "letter")+" of other virtual hosts than "+host+": not sent: name their broker with --amqp")
+	}
+	return warnings, err
+}

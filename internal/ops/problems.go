@@ -1,0 +1,77 @@
+package ops
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// maxOutboxDelay is how long a message may wait for a relay that runs.
+const maxOutboxDelay = 5 * time.Minute
+
+// Problem is one thing that needs an operator.
+type Problem struct {
+	Area Area
+	Text string
+}
+
+// Area says where a problem is solved.
+type Area string
+
+// The areas.
+const (
+	InConsumer  Area = "consumer"
+	InLetters   Area = "letters"
+	InOutbox    Area = "outbox"
+	InCalls     Area = "calls"
+	Unreachable Area = "unreachable"
+)
+
+type problems []Problem
+
+func (p *problems) addf(area Area, format string, args ...any) {
+	*p = append(*p, Problem{area, fmt.Sprintf(format, args...)})
+}
+
+// Problems is the one rule for the exit status of the CLI and the headline of the console.
+func (h Health) Problems() []Problem {
+	var p problems
+	for _, u := range h.Unknown {
+		p.addf(Unreachable, "%s", u)
+	}
+	for _, q := range h.Queues {
+		p.addQueue(q)
+	}
+	for _, o := range h.Outboxes {
+		p.addOutbox(o)
+	}
+	for _, u := range h.Uncertain {
+		p.addf(InCalls, "%s: %s", u.Consumer, Plural(u.Count, "uncertain call"))
+	}
+
+	return p
+}
+
+func (p *problems) addQueue(q Queue) {
+	if q.Down() {
+		p.addf(InConsumer, "%s: the consumer is %s", q.Name, q.State)
+	}
+	if n := q.Dead(); n > 0 {
+		p.addf(InLetters, "%s: %s", q.Name, Plural(n, "dead letter"))
+	}
+}
+
+func (p *problems) addOutbox(o OutboxHealth) {
+	name, waiting := strings.TrimSpace("outbox "+o.Database), Plural(o.Waiting, "unsent message")
+	if o.Aside > 0 {
+		p.addf(InOutbox, "%s: the broker refused %s", name, Plural(o.Aside, "message"))
+	}
+
+	switch {
+	case o.Waiting == 0:
+	case o.Relay == "":
+		p.addf(InOutbox, "%s: %s, and no relay runs", name, waiting)
+	case time.Since(o.Oldest) > maxOutboxDelay:
+		p.addf(InOutbox, "%s: %s since %s, see the relay's log", name, waiting, o.Oldest.UTC().Format(time.DateTime+"Z"))
+	}
+}

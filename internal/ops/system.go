@@ -1,0 +1,106 @@
+package ops
+
+import (
+	"context"
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// System is everything that an operator can reach.
+type System struct {
+	// Letters is the table of dead letters. Only Explain works without it.
+	Letters *dlq.Letters
+	// Databases of the services.
+	Databases []Database
+	// Broker is nil if none was named.
+	Broker dlq.Broker
+	// Unknown lists what could not be opened.
+	Unknown []Unknown
+	// Timeout limits the wait for one server that may be unavailable.
+	Timeout time.Duration
+}
+
+// Database of a service. Each part can be nil.
+type Database struct {
+	Name   string
+	Inbox  *inbox.Inbox
+	Outbox Outbox
+	Calls  *calls.Ledger
+	// Explain adds the server's name and the likely fix to an error of its driver.
+	Explain func(error) error
+}
+
+// Outbox is all that users of the console must implement. An outbox.Outbox also has the interfaces below.
+type Outbox interface {
+	Unsent(ctx context.Context, key string) ([]letter.Unsent, error)
+}
+
+// OutboxMonitor says whether an outbox is stuck.
+type OutboxMonitor interface {
+	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
+	CountAside(ctx context.Context) (int64, error)
+	Target(ctx context.Context) (string, error)
+}
+
+// OutboxEraser deletes unsent messages.
+type OutboxEraser interface {
+	Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
+}
+
+// Unknown is a part of the system that could not be read.
+type Unknown struct { //nolint:errname // it is mostly listed as data
+	// What names it, such as "inbox shop".
+	What string
+	Err  error
+}
+
+// Values of Unknown.What.
+const (
+	TheBroker    = "the broker"
+	LettersTable = "the table of dead letters"
+)
+
+func (u Unknown) Error() string { return u.What + " is unreachable: " + u.Err.Error() }
+func (u Unknown) Unwrap() error { return u.Err }
+
+// unknown says that a part of the database could not be read.
+func (d Database) unknown(part string, err error) Unknown {
+	return Unknown{What: strings.TrimSpace(part + " " + d.Name), Err: d.explain(err)}
+}
+
+func (d Database) explain(err error) error {
+	if d.Explain == nil {
+		return err
+	}
+
+	return d.Explain(err)
+}
+
+// EachCall returns the calls in a state, or all if it is empty.
+func EachCall(ctx context.Context, ledger *calls.Ledger, state string) iter.Seq2[calls.Call, error] {
+	const page = 1000
+	return func(yield func(calls.Call, error) bool) {
+		for f := (calls.Filter{State: state, Limit: page}); ; {
+			found, err := ledger.List(ctx, f)
+			if err != nil {
+				yield(calls.Call{}, err)
+				return
+			}
+			for _, call := range found {
+				if !yield(call, nil) {
+					return
+				}
+				f.After = call.ID
+			}
+			if len(found) < page {
+				return
+			}
+		}
+	}
+}
