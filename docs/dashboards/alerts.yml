@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: '{{ $labels.consumer }} is paused because of: {{ $labels.cause }}'
           description: Its messages wait, and it resumes by itself when the cause is gone. "sekali status" shows the error.
+      - alert: SekaliNotReady
+        expr: sekali_ready == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: Handlers or the relay of {{ $labels.instance }} make no progress
+          description: The error of Ready names the cause. Check the broker and the database.
       - alert: SekaliPauseForgotten
         expr: sum by (job, consumer) (sekali_paused{cause="operator"}) > 0
         for: 4h

@@ -224,6 +224,7 @@ func (r *rig) put(path, body string) {
 	r.Helper()
 	req, err := http.NewRequest(http.MethodPut, strings.TrimSuffix(testservices.RabbitMQManagement(r), "/")+path, strings.NewReader(body))
 	r.must(err)
+	req.Header.Set("Content-Type", "application/json")
 	req.Close = true
 	res, err := http.DefaultClient.Do(req)
 	r.must(err)

@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
+	"github.com/sekali-mq/sekali/middleware/sekaliprom"
 )
 
 // scrape returns the value of each series. For a histogram, it is the number of values.
@@ -154,6 +155,7 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("%s is %v, and %v through OpenTelemetry", series, value, got)
 		}
 	}
+	r.must(r.prometheus.Register(sekaliprom.Ready(r.svc.Ready))) // 0, because the service has stopped
 	r.askEverything(prom)
 }
 

@@ -96,7 +96,7 @@ func TestFailover(t *testing.T) {
 		proxy := faultproxy.New(t, u.Host)
 		password, _ := u.User.Password()
 		var asked atomic.Int32
-		_, pass := echo(t, "amqp://nobody:wrong@"+proxy.Addr()+u.Path, rabbit.ConnectionConfig{
+		_, pass := echo(t, "amqp://stranger:wrong@"+proxy.Addr()+u.Path, rabbit.ConnectionConfig{
 			Credentials: func(context.Context) (string, string, error) {
 				if asked.Add(1) == 1 {
 					return "", "", errors.New("the vault is unavailable")
@@ -111,6 +111,33 @@ func TestFailover(t *testing.T) {
 		pass()
 		if n := asked.Load() - before; n < 2 {
 			t.Errorf("asked %d times for two new connections", n)
+		}
+	})
+
+	t.Run("ChannelWithAnOverdueConfirmIsReplaced", func(t *testing.T) {
+		t.Parallel()
+		conn, proxy := throughProxy(t, "heartbeat=60", rabbit.ConnectionConfig{})
+		pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{AllowUnroutable: true})
+		must(t, err)
+		defer pub.Close()
+		msg := message.NewMessage("1", nil)
+		must(t, pub.Publish("none", msg))
+
+		proxy.BlackHole()
+		ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
+		defer cancel()
+		if err := pub.PublishEach(ctx, "none", msg)[0]; !errors.Is(err, rabbit.ErrUnknown) {
+			t.Fatalf("without a confirm: %v", err)
+		}
+
+		const confirmSelect = "\x00\x55\x00\x0a"
+		opened := proxy.LoseRequest(confirmSelect, 1)
+		proxy.Heal()
+		must(t, pub.Publish("none", msg))
+		select {
+		case <-opened.Struck():
+		default:
+			t.Error("the next message took the same channel")
 		}
 	})
 

@@ -1,0 +1,54 @@
+package nodes_test
+
+import (
+	"context"
+	"net"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/nodes"
+	"github.com/sekali-mq/sekali/internal/testservices"
+)
+
+func TestSplit(t *testing.T) {
+	for list, want := range map[string]string{
+		"amqp://u:p,q@a/v,w?x=1,2":   "amqp://u:p,q@a/v,w?x=1,2",
+		"amqp://u:p,q/r@a":           "amqp://u:p,q/r@a",
+		"amqp://u:p,q@a:1,b/v?x=1":   "amqp://u:p,q@a:1/v?x=1 amqp://u:p,q@b/v?x=1",
+		"amqps://[::1]:1, b":         "amqps://[::1]:1 amqps://b",
+		"amqp://u@a/v, amqp://w@b/v": "amqp://u@a/v amqp://w@b/v",
+	} {
+		if got := strings.Join(nodes.Split(list), " "); got != want {
+			t.Errorf("%s: got %s, want %s", list, got, want)
+		}
+	}
+}
+
+func TestFrozenAddressOfANameIsPassedOver(t *testing.T) {
+	u, err := url.Parse(testservices.RabbitMQ(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	frozen, err := net.Listen("tcp", "127.0.0.2:"+u.Port()) // the kernel accepts, and nothing answers
+	if err != nil {
+		t.Skip("no second loopback address: ", err)
+	}
+	defer frozen.Close()
+
+	ips := []string{"127.0.0.2", u.Hostname()}
+	u.Host = "cluster.invalid:" + u.Port()
+	dialer := nodes.Dialer{
+		URLs: []string{u.String()}, Timeout: time.Minute, Config: func() amqp.Config { return amqp.Config{} },
+		Lookup: func(context.Context, string) ([]string, error) { return ips, nil },
+	}
+
+	conn, err := dialer.Dial(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = conn.Close()
+}

@@ -1,0 +1,71 @@
+package outbox_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// forgetful is a target that loses a number of confirms.
+type forgetful struct {
+	middleware.Confirmed
+
+	losses atomic.Int32
+}
+
+func (f *forgetful) PublishEach(ctx context.Context, _ string, msgs ...*message.Message) []error {
+	if f.losses.Add(-1) < 0 {
+		return make([]error, len(msgs))
+	}
+
+	<-ctx.Done()
+	return slices.Repeat([]error{rabbit.ErrUnknown}, len(msgs))
+}
+
+func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db, err := sql.Open("sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
+		must(t, err)
+		defer db.Close()
+		must(t, outbox.Migrate(t.Context(), db))
+		out, err := outbox.Open(t.Context(), db, outbox.Config{AllowLossOnCrash: true, Logger: slog.New(slog.DiscardHandler)})
+		must(t, err)
+
+		tx, err := db.Begin()
+		must(t, err)
+		must(t, out.In(tx).Publish("events", message.NewMessage("1", []byte("x"))))
+		must(t, tx.Commit())
+
+		target := new(forgetful)
+		target.losses.Store(2)
+		ctx, cancel := context.WithCancel(t.Context())
+		ended := make(chan error)
+		go func() { ended <- out.Relay(ctx, target) }()
+
+		<-time.After(14 * time.Second)
+		if err := out.Ready(); !errors.Is(err, rabbit.ErrUnknown) {
+			t.Errorf("Ready during the stall: %v", err)
+		}
+
+		<-time.After(8 * time.Second)
+		if err := out.Ready(); err != nil || out.Sent() != 1 {
+			t.Errorf("2 s after the second timeout: sent %d, Ready: %v", out.Sent(), err)
+		}
+
+		cancel()
+		must(t, <-ended)
+	})
+}
