@@ -29,7 +29,7 @@ func Text(body []byte) ([]byte, error) {
 	case has(body, "\x78\x01"), has(body, "\x78\x5e"), has(body, "\x78\x9c"), has(body, "\x78\xda"):
 		return expand(zlib.NewReader(bytes.NewReader(body)))
 	}
-	return toUTF8(body)
+	return UTF8(body)
 }
 
 func has(b []byte, prefix string) bool {
@@ -49,11 +49,11 @@ func expand(r io.Reader, err error) ([]byte, error) {
 	case len(body) > MaxExpanded:
 		return nil, ErrTooLarge
 	}
-	return toUTF8(body)
+	return UTF8(body)
 }
 
-// toUTF8 recognises UTF-16 without a byte order mark by two ASCII characters at its start.
-func toUTF8(b []byte) ([]byte, error) {
+// UTF8 is Text without decompression. It recognises UTF-16 without a byte order mark by two ASCII characters at its start.
+func UTF8(b []byte) ([]byte, error) {
 	switch {
 	case has(b, "\xef\xbb\xbf"):
 		return b[3:], nil

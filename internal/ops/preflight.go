@@ -56,6 +56,14 @@ func (s *System) Preflight(ctx context.Context, c dlq.RedriveConfig) (Preflight,
 		return p, err
 	}
 
+	if !c.AsNew { // a new key makes a new call
+		undecided, err := s.undecided(ctx, c.Filter)
+		if err != nil {
+			return p, err
+		}
+		p.Warnings = append(p.Warnings, undecided...)
+	}
+
 	stay, err := s.cannotGo(ctx, c.Filter)
 	p.Warnings, p.Incomplete = append(p.Warnings, stay...), len(stay) > 0
 

@@ -87,6 +87,7 @@ var imports = map[string][]string{
 	"internal/drain": {"github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/fingerprint": {"internal/content"},
+	"internal/typed":       {"internal/content"},
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.

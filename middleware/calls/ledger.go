@@ -196,7 +196,7 @@ func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) err
 }
 
 // resolve changes a call, and adds that to the list of changes in the same transaction.
-func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, set string, arg any) error {
+func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, set string, args ...any) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
 	}
@@ -209,7 +209,7 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, se
 		if !q.One([]any{&consumer, &key}, "SELECT consumer, message_key FROM sekali_calls WHERE id = ? AND state = 'uncertain' FOR UPDATE", id) && q.Err == nil {
 			return fmt.Errorf("call %d: %w", id, ErrNotUncertain)
 		}
-		q.Exec("UPDATE sekali_calls SET "+set+" WHERE id = ?", arg, id)
+		q.Exec("UPDATE sekali_calls SET "+set+" WHERE id = ?", append(args, id)...)
 		q.Action(list.Schema, n.Who, n.Why, "calls resolve", consumer, key, detail)
 		return nil
 	})
@@ -233,6 +233,25 @@ const purgePage = 1000
 // Purge forgets calls whose answer was committed longer ago than keep. All others stay. A call is made again
 // if a copy of its message comes after both its row and its claim were purged.
 func (l *Ledger) Purge(ctx context.Context, keep time.Duration) (deleted int64, err error) {
+	return l.purge(ctx, keep, func(*database.Tx) {})
+}
+
+// PurgeWithNote is Purge with an entry in the list of changes, which commits with the first deleted rows.
+func (l *Ledger) PurgeWithNote(ctx context.Context, keep time.Duration, n inbox.Note) (deleted int64, err error) {
+	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
+		return 0, driver.ConfigErrorf("purge calls", "the note is empty: say who makes this change, and why")
+	}
+	list, err := l.db.Beside(ctx, "sekali_actions")
+	if err != nil {
+		return 0, fmt.Errorf("purge calls: find the list of changes: %w", err)
+	}
+
+	return l.purge(ctx, keep, func(q *database.Tx) {
+		q.Action(list.Schema, n.Who, n.Why, "calls purge", "", "", "older than "+keep.String())
+	})
+}
+
+func (l *Ledger) purge(ctx context.Context, keep time.Duration, record func(*database.Tx)) (deleted int64, err error) {
 	if keep <= 0 {
 		return 0, driver.ConfigErrorf("purge calls", "keep is %s: must be positive", keep)
 	}
@@ -247,6 +266,9 @@ func (l *Ledger) Purge(ctx context.Context, keep time.Duration) (deleted int64, 
 			}, "SELECT id FROM sekali_calls WHERE id > ? AND state = 'done' AND until_at < ? ORDER BY id LIMIT ?", after, -keep, purgePage)
 			if len(ids) > 0 {
 				q.Exec(q.DeleteByID("sekali_calls")+"id IN ?", ids)
+				if after == 0 {
+					record(q)
+				}
 			}
 			return nil
 		})

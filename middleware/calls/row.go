@@ -39,6 +39,7 @@ type row struct {
 	key      string // for the provider
 	first    bool   // no earlier request can have taken effect, so the key is new
 	answer   []byte
+	metadata map[string]string // of an operator's answer
 	until    time.Time
 	at       time.Time // by the clock of the database: then there was no claim
 	began    time.Time // by the clock of this process: then the time of the request began
@@ -87,6 +88,8 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 			q.Exec("UPDATE sekali_calls SET state = 'uncertain', key_until = NULL WHERE id = ?", r.id)
 		case next == lost:
 			q.Exec("UPDATE sekali_calls SET state = 'uncertain' WHERE id = ?", r.id)
+		case next == answered:
+			return m.ledger.readMetadata(q, &r)
 		case next != request && next != search:
 		case !admitted:
 			next = throttled
@@ -203,7 +206,8 @@ func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row)
 	if !ok {
 		return driver.ConfigErrorf("call", "the transactions of this inbox have no ExecContext")
 	}
-	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', answer = NULL, until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
+	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', "+m.ledger.noAnswer()+
+		", until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
 		database.UTF8(cmp.Or(r.located, inbox.StoredKey(c.Key))), database.UTF8(cmp.Or(r.home, inbox.StoredKey(c.Key))),
 		database.UTF8(c.Consumer))
 	res, err := tx.ExecContext(ctx, text, args...)

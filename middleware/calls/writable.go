@@ -22,6 +22,9 @@ func (l *Ledger) checkWritable(ctx context.Context) error {
 	if l.db.Catalog.Column(table.Name, "content_print") {
 		table.Nullable += ", content_print"
 	}
+	if l.storesMetadata() {
+		table.Nullable += ", answer_metadata"
+	}
 
 	report, err := l.db.Writable(ctx, table)
 	switch {

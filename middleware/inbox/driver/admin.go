@@ -157,7 +157,7 @@ type Action struct {
 	Why string `json:"why"`
 	// Action is what was done: forget, pause, resume, mode, queue, host, key-rule, horizon,
 	// rename, purge, for messages of an outbox "outbox retry" and "outbox discard", and
-	// for calls "calls resolve".
+	// for calls "calls resolve" and "calls purge".
 	Action string `json:"action"`
 	// Consumer that was changed. For a rename, its new name.
 	Consumer string `json:"consumer,omitempty"`

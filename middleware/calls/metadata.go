@@ -1,0 +1,71 @@
+package calls
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Limits of an answer's metadata, in bytes. AMQP has all headers in one frame.
+const (
+	maxMetadata     = 32 << 10
+	maxMetadataName = 255
+)
+
+// ResolveMadeWithMetadata is ResolveMade for an answer with up to 32 KiB of metadata. Only services that were started
+// after the last migration, with a release that has this method, publish the metadata.
+func (l *Ledger) ResolveMadeWithMetadata(
+	ctx context.Context, id int64, answer []byte, metadata map[string]string, n inbox.Note,
+) error {
+	const op = "resolve call"
+	if len(metadata) == 0 {
+		return l.ResolveMade(ctx, id, answer, n)
+	}
+
+	for name, value := range metadata {
+		if name == "" || len(name) > maxMetadataName || !utf8.ValidString(name) || !utf8.ValidString(value) {
+			return driver.ConfigErrorf(op, "metadata %.60q: use UTF-8, and a name of 1 to %d bytes", name, maxMetadataName)
+		}
+	}
+	encoded, err := json.Marshal(metadata)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s %d: %w", op, id, err)
+	case len(encoded) > maxMetadata:
+		return driver.ConfigErrorf(op, "the metadata has %d bytes: the limit is %d", len(encoded), maxMetadata)
+	case len(answer) == 0:
+		return driver.ConfigErrorf(op, "an empty answer is not published: give an answer, or no metadata")
+	case !l.storesMetadata():
+		return driver.ConfigErrorf(op, `sekali_calls has no column for metadata: run "sekali calls migrate", and restart the service`)
+	}
+
+	detail := fmt.Sprintf("made, with an answer of %d bytes and metadata", len(answer))
+	return l.resolve(ctx, id, n, detail, "state = 'made', answer = ?, answer_metadata = ?", answer, encoded)
+}
+
+func (l *Ledger) storesMetadata() bool { return l.db.Catalog.Column("sekali_calls", "answer_metadata") }
+
+// noAnswer returns the assignments that remove an answer from its row.
+func (l *Ledger) noAnswer() string {
+	if l.storesMetadata() {
+		return "answer = NULL, answer_metadata = NULL"
+	}
+	return "answer = NULL"
+}
+
+// readMetadata completes a row that has an operator's answer.
+func (l *Ledger) readMetadata(q *database.Tx, r *row) error {
+	var encoded []byte
+	if l.storesMetadata() {
+		q.One([]any{&encoded}, "SELECT answer_metadata FROM sekali_calls WHERE id = ?", r.id)
+	}
+	if len(encoded) == 0 {
+		return nil
+	}
+	return json.Unmarshal(encoded, &r.metadata)
+}
