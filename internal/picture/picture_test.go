@@ -63,7 +63,7 @@ var imports = map[string][]string{
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/calls": {
-		"internal/failover", "internal/alias", "internal/fingerprint",
+		"internal/alias", "internal/fingerprint",
 		"golang.org/x/time/rate",
 		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",

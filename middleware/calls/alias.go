@@ -8,7 +8,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/database"
-	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -67,7 +66,7 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 			"AND first_at IS NULL AND requests > 0"
 	)
 
-	err = m.ledger.db.Write(failover.WithLimit(ctx, failover.Work), func(q *database.Tx) error {
+	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
 		home = p.Key
 		var fingerprint []byte
 		begun := q.One([]any{&fingerprint}, lock, p.Alias, c.Consumer)

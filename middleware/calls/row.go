@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/database"
-	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -60,7 +59,7 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 		content = "content_print"
 	}
 
-	err = m.ledger.db.Write(failover.WithLimit(ctx, failover.Work), func(q *database.Tx) error {
+	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
 		var s stored
 		r = row{began: time.Now()}
 		into := []any{

@@ -159,6 +159,8 @@ pool_mode = transaction
 ignore_startup_parameters = extra_float_digits
 server_connect_timeout = 2
 server_login_retry = 1
+default_pool_size = 50
+idle_transaction_timeout = 65
 `, p.primary.port, p.pooler.port), 0o644))
 
 	return file
