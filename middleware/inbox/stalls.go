@@ -57,6 +57,9 @@ func stalling(err error) error {
 	if !ok || errors.Is(err, ErrPaused) {
 		return nil
 	}
+	if e.Class == driver.Transient && e.Claimed { // a lock timeout, as behind a frozen instance
+		return err
+	}
 	if e.Class == driver.Down || e.Class == driver.Unknown || errors.Is(e, context.DeadlineExceeded) {
 		return err
 	}

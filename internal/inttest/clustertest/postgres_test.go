@@ -62,7 +62,7 @@ func failOverPostgres(t *testing.T, pooled bool) {
 // Every order updates one row, and the instance freezes while it has locked that row.
 func TestPostgresEndsTheTransactionOfAFrozenInstance(t *testing.T) {
 	p := startPostgres(t)
-	w := p.serve(true, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING pg_sleep(0.04)")
+	w := p.serve(true, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING pg_sleep(0.02)")
 
 	for round := range rounds {
 		victim := w.processes[round%2]

@@ -103,13 +103,14 @@ func (in instance) serve(ctx context.Context) error {
 	}
 
 	service.Handle(app, paid, func(ctx context.Context, o order) error {
+		if err := exec(ctx, in.Extra); err != nil {
+			return err
+		}
 		if o.rejected() && service.Metadata(ctx)["sekali-redrive"] == "" {
 			return inbox.Permanent(errors.New("rejected until redriven"))
 		}
-		for _, statement := range []string{in.Extra, fmt.Sprintf(insertEffect, "paid", o.ID)} {
-			if err := exec(ctx, statement); err != nil {
-				return err
-			}
+		if err := exec(ctx, fmt.Sprintf(insertEffect, "paid", o.ID)); err != nil {
+			return err
 		}
 		return book.Publish(ctx, app, o)
 	}, service.Options{Key: "json:/id"})
