@@ -52,7 +52,6 @@ type Step struct {
 
 var (
 	fileVersion = regexp.MustCompile(`^\d+_v(\d+)_`)
-	comment     = regexp.MustCompile(`(?m)^--.*\n`)
 	createTable = regexp.MustCompile(`^CREATE TABLE IF NOT EXISTS (\w+)`)
 	createIndex = regexp.MustCompile(`^CREATE INDEX (?:IF NOT EXISTS )?(\w+) ON (\w+) (.*)`)
 	addColumn   = regexp.MustCompile(`^ALTER TABLE (\w+) ADD COLUMN ((\w+) .*)`)
@@ -87,7 +86,14 @@ func (s Set) files() (files []file) {
 
 // statements splits a text, and drops its comments and semicolons.
 func statements(text string) (all []string) {
-	for one := range strings.SplitSeq(comment.ReplaceAllString(text+"\n", ""), ";\n") {
+	var code strings.Builder
+	for line := range strings.Lines(text + "\n") {
+		if !strings.HasPrefix(line, "--") {
+			code.WriteString(line)
+		}
+	}
+
+	for one := range strings.SplitSeq(code.String(), ";\n") {
 		if one = strings.TrimSpace(one); one != "" {
 			all = append(all, one)
 		}
@@ -133,7 +139,9 @@ func (s Set) Version() int {
 }
 
 // main returns the name that the main table has in the files.
-func (s Set) main() string { return createTable.FindStringSubmatch(s.steps()[0].SQL)[1] }
+func (s Set) main() string {
+	return createTable.FindStringSubmatch(statements(s.files()[0].text)[0])[1]
+}
 
 func (s Set) rename(text string) string {
 	if s.Rename == nil {

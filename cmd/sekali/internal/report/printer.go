@@ -228,7 +228,10 @@ var command = regexp.MustCompile(`^sekali(?: ` + shell.Any + `)* (?:` + shell.Qu
 // of it, and the first one could lack a filter.
 func unbroken(text string) (parts []string) {
 	for {
-		whole := command.FindString(text)
+		whole := ""
+		if strings.HasPrefix(text, "sekali ") { // every start of the CLI wraps all help texts
+			whole = command.FindString(text)
+		}
 		word, rest, more := strings.Cut(text[len(whole):], " ")
 		parts, text = append(parts, whole+word), rest
 		if !more {
