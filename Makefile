@@ -28,9 +28,14 @@ help: ## List the targets
 QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1) -vet=off -gcflags="all=-dwarf=false -d=checkptr=0 -l" \
 	-gcflags="std=-dwarf=false -d=checkptr=0" -gcflags="modernc.org/sqlite/lib=-dwarf=false -race=false"
 
+# The tests create and drop a database each, so the servers keep their files in memory if 8 GB of it are free. Tests kill
+# processes, not the machine: a commit means the same there.
+IN_MEMORY := $(shell [ -z "$$SEKALI_SERVICES_DIR" ] && df -Pk /dev/shm 2>/dev/null | \
+	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
+
 .PHONY: test
 test: cc ## Run all tests with -race on real servers, which it starts and stops
-	GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='-race $(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
+	$(IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='-race $(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
 
 .PHONY: test-long
 test-long: ## Run the tests that take long, too
@@ -54,7 +59,7 @@ go-test:
 lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
 	scripts/words
 	$(ACTIONLINT)
-	for module in $(MODULES); do (cd "$$module" && go vet ./... && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...); done
+	for module in $(MODULES); do (cd "$$module" && go vet -tags long,cluster ./... && $(GOLANGCI_LINT) run --build-tags long,cluster --config $(CURDIR)/.golangci.yml ./...); done
 
 .PHONY: api
 api: ## Check that the published modules keep the Go API of the releases
