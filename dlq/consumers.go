@@ -29,6 +29,16 @@ func (l *Letters) Inbox(name string) *inbox.Inbox { return l.config.Inboxes[name
 // Inboxes returns a copy of Config.Inboxes.
 func (l *Letters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config.Inboxes) }
 
+// WithoutInbox returns the same table without one inbox, to read it while that is unavailable. Do not collect with
+// the result: letters of that inbox could be stored without their keys.
+func (l *Letters) WithoutInbox(name string) *Letters {
+	rest := *l
+	rest.config.Inboxes = l.Inboxes()
+	delete(rest.config.Inboxes, name)
+
+	return &rest
+}
+
 // consumers returns the registered consumers of all inboxes. They are read each time, because a service
 // registers a consumer with its first message, which may be the one that died.
 func (l *Letters) consumers(ctx context.Context) (all []registered, err error) {

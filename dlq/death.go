@@ -113,7 +113,7 @@ func (d *death) origin(queue string) {
 	if before, ok := strings.CutSuffix(d.Source, ".dlq"); ok {
 		queue = cmp.Or(queue, before)
 	}
-	d.Queue = cmp.Or(m.header(letter.HeaderQueue), died, m.header(poisonTopic), queue)
+	d.Queue = cmp.Or(m.header(letter.HeaderQueue), died, m.header(poisonTopic), queue, m.foreignQueue(d.Source))
 	switch {
 	case m.header(letter.HeaderReason) != "":
 		d.Reason, d.Error = Failed, clean(m.header(letter.HeaderReason), maxText)
@@ -125,6 +125,8 @@ func (d *death) origin(queue string) {
 		}
 	case m.header(poisonReason) != "":
 		d.Reason, d.Error = Poisoned, clean(m.header(poisonReason), maxText)
+	case m.foreignError() != "":
+		d.Reason, d.Error = Poisoned, clean(m.foreignError(), maxText)
 	}
 }
 

@@ -37,7 +37,7 @@ type Reason string
 const (
 	// Failed: a consumer with Sekali gave it up.
 	Failed Reason = "failed"
-	// Poisoned: Watermill's PoisonQueue put it there.
+	// Poisoned: Watermill's PoisonQueue, Spring AMQP, MassTransit or NServiceBus gave it up.
 	Poisoned Reason = "poisoned"
 	// Rejected by a consumer without requeue.
 	Rejected Reason = "rejected"

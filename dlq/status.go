@@ -5,11 +5,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Depth says how many messages a broker has for one queue: Waiting, Retrying and Dead. RetryQueues and DeadLetterQueue
@@ -87,14 +87,15 @@ func (s *Status) Uncollected() int {
 // by name. Without a broker (nil), it says nothing about messages in queues.
 func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error) {
 	defer explainf(&err, "read the status")
-	if all, err = l.Queues(ctx, b); err != nil {
-		return nil, err
-	}
-	kinds, err := l.Kinds(ctx, Filter{States: needOperator})
+	consumers, err := l.consumers(ctx)
 	if err != nil {
 		return nil, err
 	}
-	consumers, err := l.consumers(ctx)
+	all, v, err := l.queues(ctx, b, consumers)
+	if err != nil {
+		return nil, err
+	}
+	kinds, err := l.Kinds(ctx, Filter{States: needOperator})
 	if err != nil {
 		return nil, err
 	}
@@ -102,10 +103,11 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 		queue := (&Letter{Queue: k.Queue, VirtualHost: k.virtualHost, amqp: k.amqp}).queueAmong(consumers)
 		i := slices.IndexFunc(all, func(s Status) bool { return s.Queue == queue })
 		if i < 0 {
-			i, all = len(all), append(all, Status{Queue: queue, State: Absent, Why: "no consumer of this queue is registered"})
-			if err := all[i].ask(ctx, b); err != nil {
+			s, err := v.unregistered(ctx, queue)
+			if err != nil {
 				return nil, err
 			}
+			i, all = len(all), append(all, s)
 		}
 		s := &all[i]
 		s.Letters += k.Count
@@ -130,6 +132,9 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 			all[i].Parked += k.Count
 		}
 	}
+	if all, err = v.addUnregistered(ctx, all); err != nil {
+		return nil, err
+	}
 	slices.SortStableFunc(all, func(x, y Status) int { return cmp.Compare(x.Queue, y.Queue) })
 	return all, nil
 }
@@ -143,35 +148,35 @@ func (l *Letters) Queues(ctx context.Context, b Broker) (all []Status, err error
 	if err != nil {
 		return nil, err
 	}
+	all, _, err = l.queues(ctx, b, consumers)
+	return all, err
+}
+
+func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) (all []Status, v survey, err error) {
+	if v, err = l.survey(ctx, b, consumers); err != nil {
+		return nil, v, err
+	}
+
 	processes := make(map[string][]inbox.Process) // of each inbox
+	topologies := make(map[string]map[string]driver.Topology)
 	for name, box := range l.config.Inboxes {
-		if processes[name], err = box.Processes(ctx); err != nil {
-			return nil, fmt.Errorf("inbox %q: %w", name, err)
+		if processes[name], err = box.Processes(ctx); err == nil && b != nil {
+			topologies[name], err = box.Topologies(ctx)
+		}
+		if err != nil {
+			return nil, v, fmt.Errorf("inbox %q: %w", name, err)
 		}
 	}
+
 	for _, c := range consumers {
 		s := Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
-		if err := s.ask(ctx, b); err != nil {
-			return nil, err
+		if err := v.ask(ctx, &s, topologies[c.name][c.Name]); err != nil {
+			return nil, v, err
 		}
 		s.judge(c.Consumer, processes[c.name])
 		all = append(all, s)
 	}
-	return all, nil
-}
-
-// ask the broker what is in the queue.
-func (s *Status) ask(ctx context.Context, b Broker) error {
-	if b == nil || s.Queue == "" {
-		return nil
-	}
-	queue, here := strings.CutPrefix(s.Queue, letter.QueueName(b.VirtualHost(), ""))
-	if !here || letter.QueueName(b.VirtualHost(), queue) != s.Queue {
-		return nil // it is in another virtual host
-	}
-	d, err := b.Depth(ctx, queue)
-	s.Broker = &d
-	return err
+	return all, v, nil
 }
 
 // missed reports: a process that misses so many has ended, or cannot reach the database.

@@ -184,6 +184,11 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 			return &driver.Error{Op: "find the dead letter queue", Class: driver.Down, Err: err}
 		}
 	}
+	steps := s.config.Delays
+	if d, ok := s.config.Delayer.(settle.Stepper); ok {
+		steps = d.Steps()
+	}
+	ctx = settle.WithTopology(ctx, queue, s.config.DeadLetterTopic(queue), steps)
 	queue, err := s.registeredQueue(ctx, b, consumer, queue)
 	if err != nil {
 		return err

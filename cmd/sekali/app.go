@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,6 +36,9 @@ type app struct {
 	opened     []io.Closer
 	args       []string
 	deprecated deprecatedFlags
+
+	tolerant    bool // see tolerantCommands
+	unreachable []ops.Unknown
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {
@@ -118,6 +122,7 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 	}
 	a.out, a.started = report.New(a.stdout, a.flags.json), true
 	a.out.Edit = a.commands
+	a.tolerant = slices.Contains(tolerantCommands, c.CommandPath())
 	return nil
 }
 

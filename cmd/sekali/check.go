@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -42,7 +44,7 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 		management, from := a.either("--management", management, "SEKALI_MANAGEMENT_URL")
 		a.secrets.Add(management)
 		k := &checker{app: a, unchecked: make(map[string]int)}
-		queues := make(map[string]bool)
+		queues := make(map[string]driver.Topology)
 		for i := range all {
 			if err := k.inbox(c.Context(), &all[i], queues); err != nil {
 				return err
@@ -88,7 +90,7 @@ func (k *checker) found(severity, what, name, text string) {
 }
 
 // inbox checks one inbox, and adds the queues of its consumers.
-func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]bool) error {
+func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]driver.Topology) error {
 	var remarks remarks
 	if err := k.open(ctx, o, source.Options{Strict: true, Logger: slog.New(&remarks)}); err != nil {
 		k.found("fault", "inbox", o.name, source.Sentence(err))
@@ -101,14 +103,18 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]boo
 	if err != nil {
 		return o.source.Explain(err)
 	}
+	topologies, err := o.box.Topologies(ctx)
+	if err != nil {
+		return o.source.Explain(err)
+	}
 	for _, c := range consumers {
-		queues[c.Queue] = true
+		queues[c.Queue] = topologies[c.Name]
 	}
 	k.found("ok", "inbox", o.name, fmt.Sprintf("%s, %s", o.source, plural(len(consumers), "consumer")))
 	return nil
 }
 
-func (k *checker) queues(ctx context.Context, queues map[string]bool, management, from string) error {
+func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology, management, from string) error {
 	b, err := k.broker(ctx)
 	if err != nil {
 		_, from := k.brokerURL()
@@ -124,6 +130,8 @@ func (k *checker) queues(ctx context.Context, queues map[string]bool, management
 			k.found(rabbit.NotChecked.String(), "queue", name, "it is in another virtual host: give the URL of that one")
 			continue
 		}
+		dead := cmp.Or(cmp.Or(queues[name].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
+		checked.DeadLetterQueue, checked.RetrySteps = func(string) string { return dead }, queues[name].RetrySteps
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
 		findings, err := rabbit.Check(limited, b.conn, queue, checked)
 		if errors.Is(err, rabbit.ErrManagement) {
@@ -133,14 +141,14 @@ func (k *checker) queues(ctx context.Context, queues map[string]bool, management
 		}
 		depth := dlq.Depth{}
 		if err == nil {
-			depth, err = b.conn.Depth(limited, queue)
+			depth, err = b.conn.Depth(letter.Alone(limited), dead)
 		}
 		cancel()
 		if err != nil {
 			return b.explain(err)
 		}
-		if depth.Dead > 0 {
-			k.found("remark", "queue", depth.DeadLetterQueue, fmt.Sprintf("%s not collected: %s", plural(depth.Dead, "dead letter"), ops.SuggestCollect("", depth.DeadLetterQueue)))
+		if depth.Waiting > 0 {
+			k.found("remark", "queue", dead, fmt.Sprintf("%s not collected: %s", plural(depth.Waiting, "dead letter"), ops.SuggestCollect("", dead)))
 		}
 		for _, f := range findings {
 			k.found(f.Severity.String(), "queue", f.Queue, f.Text)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -122,7 +123,7 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 	for _, s := range registered {
 		for _, queue := range queues {
 			if s.Queue == letter.QueueName(b.host, queue) {
-				return "", failf("queue %q is the work queue of consumer %q, not a dead letter queue: did you mean %s?", queue, s.Consumer, rabbit.DeadLetterQueue(queue))
+				return "", failf("queue %q is the work queue of consumer %q, not a dead letter queue: did you mean %s?", queue, s.Consumer, l.deadLetterQueue(ctx, s, queue))
 			}
 		}
 	}
@@ -154,7 +155,7 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 }
 
 // unstorable ends the name of the queue for letters that the database refuses.
-const unstorable = ".unstorable"
+const unstorable = letter.Unstorable
 
 // aside counts the letters that the database refused.
 type aside struct {
@@ -259,4 +260,10 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 		return leftf("interrupted: the rest is still in the queues; the same command continues")
 	}
 	return nil
+}
+
+// deadLetterQueue names that of a registered consumer, for a hint.
+func (l *openLetters) deadLetterQueue(ctx context.Context, s dlq.Status, queue string) string {
+	all, _ := l.Inbox(s.Inbox).Topologies(ctx)
+	return cmp.Or(cmp.Or(all[s.Consumer].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
 }

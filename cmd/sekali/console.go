@@ -61,15 +61,13 @@ loses or doubles a letter.`,
 		}
 		system := a.system(c.Context(), l)
 		a.warnUnknown(system.Unknown)
-		for _, d := range system.Databases {
-			config.Calls, config.Outboxes = append(config.Calls, d.Calls), append(config.Outboxes, d.Outbox)
-		}
+		system.Broker = config.Broker
 		page, err := console.New(l.Letters, config)
 		if err != nil {
 			return err
 		}
 		defer func() { _ = page.Close() }()
-		return a.serve(c.Context(), listen, page)
+		return a.serveSystem(c.Context(), listen, page, system)
 	}
 	return c
 }

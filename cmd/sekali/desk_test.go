@@ -38,6 +38,7 @@ type desk struct {
 	channel *amqp.Channel
 	stop    func()          // the service
 	retries []time.Duration // steps of its retry queues
+	stamp   time.Time       // of published messages
 
 	mu   sync.Mutex
 	bad  bool
@@ -155,7 +156,7 @@ func (d *desk) publish(queue, key, body string) {
 		headers["event_id"] = key
 	}
 	err := d.channel.PublishWithContext(d.t.Context(), "", queue, true, false,
-		amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: key, ContentType: "application/json", Headers: headers, Body: []byte(body)})
+		amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: key, ContentType: "application/json", Timestamp: d.stamp, Headers: headers, Body: []byte(body)})
 	if err != nil {
 		d.t.Fatal(err)
 	}

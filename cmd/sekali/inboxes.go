@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -64,17 +65,6 @@ func (a *app) open(ctx context.Context, o *openInbox, options source.Options) (e
 	return err
 }
 
-// inboxes opens all inboxes that were named.
-func (a *app) inboxes(ctx context.Context) ([]openInbox, error) {
-	all, err := a.sources()
-	for i := range all {
-		if err := a.open(ctx, &all[i], source.Options{Logger: a.logger()}); err != nil {
-			return nil, err
-		}
-	}
-	return all, err
-}
-
 // consumer finds the one inbox that has this consumer.
 func (a *app) consumer(ctx context.Context, name string) (found openInbox, row inbox.Consumer, err error) {
 	all, err := a.inboxes(ctx)
@@ -96,8 +86,12 @@ func (a *app) consumer(ctx context.Context, name string) (found openInbox, row i
 			}
 		}
 	}
+	a.warnUnknown(a.unreachable)
 	switch len(in) {
 	case 0:
+		if len(a.unreachable) > 0 {
+			return found, row, failf("consumer %q is in none of the inboxes that answer", name)
+		}
 		return found, row, noConsumer(name, known)
 	case 1:
 		return found, row, nil
@@ -131,7 +125,7 @@ func (a *app) lettersSource(inboxes []openInbox) (o openInbox, err error) {
 	switch {
 	case dsn == "" && len(inboxes) == 0:
 		return o, usagef("where are the dead letters? Give --db DSN or --inbox name=DSN, or set SEKALI_DB or SEKALI_INBOX")
-	case dsn == "" && len(inboxes) > 1:
+	case dsn == "" && len(inboxes)+len(a.unreachable) > 1:
 		return o, usagef("there are several inboxes: name the dead letters' database with --db DSN")
 	case dsn == "":
 		return inboxes[0], nil
@@ -153,6 +147,11 @@ func (a *app) lettersIfAny(ctx context.Context) (*openLetters, error) {
 		return l, err
 	}
 	a.stderr.Linef("sekali: no dead letters were collected: there is no table for them in %s", l.source)
+	return a.noLetters(ctx, l)
+}
+
+// noLetters gives l an empty table that accepts no letter.
+func (a *app) noLetters(ctx context.Context, l *openLetters) (*openLetters, error) {
 	memory, err := sql.Open("sqlite", ":memory:")
 	if err != nil {
 		return nil, err
@@ -163,6 +162,9 @@ func (a *app) lettersIfAny(ctx context.Context) (*openLetters, error) {
 		return nil, err
 	}
 	l.Letters, err = dlq.Open(ctx, memory, a.lettersConfig(l.inboxes, true))
+	if err == nil {
+		_, err = memory.ExecContext(ctx, "PRAGMA query_only = ON")
+	}
 	return l, err
 }
 
@@ -192,7 +194,11 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (*openLetters, er
 	}
 	if o.db == nil {
 		if err := a.connect(ctx, &o, false); err != nil {
-			return nil, err
+			if !a.tolerant || len(l.inboxes) == 0 {
+				return nil, err
+			}
+			a.unreachable = append(a.unreachable, ops.Unknown{What: ops.LettersTable, Err: err})
+			return a.noLetters(ctx, &l)
 		}
 	}
 	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
 )
 
 func (a *app) dlqCommand() *cobra.Command {
@@ -78,25 +79,28 @@ func (a *app) none(ctx context.Context, l *openLetters, f dlq.Filter) error {
 	return nil
 }
 
-// left prints how many dead letters are still in their queues, and returns their number. Only the queue and the
-// consumer of f count.
+// left prints how many dead letters are still in their queues, and returns their number.
 func (a *app) left(ctx context.Context, l *openLetters, f dlq.Filter) (n int64, err error) {
-	b, err := a.queues(ctx)
-	if err != nil {
-		return 0, err
-	}
-	if b == nil {
-		a.stderr.Linef("sekali: dead letters that are not collected yet are not shown: set SEKALI_AMQP_URL")
-		return 0, nil
-	}
+	backlog, err := a.backlog(ctx, l, f)
+	return backlog.Count(), err
+}
+
+func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlog ops.Backlog, err error) {
 	system := a.lettersSystem(l, nil)
-	system.Broker = b
-	all, err := system.Uncollected(ctx, f)
-	for _, s := range all {
-		n += int64(s.Uncollected())
+	if system.Broker, err = a.queues(ctx); err != nil {
+		return backlog, err
+	}
+	if system.Broker == nil {
+		a.stderr.Linef("sekali: dead letters that are not collected yet are not shown: set SEKALI_AMQP_URL")
+	}
+
+	backlog, err = system.Backlog(ctx, f)
+	for _, s := range backlog.Uncollected {
 		uncollected(a.stderr.Linef, s)
 	}
-	return n, err
+	a.problems(backlog.Problems())
+
+	return backlog, err
 }
 
 func (a *app) dlqKinds() *cobra.Command {
@@ -154,16 +158,20 @@ It never changes a letter.`,
 		if err == nil && n == 0 {
 			err = l.known(ctx, f)
 		}
-		left := int64(0)
+		var backlog ops.Backlog
 		if err == nil && !inTable && mayBeUncollected(f) {
-			left, err = a.left(ctx, l, f)
+			backlog, err = a.backlog(ctx, l, f)
 		}
 		if err != nil {
 			return err
 		}
+		left := backlog.Count()
 		a.out.Object(map[string]int64{"count": n, "uncollected": left}, func() { a.out.Linef("%d", n+left) })
 		if failOver >= 0 && n+left > failOver {
 			return leftf("%s, more than %d: see sekali status", plural(n+left, "dead letter"), failOver)
+		}
+		if failOver >= 0 && len(backlog.Blind) > 0 {
+			return leftf("there may be more than %d, see above", failOver)
 		}
 		return nil
 	})

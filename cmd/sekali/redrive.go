@@ -142,7 +142,12 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	}
 	show, end := a.stderr.Progress("looking up what was processed")
 	f.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
-	checked, err := a.lettersSystem(l, b).Preflight(ctx, f.config)
+	system := a.lettersSystem(l, b)
+	preflight := system.Preflight
+	if f.config.Ramp && f.dryRun && len(f.IDs) == 0 {
+		preflight = system.PreflightCollecting
+	}
+	checked, err := preflight(ctx, f.config)
 	end()
 	plan := checked.Plan
 	if err == nil && plan.Looked == 0 {
@@ -151,10 +156,14 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	if err != nil {
 		return l.explain(err)
 	}
-	if plan.Looked == 0 {
+	if plan.Looked+checked.Uncollected == 0 {
 		if _, err := a.left(ctx, l, f.Filter); err != nil {
 			return l.explain(err)
 		}
+	}
+	if b == nil && plan.Sent > 0 {
+		checked.Warnings = append(checked.Warnings, "no broker was named, so this counts the letters of all virtual hosts: "+
+			"a redrive sends only those of its own")
 	}
 	if f.dryRun {
 		return a.dryRun(checked)
@@ -184,6 +193,7 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 		}
 		defer func() { _ = sub.Close() }()
 		f.config.DeadLetters = sub
+		f.config.Progress = a.sayWhyItWaits(ctx, system, f.config.Progress)
 	}
 	run, err := l.Redrive(ctx, pub, f.config)
 	end()
@@ -195,13 +205,6 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 
 // collectFirst stores dead letters that are in their queues and that f can choose, so that a ramp sends them, too.
 func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq.Filter) error {
-	if f.Queue == "" && f.Kind != "" {
-		kinds, err := l.Kinds(ctx, dlq.Filter{Kind: f.Kind})
-		if err != nil || len(kinds) == 0 {
-			return l.explain(err)
-		}
-		f.Queue = kinds[0].Queue
-	}
 	all, err := a.lettersSystem(l, b).Uncollected(ctx, f)
 	if err != nil {
 		return l.explain(err)
@@ -298,7 +301,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	show, end := a.stderr.Progress("letters")
 	run, err = l.Resume(ctx, pub, f.resume, dlq.ResumeConfig{
 		Note: f.config.Note, Rate: f.config.Rate, KeepGoing: f.config.KeepGoing, DeadLetters: sub,
-		Progress: a.results(run, func(r dlq.Run) { show(r.Looked, 0) }),
+		Progress: a.sayWhyItWaits(ctx, a.lettersSystem(l, b), a.results(run, func(r dlq.Run) { show(r.Looked, 0) })),
 	})
 	end()
 	return a.ended(ctx, l, run, err)

@@ -156,6 +156,7 @@ func TestReleasedOutputOfDeadLetterCommands(t *testing.T) {
 	t.Parallel()
 
 	s := newTranscript(t)
+	s.stamp = time.Now()
 	for i, body := range []string{`{"order":1}`, "\xff\x00", "{}"} {
 		s.publish(s.queue, fmt.Sprint("order-", i+1), body)
 		s.until("it is a dead letter", func() bool { return s.depth(s.queue+".dlq") == i+1 })

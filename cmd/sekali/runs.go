@@ -63,12 +63,14 @@ func (a *app) dryRun(p ops.Preflight) error {
 	plan, targets, faults, warnings := p.Plan, p.Targets, p.Faults, p.Warnings
 	a.out.Object(struct {
 		dlq.Plan
-		DryRun   bool     `json:"dry_run"`
-		Faults   []string `json:"faults,omitempty"`
-		Warnings []string `json:"warnings,omitempty"`
-	}{plan, true, faults, warnings}, func() {
+		DryRun      bool     `json:"dry_run"`
+		Faults      []string `json:"faults,omitempty"`
+		Warnings    []string `json:"warnings,omitempty"`
+		Uncollected int64    `json:"uncollected,omitempty"`
+	}{plan, true, faults, warnings, p.Uncollected}, func() {
 		a.out.Linef("Dry run: nothing is changed.")
-		a.totals(totals(plan.Counts, "would be sent", ""))
+		a.totals(append(totals(plan.Counts, "would be sent", ""),
+			total{p.Uncollected, "would be collected first, and sent if they are new", ""}))
 		if len(targets) > 0 {
 			a.out.Linef("")
 			table := a.out.Table("TO QUEUE", "LETTERS", "READY NOW", "CONSUMERS")
@@ -189,4 +191,32 @@ func state(r dlq.Run) string {
 		return fmt.Sprintf("%s (%s)", r.State, strings.TrimSuffix(r.Reason, ": "+dlq.ErrPaused.Error()))
 	}
 	return string(r.State)
+}
+
+// sayWhyItWaits looks at the consumers when a run makes no progress, and prints each reason once.
+func (a *app) sayWhyItWaits(ctx context.Context, system *ops.System, show func(dlq.Run)) func(dlq.Run) {
+	const stalledAfter = 3 * time.Second
+	said, progress, since := make(map[string]bool), int64(-1), time.Now()
+
+	return func(r dlq.Run) {
+		show(r)
+		if now := r.Looked + r.Processed + r.Back; now != progress {
+			progress, since = now, time.Now()
+		}
+		if time.Since(since) < stalledAfter {
+			return
+		}
+
+		reasons, err := system.Waits(ctx, r)
+		if err == nil && len(reasons) == 0 {
+			reasons = []string{"the letters are behind other messages, or are being retried: see sekali status"}
+		}
+		for _, why := range reasons {
+			if !said[why] {
+				a.stderr.Linef("sekali: waiting for results: %s", why)
+			}
+			said[why] = true
+		}
+		since = time.Now()
+	}
 }

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -28,8 +30,8 @@ problem first.
 The commands that it suggests can change something: their --help says what. Above all,
 collecting from a retry queue ends the automatic retries of its messages.
 
-It ends with 3 if something needs an operator. It never changes anything, and takes
-no message.`,
+It ends with 3 if something needs an operator. If a server is unreachable, it shows
+the rest and ends with 1. It never changes anything, and takes no message.`,
 		Example: "  sekali status\n  sekali status --json",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -37,9 +39,12 @@ no message.`,
 			if err != nil {
 				return err
 			}
-			system := a.system(c.Context(), l)
+			system := a.system(c.Context(), l).Reachable(c.Context())
 			if system.Broker, err = a.queues(c.Context()); err != nil {
-				return err
+				if _, usage := errors.AsType[*exitError](err); usage {
+					return err
+				}
+				system.Unknown = append(system.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
 			}
 			return a.status(system, system.Health(c.Context()))
 		},
@@ -50,16 +55,21 @@ no message.`,
 func (a *app) status(system *ops.System, h ops.Health) error {
 	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD")
 	for _, q := range h.Queues {
-		var waiting, retrying any = "?", "?"
+		var waiting, retrying, dead any = "?", "?", "?"
+		if !system.Lacks(ops.LettersTable) {
+			dead = q.Dead()
+		}
 		if q.Broker != nil {
 			waiting, retrying = q.Broker.Waiting, q.Broker.Retrying
 		}
-		table.Row(q.Status, q.Name, q.State, waiting, retrying, q.Dead())
+		table.Row(q.Status, q.Name, cmp.Or(q.KnownState(), "?"), waiting, retrying, dead)
 		notes(table, q)
 	}
 	table.End("No consumer is registered yet: a service registers its own when it starts.")
 	if url, _ := a.brokerURL(); url == "" {
 		a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
+	} else if n := h.Unchecked(); n > 0 && len(h.Unknown) == 0 {
+		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
 
 	for _, o := range h.Outboxes {
@@ -69,7 +79,7 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 		a.callsStatus(u, len(system.Databases)+len(system.Unknown) > 1)
 	}
 
-	a.warnUnknown(h.Unknown)
+	a.problems(h.Problems())
 	switch {
 	case len(h.Unknown) > 0:
 		return failf("the status is incomplete, see above")
@@ -85,8 +95,13 @@ func notes(table *report.Table, s ops.Queue) {
 	if !s.Since.IsZero() {
 		since = " since " + report.Time(s.Since)
 	}
-	switch s.State {
-	case dlq.Runs:
+	switch s.KnownState() {
+	case dlq.Runs, "":
+		if s.Name == ops.Nameless {
+			table.Notef("These letters do not say where they died. Before a redrive: sekali dlq edit ID --to QUEUE --why ...")
+		} else if s.Why != "" {
+			table.Notef("Its letters get no verdict: %s", s.Why)
+		}
 	case dlq.PausedByOperator:
 		table.Notef("Paused%s %s", since, s.Why)
 		if s.Retired() {
@@ -129,9 +144,19 @@ func notes(table *report.Table, s ops.Queue) {
 
 // uncollected prints how many dead letters are not in the table.
 func uncollected(notef func(format string, args ...any), s dlq.Status) {
-	if n := s.Uncollected(); n > 0 {
-		notef("Not collected yet: %s in %s", plural(n, "dead letter"), s.Broker.DeadLetterQueue)
-		notef("Next: %s", ops.SuggestCollect("--until-empty", s.Broker.DeadLetterQueue))
+	if s.Broker == nil {
+		return
+	}
+	for _, queue := range sorted(s.Broker.DeadIn) {
+		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
+		notef("Next: %s", ops.SuggestCollect("--until-empty", queue))
+	}
+}
+
+// problems go to standard error, so that they are also seen with --json.
+func (a *app) problems(all []ops.Problem) {
+	for _, p := range all {
+		a.stderr.Linef("sekali: problem: %s", p.Text)
 	}
 }
 

@@ -29,7 +29,7 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 
 // lettersSystem is enough for commands about dead letters. The broker can be nil.
 func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
-	s := &ops.System{Letters: l.Letters, Timeout: a.flags.timeout}
+	s := &ops.System{Letters: l.Letters, Timeout: a.flags.timeout, Unknown: slices.Clone(a.unreachable)}
 	if b != nil {
 		s.Broker = b.conn
 	}

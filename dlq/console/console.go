@@ -68,18 +68,18 @@ const (
 )
 
 // Handler serves the page.
-type Handler struct {
+type Handler struct { // each request works on a copy, see forRequest
 	letters *dlq.Letters
 	system  *ops.System
 	config  Config
 	guard   http.Handler
 	readers chan struct{}
-	live    live
+	live    *live
 
 	ctx    context.Context // of the redrives that were begun here
 	cancel context.CancelFunc
-	mu     sync.Mutex // no run begins while Close waits for them
-	runs   sync.WaitGroup
+	mu     *sync.Mutex // no run begins while Close waits for them
+	runs   *sync.WaitGroup
 }
 
 // New returns the page for these letters. Close ends the redrives that were begun on it.
@@ -89,6 +89,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	}
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
+	h.mu, h.runs = new(sync.Mutex), new(sync.WaitGroup)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.guard = http.NewCrossOriginProtection().Handler(http.HandlerFunc(h.serve))
 	return h, nil
@@ -118,6 +119,12 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // All links are relative and have no folder, so the handler does not need to know its own path.
 func (h *Handler) serve(w http.ResponseWriter, r *http.Request) {
 	name := r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:]
+	h, err := h.forRequest(r, name)
+	if err != nil {
+		h.fail(w, r, http.StatusServiceUnavailable, err)
+		return
+	}
+
 	switch show, change := pages[name], changes[name]; {
 	case r.Method == http.MethodPost && change != nil:
 		h.change(w, r, change)
@@ -144,6 +151,7 @@ type view struct {
 	CanSend, CanCollect bool
 	Refresh             bool // without a script, the page is loaded again and again
 	Data                any
+	Unreachable         []ops.Unknown
 }
 
 func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handler, context.Context, *http.Request) (view, error)) {
@@ -184,6 +192,9 @@ func (h *Handler) fail(w http.ResponseWriter, r *http.Request, status int, err e
 func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v view) {
 	if operator, err := h.operator(r); err == nil {
 		v.Operator, v.CanSend, v.CanCollect = operator, h.config.Publisher != nil, h.config.DeadLetters != nil
+	}
+	if status == http.StatusOK {
+		v.Unreachable = h.system.Unknown
 	}
 	var page bytes.Buffer
 	if err := templates.ExecuteTemplate(&page, "page", v); err != nil {

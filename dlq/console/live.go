@@ -31,8 +31,8 @@ type live struct {
 	seen map[string]*progress
 }
 
-func newLive() live {
-	return live{streams: make(chan struct{}, maxStreams), seen: make(map[string]*progress)}
+func newLive() *live {
+	return &live{streams: make(chan struct{}, maxStreams), seen: make(map[string]*progress)}
 }
 
 // progress of one run.

@@ -30,8 +30,7 @@ type queuesPage struct {
 	Kinds      []dlq.Kind
 	MoreKinds  int
 	Running    []dlq.Run
-	Stopped    int   // consumers that do not run
-	Dead       int64 // letters in all queues
+	Stopped    int // consumers that do not run
 	WithBroker bool
 }
 
@@ -40,7 +39,6 @@ func (h *Handler) queues(ctx context.Context, _ *http.Request) (view, error) {
 	p := queuesPage{Health: h.system.Health(ctx), WithBroker: h.system.Broker != nil}
 	for _, q := range p.Queues {
 		p.Kinds = append(p.Kinds, q.Kinds...)
-		p.Dead += q.Dead()
 		if q.Down() {
 			p.Stopped++
 		}
@@ -50,6 +48,10 @@ func (h *Handler) queues(ctx context.Context, _ *http.Request) (view, error) {
 	slices.SortStableFunc(p.Kinds, func(x, y dlq.Kind) int { return cmp.Compare(y.Count, x.Count) })
 	p.MoreKinds = max(0, len(p.Kinds)-shownKinds)
 	p.Kinds = p.Kinds[:len(p.Kinds)-p.MoreKinds]
+	if h.system.Lacks(ops.LettersTable) {
+		return view{Name: "queues", Title: "Queues", Data: p}, nil
+	}
+
 	runs, err := h.letters.Runs(ctx, shownRuns)
 	for _, r := range runs {
 		if r.State == dlq.Running {

@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware"
 )
 
 // newSystem returns what the console can reach. Config does not say in which database an outbox or a ledger is, so
@@ -43,5 +45,33 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 // preflight checks a redrive by its first letters, because a person waits.
 func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Preflight, error) {
 	c.Filter.Limit = cmp.Or(c.Filter.Limit, planned)
+	if pub, ok := middleware.PublisherAs[middleware.VirtualHoster](h.config.Publisher); ok {
+		c.Filter.VirtualHost = pub.VirtualHost()
+	}
+
 	return h.system.Preflight(ctx, c)
+}
+
+// withoutVerdicts are the changes that are safe while a database is unreachable.
+var withoutVerdicts = []string{"consumer", "cancel"}
+
+// forRequest returns a copy of the handler that leaves out the databases that do not answer now.
+func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {
+	own, system := *h, *cmp.Or(ops.SystemOf(r.Context()), h.system)
+	system.Timeout = brokerPatience
+	own.system, own.letters = &system, system.Letters
+	if pages[route] == nil && changes[route] == nil && route != "events" {
+		return &own, nil
+	}
+
+	err := h.read(r, func(ctx context.Context) error {
+		own.system = system.Reachable(ctx)
+		own.letters = own.system.Letters
+		if err := own.system.Partial(); err != nil && r.Method == http.MethodPost && !slices.Contains(withoutVerdicts, route) {
+			return fmt.Errorf("nothing was changed: %w", err)
+		}
+		return nil
+	})
+
+	return &own, err
 }

@@ -1,5 +1,11 @@
 package letter
 
+import (
+	"context"
+	"strings"
+	"time"
+)
+
 // Depth says how many messages a broker has for one queue.
 type Depth struct {
 	// Waiting in the queue. Those that are being handled do not count.
@@ -12,8 +18,37 @@ type Depth struct {
 	Dead int `json:"dead"`
 	// DeadLetterQueue is its name.
 	DeadLetterQueue string `json:"dead_letter_queue"`
+	// NoDeadLetterQueue: there is no queue of that name.
+	NoDeadLetterQueue bool `json:"no_dead_letter_queue,omitempty"`
+	// DeadIn splits Dead by dead letter queue. A consumer can have had several, and share them with others.
+	DeadIn map[string]int `json:"dead_in,omitempty"`
+	// UnstorableIn counts the dead letters that the database refused, by queue. Package dlq sets both maps.
+	UnstorableIn map[string]int `json:"unstorable_in,omitempty"`
 	// Consumers that are connected to the queue.
 	Consumers int `json:"consumers"`
 	// Missing: there is no such queue.
 	Missing bool `json:"missing,omitempty"`
 }
+
+// Unstorable follows the name of a dead letter queue in that of the queue for letters that the database refuses.
+const Unstorable = ".unstorable"
+
+// RetryQueue names the retry queue of one step.
+func RetryQueue(queue string, step time.Duration) string {
+	s := step.String()
+	if strings.HasSuffix(s, "m0s") {
+		s = strings.TrimSuffix(s, "0s")
+	}
+	if strings.HasSuffix(s, "h0m") {
+		s = strings.TrimSuffix(s, "0m")
+	}
+	return queue + ".retry." + s
+}
+
+type aloneKey struct{}
+
+// Alone tells a broker's Depth that it need not look for retry and dead letter queues.
+func Alone(ctx context.Context) context.Context { return context.WithValue(ctx, aloneKey{}, true) }
+
+// IsAlone reports whether ctx comes from Alone.
+func IsAlone(ctx context.Context) bool { return ctx.Value(aloneKey{}) != nil }

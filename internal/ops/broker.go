@@ -1,8 +1,11 @@
 package ops
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -45,20 +48,96 @@ func (s *System) registryName(queue string) string {
 	return letter.QueueName(s.Broker.VirtualHost(), queue)
 }
 
-// Uncollected returns the queues that have dead letters in the broker. Only the queue and the consumer of f count.
-func (s *System) Uncollected(ctx context.Context, f dlq.Filter) ([]dlq.Status, error) {
-	all, err := s.Letters.Queues(ctx, s.broker())
+// Backlog is the dead letters that are still in the broker. A queue that consumers share counts once.
+type Backlog struct {
+	// Uncollected has one entry for each dead letter queue with messages: Broker names and counts only that one.
+	Uncollected []dlq.Status
+	// Unstorable letters, by queue.
+	Unstorable map[string]int
+	// Blind lists the consumers whose dead letter queue was not found.
+	Blind []Queue
+}
 
-	return slices.DeleteFunc(all, func(q dlq.Status) bool {
-		return q.Uncollected() == 0 || f.Consumer != "" && q.Consumer != f.Consumer ||
-			f.Queue != "" && q.Queue != f.Queue && q.Queue != s.registryName(f.Queue)
-	}), err
+// Count returns the number of letters.
+func (b Backlog) Count() (n int64) {
+	for _, s := range b.Uncollected {
+		n += int64(s.Uncollected())
+	}
+	for _, letters := range b.Unstorable {
+		n += int64(letters)
+	}
+
+	return n
+}
+
+func backlogOf(queues []Queue) Backlog {
+	b, seen := Backlog{Unstorable: make(map[string]int)}, make(map[string]bool)
+	for _, q := range queues {
+		if q.Broker == nil {
+			continue
+		}
+		if q.Blind() {
+			b.Blind = append(b.Blind, q)
+		}
+		maps.Copy(b.Unstorable, q.Broker.UnstorableIn)
+
+		for _, name := range slices.Sorted(maps.Keys(q.Broker.DeadIn)) {
+			if !seen[name] {
+				one, n := q.Status, q.Broker.DeadIn[name]
+				one.Broker = &dlq.Depth{Dead: n, DeadLetterQueue: name, DeadIn: map[string]int{name: n}}
+				b.Uncollected, seen[name] = append(b.Uncollected, one), true
+			}
+		}
+	}
+
+	return b
+}
+
+// Backlog asks the broker. Only the queue, the consumer and the kind of f count.
+func (s *System) Backlog(ctx context.Context, f dlq.Filter) (Backlog, error) {
+	if s.Broker == nil {
+		return Backlog{}, nil
+	}
+	if f.Queue == "" && f.Kind != "" {
+		kinds, err := s.Letters.Kinds(ctx, dlq.Filter{Kind: f.Kind})
+		if err != nil || len(kinds) == 0 {
+			return Backlog{}, err
+		}
+		f.Queue = kinds[0].Queue
+	}
+
+	all, err := s.Letters.Status(ctx, s.broker())
+
+	return backlogOf(slices.DeleteFunc(s.named(all), func(q Queue) bool {
+		return f.Consumer != "" && q.Consumer != f.Consumer || f.Queue != "" && q.Queue != f.Queue && q.Name != f.Queue
+	})), err
+}
+
+// Uncollected is that part of Backlog.
+func (s *System) Uncollected(ctx context.Context, f dlq.Filter) ([]dlq.Status, error) {
+	b, err := s.Backlog(ctx, f)
+	return b.Uncollected, err
+}
+
+// Nameless is the Name of the row for letters that do not say where they died.
+const Nameless = "(unknown queue)"
+
+func (s *System) named(all []dlq.Status) (queues []Queue) {
+	for _, status := range all {
+		name := strings.TrimPrefix(status.Queue, s.registryName(""))
+		if status.Top != nil && status.Top.Queue == "" {
+			name = ""
+		}
+		queues = append(queues, Queue{Status: status, Name: cmp.Or(name, status.Consumer, Nameless)})
+	}
+
+	return queues
 }
 
 // Empty returns the test by which a collector knows that it is done with a queue.
 func (s *System) Empty(queue string) func(context.Context) (bool, error) {
 	return func(ctx context.Context) (bool, error) {
-		depth, err := s.broker().Depth(ctx, queue)
+		depth, err := s.broker().Depth(letter.Alone(ctx), queue)
 		return depth.Waiting == 0, err
 	}
 }

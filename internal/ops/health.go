@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -33,7 +32,42 @@ func (q Queue) Retired() bool {
 }
 
 // Down reports whether the consumer should run, and does not.
-func (q Queue) Down() bool { return q.State != dlq.Runs && !q.Retired() }
+func (q Queue) Down() bool { return q.KnownState() != "" && q.State != dlq.Runs && !q.Retired() }
+
+// KnownState is State, or "" if no inbox has the consumer and the broker cannot tell.
+func (q Queue) KnownState() dlq.ConsumerState {
+	if q.Consumer == "" && (q.Broker == nil || q.Name == Nameless) {
+		return ""
+	}
+
+	return q.State
+}
+
+// Blind reports that the consumer's dead letter queue was not found.
+func (q Queue) Blind() bool {
+	return q.Consumer != "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
+}
+
+// Dead counts all open dead letters.
+func (h Health) Dead() int64 {
+	n := backlogOf(h.Queues).Count()
+	for _, q := range h.Queues {
+		n += q.Letters
+	}
+
+	return n
+}
+
+// Unchecked counts the queues about which no broker was asked.
+func (h Health) Unchecked() (n int) {
+	for _, q := range h.Queues {
+		if q.Broker == nil && q.Queue != "" && q.Name != Nameless {
+			n++
+		}
+	}
+
+	return n
+}
 
 // OutboxHealth says what a service did not send.
 type OutboxHealth struct {
@@ -74,18 +108,24 @@ func (s *System) Health(ctx context.Context) Health {
 }
 
 func (h *Health) readQueues(ctx context.Context, s *System) {
-	all, err := s.Letters.Status(ctx, s.broker())
-	if unknown, ok := errors.AsType[Unknown](err); ok {
-		h.Unknown = append(h.Unknown, unknown)
-		all, err = s.Letters.Status(ctx, nil)
-	}
-	if err != nil {
+	if !s.Lacks(LettersTable) {
+		all, err := s.Letters.Status(ctx, s.broker())
+		if unknown, ok := errors.AsType[Unknown](err); ok {
+			h.Unknown = append(h.Unknown, unknown)
+			all, err = s.Letters.Status(ctx, nil)
+		}
+		if err == nil {
+			h.Queues = s.named(all)
+			return
+		}
 		h.Unknown = append(h.Unknown, Unknown{LettersTable, err})
 	}
 
-	for _, status := range all {
-		h.Queues = append(h.Queues, Queue{Status: status, Name: strings.TrimPrefix(status.Queue, s.registryName(""))})
+	all, err := s.Letters.Queues(ctx, nil) // which reads only the inboxes
+	if err != nil {
+		h.Unknown = append(h.Unknown, Unknown{"the registry of consumers", err})
 	}
+	h.Queues = s.named(all)
 }
 
 func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/letter"
 )
 
 // Preflight says what a redrive would do, and what is in its way.
@@ -19,6 +20,8 @@ type Preflight struct {
 	Faults, Warnings []string
 	// Incomplete reports that it cannot take some chosen letters. A warning says why.
 	Incomplete bool
+	// Uncollected letters that are collected first. They are not in the Plan, because they have no verdict yet.
+	Uncollected int64
 }
 
 // Target is a queue that letters are sent to.
@@ -43,6 +46,23 @@ func (p Preflight) Refusal() error {
 
 // Preflight plans a redrive and checks its queues. It changes nothing.
 func (s *System) Preflight(ctx context.Context, c dlq.RedriveConfig) (Preflight, error) {
+	return s.preflight(ctx, c, nil)
+}
+
+// PreflightCollecting is Preflight for a redrive that first collects the dead letters of its queues.
+func (s *System) PreflightCollecting(ctx context.Context, c dlq.RedriveConfig) (Preflight, error) {
+	first, err := s.Uncollected(ctx, c.Filter)
+	if err != nil {
+		return Preflight{}, err
+	}
+
+	return s.preflight(ctx, c, s.named(first))
+}
+
+func (s *System) preflight(ctx context.Context, c dlq.RedriveConfig, collected []Queue) (Preflight, error) {
+	if err := s.Partial(); err != nil {
+		return Preflight{Faults: []string{err.Error()}}, nil //nolint:nilerr // it is the result
+	}
 	if s.Broker != nil {
 		c.Filter.VirtualHost = s.Broker.VirtualHost() // the publisher reaches no other queues
 	}
@@ -51,10 +71,17 @@ func (s *System) Preflight(ctx context.Context, c dlq.RedriveConfig) (Preflight,
 		return Preflight{}, err
 	}
 
-	p, err := s.checkQueues(ctx, plan, c.Ramp)
-	if err != nil {
+	p, queues := Preflight{Plan: plan}, slices.Collect(maps.Keys(plan.Queues))
+	for _, q := range collected {
+		p.Uncollected += int64(q.Uncollected())
+		if q.Name != Nameless {
+			queues = append(queues, q.Name)
+		}
+	}
+	if err := s.checkQueues(ctx, &p, queues, c.Ramp); err != nil {
 		return p, err
 	}
+	p.warnUncollected(c.Ramp)
 
 	if !c.AsNew { // a new key makes a new call
 		undecided, err := s.undecided(ctx, c.Filter)
@@ -64,6 +91,9 @@ func (s *System) Preflight(ctx context.Context, c dlq.RedriveConfig) (Preflight,
 		p.Warnings = append(p.Warnings, undecided...)
 	}
 
+	if plan.Looked < int64(c.Filter.Limit) { // the limit is not why letters stay
+		c.Filter.Limit = 0
+	}
 	stay, err := s.cannotGo(ctx, c.Filter)
 	p.Warnings, p.Incomplete = append(p.Warnings, stay...), len(stay) > 0
 
@@ -72,31 +102,28 @@ func (s *System) Preflight(ctx context.Context, c dlq.RedriveConfig) (Preflight,
 
 // Waits says why the letters of a run may get no result.
 func (s *System) Waits(ctx context.Context, run dlq.Run) ([]string, error) {
-	plan := dlq.Plan{Queues: make(map[string]int64)}
-	for _, queue := range run.Queues {
-		plan.Queues[queue] = 0
-	}
-	p, err := s.checkQueues(ctx, plan, false)
+	var p Preflight
+	err := s.checkQueues(ctx, &p, run.Queues, false)
 
-	return p.Warnings, err
+	return append(p.Faults, p.Warnings...), err
 }
 
-func (s *System) checkQueues(ctx context.Context, plan dlq.Plan, ramp bool) (Preflight, error) {
-	p, broker := Preflight{Plan: plan}, s.broker()
+func (s *System) checkQueues(ctx context.Context, p *Preflight, queues []string, ramp bool) error {
+	broker := s.broker()
 	states, err := s.Letters.Queues(ctx, broker)
 	if unknown, ok := errors.AsType[Unknown](err); ok {
 		p.Warnings, broker = []string{"the queues were not checked: " + unknown.Error()}, nil
 		states, err = s.Letters.Queues(ctx, nil)
 	}
 	if err != nil {
-		return p, err
+		return err
 	}
 
-	for _, queue := range slices.Sorted(maps.Keys(plan.Queues)) {
-		t := Target{Queue: queue, Letters: plan.Queues[queue]}
+	for _, queue := range slices.Compact(slices.Sorted(slices.Values(queues))) {
+		t := Target{Queue: queue, Letters: p.Plan.Queues[queue]}
 		for one, err := range s.Letters.Each(ctx, dlq.Filter{Queue: queue, Limit: 1}, dlq.NewestFirst) {
 			if err != nil {
-				return p, err
+				return err
 			}
 			t.itself = one.Source == queue
 		}
@@ -104,7 +131,7 @@ func (s *System) checkQueues(ctx context.Context, plan dlq.Plan, ramp bool) (Pre
 		if i := slices.IndexFunc(states, func(q dlq.Status) bool { return q.Queue == s.registryName(queue) }); i >= 0 {
 			t.status, t.Depth = states[i], states[i].Broker
 		} else if broker != nil {
-			if depth, err := broker.Depth(ctx, queue); err == nil { // publishing needs no permission on the queue
+			if depth, err := broker.Depth(letter.Alone(ctx), queue); err == nil { // publishing needs no permission on the queue
 				t.Depth = &depth
 			}
 		}
@@ -113,7 +140,7 @@ func (s *System) checkQueues(ctx context.Context, plan dlq.Plan, ramp bool) (Pre
 		p.check(t, ramp)
 	}
 
-	return p, nil
+	return nil
 }
 
 // check adds what is wrong with one queue. A ramp needs the results of its consumer.
@@ -138,13 +165,23 @@ func (p *Preflight) check(t Target, ramp bool) {
 	case c.Consumer != "" && c.State != dlq.Runs:
 		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, c.Why)
 	}
+}
 
-	if n := c.Uncollected(); n > 0 {
-		then := "not sent"
-		if ramp {
-			then = "not counted here, but --ramp collects and sends them, too"
-		}
-		warnf("%s in %s: not collected yet, so %s", Plural(n, "dead letter"), c.Broker.DeadLetterQueue, then)
+func (p *Preflight) warnUncollected(ramp bool) {
+	then := "not sent"
+	if p.Uncollected > 0 {
+		then = "not counted here, but --ramp collects and sends them, too"
+	} else if ramp {
+		then = "not counted here"
+	}
+
+	var queues []Queue
+	for _, t := range p.Targets {
+		queues = append(queues, Queue{Status: t.status})
+	}
+	for _, s := range backlogOf(queues).Uncollected {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s in %s: not collected yet, so %s",
+			Plural(s.Uncollected(), "dead letter"), s.Broker.DeadLetterQueue, then))
 	}
 }
 

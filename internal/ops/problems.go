@@ -2,6 +2,8 @@ package ops
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 )
@@ -42,6 +44,7 @@ func (h Health) Problems() []Problem {
 	for _, q := range h.Queues {
 		p.addQueue(q)
 	}
+	p = append(p, backlogOf(h.Queues).Problems()...)
 	for _, o := range h.Outboxes {
 		p.addOutbox(o)
 	}
@@ -74,4 +77,19 @@ func (p *problems) addOutbox(o OutboxHealth) {
 	case time.Since(o.Oldest) > maxOutboxDelay:
 		p.addf(InOutbox, "%s: %s since %s, see the relay's log", name, waiting, o.Oldest.UTC().Format(time.DateTime+"Z"))
 	}
+}
+
+// Problems are those that collecting does not solve.
+func (b Backlog) Problems() []Problem {
+	var p problems
+	for _, queue := range slices.Sorted(maps.Keys(b.Unstorable)) {
+		p.addf(InLetters, "%s: the database refused %s, see the collector's log",
+			queue, Plural(b.Unstorable[queue], "dead letter"))
+	}
+	for _, q := range b.Blind {
+		p.addf(InLetters, "%s: dead letters are not counted, because there is no queue %s: create it; "+
+			"if it has another name, migrate and restart the service, or collect from it once", q.Name, q.Broker.DeadLetterQueue)
+	}
+
+	return p
 }

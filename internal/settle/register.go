@@ -2,7 +2,10 @@ package settle
 
 import (
 	"context"
+	"slices"
+	"time"
 
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -40,4 +43,15 @@ func (s *Settler) rule(consumer string) inbox.Key {
 		return firstDefaultKey
 	}
 	return s.config.Key
+}
+
+// Stepper is a delayer that has a retry queue for each of its steps.
+type Stepper interface{ Steps() []time.Duration }
+
+// WithTopology lets Register record where the failed messages of a queue go.
+func WithTopology(ctx context.Context, queue, deadLetterQueue string, steps []time.Duration) context.Context {
+	return ctxkey.WithTopology(ctx, ctxkey.Topology{
+		DeadLetterQueue: deadLetterQueue, RetrySteps: steps,
+		Default: deadLetterQueue == queue+".dlq" && (len(steps) == 0 || slices.Equal(steps, DefaultDelays())),
+	})
 }

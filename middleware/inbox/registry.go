@@ -85,6 +85,7 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	if err := b.checkHost(ctx, op, row); err != nil {
 		return err
 	}
+	b.recordTopology(ctx, c.Name)
 	b.registry.set(row)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/settle"
 )
 
 // Delayer sends a message to a retry queue. When the time of that queue is over, the broker
@@ -39,6 +40,11 @@ func NewDelayer(p *Publisher, steps []time.Duration) (*Delayer, error) {
 	}
 	return &Delayer{steps: slices.Clone(steps), queues: p.ToQueues()}, nil
 }
+
+var _ settle.Stepper = (*Delayer)(nil)
+
+// Steps returns the delays that have retry queues.
+func (d *Delayer) Steps() []time.Duration { return slices.Clone(d.steps) }
 
 // errForeign comes again with each try, unlike ErrNotSent.
 var errForeign = letter.FateError(letter.FateRefused, "it did not come from this package's Subscriber")

@@ -20,7 +20,7 @@ type Depth = letter.Depth
 func (c *Connection) VirtualHost() string { return c.vhost }
 
 // Depth counts the messages in a queue, in its retry queues and in its dead letter queue. It
-// knows the names that Topology gives them by default.
+// knows the names that Topology gives them by default; the Status of package dlq adds the others.
 func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err error) {
 	d.DeadLetterQueue = DeadLetterQueue(queue)
 	count := func(name string) (q amqp.Queue) {
@@ -28,12 +28,21 @@ func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err erro
 			q, err = c.consume.declared(ctx, name)
 		}
 		if errors.Is(err, ErrNoQueue) {
+			d.NoDeadLetterQueue = d.NoDeadLetterQueue || name == d.DeadLetterQueue
 			d.Missing, err = d.Missing || name == queue, nil
 		}
 		return q
 	}
 	own := count(queue)
-	d.Waiting, d.Consumers, d.Dead = own.Messages, own.Consumers, count(d.DeadLetterQueue).Messages
+	d.Waiting, d.Consumers = own.Messages, own.Consumers
+	if letter.IsAlone(ctx) {
+		if errors.Is(err, errHidden) && strings.HasSuffix(queue, letter.Unstorable) { // this queue is optional
+			return d, nil
+		}
+		return d, err
+	}
+
+	d.Dead = count(d.DeadLetterQueue).Messages
 	for _, step := range DefaultRetrySteps() {
 		if n := count(RetryQueue(queue, step)).Messages; n > 0 {
 			d.Retrying, d.RetryQueues = d.Retrying+n, append(d.RetryQueues, RetryQueue(queue, step))

@@ -184,7 +184,12 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	}
 	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger})
 	consumer := inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}
-	if err := l.settler.Register(ctxkey.WithHost(ctx, c.Letters.VirtualHost()), consumer); err != nil {
+	var steps []time.Duration
+	if c.Delayer != nil {
+		steps = c.Delayer.steps
+	}
+	described := settle.WithTopology(ctx, c.Queue, c.DeadLetterQueue(c.Queue), steps)
+	if err := l.settler.Register(ctxkey.WithHost(described, c.Letters.VirtualHost()), consumer); err != nil {
 		return nil, err
 	}
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused

@@ -13,6 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 )
 
@@ -54,14 +55,7 @@ func DeadLetterQueue(queue string) string { return queue + ".dlq" }
 
 // RetryQueue returns "<queue>.retry.<step>", as in orders.retry.5s or orders.retry.2m.
 func RetryQueue(queue string, step time.Duration) string {
-	s := step.String()
-	if strings.HasSuffix(s, "m0s") {
-		s = strings.TrimSuffix(s, "0s")
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = strings.TrimSuffix(s, "0m")
-	}
-	return queue + ".retry." + s
+	return letter.RetryQueue(queue, step)
 }
 
 func (t *Topology) withDefaults() (*Topology, error) {

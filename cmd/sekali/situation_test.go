@@ -1,0 +1,168 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// situation is a healthy consumer with a database and queues of its own, which a test then breaks. In its names and
+// statements, $Q stands for its queue.
+type situation struct {
+	*desk
+
+	conn *rabbit.Connection
+}
+
+// situationMaker returns a function that makes situations in one virtual host.
+func situationMaker(t *testing.T) func(*testing.T) *situation {
+	address, n := testservices.NewVirtualHost(t), 0
+	raw, err := amqp.Dial(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { raw.Close() })
+	conn, err := rabbit.NewConnection(address, rabbit.ConnectionConfig{Logger: silent.Logger})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { conn.Close() })
+
+	return func(t *testing.T) *situation {
+		n++
+		s := &situation{&desk{shop: newShop(t, places[0]), url: address, queue: fmt.Sprint("q", n)}, conn}
+		s.env = append(s.env, "SEKALI_AMQP_URL="+address)
+		s.must(errors.Join(outbox.Migrate(t.Context(), s.db), calls.Migrate(t.Context(), s.db)))
+		s.channel, err = raw.Channel()
+		s.must(err)
+
+		s.consume("$Q")
+		s.fill("$Q.dlq", 0)
+		s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode) VALUES ('$Q', 'sekali', '" +
+			letter.QueueName(conn.VirtualHost(), s.queue) + "', '" + inbox.DefaultKey.String() + "', 'enforce')")
+
+		return s
+	}
+}
+
+func (s *situation) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *situation) name(text string) string { return strings.ReplaceAll(text, "$Q", s.queue) }
+func (s *situation) sql(statement string)    { s.exec(s.name(statement)) }
+func (s *situation) run(line string) result  { return s.call(strings.Fields(s.name(line))...) }
+func (s *situation) disconnect()             { s.must(s.channel.Cancel(s.queue, false)) }
+
+// fill creates a queue with n messages. headers are names and values in turn.
+func (s *situation) fill(queue string, n int, headers ...string) {
+	queue = s.name(queue)
+	_, err := s.channel.QueueDeclare(queue, true, false, false, false, nil)
+	s.must(err)
+
+	for i := range n {
+		table := amqp.Table{"event_id": fmt.Sprint("order-", i)}
+		for pair := range slices.Chunk(headers, 2) {
+			table[pair[0]] = s.name(pair[1])
+		}
+		s.must(s.channel.PublishWithContext(s.t.Context(), "", queue, true, false, amqp.Publishing{Headers: table}))
+	}
+	s.until("the queue is filled", func() bool { return s.depth(queue) == n })
+}
+
+// dead puts one letter into the table.
+func (s *situation) dead(queue string, headers ...string) {
+	s.fill(queue, 1, headers...)
+	s.collect(s.name(queue), 1)
+}
+
+// consume connects a consumer that processes nothing.
+func (s *situation) consume(queue string) {
+	s.fill(queue, 0)
+	_, err := s.channel.Consume(s.name(queue), s.name(queue), true, false, false, false, nil)
+	s.must(err)
+}
+
+func (s *situation) remove(queue string) {
+	_, err := s.channel.QueueDelete(s.name(queue), false, false, false)
+	s.must(err)
+}
+
+func (s *situation) publisher() *rabbit.Publisher {
+	pub, err := rabbit.NewPublisher(s.conn, rabbit.PublisherConfig{})
+	s.must(err)
+	s.t.Cleanup(func() { pub.Close() })
+
+	return pub.ToQueues()
+}
+
+// deploy registers the consumer of a queue with its own dead letter queue, and one retry step of 7 minutes.
+func (s *situation) deploy(queue, dead string) {
+	s.fill(dead, 0)
+	pub := s.publisher()
+	delayer, err := rabbit.NewDelayer(pub, []time.Duration{7 * time.Minute})
+	s.must(err)
+	stack, err := middleware.NewStack(s.box, pub, middleware.StackConfig{
+		DeadLetterTopic: func(string) string { return s.name(dead) }, Delayer: delayer, Logger: silent.Logger,
+	})
+	s.must(err)
+	s.must(stack.Register(s.t.Context(), s.name(queue)))
+}
+
+// visit asks a console that is embedded as in a service. With a form, it posts.
+func (s *situation) visit(path, form string) (status int, page string) {
+	ctx := s.t.Context()
+	letters, err := dlq.Open(ctx, s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"stock": s.box}})
+	s.must(err)
+	box, err := outbox.Open(ctx, s.db, outbox.Config{Logger: silent.Logger})
+	s.must(err)
+	ledger, err := calls.Open(ctx, s.db)
+	s.must(err)
+
+	h, err := console.New(letters, console.Config{
+		Broker: s.conn, Publisher: s.publisher(), Outboxes: []console.Outbox{box}, Calls: []*calls.Ledger{ledger},
+		Authorize: func(*http.Request) (string, error) { return "ada", nil },
+	})
+	s.must(err)
+	defer h.Close()
+
+	r, w := httptest.NewRequest(http.MethodGet, path, strings.NewReader(form)), httptest.NewRecorder()
+	if form != "" {
+		r.Method = http.MethodPost
+		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	}
+	h.ServeHTTP(w, r)
+
+	return w.Code, html.UnescapeString(w.Body.String())
+}
+
+// matches returns the first group of each match.
+func matches(pattern, text string) (all []string) {
+	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+		all = append(all, m[1])
+	}
+
+	return all
+}

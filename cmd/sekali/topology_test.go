@@ -1,0 +1,38 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func TestTopologiesFollowARenameAndNeedNoMigration(t *testing.T) {
+	t.Parallel()
+	for name, open := range testinbox.Databases {
+		t.Run(name, func(t *testing.T) {
+			db, box, err := open(t)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ctx := settle.WithTopology(t.Context(), "q", "fehlgeschlagen-ä", []time.Duration{time.Minute})
+			registered := box.Register(ctx, inbox.Consumer{Name: "a", Queue: "q"})
+			_, renamed := box.Rename(ctx, "a", "b", inbox.Note{Who: "ada", Why: "x", Stopped: true})
+			all, err := box.Topologies(ctx)
+			if err := errors.Join(registered, renamed, err); err != nil || fmt.Sprint(all) != "map[b:{[fehlgeschlagen-ä] [1m0s]}]" {
+				t.Fatal(all, err)
+			}
+
+			_, dropped := db.Exec("ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
+			registered = box.Register(ctx, inbox.Consumer{Name: "b", Queue: "q"})
+			all, err = box.Topologies(ctx)
+			if err := errors.Join(dropped, registered, err); err != nil || len(all) > 0 {
+				t.Fatal(all, err)
+			}
+		})
+	}
+}

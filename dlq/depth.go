@@ -1,0 +1,176 @@
+package dlq
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// survey asks a broker about queues, under all names that the databases know for their dead letter and retry queues.
+type survey struct {
+	broker  Broker              // nil if there is none
+	sources map[string][]string // dead letter queues that were collected from, by the queue's name in the registry
+}
+
+// sourceSample is how many letters of each queue are read to find its dead letter queues.
+const sourceSample = 100
+
+// survey finds the dead letter queues that no registry names, such as those of consumers without Sekali. It jumps
+// from queue to queue in an index.
+func (l *Letters) survey(ctx context.Context, b Broker, consumers []registered) (survey, error) {
+	v := survey{broker: b, sources: make(map[string][]string)}
+	if b == nil {
+		return v, nil
+	}
+
+	const order = " ORDER BY queue DESC, state DESC, id DESC LIMIT ?"
+	for where, args := "", []any{sourceSample}; ; {
+		page, err := l.page(ctx, withoutMessage, where+order, args)
+		for _, one := range page {
+			queue := one.queueAmong(consumers)
+			if one.VirtualHost == b.VirtualHost() && !slices.Contains(v.sources[queue], one.Source) &&
+				one.fromDeadLetterQueue(consumers) {
+				v.sources[queue] = append(v.sources[queue], one.Source)
+			}
+		}
+		if err != nil || len(page) < sourceSample {
+			return v, err
+		}
+		where, args = " WHERE queue < ?", []any{page[len(page)-1].Queue, sourceSample}
+	}
+}
+
+// fromDeadLetterQueue is false if someone collected it from a retry queue, or by mistake from a work queue.
+func (l *Letter) fromDeadLetterQueue(consumers []registered) bool {
+	source := letter.QueueName(l.VirtualHost, l.Source)
+	switch {
+	case l.Source == "", l.Source == l.Queue, strings.Contains(l.Source, retryQueue),
+		strings.HasSuffix(l.Source, letter.Unstorable),
+		slices.ContainsFunc(consumers, func(c registered) bool { return c.Queue == source }):
+		return false
+	}
+
+	return deadLetterName.MatchString(l.Source) || l.Reason != Unexplained && l.Reason != Expired
+}
+
+// ask sets s.Broker, unless the queue is in another virtual host.
+func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) (err error) {
+	if v.broker == nil {
+		return nil
+	}
+	host, sources := v.broker.VirtualHost(), v.sources[s.Queue]
+	queue, here := strings.CutPrefix(s.Queue, letter.QueueName(host, ""))
+	if !here || letter.QueueName(host, queue) != s.Queue || queue == "" && (s.Consumer != "" || len(sources) == 0) {
+		return nil
+	}
+
+	d := Depth{NoDeadLetterQueue: true}
+	if queue != "" { // or its letters do not say where they died
+		if d, err = v.broker.Depth(ctx, queue); err != nil {
+			return err
+		}
+	}
+	s.Broker = &d
+
+	if err := v.countRetries(letter.Alone(ctx), &d, queue, t.RetrySteps); err != nil {
+		return err
+	}
+
+	return v.countDead(letter.Alone(ctx), &d, t.DeadLetterQueues, sources)
+}
+
+func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps []time.Duration) error {
+	for _, step := range steps {
+		name := letter.RetryQueue(queue, step)
+		if slices.Contains(d.RetryQueues, name) {
+			continue
+		}
+
+		own, err := v.broker.Depth(ctx, name)
+		if err != nil {
+			return err
+		}
+		if own.Waiting > 0 {
+			d.Retrying, d.RetryQueues = d.Retrying+own.Waiting, append(d.RetryQueues, name)
+		}
+	}
+
+	return nil
+}
+
+// countDead adds other dead letter queues to the one that the broker has counted, and their unstorable letters.
+func (v survey) countDead(ctx context.Context, d *Depth, recorded, sources []string) error {
+	counted := map[string]Depth{d.DeadLetterQueue: {Waiting: d.Dead, Missing: d.NoDeadLetterQueue}}
+	for _, name := range slices.Concat(recorded, sources) {
+		if _, ok := counted[name]; ok || name == "" {
+			continue
+		}
+
+		own, err := v.broker.Depth(ctx, name)
+		if err != nil {
+			return err
+		}
+		counted[name], d.Dead = own, d.Dead+own.Waiting
+		if !own.Missing && counted[d.DeadLetterQueue].Missing {
+			d.DeadLetterQueue = name
+		}
+	}
+	if len(recorded) > 0 {
+		d.DeadLetterQueue = recorded[0]
+	}
+	d.NoDeadLetterQueue = counted[d.DeadLetterQueue].Missing
+
+	d.DeadIn, d.UnstorableIn = make(map[string]int), make(map[string]int)
+	for name, own := range counted {
+		if own.Waiting > 0 {
+			d.DeadIn[name] = own.Waiting
+		}
+		if own.Missing || name == "" {
+			continue
+		}
+
+		aside, err := v.broker.Depth(ctx, name+letter.Unstorable)
+		if err != nil {
+			return err
+		}
+		if aside.Waiting > 0 {
+			d.UnstorableIn[name+letter.Unstorable] = aside.Waiting
+		}
+	}
+
+	return nil
+}
+
+// unregistered returns the status of a queue that no inbox knows.
+func (v survey) unregistered(ctx context.Context, queue string) (Status, error) {
+	s := Status{Queue: queue, State: Absent, Why: "no consumer of this queue is registered"}
+	err := v.ask(ctx, &s, driver.Topology{})
+	if s.Broker != nil && s.Broker.Consumers > 0 {
+		s.State, s.Why = Runs, "its consumer is connected, but not registered in these inboxes"
+	}
+
+	return s, err
+}
+
+// addUnregistered adds the queues whose only open dead letters are still in the broker.
+func (v survey) addUnregistered(ctx context.Context, all []Status) ([]Status, error) {
+	for queue := range v.sources {
+		if slices.ContainsFunc(all, func(s Status) bool { return s.Queue == queue }) {
+			continue
+		}
+
+		s, err := v.unregistered(ctx, queue)
+		if err != nil {
+			return nil, err
+		}
+		if s.Broker != nil && len(s.Broker.DeadIn)+len(s.Broker.UnstorableIn) > 0 {
+			all = append(all, s)
+		}
+	}
+
+	return all, nil
+}

@@ -1,0 +1,22 @@
+package driver
+
+import (
+	"context"
+	"time"
+)
+
+// Topology says where the failed messages of a consumer go.
+type Topology struct {
+	// DeadLetterQueues that it has used, the current one first. Dead letters can be left in the others.
+	DeadLetterQueues []string `json:"dead_letter_queues"`
+	// RetrySteps are the delays that have a retry queue.
+	RetrySteps []time.Duration `json:"retry_steps"`
+}
+
+// TopologyStore is a Store that keeps topologies. With other stores, the operators' tools know only default names.
+type TopologyStore interface {
+	// Topologies returns what SetTopology has stored, by consumer.
+	Topologies(ctx context.Context) (map[string]Topology, error)
+	// SetTopology replaces the topology of a registered consumer. It must follow a rename.
+	SetTopology(ctx context.Context, consumer string, t Topology) error
+}

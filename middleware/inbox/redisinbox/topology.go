@@ -1,0 +1,43 @@
+package redisinbox
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+var _ driver.TopologyStore = (*store)(nil)
+
+// topologiesKey is a hash of its own, because earlier releases drop unknown fields when they change a consumer.
+const topologiesKey = consumersKey + "-topologies"
+
+// Topologies implements driver.TopologyStore.
+func (s *store) Topologies(ctx context.Context) (map[string]driver.Topology, error) {
+	texts, err := s.client.HGetAll(ctx, topologiesKey).Result()
+	if err != nil {
+		return nil, err
+	}
+
+	all := make(map[string]driver.Topology)
+	for consumer, text := range texts {
+		var t driver.Topology
+		if err := json.Unmarshal([]byte(text), &t); err != nil {
+			return nil, fmt.Errorf("read %q of %s: %w", consumer, topologiesKey, err)
+		}
+		all[consumer] = t
+	}
+
+	return all, nil
+}
+
+// SetTopology implements driver.TopologyStore.
+func (s *store) SetTopology(ctx context.Context, consumer string, t driver.Topology) error {
+	text, err := json.Marshal(t)
+	if err != nil {
+		return err
+	}
+
+	return s.client.HSet(ctx, topologiesKey, consumer, text).Err()
+}
