@@ -9,10 +9,15 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
 )
 
-// quiet is how long no message may come from an empty queue before the loop ends.
+// quiet is how long no message may come from an empty queue before a subscription ends.
 const quiet = 300 * time.Millisecond
+
+// requeueTime lets a quorum queue count returned messages again. The broker does not confirm that.
+const requeueTime = 100 * time.Millisecond
 
 // Config of one loop.
 type Config struct {
@@ -38,6 +43,40 @@ func Run(ctx context.Context, sub message.Subscriber, queue string, c Config) er
 // Start subscribes and runs the loop. When wait returns, every message that was taken is acked or nacked. The end of
 // ctx and a failure of Store are no errors of the loop.
 func Start(ctx context.Context, sub message.Subscriber, queue string, c Config) (wait func() error, err error) {
+	l := &loop{Config: c, quiet: quiet}
+	ended, err := l.subscribe(ctx, sub, queue)
+	if err != nil {
+		return nil, err
+	}
+
+	return func() error {
+		for {
+			if err := ended(); err != nil {
+				return err
+			}
+
+			again, err := l.missed(ctx)
+			if again {
+				l = l.next()
+				ended, err = l.subscribe(ctx, sub, queue)
+			}
+			if !again || err != nil {
+				return unlessEnded(ctx, err)
+			}
+		}
+	}, nil
+}
+
+func unlessEnded(ctx context.Context, err error) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	default:
+		return err
+	}
+}
+
+func (l *loop) subscribe(ctx context.Context, sub message.Subscriber, queue string) (wait func() error, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	messages, err := sub.Subscribe(ctx, queue)
 	if err != nil {
@@ -45,14 +84,14 @@ func Start(ctx context.Context, sub message.Subscriber, queue string, c Config) 
 		return nil, fmt.Errorf("collect from %q: %w", queue, err)
 	}
 
-	l := &loop{Config: c, stop: stop}
+	l.stop = stop
 	var workers, watcher sync.WaitGroup
-	for range max(1, c.Workers) {
+	for range max(1, l.Workers) {
 		workers.Go(func() { l.work(messages) })
 	}
 
 	var failure error
-	if c.Empty != nil {
+	if l.Empty != nil {
 		watcher.Go(func() { failure = l.stopWhenEmpty(ctx) })
 	}
 
@@ -65,11 +104,38 @@ func Start(ctx context.Context, sub message.Subscriber, queue string, c Config) 
 	}, nil
 }
 
+// loop is one subscription.
 type loop struct {
 	Config
 
 	stop           context.CancelFunc
 	taken, settled atomic.Int64
+	failed         atomic.Bool
+	quiet          time.Duration
+	seemedEmpty    bool
+}
+
+// missed reports whether the subscription ended too early. The broker does not count messages that are on their way to
+// a consumer, so they show only after it has taken them back.
+func (l *loop) missed(ctx context.Context) (bool, error) {
+	if !l.seemedEmpty || l.failed.Load() {
+		return false, nil
+	}
+	if err := backoff.Sleep(ctx, requeueTime); err != nil {
+		return false, err
+	}
+
+	empty, err := l.Empty(ctx)
+	return err == nil && !empty, err
+}
+
+// next returns the following subscription. It waits longer if the broker was too slow for even one message.
+func (l *loop) next() *loop {
+	next := &loop{Config: l.Config, quiet: l.quiet}
+	if l.taken.Load() == 0 {
+		next.quiet *= 2
+	}
+	return next
 }
 
 func (l *loop) work(messages <-chan *message.Message) {
@@ -79,6 +145,7 @@ func (l *loop) work(messages <-chan *message.Message) {
 			msg.Ack()
 		} else {
 			msg.Nack()
+			l.failed.Store(true)
 			if l.Empty != nil {
 				l.stop()
 			}
@@ -95,11 +162,12 @@ func (l *loop) stopWhenEmpty(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(quiet):
+		case <-time.After(l.quiet):
 		}
 
 		taken := l.taken.Load()
 		if taken == emptyAt {
+			l.seemedEmpty = true
 			return nil
 		}
 		if taken != l.settled.Load() {

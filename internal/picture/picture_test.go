@@ -84,7 +84,7 @@ var imports = map[string][]string{
 	},
 
 	"internal/ops":   {"dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
-	"internal/drain": {"github.com/ThreeDotsLabs/watermill/message"},
+	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/fingerprint": {"internal/content"},
 	"internal/typed":       {"internal/content"},
