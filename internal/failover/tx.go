@@ -67,7 +67,11 @@ func (t *Tx) begin(o sql.TxOptions) (err error) {
 // Commit commits. PostgreSQL reports success for a COMMIT that was cancelled while it waited for a standby, although a
 // failover can undo it. That is an error here.
 func (t *Tx) Commit() error {
-	if err := t.Tx.Commit(); err != nil || t.Conn.socket == nil {
+	err := t.Tx.Commit()
+	if errors.Is(err, sql.ErrTxDone) && t.ctx.Err() != nil {
+		return t.ctx.Err() // database/sql has rolled back because of it
+	}
+	if err != nil || t.Conn.socket == nil {
 		return err
 	}
 	return t.ctx.Err()
