@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -139,7 +140,11 @@ func TestRenameMovesAllClaims(t *testing.T) {
 		s.process("stock", "a", "b")
 		s.call("inbox", "rename", "stock", "orders.stock", "--why", "x").wants(exitFailed, "is not paused", "--stopped")
 		s.call("pause", "stock", "--why", "x").wants(exitDone)
-		s.call("inbox", "rename", "stock", "orders.stock", "--why", "x").wants(exitFailed, "try again in 3m2", "--stopped")
+		early := s.call("inbox", "rename", "stock", "orders.stock", "--why", "x").wants(exitFailed, "--stopped").errText
+		both := regexp.MustCompile(`(?s).*paused only (\w+) ago.*try again in (\w+),.*`).ReplaceAllString(early, "$1$2")
+		if sum, err := time.ParseDuration(both); err != nil || (sum-205*time.Second).Abs() > time.Second {
+			t.Errorf("the times do not add up to 3m25s: %s", early)
+		}
 		s.call("inbox", "rename", "stock", "mail", "--stopped", "--why", "x").wants(exitFailed, "the name is taken")
 		s.call("inbox", "rename", "stock", "orders.stock", "--stopped", "--why", "one name per queue").
 			wants(exitDone, "Renamed stock to orders.stock, with 2 claims")

@@ -148,10 +148,11 @@ func TestRedriveAfterTheServiceForgotTheKey(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{Remembers: time.Hour})
 	r.courier.Next(lost)
-	box := r.process(calls.Config{Remembers: time.Hour})
+	box := r.process(calls.Config{Remembers: time.Hour, Timeout: time.Minute})
 	if _, err := r.deliver(box, "1"); err == nil {
 		t.Fatal("the answer was not lost")
 	}
+	r.labels("1", 1, 0)
 	r.courier.Forget()
 	r.exec("UPDATE sekali_calls SET first_at = first_at - INTERVAL '1 hour', key_until = key_until - INTERVAL '1 hour', until_at = until_at - INTERVAL '1 hour'")
 	if _, err := r.deliver(box, "1"); !errors.Is(err, calls.ErrUncertain) {

@@ -47,6 +47,8 @@ type Faults struct {
 func RunFaults(t *testing.T, f Faults) {
 	t.Helper()
 	s := newSuite(t, f.Config)
+	// These cut the next COMMIT. With a second connection, that could be the one of the inbox's periodic report.
+	maxConns := map[string]int{"AnswerToCommitLost": 1, "CommitLost": 1, "BatchWithoutNetwork": 1}
 	for _, p := range []struct {
 		name            string
 		fn              func(*faultTest)
@@ -67,7 +69,7 @@ func RunFaults(t *testing.T, f Faults) {
 		if (!p.network || f.Network != nil) && (!p.server || f.Server != nil) {
 			t.Run(p.name, func(t *testing.T) {
 				h := &faultTest{test: s.test(t), f: f}
-				h.box = h.open(inbox.Config{}, 0)
+				h.box = h.open(inbox.Config{}, maxConns[p.name])
 				p.fn(h)
 			})
 		}

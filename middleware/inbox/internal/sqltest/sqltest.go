@@ -231,18 +231,20 @@ type Trip struct {
 	Do        func(key string)
 }
 
-// Trips checks round trips; count returns how many there were so far. Everything runs twice, because the report that
-// an inbox writes from time to time can come into one of them.
+// Trips checks round trips; count returns how many there were so far. Everything runs at least twice, and again
+// while a count is too high: from time to time, an inbox writes its report and reads the consumer's row.
 func Trips(t *testing.T, count func() int, all []Trip) {
 	t.Helper()
 	fewest := make([]int, len(all))
-	for round := range 2 {
+	for round, high := 0, false; round < 2 || high && round < 6; round++ {
+		high = false
 		for i, trip := range all {
 			before := count()
 			trip.Do(fmt.Sprint(trip.Key, round))
 			if n := count() - before; round == 0 || n < fewest[i] {
 				fewest[i] = n
 			}
+			high = high || fewest[i] > trip.Want
 		}
 	}
 	for i, trip := range all {
