@@ -30,7 +30,7 @@ QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1) -vet=off -gcflags=
 
 # The tests create and drop a database each, so the servers keep their files in memory if 8 GB of it are free. Tests kill
 # processes, not the machine: a commit means the same there.
-IN_MEMORY := $(shell [ -z "$$SEKALI_SERVICES_DIR" ] && df -Pk /dev/shm 2>/dev/null | \
+IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/dev/null | \
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
 .PHONY: test
