@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strconv"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/letter"
 )
 
 // What a redrive can do with a letter.
@@ -77,6 +79,6 @@ func (l *Letter) ownKey() string {
 }
 
 // redriveMark stands between the key of a letter and the run that sent it as new.
-const redriveMark = "#redrive-"
+const redriveMark = letter.RedriveMark
 
 var redriveSuffix = regexp.MustCompile(redriveMark + `[0-9A-Za-z-]+$`)

@@ -3,11 +3,14 @@ package dlq
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 )
 
-// Erase deletes the letters with this key, whatever their state is, together with their history and
+// Erase deletes the letters with this key and those that its message caused, in every state, with their history and
 // their originals. The key can be in its original or its stored form. Claims stay, so a message that was
 // processed does not run again. A message in a queue is not changed: if it dies, it is collected again.
+// Package dlq/erase covers outboxes and calls, too.
 func (l *Letters) Erase(ctx context.Context, key string, n Note) (deleted int64, err error) {
 	defer explainf(&err, "erase letters")
 	if key == "" {
@@ -17,10 +20,18 @@ func (l *Letters) Erase(ctx context.Context, key string, n Note) (deleted int64,
 		return 0, err
 	}
 	list := &action{what: "erase", note: n, detail: Filter{Key: key}.String()}
-	for page, err := range l.pages(ctx, Filter{Key: key}, OldestFirst) {
+
+	var found []*Letter
+	for r, err := range l.Related(ctx, key) {
 		if err != nil {
-			return deleted, err
+			return 0, err
 		}
+		if r.Own || r.Caused {
+			found = append(found, &Letter{ID: r.Letter.ID})
+		}
+	}
+
+	for page := range slices.Chunk(found, pageSize) {
 		var erased []int64
 		line := list.id
 		err = l.write(ctx, func(q *tx) error {
@@ -33,7 +44,10 @@ func (l *Letters) Erase(ctx context.Context, key string, n Note) (deleted int64,
 				erased = append(erased, letter.ID)
 			}
 			if len(erased) > 0 {
-				q.delete(erased)
+				if err := q.unquote(erased); err != nil {
+					return err
+				}
+				l.delete(q, erased)
 				line = q.act(list, int64(len(erased)))
 			}
 			return nil
@@ -45,6 +59,19 @@ func (l *Letters) Erase(ctx context.Context, key string, n Note) (deleted int64,
 		deleted += int64(len(erased))
 	}
 	return deleted, nil
+}
+
+// unquote removes the handler's error from the paused ramps that sent one of the letters.
+func (q *tx) unquote(ids []int64) error {
+	const sentThem = " WHERE state = ? AND id IN (SELECT run_id FROM sekali_dead_letter_events WHERE letter_id IN ?)"
+	for _, r := range q.runs(sentThem+" ORDER BY id FOR UPDATE", Paused, ids) {
+		r.run.Reason, _, _ = strings.Cut(r.run.Reason, ", the last one with: ")
+		if err := r.save(q); err != nil {
+			return err
+		}
+	}
+
+	return nil
 }
 
 // busy says that a run is sending the letter.
@@ -65,7 +92,10 @@ func (q *tx) liveRuns() map[string]bool {
 }
 
 // delete removes letters with everything that belongs to them.
-func (q *tx) delete(ids []int64) {
+func (l *Letters) delete(q *tx, ids []int64) {
+	if l.links {
+		q.Exec("DELETE FROM sekali_letter_links WHERE letter_id IN ?", ids)
+	}
 	q.Exec("DELETE FROM sekali_dead_letter_events WHERE letter_id IN ?", ids)
 	q.Exec("DELETE FROM sekali_letter_originals WHERE letter_id IN ?", ids)
 	q.Exec("DELETE FROM sekali_dead_letters WHERE id IN ?", ids)

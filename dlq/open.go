@@ -36,6 +36,7 @@ type Config struct {
 type Letters struct {
 	db     *database.DB
 	config Config
+	links  bool // see hasLinks
 }
 
 const opOpen = "open dlq"
@@ -60,6 +61,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 		return nil, driver.ConfigErrorf(opOpen, "%s, so a crash can lose dead letters that have left their queue: change it, or set AllowLossOnCrash", found.Loss)
 	}
 	l := &Letters{db: found, config: c}
+	l.links = l.hasLinks(ctx)
 	if err := l.checkWritable(ctx); err != nil {
 		return nil, err
 	}

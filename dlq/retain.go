@@ -165,7 +165,7 @@ func (l *Letters) deleteOld(ctx context.Context, keep time.Duration, a *action) 
 				ids = append(ids, letter.ID)
 			}
 			if len(ids) > 0 {
-				q.delete(ids)
+				l.delete(q, ids)
 				if a != nil {
 					line = q.act(a, int64(len(ids)))
 				}

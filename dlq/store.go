@@ -37,7 +37,7 @@ func (l *Letters) store(ctx context.Context, d *death, merged func()) error {
 		if same != 0 {
 			identity, e.What, e.Text = nil, "copy", fmt.Sprintf("it has no key and the content of letter %d, so it may be a second delivery of it", same)
 		}
-		e.Letter = q.insert(d.row(identity, same))
+		e.Letter = l.insertLinked(q, d.Message, d.row(identity, same))
 		q.log(e)
 		return nil
 	})

@@ -31,7 +31,12 @@ func (l *Letters) checkWritable(ctx context.Context) error {
 		return nil
 	}
 
-	report, err := l.db.Writable(ctx, writtenTables...)
+	tables := writtenTables
+	if l.links {
+		tables = append([]writable.Table{linksTable}, tables...)
+	}
+
+	report, err := l.db.Writable(ctx, tables...)
 	if err != nil {
 		return fmt.Errorf("%s: %w", opOpen, err)
 	}

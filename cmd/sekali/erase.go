@@ -15,10 +15,13 @@ func (a *app) eraseCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "erase KEY --why TEXT",
 		Short: "Delete the personal data of one message",
-		Long: `Deletes what is stored of the message with this key: its dead letters, in every
-state, with their history, the messages that came of it and are not sent yet, and
-answers that operators gave to its calls. It cannot be undone. The list of changes
+		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
+in any service: dead letters in every state with their history, timers, unsent messages,
+and answers that operators gave to calls. It cannot be undone. The list of changes
 keeps the key, your name and the reason.
+
+Messages that only share a correlation id may be another customer's: it names them and
+exits with status 3. If a database is unreachable, it erases the rest and exits with 1.
 
 It never deletes a claim, so no copy takes effect again. It does not change queues:
 collect dead letters first. Your own tables are yours.`,
@@ -59,12 +62,30 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 		if len(done.Processed) > 0 {
 			a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))
 		} else {
-			a.out.Linef("It was not processed: if another copy comes, it is.")
+			a.out.Linef("No claim is known: if another copy comes, it may be processed.")
 		}
+		a.out.Linef("Not reached: messages in queues, and your own tables.")
 	})
-	n, err := a.left(ctx, l, dlq.Filter{})
-	if err == nil && n > 0 {
+
+	if done.Kept > 0 {
+		a.stderr.Linef("sekali: kept, because only the correlation id matches: %s", plural(done.Kept, "message"))
+		for _, command := range done.Advice {
+			a.stderr.Linef("  %s", report.Printable(command))
+		}
+	}
+	if err := done.Unreached(); err != nil {
+		return err
+	}
+
+	backlog, err := a.backlog(ctx, l, dlq.Filter{})
+	if n := backlog.Count(); err == nil && n > 0 {
 		err = leftf("%s may have this key, too: collect them, then erase it again", plural(n, "dead letter"))
+	}
+	if err == nil && len(backlog.Blind) > 0 {
+		err = leftf("a dead letter queue was not found, see above: collect it, then erase the key again")
+	}
+	if err == nil && done.Kept > 0 {
+		err = leftf("see with sekali explain whose messages were kept, and erase this customer's by their own keys")
 	}
 	return err
 }

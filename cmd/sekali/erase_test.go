@@ -2,6 +2,20 @@ package main
 
 import "testing"
 
+func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
+	t.Parallel()
+	s := newTranscript(t)
+	s.call("outbox", "migrate").wants(exitDone)
+	s.write("mails", "mail-1")
+	s.exec("UPDATE sekali_outbox SET metadata = " +
+		"'correlation_id=sale&sekali_cause_path=stock%3Dorder-1&sekali_cause_consumer=ship&sekali_cause_key=label-1'")
+
+	s.call("explain", "sale").wants(exitDone, "├─ stock: published a message; its claim is not known",
+		"└─ label-1, from stock", "└─ mail-1, from ship", "└─ mails: waits for the relay")
+	s.call("erase", "sale", "--why", "x").wants(exitLeft, "0 unsent messages", "sekali erase mail-1")
+	s.call("erase", "order-1", "--why", "x").wants(exitDone, "1 unsent message")
+}
+
 func TestErasingAKeyKeepsItsClaim(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
@@ -36,6 +50,6 @@ func TestErasingAKeyKeepsItsClaim(t *testing.T) {
 		// Its dead letter may be in a queue.
 		d.publish("orders.stock.dlq", "order-2", "x")
 		d.until("it is in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 1 })
-		d.call("erase", "order-2", "--why", "ticket 882").wants(exitLeft, "It was not processed: if another copy comes, it is.", "1 dead letter may have this key, too")
+		d.call("erase", "order-2", "--why", "ticket 882").wants(exitLeft, "No claim is known: if another copy comes, it may be processed.", "1 dead letter may have this key, too")
 	})
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -22,6 +23,8 @@ func (a *app) explainCommand() *cobra.Command {
 		Long: `Answers "was it processed?" for one key: the claims of all consumers in all inboxes,
 their calls to other services, the messages that came of it and are not sent yet,
 what operators changed, and the dead letters with that key and their history.
+It follows the message through all services to the dead letters, timers and unsent
+messages that it caused, and prints that journey as a tree. KEY can be a correlation id.
 Give the key as it is in the message, or as sekali prints it.
 
 It ends with 1 if nothing is known about the key. It never changes anything, and takes
@@ -40,6 +43,9 @@ nothing from the broker.`,
 			}
 
 			e := system.Explain(c.Context(), key, 0)
+			if e.Journey.Beyond(key) {
+				a.explainJourney(e.Journey)
+			}
 			a.explainClaims(e.Claims)
 			a.explainCalls(e.Calls)
 			a.explainOutbox(e.Unsent)
@@ -50,7 +56,7 @@ nothing from the broker.`,
 				return err
 			}
 			if !e.Known() {
-				return failf("nothing is known about this key: check how it is written. If it is right, no consumer has processed its message, which may still be in a queue: see sekali status")
+				return failf("nothing is known about this key: check how it is written. If it is right, its message may still be in a queue, or its claims were purged: see sekali status")
 			}
 			return nil
 		},
@@ -66,6 +72,54 @@ type explained struct {
 	Action *inbox.Action  `json:"action,omitempty"`
 	Letter *letterOut     `json:"letter,omitempty"`
 	Event  *dlq.Event     `json:"event,omitempty"`
+	Step   *ops.Step      `json:"step,omitempty"`
+}
+
+func (a *app) explainJourney(j ops.Journey) {
+	a.out.Linef("\nJourney")
+	for _, root := range j.Roots {
+		a.explainStep(root, "", "")
+	}
+
+	a.out.Linef("Other steps are not known: they have finished, are in a queue, or did not happen.")
+	if j.Cut {
+		a.stderr.Linef("sekali: the journey has more messages than are shown: explain one of its keys")
+	}
+}
+
+// explainStep prints a step behind branch, and what belongs to it behind indent.
+func (a *app) explainStep(s *ops.Step, branch, indent string) {
+	left := len(s.Facts) + len(s.Next)
+	fork := func() (string, string) {
+		if left--; left == 0 {
+			return indent + "└─ ", indent + "   "
+		}
+		return indent + "├─ ", indent + "│  "
+	}
+
+	a.out.Object(explained{Kind: "step", Step: s}, func() {
+		title := cmp.Or(s.Key, "(no key)")
+		if s.Gap {
+			title += ", after steps that are not known"
+		} else if s.By != "" {
+			title += ", from " + s.By
+		}
+		a.out.Linef("%s%s", branch, report.Printable(title))
+
+		for _, f := range s.Facts {
+			line, _ := fork()
+			line += report.Printable(f.Where) + ": " + f.Text
+			if !f.At.IsZero() {
+				line += " (" + report.Time(f.At) + ")"
+			}
+			a.out.Linef("%s", line)
+		}
+	})
+
+	for _, next := range s.Next {
+		branch, indent := fork()
+		a.explainStep(next, branch, indent)
+	}
 }
 
 func (a *app) explainClaims(claims []ops.Claim) {
@@ -92,7 +146,7 @@ func (a *app) explainClaims(claims []ops.Claim) {
 		a.out.Wrap("", report.Printable("No claim under this key: "+strings.Join(without, ", ")))
 	}
 	if found && len(without) > 0 {
-		a.out.Linef("Messages that a handler returned have keys of their own. Look for their event_id, too.")
+		a.out.Linef("Messages that a handler returned have keys of their own. A missing claim says nothing about them.")
 	}
 }
 

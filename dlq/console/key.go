@@ -19,7 +19,7 @@ type keyPage struct {
 func (h *Handler) key(ctx context.Context, r *http.Request) (view, error) {
 	p := keyPage{Key: strings.TrimSpace(r.FormValue("key"))}
 	if p.Key == "" {
-		return view{Name: "error", Title: "Which message?", Data: "Type the key of a message, such as its event_id."}, nil
+		return view{Name: "error", Title: "Which message?", Data: "Type the key of a message, such as its event_id, or a correlation id."}, nil
 	}
 	p.Explanation = h.system.Explain(ctx, p.Key, shownLetters)
 	return view{Name: "key", Title: p.Key, Data: p}, nil

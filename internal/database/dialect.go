@@ -67,6 +67,15 @@ var dialects = map[string]*Dialect{
 // MySQL reports whether the database is MySQL or MariaDB.
 func (d *Dialect) MySQL() bool { return d.name == "mysql" }
 
+// HasBytes returns the condition that a binary column contains the argument.
+func (d *Dialect) HasBytes(column string) string {
+	if d.name == "postgres" {
+		return "position(? IN " + column + ") > 0"
+	}
+
+	return "instr(" + column + ", ?) > 0"
+}
+
 // Time reads a time column; scan it with Micros.
 func (d *Dialect) Time(column string) string { return fmt.Sprintf(d.micros, column) }
 

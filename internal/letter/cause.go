@@ -14,6 +14,8 @@ const (
 	// stored form.
 	HeaderCauseConsumer = "sekali_cause_consumer"
 	HeaderCauseKey      = "sekali_cause_key"
+	// HeaderCausePath has the causes before that one, see Lineage.
+	HeaderCausePath = "sekali_cause_path"
 	// HeaderInherited is the event_id that was replaced because the incoming message had it.
 	HeaderInherited = "sekali_inherited_id"
 )

@@ -1,12 +1,19 @@
 package ops
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"slices"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
+
+// namedKept is how many of the messages that stay are named.
+const namedKept = 10
 
 // Erased is what was deleted, or would be.
 type Erased struct {
@@ -15,27 +22,79 @@ type Erased struct {
 	Unsent    int64    `json:"unsent"`
 	Answers   int64    `json:"answers"`
 	Processed []string `json:"processed"` // by these consumers: their claims stay
+	// Caused are the keys of the messages that it led to.
+	Caused []string `json:"caused,omitempty"`
+	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
+	Kept int64 `json:"kept,omitempty"`
+	// Advice has commands for the first of them.
+	Advice []string `json:"-"`
+	// Unknown lists what could not be reached.
+	Unknown []Unknown `json:"-"`
 }
 
 func (e Erased) String() string {
 	return Plural(e.Letters, "dead letter") + ", " + Plural(e.Unsent, "unsent message")
 }
 
-// PlanErase returns what Erase would delete. It fails if a part of the system cannot be read.
-func (s *System) PlanErase(ctx context.Context, key string) (plan Erased, err error) {
-	if len(s.Unknown) > 0 {
-		return plan, s.Unknown[0]
+// Unreached says where data may be left, or is nil.
+func (e Erased) Unreached() error {
+	if len(e.Unknown) == 0 {
+		return nil
 	}
 
-	plan.Key = key
-	for _, d := range s.Databases {
-		if err := plan.count(ctx, d); err != nil {
-			return plan, d.explain(err)
+	var all []error
+	for _, u := range e.Unknown {
+		all = append(all, u)
+	}
+
+	// The letters that led to these keys are gone.
+	keys := append([]string{e.Key}, e.Caused...)
+	return fmt.Errorf("%w; data may be left there: when it is back, erase each of %q", errors.Join(all...), keys)
+}
+
+// PlanErase returns what Erase would delete. It fails only if the dead letters cannot be read.
+func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
+	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown)}
+	for r, err := range s.Letters.Related(ctx, key) {
+		switch {
+		case err != nil:
+			return plan, err
+		case r.Own || r.Caused:
+			plan.Letters++
+			plan.follow(r.Causes, r.Letter.Key)
+		default:
+			plan.keep(r.Letter.Key, fmt.Sprintf("sekali dlq show %d", r.Letter.ID))
 		}
 	}
-	plan.Letters, err = s.Letters.Count(ctx, dlq.Filter{Key: key})
 
-	return plan, err
+	for _, d := range s.Databases {
+		if err := plan.count(ctx, d); err != nil {
+			plan.Unknown = append(plan.Unknown, d.unknown("database", err))
+		}
+	}
+	slices.Sort(plan.Caused)
+	plan.Caused = slices.Compact(plan.Caused)
+
+	return plan, nil
+}
+
+// follow notes the keys from the erased message to one that it caused.
+func (e *Erased) follow(causes, key string) {
+	for _, c := range append(letter.ParseLineage(causes).From(e.Key), letter.Cause{Key: key}) {
+		if c.Key != "" && !slices.Contains(letter.StoredForms(e.Key), c.Key) {
+			e.Caused = append(e.Caused, c.Key)
+		}
+	}
+}
+
+// keep notes a message that stays. Without a key, command shows it.
+func (e *Erased) keep(key, command string) {
+	if key != "" {
+		command = shell.Command("sekali erase", "--why ...", shell.Quote(key))
+	}
+	if e.Kept++; e.Kept <= namedKept {
+		e.Advice = append(e.Advice, command)
+	}
 }
 
 func (e *Erased) count(ctx context.Context, d Database) error {
@@ -44,7 +103,14 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 		if err != nil {
 			return err
 		}
-		e.Unsent += int64(len(found))
+		for _, u := range found {
+			if key := cmp.Or(u.Key, u.EventID); u.Correlated {
+				e.keep(key, "sekali outbox list")
+			} else {
+				e.Unsent++
+				e.follow(u.Causes, letter.StoredForms(key)[0])
+			}
+		}
 	}
 	if d.Inbox == nil {
 		return nil
@@ -63,40 +129,51 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 	return nil
 }
 
-// Erase deletes what is stored of the message of a plan. Claims stay.
+// Erase deletes what is stored of the message of a plan, and of those that it caused. Claims stay. A database that
+// fails does not stop the others: see Erased.Unreached.
 func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done Erased, err error) {
-	done = Erased{Key: plan.Key, Processed: plan.Processed}
+	done = plan
+	done.Unsent = 0
 	for _, d := range s.Databases {
 		if err := done.erase(ctx, d, note); err != nil {
-			return done, d.explain(err)
+			done.Unknown = addUnknown(done.Unknown, d.unknown("database", err))
 		}
 	}
+
+	// The letters go last: after a crash, they lead to the rest again.
 	done.Letters, err = s.Letters.Erase(ctx, plan.Key, note)
 
 	return done, err
 }
 
 func (e *Erased) erase(ctx context.Context, d Database, note inbox.Note) error {
-	if d.Outbox != nil {
-		box, ok := d.Outbox.(OutboxEraser)
-		if !ok {
-			return errOutboxWrapped
-		}
-		n, err := box.Erase(ctx, e.Key, note)
-		if e.Unsent += n; err != nil {
-			return err
+	if d.Calls != nil {
+		for _, key := range slices.Concat(letter.StoredForms(e.Key), e.Caused) {
+			n, err := d.Calls.Erase(ctx, key, note)
+			if e.Answers += n; err != nil {
+				return err
+			}
 		}
 	}
-	if d.Calls == nil {
+	if d.Outbox == nil {
 		return nil
 	}
 
-	for _, form := range letter.StoredForms(e.Key) {
-		n, err := d.Calls.Erase(ctx, form, note)
-		if e.Answers += n; err != nil {
-			return err
-		}
+	box, ok := d.Outbox.(OutboxEraser)
+	if !ok {
+		return errOutboxWrapped
+	}
+	n, err := box.EraseCaused(ctx, e.Key, note)
+	e.Unsent += n
+
+	return err
+}
+
+// addUnknown names each part once.
+func addUnknown(all []Unknown, u Unknown) []Unknown {
+	if slices.ContainsFunc(all, func(old Unknown) bool { return old.What == u.What }) {
+		return all
 	}
 
-	return nil
+	return append(all, u)
 }

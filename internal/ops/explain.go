@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -20,8 +21,9 @@ type Explanation struct {
 	// Claims has one entry for each registered consumer, found or not.
 	Claims  []Claim
 	Actions []inbox.Action
-	// Letters with the key, the oldest first.
+	// Letters of the journey, the oldest first.
 	Letters []Letter
+	Journey Journey
 }
 
 // Trace is what came of a message.
@@ -62,25 +64,56 @@ func (e *Explanation) Known() bool {
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 
-// Explain gathers what is known about a key, with at most its newest maxLetters dead letters; 0 means all.
+// Explain gathers what is known about a key or a correlation id. maxLetters limits the dead letters with the key itself;
+// 0 means all.
 func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explanation {
-	e := Explanation{Trace: s.Trace(ctx, key, key)}
-	for _, d := range s.Databases {
-		if d.Inbox == nil {
-			continue
-		}
-		if err := e.readInbox(ctx, d, key); err != nil {
-			e.Unknown = append(e.Unknown, d.unknown("inbox", err))
-		}
+	e := Explanation{Trace: s.Trace(ctx, "", key), Journey: Journey{steps: make(map[string]*Step)}}
+	if key == "" {
+		return e
 	}
 
 	if s.Letters != nil {
-		if err := e.readLetters(ctx, s, dlq.Filter{Key: key, Limit: maxLetters}); err != nil {
+		if err := e.readLetters(ctx, s, key, maxLetters); err != nil {
 			e.Unknown = append(e.Unknown, Unknown{LettersTable, err})
 		}
 	}
+	for _, u := range e.Unsent[:min(len(e.Unsent), journeyLimit)] {
+		e.Journey.addUnsent(u)
+	}
+	e.Journey.Cut = e.Journey.Cut || len(e.Unsent) > journeyLimit
+	for _, form := range letter.StoredForms(key) {
+		e.Journey.reach("", form)
+	}
+
+	for _, d := range s.Databases {
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if d.Inbox != nil {
+			if err := e.readInbox(limited, d, key); err != nil {
+				e.Unknown = addUnknown(e.Unknown, d.unknown("inbox", err))
+			}
+		}
+		if d.Calls != nil {
+			e.readLedger(limited, d)
+		}
+		cancel()
+	}
+	e.Journey.finish()
 
 	return e
+}
+
+func (e *Explanation) readLedger(ctx context.Context, d Database) {
+	for _, key := range e.Journey.keys() {
+		found, err := d.Calls.List(ctx, calls.Filter{Key: key})
+		if err != nil {
+			e.Unknown = append(e.Unknown, d.unknown("call ledger", err))
+			return
+		}
+		for _, call := range found {
+			e.Calls = append(e.Calls, Call{call, d.Name})
+			e.Journey.steps[key].addCall(Call{call, d.Name})
+		}
+	}
 }
 
 func (e *Explanation) readInbox(ctx context.Context, d Database, key string) error {
@@ -88,12 +121,18 @@ func (e *Explanation) readInbox(ctx context.Context, d Database, key string) err
 	if err != nil {
 		return err
 	}
+
+	var names []string
 	for _, c := range consumers {
+		names = append(names, c.Name)
 		records, err := letter.Lookup(ctx, d.Inbox, c.Name, key)
 		if err != nil {
 			return err
 		}
 		e.Claims = append(e.Claims, Claim{records[0], d.Name})
+	}
+	if err := e.Journey.readClaims(ctx, d, names); err != nil {
+		return err
 	}
 
 	forms := letter.StoredForms(key)
@@ -107,24 +146,42 @@ func (e *Explanation) readInbox(ctx context.Context, d Database, key string) err
 	return err
 }
 
-func (e *Explanation) readLetters(ctx context.Context, s *System, f dlq.Filter) error {
-	all, err := s.List(ctx, f)
+func (e *Explanation) readLetters(ctx context.Context, s *System, key string, maxOwn int) error {
+	var all []*dlq.Letter
+	others := 0
+	for r, err := range s.Letters.Related(ctx, key) {
+		if err != nil {
+			return err
+		}
+		if !r.Own {
+			others++
+		}
+		if others > journeyLimit || r.Own && maxOwn > 0 && len(all) == maxOwn {
+			e.Journey.Cut = true
+			break
+		}
+
+		all = append(all, r.Letter)
+		e.Journey.addLetter(r)
+	}
+	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
+
+	verdicts, err := s.Letters.Judge(ctx, all...)
 	if err != nil {
 		return err
 	}
-
-	for _, l := range slices.Backward(all) {
+	for i, l := range all {
 		history, err := s.Letters.History(ctx, l.ID)
 		if err != nil {
 			return err
 		}
-		e.Letters = append(e.Letters, Letter{l, history})
+		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history})
 	}
 
 	return nil
 }
 
-// Trace looks for the calls of a key, and for unsent messages whose event_id or correlation_id is chain.
+// Trace looks for the calls of a key, and for unsent messages whose event_id, cause or correlation_id is chain.
 func (s *System) Trace(ctx context.Context, key, chain string) Trace {
 	t := Trace{Unknown: slices.Clone(s.Unknown)}
 	for _, d := range s.Databases {

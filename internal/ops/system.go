@@ -50,7 +50,7 @@ type OutboxMonitor interface {
 
 // OutboxEraser deletes unsent messages.
 type OutboxEraser interface {
-	Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
+	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
 }
 
 // Unknown is a part of the system that could not be read.

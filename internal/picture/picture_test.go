@@ -91,6 +91,7 @@ var imports = map[string][]string{
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
+	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/outbox"},
 	"dlq/console": {"internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/writable":     {},
@@ -101,7 +102,7 @@ var imports = map[string][]string{
 	"internal/migrate":      {"internal/failover"},
 	"internal/database":     {"internal/failover", "middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
-	"internal/letter":       {"middleware/inbox", "internal/ctxkey"},
+	"internal/letter":       {"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
 	"internal/settle":       {"internal/txscope", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
@@ -149,6 +150,9 @@ var linked = map[string][]string{
 	"router/service": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/sync", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
+	"dlq/erase": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
+		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),

@@ -21,8 +21,14 @@ func (l *Ledger) Erase(ctx context.Context, key string, n inbox.Note) (answers i
 	if err != nil {
 		return 0, fmt.Errorf("erase the answers of calls: find the list of changes: %w", err)
 	}
+	keys, err := l.pointers(ctx)
+	if err != nil {
+		return 0, fmt.Errorf("erase the answers of calls: %w", err)
+	}
+
+	where, args := keys.filter("answer IS NOT NULL AND state = 'made'", nil, key)
 	err = l.db.Write(ctx, func(q *database.Tx) (err error) {
-		res := q.Exec("UPDATE sekali_calls SET answer = NULL WHERE message_key = ? AND answer IS NOT NULL AND state = 'made'", key)
+		res := q.Exec("UPDATE sekali_calls SET "+l.noAnswer()+" WHERE "+where, args...)
 		if q.Err == nil {
 			answers, err = res.RowsAffected()
 		}

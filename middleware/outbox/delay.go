@@ -12,12 +12,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 var _ middleware.Delayer = (*Outbox)(nil)
 
 // retryName is the name of all delayed retries, so that Cancel does not find them by accident.
 const retryName = "sekali retry"
+
+// retryKey is the key of a delayed retry. It stays in the row.
+const retryKey = letter.Prefix + "retry-key"
 
 // Delay makes the outbox a middleware.Delayer, for brokers that cannot delay messages, such as Kafka
 // and Redis Streams. A message whose handler failed becomes a row, and the relay sends it again after d.
@@ -34,6 +38,9 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 		if name != eventID && name != letter.HeaderSendExpiration {
 			metadata.Set(name, value)
 		}
+	}
+	if key := letter.RetryKey(ctx); key != "" {
+		metadata.Set(retryKey, inbox.StoredKey(key))
 	}
 	r := newRow(topic, msg.Metadata.Get(eventID), msg, metadata)
 	names, places := o.owner.inserted()

@@ -4,17 +4,24 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
+	"slices"
 
 	"github.com/sekali-mq/sekali/internal/database"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Erase deletes the messages with this event_id or correlation_id: the message itself, and those that came
-// of it. They are not sent any more. Those that were sent already are not in the outbox. It reads the whole
-// outbox. n is for the list of changes beside the inbox, which keeps the key.
+// Erase deletes the messages that Unsent returns for a key, event_id or correlation_id. They are not sent any more. It
+// reads the whole outbox. n is for the list of changes beside the inbox, which keeps the key.
 func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
+	return o.erase(ctx, key, n, true)
+}
+
+// EraseCaused is Erase, but keeps what came of another message with the same correlation_id.
+func (o *Outbox) EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
+	return o.erase(ctx, key, n, false)
+}
+
+func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated bool) (deleted int64, err error) {
 	if key == "" {
 		return 0, errors.New("erase messages that are not sent: the key is empty: pass an event_id or correlation_id")
 	}
@@ -27,7 +34,7 @@ func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted i
 		deleted = 0
 		// A DELETE waits for a transaction that moves a message to another table. That table is looked at later.
 		for _, table := range []string{"sekali_outbox_aside", "sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside"} {
-			if ids := ofKey(q, table, key); len(ids) > 0 {
+			for ids := range slices.Chunk(ofKey(q, table, key, correlated), 1000) {
 				res := q.Exec(q.DeleteByID(table)+"id IN ?", ids)
 				if q.Err != nil {
 					return q.Err
@@ -48,15 +55,16 @@ func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted i
 	return deleted, nil
 }
 
-// ofKey returns the ids of the messages with this event_id or correlation_id.
-func ofKey(q *database.Tx, table, key string) (ids []int64) {
+// ofKey returns the ids of the messages to erase.
+func ofKey(q *database.Tx, table, key string, correlated bool) (ids []int64) {
+	where, args := mentions(key)
 	q.Each(func(scan func(into ...any)) {
-		var id int64
 		var r row
-		scan(&id, &r.eventID, &r.metadata)
-		if _, msg := r.message(); msg.Metadata.Get(eventID) == key || msg.Metadata.Get(letter.HeaderCorrelation) == key {
-			ids = append(ids, id)
+		var u Unsent
+		scan(&r.id, &r.eventID, &r.metadata)
+		if r.relate(key, &u) && (correlated || !u.Correlated) {
+			ids = append(ids, r.id)
 		}
-	}, "SELECT id, event_id, metadata FROM "+table+" WHERE event_id = ? OR instr(metadata, ?) > 0", url.QueryEscape(key), url.Values{letter.HeaderCorrelation: {key}}.Encode())
+	}, "SELECT id, event_id, metadata FROM "+table+where, args...)
 	return ids
 }

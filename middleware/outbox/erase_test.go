@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -36,6 +39,29 @@ func TestErasedMessagesAreNotSent(t *testing.T) {
 			if left, err := r.outbox.Unsent(r.Context(), keys[i]); err != nil || len(left) != want {
 				r.Errorf("%d messages of %q are left, %v; want %d", len(left), keys[i], err, want)
 			}
+		}
+	})
+}
+
+func TestRetriesAreErasedByKeyOrCause(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(r *rig) {
+		const key = "ada & co"
+		for own, metadata := range map[string]message.Metadata{
+			key:      {},
+			"caused": {letter.HeaderCausePath: letter.Lineage{{Consumer: "stock", Key: key}}.String()},
+			"shared": {letter.HeaderCorrelation: key},
+		} {
+			metadata.Set(letter.HeaderQueue, "stock")
+			_, err := r.outbox.Delay(letter.WithRetryKey(r.Context(), own), &message.Message{Metadata: metadata}, time.Hour)
+			must(r, err)
+		}
+
+		if n, err := r.outbox.EraseCaused(r.Context(), key, note); err != nil || n != 2 {
+			r.Errorf("erased %d, %v; want 2", n, err)
+		}
+		if left, err := r.outbox.Unsent(r.Context(), key); err != nil || len(left) != 1 || left[0].Key != "shared" {
+			r.Errorf("left: %+v, %v", left, err)
 		}
 	})
 }

@@ -193,7 +193,7 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 
 	for name, value := range msg.Metadata {
 		switch name {
-		case eventID, letter.HeaderInherited, letter.HeaderCauseConsumer, letter.HeaderCauseKey:
+		case eventID, letter.HeaderInherited, letter.HeaderCauseConsumer, letter.HeaderCauseKey, letter.HeaderCausePath:
 		default:
 			if !letter.Ours(name) && !letter.Broker(name) {
 				metadata.Set(name, value)
@@ -206,6 +206,9 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 	}
 	if claim.Key != "" {
 		metadata.Set(letter.HeaderCauseKey, claim.Key)
+	}
+	if earlier := letter.LineageOf(func(name string) string { return letter.Incoming(cause, name) }); len(earlier) > 0 {
+		metadata.Set(letter.HeaderCausePath, earlier.String())
 	}
 	return metadata
 }

@@ -61,6 +61,7 @@ func (r *row) message() (topic string, msg *message.Message) {
 		msg.Metadata.Set(name, metadata.Get(name))
 	}
 	delete(msg.Metadata, nilPayload)
+	delete(msg.Metadata, retryKey)
 	if len(r.payload) == 0 {
 		msg.Payload = []byte{}
 		if metadata.Has(nilPayload) {

@@ -1,0 +1,57 @@
+// Package erase does for programs what "sekali erase" does: it deletes what Sekali's tables store of a message, and of
+// the messages that it caused. Claims stay. Messages in queues are not reached, so collect dead letters first.
+package erase
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+// Service is where one service stores messages.
+type Service struct {
+	// Name is for errors.
+	Name string
+	// Outbox defaults to none.
+	Outbox *outbox.Outbox
+	// Calls defaults to none.
+	Calls *calls.Ledger
+}
+
+// Result of Message.
+type Result struct {
+	// Letters, Unsent messages and Answers to calls that were deleted.
+	Letters, Unsent, Answers int64
+	// Kept counts the messages that only have the key as their correlation id. They may be another customer's.
+	Kept int64
+}
+
+// Message erases the message with a key. If a service is unreachable, it erases the rest and returns an error.
+func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, services ...Service) (Result, error) {
+	if letters == nil || key == "" || strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
+		return Result{}, errors.New("erase a message: pass the letters, a key, and a note with Who and Why")
+	}
+
+	system := ops.System{Letters: letters}
+	for _, s := range services {
+		d := ops.Database{Name: s.Name, Calls: s.Calls}
+		if s.Outbox != nil {
+			d.Outbox = s.Outbox
+		}
+		system.Databases = append(system.Databases, d)
+	}
+
+	plan, err := system.PlanErase(ctx, key)
+	if err != nil {
+		return Result{}, fmt.Errorf("erase %q: %w", key, err)
+	}
+	done, err := system.Erase(ctx, plan, n)
+
+	return Result{done.Letters, done.Unsent, done.Answers, done.Kept}, errors.Join(err, done.Unreached())
+}

@@ -1,0 +1,80 @@
+package dlq
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/writable"
+)
+
+var linksTable = writable.Table{Name: "sekali_letter_links", Inserted: "link, letter_id", Defaulted: "id"}
+
+// hasLinks reports whether the index of causes exists, and this user was granted it.
+func (l *Letters) hasLinks(ctx context.Context) bool {
+	if !l.db.Catalog.Table(linksTable.Name) || !l.db.Catalog.Column("sekali_dead_letters", "linked") {
+		return false
+	}
+
+	err := l.read(ctx, func(q *tx) { q.selectIDs("SELECT letter_id FROM sekali_letter_links WHERE 1 = 0") })
+	if err != nil {
+		l.config.Logger.WarnContext(ctx, "explain and erase read all dead letters: "+
+			"grant the privileges of sekali_dead_letters on sekali_letter_links, too", "err", err)
+	}
+
+	return err == nil
+}
+
+// insertLinked adds a letter with its links, and returns its id.
+func (l *Letters) insertLinked(q *tx, m *Message, row []field) int64 {
+	if !l.links {
+		return q.insert(row)
+	}
+
+	id := q.insert(append(row, field{"linked", true}))
+	texts := m.correlations()
+	for _, c := range letter.LineageOf(m.header) {
+		texts = append(texts, c.Key)
+	}
+
+	var args []any
+	for _, link := range linksOf(texts) {
+		args = append(args, link, id)
+	}
+	if len(args) > 0 {
+		more := strings.Repeat(", (?, ?)", len(args)/2-1)
+		q.Exec("INSERT INTO sekali_letter_links (link, letter_id) VALUES (?, ?)"+more, args...)
+	}
+
+	return id
+}
+
+// linksOf hashes keys and correlation ids: an older release deletes a letter without its links.
+func linksOf(texts []string) (links []int64) {
+	for _, text := range texts {
+		if text != "" {
+			sum := sha256.Sum256([]byte(letter.BaseKey(text)))
+			links = append(links, int64(binary.BigEndian.Uint64(sum[:]))) //nolint:gosec // the same bits
+		}
+	}
+	slices.Sort(links)
+
+	return slices.Compact(links)
+}
+
+func (m *Message) correlations() []string {
+	return []string{m.header(letter.HeaderCorrelation), m.Properties.CorrelationID}
+}
+
+func (q *tx) selectIDs(text string, args ...any) (all []int64) {
+	q.Each(func(scan func(...any)) {
+		var id int64
+		scan(&id)
+		all = append(all, id)
+	}, text, args...)
+
+	return all
+}

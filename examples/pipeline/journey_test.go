@@ -1,0 +1,238 @@
+package main
+
+import (
+	"context"
+	"database/sql"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/dlq/erase"
+	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Two orders share a correlation id. Each leaves a timer at the second service, and dies at the third.
+func TestAnOrderThatDiedIsFoundAndErased(t *testing.T) {
+	s := startShop(t)
+	s.orderAndCollect(4711, 4712)
+
+	journey := regexp.MustCompile(`(?s)order-4711</code>.*from orders_stock.*call \d, done.*from labels_shipping.*dead letter \d, waiting`)
+	page := s.search("order-4711")
+	if !journey.MatchString(page) || strings.Count(page, `data-what="processed"`) != 3 ||
+		strings.Count(page, `data-what="timer"`) != 1 || strings.Contains(page, "order-4712") {
+		t.Errorf("the journey of the order:\n%s", page)
+	}
+	if page := s.search("sale"); !journey.MatchString(page) || !strings.Contains(page, "order-4712") {
+		t.Errorf("the journeys of the correlation id:\n%s", page)
+	}
+
+	const private, other = "4711 4711", "4712 4712" // the notes of the orders
+	before := s.rowsWith(other, "order-4712")
+	if rows := s.rowsWith(private); len(rows) != 3 {
+		t.Fatalf("want the note in a letter, its history and a timer: %q", rows)
+	}
+
+	s.erase("sale", erase.Result{Kept: 4}, "")
+	s.erase("order-4711", erase.Result{Letters: 1, Unsent: 1}, "")
+	if rows := s.rowsWith(private); len(rows) > 0 {
+		t.Errorf("left: %q", rows)
+	}
+	if after := s.rowsWith(other, "order-4712"); !slices.Equal(before, after) {
+		t.Errorf("the other order changed from %q to %q", before, after)
+	}
+
+	s.must(s.databases[0].Close())
+	s.erase("order-4712", erase.Result{Letters: 1, Unsent: 1}, "database stock is unreachable")
+}
+
+// brokenShop is the three services in one process. Its mail service refuses every order.
+type brokenShop struct {
+	*testing.T
+
+	broker    string
+	databases []*sql.DB
+	services  []erase.Service
+	letters   *dlq.Letters
+}
+
+func (s *brokenShop) must(err error) {
+	s.Helper()
+	if err != nil {
+		s.Fatal(err)
+	}
+}
+
+func startShop(t *testing.T) *brokenShop {
+	s := &brokenShop{T: t, broker: testservices.NewVirtualHost(t)}
+	company := httptest.NewServer(courier.New(courier.Config{Remembers: time.Hour}))
+	t.Cleanup(company.Close)
+
+	inboxes := make(map[string]*inbox.Inbox)
+	for _, name := range []string{"stock", "shipping", "mail"} {
+		inboxes[name] = s.start(name, courier.NewClient(company.Listener.Addr().String()))
+	}
+
+	s.must(dlq.Migrate(t.Context(), s.databases[2]))
+	var err error
+	s.letters, err = dlq.Open(t.Context(), s.databases[2], dlq.Config{Inboxes: inboxes})
+	s.must(err)
+
+	return s
+}
+
+func (s *brokenShop) start(name string, client courier.Client) *inbox.Inbox {
+	db, err := sql.Open("postgres", testservices.NewPostgresDatabase(s.T))
+	s.must(err)
+	s.Cleanup(func() { db.Close() })
+	_, err = db.Exec("CREATE TABLE stock AS SELECT 9 AS n; CREATE TABLE reservations (id INT); CREATE TABLE shipments (id INT)")
+	s.must(err)
+
+	log := slog.New(slog.DiscardHandler)
+	in, out, ledger, err := open(s.Context(), db, inbox.Config{Service: name, Logger: log}, outbox.Config{Logger: log})
+	s.must(err)
+	s.databases, s.services = append(s.databases, db), append(s.services, erase.Service{Name: name, Outbox: out, Calls: ledger})
+	svc, err := newService(name, s.broker, in, out, ledger, log)
+	s.must(err)
+
+	switch name {
+	case "stock":
+		s.must(addStock(svc))
+	case "shipping":
+		s.must(addShipping(svc, withNotes{withReminder{out}, 20}, calls.Config{Timeout: 20 * time.Second, Remembers: time.Hour}, client))
+	case "mail":
+		s.must(svc.Handle("orderShipped", func(msg *message.Message) error {
+			return inbox.Permanent(fmt.Errorf("no address in %s", msg.Payload))
+		}))
+	}
+
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		err = svc.Run(s.Context())
+	}()
+	s.Cleanup(func() { <-stopped })
+	select {
+	case <-svc.Watermill().Running():
+	case <-stopped:
+		s.Fatal(err)
+	}
+
+	return in
+}
+
+// withReminder also schedules a copy of an event.
+type withReminder struct{ *outbox.Outbox }
+
+func (p withReminder) Publish(topic string, msgs ...*message.Message) error {
+	tx, err := p.Tx(msgs[0].Context())
+	if err != nil {
+		return err
+	}
+
+	later := message.NewMessage("", msgs[0].Payload)
+	return errors.Join(tx.Publish(topic, msgs...), tx.PublishAt(time.Now().Add(time.Hour), msgs[0].UUID, "reminders", later))
+}
+
+func (s *brokenShop) orderAndCollect(ids ...int) {
+	ctx, cancel := context.WithTimeout(s.Context(), 100*time.Second)
+	defer cancel()
+	conn, err := rabbit.NewConnection(s.broker, rabbit.ConnectionConfig{})
+	s.must(err)
+	defer conn.Close()
+	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topics: rabbit.PubSub("")})
+	s.must(err)
+	defer pub.Close()
+	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{})
+	s.must(err)
+	defer sub.Close()
+	dead, err := sub.Subscribe(ctx, "orderShipped_mail.dlq")
+	s.must(err)
+
+	for _, id := range ids {
+		msg := message.NewMessage("", body(id, 20))
+		msg.Metadata = message.Metadata{"event_id": fmt.Sprint("order-", id), "correlation_id": "sale"}
+		s.must(pub.Publish("orders", msg))
+
+		died := <-dead
+		s.must(ctx.Err())
+		s.must(s.letters.Collector(dlq.CollectorConfig{})(died))
+		died.Ack()
+	}
+
+	tick := time.Tick(20 * time.Millisecond)
+	for _, db := range s.databases { // a relay deletes a row after sending it
+		for waiting := 1; waiting > 0; <-tick {
+			s.must(db.QueryRowContext(ctx, "SELECT count(*) FROM sekali_outbox").Scan(&waiting))
+		}
+	}
+}
+
+func (s *brokenShop) search(key string) string {
+	var c console.Config
+	for _, service := range s.services {
+		c.Outboxes, c.Calls = append(c.Outboxes, service.Outbox), append(c.Calls, service.Calls)
+	}
+	h, err := console.New(s.letters, c)
+	s.must(err)
+
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://localhost/key?key="+key, nil))
+
+	return w.Body.String()
+}
+
+func (s *brokenShop) erase(key string, want erase.Result, failure string) {
+	s.Helper()
+	got, err := erase.Message(s.Context(), s.letters, key, dlq.Note{Who: "ada", Why: "asked"}, s.services...)
+	if got != want || (err != nil) != (failure != "") || !strings.Contains(fmt.Sprint(err), failure) {
+		s.Errorf("erase %s: %+v, %v; want %+v, %q", key, got, err, want, failure)
+	}
+}
+
+// rowsWith dumps every table, and returns the rows that have one of the texts, also as bytes.
+func (s *brokenShop) rowsWith(texts ...string) (found []string) {
+	for _, text := range texts {
+		texts = append(texts, hex.EncodeToString([]byte(text)))
+	}
+
+	for _, db := range s.databases {
+		for _, table := range s.column(db, "SELECT tablename FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1") {
+			query := "SELECT t::text FROM " + table + " t WHERE t::text ~ $1 ORDER BY 1"
+			found = append(found, s.column(db, query, strings.Join(texts, "|"))...)
+		}
+	}
+
+	return found
+}
+
+func (s *brokenShop) column(db *sql.DB, query string, args ...any) (all []string) {
+	rows, err := db.Query(query, args...)
+	s.must(err)
+	defer rows.Close()
+
+	for rows.Next() {
+		var text string
+		s.must(rows.Scan(&text))
+		all = append(all, text)
+	}
+	s.must(rows.Err())
+
+	return all
+}

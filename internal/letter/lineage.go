@@ -1,0 +1,87 @@
+package letter
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// RedriveMark stands between the key of a letter and the run that sent it as new.
+const RedriveMark = "#redrive-"
+
+// maxCauses limits a lineage, because a timer that schedules itself never ends.
+const maxCauses = 16
+
+// Cause is a claim whose handler published a message. The zero value stands for causes that were left out.
+type Cause struct{ Consumer, Key string }
+
+// Lineage is the causes of a message, the earliest first. A message carries it, so finished steps need no record.
+type Lineage []Cause
+
+// LineageOf reads the headers of a message.
+func LineageOf(header func(name string) string) Lineage {
+	return ParseLineage(header(HeaderCausePath)).add(Cause{header(HeaderCauseConsumer), header(HeaderCauseKey)})
+}
+
+// ParseLineage reads what String wrote, and skips what is malformed.
+func ParseLineage(text string) (l Lineage) {
+	for pair := range strings.SplitSeq(text, "&") {
+		if pair == "=" && len(l) > 0 && len(l) < maxCauses {
+			l = append(l, Cause{})
+		}
+
+		consumer, key, _ := strings.Cut(pair, "=")
+		consumer, _ = url.QueryUnescape(consumer)
+		key, _ = url.QueryUnescape(key)
+		l = l.add(Cause{consumer, key})
+	}
+
+	return l
+}
+
+// add appends a valid cause. A lineage that gets too long loses its middle.
+func (l Lineage) add(c Cause) Lineage {
+	if len(c.Consumer) > driver.MaxConsumerBytes || c.Key == "" || StoredForms(c.Key)[0] != c.Key {
+		return l
+	}
+	if len(l) == maxCauses {
+		l = slices.Replace(l, maxCauses/2, maxCauses/2+2, Cause{})
+	}
+
+	return append(l, c)
+}
+
+// String returns percent-encoded pairs: consumer=key&consumer=key.
+func (l Lineage) String() string {
+	pairs := make([]string, len(l))
+	for i, c := range l {
+		pairs[i] = url.QueryEscape(c.Consumer) + "=" + url.QueryEscape(c.Key)
+	}
+
+	return strings.Join(pairs, "&")
+}
+
+// From returns the causes from a key on, which is in original or stored form. It is empty if the key is no cause.
+func (l Lineage) From(key string) Lineage {
+	for i, c := range l {
+		if IsKey(c.Key, key) {
+			return l[i:]
+		}
+	}
+
+	return nil
+}
+
+// IsKey reports whether a stored key is the one that an operator typed, also after it was redriven as new.
+func IsKey(stored, typed string) bool {
+	forms := StoredForms(typed)
+	return typed != "" && (slices.Contains(forms, stored) || slices.Contains(forms, BaseKey(stored)))
+}
+
+// BaseKey returns a key as it was before it was redriven as new.
+func BaseKey(key string) string {
+	base, _, _ := strings.Cut(key, RedriveMark)
+	return base
+}
