@@ -2,6 +2,7 @@
 package stall
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -13,6 +14,9 @@ const (
 	// retryGap is how long failed work counts as pending. It exceeds the longest backoff of the callers.
 	retryGap = 6 * time.Second
 )
+
+// ErrNeutral ends an attempt that is neither progress nor a failure, such as a wait for another copy of a message.
+var ErrNeutral = errors.New("neither progress nor a failure")
 
 // Meter watches one kind of work. The zero value is idle. It is safe for concurrent use.
 type Meter struct {
@@ -52,6 +56,9 @@ func (m *Meter) Note(err error) {
 }
 
 func (m *Meter) note(err error) {
+	if errors.Is(err, ErrNeutral) {
+		return
+	}
 	if m.cause = err; err == nil {
 		m.since = time.Now()
 	} else {

@@ -57,6 +57,9 @@ func stalling(err error) error {
 	if !ok || errors.Is(err, ErrPaused) {
 		return nil
 	}
+	if errors.Is(err, driver.ErrBusy) {
+		return stall.ErrNeutral
+	}
 	if e.Class == driver.Transient && e.Claimed { // a lock timeout, as behind a frozen instance
 		return err
 	}
