@@ -62,7 +62,7 @@ func (a *Admin) SetTopology(ctx context.Context, consumer string, t driver.Topol
 		return err
 	})
 	if lacksTopology(err) {
-		return fmt.Errorf("%w: call Migrate, or run sekali migrate", err)
+		return fmt.Errorf("%w: call Migrate, or run sekali migrate --apply", err)
 	}
 
 	return err
