@@ -155,7 +155,7 @@ func (d *death) assign(all []registered) {
 			d.NoKey = clean(fmt.Sprintf("key rule %q: %v", c.KeyRule, err), maxText)
 		}
 	}
-	d.Shape = shape(d.Error, d.Key)
+	d.Shape = errorShape(d.Error, d.Key)
 	d.Kind = d.kind()
 	d.identity = d.identify()
 }

@@ -21,7 +21,7 @@ type Kind struct {
 	Queue string `json:"queue"`
 	// Reason in one word.
 	Reason Reason `json:"reason"`
-	// Shape of their error: without ids and numbers.
+	// Shape of their error: without ids, numbers, addresses and quoted values.
 	Shape string `json:"shape"`
 	// Count of letters.
 	Count int64 `json:"count"`

@@ -18,6 +18,7 @@ const now = time.Duration(0)
 func (l *Letters) store(ctx context.Context, d *death, merged func()) error {
 	err := l.write(ctx, func(q *tx) error {
 		d.merged = false
+		q.joinStoredKind(d)
 		if q.back(d) {
 			return nil
 		}

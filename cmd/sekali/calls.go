@@ -3,12 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
-	"math"
-	"os"
 	"strconv"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func (a *app) callsCommand() *cobra.Command {
@@ -118,6 +112,7 @@ It never changes anything.`,
 		if err != nil {
 			return err
 		}
+		var uncertain []calls.Call // others are many, and are printed as they come
 		table, rows, more := a.callsTable(), 0, false
 		for call, err := range ops.EachCall(c.Context(), o.Ledger, wanted) {
 			if err != nil {
@@ -126,8 +121,15 @@ It never changes anything.`,
 			if more = limit > 0 && rows == limit; more {
 				break
 			}
-			callRow(table, call, call)
-			rows++
+			if rows++; state == "uncertain" {
+				uncertain = append(uncertain, call)
+			} else {
+				callRow(table, call, call)
+			}
+		}
+		for _, call := range a.describeCalls(c.Context(), uncertain...) {
+			callRow(table, call, call.Call)
+			table.Notef("%s", report.Short(string(call.Excerpt), report.Width-2))
 		}
 		table.End("No call is " + state + ".")
 		if more {
@@ -163,11 +165,18 @@ It never changes anything.`,
 			if call.State == "done" {
 				until = "Answered at"
 			}
-			a.out.Object(call, func() {
+			described := a.describeCalls(c.Context(), call)[0]
+			a.out.Object(described, func() {
 				a.out.Fields("Call", number(call.ID), "State", call.State, "Consumer", call.Consumer, "Message", call.Key, "Key of the call", call.CallKey,
 					"Requests", number(int64(call.Requests)), "First request", report.Time(call.First), until, report.Time(call.Until))
 				if call.SentKeys != "" {
 					a.out.Fields("Keys in requests", call.SentKeys)
+				}
+				if described.Letter != 0 {
+					a.out.Fields("Its dead letter", number(described.Letter), "Correlation id", described.CorrelationID,
+						"Error", described.Error, "Body", string(described.Excerpt))
+				} else if call.State == "uncertain" {
+					a.out.Fields("Its dead letter", "not in the table: collect it to see the body and the error")
 				}
 				if call.State == "uncertain" {
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
@@ -181,123 +190,49 @@ It never changes anything.`,
 	}
 }
 
-func (a *app) callsResolve() *cobra.Command {
-	var made string
-	var notMade bool
-	c := &cobra.Command{
-		Use:   "resolve ID --made FILE|--not-made --why TEXT",
-		Short: "Say whether an uncertain call took effect",
-		Long: `Decides about an uncertain call, and sends its dead letter back to its queue. If the
-letter is not in the table yet, it is collected first.
-
-  --made FILE  The call took effect. FILE has the answer, as the handler of the
-               service would return it. The service publishes it. If the handler
-               returns nothing, give an empty file. "-" is standard input.
-  --not-made   The call did nothing. The service makes it again, with a new key.
-
-If you say --not-made and the call did take effect, it happens twice. It never
-changes a call that is not uncertain.`,
-		Example: `  sekali calls resolve 12 --made label.json --why "the courier has label 4711"
-  sekali calls resolve 13 --not-made --why "the courier found nothing"`,
-		Args: exactly("ID"),
-	}
-	c.Flags().StringVar(&made, "made", "", "the call took effect, and this `file` has the answer")
-	c.Flags().BoolVar(&notMade, "not-made", false, "the call did nothing")
-	c.RunE = func(c *cobra.Command, args []string) error {
-		if (made != "") == notMade {
-			return usagef("did the call take effect? Give either --made FILE or --not-made")
-		}
-		note, err := a.note()
-		if err != nil {
-			return err
-		}
-		o, err := a.calls(c.Context())
-		if err != nil {
-			return err
-		}
-		call, err := o.find(c.Context(), args[0])
-		if err != nil {
-			return err
-		}
-		if call.State != "uncertain" {
-			return failf("call %d is not uncertain, but %s: nothing was done", call.ID, call.State)
-		}
-		var answer []byte
-		detail, question := "not made", "This makes the call again"
-		if made != "" {
-			if answer, err = a.readFile(made); err != nil {
-				return failf("read the answer: %w", err)
-			}
-			detail, question = fmt.Sprintf("made, with an answer of %d bytes", len(answer)), "This publishes the answer"
-		}
-		if err := a.ask(c.Context(), question); err != nil {
-			return err
-		}
-		if made != "" {
-			err = o.ResolveMade(c.Context(), call.ID, answer, note)
-		} else {
-			err = o.ResolveNotMade(c.Context(), call.ID, note)
-		}
-		if errors.Is(err, calls.ErrNotUncertain) {
-			return failf("another operator has just resolved this call, or its answer came: see sekali calls show %d", call.ID)
-		} else if err != nil {
-			return o.source.Explain(err)
-		}
-		a.out.Object(map[string]any{"call": call.ID, "resolved": detail}, func() { a.out.Linef("Resolved call %d: %s.", call.ID, report.Printable(detail)) })
-		return a.sendBack(c.Context(), call, note)
-	}
-	return c
-}
-
-func (a *app) readFile(name string) ([]byte, error) {
-	if name == "-" {
-		return io.ReadAll(a.stdin)
-	}
-	return os.ReadFile(name)
-}
-
-// sendBack redrives the dead letter of a call.
-func (a *app) sendBack(ctx context.Context, call calls.Call, note inbox.Note) error {
-	later := "its dead letter is not in the table: collect its dead letter queue (sekali dlq collect), then: " +
-		ops.SuggestRedrive(call.Key)
+// callsSystem returns the dead letters for a command about calls. Without a table for them, the letters are nil.
+func (a *app) callsSystem(ctx context.Context) (*ops.System, *openLetters, error) {
 	l, err := a.letters(ctx)
 	if _, ok := errors.AsType[*exitError](err); ok {
-		return leftf("%s", later)
+		return &ops.System{}, nil, nil
 	}
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	f := redriveFlags{config: dlq.RedriveConfig{Note: note, Cap: math.MaxInt32}} // earlier redrives could not succeed
-	f.States = []dlq.State{dlq.Waiting, dlq.Parked}
-	f.Key, f.Consumer = call.Key, call.Consumer
-	if f.IDs, err = l.ids(ctx, f.Filter); err == nil && len(f.IDs) == 0 {
-		if url, _ := a.brokerURL(); url == "" {
-			return leftf("%s", later)
-		}
-		b, err := a.broker(ctx)
-		if err != nil {
-			return err
-		}
-		if err := a.collectFirst(ctx, l, b, dlq.Filter{Consumer: call.Consumer}); err != nil {
-			return err
-		}
-		f.IDs, err = l.ids(ctx, f.Filter)
-		if err != nil {
-			return err
-		}
-	}
-	switch {
-	case err != nil:
-		return err
-	case len(f.IDs) == 0:
-		return leftf("%s", later)
+	return a.lettersSystem(l, nil), l, nil
+}
+
+// describeCalls adds what the dead letters say. The calls are an answer without that, too.
+func (a *app) describeCalls(ctx context.Context, all ...calls.Call) (described []ops.DescribedCall) {
+	if len(all) == 0 {
+		return nil
 	}
 
-	if _, err := l.Reopen(ctx, dlq.Filter{IDs: f.IDs, States: []dlq.State{dlq.Parked}}, note); err != nil {
-		return l.explain(err)
+	s, _, err := a.callsSystem(ctx)
+	if err == nil {
+		described, err = s.DescribeCalls(ctx, all)
 	}
-	f.States = []dlq.State{dlq.Waiting}
-	return a.redrive(ctx, f)
+	if err != nil {
+		a.stderr.Linef("sekali: dead letters are not shown: %s", err)
+		for _, call := range all {
+			described = append(described, ops.DescribedCall{Call: call})
+		}
+	}
+	return described
+}
+
+// redriveSystem is lettersSystem with the call ledgers. A redrive also works without permission to read them.
+func (a *app) redriveSystem(ctx context.Context, l *openLetters, b *broker) *ops.System {
+	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
+	defer cancel()
+
+	s := a.lettersSystem(l, b)
+	for _, o := range l.inboxes {
+		if ledger, err := calls.Open(ctx, o.db); err == nil {
+			s.Databases = append(s.Databases, ops.Database{Name: o.name, Calls: ledger, Explain: o.source.Explain})
+		}
+	}
+	return s
 }
 
 // ids returns those of the letters that f chooses.
@@ -309,31 +244,4 @@ func (l *openLetters) ids(ctx context.Context, f dlq.Filter) (all []int64, err e
 		all = append(all, letter.ID)
 	}
 	return all, nil
-}
-
-func (a *app) callsPurge() *cobra.Command {
-	var keep time.Duration
-	c := &cobra.Command{
-		Use:   "purge --keep DURATION",
-		Short: "Forget old calls whose answers were committed",
-		Long: `Deletes calls that were done longer ago than --keep. It never deletes a call that is
-open or uncertain. Keep calls as long as claims, or longer: if a dead letter
-comes back when both are gone, its call is made again.`,
-		Example: "  sekali calls purge --keep 2160h",
-		Args:    cobra.NoArgs,
-	}
-	c.Flags().DurationVar(&keep, "keep", 0, "how long calls are kept, for example 2160h")
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		if keep <= 0 {
-			return usagef("how long are calls kept? Give --keep, for example --keep 2160h for 90 days")
-		}
-		o, err := a.calls(c.Context())
-		if err != nil {
-			return err
-		}
-		n, err := o.Purge(c.Context(), keep)
-		a.out.Object(map[string]int64{"deleted": n}, func() { a.out.Linef("Deleted %s.", plural(n, "call")) })
-		return o.source.Explain(err)
-	}
-	return c
 }

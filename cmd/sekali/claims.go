@@ -114,7 +114,10 @@ arrive: the longest wait in a queue, retries, the time in which producers send
 again, and the age of the oldest dead letter.
 
 It keeps the claims that open dead letters need, if it can see them (--db). It also
-keeps split claims. Interrupt it at any time: the next call continues.`,
+keeps split claims. Interrupt it at any time: the next call continues.
+
+It deletes nothing while the broker (--amqp) has uncollected dead letters. If --keep
+is shorter than the default retry window, it asks, and a script needs --yes.`,
 		Example: `  sekali inbox purge orders.stock --keep 30d --why "monthly"`,
 		Args:    exactly("CONSUMER"),
 	}
@@ -132,10 +135,16 @@ keeps split claims. Interrupt it at any time: the next call continues.`,
 		if err != nil {
 			return err
 		}
+		if err := a.confirmKeep(c.Context(), o.Keep); err != nil {
+			return err
+		}
 		l, err := a.letters(c.Context())
 		dsn, _ := a.either("", a.flags.db, "SEKALI_DB")
 		switch {
 		case err == nil:
+			if err := a.allCollected(c.Context(), l, consumer.Name); err != nil {
+				return err
+			}
 			o.Stay = l.Needs(consumer)
 		case errors.Is(err, dlq.ErrNoTable) && dsn == "":
 			a.stderr.Linef("sekali: warning: there are no dead letters in %s, so claims that dead letters need are not kept (name their database with --db)", in.source)

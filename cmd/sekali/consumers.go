@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/typed"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -380,18 +381,16 @@ func (a *app) inboxHorizon() *cobra.Command {
 leaves them to you. Move the horizon after others have deleted claims. After a
 restore from a backup, move it to the time of the restore.
 
-TIME is RFC 3339, as in 2026-12-24T03:00:00Z. The horizon never moves back. Running
-services are not affected.`,
+TIME has a zone, as in "2026-12-24 03:00:00Z", or is relative, as in "2h ago". The
+horizon never moves back. Running services are not affected.`,
 		Example: `  sekali inbox horizon orders.stock now --why "restored last night's backup"`,
 	}, consumerChange{
 		args: []string{"CONSUMER", "TIME"},
 		read: func(arg string) (inbox.Change, error) {
-			at, err := time.Parse(time.RFC3339Nano, arg)
-			if err != nil && arg != "now" {
-				err = fmt.Errorf("%q is not a time: write it as 2026-12-24T03:00:00Z, or now", arg)
-			} else {
-				err = nil
+			if strings.EqualFold(strings.TrimSpace(arg), "now") { // by the clock of the database
+				return inbox.Change{Horizon: new(time.Time)}, nil
 			}
+			at, err := typed.Time(arg, time.Now(), nil)
 			return inbox.Change{Horizon: &at}, err
 		},
 		check: func(before inbox.Consumer, ch inbox.Change) (string, error) {

@@ -41,11 +41,11 @@ func (a *app) addDeprecated(root *cobra.Command) {
 	})
 	a.hiddenFlags(find("inbox", "purge"), func(fs *pflag.FlagSet) {
 		fs.IntVar(&old.batch, "batch", 0, "claims that one step reads")
-		fs.DurationVar(&old.pause, "pause", 0, "pause between two steps")
+		fs.Var((*duration)(&old.pause), "pause", "pause between two steps")
 	})
 	a.hiddenFlags(find("inbox", "rename"), func(fs *pflag.FlagSet) {
-		fs.DurationVar(&old.deadline, "deadline", 0, "Deadline of the consumer's services")
-		fs.DurationVar(&old.lockWait, "lock-wait", 0, "LockWait of the consumer's services")
+		fs.Var((*duration)(&old.deadline), "deadline", "Deadline of the consumer's services")
+		fs.Var((*duration)(&old.lockWait), "lock-wait", "LockWait of the consumer's services")
 	})
 }
 

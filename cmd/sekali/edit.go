@@ -5,19 +5,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/typed"
 )
 
 func (a *app) dlqEdit() *cobra.Command {
 	var f filter
 	var e dlq.Edit
 	var body string
+	var raw bool
 	var headers []string
 	c := &cobra.Command{
 		Use:   "edit [ID...] --why TEXT",
@@ -32,6 +32,7 @@ Letters that are parked or discarded change only if you give their ids or --stat
 Afterwards they wait, too.
 
 If the old body is JSON and the new one is not, it asks, and a script needs --yes.
+JSON is stored as UTF-8 without a byte order mark. A body has at most 16 MiB.
 
 It never sends anything. A letter with another key or queue is "unknown": nothing
 proves that it was not processed. Look, then redrive it with --accept-unknown.`,
@@ -42,6 +43,7 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 	f.register(c, 0)
 	fs := c.Flags()
 	fs.StringVar(&body, "body", "", "the new body is in this `file`; - means standard input")
+	fs.BoolVar(&raw, "raw", false, rawUsage)
 	fs.StringArrayVar(&headers, "set-header", nil, "set a header, as `name=value`")
 	fs.StringArrayVar(&e.Remove, "remove-header", nil, "remove the header with this `name`")
 	fs.StringVar(&e.Queue, "to", "", "send them to this `queue`")
@@ -61,7 +63,7 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 			return err
 		}
 		if body != "" {
-			if e.Body, err = a.file(body); err != nil {
+			if e.Body, err = typed.File(body, a.stdin); err != nil {
 				return failf("--body: %w", err)
 			}
 		}
@@ -69,20 +71,14 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 		if err != nil {
 			return err
 		}
-		return a.edit(c, l, f, e, note)
+		return a.edit(c, l, f, e, note, raw)
 	}
 	return c
 }
 
-// file reads a file, or standard input.
-func (a *app) file(name string) ([]byte, error) {
-	if name == "-" {
-		return io.ReadAll(a.stdin)
-	}
-	return os.ReadFile(name)
-}
+const rawUsage = "take the file byte by byte: do not check JSON, nor convert it to UTF-8"
 
-func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note dlq.Note) (err error) {
+func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note dlq.Note, raw bool) (err error) {
 	f.All = !f.chooses()
 	if f.UpTo, err = l.newest(c.Context()); err != nil {
 		return err
@@ -104,8 +100,8 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 	if err != nil {
 		return l.explain(err)
 	}
-	if n == 1 && e.Body != nil {
-		if err := a.stillJSON(c.Context(), l, chosen, e.Body); err != nil {
+	if n == 1 && e.Body != nil && !raw {
+		if e.Body, err = a.newBody(c.Context(), l, chosen, e.Body); err != nil {
 			return err
 		}
 	}
@@ -136,20 +132,34 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 	return nil
 }
 
-// stillJSON asks if the body of a letter is JSON, and the new one is not.
-func (a *app) stillJSON(ctx context.Context, l *openLetters, f dlq.Filter, body []byte) error {
+// newBody returns the body that a saved file means for the chosen letter. It asks if the letter is JSON, and the file
+// is not.
+func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved []byte) ([]byte, error) {
 	ids, err := l.ids(ctx, f)
 	if err != nil || len(ids) != 1 {
-		return err
+		return saved, err
 	}
 	letter, err := l.Get(ctx, ids[0])
 	if err != nil {
-		return l.explain(err)
+		return nil, l.explain(err)
 	}
-	if broken := json.Unmarshal(body, new(any)); broken != nil && json.Valid(letter.Message.Body) {
-		return a.confirm(ctx, fmt.Sprintf("The body of letter %d is JSON, and the new one is not (%s)", letter.ID, broken))
+
+	body, doubt := typed.Body(saved)
+	if doubt != nil {
+		body = saved
 	}
-	return nil
+	if len(body) != len(saved) {
+		a.stderr.Linef("sekali: the body is converted to UTF-8 without a byte order mark; --raw keeps its bytes")
+	}
+
+	if json.Valid(letter.Message.Body) && !json.Valid(body) {
+		broken := json.Unmarshal(body, new(json.RawMessage))
+		return body, a.confirm(ctx, fmt.Sprintf("The body of letter %d is JSON, and the new one is not (%s)", letter.ID, broken))
+	}
+	if doubt != nil {
+		return body, a.confirm(ctx, fmt.Sprintf("The new body of letter %d may be wrong (%s)", letter.ID, doubt))
+	}
+	return body, nil
 }
 
 // original prints the message of a letter as it died.

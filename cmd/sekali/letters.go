@@ -414,6 +414,9 @@ It never deletes letters that are waiting, sending, sent or parked.`,
 			return l.explain(err)
 		}
 		if n > 0 {
+			if err := a.confirmKeep(c.Context(), keep); err != nil {
+				return err
+			}
 			if err := a.ask(c.Context(), "This deletes "+plural(n, "letter")+" with their messages and history"); err != nil {
 				return err
 			}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -110,7 +111,7 @@ func (f *redriveFlags) readConfig(a *app) (err error) {
 	} else {
 		c.Note, err = a.note()
 	}
-	c.Cap, c.Batch = a.deprecated.cap, a.deprecated.batch
+	c.Cap, c.Batch = cmp.Or(c.Cap, a.deprecated.cap), a.deprecated.batch
 	c.Filter = f.Filter
 	c.Filter.All = !f.chooses()
 	return err
@@ -142,7 +143,7 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	}
 	show, end := a.stderr.Progress("looking up what was processed")
 	f.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
-	system := a.lettersSystem(l, b)
+	system := a.redriveSystem(ctx, l, b)
 	preflight := system.Preflight
 	if f.config.Ramp && f.dryRun && len(f.IDs) == 0 {
 		preflight = system.PreflightCollecting

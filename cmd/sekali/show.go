@@ -195,18 +195,29 @@ func (a *app) bodyPart(b []byte, all string) {
 		a.out.Verbatim(body(b))
 		return
 	}
-	cut := b[:shown]
+	a.out.Verbatim(body(beginning(b, shown)))
+	a.out.Linef("... (all of it: %s)", all)
+}
+
+// beginning returns at most n bytes. It cuts text between characters.
+func beginning(b []byte, n int) []byte {
+	cut := b[:min(len(b), n)]
 	for utf8.Valid(b) && !utf8.Valid(cut) {
 		cut = cut[:len(cut)-1]
 	}
-	a.out.Verbatim(body(cut))
-	a.out.Linef("... (all of it: %s)", all)
+	return cut
 }
+
+// shownAlone is how much of a body --body prints on a terminal.
+const shownAlone = 1 << 20
 
 // body prints a body alone. A producer's bytes must not reach a terminal.
 func (a *app) body(b []byte) error {
 	if a.onTerminal() {
-		_, err := fmt.Fprintln(a.stdout, body(b))
+		_, err := fmt.Fprintln(a.stdout, body(beginning(b, shownAlone)))
+		if len(b) > shownAlone {
+			a.stderr.Linef("sekali: this is the first MiB of %s: a file or a pipe gets all", plural(len(b), "byte"))
+		}
 		return err
 	}
 	_, err := a.stdout.Write(b)

@@ -50,7 +50,7 @@ func Body(saved []byte) ([]byte, error) {
 	start := bytes.TrimLeftFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 
 	switch {
-	case err == nil && hasPrefix(start, "{", "[", "'{", "```"): // the last two are pasted from a shell or a chat
+	case err == nil && hasPrefix(start, "{", "[", "'{", "```", "// ", "/*"): // also quoted, fenced or commented
 		if err := CheckJSON(text); err != nil {
 			return nil, fmt.Errorf("it is not valid JSON: %w", err)
 		}

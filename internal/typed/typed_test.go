@@ -85,7 +85,8 @@ func TestBodiesAsPeopleSaveThem(t *testing.T) {
 
 	for saved, words := range map[string]string{
 		"{\n\"a\": 1,\n}": "line 3", "{“a”: 1}": "line 1", "[\"caf\xe9\"]": "UTF-8", "'{}'": "JSON", "\u200b{}": "JSON",
-		"\ufefflabel": "byte order mark", "\xff\xfe{": "byte order mark", strings.Repeat("[", 10_001): "depth",
+		"// exported\n{}": "line 1",
+		"\ufefflabel":     "byte order mark", "\xff\xfe{": "byte order mark", strings.Repeat("[", 10_001): "depth",
 	} {
 		_, err := Body([]byte(saved))
 		refused(t, saved, err, words)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math"
 	"sync"
 	"sync/atomic"
@@ -160,6 +161,7 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 		var answer *message.Message
 		if len(r.answer) > 0 {
 			answer = message.NewMessage(uuid.NewString(), r.answer)
+			maps.Copy(answer.Metadata, r.metadata)
 		}
 		return m.write(ctx, b, c, r, m.publish(answer))
 	case wait:

@@ -181,28 +181,32 @@ func (t *Table) End(none string) {
 // shortest is how far a column is cut to make a line fit.
 const shortest = 8
 
+// upToTime matches the part of a cell that is never cut: people copy times into other commands.
+var upToTime = regexp.MustCompile(`^.{0,30}\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ.?`)
+
 func (t *Table) flush() {
-	var widths []int
+	var widths, least []int
 	total := -2
 	for _, l := range t.lines {
 		for i, cell := range l.cells {
 			if i == len(widths) {
-				widths = append(widths, 0)
+				widths, least = append(widths, 0), append(least, shortest)
 			}
 			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
+			least[i] = max(least[i], utf8.RuneCountInString(upToTime.FindString(cell)))
 		}
 	}
 	for _, w := range widths {
 		total += w + 2
 	}
 	for ; total > Width; total-- {
-		widest := 0
+		widest := -1
 		for i, w := range widths {
-			if w > widths[widest] {
+			if w > least[i] && (widest < 0 || w > widths[widest]) {
 				widest = i
 			}
 		}
-		if widths[widest] <= shortest {
+		if widest < 0 {
 			break
 		}
 		widths[widest]--

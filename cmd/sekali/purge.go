@@ -1,0 +1,120 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// retryWindow is how long a message is retried by default.
+func retryWindow() (window time.Duration) {
+	for _, step := range rabbit.DefaultRetrySteps() {
+		window += step
+	}
+	return window
+}
+
+// confirmKeep asks if --keep is so short that copies of messages can still be under way.
+func (a *app) confirmKeep(ctx context.Context, keep time.Duration) error {
+	if keep >= retryWindow() {
+		return nil
+	}
+
+	return a.confirm(ctx, fmt.Sprintf("--keep %s is shorter than the retry window of %s (m means minutes; 3 months are 90d)",
+		report.Duration(keep), report.Duration(retryWindow())))
+}
+
+// allCollected refuses a purge while dead letters are in the broker: it is not known which claims they need.
+func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string) error {
+	if url, _ := a.brokerURL(); url == "" {
+		a.stderr.Linef("sekali: warning: claims that uncollected dead letters need are not kept (name the broker with --amqp)")
+		return nil
+	}
+
+	b, err := a.broker(ctx)
+	if err != nil {
+		return err
+	}
+	backlog, err := a.lettersSystem(l, b).Backlog(ctx, dlq.Filter{Consumer: consumer})
+	if err != nil {
+		return l.explain(err)
+	}
+	if len(backlog.Blind)+len(backlog.Unstorable) > 0 {
+		a.stderr.Linef("sekali: warning: some dead letters cannot be read, so their claims are not kept: see sekali status")
+	}
+
+	var queues []string
+	n := 0
+	for _, q := range backlog.Uncollected {
+		queues, n = append(queues, q.Broker.DeadLetterQueue), n+q.Broker.Dead
+	}
+	if n == 0 {
+		return nil
+	}
+	return leftf("nothing was deleted, because %s may need old claims: first %s",
+		plural(n, "uncollected dead letter"), ops.SuggestCollect("--until-empty", queues...))
+}
+
+func (a *app) callsPurge() *cobra.Command {
+	var keep time.Duration
+	c := &cobra.Command{
+		Use:   "purge --keep DURATION",
+		Short: "Forget old calls whose answers were committed",
+		Long: `Deletes calls that were done longer ago than --keep. It never deletes a call that is
+open or uncertain. Keep calls as long as claims, or longer: if a dead letter
+comes back when both are gone, its call is made again.`,
+		Example: `  sekali calls purge --keep 90d --why "monthly"`,
+		Args:    cobra.NoArgs,
+	}
+	c.Flags().Var((*duration)(&keep), "keep", "how long calls are kept, for example 90d")
+
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		if keep <= 0 {
+			return usagef("how long are calls kept? Give --keep, for example --keep 90d")
+		}
+		o, err := a.calls(c.Context())
+		if err != nil {
+			return err
+		}
+		if err := a.confirmCallsKeep(c.Context(), o, keep); err != nil {
+			return err
+		}
+
+		n, err := o.PurgeWithNote(c.Context(), keep, a.optionalNote())
+		a.out.Object(map[string]int64{"deleted": n}, func() { a.out.Linef("Deleted %s.", plural(n, "call")) })
+		return o.source.Explain(err)
+	}
+	return c
+}
+
+// optionalNote is for a command that scripts run without --who and --why.
+func (a *app) optionalNote() dlq.Note {
+	who, _ := a.who()
+	return dlq.Note{Who: cmp.Or(who, "(not given)"), Why: cmp.Or(strings.TrimSpace(a.flags.why), "(not given)")}
+}
+
+// confirmCallsKeep is confirmKeep if any call would be deleted.
+func (a *app) confirmCallsKeep(ctx context.Context, o *openCalls, keep time.Duration) error {
+	if keep >= retryWindow() {
+		return nil
+	}
+
+	for call, err := range ops.EachCall(ctx, o.Ledger, "done") {
+		if err != nil {
+			return o.source.Explain(err)
+		}
+		if time.Since(call.Until) >= keep {
+			return a.confirmKeep(ctx, keep)
+		}
+	}
+	return nil
+}
