@@ -10,7 +10,8 @@ type Calling struct{}
 
 // Call is what package calls reports about one run to the code that settles the delivery.
 type Call struct {
-	Consumer string // of the delivery
+	Consumer  string // of the delivery
+	LastError string // of the message's last failed run; it outlives the run
 
 	Answered  bool          // the provider answered
 	Failed    bool          // it was asked, and failed

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -36,8 +37,12 @@ func (c *callContext) Value(key any) any {
 func (d *Delivery) runContext() context.Context {
 	if d.call.Context == nil {
 		d.call.Context = d.ctx
+		if d.facts.Attempts+d.facts.Waits > 0 {
+			last, _ := d.message.Header(letter.HeaderLastError)
+			d.call.report.LastError, _ = last.(string)
+		}
 	}
-	d.call.report = ctxkey.Call{Consumer: d.claim.Consumer}
+	d.call.report = ctxkey.Call{Consumer: d.claim.Consumer, LastError: d.call.report.LastError}
 	return &d.call
 }
 

@@ -166,13 +166,14 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 		return m.write(ctx, b, c, r, m.publish(answer))
 	case wait:
 		turn.row.journal.Searchable = false // another copy may still add to the journal
-		return inbox.Later, turn.failure(driver.Transient, fmt.Errorf("%w until %s", errWaits, r.until.Format(time.RFC3339)))
+		waits := fmt.Errorf("%w until %s", errWaits, r.until.Format(time.RFC3339))
+		return inbox.Later, turn.failure(driver.Transient, turn.withCause(waits))
 	case throttled:
 		return inbox.Later, turn.failure(driver.Transient, errThrottled)
 	case conflict:
 		return inbox.Conflict, turn.failure(driver.Permanent, inbox.ErrConflict)
 	case lost: // the outcome is that of a split claim: nothing failed now
-		return inbox.Conflict, turn.failure(driver.Permanent, uncertain(r))
+		return inbox.Conflict, turn.failure(driver.Permanent, turn.withCause(uncertain(r)))
 	case search:
 		return turn.search(ctx)
 	case request:

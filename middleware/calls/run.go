@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -32,6 +33,21 @@ type run struct {
 
 func (r *run) failure(class driver.Class, err error) *inbox.Error {
 	return &inbox.Error{Op: "call", Claim: r.claim, Class: class, ClaimedAt: r.row.at, Err: err}
+}
+
+// withCause adds the error of an earlier run to that of a run without a request. So it reaches the dead letter, and the
+// ledger need not store a text that can have personal data.
+func (r *run) withCause(err error) error {
+	const mark = "; earlier error: "
+	cause := r.report.LastError
+	if _, after, ok := strings.Cut(cause, mark); ok {
+		cause = after
+	}
+
+	if cause == "" || strings.Contains(cause, errWaits.Error()) {
+		return err
+	}
+	return fmt.Errorf("%w%s%s", err, mark, cause)
 }
 
 // begin takes the call. It waits for the rate limit before that, and only if the provider will be asked.
@@ -74,7 +90,7 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 		return inbox.Failed, r.failure(driver.Permanent, res.err)
 	}
 
-	r.report.Failed = true
+	r.report.Failed, r.report.LastError = true, res.err.Error()
 	r.report.Costly = !res.notMade && !r.findable(r.row) && (r.config.Remembers == 0 || r.row.journal.Unkeyed)
 	return inbox.Failed, r.failure(driver.Plain, res.err)
 }
@@ -139,7 +155,7 @@ func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 	case !r.findable(r.row):
 		r.report.Conclude = nil
 		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, true) })
-		return inbox.Conflict, r.failure(driver.Permanent, uncertain(r.row))
+		return inbox.Conflict, r.failure(driver.Permanent, r.withCause(uncertain(r.row)))
 	}
 
 	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, false) })
