@@ -84,3 +84,10 @@ func TestTypedTimesAreNotMisread(t *testing.T) {
 	s.call("inbox", "horizon", "stock", "2020-12-24 03:00:00Z", "--why", "x").wants(exitFailed, "never moves back")
 	s.call("inbox", "horizon", "stock", "2020-12-24 03:00", "--why", "x").wants(exitUsage, "no time zone")
 }
+
+func TestALargeBodyOfControlCharactersIsBase64InJSON(t *testing.T) {
+	t.Parallel()
+	if out := newBodyOut(make([]byte, 1<<20)); out.Text != "" || len(out.Bytes) != 1<<20 {
+		t.Errorf("%d bytes as text, %d as Base64", len(out.Text), len(out.Bytes))
+	}
+}

@@ -205,7 +205,7 @@ type bodyOut struct {
 }
 
 func newBodyOut(b []byte) bodyOut {
-	if utf8.Valid(b) {
+	if utf8.Valid(b) && !escapesTooMuch(b) {
 		return bodyOut{Text: string(b)}
 	}
 	return bodyOut{Bytes: b}

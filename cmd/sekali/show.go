@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -206,6 +207,17 @@ func beginning(b []byte, n int) []byte {
 		cut = cut[:len(cut)-1]
 	}
 	return cut
+}
+
+// escapesTooMuch reports whether a body has over a million unprintable characters. In JSON, each takes six bytes.
+func escapesTooMuch(b []byte) bool {
+	n := 0
+	for _, r := range string(b) {
+		if !unicode.IsPrint(r) && r != '\n' && r != '\r' && r != '\t' {
+			n++
+		}
+	}
+	return n > 1_000_000
 }
 
 // shownAlone is how much of a body --body prints on a terminal.
