@@ -1,0 +1,197 @@
+package dlq
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+)
+
+// Query is a search for letters. All conditions must be true; an empty one does not count.
+type Query struct {
+	// Filter narrows the search. Its Limit is the size of a page, and defaults to 50.
+	Filter Filter
+	// Text that the key, the error, a header's value or the first 4 MiB of the body must contain, in any case. Bodies
+	// may be compressed, in UTF-16, or JSON with escapes.
+	Text string
+	// Since (inclusive) and Until (exclusive) limit when the letters died.
+	Since, Until time.Time
+	// Order defaults to OldestFirst.
+	Order Order
+	// After is Page.Next of the previous page. Defaults to the first page.
+	After int64
+	// Budget is the time after which Search returns what it has found. Defaults to 1 s.
+	Budget time.Duration
+}
+
+// Page is a part of the results of a search.
+type Page struct {
+	// Letters that were found, without their bodies.
+	Letters []*Letter
+	// Next is the ID up to which the table was searched, for Query.After. It is 0 if the search is complete. A page
+	// that is not the last can be short or empty.
+	Next int64
+	// Truncated counts the letters that did not match, but whose bodies were too large to be searched in full.
+	Truncated int
+}
+
+// Limits of one step of a search, between which it checks its budget.
+const (
+	stepIDs     = 50_000
+	stepLetters = 1000
+	stepBytes   = 4 << 20
+)
+
+// Search returns one page of letters. Letters that arrive or change between pages do not shift the others. To change
+// what was found, put the IDs into a Filter.
+func (l *Letters) Search(ctx context.Context, q Query) (p Page, err error) {
+	defer explainf(&err, "search letters")
+	if err := q.check(); err != nil {
+		return Page{}, err
+	}
+
+	q.Filter.Limit = cmp.Or(q.Filter.Limit, 50)
+	s := &search{query: q, deadline: time.Now().Add(cmp.Or(q.Budget, time.Second)), page: Page{Next: q.After}}
+	for {
+		var found []*Letter
+		if err := l.read(ctx, func(q *tx) { found = s.step(q) }); err != nil {
+			return Page{}, err
+		}
+		if found, err = l.matching(ctx, Filter{Verdicts: q.Filter.Verdicts}, found); err != nil {
+			return Page{}, err
+		}
+
+		s.page.Letters = append(s.page.Letters, found...)
+		s.page.Next, s.page.Truncated = s.reached, s.page.Truncated+s.truncated
+		if s.page.Next == 0 || s.missing() == 0 || s.late() {
+			return s.page, nil
+		}
+	}
+}
+
+func (q Query) check() error {
+	switch {
+	case q.Filter.Limit < 0 || q.After < 0 || q.Budget < 0:
+		return errors.New("Limit, After and Budget must not be negative")
+	case !q.Until.IsZero() && !q.Since.Before(q.Until):
+		return errors.New("the period is empty: since must be before until")
+	}
+
+	return q.Filter.check()
+}
+
+// search is a Query in progress.
+type search struct {
+	query    Query
+	deadline time.Time
+	page     Page
+
+	// Results of the current step.
+	reached   int64
+	truncated int
+}
+
+func (s *search) late() bool   { return !time.Now().Before(s.deadline) }
+func (s *search) missing() int { return s.query.Filter.Limit - len(s.page.Letters) }
+
+func (s *search) readsMessages() bool { return s.query.Text != "" || len(s.query.Filter.Headers) > 0 }
+
+func (s *search) orderBy() string {
+	if s.query.Order == NewestFirst {
+		return " ORDER BY id DESC"
+	}
+
+	return " ORDER BY id"
+}
+
+// step searches the next letters. It always advances.
+func (s *search) step(q *tx) []*Letter {
+	s.truncated = 0
+	ids := s.candidates(q)
+	if len(ids) > 0 && s.readsMessages() {
+		ids = s.matchMessages(q, ids)
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+
+	return q.letters(withoutMessage, " WHERE id IN ?"+s.orderBy(), ids)
+}
+
+// window returns the range of IDs for a step. It bounds the work for a condition without an index.
+func (s *search) window(q *tx) (low, high int64) {
+	const edges = "SELECT coalesce((SELECT MIN(id) FROM sekali_dead_letters WHERE id > ?), 0), " +
+		"coalesce((SELECT MAX(id) FROM sekali_dead_letters WHERE id < ?), 0)"
+	above, below := s.page.Next, int64(math.MaxInt64)
+	if s.query.Order == NewestFirst {
+		above, below = 0, cmp.Or(s.page.Next, below)
+	}
+	q.One([]any{&low, &high}, edges, above, below)
+
+	s.reached = 0
+	switch {
+	case low == 0 || high == 0:
+		return 0, 0
+	case high-low <= stepIDs:
+	case s.query.Order == NewestFirst:
+		low = high - stepIDs
+		s.reached = low
+	default:
+		high = low + stepIDs
+		s.reached = high
+	}
+
+	return low, high
+}
+
+// candidates returns the next letters that meet the conditions which the database can check.
+func (s *search) candidates(q *tx) (ids []int64) {
+	low, high := s.window(q)
+	where, args := s.query.Filter.where()
+	where, args = where+" AND id BETWEEN ? AND ?", append(args, low, high)
+	if !s.query.Since.IsZero() {
+		where, args = where+" AND dead_since >= ?", append(args, s.query.Since)
+	}
+	if !s.query.Until.IsZero() {
+		where, args = where+" AND dead_since < ?", append(args, s.query.Until)
+	}
+
+	limit, size := min(s.missing(), stepLetters), "0"
+	if s.readsMessages() {
+		limit, size = stepLetters, "size + length(envelope)"
+	}
+
+	var total int64
+	q.Each(func(scan func(...any)) {
+		var id, n int64
+		scan(&id, &n)
+		if len(ids) == limit || total >= stepBytes {
+			s.reached = ids[len(ids)-1]
+			return
+		}
+		ids, total = append(ids, id), total+n
+	}, fmt.Sprintf("SELECT id, %s FROM sekali_dead_letters%s%s LIMIT %d", size, where, s.orderBy(), limit+1), args...)
+
+	return ids
+}
+
+// Peek returns the message of a letter with at most limit bytes of its body, or ErrNoLetter.
+func (l *Letters) Peek(ctx context.Context, id int64, limit int) (_ *Message, err error) {
+	defer explainf(&err, "get letter %d", id)
+
+	var envelope, body []byte
+	text := fmt.Sprintf("SELECT envelope, substr(body, 1, %d) FROM sekali_dead_letters WHERE id = ?", max(limit, 0))
+	err = l.read(ctx, func(q *tx) { q.Each(func(scan func(...any)) { scan(&envelope, &body) }, text, id) })
+	if err != nil || envelope == nil {
+		return nil, cmp.Or(err, ErrNoLetter)
+	}
+
+	m, err := decodeMessage(envelope)
+	if err == nil {
+		m.Body = body
+	}
+
+	return m, err
+}
