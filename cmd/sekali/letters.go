@@ -213,6 +213,7 @@ func newBodyOut(b []byte) bodyOut {
 
 func (a *app) dlqList() *cobra.Command {
 	var oldest, bodies bool
+	var search search
 	c := a.filtered(&cobra.Command{
 		Use:   "list",
 		Short: "List letters with their verdicts",
@@ -220,8 +221,12 @@ func (a *app) dlqList() *cobra.Command {
 first, each with its verdict as of now. With --state all, it lists the others, too.
 With --body, it also prints the bodies. In JSON, they are in the field "text".
 
+--text searches keys, errors, header values and bodies, in any case. A long search
+says every second how far it got. --after continues a list that --limit has cut.
+
 It never changes a letter, and takes nothing from the broker.`,
 		Example: `  sekali dlq list --queue orders.stock
+  sekali dlq list --text ada@example.com --since "2026-03-01 14:00"
   sekali dlq list --verdict unknown --limit 0 --json
   sekali dlq list --kind K --body --json | jq -r '.text | fromjson | .customer'`,
 	}, 50, func(ctx context.Context, l *openLetters, f dlq.Filter) error {
@@ -230,7 +235,7 @@ It never changes a letter, and takes nothing from the broker.`,
 			order = dlq.OldestFirst
 		}
 		table := a.out.Table("ID", "STATE", "VERDICT", "QUEUE", "KEY", "DIED")
-		rows := 0
+		rows, last := 0, int64(0)
 		var page []*dlq.Letter
 		flush := func() error {
 			judged, err := l.Judge(ctx, page...)
@@ -257,11 +262,11 @@ It never changes a letter, and takes nothing from the broker.`,
 			page = page[:0]
 			return err
 		}
-		for letter, err := range l.Each(ctx, f, order) {
+		for letter, err := range a.search(ctx, l, search, f, order) {
 			if err != nil {
 				return err
 			}
-			rows++
+			rows, last = rows+1, letter.ID
 			if page = append(page, letter); len(page) == 200 {
 				if err := flush(); err != nil {
 					return err
@@ -271,19 +276,27 @@ It never changes a letter, and takes nothing from the broker.`,
 		if err := flush(); err != nil {
 			return err
 		}
-		if rows == 0 {
+		switch {
+		case rows > 0:
+			table.End("")
+		case search.given():
+			if err := l.known(ctx, f); err != nil {
+				return err
+			}
+			a.out.Linef("No dead letter matches.")
+		default:
 			if err := a.none(ctx, l, f); err != nil {
 				return err
 			}
-		} else {
-			table.End("")
 		}
 		if f.Limit > 0 && rows == f.Limit {
 			a.stderr.Linef("(the first %d; --limit 0 lists all)", rows)
+			a.stderr.Linef("(the next page: --after %d)", last)
 		}
 		_, err := a.left(ctx, l, f)
 		return err
 	})
+	search.register(c)
 	c.Flags().BoolVar(&oldest, "oldest", false, "the oldest first")
 	c.Flags().BoolVar(&bodies, "body", false, "with the bodies")
 	return c

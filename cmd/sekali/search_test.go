@@ -1,0 +1,34 @@
+package main
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestListSearchesAndPages(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.letters(3)
+	d.exec("UPDATE sekali_dead_letters SET body = 'to Ada@example.com' WHERE id <> 2")
+
+	for flags, want := range map[string]string{
+		"--text ada@example.com":       "[3 1]",
+		"--text ada@ --limit 1":        "[3]",
+		"--text ada@ --after 3":        "[1]",
+		"--oldest --after 1":           "[2 3]",
+		"--since 2020-01-01 --limit 0": "[3 2 1]",
+	} {
+		var ids []any
+		for _, line := range d.call(words("dlq list --json " + flags)...).wants(exitDone).lines() {
+			ids = append(ids, line["id"])
+		}
+		if fmt.Sprint(ids) != want {
+			t.Errorf("%s: got %v, want %s", flags, ids, want)
+		}
+	}
+
+	d.call("dlq", "list", "--limit", "2").wants(exitDone, "--after 2")
+	d.call("dlq", "list", "--until", "2h ago").wants(exitDone, "No dead letter matches")
+	d.call("dlq", "list", "--since", "teatime").wants(exitUsage, "not a time")
+	d.call("dlq", "list", "--since", "now", "--until", "1h ago").wants(exitUsage, "before --until")
+}
