@@ -34,7 +34,7 @@ IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/de
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
 .PHONY: test
-test: cc ## Run all tests with -race on real servers, which it starts and stops
+test: cc chromium ## Run all tests with -race on real servers, which it starts and stops
 	$(IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='-race $(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
 
 .PHONY: test-long
@@ -103,6 +103,16 @@ services-down: ## Stop what services-up started and delete its data
 .PHONY: demo
 demo: ## Show Sekali at work: no services needed
 	go run ./examples/faults
+
+# The web console is tested in a browser.
+.PHONY: chromium
+chromium:
+	@command -v "$${SEKALI_CHROMIUM:-chromium}" >/dev/null || { \
+		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
+			apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium >/dev/null; \
+		else \
+			echo "the browser tests are skipped: install the package chromium, or set SEKALI_CHROMIUM to the path of Chrome"; \
+		fi; }
 
 # The race detector needs cgo, and cgo a C compiler.
 .PHONY: cc

@@ -18,6 +18,7 @@ import (
 var changes = map[string]func(*Handler, *http.Request, dlq.Note) (next string, err error){
 	"send": (*Handler).send, "resume": (*Handler).resume, "cancel": (*Handler).cancelRun,
 	"consumer": (*Handler).changeConsumer, "set": (*Handler).setState, "edit": (*Handler).edit, "collect": (*Handler).collect,
+	"refused": (*Handler).changeRefused, "resolve": (*Handler).resolve,
 }
 
 // change makes a change if the request is authorized and says why.
@@ -41,11 +42,19 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 	w.WriteHeader(http.StatusSeeOther)
 }
 
-// chosen returns the letters that a form is about: one, or those of a kind.
+// chosen returns the letters that a form is about: one, the selected ones, or those of a kind or a queue.
 func chosen(r *http.Request) (f dlq.Filter, page string, err error) {
 	if kind := r.PostFormValue("kind"); kind != "" {
 		return dlq.Filter{Kind: kind}, "kind?id=" + url.QueryEscape(kind), nil
 	}
+	if queue := r.PostFormValue("died-in"); queue != "" {
+		return dlq.Filter{Queue: queue}, "queue?name=" + url.QueryEscape(queue), nil
+	}
+	if !r.PostForm.Has("id") {
+		f.IDs, err = selected(r.PostForm)
+		return f, "letters?" + url.Values{"pick": r.PostForm["pick"], "state": {"all"}}.Encode(), err
+	}
+
 	id, err := strconv.ParseInt(r.PostFormValue("id"), 10, 64)
 	return dlq.Filter{IDs: []int64{id}}, "letter?id=" + strconv.FormatInt(id, 10), err
 }
@@ -67,21 +76,26 @@ func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 	if r.PostFormValue("try") != "" {
 		c.Filter.Limit, c.Filter.Verdicts = 10, []dlq.Verdict{dlq.New} // letters that would stay prove nothing
 	}
-	if len(f.IDs) > 0 {
-		l, err := h.letters.Get(r.Context(), f.IDs[0])
+	if len(f.IDs) == 1 {
+		l, err := h.judged(r.Context(), f.IDs[0])
 		if err != nil {
 			return "", err
 		}
-		js, err := h.letters.Judge(r.Context(), l)
-		if err != nil {
-			return "", err
-		}
-		c.Ramp = js[0].Inbox != "" && l.Consumer != ""
+		c.Ramp = l.Inbox != "" && l.Consumer != ""
 	}
 	checked, err := h.preflight(r.Context(), c)
 	if err := cmp.Or(err, checked.Refusal()); err != nil {
 		return "", err
 	}
+	if r.PostForm.Has("pick") && checked.Plan.Looked < int64(len(f.IDs)) {
+		return "", fmt.Errorf("nothing was sent: only %d of the %s can be redriven here. Select waiting letters of this "+
+			"virtual host, and reopen parked ones first", checked.Plan.Looked, plural(len(f.IDs), "selected letter"))
+	}
+
+	return h.redriveWith(r, c)
+}
+
+func (h *Handler) redriveWith(r *http.Request, c dlq.RedriveConfig) (string, error) {
 	return h.begin(r, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
 		c.Progress = progress
 		return h.letters.Redrive(ctx, h.config.Publisher, c)
@@ -177,7 +191,13 @@ func (h *Handler) setState(r *http.Request, note dlq.Note) (string, error) {
 	if change == nil {
 		return "", errors.New("letters can be parked, discarded or reopened")
 	}
+	if f.Queue != "" {
+		return "", errors.New("a whole queue can only be sent: select letters, or choose a kind")
+	}
 	f.UpTo, _ = strconv.ParseInt(r.PostFormValue("upto"), 10, 64) // the page did not show later ones
-	_, err = change(h.letters, r.Context(), f, note)
+	changed, err := change(h.letters, r.Context(), f, note)
+	if err == nil && r.PostForm.Has("pick") && changed < int64(len(f.IDs)) {
+		err = fmt.Errorf("changed %d of %s: the state of the others does not allow it", changed, plural(len(f.IDs), "letter"))
+	}
 	return page, err
 }

@@ -27,6 +27,9 @@ type Config struct {
 	// Authorize returns the name of the operator who sends a request, or an error if this person may
 	// change nothing. The list of actions shows the name. Defaults to none: no one may.
 	Authorize func(*http.Request) (operator string, err error)
+	// AuthorizeRead guards every request: on an error, the answer is 403 and shows no data. Authorize alone is no
+	// login, because those whom it refuses can still read dead letters. Defaults to none: everyone may read.
+	AuthorizeRead func(*http.Request) error
 	// Broker says what is in the queues, such as a rabbit.Connection. Defaults to none: the page
 	// shows only what the databases know.
 	Broker dlq.Broker
@@ -113,6 +116,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Referrer-Policy", "same-origin")
 	header.Set("Cache-Control", "no-store")
+	if h.config.AuthorizeRead != nil && h.config.AuthorizeRead(r) != nil {
+		http.Error(w, "Log in as an operator.", http.StatusForbidden)
+		return
+	}
+
 	h.guard.ServeHTTP(w, r)
 }
 
@@ -146,6 +154,7 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) {
 // view is what the templates get.
 type view struct {
 	Name                string // of the template
+	Status              int    // defaults to 200
 	Title               string
 	Operator            string // who may make changes; "" if this person may not
 	CanSend, CanCollect bool
@@ -167,7 +176,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handle
 		h.config.Logger.ErrorContext(r.Context(), "the operators' page cannot be shown", "path", r.URL.Path, "err", err)
 		h.fail(w, r, http.StatusServiceUnavailable, err)
 	default:
-		h.write(w, r, http.StatusOK, v)
+		h.write(w, r, cmp.Or(v.Status, http.StatusOK), v)
 	}
 }
 
@@ -224,4 +233,5 @@ var files embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"text": letter.Printable, "when": when, "exactly": exactly, "ago": ago, "count": count, "plural": plural, "cause": cause, "body": body, "header": header,
+	"cut": cut, "callVersion": callVersion,
 }).ParseFS(files, "files/*.html"))

@@ -60,6 +60,9 @@ func lines(l *dlq.Letter) map[string]string {
 			continue
 		}
 		text, _ := letter.Text(v)
+		if len(text) > shownText {
+			continue
+		}
 		if line := name + text; letter.Ours(name) || letter.Broker(name) || strings.ContainsAny(line, "\r\n") || strings.Contains(name, "=") || !isText([]byte(line)) {
 			continue
 		}
@@ -93,7 +96,7 @@ func (h *Handler) edit(r *http.Request, note dlq.Note) (string, error) {
 		if shown, _ := editable(l.Message.Body); body != shown {
 			e.Body = []byte(body)
 		}
-		if broken := json.Unmarshal(e.Body, new(any)); e.Body != nil && broken != nil && json.Valid(escaped(l.Message.Body)) {
+		if broken := json.Unmarshal(e.Body, new(json.RawMessage)); e.Body != nil && broken != nil && json.Valid(escaped(l.Message.Body)) {
 			return "", fmt.Errorf("nothing was changed: the new body is no JSON (%w). Go back to correct it, or use sekali dlq edit", broken)
 		}
 	}

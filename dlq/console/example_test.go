@@ -1,7 +1,6 @@
 package console_test
 
 import (
-	"errors"
 	"log"
 	"net/http"
 
@@ -15,6 +14,8 @@ func Example() {
 	var letters *dlq.Letters    // from dlq.Open
 	var conn *rabbit.Connection // from rabbit.NewConnection
 
+	var operator func(*http.Request) (name string, err error) // checks the login of your service
+
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
 	if err != nil {
 		log.Fatal(err)
@@ -22,12 +23,10 @@ func Example() {
 	page, err := console.New(letters, console.Config{
 		Broker:    conn,
 		Publisher: pub.ToQueues(),
-		Authorize: func(r *http.Request) (string, error) {
-			user, _, ok := r.BasicAuth() // which a middleware of the service has checked
-			if !ok {
-				return "", errors.New("log in first")
-			}
-			return user, nil
+		Authorize: operator,
+		AuthorizeRead: func(r *http.Request) error {
+			_, err := operator(r)
+			return err
 		},
 	})
 	if err != nil {

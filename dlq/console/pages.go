@@ -13,6 +13,7 @@ import (
 var pages = map[string]func(*Handler, context.Context, *http.Request) (view, error){
 	"": (*Handler).queues, "kind": (*Handler).kind, "letter": (*Handler).letter, "redrives": (*Handler).redrives, "redrive": (*Handler).redrive,
 	"actions": (*Handler).actions, "key": (*Handler).key,
+	"letters": (*Handler).search, "queue": (*Handler).queue, "outbox": (*Handler).outbox, "calls": (*Handler).calls,
 }
 
 const (
@@ -54,6 +55,31 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	p.Partly = p.Count > planned
 	p.Preflight, err = h.preflight(ctx, dlq.RedriveConfig{Filter: dlq.Filter{Kind: p.ID}, Ramp: true})
 	return view{Name: "kind", Title: "Dead letters of " + p.Queue, Data: p}, err
+}
+
+type queuePage struct {
+	ops.Preflight
+
+	Queue  string
+	Count  int64
+	Partly bool // the plan is for the first letters only
+}
+
+// queue answers: what happens if I send all dead letters of a queue back?
+func (h *Handler) queue(ctx context.Context, r *http.Request) (_ view, err error) {
+	p := queuePage{Queue: r.FormValue("name")}
+	if p.Queue == "" {
+		return view{Name: "error", Status: http.StatusBadRequest, Title: "Which queue?", Data: "Choose a queue."}, nil
+	}
+
+	f := dlq.Filter{Queue: p.Queue, States: []dlq.State{dlq.Waiting, dlq.Sending}}
+	if p.Count, err = h.letters.Count(ctx, f); err != nil {
+		return view{}, err
+	}
+	p.Partly = p.Count > planned
+	p.Preflight, err = h.preflight(ctx, dlq.RedriveConfig{Filter: f, Ramp: true})
+
+	return view{Name: "queue", Title: "Dead letters of " + p.Queue, Data: p}, err
 }
 
 // stopped returns the state of a consumer that does not run, and nil if it runs.

@@ -84,15 +84,47 @@ func cause(reason dlq.Reason, text string) string {
 // shownBody is how much of a body is on a page.
 const shownBody = 64 << 10
 
-// body returns JSON with indents, other texts as they are, and everything else in hex.
-func body(b []byte) string {
+// shownText is how much of any other text is on a page.
+const shownText = 4 << 10
+
+func cut(text string) string {
+	if len(text) > shownText {
+		text = strings.ToValidUTF8(text[:shownText], "") + "…"
+	}
+
+	return letter.Printable(text)
+}
+
+// shallow reports whether JSON can be indented. The indents grow with the square of the depth.
+func shallow(b []byte) bool {
+	const maxDepth = 20
+
+	tokens := json.NewDecoder(bytes.NewReader(b))
+	tokens.UseNumber()
+	for depth := 0; depth <= maxDepth; {
+		switch token, err := tokens.Token(); {
+		case err != nil:
+			return true // the end, or no JSON
+		case token == json.Delim('['), token == json.Delim('{'):
+			depth++
+		case token == json.Delim(']'), token == json.Delim('}'):
+			depth--
+		}
+	}
+
+	return false
+}
+
+// body returns JSON with indents, other texts as they are, and everything else in hex. b may be only the start
+// of size bytes.
+func body(b []byte, size int64) string {
 	var indented bytes.Buffer
 	rest := ""
 	switch {
 	case len(b) > shownBody:
-		rest = fmt.Sprintf("\n… and %s more bytes: sekali dlq show ID --body", count(len(b)-shownBody))
+		rest = fmt.Sprintf("\n… and %s more bytes: sekali dlq show ID --body", count(size-shownBody))
 		b = b[:shownBody]
-	case json.Indent(&indented, escaped(b), "", "  ") == nil:
+	case shallow(escaped(b)) && json.Valid(escaped(b)) && json.Indent(&indented, escaped(b), "", "  ") == nil:
 		b = indented.Bytes()
 	}
 	if !isText(b) {

@@ -8,3 +8,13 @@ if (live) {
     if (stream.readyState === EventSource.CLOSED) setTimeout(() => location.reload(), 3000);
   };
 }
+
+for (const all of document.querySelectorAll("[data-select-all]")) {
+  const boxes = [...all.form.querySelectorAll("[name=pick]")];
+  all.parentElement.hidden = false;
+  all.form.addEventListener("change", ({ target }) => {
+    if (target === all) for (const box of boxes) box.checked = all.checked;
+    all.checked = boxes.every((box) => box.checked);
+    all.indeterminate = !all.checked && boxes.some((box) => box.checked);
+  });
+}

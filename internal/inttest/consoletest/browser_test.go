@@ -4,9 +4,6 @@ package consoletest
 
 import (
 	"context"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
@@ -16,36 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-// browser starts a Chromium, or skips the test.
-func browser(t *testing.T) context.Context {
-	t.Helper()
-	path, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Skip("chromium is not installed")
-	}
-	ctx, cancel := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox)...)
-	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx)
-	t.Cleanup(cancel)
-	return ctx
-}
-
-// picture stores what the browser shows, for people, if SEKALI_SCREENSHOTS names a folder.
-func picture(ctx context.Context, t *testing.T, name string) {
-	t.Helper()
-	folder := os.Getenv("SEKALI_SCREENSHOTS")
-	if folder == "" {
-		return
-	}
-	png, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
-	if err == nil {
-		err = os.WriteFile(filepath.Join(folder, name+".png"), png, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // shoot takes pictures of a page on a phone and on a desktop, in both colour schemes.
 func shoot(ctx context.Context, t *testing.T, name, url string) {

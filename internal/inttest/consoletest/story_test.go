@@ -3,7 +3,6 @@
 package consoletest
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -15,42 +14,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 )
-
-// tab is an operator's tab in a browser.
-type tab struct {
-	*shop
-
-	ctx  context.Context
-	name string
-}
-
-func (b *tab) do(what string, steps ...chromedp.Action[chromedp.Void]) {
-	b.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
-	defer cancel()
-	if err := chromedp.Do(ctx, steps...); err != nil {
-		text, _ := chromedp.Run(b.ctx, chromedp.Text("body"))
-		b.Fatalf("%s: %s: %v, on the page:\n%s", b.name, what, err, text)
-	}
-}
-
-// press fills in the reason and presses a button.
-func (b *tab) press(button string) {
-	b.Helper()
-	xpath := fmt.Sprintf(`//button[contains(., "%s")]`, button)
-	b.do("press "+button, chromedp.SendKeys(xpath+`/ancestor::form//input[@name="why"]`, "fixed in 1.4"), chromedp.Click(xpath))
-}
-
-func (b *tab) click(text string) {
-	b.Helper()
-	b.do("click "+text, chromedp.Click(fmt.Sprintf(`//*[self::a or self::summary][contains(., "%s")]`, text)))
-}
-
-// sees waits until the page shows a text.
-func (b *tab) sees(text string) {
-	b.Helper()
-	b.do("see "+text, chromedp.WaitVisible(fmt.Sprintf(`//main//*[contains(normalize-space(.), "%s")]`, text)))
-}
 
 func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 	for _, scripts := range []bool{true, false} {
