@@ -177,21 +177,20 @@ func (s *search) candidates(q *tx) (ids []int64) {
 	return ids
 }
 
-// Peek returns the message of a letter with at most limit bytes of its body, or ErrNoLetter.
-func (l *Letters) Peek(ctx context.Context, id int64, limit int) (_ *Message, err error) {
+// Peek is Get with at most limit bytes of the body. Letter.Size is that of the whole body.
+func (l *Letters) Peek(ctx context.Context, id int64, limit int) (found *Letter, err error) {
 	defer explainf(&err, "get letter %d", id)
 
-	var envelope, body []byte
-	text := fmt.Sprintf("SELECT envelope, substr(body, 1, %d) FROM sekali_dead_letters WHERE id = ?", max(limit, 0))
-	err = l.read(ctx, func(q *tx) { q.Each(func(scan func(...any)) { scan(&envelope, &body) }, text, id) })
-	if err != nil || envelope == nil {
+	start := fmt.Sprintf("SELECT substr(body, 1, %d) FROM sekali_dead_letters WHERE id = ?", max(limit, 0))
+	err = l.read(ctx, func(q *tx) {
+		if rows := q.letters(withHeaders, " WHERE id = ?", id); len(rows) == 1 && q.Err == nil {
+			found = rows[0]
+			q.One([]any{&found.Message.Body}, start, id)
+		}
+	})
+	if err != nil || found == nil {
 		return nil, cmp.Or(err, ErrNoLetter)
 	}
 
-	m, err := decodeMessage(envelope)
-	if err == nil {
-		m.Body = body
-	}
-
-	return m, err
+	return found, nil
 }

@@ -115,10 +115,10 @@ func searchReportsLargeBodies(r *rig) {
 		r.Errorf("got %+v, %v, want one truncated body", p, err)
 	}
 
-	m, err := r.letters.Peek(r.Context(), large.ID, 5)
+	l, err := r.letters.Peek(r.Context(), large.ID, 5)
 	r.must(err)
-	if string(m.Body) != "start" {
-		r.Errorf("Peek returned %d bytes", len(m.Body))
+	if string(l.Message.Body) != "start" {
+		r.Errorf("Peek returned %d bytes", len(l.Message.Body))
 	}
 	if _, err := r.letters.Peek(r.Context(), large.ID+1, 5); !errors.Is(err, dlq.ErrNoLetter) {
 		r.Errorf("Peek of a missing letter: %v", err)

@@ -12,6 +12,7 @@ import (
 )
 
 var (
+	_ ops.OutboxAdmin   = (*outbox.Outbox)(nil)
 	_ ops.OutboxMonitor = (*outbox.Outbox)(nil)
 	_ ops.OutboxEraser  = (*outbox.Outbox)(nil)
 )

@@ -77,11 +77,15 @@ func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 		c.Filter.Limit, c.Filter.Verdicts = 10, []dlq.Verdict{dlq.New} // letters that would stay prove nothing
 	}
 	if len(f.IDs) == 1 {
-		l, err := h.judged(r.Context(), f.IDs[0])
+		l, err := h.letters.Peek(r.Context(), f.IDs[0], 0)
 		if err != nil {
 			return "", err
 		}
-		c.Ramp = l.Inbox != "" && l.Consumer != ""
+		js, err := h.letters.Judge(r.Context(), l)
+		if err != nil {
+			return "", err
+		}
+		c.Ramp = js[0].Inbox != "" && l.Consumer != ""
 	}
 	checked, err := h.preflight(r.Context(), c)
 	if err := cmp.Or(err, checked.Refusal()); err != nil {

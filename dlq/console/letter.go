@@ -26,28 +26,18 @@ type letterPage struct {
 	Option  string    // the exception that it needs
 }
 
-// judged returns a letter without its message, which can be large.
-func (h *Handler) judged(ctx context.Context, id int64) (ops.Judged, error) {
-	found, err := h.system.List(ctx, dlq.Filter{IDs: []int64{id}})
-	if err != nil || len(found) == 0 {
-		return ops.Judged{}, fmt.Errorf("get letter %d: %w", id, cmp.Or(err, dlq.ErrNoLetter))
-	}
-
-	return found[0], nil
-}
-
 // letter shows one dead letter: what is proven about it, what came of it, and its message.
 func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	id, _ := strconv.ParseInt(r.FormValue("id"), 10, 64)
-	j, err := h.judged(ctx, id)
+	l, err := h.letters.Peek(ctx, id, shownBody+1)
 	if err != nil {
 		return view{}, err
 	}
-	l := j.Letter
-	if l.Message, err = h.letters.Peek(ctx, id, shownBody+1); err != nil {
+	js, err := h.letters.Judge(ctx, l)
+	if err != nil {
 		return view{}, err
 	}
-	p := letterPage{Judged: j}
+	p := letterPage{Judged: ops.Judged{Letter: l, Judgement: js[0]}}
 	if p.History, err = h.letters.History(ctx, id); err != nil {
 		return view{}, err
 	}

@@ -45,14 +45,14 @@ func (s *System) DescribeCalls(ctx context.Context, all []calls.Call) ([]Describ
 			continue
 		}
 
-		l, err := s.Letters.Get(ctx, letters[i][0])
+		l, err := s.Letters.Peek(ctx, letters[i][0], excerptBytes)
 		if err != nil {
 			return nil, err
 		}
 		correlation, _ := letter.Text(l.Message.Headers["correlation_id"])
 		described[i] = DescribedCall{
 			Call: call, Letter: l.ID, Error: l.Error, CorrelationID: cmp.Or(correlation, l.Message.Properties.CorrelationID),
-			Excerpt: slices.Clone(l.Message.Body[:min(len(l.Message.Body), excerptBytes)]),
+			Excerpt: l.Message.Body,
 		}
 	}
 

@@ -56,6 +56,7 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
+		"internal/aside",
 		"internal/failover", "internal/stall",
 		"internal/txscope", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
@@ -83,7 +84,8 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
+	"internal/ops":   {"internal/aside", "dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
+	"internal/aside": {"github.com/ThreeDotsLabs/watermill/message"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/fingerprint": {"internal/content"},
@@ -92,7 +94,7 @@ var imports = map[string][]string{
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
 	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/outbox"},
-	"dlq/console": {"internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/writable":     {},
 	"internal/alias":        {"middleware/inbox/driver"},

@@ -51,7 +51,7 @@ func TestOversizeInputFitsInTheMemoryCap(t *testing.T) {
 		"dlq edit 1 --body /dev/zero --why x": "larger than 16 MiB",
 		"dlq list --text nowhere":             "too large to search in full",
 		"dlq show 1":                          "[[[[",
-		"explain " + key: "broken",
+		"explain " + key:                      "broken",
 	} {
 		out, _ := s.capped(append([]string{sekali}, strings.Fields(args)...)...).CombinedOutput()
 		if !bytes.Contains(out, []byte(says)) || len(out) > 1<<20 {

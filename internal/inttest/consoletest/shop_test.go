@@ -38,6 +38,8 @@ var silent = slog.New(slog.DiscardHandler)
 type shop struct {
 	*testing.T
 
+	dsn     string
+	broker  string
 	db      *sql.DB
 	box     *inbox.Inbox
 	letters *dlq.Letters
@@ -56,7 +58,8 @@ func newShop(t *testing.T) *shop {
 	t.Helper()
 	s := &shop{T: t, ran: make(chan struct{}, 1)}
 	var err error
-	s.db, err = sql.Open("postgres", testservices.NewPostgresDatabase(t))
+	s.dsn = testservices.NewPostgresDatabase(t)
+	s.db, err = sql.Open("postgres", s.dsn)
 	s.must(err)
 	t.Cleanup(func() { s.db.Close() })
 	s.must(pginbox.Migrate(t.Context(), s.db, pginbox.Config{}))
@@ -73,6 +76,7 @@ func newShop(t *testing.T) *shop {
 	s.must(err)
 
 	broker := testservices.NewVirtualHost(t)
+	s.broker = broker
 	s.conn, err = rabbit.NewConnection(broker, rabbit.ConnectionConfig{Logger: silent})
 	s.must(err)
 	t.Cleanup(func() { s.conn.Close() })
