@@ -21,6 +21,8 @@ type callsSection struct {
 	Calls    []ops.DescribedCall
 	Next     int64
 	Err      error
+	// LettersErr says why the calls have no descriptions.
+	LettersErr error
 }
 
 // calls answers: which calls may or may not have taken effect?
@@ -51,9 +53,16 @@ func (h *Handler) uncertain(ctx context.Context, ledger *calls.Ledger, after int
 	if len(found) > pageSize {
 		found, s.Next = found[:pageSize], found[pageSize-1].ID
 	}
-	s.Calls, err = h.system.DescribeCalls(ctx, found)
 
-	return s, err
+	ctx, cancel := context.WithTimeout(ctx, patience/3) // the page is useful without the letters
+	defer cancel()
+	if s.Calls, s.LettersErr = h.system.DescribeCalls(ctx, found); s.LettersErr != nil {
+		for _, call := range found {
+			s.Calls = append(s.Calls, ops.DescribedCall{Call: call})
+		}
+	}
+
+	return s, nil
 }
 
 // resolve records whether the selected calls took effect, and redrives their letters.

@@ -53,7 +53,7 @@ func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Prefl
 }
 
 // withoutVerdicts are the changes that are safe while a database is unreachable.
-var withoutVerdicts = []string{"consumer", "cancel"}
+var withoutVerdicts = []string{"consumer", "cancel", "refused"}
 
 // forRequest returns a copy of the handler that leaves out the databases that do not answer now.
 func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/chromedp/chromedp"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -88,7 +87,7 @@ func (b *tab) sendTheQueue() {
 	}
 }
 
-// courier starts a consumer, and gives it n messages whose first call loses its answer. No queue takes its answers.
+// courier starts a consumer, and gives it n messages whose first call loses its answer.
 func (s *shop) courier(n int) (requests *atomic.Int64) {
 	svc, err := router.New(s.broker, s.box, router.Config{
 		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Outbox: s.outbox, Calls: s.ledger, Logger: silent,
@@ -155,51 +154,40 @@ func (b *tab) resolveCalls() {
 	b.click("Calls")
 	b.sees("shop: 0 uncertain calls")
 
-	b.untilRefused(3)
+	b.untilAnswers(3)
 	if n := requests.Load(); n != 5 {
 		b.Errorf("the courier got %d requests, want the first 3 and the 2 that were not made", n)
 	}
 }
 
-func (s *shop) untilRefused(want int64) {
+func (s *shop) untilAnswers(want int) {
 	s.Helper()
-	s.until("the broker has refused the answers", func() bool {
-		n, err := s.outbox.CountAside(s.Context())
-		s.must(err)
-		return n == want
+	s.until("the answers have arrived", func() bool {
+		d, err := s.conn.Depth(s.Context(), "courier.booked")
+		return err == nil && d.Waiting == want
 	})
 }
 
 func (b *tab) clearTheOutbox() {
+	_, err := b.db.Exec(`INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason)
+		SELECT 'label-' || i, 'courier.booked', i, 'correlation_id=parcel-1', '{}', now(), now(), 'no queue is bound'
+		FROM generate_series(1, 3) i`)
+	b.must(err)
 	b.do("find a key", chromedp.SendKeys(`//header//input`, "parcel-1\r"))
 	b.sees("courier.booked")
 	b.fits("journey")
 
 	b.click("Outbox")
 	b.sees("The broker refused 3 messages")
-	b.check("label of parcel-0")
+	b.check("label-1")
 	b.fits("outbox")
 	b.click("Delete them")
 	b.press("Delete permanently")
 	b.sees("The broker refused 2 messages")
 
-	b.declare("courier.booked")
-	b.check("L7")
+	b.check("label-2")
 	b.press("Retry selected")
 	b.sees("The broker refused 1 message")
-	b.until("the answer has arrived", func() bool {
-		d, err := b.conn.Depth(b.Context(), "courier.booked")
-		return err == nil && d.Waiting == 1
-	})
-}
-
-func (s *shop) declare(name string) {
-	conn, err := amqp.Dial(s.broker)
-	s.must(err)
-	defer conn.Close()
-
-	channel, err := conn.Channel()
-	s.must(err)
-	_, err = channel.QueueDeclare(name, true, false, false, false, nil)
-	s.must(err)
+	b.sees("label-3")
+	b.untilAnswers(4)
 }
