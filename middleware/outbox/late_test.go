@@ -40,6 +40,7 @@ func TestMessageThatIsNeverTaken(t *testing.T) {
 		for n := range 25 {
 			want := fmt.Sprint(n)
 			must(t, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte(want))))
+			r.outbox.Wake() // it polls a slow database rarely
 			if body := <-got; body != want {
 				t.Fatalf("got %q, want %q", body, want)
 			}

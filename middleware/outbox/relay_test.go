@@ -307,7 +307,7 @@ func TestFailingTopic(t *testing.T) {
 			r.receive("events", 1)
 		}
 		stop()
-		r.relay(r.target)
+		r.relay(r.publisher(rabbit.PublisherConfig{Timeout: time.Minute})) // a late confirm would make a copy
 		same(r, "sent in the end", bodies(r.receive("failing", 5005)), numbered("", 5005))
 		r.empty()
 	})

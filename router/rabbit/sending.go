@@ -18,6 +18,7 @@ type sending struct {
 	timer     *time.Timer
 	mine      []flight // given to the writer, oldest first
 	again     []int    // for the next channel
+	halted    error    // why a message was not sent, which later ones must not overtake
 }
 
 // flight is one message of a PublishEach on its way.
@@ -56,10 +57,10 @@ func (s *sending) run() {
 
 // send gives one message to the writer, when there is a channel and a place in the window.
 func (s *sending) send(i int) error {
-	for {
+	for s.halted == nil {
 		p, err := s.channel()
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrNotSent, err)
+			return s.halt(fmt.Errorf("%w: %w", ErrNotSent, err))
 		}
 		if err := s.out[i].fits(p.frameMax); err != nil {
 			return err
@@ -72,7 +73,11 @@ func (s *sending) send(i int) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("%w: %d messages are not confirmed: %w", ErrNotSent, cap(p.slots), err)
+			return s.halt(fmt.Errorf("%w: %d messages are not confirmed: %w", ErrNotSent, cap(p.slots), err))
+		}
+		if s.halted != nil {
+			<-p.slots
+			break
 		}
 		if cause := context.Cause(s.ctx); cause != nil {
 			<-p.slots
@@ -83,6 +88,27 @@ func (s *sending) send(i int) error {
 		s.mine = append(s.mine, flight{i, p, r, time.Now()})
 		return nil
 	}
+	return s.halted
+}
+
+// halt makes err the result of the remaining messages, unless the end of the context stops them anyway.
+func (s *sending) halt(err error) error {
+	if s.ctx.Err() == nil {
+		s.halted = err
+	}
+	return err
+}
+
+// withdraw takes back the messages that the writer has not begun. The newest goes first, so that no gap can arise.
+func (s *sending) withdraw(err error) {
+	for i := len(s.mine) - 1; i >= 0 && s.mine[i].request.taken.CompareAndSwap(false, true); i-- {
+		s.errs[s.mine[i].index] = err
+		s.mine = s.mine[:i]
+	}
+}
+
+func (s *sending) stuck(cause error) error {
+	return fmt.Errorf("%w: the connection to %s accepts nothing: %w", ErrNotSent, s.confirmer.conn.addr, cause)
 }
 
 func (s *sending) channel() (*pubChannel, error) {
@@ -126,11 +152,15 @@ func (s *sending) finish() {
 	fl := s.mine[0]
 	s.mine = s.mine[1:]
 	err := s.await(fl)
+	if err != nil && !fl.request.taken.Load() {
+		s.withdraw(s.halt(s.stuck(err)))
+	}
+
 	switch {
 	case err == nil:
 		err = fl.channel.outcome(fl.request)
 	case fl.channel.abandon(fl.request):
-		err = fmt.Errorf("%w: the connection to %s accepts nothing: %w", ErrNotSent, s.confirmer.conn.addr, err)
+		err = s.stuck(err)
 	default:
 		s.confirmer.lost(fl.channel, time.Since(fl.since))
 		err = fmt.Errorf("%w: %w", ErrUnknown, err)
