@@ -12,8 +12,12 @@ func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
 
 	s.call("explain", "sale").wants(exitDone, "├─ stock: published a message; its claim is not known",
 		"└─ label-1, from stock", "└─ mail-1, from ship", "└─ mails: waits for the relay")
-	s.call("erase", "sale", "--why", "x").wants(exitLeft, "0 unsent messages", "sekali erase mail-1")
-	s.call("erase", "order-1", "--why", "x").wants(exitDone, "1 unsent message")
+	s.call("erase", "sale", "--why", "x").wants(exitLeft, "0 unsent messages", "sekali erase 'mail-1'")
+
+	s.call("calls", "migrate").wants(exitDone)
+	s.exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, until_at, searchable, " +
+		"ahead, state, answer) VALUES ('courier', 'label-1', '1', 'k', 1, 1000, FALSE, 0, 'made', 'address')")
+	s.call("erase", "order-1", "--why", "x").wants(exitDone, "1 unsent message", "1 answer")
 }
 
 func TestErasingAKeyKeepsItsClaim(t *testing.T) {
