@@ -5,6 +5,7 @@ package consoletest
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -50,19 +51,30 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 				t.Errorf("%d messages were processed, want 10", n)
 			}
 
-			// Bob pauses the consumer while Ada sends the rest.
+			// While Bob has paused the consumer, Ada cannot send the rest.
 			bob.click("Pause")
 			bob.press("Pause orders.stock")
 			bob.sees("by bob: fixed in 1.4")
 			bob.shoot("paused")
 			s.until("the consumer is paused", s.idle)
 			ada.press("Send the rest")
+			ada.sees("is paused, so a ramp gets no results")
+			bob.press("Resume")
+			bob.sees("running")
+			s.until("the consumer runs", func() bool { return !s.idle() })
+			ada.click("Back to the queues")
+			ada.click("is missing")
+			ada.sees("290 would be sent")
+
+			s.stuck.Lock()
+			release := sync.OnceFunc(s.stuck.Unlock)
+			defer release()
+			ada.press("Send all")
 			ada.sees("Sending")
 			ada.sees("10 sent, no results yet")
 			ada.do("mark the page", chromedp.SetAttributeValue("body", "class", "same"))
 			ada.shoot("sending")
-			bob.press("Resume")
-			bob.sees("running")
+			release()
 			if scripts {
 				ada.do("see progress without a reload", chromedp.WaitVisible(`//body[@class="same"]//p[contains(., " processed")]`))
 			}
