@@ -44,7 +44,7 @@ func (h *Handler) outbox(ctx context.Context, r *http.Request) (view, error) {
 	var sections []outboxSection
 	for _, d := range databases {
 		if d.Outbox != nil {
-			page, err := d.OutboxPage(ctx, after, pageSize, shownText+1)
+			page, err := d.OutboxPage(ctx, after, pageSize)
 			sections = append(sections, outboxSection{page, err})
 		}
 	}

@@ -2,37 +2,29 @@ package ops
 
 import (
 	"context"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/aside"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // OutboxAdmin handles the messages that the broker refused.
 type OutboxAdmin interface {
-	Aside(ctx context.Context, after int64, limit int) ([]aside.Message, error)
+	Refused(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
 	Retry(ctx context.Context, n inbox.Note, ids ...int64) error
 	Discard(ctx context.Context, n inbox.Note, ids ...int64) error
-}
-
-// Refused is an outbox message that the broker refused, with the start of its body.
-type Refused struct {
-	ID                           int64
-	Topic, EventID, Reason, Body string
-	RefusedAt                    time.Time
 }
 
 // OutboxPage is the state of an outbox, and some of its refused messages.
 type OutboxPage struct {
 	OutboxHealth
 
-	Refused []Refused
+	Refused []letter.Refused
 	// Next is the id after which the next page begins, or 0.
 	Next int64
 }
 
-// OutboxPage returns up to limit refused messages after an id, with up to bodyLimit bytes of each.
-func (d Database) OutboxPage(ctx context.Context, after int64, limit, bodyLimit int) (OutboxPage, error) {
+// OutboxPage returns up to limit refused messages after an id.
+func (d Database) OutboxPage(ctx context.Context, after int64, limit int) (OutboxPage, error) {
 	p := OutboxPage{OutboxHealth: OutboxHealth{Database: d.Name}}
 	box, ok := d.Outbox.(OutboxAdmin)
 	if !ok {
@@ -45,23 +37,13 @@ func (d Database) OutboxPage(ctx context.Context, after int64, limit, bodyLimit 
 	}
 	p.OutboxHealth = h.Outboxes[0]
 
-	for {
-		found, err := box.Aside(ctx, after, 1) // one at a time: the broker may have refused them for their size
-		switch {
-		case err != nil:
-			return p, d.explain(err)
-		case len(found) == 0:
-			return p, nil
-		case len(p.Refused) == limit:
-			p.Next = after
-			return p, nil
-		}
-
-		m, body := found[0], found[0].Message.Payload
-		after = m.ID
-		p.Refused = append(p.Refused, Refused{
-			ID: m.ID, Topic: m.Topic, EventID: m.Message.Metadata.Get("event_id"), Reason: m.Reason,
-			Body: string(body[:min(len(body), bodyLimit)]), RefusedAt: m.RefusedAt,
-		})
+	refused, err := box.Refused(ctx, after, limit+1)
+	if err != nil {
+		return p, d.explain(err)
 	}
+	if p.Refused = refused; len(refused) > limit {
+		p.Refused, p.Next = refused[:limit], refused[limit-1].ID
+	}
+
+	return p, nil
 }

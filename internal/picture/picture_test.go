@@ -56,7 +56,6 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"internal/aside",
 		"internal/failover", "internal/stall",
 		"internal/txscope", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
@@ -84,8 +83,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"internal/aside", "dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
-	"internal/aside": {"github.com/ThreeDotsLabs/watermill/message"},
+	"internal/ops":   {"dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/fingerprint": {"internal/content"},

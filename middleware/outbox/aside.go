@@ -6,15 +6,26 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/aside"
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Aside is a message that was set aside, because the broker refused it.
-// It has an ID for Retry and Discard, its Topic, the Message as it would be sent, the times WrittenAt and RefusedAt,
-// and the broker's Reason.
-type Aside = aside.Message
+type Aside struct {
+	// ID for Retry and Discard.
+	ID int64
+	// Topic that it was published to.
+	Topic string
+	// Message as it would be sent. Its metadata has the event_id.
+	Message *message.Message
+	// WrittenAt is when the handler or producer wrote it.
+	WrittenAt time.Time
+	// RefusedAt is when the broker refused it, and Reason is why.
+	RefusedAt time.Time
+	Reason    string
+}
 
 // Aside returns messages that were set aside, the oldest first: at most limit, with larger ids than
 // after.
