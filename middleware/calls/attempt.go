@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptrace"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -77,6 +78,7 @@ type attempt struct {
 	row        row
 	read       bool // the handler has called Key
 	readFailed bool // its last request was one without effect, and failed
+	unstored   bool // the database kept its last request from being sent
 	sends      []*send
 	refusal    error // counts in place of the handler's result
 	retryAt    time.Time
@@ -106,7 +108,9 @@ func (a *attempt) readKey(key string) {
 	news := !j.Keyed || step && !j.Fenced
 	a.read, j.Read, j.Keyed, j.Fenced = true, true, true, j.Fenced || step
 	if news && (j.Remembers > 0 || j.Searchable) {
-		_ = a.caller.save(a.ctx, a.row) // without it, a crash makes the call uncertain
+		inTime := a.ctx.Err() == nil
+		_ = a.caller.save(a.ctx, a.caller.ledger.urgent, a.row) // without it, a crash makes the call uncertain
+		a.unstored = a.unstored || inTime && a.ctx.Err() != nil
 	}
 }
 
@@ -136,6 +140,7 @@ type result struct {
 	row     row
 	err     error
 	notMade bool // the handler says so, and no request contradicts it
+	heldUp  bool // by the database, and no request has failed
 }
 
 // end compares what the handler returned with what was sent.
@@ -160,7 +165,7 @@ func (a *attempt) end(c inbox.Claim, err error) result {
 		j.Keyed = true
 		m.sawKeyed.Store(true)
 	case notMade && !a.mayHaveActed(), errors.Is(err, inbox.Skip):
-	case a.readFailed && len(a.sends) == 0 && !a.strayed.Load():
+	case (a.readFailed || a.unstored) && len(a.sends) == 0 && !a.strayed.Load():
 		j.Keyed = true // it did not get to its request
 	default:
 		j.Unkeyed = true
@@ -169,7 +174,9 @@ func (a *attempt) end(c inbox.Claim, err error) result {
 				"use calls.Transport with the handler's context, send calls.Key, or set StableKey", "consumer", c.Consumer)
 		}
 	}
-	return result{row: a.row, err: err, notMade: notMade && !a.mayHaveActed()}
+
+	heldUp := a.unstored && !slices.ContainsFunc(a.sends, func(s *send) bool { return !s.succeeded() })
+	return result{row: a.row, err: err, notMade: notMade && !a.mayHaveActed(), heldUp: heldUp}
 }
 
 // mayHaveActed reports whether a request contradicts NotMade. The handler has judged only the last answer.

@@ -207,7 +207,7 @@ func (a *answer) end() []func(ctx context.Context) error {
 
 // next finds out what to do for a message.
 func (m *caller) next(caller context.Context, b *inbox.Inbox, c inbox.Claim, admitted bool) (step, row, error) {
-	release, err := m.ledger.connect(caller)
+	release, err := m.ledger.busy.connect(caller)
 	if err != nil {
 		return settled, row{}, err
 	}
@@ -244,7 +244,7 @@ func (m *caller) publish(answer *message.Message) func(ctx context.Context) erro
 // nowhere else.
 func (m *caller) write(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row, answer ...func(ctx context.Context) error) (out inbox.Outcome, err error) {
 	m.repeat(ctx, c, func(ctx context.Context) error {
-		release, stopped := m.ledger.connect(ctx)
+		release, stopped := m.ledger.busy.connect(ctx)
 		if stopped != nil {
 			out, err = inbox.Failed, notBegun(ctx, b, c, stopped)
 			return err

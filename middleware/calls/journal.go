@@ -126,8 +126,8 @@ func (m *caller) journalValues(r row) []any {
 var errSuperseded = errors.New("another process or an operator has taken over the call")
 
 // save commits the journal of a row.
-func (m *caller) save(ctx context.Context, r row) error {
-	return m.ledger.write(ctx, func(q *database.Tx) error {
+func (m *caller) save(ctx context.Context, in lane, r row) error {
+	return m.ledger.writeIn(ctx, in, func(q *database.Tx) error {
 		const lock = "SELECT id FROM sekali_calls WHERE " + unchanged + " FOR UPDATE"
 		if !q.One([]any{new(int64)}, lock, r.id, r.key, r.requests) && q.Err == nil {
 			return errSuperseded

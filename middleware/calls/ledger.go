@@ -20,9 +20,10 @@ import (
 
 // Ledger remembers which calls were made. It is safe for concurrent use.
 type Ledger struct {
-	db    *database.DB
-	busy  chan struct{} // has a place for each connection in use
-	found atomic.Bool   // a transaction of the inbox has found a call: both use one database
+	db     *database.DB
+	busy   lane
+	urgent lane        // for running handlers, whose Timeout would pass behind a backlog in busy
+	found  atomic.Bool // a transaction of the inbox has found a call: both use one database
 
 	denied error // why this user cannot make calls
 }
@@ -30,11 +31,17 @@ type Ledger struct {
 // connections that calls use at once, however many calls there are. Each needs one only for moments.
 const connections = 8
 
+// urgentConnections come on top of those.
+const urgentConnections = 4
+
+// lane has a place for each connection in use.
+type lane chan struct{}
+
 // connect waits until a connection may be used.
-func (l *Ledger) connect(ctx context.Context) (release func(), err error) {
+func (l lane) connect(ctx context.Context) (release func(), err error) {
 	select {
-	case l.busy <- struct{}{}:
-		return func() { <-l.busy }, nil
+	case l <- struct{}{}:
+		return func() { <-l }, nil
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
@@ -42,7 +49,11 @@ func (l *Ledger) connect(ctx context.Context) (release func(), err error) {
 
 // write runs a transaction on one of these connections.
 func (l *Ledger) write(ctx context.Context, fn func(q *database.Tx) error) error {
-	release, err := l.connect(ctx)
+	return l.writeIn(ctx, l.busy, fn)
+}
+
+func (l *Ledger) writeIn(ctx context.Context, in lane, fn func(q *database.Tx) error) error {
+	release, err := in.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -69,7 +80,7 @@ func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 		return nil, fmt.Errorf("open ledger of calls: %w", err)
 	}
 
-	l := &Ledger{db: found, busy: make(chan struct{}, connections)}
+	l := &Ledger{db: found, busy: make(lane, connections), urgent: make(lane, urgentConnections)}
 	if err := l.checkWritable(ctx); err != nil {
 		return nil, err
 	}

@@ -90,8 +90,12 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 		return inbox.Failed, r.failure(driver.Permanent, res.err)
 	}
 
-	r.report.Failed, r.report.LastError = true, res.err.Error()
 	r.report.Costly = !res.notMade && !r.findable(r.row) && (r.config.Remembers == 0 || r.row.journal.Unkeyed)
+	if res.heldUp && !r.report.Costly { // if the database is down, the next run pauses the consumer
+		return inbox.Later, r.failure(driver.Transient, res.err)
+	}
+
+	r.report.Failed, r.report.LastError = true, res.err.Error()
 	return inbox.Failed, r.failure(driver.Plain, res.err)
 }
 
@@ -119,7 +123,7 @@ func (r *run) recordFailure(ctx context.Context, notMade bool) {
 		r.report.Conclude = nil
 	} else {
 		r.repeat(ctx, r.claim, func(ctx context.Context) error {
-			if err := r.save(ctx, r.row); !errors.Is(err, errSuperseded) {
+			if err := r.save(ctx, r.ledger.busy, r.row); !errors.Is(err, errSuperseded) {
 				return err
 			}
 			return nil

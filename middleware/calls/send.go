@@ -69,7 +69,8 @@ func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 	if a.refusal != nil {
 		return a.refusal
 	}
-	if err := a.record(req, s); err != nil {
+	err := a.record(req, s)
+	if a.unstored = err != nil; a.unstored {
 		return fmt.Errorf("store the key of the request: %w", err)
 	}
 
@@ -184,7 +185,7 @@ func (a *attempt) record(req *http.Request, s *send) error {
 		j.Sent = append(j.Sent, sentKey{Key: s.key, Header: s.header, Step: s.step, Endpoint: s.endpoint, Digest: s.digest})
 	}
 	if newKey || j.Partial != a.row.journal.Partial {
-		if err := a.caller.save(a.ctx, r); err != nil {
+		if err := a.caller.save(a.ctx, a.caller.ledger.urgent, r); err != nil {
 			return err
 		}
 	}
