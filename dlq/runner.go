@@ -59,7 +59,7 @@ func (r *runner) drive(ctx context.Context) (run Run, err error) {
 }
 
 func (r *runner) work(ctx context.Context) error {
-	ctx = failover.WithLimit(ctx, failover.Work)
+	ctx = failover.WithLimit(ctx, max(failover.Work, r.config.Lease)) // a filter can scan millions of letters
 	r.begun = time.Now()
 	if r.config.Progress != nil {
 		r.config.Progress(r.run)

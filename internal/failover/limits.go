@@ -13,6 +13,8 @@ const (
 	Work = time.Minute
 	// longest limits all other transactions. Those of operators can read or move millions of rows.
 	longest = time.Hour
+	// Unlimited is for a transaction that grows with a table and cannot be split. Only its context ends it.
+	Unlimited = 365 * 24 * time.Hour
 	// grace lets a driver cancel its statement in an orderly way before the socket is closed.
 	grace = time.Second
 	// acquireTries add up to 155 s.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -59,6 +60,7 @@ func (a *Admin) Change(ctx context.Context, name string, edit driver.EditConsume
 
 // Rename implements driver.Admin.
 func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsumer) (moved int64, err error) {
+	ctx = failover.WithLimit(ctx, failover.Unlimited)
 	err = a.write(ctx, "move the claims", func(tx *sql.Tx) error {
 		row, err := a.edit(ctx, tx, name, edit)
 		if err != nil {
