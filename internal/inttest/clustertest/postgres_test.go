@@ -61,15 +61,16 @@ func failOverPostgres(t *testing.T, pooled bool) {
 
 // Every order updates one row, and the instance freezes while it has locked that row.
 func TestPostgresEndsTheTransactionOfAFrozenInstance(t *testing.T) {
-	for round := range rounds { // apart, because one row cannot work off three backlogs in time
-		t.Run(fmt.Sprint(round), func(t *testing.T) { freezeInstance(t, round) })
-	}
-}
-
-func freezeInstance(t *testing.T, round int) {
 	p := startPostgres(t)
 	w := p.serve(true, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING pg_sleep(0.02)")
+	for round := range rounds {
+		freezeInstance(t, p, w, round)
+	}
 
+	w.finish()
+}
+
+func freezeInstance(t *testing.T, p *postgresPair, w *world, round int) {
 	victim := w.processes[round%2]
 	freeze := func() error {
 		victim.freeze()
@@ -86,6 +87,4 @@ func freezeInstance(t *testing.T, round int) {
 		Name: "instance on " + w.Instances[round%2].Driver + " frozen", Within: defaultDeadline + 5*time.Second,
 		Inject: func() { eventually(t, "a freeze with the lock", freeze) }, Heal: victim.thaw, Except: []int{round % 2},
 	})
-
-	w.finish()
 }

@@ -153,7 +153,7 @@ func (w *world) finish() {
 	w.t.Helper()
 	w.stopLoad()
 
-	eventually(w.t, "all effects", w.audit)
+	w.awaitBacklog()
 	eventually(w.t, "late copies", func() error {
 		for i := range w.Instances {
 			if len(w.since(time.Now().Add(-2*time.Second), of("handlers", i))) > 0 {
@@ -183,7 +183,7 @@ func (w *world) audit() error {
 		}
 	}
 
-	var lost []effect
+	var lost missingError
 	for id := 1; id <= int(w.confirmed.Load()); id++ {
 		for _, step := range []string{"paid", "booked", "shipped"} {
 			if e := (effect{step, id}); counts[e] == 0 {
@@ -192,7 +192,7 @@ func (w *world) audit() error {
 		}
 	}
 	if len(lost) > 0 {
-		return fmt.Errorf("%d are lost, first %v", len(lost), lost[:min(len(lost), 10)])
+		return lost
 	}
 
 	return nil
