@@ -43,6 +43,9 @@ type StackConfig struct {
 	PublishTimeout time.Duration
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+	// Order handles the messages of each group in the order of their numbers, see package order.
+	// It needs Stack.StartOrder, which package router calls. Defaults to none.
+	Order Ordering
 }
 
 func (c StackConfig) withDefaults() (StackConfig, error) {
@@ -87,6 +90,7 @@ type Stack struct {
 	letters Confirmed
 	settler *settle.Settler
 	known   sync.Map // queues that Register has registered
+	ordered sync.Map // the settle.Sequencer of each consumer
 }
 
 // NewStack checks the configuration. Its errors name the fields. letters publishes the
@@ -135,9 +139,12 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 				msg.Ack()
 			}
 		}()
-		if batches != nil {
+		switch {
+		case s.config.Order != nil:
+			s.settleOrdered(ctx, consumer, d)
+		case batches != nil:
 			batches.Settle(ctx, consumer, d)
-		} else {
+		default:
 			s.settler.Delivery(ctx, consumer, d, d.handle).Settle()
 		}
 		returned = true

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -107,6 +108,7 @@ type Router struct {
 	calls    *rabbit.Subscriber // of HandleCall; likewise
 	others   *others
 	ran      atomic.Bool
+	lifetime context.Context // ends when Run returns
 }
 
 // handler has one of the three funcs.
@@ -261,6 +263,9 @@ func (r *Router) Run(ctx context.Context) error {
 	if r.ran.Swap(true) {
 		return errors.New("run: this router has been started before: build a new one with New")
 	}
+	lifetime, end := context.WithCancel(ctx)
+	defer end()
+	r.lifetime = lifetime
 	closeRouter := sync.OnceValue(r.router.Close)
 	r.others.end = closeRouter
 	err := r.start(ctx)
@@ -386,6 +391,9 @@ func initialize(ctx context.Context, sub *rabbit.Subscriber, topic string) error
 // prepare finds everything that a message may need, and adds the handler.
 func (r *Router) prepare(ctx context.Context, h handler) error {
 	queue := r.config.Topics.Queue(h.topic)
+	if h.batch != nil && r.stackConfig(queue).Order != nil {
+		return settle.ErrOrderedBatch
+	}
 	stack, err := r.stack(ctx, h.inbox, queue)
 	if err != nil {
 		return err
@@ -418,7 +426,10 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err != nil {
 		return nil, err
 	}
-	return stack, stack.Register(ctx, queue)
+	if err := stack.Register(ctx, queue); err != nil {
+		return nil, err
+	}
+	return stack, stack.StartOrder(r.lifetime, queue)
 }
 
 // delay turns delayed retry on if the retry queues exist.

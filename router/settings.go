@@ -18,6 +18,9 @@ type HandlerConfig struct {
 	// Concurrency is the number of messages or calls at once. A batch handler cannot have one. Defaults to
 	// Config.Concurrency or Config.CallConcurrency.
 	Concurrency int
+	// Order handles the messages of each group in the order of their numbers, see package order.
+	// Defaults to that of Config.Stack.
+	Order middleware.Ordering
 }
 
 // Configure changes the settings of a topic's handler. Call it after the handler was added, and before Run.
@@ -70,6 +73,7 @@ func (r *Router) stackConfig(queue string) middleware.StackConfig {
 		}
 
 		c.MaxAttempts = cmp.Or(h.config.MaxAttempts, c.MaxAttempts)
+		c.Order = cmp.Or(h.config.Order, c.Order)
 		if h.config.Key != nil {
 			c.Key = h.config.Key
 		}

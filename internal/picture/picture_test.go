@@ -49,6 +49,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
+		"middleware/order",
 		"internal/drain",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
 		"internal/backoff", "internal/content", "internal/ctxkey", "internal/letter",
@@ -61,6 +62,10 @@ var imports = map[string][]string{
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
+	},
+	"middleware/order": {
+		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/database",
+		"internal/letter", "internal/settle", "internal/writable",
 	},
 	"middleware/calls": {
 		"internal/alias", "internal/fingerprint",
@@ -157,6 +162,7 @@ var linked = map[string][]string{
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),
 	"middleware/calls":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
+	"middleware/order":      and(watermill, "github.com/cenkalti/backoff/v5"),
 	"middleware/sekalitest": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 
 	"dlq":         and(watermill, "github.com/cenkalti/backoff/v5"),

@@ -60,6 +60,9 @@ func (d *Delivery) deadLetter(next decision) bool {
 		facts.Key = inbox.StoredKey(d.claim.Key)
 	}
 	facts.ClaimedAt = claimedAt(next.reason)
+	if d.place != nil {
+		facts.Reason = d.place.Describe(facts.Reason)
+	}
 	publish := func(tries int) bool {
 		return d.publish("dead letter", next.reason, tries, func(ctx context.Context) error {
 			err := d.message.DeadLetter(ctx, facts)

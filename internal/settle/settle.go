@@ -91,6 +91,7 @@ type Delivery struct {
 	turns    chan struct{} // limits how many messages of batches run alone at once; nil for others
 	others   int           // messages that had succeeded when this one met a configuration error; 0 if it met none
 	call     callContext
+	place    Turn // nil unless it is ordered
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.
@@ -193,6 +194,9 @@ func (d *Delivery) run(probe bool) (next decision) {
 			}
 			return d.handle(ctx)
 		}
+	}
+	if d.place != nil {
+		return d.runInTurn(ctx, handle)
 	}
 	out, err := d.once(ctx, &d.claim, d.message, handle)
 	d.started = d.started.Add(d.call.report.Throttled)

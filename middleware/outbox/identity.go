@@ -25,7 +25,7 @@ type publication struct {
 }
 
 // row makes the row of a message. The message is not changed: the handler may run again with it.
-func (p publication) row(msg *message.Message) (*row, error) {
+func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 	given := p.givenID(msg)
 	if given == "" && p.given != nil {
 		given = msg.UUID // a producer may choose it, so that it is the same when the producer runs again
@@ -48,12 +48,21 @@ func (p publication) row(msg *message.Message) (*row, error) {
 		return nil, err
 	}
 
+	delay, err := delayOf(cause, hooked)
+	if err != nil {
+		return nil, err
+	}
+	counter, err := p.counter(cause, metadata, scheduled || delay != nil)
+	if err != nil {
+		return nil, err
+	}
+
 	r := newRow(p.topic, event, hooked, metadata)
 	if event == given {
 		r.content = contentOf(msg)
 	}
-	r.timer, err = delayOf(cause, hooked)
-	return r, err
+	r.timer, r.counter = delay, counter
+	return r, nil
 }
 
 // givenID returns the event_id of msg. Another letter case counts only in a forwarded header: the sender's own

@@ -23,6 +23,7 @@ type row struct {
 
 	// Only while it is written:
 	timer   *timer
+	counter string             // that numbers it, or ""
 	content *[sha256.Size]byte // nil if we made the id
 }
 

@@ -48,6 +48,9 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 	defer p.scope.Published.Unlock()
 
 	rows, err := p.rows(later, msgs)
+	if err == nil {
+		err = p.number(rows)
+	}
 	if err != nil {
 		return err
 	}
@@ -73,7 +76,7 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 func (p publication) rows(later *timer, msgs []*message.Message) ([]*row, error) {
 	rows := make([]*row, len(msgs))
 	for i, msg := range msgs {
-		r, err := p.row(msg)
+		r, err := p.row(msg, later != nil)
 		if err != nil {
 			return nil, err
 		}

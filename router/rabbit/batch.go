@@ -27,6 +27,9 @@ const BatchPrefetch = 2 * settle.BatchMessages
 // See middleware.BatchHandler for the rules that fn must keep. each has the context of each delivery:
 // its inbox.Current is the claim of that one.
 func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ctx context.Context, ds []amqp.Delivery, each []context.Context) error) (consume func(ch *amqp.Channel) error, err error) {
+	if c.Order != nil {
+		return nil, fmt.Errorf("rabbit.HandleBatch: %w", settle.ErrOrderedBatch)
+	}
 	l, err := newLoop(ctx, b, c, fn == nil)
 	if err != nil {
 		return nil, err

@@ -60,6 +60,9 @@ type HandleConfig struct {
 	InPlace time.Duration
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+	// Order handles the messages of each group in the order of their numbers, see package order.
+	// Defaults to none.
+	Order settle.Ordering
 
 	// Delays of the Delayer, as in middleware.StackConfig. Defaults to its steps.
 	//
@@ -147,6 +150,9 @@ func Handle(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ctx con
 	l, err := newLoop(ctx, b, c, fn == nil)
 	if err != nil {
 		return nil, err
+	}
+	if c.Order != nil {
+		return l.ordered(fn)
 	}
 	return func(d amqp.Delivery) {
 		if d.Acknowledger == nil {

@@ -16,10 +16,11 @@ func (p *Publisher) isLetter(ctx context.Context, topic string, msg *message.Mes
 	return p.queues || letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
 }
 
-// isRedrive reports whether a letter is being redriven. It tries its queue before Topics, where a wildcard binding of
+// isRedrive reports whether a letter is redriven or was held. It tries its queue before Topics, where a wildcard binding of
 // another queue could take it.
 func isRedrive(msg *message.Message) bool {
-	return msg.Metadata[letter.HeaderRedrive] != "" && msg.Metadata[letter.HeaderAttempt] == ""
+	return msg.Metadata[letter.HeaderRedrive] != "" && msg.Metadata[letter.HeaderAttempt] == "" ||
+		letter.IsReleased(msg.Context())
 }
 
 // noRoute reports whether it is certain that no queue has the message.

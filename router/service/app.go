@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -28,6 +29,8 @@ type App struct {
 	letters   *dlq.Letters
 	ledger    *calls.Ledger
 	ledgerErr error // why there is no ledger
+	order     *order.Store
+	orderErr  error // why there is no store
 	transport transport
 	console   *console.Handler
 	closers   []io.Closer
@@ -78,7 +81,8 @@ func migrate(ctx context.Context, db inbox.Database) error {
 		return err
 	}
 
-	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool))
+	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool),
+		order.Migrate(ctx, db.Pool))
 }
 
 func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
@@ -100,6 +104,11 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	a.ledger, a.ledgerErr = calls.Open(ctx, db.Pool)
 	if a.ledgerErr != nil && !errors.Is(a.ledgerErr, calls.ErrNoTable) {
 		return a.ledgerErr
+	}
+
+	a.order, a.orderErr = order.Open(ctx, db.Pool)
+	if a.orderErr != nil && !errors.Is(a.orderErr, order.ErrNoTable) {
+		return a.orderErr
 	}
 
 	a.letters, err = dlq.Open(ctx, db.Pool, dlq.Config{
@@ -175,6 +184,9 @@ func (a *App) Outbox() *outbox.Outbox { return a.outbox }
 
 // Calls returns the ledger of calls, or nil if its table does not exist.
 func (a *App) Calls() *calls.Ledger { return a.ledger }
+
+// Order returns the store of ordered consumers, or nil if its tables do not exist.
+func (a *App) Order() *order.Store { return a.order }
 
 // Letters returns the table of dead letters.
 func (a *App) Letters() *dlq.Letters { return a.letters }

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router"
 )
 
@@ -25,6 +26,9 @@ type Options struct {
 	// Concurrency is the number of messages that one instance handles at once. A batch handler cannot have one.
 	// Defaults to 32, and to 100 for calls.
 	Concurrency int
+	// Order handles the messages of each group in the order of their numbers, see package order.
+	// Only Handle can have one. Defaults to none.
+	Order *order.Config
 }
 
 // route is a handler without its types. It has one of the three funcs.
@@ -108,6 +112,10 @@ func (a *App) add(o Options, isNil bool, r route) {
 
 	var err error
 	r.config = router.HandlerConfig{MaxAttempts: o.MaxAttempts, Concurrency: o.Concurrency}
+	if o.Order != nil {
+		r.config.Order = a.order.By(*o.Order)
+	}
+
 	switch {
 	case r.topic == "":
 		err = errors.New("the topic has no Name: set it")
@@ -117,6 +125,10 @@ func (a *App) add(o Options, isNil bool, r route) {
 		err = errors.New("the topic already has a handler: call both functions from one")
 	case r.call != nil && a.ledgerErr != nil:
 		err = a.ledgerErr
+	case o.Order != nil && r.single == nil:
+		err = errors.New("batches and calls cannot have an Order: use Handle")
+	case o.Order != nil && a.orderErr != nil:
+		err = a.orderErr
 	case o.Key != "":
 		r.config.Key, err = inbox.ParseKey(o.Key)
 	}

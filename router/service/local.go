@@ -75,6 +75,7 @@ func (l *local) add(ctx context.Context, r route) (box *inbox.Inbox, err error) 
 	c.Consumer, c.Queue, c.Outbox, c.Delayer = r.topic, r.topic, out, out
 	c.DeadLetterTopic = rabbit.DeadLetterQueue
 	c.MaxAttempts = cmp.Or(r.config.MaxAttempts, c.MaxAttempts)
+	c.Order = cmp.Or(r.config.Order, c.Order)
 	if r.config.Key != nil {
 		c.Key = r.config.Key
 	}
@@ -95,7 +96,11 @@ func (l *local) add(ctx context.Context, r route) (box *inbox.Inbox, err error) 
 	dead := c.DeadLetterTopic(r.topic)
 	l.router.AddConsumerHandler(dead, dead, l, l.app.letters.Collector(dlq.CollectorConfig{}))
 
-	return box, stack.Register(ctx, r.topic)
+	if err := stack.Register(ctx, r.topic); err != nil {
+		return nil, err
+	}
+
+	return box, stack.StartOrder(ctx, r.topic)
 }
 
 // Subscribe implements message.Subscriber.

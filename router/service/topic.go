@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -24,6 +25,8 @@ type Topic[T any] struct {
 	// EventID returns the event_id to publish a value with. Consumers take equal IDs for duplicates. Defaults to a new
 	// ID for each Publish.
 	EventID func(v T) string
+	// Group returns the group in which the outbox numbers a value, for consumers with Options.Order. Defaults to none.
+	Group func(v T) string
 	// Metadata has headers and AMQP properties for all published messages, such as rabbit.MetadataType. Defaults to none.
 	Metadata map[string]string
 }
@@ -58,6 +61,14 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 		msg.Metadata.Set(rabbit.MetadataContentType, kind)
 	}
 	maps.Copy(msg.Metadata, t.Metadata)
+
+	if t.Group != nil {
+		group := t.Group(v)
+		if inbox.BlankKey(group) {
+			return nil, fmt.Errorf("encode %T for %q: Group returned nothing: give every value a group", v, t.Name)
+		}
+		msg.Metadata.Set(order.GroupHeader, group)
+	}
 
 	if t.EventID != nil {
 		id := t.EventID(v)

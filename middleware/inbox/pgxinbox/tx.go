@@ -322,3 +322,8 @@ func (h *handle) Control(ctx context.Context, statement string) error {
 	_, err := h.Exec(ctx, statement)
 	return err
 }
+
+// ScanRow implements ctxkey.RowScanner.
+func (h *handle) ScanRow(ctx context.Context, into []any, query string, args ...any) error {
+	return h.QueryRow(ctx, query, args...).Scan(into...)
+}

@@ -1,0 +1,101 @@
+package middleware
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Ordering makes a consumer handle each group's messages in the order of their numbers. Get one from Store.By of
+// package order. It is not for others to implement.
+type Ordering = settle.Ordering
+
+// StartOrder registers the consumer of a queue, and returns. Until ctx ends, held messages whose turn has come go back
+// to the queue, through the publisher of dead letters. A stack with an Order handles nothing before this call.
+// Without an Order, it does nothing.
+func (s *Stack) StartOrder(ctx context.Context, queue string) error {
+	if s.config.Order == nil {
+		return nil
+	}
+	if err := s.Register(ctx, queue); err != nil {
+		return err
+	}
+
+	release := func(ctx context.Context, held []letter.Held) []error {
+		msgs := make([]*message.Message, len(held))
+		for i, h := range held {
+			released, metadata := h.Release(ctx, queue)
+			msgs[i] = message.NewMessageWithContext(released, h.UUID, h.Payload)
+			msgs[i].Metadata = metadata
+		}
+		return s.letters.PublishEach(letter.ToQueue(ctx, queue), queue, msgs...)
+	}
+
+	consumer := cmp.Or(s.config.Consumer, queue)
+	sequencer, err := s.settler.Bind(ctx, s.config.Order, settle.Ordered{Consumer: consumer, Release: release})
+	if err == nil {
+		s.ordered.Store(consumer, sequencer)
+	}
+	return err
+}
+
+// settleOrdered settles a delivery of a stack that has an Order.
+func (s *Stack) settleOrdered(ctx context.Context, consumer string, d *delivery) {
+	found, _ := s.ordered.Load(consumer)
+	if sequencer, ok := found.(settle.Sequencer); ok && d.handler.fn != nil {
+		sequencer.Settle(ctx, holdable{d, consumer})
+		return
+	}
+
+	s.settler.Delivery(ctx, consumer, d, func(context.Context) error {
+		if d.handler.fn == nil {
+			return driver.ConfigErrorf("handle", "%w", settle.ErrOrderedBatch)
+		}
+		return driver.ConfigErrorf("handle", "consumer %q has an Order: call Stack.StartOrder before the router runs", consumer)
+	}).Settle()
+}
+
+// holdable is a delivery of an ordered consumer.
+type holdable struct {
+	*delivery
+
+	consumer string
+}
+
+// Held implements settle.Holdable.
+func (h holdable) Held() letter.Held {
+	on, _ := letter.FromContext(h.msg.Context())
+	return letter.Held{UUID: h.msg.UUID, Metadata: h.msg.Metadata, Payload: h.msg.Payload, Delivery: on}
+}
+
+// Revive implements settle.Holdable.
+func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
+	ctx := h.msg.Context()
+	carrier, typed := letter.FromContext(ctx)
+	if typed != (held.Delivery != nil) || typed && len(held.Metadata) == 0 {
+		return nil, letter.ErrOtherTransport
+	}
+	if typed {
+		on := *held.Delivery
+		on.Until, on.VirtualHost, on.Queue = carrier.Until, carrier.VirtualHost, carrier.Queue
+		ctx = letter.WithDelivery(ctx, &on)
+	}
+
+	msg := message.NewMessageWithContext(ctx, held.UUID, held.Payload)
+	msg.Metadata = held.Metadata
+	return holdable{&delivery{config: h.config, msg: msg, handler: h.handler, stack: h.stack}, h.consumer}, nil
+}
+
+// SettleInTurn implements settle.Holdable.
+func (h holdable) SettleInTurn(t settle.Turn) bool {
+	ctx, cancel := letter.UntilStopping(h.msg.Context())
+	defer cancel()
+
+	h.stack.settler.Delivery(ctx, h.consumer, h.delivery, h.handle).SettleInTurn(t)
+	return h.acked
+}

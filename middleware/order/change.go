@@ -1,0 +1,100 @@
+package order
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// ErrRefused means that an operator's change was not made. The error says why.
+var ErrRefused = errors.New("refused")
+
+func refuse(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", ErrRefused, fmt.Sprintf(format, args...))
+}
+
+// Skip lets a group continue without the number that it waits for. If that message comes later, it is a dead letter.
+func (s *Store) Skip(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
+	return wrap(fmt.Sprintf("skip number %d of group %q", number, group), s.move(ctx, consumer, group, number, true, n))
+}
+
+// Start makes number the next one of a group, for a consumer that joined late. It moves only forward, and never past a
+// held message.
+func (s *Store) Start(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
+	return wrap(fmt.Sprintf("start group %q at %d", group, number), s.move(ctx, consumer, group, number-1, false, n))
+}
+
+// move marks all numbers up to last as done. With single, that must be exactly one.
+func (s *Store) move(ctx context.Context, consumer, group string, last int64, single bool, n inbox.Note) error {
+	if inbox.BlankKey(group) || last < 0 || last == math.MaxInt64 {
+		return refuse("give a group, and a number from 1")
+	}
+	group = letter.StoredForms(group)[0]
+
+	return s.change(ctx, n, func(q *database.Tx, registry string) error {
+		var done, lowest int64
+		q.One([]any{&done}, "SELECT done FROM "+s.groups+whereGroup+" FOR UPDATE", consumer, group)
+		holds := q.One([]any{&lowest}, "SELECT number FROM "+s.held+whereGroup+" AND number > ? ORDER BY number LIMIT 1",
+			consumer, group, done)
+
+		switch {
+		case !holds && !q.One([]any{new(int)}, "SELECT 1 FROM "+registry+"sekali_consumers WHERE name = ?", consumer):
+			return refuse("there is no consumer %q: check the name", consumer)
+		case single && last != done+1:
+			return refuse("the group waits for number %d: only that one can be skipped", done+1)
+		case last <= done:
+			return refuse("the group waits for number %d already: it can only move forward", done+1)
+		case holds && lowest <= last:
+			return refuse("number %d is held and would never run: the group can move up to it, but not past it", lowest)
+		case done == 0:
+			q.Exec("INSERT INTO "+s.groups+" ("+groupsTable.Inserted+") VALUES (?, ?, ?, now())", consumer, group, last)
+		default:
+			q.Exec("UPDATE "+s.groups+" SET done = ?, sweep_at = now()"+whereGroup, last, consumer, group)
+		}
+
+		action, detail := "order-start", fmt.Sprintf("next number %d -> %d", done+1, last+1)
+		if single {
+			action = "order-skip"
+		}
+		q.Action(registry, n.Who, n.Why, action, consumer, group, detail)
+		return nil
+	})
+}
+
+// Erase deletes the held messages of an idempotency key, for all consumers. Their groups then wait for a Skip.
+func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int64, err error) {
+	if inbox.BlankKey(key) {
+		return 0, refuse("give the key to erase")
+	}
+
+	forms := letter.StoredForms(key)
+	err = s.change(ctx, n, func(q *database.Tx, registry string) error {
+		if erased = affected(q, "DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
+			q.Action(registry, n.Who, n.Why, "order-erase", "", forms[0], fmt.Sprintf("held messages: %d", erased))
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, wrap("erase held messages", err)
+	}
+	return erased, nil
+}
+
+// change runs an operator's transaction. registry is the schema of the inbox's tables.
+func (s *Store) change(ctx context.Context, n inbox.Note, fn func(q *database.Tx, registry string) error) error {
+	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
+		return refuse("say who makes this change and why")
+	}
+
+	actions, err := s.db.Beside(ctx, "sekali_actions")
+	if err != nil {
+		return err
+	}
+	return s.db.Write(ctx, func(q *database.Tx) error { return fn(q, actions.Schema) })
+}

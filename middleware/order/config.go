@@ -1,0 +1,157 @@
+package order
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const (
+	// GroupHeader, "sekali_group", names the group of a message, such as the ID of an order.
+	GroupHeader = letter.HeaderGroup
+	// NumberHeader, "sekali_number", is its place in the group, from 1. The outbox sets it if it is missing.
+	NumberHeader = letter.HeaderNumber
+	// StreamHeader, "sekali_stream", makes the outbox count several topics together. Without it, each topic has its own
+	// numbers. It is not sent.
+	StreamHeader = letter.HeaderStream
+)
+
+// Config of an ordered consumer. The zero value reads what the outbox writes.
+type Config struct {
+	// Group is a key rule, such as "json:/order_id", see inbox.ParseKey. Defaults to GroupHeader.
+	Group string
+	// Number is a key rule, such as "json:/version". Defaults to NumberHeader.
+	Number string
+	// MaxHeld limits the held messages of the consumer. Instances see each other's with a short delay. Further early
+	// messages wait in the retry queues, or become dead letters if there are none. Defaults to 100,000.
+	MaxHeld int
+	// ViaQueue sends each held message back to the queue at its turn, which takes up to a second. Set it if middleware
+	// around the stack puts values of a message into its context. Defaults to false: a held message runs in the
+	// delivery of its predecessor, with the values of that context.
+	ViaQueue bool
+}
+
+// By returns the Order of a consumer. Errors in c are reported when the consumer starts.
+func (s *Store) By(c Config) middleware.Ordering { return ordering{s, c} }
+
+type ordering struct {
+	store  *Store
+	config Config
+}
+
+const (
+	opStart = "start ordering"
+	// workTimeout limits the checks at start, and each step outside of a claim.
+	workTimeout = 30 * time.Second
+)
+
+var errObserve = errors.New("mode Observe handles duplicates, which have no place in an order: use mode Enforce")
+
+// Bind implements settle.Ordering.
+func (o ordering) Bind(ctx context.Context, to settle.Ordered) (settle.Sequencer, error) {
+	group, groupErr := inbox.ParseKey(cmp.Or(o.config.Group, "header:"+GroupHeader))
+	number, numberErr := inbox.ParseKey(cmp.Or(o.config.Number, "header:"+NumberHeader))
+	err := errors.Join(wrap("Group", groupErr), wrap("Number", numberErr))
+	if o.config.MaxHeld < 0 {
+		err = errors.Join(err, fmt.Errorf("MaxHeld is %d: must not be negative", o.config.MaxHeld))
+	}
+	if o.store == nil {
+		err = errors.Join(err, errors.New("the store is nil: open one with order.Open"))
+	}
+	if err != nil {
+		return nil, driver.ConfigErrorf(opStart, "%w", err)
+	}
+
+	c := &consumer{Store: o.store, Ordered: to, config: o.config, group: group, number: number}
+	c.config.MaxHeld = cmp.Or(c.config.MaxHeld, 100_000)
+	if err := c.prepare(ctx); err != nil {
+		return nil, err
+	}
+
+	go c.sweepUntil(ctx)
+	return c, nil
+}
+
+// prepare refuses what cannot be ordered, and takes over the rows of the consumer's former names.
+func (c *consumer) prepare(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, workTimeout)
+	defer cancel()
+
+	row, _, err := c.Inbox.Consumer(ctx, c.Consumer)
+	switch {
+	case err != nil:
+		return err
+	case row.Mode == inbox.Observe:
+		return driver.ConfigErrorf(opStart, "%w", errObserve)
+	case strings.HasPrefix(row.KeyRule, "call "):
+		return driver.ConfigErrorf(opStart, "a call runs before its transaction, so it cannot be ordered: remove the Order")
+	}
+
+	report, err := c.db.Writable(ctx, groupsTable, heldTable)
+	if err != nil {
+		return wrap(opStart, err)
+	}
+	if err := errors.Join(report.Broken, report.Denied); err != nil {
+		return driver.ConfigErrorf(opStart, "%w", err)
+	}
+	if err := c.checkDatabase(ctx); err != nil {
+		return driver.ConfigErrorf(opStart, "order.Open needs the SQL database of the inbox: %w", err)
+	}
+
+	return wrap(opStart, c.db.Write(ctx, func(q *database.Tx) error {
+		for _, former := range row.FormerNames {
+			c.adopt(q, former)
+		}
+		c.recount(q)
+		return nil
+	}))
+}
+
+// checkDatabase writes a row through the inbox, and deletes it through the store.
+func (c *consumer) checkDatabase(ctx context.Context) error {
+	mark := rand.Text()
+	err := c.Inbox.InTx(ctx, func(ctx context.Context) error {
+		q := c.inside(ctx)
+		q.exec(c.insertNew(groupsTable, "'', ?, 0, now()"), mark)
+		return q.err
+	})
+	if err != nil {
+		return err
+	}
+
+	return c.db.Write(ctx, func(q *database.Tx) error {
+		if affected(q, "DELETE FROM "+c.groups+whereGroup, "", mark) == 0 {
+			return errors.New("they are different databases")
+		}
+		return nil
+	})
+}
+
+// adopt moves the rows of a former name. If an operator has moved a group under the new name, the later position stays.
+func (c *consumer) adopt(q *database.Tx, former string) {
+	behind := make(map[string]string)
+	q.Each(func(scan func(...any)) {
+		var group, name string
+		scan(&group, &name)
+		behind[group] = name
+	}, "SELECT a.group_key, CASE WHEN a.done < b.done THEN a.consumer ELSE b.consumer END FROM "+c.groups+" a JOIN "+
+		c.groups+" b ON b.group_key = a.group_key WHERE a.consumer = ? AND b.consumer = ? FOR UPDATE", former, c.Consumer)
+	for group, name := range behind {
+		q.Exec("DELETE FROM "+c.groups+whereGroup, name, group)
+	}
+
+	for _, table := range []string{c.groups, c.held} {
+		q.Exec("UPDATE "+table+" SET consumer = ? WHERE consumer = ?", c.Consumer, former)
+	}
+}

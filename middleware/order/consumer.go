@@ -1,0 +1,161 @@
+package order
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	// predecessorWait limits the wait for a predecessor in this process. Waiting is cheaper than holding.
+	predecessorWait = 100 * time.Millisecond
+	// followLimit is how long one delivery runs held messages.
+	followLimit = 5 * time.Second
+)
+
+// consumer is an ordered consumer in one process.
+type consumer struct {
+	*Store
+	settle.Ordered
+
+	config        Config
+	group, number inbox.Key
+	count         atomic.Int64 // of held messages, as far as this process knows
+
+	mu     sync.Mutex
+	active map[string][]*turn // by group
+}
+
+// Settle implements settle.Sequencer.
+func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
+	t := c.turnOf(m)
+	if t == nil {
+		m.SettleInTurn(nil)
+		return
+	}
+	if !t.settle() || !t.follow || c.config.ViaQueue {
+		return
+	}
+
+	// The rest is only for speed: the sweep finds what is left.
+	for end := time.Now().Add(followLimit); t != nil && t.follow && ctx.Err() == nil && time.Now().Before(end); {
+		var err error
+		if t, err = c.runHeld(ctx, m, t.key); err != nil {
+			c.Logger.DebugContext(ctx, "a held message is left to the sweep", "consumer", c.Consumer, "err", err)
+		}
+	}
+}
+
+// turnOf reads group and number. It returns nil for a message that is not ordered.
+func (c *consumer) turnOf(m settle.Holdable) *turn {
+	group, groupErr := inbox.ReadKey(c.group, m)
+	number, numberErr := inbox.ReadKey(c.number, m)
+	if groupErr != nil && numberErr != nil && group.Warning == "" && !errors.Is(groupErr, inbox.ErrUnreadable) {
+		return nil
+	}
+
+	n, err := strconv.ParseInt(strings.TrimSpace(number.Key), 10, 64)
+	t := &turn{consumer: c, message: m, key: inbox.StoredKey(group.Key), n: n, settled: make(chan struct{})}
+	switch {
+	case groupErr != nil:
+		t.invalid = fmt.Errorf("%w: its group is missing or unreadable: send it as %s", settle.ErrUnordered, c.group)
+	case numberErr != nil:
+		t.invalid = fmt.Errorf("%w: its number in group %q is missing or unreadable: send it as %s",
+			settle.ErrUnordered, t.key, c.number)
+	case err != nil || n < 1 || n == math.MaxInt64:
+		t.invalid = fmt.Errorf("%w: its number in group %q is %.40q: send a whole number from 1 as %s",
+			settle.ErrUnordered, t.key, number.Key, c.number)
+	}
+	return t
+}
+
+// runHeld settles the held message of a group whose turn has come. It returns nil if there is none.
+func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group string) (*turn, error) {
+	var id int64
+	var raw []byte
+	err := c.db.Poll(ctx, func(q *database.Tx) {
+		key, name := database.UTF8(group), database.UTF8(c.Consumer)
+		q.One([]any{&id, &raw}, "SELECT id, message FROM "+c.held+whereGroup+
+			" AND number = (SELECT done + 1 FROM "+c.groups+whereGroup+") LIMIT 1", name, key, name, key)
+	})
+	if err != nil || id == 0 {
+		return nil, err
+	}
+
+	held, err := decode(raw)
+	if err != nil {
+		return nil, err
+	}
+	m, err := carrier.Revive(held)
+	if err != nil {
+		return nil, err
+	}
+
+	t := c.turnOf(m)
+	if t == nil || t.key != group { // the rules have changed
+		return nil, nil
+	}
+	if t.row = id; !t.settle() || t.stored {
+		return nil, nil
+	}
+	if t.advanced {
+		return t, nil
+	}
+	return nil, c.remove(ctx, []int64{id})
+}
+
+// settle settles the message. Meanwhile, its successors in this process can wait for it.
+func (t *turn) settle() (acknowledged bool) {
+	t.mu.Lock()
+	if t.active == nil {
+		t.active = make(map[string][]*turn)
+	}
+	t.active[t.key] = append(t.active[t.key], t)
+	t.mu.Unlock()
+
+	defer func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+
+		t.active[t.key] = slices.DeleteFunc(t.active[t.key], func(other *turn) bool { return other == t })
+		if len(t.active[t.key]) == 0 {
+			delete(t.active, t.key)
+		}
+		close(t.settled)
+	}()
+	return t.message.SettleInTurn(t)
+}
+
+// awaitPredecessor reports whether the previous number was running in this process, and is done now.
+func (t *turn) awaitPredecessor() bool {
+	var before *turn
+	t.mu.Lock()
+	for _, other := range t.active[t.key] {
+		if other.n == t.n-1 {
+			before = other
+		}
+	}
+	t.mu.Unlock()
+	if before == nil || t.waited {
+		return false
+	}
+
+	t.waited = true
+	select {
+	case <-before.settled:
+		return before.advanced
+	case <-time.After(predecessorWait):
+		return false
+	}
+}

@@ -1,0 +1,101 @@
+package order
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
+)
+
+// Filter selects held messages, or the groups that have them. The zero value selects all.
+type Filter struct {
+	// Consumer defaults to all.
+	Consumer string
+	// Group defaults to all.
+	Group string
+	// Key is the idempotency key of a held message. Defaults to all.
+	Key string
+	// Limit of results. Defaults to none.
+	Limit int
+}
+
+// Gap is a group that has held messages.
+type Gap struct {
+	Consumer, Group string
+	// Next is the number that the group waits for, FirstHeld the lowest held one, and Held counts the held messages.
+	Next, FirstHeld, Held int64
+	// Since is when the oldest of them was stored.
+	Since time.Time
+}
+
+// Held is a message that waits for its turn.
+type Held struct {
+	Consumer, Group, Key string
+	Number               int64
+	Since                time.Time
+}
+
+// Stats counts the waiting groups and held messages of a consumer.
+type Stats struct {
+	Consumer     string
+	Groups, Held int64
+	// Since is when the oldest message was stored.
+	Since time.Time
+}
+
+// where returns a condition and its arguments, followed by the limit. byKey is the condition for Key.
+func (f Filter) where(byKey string) (text string, args []any) {
+	text = " WHERE 1 = 1"
+	if f.Consumer != "" {
+		text, args = text+" AND consumer = ?", append(args, f.Consumer)
+	}
+	if f.Group != "" {
+		text, args = text+" AND group_key IN ?", append(args, letter.StoredForms(f.Group))
+	}
+	if f.Key != "" {
+		text, args = text+" AND "+byKey, append(args, letter.StoredForms(f.Key))
+	}
+	return text, append(args, cmp.Or(max(f.Limit, 0), math.MaxInt32))
+}
+
+// Waiting lists the groups that have held messages, oldest first.
+func (s *Store) Waiting(ctx context.Context, f Filter) ([]Gap, error) {
+	where, args := f.where("(consumer, group_key) IN (SELECT consumer, group_key FROM " + s.held + " WHERE message_key IN ?)")
+	return list(ctx, s, func(g *Gap) []any {
+		return []any{&g.Consumer, &g.Group, &g.Next, &g.FirstHeld, &g.Held, database.Micros{Into: &g.Since}}
+	}, "SELECT h.consumer, h.group_key, coalesce(g.done, 0) + 1, lowest, n, "+s.db.Time("oldest")+
+		" FROM (SELECT consumer, group_key, min(number) AS lowest, count(*) AS n, min(held_at) AS oldest FROM "+s.held+where+
+		" GROUP BY consumer, group_key) h LEFT JOIN "+s.groups+" g ON g.consumer = h.consumer AND g.group_key = h.group_key"+
+		" ORDER BY oldest, h.consumer, h.group_key LIMIT ?", args...)
+}
+
+// Held lists held messages by consumer, group and number.
+func (s *Store) Held(ctx context.Context, f Filter) ([]Held, error) {
+	where, args := f.where("message_key IN ?")
+	return list(ctx, s, func(h *Held) []any {
+		return []any{&h.Consumer, &h.Group, &h.Key, &h.Number, database.Micros{Into: &h.Since}}
+	}, "SELECT consumer, group_key, message_key, number, "+s.db.Time("held_at")+" FROM "+s.held+where+
+		" ORDER BY consumer, group_key, number LIMIT ?", args...)
+}
+
+// Stats lists the consumers that have held messages, by name.
+func (s *Store) Stats(ctx context.Context) ([]Stats, error) {
+	return list(ctx, s, func(c *Stats) []any {
+		return []any{&c.Consumer, &c.Groups, &c.Held, database.Micros{Into: &c.Since}}
+	}, "SELECT consumer, count(DISTINCT group_key), count(*), "+s.db.Time("min(held_at)")+" FROM "+s.held+
+		" GROUP BY consumer ORDER BY consumer")
+}
+
+func list[T any](ctx context.Context, s *Store, fields func(*T) []any, text string, args ...any) (all []T, err error) {
+	err = s.db.Read(ctx, func(q *database.Tx) {
+		q.Each(func(scan func(...any)) {
+			var one T
+			scan(fields(&one)...)
+			all = append(all, one)
+		}, text, args...)
+	})
+	return all, wrap("list held messages", err)
+}

@@ -1,0 +1,69 @@
+package order
+
+import (
+	"context"
+	"database/sql"
+	"embed"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// ErrNoTable means that the database has no tables for ordering.
+var ErrNoTable = errors.New("there is no table sekali_order_held")
+
+//go:embed schema
+var schema embed.FS
+
+var (
+	migrations = database.NewTables("order", schema, nil)
+
+	groupsTable = writable.Table{Name: "sekali_order_groups", Inserted: "consumer, group_key, done, sweep_at", Updated: true}
+	heldTable   = writable.Table{
+		Name: "sekali_order_held", Inserted: "consumer, group_key, number, digest, message_key, message, held_at",
+		Defaulted: "id", Updated: true,
+	}
+)
+
+// Store has the positions of groups and the held messages. It is safe for concurrent use.
+type Store struct {
+	db           *database.DB
+	groups, held string // the tables, with their schema
+}
+
+// Open returns the store in db, which must be the database of the inbox. With pgxinbox, make db with
+// stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
+func Open(ctx context.Context, db *sql.DB) (*Store, error) {
+	const op = "open ordering"
+	found, err := migrations.Open(ctx, db, heldTable.Name, slog.Default())
+	switch {
+	case errors.Is(err, database.ErrNoTable):
+		return nil, driver.ConfigErrorf(op, "%w: call order.Migrate, or run the statements of order.Schema", ErrNoTable)
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", op, err)
+	}
+
+	return &Store{db: found, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name}, nil
+}
+
+// Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at once.
+func Migrate(ctx context.Context, db *sql.DB) error {
+	return wrap("migrate ordering", migrations.Migrate(ctx, db))
+}
+
+// Schema returns the statements that create the tables. The dialect is "postgres", "mysql" or "sqlite".
+func Schema(dialect string) (string, error) {
+	text, err := migrations.Text(dialect)
+	return text, wrap("schema of ordering", err)
+}
+
+func wrap(op string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", op, err)
+}

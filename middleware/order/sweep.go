@@ -1,0 +1,149 @@
+package order
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
+)
+
+const (
+	sweepEvery = 500 * time.Millisecond
+	// followGrace leaves a held message to the worker of its predecessor, and sweepLease to one instance's sweep.
+	followGrace = 500 * time.Millisecond
+	sweepLease  = 5 * time.Second
+	// The limits of one sweep.
+	sweepGroups = 100
+	sweepBytes  = 8 << 20
+)
+
+// sweepUntil sends held messages whose turn has come back to the queue. It never runs a handler: if a message kills
+// its process, the broker's delivery limit must count that.
+func (c *consumer) sweepUntil(ctx context.Context) {
+	for wait := sweepEvery; backoff.Sleep(ctx, wait) == nil; {
+		began := time.Now()
+		released, err := c.sweep(ctx)
+
+		switch {
+		case err != nil && ctx.Err() == nil:
+			c.Logger.ErrorContext(ctx, "held messages could not be released, they stay stored", "consumer", c.Consumer, "err", err)
+			wait = sweepLease
+		case released > 0:
+			wait = 0
+		default: // a long table gets a small share of the database's time
+			wait = min(max(sweepEvery, 50*time.Since(began)), sweepLease)
+		}
+	}
+}
+
+func (c *consumer) sweep(ctx context.Context) (released int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, workTimeout)
+	defer cancel()
+
+	var groups []string
+	err = c.db.Poll(ctx, func(q *database.Tx) {
+		if c.recount(q) == 0 {
+			return
+		}
+		name := database.UTF8(c.Consumer)
+		q.Each(func(scan func(...any)) {
+			groups = append(groups, "")
+			scan(&groups[len(groups)-1])
+		}, "SELECT h.group_key FROM (SELECT group_key, min(number) AS lowest FROM "+c.held+
+			" WHERE consumer = ? GROUP BY group_key) h WHERE h.lowest <= (SELECT done + 1 FROM "+c.groups+
+			" g WHERE g.consumer = ? AND g.group_key = h.group_key AND sweep_at <= now()) LIMIT ?", name, name, sweepGroups)
+	})
+	if err != nil || len(groups) == 0 {
+		return 0, err
+	}
+
+	due, err := c.lease(ctx, groups)
+	if err != nil {
+		return 0, err
+	}
+	return c.release(ctx, due)
+}
+
+func (c *consumer) recount(q *database.Tx) (n int64) {
+	if q.One([]any{&n}, "SELECT count(*) FROM "+c.held+" WHERE consumer = ?", database.UTF8(c.Consumer)); q.Err == nil {
+		c.count.Store(n)
+	}
+	return n
+}
+
+// lease returns the due messages, by id, of those groups that nobody works on.
+func (c *consumer) lease(ctx context.Context, groups []string) (due map[int64][]byte, err error) {
+	err = c.db.Write(ctx, func(q *database.Tx) error {
+		due = make(map[int64][]byte)
+		size := 0
+		for _, group := range groups {
+			var done int64
+			if size > sweepBytes || c.busy(group) || !q.One([]any{&done},
+				"SELECT done FROM "+c.groups+whereGroup+" AND sweep_at <= now() FOR UPDATE SKIP LOCKED", c.Consumer, group) {
+				continue
+			}
+
+			q.Exec("UPDATE "+c.groups+" SET sweep_at = ?"+whereGroup, sweepLease, c.Consumer, group)
+			q.Each(func(scan func(...any)) {
+				var id int64
+				var raw []byte
+				scan(&id, &raw)
+				due[id], size = raw, size+len(raw)
+			}, "SELECT id, message FROM "+c.held+whereGroup+" AND number <= ? ORDER BY number DESC LIMIT 10",
+				c.Consumer, group, done+1)
+		}
+		return nil
+	})
+	return due, err
+}
+
+// busy reports whether this process runs a held message of the group.
+func (c *consumer) busy(group string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for _, t := range c.active[group] {
+		if t.row != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// release publishes messages, and removes those that the broker has confirmed.
+func (c *consumer) release(ctx context.Context, due map[int64][]byte) (released int, failed error) {
+	var ids, confirmed []int64
+	var msgs []letter.Held
+	for id, raw := range due {
+		held, err := decode(raw)
+		if failed = cmp.Or(failed, err); err == nil {
+			ids, msgs = append(ids, id), append(msgs, held)
+		}
+	}
+	if len(msgs) == 0 {
+		return 0, failed
+	}
+
+	for i, err := range c.Release(ctx, msgs) {
+		if failed = cmp.Or(failed, err); err == nil {
+			confirmed = append(confirmed, ids[i])
+		}
+	}
+	if len(confirmed) == 0 {
+		return 0, failed
+	}
+	return len(confirmed), cmp.Or(c.remove(ctx, confirmed), failed)
+}
+
+func (c *consumer) remove(ctx context.Context, ids []int64) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sweepLease)
+	defer cancel()
+
+	return c.db.Write(ctx, func(q *database.Tx) error {
+		q.Exec(q.DeleteByID(c.held)+"id IN ?", ids)
+		return nil
+	})
+}

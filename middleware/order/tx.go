@@ -1,0 +1,96 @@
+package order
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const whereGroup = " WHERE consumer = ? AND group_key = ?"
+
+// handle is a transaction of a SQL inbox.
+type handle interface {
+	ctxkey.RowScanner
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+}
+
+type sqlHandle struct{ driver.DBTX }
+
+// ScanRow implements ctxkey.RowScanner.
+func (h sqlHandle) ScanRow(ctx context.Context, into []any, query string, args ...any) error {
+	return h.QueryRowContext(ctx, query, args...).Scan(into...)
+}
+
+// inboxTx runs our statements in a transaction of the inbox. After an error, it sends nothing more.
+type inboxTx struct {
+	ctx    context.Context
+	db     *database.DB
+	handle handle
+	err    error
+}
+
+func (s *Store) inside(ctx context.Context) *inboxTx {
+	q := &inboxTx{ctx: ctx, db: s.db}
+	switch h := ctx.Value(driver.HandleKey{}).(type) {
+	case handle:
+		q.handle = h
+	case driver.DBTX:
+		q.handle = sqlHandle{h}
+	default:
+		q.err = errors.New("an inbox such as Redis has no SQL transaction: use PostgreSQL, MySQL, MariaDB or SQLite")
+	}
+	return q
+}
+
+func (q *inboxTx) exec(text string, args ...any) (changed bool) {
+	if q.err != nil {
+		return false
+	}
+
+	text, args = q.db.Compose(text, args...)
+	result, err := q.handle.ExecContext(q.ctx, text, args...)
+	if q.err = err; err != nil {
+		return false
+	}
+
+	n, err := result.RowsAffected()
+	q.err = err
+	return n > 0
+}
+
+func (q *inboxTx) one(into []any, text string, args ...any) (found bool) {
+	if q.err != nil {
+		return false
+	}
+
+	text, args = q.db.Compose(text, args...)
+	err := q.handle.ScanRow(q.ctx, into, text, args...)
+	if !errors.Is(err, sql.ErrNoRows) {
+		q.err = err
+	}
+	return err == nil
+}
+
+// insertNew returns an INSERT that does nothing if the row exists.
+func (s *Store) insertNew(t writable.Table, values string) string {
+	into := "INTO " + s.db.Schema + t.Name + " (" + t.Inserted + ") VALUES (" + values + ")"
+	switch {
+	case !s.db.MySQL():
+		return "INSERT " + into + " ON CONFLICT DO NOTHING"
+	case t.Name == heldTable.Name: // IGNORE could hide the loss of a message
+		return "INSERT " + into + " ON DUPLICATE KEY UPDATE id = id"
+	}
+	return "INSERT IGNORE " + into // its count of rows does not depend on clientFoundRows
+}
+
+func affected(q *database.Tx, text string, args ...any) (n int64) {
+	if result := q.Exec(text, args...); q.Err == nil {
+		n, q.Err = result.RowsAffected()
+	}
+	return n
+}

@@ -1,0 +1,99 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const numbersTable = "sekali_outbox_numbers"
+
+// counter names the counter that numbers a message, or returns "". It removes from metadata the number that a copy has
+// of the incoming message, and also the group if the copy cannot get a number of its own.
+func (p publication) counter(cause context.Context, metadata url.Values, scheduled bool) (string, error) {
+	group := metadata.Get(letter.HeaderGroup)
+	stream := cmp.Or(metadata.Get(letter.HeaderStream), p.topic)
+	metadata.Del(letter.HeaderStream)
+
+	number := metadata.Get(letter.HeaderNumber)
+	copied := number != "" && number == letter.Incoming(cause, letter.HeaderNumber)
+	if copied {
+		metadata.Del(letter.HeaderNumber)
+	}
+	if inbox.BlankKey(group) {
+		return "", nil
+	}
+
+	migrated := p.outbox.db.Catalog.Table(numbersTable)
+	switch {
+	case copied && group == letter.Incoming(cause, letter.HeaderGroup) && (scheduled || !migrated):
+		metadata.Del(letter.HeaderGroup)
+		return "", nil
+	case scheduled:
+		return "", inbox.Permanent(fmt.Errorf("publish: a scheduled message to %q would hold up its group: "+
+			"remove its header %s, or publish it at once", p.topic, letter.HeaderGroup))
+	case number != "" && !copied:
+		return "", nil
+	case !migrated:
+		return "", driver.ConfigErrorf("publish", "there is no table %s to number a group's messages: "+
+			"call outbox.Migrate before outbox.Open", numbersTable)
+	}
+
+	metadata.Del(letter.HeaderNumber)
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%x %x", stream, group))), nil
+}
+
+// number gives rows the next numbers of their counters. These stay locked, so a rollback leaves no gap.
+func (p publication) number(rows []*row) error {
+	var numbered []*row
+	for _, r := range rows {
+		if r.counter != "" {
+			numbered = append(numbered, r)
+		}
+	}
+	slices.SortStableFunc(numbered, func(a, b *row) int { return cmp.Compare(a.counter, b.counter) }) // against deadlocks
+
+	for _, r := range numbered {
+		n, err := p.increment(r.counter)
+		if err != nil {
+			return fmt.Errorf("number a message to %q: %w", p.topic, err)
+		}
+		r.metadata += "&" + letter.HeaderNumber + "=" + strconv.FormatInt(n, 10)
+	}
+	return nil
+}
+
+func (p publication) increment(counter string) (n int64, err error) {
+	db := p.outbox.db
+	table := db.Schema + numbersTable
+	query := "INSERT INTO " + table + " AS c (counter, last_number) VALUES (?, 1) " +
+		"ON CONFLICT (counter) DO UPDATE SET last_number = c.last_number + 1 RETURNING last_number"
+
+	if db.MySQL() {
+		text, args := db.Compose("INSERT INTO "+table+" (counter, last_number) VALUES (?, 1) "+
+			"ON DUPLICATE KEY UPDATE last_number = last_number + 1", counter)
+		if _, err := p.exec.ExecContext(p.ctx, text, args...); err != nil {
+			return 0, err
+		}
+		query = "SELECT last_number FROM " + table + " WHERE counter = ?"
+	}
+
+	text, args := db.Compose(query, counter)
+	rows, err := p.exec.QueryContext(p.ctx, text, args...)
+	if err != nil {
+		return 0, err
+	}
+
+	rows.Next() // without a row, Scan reports the failure
+	err = rows.Scan(&n)
+	return n, errors.Join(err, rows.Close())
+}
