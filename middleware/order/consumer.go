@@ -33,6 +33,8 @@ type consumer struct {
 	group, number inbox.Key
 	count         atomic.Int64 // of held messages, as far as this process knows
 
+	ungrouped sync.Once // logged a message without a group
+
 	mu     sync.Mutex
 	active map[string][]*turn // by group
 }
@@ -41,6 +43,10 @@ type consumer struct {
 func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 	t := c.turnOf(m)
 	if t == nil {
+		c.ungrouped.Do(func() {
+			c.Logger.WarnContext(ctx, "messages without group and number are not ordered: check the producer and the rules",
+				"consumer", c.Consumer, "group", c.group.String(), "number", c.number.String())
+		})
 		m.SettleInTurn(nil)
 		return
 	}

@@ -109,7 +109,7 @@ func (s shop) consumer(t *testing.T, name string, c order.Config, groups ...stri
 		err := record(msg.Context(), msg.Metadata["name"], msg.Metadata["digit"])
 		switch msg.Metadata["do"] {
 		case "die":
-			err = inbox.Permanent(errors.New("declined"))
+			err = inbox.Permanent(errors.New(strings.Repeat("declined ", 2000)))
 		case "skip":
 			err = inbox.Skip
 		}

@@ -74,7 +74,7 @@ func (c *consumer) recount(q *database.Tx) (n int64) {
 	return n
 }
 
-// lease returns the due messages, by id, of those groups that nobody works on.
+// lease returns the due messages, by id, of those groups that no instance works on.
 func (c *consumer) lease(ctx context.Context, groups []string) (due map[int64][]byte, err error) {
 	err = c.db.Write(ctx, func(q *database.Tx) error {
 		due = make(map[int64][]byte)

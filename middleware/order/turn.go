@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -182,7 +184,21 @@ func (t *turn) Describe(reason error) error {
 	if t.invalid != nil || errors.Is(reason, settle.ErrUnordered) {
 		return reason
 	}
-	return fmt.Errorf("%w (number %d of group %q)", reason, t.n, t.key)
+	return placedError{reason, fmt.Sprintf(" (number %d of group %q)", t.n, t.key)}
+}
+
+// placedError ends with the place of its message, also if a dead letter has no room for the whole cause.
+type placedError struct {
+	cause error
+	place string
+}
+
+func (e placedError) Unwrap() error { return e.cause }
+
+func (e placedError) Error() string {
+	text := letter.Reason(e.cause)
+	room := max(0, letter.MaxReason-len(e.place))
+	return strings.ToValidUTF8(text[:min(len(text), room)], "") + e.place
 }
 
 var described = regexp.MustCompile(`\(number (\d+) of group ("(?:[^"\\]|\\.)*")\)$`)
