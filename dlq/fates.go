@@ -11,6 +11,8 @@ type Fates struct {
 	Back int64 `json:"back"`
 	// Open: there is no result yet, or nothing proves one.
 	Open int64 `json:"open"`
+	// Held is the part of Open that waits for its turn at an ordered consumer.
+	Held int64 `json:"held,omitempty"`
 	// Other: they were parked, discarded, deleted or sent by another run since.
 	Other int64 `json:"other"`
 }
@@ -28,6 +30,9 @@ func (l *Letters) Fates(ctx context.Context, id string) (f Fates, err error) {
 		return f, err
 	}
 	run, err := l.Run(ctx, id)
+	if err == nil && run.Open > 0 {
+		run.Held, err = l.heldOfRun(ctx, id)
+	}
 	return run.Fates, err
 }
 
@@ -57,6 +62,7 @@ func (r *Run) count(q *tx) {
 		f.Open, sending = f.Open+sending, 0
 	}
 	f.Other += max(0, r.Sent+r.Unconfirmed-f.sum()-sending) // they belong to another run, or are gone
+	f.Held = min(r.Held, f.Open)
 	r.Fates, r.Sent, r.Unconfirmed = f, f.sum(), sending
 }
 

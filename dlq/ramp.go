@@ -34,7 +34,7 @@ func (r *runner) ramp(ctx context.Context) (stop func(), err error) {
 	// After a pause, the operator knows of those that came back, and last is 0.
 	before, err := r.l.page(ctx, withoutMessage, " WHERE run_id = ? AND (state = ? OR state = ? AND id <= ?) ORDER BY id DESC LIMIT ?", []any{r.run.ID, Sent, Waiting, r.last, maxBatch})
 	if err == nil && len(before) > 0 {
-		r.trial = ids(before)
+		r.trial, r.run.Held = ids(before), 0 // prove counts them
 		for _, l := range before {
 			if l.State == Waiting {
 				r.run.Back-- // prove counts it
@@ -117,9 +117,10 @@ func (r *runner) prove(ctx context.Context) error {
 		if r.config.Progress != nil {
 			r.config.Progress(r.run)
 		}
+		tried := len(r.trial) - int(r.run.Held-before.Held)
 		// The first step is small, so all of its results are worth waiting for.
-		if n := int(r.run.Back - before.Back); n*10 > len(r.trial) && (open == 0 || r.step > rampFirst) {
-			return fmt.Errorf("%d of %d letters came back, the last one with: %s: %w", n, len(r.trial), failed, ErrPaused)
+		if n := int(r.run.Back - before.Back); n*10 > tried && (open == 0 || r.step > rampFirst) {
+			return fmt.Errorf("%d of %d letters came back, the last one with: %s: %w", n, tried, failed, ErrPaused)
 		}
 		if open == 0 {
 			break
@@ -131,7 +132,10 @@ func (r *runner) prove(ctx context.Context) error {
 			return err
 		}
 	}
-	r.trial, r.step = nil, min(r.step*rampFactor, maxBatch)
+	if held := int(r.run.Held - before.Held); held*2 <= len(r.trial) { // a held letter says nothing about the fix
+		r.step = min(r.step*rampFactor, maxBatch)
+	}
+	r.trial = nil
 	return nil
 }
 
@@ -153,6 +157,7 @@ func (r *runner) results(ctx context.Context, before Fates) (open int, failed st
 		return 0, "", err
 	}
 	var paused error
+	var sent []*Letter
 	r.run.Fates = before
 	for i, l := range page {
 		switch j := judged[i]; {
@@ -166,11 +171,19 @@ func (r *runner) results(ctx context.Context, before Fates) (open int, failed st
 			failed = l.Error
 		case l.State == Sent, l.State == Sending:
 			open++
+			if l.State == Sent {
+				sent = append(sent, l)
+			}
 			if c, err := consumerOf(all, l.Consumer, l.queueAmong(all), "", l.amqp); err == nil && c.Paused() {
 				paused = fmt.Errorf("consumer %q is paused, so letters get no result: resume the consumer, then this run", c.Name)
 			}
 		}
 	}
+	held, err := r.l.countHeld(ctx, all, sent)
+	if err != nil {
+		return 0, "", err
+	}
+	open, r.run.Held = open-int(held), r.run.Held+held
 	err = r.l.write(ctx, func(q *tx) error { // which renews the lease
 		if err := r.keep(q); err != nil {
 			return err

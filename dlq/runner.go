@@ -104,7 +104,7 @@ func (r *runner) work(ctx context.Context) error {
 		r.last, r.newest, more = last, max(r.newest, last), left
 	}
 	if r.config.Ramp {
-		return r.prove(ctx)
+		return r.proveLast(ctx)
 	}
 	return nil
 }

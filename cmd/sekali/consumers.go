@@ -448,6 +448,9 @@ leaves a claim behind.`,
 		if err != nil {
 			return failf("%s", strings.Replace(source.Sentence(o.source.Explain(err)), "or say that all its processes are stopped", "or stop all its processes and give --stopped", 1))
 		}
+		if err := o.followRename(c.Context(), args[1]); err != nil {
+			a.stderr.Linef("sekali: ordered groups keep the old name until the consumer starts: %s", err)
+		}
 		a.out.Object(struct {
 			Inbox    string `json:"inbox"`
 			Consumer string `json:"consumer"`

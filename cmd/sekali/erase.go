@@ -16,7 +16,7 @@ func (a *app) eraseCommand() *cobra.Command {
 		Use:   "erase KEY --why TEXT",
 		Short: "Delete the personal data of one message",
 		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
-in any service: dead letters in every state with their history, timers, unsent messages,
+in any service: dead letters in every state with their history, timers, unsent and held messages,
 and answers that operators gave to calls. It cannot be undone. The list of changes
 keeps the key, your name and the reason.
 
@@ -47,7 +47,7 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err != nil {
 		return l.explain(err)
 	}
-	if err := a.final(ctx, would.Letters+would.Unsent, false, "This deletes "+would.String()); err != nil {
+	if err := a.final(ctx, would.Letters+would.Unsent+would.Held, false, "This deletes "+would.String()); err != nil {
 		return err
 	}
 	done, err := system.Erase(ctx, would, note)
@@ -58,6 +58,9 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 		a.out.Linef("Erased %s: %s.", report.Printable(key), done)
 		if done.Answers > 0 {
 			a.out.Linef("Also erased: %s to its calls.", plural(done.Answers, "answer"))
+		}
+		if done.Held > 0 {
+			a.out.Linef("A group waits for an erased number until it is skipped: sekali order list")
 		}
 		if len(done.Processed) > 0 {
 			a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))

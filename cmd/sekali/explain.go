@@ -24,7 +24,8 @@ func (a *app) explainCommand() *cobra.Command {
 their calls to other services, the messages that came of it and are not sent yet,
 what operators changed, and the dead letters with that key and their history.
 It follows the message through all services to the dead letters, timers and unsent
-messages that it caused, and prints that journey as a tree. KEY can be a correlation id.
+messages that it caused, and prints that journey as a tree. KEY can be a correlation id,
+or a group of an ordered consumer.
 Give the key as it is in the message, or as sekali prints it.
 
 It ends with 1 if nothing is known about the key. It never changes anything, and takes
@@ -47,6 +48,7 @@ nothing from the broker.`,
 				a.explainJourney(e.Journey)
 			}
 			a.explainClaims(e.Claims)
+			a.explainGaps(e.Gaps)
 			a.explainCalls(e.Calls)
 			a.explainOutbox(e.Unsent)
 			a.explainActions(e.Actions)
@@ -73,6 +75,7 @@ type explained struct {
 	Letter *letterOut     `json:"letter,omitempty"`
 	Event  *dlq.Event     `json:"event,omitempty"`
 	Step   *ops.Step      `json:"step,omitempty"`
+	Gap    *ops.Gap       `json:"gap,omitempty"`
 }
 
 func (a *app) explainJourney(j ops.Journey) {

@@ -342,6 +342,12 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err := a.sure(c.Context(), n, f.All, "This "+change.verb+" "+plural(n, "letter")); err != nil {
 			return err
 		}
+		var skips []string
+		if change.done == string(dlq.Discarded) {
+			if skips, err = skipsFor(c.Context(), l, chosen); err != nil {
+				return err
+			}
+		}
 		_, end := a.stderr.Progress(plural(n, "letter"))
 		n, err = change.change(l.Letters, c.Context(), f.Filter, note)
 		end()
@@ -354,9 +360,11 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 				return
 			}
 			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
-			a.out.Linef("Next: %s", change.next)
+			if len(skips) == 0 {
+				a.out.Linef("Next: %s", change.next)
+			}
 		})
-		return nil
+		return a.offerSkips(skips)
 	}
 	return c
 }
@@ -390,7 +398,8 @@ func (a *app) dlqDiscard() *cobra.Command {
 		Use:   "discard [ID...] --why TEXT",
 		Short: "Give letters up",
 		Long: `Gives letters up that must never be processed. They stay in the table, and can be
-read and reopened until sekali dlq purge deletes them.
+read and reopened until sekali dlq purge deletes them. If an ordered group waits for
+one, it prints the command that skips its number, and exits with status 3.
 
 It never deletes anything itself, and does not touch the inbox or the broker.`,
 		Example: "  sekali dlq discard 4711 --why \"test order\"",

@@ -250,7 +250,7 @@ func (b *broker) letters() (*rabbit.Subscriber, error) {
 func (a *app) results(before dlq.Run, show func(dlq.Run)) func(dlq.Run) {
 	processed, back := before.Processed, before.Back
 	return func(r dlq.Run) {
-		if r.Sent > 0 && r.Processed+r.Back == r.Sent && (r.Processed != processed || r.Back != back) {
+		if r.Sent > 0 && r.Processed+r.Back+r.Held == r.Sent && (r.Processed != processed || r.Back != back) {
 			processed, back = r.Processed, r.Back
 			a.stderr.Linef("sekali: %d sent: %d processed, %d failed again", r.Sent, processed, back)
 		}
@@ -331,11 +331,14 @@ func (a *app) cancelRun(ctx context.Context, id string) error {
 // became says what became of the letters that a run sent.
 func became(run dlq.Run) string {
 	next := "Next: sekali dlq runs " + run.ID + " says what became of them"
-	if run.Processed+run.Back == 0 {
+	if run.Processed+run.Back+run.Held == 0 {
 		return next
 	}
 	text := fmt.Sprintf("%d processed, %d came back", run.Processed, run.Back)
-	if n := run.Open + run.Other; n > 0 {
+	if run.Held > 0 {
+		text += fmt.Sprintf(", %d held (see sekali order list)", run.Held)
+	}
+	if n := run.Open - run.Held + run.Other; n > 0 {
 		text += fmt.Sprintf(", %d without a result yet.\n%s", n, next)
 	}
 	return text

@@ -79,6 +79,7 @@ func atServers(t *testing.T, test func(d *desk)) {
 			d := newDesk(t, p)
 			d.call("outbox", "migrate").wants(exitDone)
 			d.call("calls", "migrate").wants(exitDone)
+			d.call("migrate", "order", "--apply").wants(exitDone)
 			d.letters(4)
 			d.fix()
 			test(d)
@@ -93,7 +94,7 @@ func TestARoleThatReadsCanLookAtEverything(t *testing.T) {
 		c := d.as("sekali_reader")
 		for _, command := range []string{
 			"status", "explain order-1", "actions", "inbox stats", "inbox show orders.stock", "dlq kinds", "dlq list", "dlq count", "dlq show 1", "dlq show 1 --original",
-			"dlq runs", "dlq redrive --queue orders.stock --dry-run", "outbox list", "calls list",
+			"dlq runs", "dlq redrive --queue orders.stock --dry-run", "outbox list", "calls list", "order list",
 		} {
 			exit := exitDone
 			if command == "status" {

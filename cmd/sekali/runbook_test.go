@@ -124,6 +124,12 @@ var situations = map[string]func(d *desk){
 		d.courier()
 		d.uncertain("order-4711")
 	},
+	"A group waits for a number": func(d *desk) {
+		o := d.ordered()
+		o.send("order-7", 1, 3, 4)
+		o.applied("order-7", 1)
+		o.holds(1, 2)
+	},
 	"The key rule of a consumer changes":            func(*desk) {},
 	"A queue moves to another name or virtual host": func(*desk) {},
 	"A consumer is renamed":                         func(*desk) {},

@@ -167,7 +167,8 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 			a.totals([]total{
 				{run.Processed, "processed", "their work is done"},
 				{run.Back, "came back", "Next: sekali dlq kinds; fix the cause and redrive again"},
-				{run.Open, "no result yet", "Next: wait, or look at the queue and its consumer: sekali status"},
+				{run.Held, "held", "Next: sekali order list"},
+				{run.Open - run.Held, "no result yet", "Next: wait, or look at the queue and its consumer: sekali status"},
 				{run.Other, "parked, discarded, deleted or sent by another run since", ""},
 			})
 		}

@@ -21,7 +21,7 @@ func (a *app) statusCommand() *cobra.Command {
 		Long: `Shows each queue: whether its consumer runs, how many messages wait, how many are
 retried after a failure, and how many are dead letters, in the dead letter queue and
 in the table. Below, it says what is wrong, since when, and what to do next. It also
-shows messages that wait in an outbox, and calls to other services that are uncertain.
+shows messages that wait in an outbox or for their turn, and uncertain calls.
 
 WAITING and RETRYING need the broker: give --amqp, or set SEKALI_AMQP_URL. A failing
 message is retried for hours before it becomes a dead letter, so RETRYING shows a
@@ -77,6 +77,9 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 	}
 	for _, u := range h.Uncertain {
 		a.callsStatus(u, len(system.Databases)+len(system.Unknown) > 1)
+	}
+	for _, w := range h.Order {
+		a.orderStatus(w)
 	}
 
 	a.problems(h.Problems())

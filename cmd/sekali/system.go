@@ -57,6 +57,10 @@ func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
 		s.Unknown = append(s.Unknown, ops.Unknown{What: "call ledger " + o.name, Err: d.Explain(err)})
 	}
 
+	if d.Order, err = o.ordering(ctx); err != nil {
+		s.Unknown = append(s.Unknown, ops.Unknown{What: "ordering " + o.name, Err: err})
+	}
+
 	s.Databases = append(s.Databases, d)
 }
 

@@ -18,7 +18,7 @@ import (
 var changes = map[string]func(*Handler, *http.Request, dlq.Note) (next string, err error){
 	"send": (*Handler).send, "resume": (*Handler).resume, "cancel": (*Handler).cancelRun,
 	"consumer": (*Handler).changeConsumer, "set": (*Handler).setState, "edit": (*Handler).edit, "collect": (*Handler).collect,
-	"refused": (*Handler).changeRefused, "resolve": (*Handler).resolve,
+	"refused": (*Handler).changeRefused, "resolve": (*Handler).resolve, "release": (*Handler).releaseGroup,
 }
 
 // change makes a change if the request is authorized and says why.

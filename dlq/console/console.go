@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // Config of the page. With the zero value, operators can only look.
@@ -45,6 +46,8 @@ type Config struct {
 	// Outboxes of your services, each an outbox.Outbox. The page of a dead letter shows which
 	// messages of the same chain are not sent yet. Defaults to none.
 	Outboxes []Outbox
+	// Order has the stores of ordered consumers. The first page shows their waiting groups. Defaults to none.
+	Order []*order.Store
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 }

@@ -24,6 +24,7 @@ type letterPage struct {
 	Edit    *editForm // nil if it cannot be edited now
 	Offer   string    // what a redrive does with it
 	Option  string    // the exception that it needs
+	Gap     *ops.Gap  // that it leaves in an ordered group
 }
 
 // letter shows one dead letter: what is proven about it, what came of it, and its message.
@@ -47,6 +48,9 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	chain, _ := letter.Text(l.Message.Headers[letter.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
 	p.Trace = h.system.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
+	if gap, ok := ops.GapOf(l); ok && l.State != dlq.Resolved {
+		p.Gap = &gap
+	}
 	p.Offer, p.Option = ops.Offer(p.Judged)
 	if slices.Contains(edits, l.State) && l.MergedInto == 0 {
 		p.Edit, err = h.editForm(ctx, l)

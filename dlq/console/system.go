@@ -22,7 +22,7 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 		s.Databases = append(s.Databases, ops.Database{Name: name, Inbox: inboxes[name]})
 	}
 
-	others := make([]ops.Database, max(len(c.Outboxes), len(c.Calls)))
+	others := make([]ops.Database, max(len(c.Outboxes), len(c.Calls), len(c.Order)))
 	for i := range others {
 		others[i].Name = fmt.Sprint("#", i+1)
 	}
@@ -32,9 +32,13 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 	for i, ledger := range c.Calls {
 		others[i].Calls = ledger
 	}
+	for i, store := range c.Order {
+		others[i].Order = store
+	}
 
 	if len(s.Databases) == 1 && len(others) == 1 {
 		s.Databases[0].Outbox, s.Databases[0].Calls = others[0].Outbox, others[0].Calls
+		s.Databases[0].Order = others[0].Order
 	} else {
 		s.Databases = append(s.Databases, others...)
 	}
@@ -53,7 +57,7 @@ func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Prefl
 }
 
 // withoutVerdicts are the changes that are safe while a database is unreachable.
-var withoutVerdicts = []string{"consumer", "cancel", "refused"}
+var withoutVerdicts = []string{"consumer", "cancel", "refused", "release"}
 
 // forRequest returns a copy of the handler that leaves out the databases that do not answer now.
 func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -22,6 +23,8 @@ type Service struct {
 	Outbox *outbox.Outbox
 	// Calls defaults to none.
 	Calls *calls.Ledger
+	// Order has the held messages of ordered consumers. Defaults to none.
+	Order *order.Store
 }
 
 // Result of Message.
@@ -30,6 +33,8 @@ type Result struct {
 	Letters, Unsent, Answers int64
 	// Kept counts the messages that only have the key as their correlation id. They may be another customer's.
 	Kept int64
+	// Held messages that were deleted. Their groups wait until their numbers are skipped.
+	Held int64
 }
 
 // Message erases the message with a key. If a service is unreachable, it erases the rest and returns an error.
@@ -40,7 +45,7 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 
 	system := ops.System{Letters: letters}
 	for _, s := range services {
-		d := ops.Database{Name: s.Name, Calls: s.Calls}
+		d := ops.Database{Name: s.Name, Calls: s.Calls, Order: s.Order}
 		if s.Outbox != nil {
 			d.Outbox = s.Outbox
 		}
@@ -53,5 +58,5 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 	}
 	done, err := system.Erase(ctx, plan, n)
 
-	return Result{done.Letters, done.Unsent, done.Answers, done.Kept}, errors.Join(err, done.Unreached())
+	return Result{done.Letters, done.Unsent, done.Answers, done.Kept, done.Held}, errors.Join(err, done.Unreached())
 }

@@ -55,3 +55,9 @@ groups:
         annotations:
           summary: It is not known whether a call of {{ $labels.job }} took effect
           description: Ask the other service, then run "sekali calls resolve". "sekali calls list" has the keys.
+      - alert: SekaliGroupWaits
+        expr: max by (job) (sekali_order_age_seconds) > 300
+        labels: { severity: warning }
+        annotations:
+          summary: Ordered messages of {{ $labels.job }} wait for a missing number
+          description: Find the groups with "sekali order list". Redrive the missing message, or skip its number.

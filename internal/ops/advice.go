@@ -41,6 +41,9 @@ func (s *System) List(ctx context.Context, f dlq.Filter) (all []Judged, err erro
 
 // Next says what to do with a letter.
 func Next(l *dlq.Letter, j dlq.Judgement) string {
+	if g, ok := GapOf(l); ok && l.State == dlq.Discarded {
+		return "if its ordered group still waits for it: " + g.Release()
+	}
 	switch l.State {
 	case dlq.Sent:
 		if j.Verdict == dlq.Processed {

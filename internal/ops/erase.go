@@ -22,6 +22,8 @@ type Erased struct {
 	Unsent    int64    `json:"unsent"`
 	Answers   int64    `json:"answers"`
 	Processed []string `json:"processed"` // by these consumers: their claims stay
+	// Held counts messages that waited for their turn. Their groups then wait for a skip.
+	Held int64 `json:"held,omitempty"`
 	// Caused are the keys of the messages that it led to.
 	Caused []string `json:"caused,omitempty"`
 	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
@@ -33,7 +35,12 @@ type Erased struct {
 }
 
 func (e Erased) String() string {
-	return Plural(e.Letters, "dead letter") + ", " + Plural(e.Unsent, "unsent message")
+	text := Plural(e.Letters, "dead letter") + ", " + Plural(e.Unsent, "unsent message")
+	if e.Held > 0 {
+		text += ", " + Plural(e.Held, "held message")
+	}
+
+	return text
 }
 
 // Unreached says where data may be left, or is nil.
@@ -68,7 +75,7 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	}
 
 	for _, d := range s.Databases {
-		if err := plan.count(ctx, d); err != nil {
+		if err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d)); err != nil {
 			plan.Unknown = append(plan.Unknown, d.unknown("database", err))
 		}
 	}
@@ -133,9 +140,9 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 // fails does not stop the others: see Erased.Unreached.
 func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done Erased, err error) {
 	done = plan
-	done.Unsent = 0
+	done.Unsent, done.Held = 0, 0
 	for _, d := range s.Databases {
-		if err := done.erase(ctx, d, note); err != nil {
+		if err := errors.Join(done.erase(ctx, d, note), done.eraseHeld(ctx, d, note)); err != nil {
 			done.Unknown = addUnknown(done.Unknown, d.unknown("database", err))
 		}
 	}

@@ -24,6 +24,8 @@ type Explanation struct {
 	// Letters of the journey, the oldest first.
 	Letters []Letter
 	Journey Journey
+	// Gaps are the waiting groups that have this name, or hold a message of the journey.
+	Gaps []Gap
 }
 
 // Trace is what came of a message.
@@ -60,7 +62,7 @@ type Letter struct {
 
 // Known reports whether anything was found.
 func (e *Explanation) Known() bool {
-	return len(e.Calls)+len(e.Unsent)+len(e.Actions)+len(e.Letters) > 0 ||
+	return len(e.Calls)+len(e.Unsent)+len(e.Actions)+len(e.Letters)+len(e.Gaps) > 0 ||
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 
@@ -81,6 +83,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		e.Journey.addUnsent(u)
 	}
 	e.Journey.Cut = e.Journey.Cut || len(e.Unsent) > journeyLimit
+	e.addHeld(ctx, s, key)
 	for _, form := range letter.StoredForms(key) {
 		e.Journey.reach("", form)
 	}
@@ -95,9 +98,17 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		if d.Calls != nil {
 			e.readLedger(limited, d)
 		}
+		if err := e.readOrder(limited, d, key); err != nil {
+			e.Unknown = addUnknown(e.Unknown, d.unknown("ordering", err))
+		}
 		cancel()
 	}
 	e.Journey.finish()
+	if s.Letters != nil {
+		if err := s.FindMissing(ctx, e.Gaps); err != nil {
+			e.Unknown = addUnknown(e.Unknown, Unknown{LettersTable, err})
+		}
+	}
 
 	return e
 }

@@ -14,6 +14,7 @@ type Health struct {
 	Queues    []Queue
 	Outboxes  []OutboxHealth
 	Uncertain []UncertainCalls
+	Order     []WaitingGroups
 	Unknown   []Unknown
 }
 
@@ -100,6 +101,9 @@ func (s *System) Health(ctx context.Context) Health {
 		}
 		if err := h.readCalls(limited, d); err != nil {
 			h.Unknown = append(h.Unknown, d.unknown("call ledger", err))
+		}
+		if err := h.readOrder(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.unknown("ordering", err))
 		}
 		cancel()
 	}

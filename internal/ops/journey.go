@@ -39,7 +39,7 @@ type Step struct {
 
 // Fact is what became of a message at one consumer or topic.
 type Fact struct {
-	// What is "processed", "split", "letter", "call", "unsent", "timer", "refused" or "unknown".
+	// What is "processed", "split", "letter", "held", "call", "unsent", "timer", "refused" or "unknown".
 	What     string    `json:"what"`
 	Where    string    `json:"where,omitempty"`
 	Text     string    `json:"text"`

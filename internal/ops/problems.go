@@ -26,6 +26,7 @@ const (
 	InLetters   Area = "letters"
 	InOutbox    Area = "outbox"
 	InCalls     Area = "calls"
+	InOrder     Area = "order"
 	Unreachable Area = "unreachable"
 )
 
@@ -50,6 +51,9 @@ func (h Health) Problems() []Problem {
 	}
 	for _, u := range h.Uncertain {
 		p.addf(InCalls, "%s: %s", u.Consumer, Plural(u.Count, "uncertain call"))
+	}
+	for _, w := range h.Order {
+		p.addOrder(w)
 	}
 
 	return p

@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // System is everything that an operator can reach.
@@ -32,6 +33,7 @@ type Database struct {
 	Inbox  *inbox.Inbox
 	Outbox Outbox
 	Calls  *calls.Ledger
+	Order  *order.Store
 	// Explain adds the server's name and the likely fix to an error of its driver.
 	Explain func(error) error
 }

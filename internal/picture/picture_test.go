@@ -88,7 +88,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"dlq", "middleware/calls", "middleware/inbox", "internal/letter", "internal/shell"},
+	"internal/ops":   {"dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/fingerprint": {"internal/content"},
@@ -96,8 +96,8 @@ var imports = map[string][]string{
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
-	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/outbox"},
-	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/order", "middleware/outbox"},
+	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/writable":     {},
 	"internal/alias":        {"middleware/inbox/driver"},

@@ -93,44 +93,10 @@ func setState(ctx context.Context, e orderChanged) error {
 	if err != nil {
 		return err
 	}
-	_, err = tx.ExecContext(ctx, "UPDATE orders SET state = $1, version = $2 WHERE id = $3 AND version < $2", e.State, e.Version, e.ID)
+	_, err = tx.ExecContext(ctx, `INSERT INTO orders (id, state, version) VALUES ($1, $2, $3)
+		ON CONFLICT (id) DO UPDATE SET state = excluded.state, version = excluded.version
+		WHERE orders.version < excluded.version`, e.ID, e.State, e.Version)
 	return err
-}
-
-var errTooEarly = errors.New("an earlier event of this order is still missing")
-
-// nextState lets an event wait until all earlier ones were handled.
-func nextState(ctx context.Context, e orderChanged) error {
-	tx, err := inbox.Tx(ctx)
-	if err != nil {
-		return err
-	}
-	res, err := tx.ExecContext(ctx, "UPDATE orders SET state = $1, version = $2 WHERE id = $3 AND version = $2 - 1", e.State, e.Version, e.ID)
-	if err != nil {
-		return err
-	}
-	if n, err := res.RowsAffected(); n == 0 {
-		return errors.Join(errTooEarly, err)
-	}
-	return nil
-}
-
-// A message waits until the one before it was handled.
-func Example_earlyMessage() {
-	ctx := context.Background()
-	db, box, remove := openShop()
-	defer remove()
-	must(box.Register(ctx, inbox.Consumer{Name: "shipping"}))
-	paid, shipped := orderChanged{"order-1", "paid", 2}, orderChanged{"order-1", "shipped", 3}
-	for _, e := range []orderChanged{shipped, paid, shipped} { // it is too early, and comes again after 5 s
-		claim := inbox.Claim{Consumer: "shipping", Key: "order-1-" + e.State}
-		outcome, _ := box.Do(ctx, claim, func(ctx context.Context) error { return nextState(ctx, e) })
-		fmt.Printf("%s: %s, the order is %s\n", e.State, outcome, stateOf(db))
-	}
-	// Output:
-	// shipped: failed, the order is placed
-	// paid: processed, the order is paid
-	// shipped: processed, the order is shipped
 }
 
 // A message that comes after a newer one changes nothing.
@@ -139,8 +105,10 @@ func Example_lateMessage() {
 	db, box, remove := openShop()
 	defer remove()
 	must(box.Register(ctx, inbox.Consumer{Name: "page"}))
+	_, err := db.ExecContext(ctx, "DELETE FROM orders") // the event that creates the order comes last
+	must(err)
 	paid, shipped := orderChanged{"order-1", "paid", 2}, orderChanged{"order-1", "shipped", 3}
-	for _, e := range []orderChanged{shipped, paid} {
+	for _, e := range []orderChanged{shipped, paid, {"order-1", "placed", 1}} {
 		claim := inbox.Claim{Consumer: "page", Key: "order-1-" + e.State}
 		outcome, _ := box.Do(ctx, claim, func(ctx context.Context) error { return setState(ctx, e) })
 		fmt.Printf("%s: %s, the order is %s\n", e.State, outcome, stateOf(db))
@@ -148,6 +116,7 @@ func Example_lateMessage() {
 	// Output:
 	// shipped: processed, the order is shipped
 	// paid: processed, the order is shipped
+	// placed: processed, the order is shipped
 }
 
 func stateOf(db *sql.DB) (state string) {

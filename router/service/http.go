@@ -53,6 +53,9 @@ func (a *App) openConsole() (err error) {
 	if a.ledger != nil {
 		c.Calls = []*calls.Ledger{a.ledger}
 	}
+	if a.order != nil {
+		c.Order = append(c.Order, a.order)
+	}
 	c.Authorize = func(r *http.Request) (string, error) {
 		operator, _ := r.Context().Value(operatorKey{}).(string)
 		return operator, nil

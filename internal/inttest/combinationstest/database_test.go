@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -49,6 +50,7 @@ func newDatabase(t *testing.T, store string) *database {
 	}
 
 	check(t, outbox.Migrate(ctx, d.pool))
+	check(t, order.Migrate(ctx, d.pool))
 	check(t, dlq.Migrate(ctx, d.pool))
 	_, err := d.pool.Exec("CREATE TABLE effects (effect TEXT NOT NULL)")
 	check(t, err)

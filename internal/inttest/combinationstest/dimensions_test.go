@@ -18,6 +18,7 @@ var dimensions = map[string][]string{
 	"topics":    {"queues", "pubsub", "exchange"},
 	"queue":     {"classic", "quorum"},
 	"batch":     {"no", "yes"},
+	"ordered":   {"no", "yes"},
 	"mode":      {"enforce", "observe"},
 	"publish":   {"context", "tx", "in", "return"},
 	"event-id":  {"chosen", "key", "forwarded"},
@@ -43,6 +44,8 @@ var impossible = []pair{
 	{"pooler=pgbouncer", "settings=no-autocommit"},
 	{"event-id=forwarded", "key=json"},
 	{"event-id=forwarded", "key=cloudevent"},
+	{"batch=yes", "ordered=yes"},
+	{"mode=observe", "ordered=yes"},
 	{"batch=yes", "publish=return"},
 	{"publish=return", "transport=amqp"},
 }
@@ -52,6 +55,7 @@ var pinned = [][]string{
 	{"mode=observe", "key=event_id", "event-id=key", "copy=member-order"},
 	{"mode=observe", "key=event_id", "event-id=forwarded", "copy=header-case", "transport=amqp", "batch=no"},
 	{"mode=observe", "key=event_id", "event-id=forwarded", "copy=header-case", "transport=router"},
+	{"ordered=yes", "retry=queue", "redrive=yes", "event-id=forwarded"},
 	{"mode=enforce", "key=cloudevent", "copy=bom"},
 	{"neighbour=owner", "timer=cancelled", "wrapper=none"},
 }

@@ -64,6 +64,7 @@ func (s *service) onDeliveries(_ context.Context, ds []amqp.Delivery, each []con
 // book handles an order. It fails last, so that there are writes, events and timers to roll back.
 func (s *service) book(ctx context.Context, a arrival) ([]*message.Message, error) {
 	order := a.headers["order"]
+	s.checkTurn(order)
 	if topic := s.topic("orders"); a.exchange != s.topics.Exchange(topic) || a.routingKey != s.topics.RoutingKey(topic) {
 		s.note(fmt.Sprintf("%s: %s came from exchange %q with routing key %q", s.name, order, a.exchange, a.routingKey))
 	}

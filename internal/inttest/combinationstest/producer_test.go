@@ -29,6 +29,8 @@ func (s *service) original(order string) amqp.Publishing {
 		Body:        fmt.Appendf(nil, `{"total":9007199254740992,"order":%q,"name":"André"}`, order),
 	}
 
+	s.number(p.Headers, order)
+
 	switch {
 	case s.has("key=event_id"):
 		p.Headers["event_id"] = order

@@ -25,6 +25,7 @@ type service struct {
 	combination
 	name     string
 	repaired atomic.Bool
+	reached  atomic.Int64 // see checkTurn
 
 	pool *sql.DB
 	box  *inbox.Inbox
@@ -77,7 +78,7 @@ func (w *world) start(name string, c combination) *service {
 	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	check(w.t, err)
 	mill.AddConsumerHandler("events", s.topic("events"), subscriber, s.onEvent).
-		AddMiddleware(s.stack(middleware.Config{}).Middleware)
+		AddMiddleware(s.stack(middleware.Config{}, nil).Middleware)
 
 	switch {
 	case s.has("transport=router"):
@@ -123,13 +124,13 @@ func (s *service) claims() (c middleware.Config) {
 	return c
 }
 
-func (s *service) stack(c middleware.Config) *middleware.Stack {
+func (s *service) stack(c middleware.Config, order middleware.Ordering) *middleware.Stack {
 	delayer, err := rabbit.NewDelayer(s.publisher, s.topology.RetrySteps)
 	check(s.t, err)
 
 	c.Outbox = s.out
 	stack, err := middleware.NewStack(s.box, s.wrap(s.publisher.ToQueues()), middleware.StackConfig{
-		Config: c, Delayer: delayer, Delays: s.topology.RetrySteps, Logger: s.log,
+		Config: c, Order: order, Delayer: delayer, Delays: s.topology.RetrySteps, Logger: s.log,
 	})
 	check(s.t, err)
 	return stack
@@ -138,7 +139,7 @@ func (s *service) stack(c middleware.Config) *middleware.Stack {
 func (s *service) runRouter() {
 	svc, err := router.New(s.broker, s.box, router.Config{
 		Topics: s.topics, Topology: s.topology, Outbox: s.out, Concurrency: poolSize, Logger: s.log,
-		Stack: middleware.StackConfig{Config: s.claims()},
+		Stack: middleware.StackConfig{Config: s.claims(), Order: s.ordering()},
 	})
 	check(s.t, err)
 
@@ -155,7 +156,8 @@ func (s *service) runRouter() {
 }
 
 func (s *service) addTo(mill *message.Router, sub message.Subscriber) {
-	stack := s.stack(s.claims())
+	stack := s.stack(s.claims(), s.ordering())
+	check(s.t, stack.StartOrder(s.ctx, s.queue()))
 	if s.has("batch=yes") {
 		mill.AddConsumerHandler("orders", s.topic("orders"), sub, stack.Batch(s.onMessages))
 		return
@@ -166,6 +168,7 @@ func (s *service) addTo(mill *message.Router, sub message.Subscriber) {
 func (s *service) runLoop() {
 	claims, ch := s.claims(), s.channel()
 	config := rabbit.HandleConfig{Queue: s.queue(), Letters: s.publisher, Key: claims.Key, Mode: claims.Mode, Logger: s.log}
+	config.Order = s.ordering()
 	if s.has("batch=yes") {
 		consume, err := rabbit.HandleBatch(s.ctx, s.box, config, s.onDeliveries)
 		check(s.t, err)

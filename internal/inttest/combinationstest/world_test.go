@@ -90,6 +90,9 @@ func (w *world) hooks(service string) inbox.Hooks {
 
 	return inbox.Hooks{
 		Done: func(_ context.Context, e inbox.Event) {
+			if e.Outcome == inbox.Unclaimed && w.has("ordered=yes") {
+				return // it is held
+			}
 			if e.Outcome == inbox.Processed || e.Outcome == inbox.Duplicate || e.Outcome == inbox.Unclaimed {
 				if strings.Contains(e.Claim.Consumer, ".orders") && e.WouldBe == inbox.Duplicate {
 					w.note(service + ": recognised a copy")

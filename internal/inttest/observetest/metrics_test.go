@@ -156,6 +156,7 @@ func TestMetrics(t *testing.T) {
 		}
 	}
 	r.must(r.prometheus.Register(sekaliprom.Ready(r.svc.Ready))) // 0, because the service has stopped
+	r.must(r.prometheus.Register(sekaliprom.Order(oldGaps{})))
 	r.askEverything(prom)
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/failover"
@@ -19,6 +20,8 @@ type Admin struct {
 	open func() (db *sql.DB, done func() error)
 	d    *Dialect
 	t    Table
+
+	heldMissed atomic.Pointer[time.Time] // when Held found no table
 }
 
 var _ driver.Admin = (*Admin)(nil)

@@ -1,0 +1,259 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+)
+
+func (a *app) orderCommand() *cobra.Command {
+	return group("order", "Message ordering: groups that wait for a missing number",
+		`An ordered consumer holds the messages of a group until all lower numbers are
+processed. If the missing message is a dead letter, redrive it: the rest follows.
+If it will never come, skip its number.`,
+		"  sekali order list",
+		a.orderList(), a.orderSkip(), a.orderStart())
+}
+
+func (a *app) orderList() *cobra.Command {
+	var f order.Filter
+	c := &cobra.Command{
+		Use:   "list",
+		Short: "Which groups wait, for which number and since when",
+		Long: `Lists the groups that hold messages, the oldest first. To find one group, or the
+group that holds a message, use sekali explain. It never changes anything.`,
+		Example: "  sekali order list --consumer orders.stock",
+		Args:    cobra.NoArgs,
+	}
+	c.Flags().StringVar(&f.Consumer, "consumer", "", "only the groups of the consumer with this `name`")
+	c.Flags().IntVar(&f.Limit, "limit", 50, "how many to list of each inbox")
+
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		if f.Limit < 1 {
+			return usagef("--limit is %d: must be positive", f.Limit)
+		}
+		gaps, err := a.gaps(c.Context(), f)
+		if err == nil {
+			a.printGaps(gaps, func(g ops.Gap) any { return g })
+		}
+		return err
+	}
+
+	return c
+}
+
+func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err error) {
+	if _, err := a.sources(); err != nil {
+		return nil, err
+	}
+	l, err := a.lettersIfAny(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, o := range l.inboxes {
+		store, err := o.ordering(ctx)
+		if err != nil {
+			return nil, err
+		}
+		found, err := ops.Database{Name: o.name, Order: store}.Gaps(ctx, f)
+		if err != nil {
+			return nil, o.source.Explain(err)
+		}
+		if len(found) == f.Limit {
+			a.stderr.Linef("(the first %d of %s; raise --limit for more)", f.Limit, o.name)
+		}
+		all = append(all, found...)
+	}
+	slices.SortStableFunc(all, func(x, y ops.Gap) int { return x.Since.Compare(y.Since) })
+
+	if len(all) == 0 && f.Consumer != "" { // a typing mistake must not look like health
+		_, _, err = a.consumer(ctx, f.Consumer)
+		return nil, err
+	}
+
+	return all, l.explain(a.lettersSystem(l, nil).FindMissing(ctx, all))
+}
+
+// ordering returns nil if the database has no tables for it.
+func (o openInbox) ordering(ctx context.Context) (*order.Store, error) {
+	store, err := order.Open(ctx, o.db)
+	if err != nil && !errors.Is(err, order.ErrNoTable) {
+		return nil, o.source.Explain(err)
+	}
+
+	return store, nil
+}
+
+func (o openInbox) followRename(ctx context.Context, name string) error {
+	store, err := o.ordering(ctx)
+	if store == nil {
+		return err
+	}
+
+	return store.FollowRename(ctx, o.box, name)
+}
+
+// printGaps prints a table, or the JSON of object for each gap.
+func (a *app) printGaps(gaps []ops.Gap, object func(ops.Gap) any) {
+	table := a.out.Table("CONSUMER", "GROUP", "WAITS FOR", "HELD", "SINCE")
+	for _, g := range gaps {
+		table.Row(object(g), g.Consumer, g.Group, g.Missing(), g.Held, g.Since)
+		if g.Letter != 0 {
+			table.Notef("It is a dead letter: sekali dlq show %d", g.Letter)
+		} else if !g.Due() {
+			table.Notef("To give up: %s", g.Release())
+		}
+	}
+	table.End("No group holds a message.")
+
+	if len(gaps) > 0 {
+		a.out.Linef("Next: sekali status says whether messages are retried or dead letters")
+	}
+}
+
+func (a *app) explainGaps(gaps []ops.Gap) {
+	if len(gaps) > 0 {
+		a.out.Linef("\nHeld for ordering")
+		a.printGaps(gaps, func(g ops.Gap) any { return explained{Kind: "gap", Gap: &g} })
+	}
+}
+
+func (a *app) orderStatus(w ops.WaitingGroups) {
+	a.out.Object(w, func() {
+		a.out.Linef("Ordering %s: %s: sekali order list", w.Database, report.Printable(w.String()))
+		for _, g := range w.Oldest {
+			a.out.Linef("  %s waits for %s since %s", report.Printable(g.Group), g.Missing(), report.Time(g.Since))
+		}
+	})
+}
+
+func (a *app) orderSkip() *cobra.Command {
+	return a.moveGroup(&cobra.Command{
+		Use:   "skip CONSUMER GROUP NUMBER --why TEXT",
+		Short: "Give up the number that a group waits for",
+		Long: `Lets a group continue without the message that it waits for. It cannot be undone:
+if that message comes after all, it becomes a dead letter. It never skips another
+number than the awaited one, and deletes no message.`,
+		Example: `  sekali order skip orders.stock order-4711 2 --why "never published, ticket 881"`,
+	}, "after", (*order.Store).Skip)
+}
+
+func (a *app) orderStart() *cobra.Command {
+	return a.moveGroup(&cobra.Command{
+		Use:   "start CONSUMER GROUP NUMBER --why TEXT",
+		Short: "Set the next number of a group, giving up all before it",
+		Long: `Sets the number that a group handles next, for a consumer that is younger than the
+group. It cannot be undone: lower numbers become dead letters if they come. It never
+moves a group back, or past a held message.`,
+		Example: `  sekali order start orders.stock order-4711 8 --why "1 to 7 were imported"`,
+	}, "at", (*order.Store).Start)
+}
+
+type groupMove func(s *order.Store, ctx context.Context, consumer, group string, number int64, n inbox.Note) error
+
+// moveGroup completes a command that lets a group continue "at" or "after" a number.
+func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.Command {
+	c.Args = exactly("CONSUMER", "GROUP", "NUMBER")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		ctx, name := c.Context(), args[1]
+		number, err := strconv.ParseInt(args[2], 10, 64)
+		if err != nil || number < 1 {
+			return usagef("%q is not a number of a message: they count from 1", args[2])
+		}
+		note, err := a.note()
+		if err != nil {
+			return err
+		}
+
+		o, consumer, err := a.consumer(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		store, err := o.ordering(ctx)
+		if err != nil {
+			return err
+		}
+		if store == nil {
+			return failf("inbox %s has no tables for ordering: sekali migrate order --apply", o.name)
+		}
+
+		gap := ops.Gap{Consumer: consumer.Name, Group: name, FirstHeld: number}
+		if where == "after" {
+			gap.Next, gap.FirstHeld = number, number+1
+		}
+		if err := a.checkRelease(ctx, store, gap); err != nil {
+			return err
+		}
+
+		effect := fmt.Sprintf("Group %s of %s continues %s number %d", name, consumer.Name, where, number)
+		if err := a.ask(ctx, effect+", which cannot be undone"); err != nil {
+			return err
+		}
+		if err := move(store, ctx, consumer.Name, name, number, note); errors.Is(err, order.ErrRefused) {
+			return failf("%s", err)
+		} else if err != nil {
+			return o.source.Explain(err)
+		}
+
+		done := map[string]any{"done": c.Name(), "inbox": o.name, "consumer": consumer.Name, "group": name, "number": number}
+		a.out.Object(done, func() { a.out.Linef("%s.", report.Printable(effect)) })
+
+		return nil
+	}
+
+	return c
+}
+
+func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) error {
+	waiting, err := store.Waiting(ctx, order.Filter{Consumer: g.Consumer, Group: g.Group})
+	if err != nil {
+		return err
+	}
+	if len(waiting) == 0 {
+		a.stderr.Linef("sekali: group %q holds no message: if it should, check its name with sekali order list", g.Group)
+	}
+
+	l, err := a.lettersIfAny(ctx)
+	if err != nil {
+		return err
+	}
+
+	return a.lettersSystem(l, nil).CheckRelease(ctx, g)
+}
+
+// skipsFor returns the commands that release the groups of letters that are about to be discarded.
+func skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (commands []string, err error) {
+	for letter, err := range l.Each(ctx, f, dlq.OldestFirst) {
+		if err != nil {
+			return nil, l.explain(err)
+		}
+		if g, ok := ops.GapOf(letter); ok {
+			commands = append(commands, g.Release())
+		}
+	}
+
+	return commands, nil
+}
+
+func (a *app) offerSkips(commands []string) error {
+	if len(commands) == 0 {
+		return nil
+	}
+
+	for _, command := range commands {
+		a.stderr.Linef("  %s", report.Printable(a.commands(command)))
+	}
+
+	return leftf("an ordered group waits for a discarded letter until its number is skipped, see above")
+}

@@ -1,0 +1,58 @@
+package dlq
+
+import "context"
+
+// countHeld counts the sent letters that their consumers hold until their turn.
+func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Letter) (n int64, err error) {
+	type holder struct{ inbox, consumer string }
+	keys := make(map[holder][]string)
+	for _, s := range sent {
+		if c, err := consumerOf(all, s.Consumer, s.queueAmong(all), "", s.amqp); err == nil && s.Key != "" {
+			h := holder{c.name, c.Name}
+			keys[h] = append(keys[h], s.Key)
+		}
+	}
+
+	for h, keys := range keys {
+		held, err := l.config.Inboxes[h.inbox].Held(ctx, h.consumer, keys...)
+		if err != nil {
+			return 0, err
+		}
+		n += int64(len(held))
+	}
+
+	return n, nil
+}
+
+// heldOfRun counts the letters of a run that are held now.
+func (l *Letters) heldOfRun(ctx context.Context, id string) (total int64, err error) {
+	all, err := l.consumers(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	for page, err := range l.pages(ctx, Filter{Run: id, States: []State{Sent}}, OldestFirst) {
+		if err != nil {
+			return 0, err
+		}
+		n, err := l.countHeld(ctx, all, page)
+		if err != nil {
+			return 0, err
+		}
+		total += n
+	}
+
+	return total, nil
+}
+
+// proveLast ends a ramp. A later step may have released what an earlier one left held.
+func (r *runner) proveLast(ctx context.Context) error {
+	if err := r.prove(ctx); err != nil || r.run.Held == 0 {
+		return err
+	}
+
+	fates, err := r.l.Fates(ctx, r.run.ID)
+	r.run.Held = fates.Held
+
+	return err
+}

@@ -1,0 +1,41 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+var _ driver.HeldStore = (*Admin)(nil)
+
+// heldTable belongs to package order, which finds it on the search path. Most databases do not have it.
+const heldTable = "sekali_order_held"
+
+// Held implements driver.HeldStore.
+func (a *Admin) Held(ctx context.Context, consumer string, keys []string) (held []string, err error) {
+	if missed := a.heldMissed.Load(); missed != nil && time.Since(*missed) < time.Minute {
+		return nil, nil // a ramp would fill the server's log with errors
+	}
+
+	b := a.d.Bind()
+	statement := "SELECT DISTINCT " + a.d.Admin.text("message_key") + " FROM " + heldTable +
+		" WHERE consumer = " + b.Text(consumer) +
+		" AND message_key IN (" + Join(keys, ", ", func(_ int, key string) string { return b.Text(key) }) + ")"
+
+	err = a.read(ctx, "read held messages", func(tx *sql.Tx) error {
+		held = nil
+		return Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
+			held = append(held, "")
+			return rows.Scan(&held[len(held)-1])
+		})
+	})
+	if err != nil && strings.Contains(err.Error(), heldTable) { // every server names a missing table
+		a.heldMissed.Store(new(time.Now()))
+		return nil, nil
+	}
+
+	return held, err
+}
