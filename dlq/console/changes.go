@@ -81,6 +81,11 @@ func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 		if err != nil {
 			return "", err
 		}
+		// An exception overrides the verdict, so it holds only for the letter that the operator saw.
+		if option != "" && r.PostForm.Has("seen") && r.PostFormValue("seen") != version(l) {
+			return "", fmt.Errorf("nothing was sent: letter %d has changed since the page was loaded: load it again", l.ID)
+		}
+
 		js, err := h.letters.Judge(r.Context(), l)
 		if err != nil {
 			return "", err

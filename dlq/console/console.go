@@ -236,5 +236,5 @@ var files embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"text": letter.Printable, "when": when, "exactly": exactly, "ago": ago, "count": count, "plural": plural, "cause": cause, "body": body, "header": header,
-	"cut": cut, "callVersion": callVersion,
+	"cut": cut, "callVersion": callVersion, "version": version,
 }).ParseFS(files, "files/*.html"))
