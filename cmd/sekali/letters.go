@@ -79,10 +79,10 @@ func (a *app) none(ctx context.Context, l *openLetters, f dlq.Filter) error {
 	return nil
 }
 
-// left prints how many dead letters are still in their queues, and returns their number.
-func (a *app) left(ctx context.Context, l *openLetters, f dlq.Filter) (n int64, err error) {
-	backlog, err := a.backlog(ctx, l, f)
-	return backlog.Count(), err
+// left prints how many dead letters are still in their queues.
+func (a *app) left(ctx context.Context, l *openLetters, f dlq.Filter) error {
+	_, err := a.backlog(ctx, l, f)
+	return err
 }
 
 func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlog ops.Backlog, err error) {
@@ -131,7 +131,7 @@ It never changes a letter.`,
 			a.out.Linef("Next: sekali dlq show NEWEST, with a number of the last column")
 		}
 		if err == nil {
-			_, err = a.left(ctx, l, f)
+			err = a.left(ctx, l, f)
 		}
 		return err
 	})
@@ -293,7 +293,7 @@ It never changes a letter, and takes nothing from the broker.`,
 			a.stderr.Linef("(the first %d; --limit 0 lists all)", rows)
 			a.stderr.Linef("(the next page: --after %d)", last)
 		}
-		_, err := a.left(ctx, l, f)
+		err := a.left(ctx, l, f)
 		return err
 	})
 	search.register(c)

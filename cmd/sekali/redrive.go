@@ -158,7 +158,7 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 		return l.explain(err)
 	}
 	if plan.Looked+checked.Uncollected == 0 {
-		if _, err := a.left(ctx, l, f.Filter); err != nil {
+		if err := a.left(ctx, l, f.Filter); err != nil {
 			return l.explain(err)
 		}
 	}

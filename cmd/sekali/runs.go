@@ -153,7 +153,7 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	run, err := l.Run(ctx, id)
 	for _, queue := range run.Queues {
 		if err == nil && run.Open > 0 { // they may have died again
-			_, err = a.left(ctx, l, dlq.Filter{Queue: queue})
+			err = a.left(ctx, l, dlq.Filter{Queue: queue})
 		}
 	}
 	if err != nil {

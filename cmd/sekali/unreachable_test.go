@@ -64,10 +64,10 @@ func TestTheConsoleFollowsADatabaseThatComesAndGoes(t *testing.T) {
 	withoutMail := func(do string) {
 		form := url.Values{"inbox": {"stock"}, "consumer": {"orders.stock"}, "do": {do}, "why": {"x"}, "id": {"1"}}
 		for page, want := range map[string]string{
-			read(client.Get(printed["url"])):             "orders.stock",
-			read(client.Get(base + "actions")):           "What operators did",
-			read(client.PostForm(base+"consumer", form)): "orders.stock",
-			read(client.PostForm(base+"send", form)):     "nothing was changed",
+			read(client.Get(printed["url"])):             "orders.stock",        //nolint:bodyclose // read closes it
+			read(client.Get(base + "actions")):           "What operators did",  //nolint:bodyclose // read closes it
+			read(client.PostForm(base+"consumer", form)): "orders.stock",        //nolint:bodyclose // read closes it
+			read(client.PostForm(base+"send", form)):     "nothing was changed", //nolint:bodyclose // read closes it
 		} {
 			if !strings.Contains(page, want) || !strings.Contains(page, "inbox mail is unreachable") {
 				t.Errorf("want %q and the unreachable inbox:\n%s", want, page)
@@ -81,7 +81,7 @@ func TestTheConsoleFollowsADatabaseThatComesAndGoes(t *testing.T) {
 	withoutMail("pause")
 
 	s.must(os.Symlink(mail.dsn, later))
-	s.until("the console has both", func() bool { return strings.Contains(read(client.Get(base)), "orders.mail") })
+	s.until("the console has both", func() bool { return strings.Contains(read(client.Get(base)), "orders.mail") }) //nolint:bodyclose // read closes it
 
 	mail.exec("DROP TABLE sekali_processes")
 	withoutMail("resume")

@@ -31,7 +31,7 @@ func Begin(ctx context.Context, db *sql.DB, o sql.TxOptions) (*Tx, error) {
 
 		t := &Tx{Conn: conn, ctx: ctx, cancel: func() {}}
 		if conn.socket != nil {
-			t.ctx, t.cancel = context.WithTimeoutCause(ctx, Limit(ctx), ErrSilent)
+			t.ctx, t.cancel = context.WithTimeoutCause(ctx, Limit(ctx), ErrSilent) //nolint:fatcontext // each one is made from ctx
 			conn.watch(t.ctx)
 		}
 		// BEGIN waits in the queue of a busy pooler, so later tries get more time.

@@ -150,7 +150,7 @@ func (c *canonical) text() bool {
 		c.in, c.out = in[n:], append(c.out, in[:n]...)
 
 		if c.take('"') {
-			binary.BigEndian.PutUint32(c.out[start-4:], uint32(len(c.out)-start))
+			binary.BigEndian.PutUint32(c.out[start-4:], uint32(len(c.out)-start)) //nolint:gosec // bodies are far below 4 GiB
 			return true
 		}
 		if !c.escape() {

@@ -89,7 +89,7 @@ func (d *Dialer) dialHost(ctx context.Context, raw, lastIP string, user *url.Use
 func withCredentials(raw, name string, user *url.Userinfo) (string, error) {
 	u, _ := url.Parse(raw) // ParseURI has accepted it
 	if file := u.Query().Get("password_file"); user == nil && file != "" {
-		password, err := os.ReadFile(file) //nolint:gosec // the operator names the file
+		password, err := os.ReadFile(file)
 		if err != nil {
 			return "", fmt.Errorf("%w: %w", ErrPasswordFile, err)
 		}

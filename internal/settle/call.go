@@ -36,7 +36,7 @@ func (c *callContext) Value(key any) any {
 // runContext returns the context for one more run.
 func (d *Delivery) runContext() context.Context {
 	if d.call.Context == nil {
-		d.call.Context = d.ctx
+		d.call.Context = d.ctx //nolint:fatcontext // restores the context
 		if d.facts.Attempts+d.facts.Waits > 0 {
 			last, _ := d.message.Header(letter.HeaderLastError)
 			d.call.report.LastError, _ = last.(string)

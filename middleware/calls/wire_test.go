@@ -169,7 +169,7 @@ func TestWireKeyIsStoredOnUnmigratedTables(t *testing.T) {
 func TestWireWithoutContextAfterACrash(t *testing.T) {
 	b := newBank(t, nil, remembering, dropped)
 	_, _ = b.attempt(func(ctx context.Context) error {
-		defer b.exec("CREATE TABLE crashed AS SELECT * FROM sekali_calls")
+		defer b.exec("CREATE TABLE crashed AS SELECT * FROM sekali_calls") //nolint:unqueryvet // every column is copied
 		return referenceOnly(ctx, b)
 	})
 	b.exec("UPDATE sekali_calls SET (answer, key_until) = (SELECT answer, key_until FROM crashed)")

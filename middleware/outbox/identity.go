@@ -122,7 +122,7 @@ func (p publication) incoming(id string) context.Context {
 	if len(published.Incoming) == 0 {
 		published.Incoming = make(map[string]context.Context)
 		for _, ctx := range p.scope.Messages() {
-			published.Incoming[letter.IncomingAnyCase(ctx, eventID)] = ctx
+			published.Incoming[letter.IncomingAnyCase(ctx, eventID)] = ctx //nolint:fatcontext // stored, not nested
 			published.Incoming[letter.Incoming(ctx, letter.HeaderInherited)] = ctx
 		}
 	}

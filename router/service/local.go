@@ -45,7 +45,7 @@ func (l *local) run(ctx context.Context, started func()) error {
 	for _, r := range l.app.routes {
 		box, err := l.add(ctx, r)
 		if ctx.Err() != nil {
-			return nil //nolint:nilerr // stopped before it was ready
+			return nil
 		}
 		if err != nil {
 			return fmt.Errorf("run: handler of %q: %w", r.topic, err)

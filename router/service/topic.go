@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -72,7 +73,7 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 
 	if t.EventID != nil {
 		id := t.EventID(v)
-		if inbox.BlankKey(id) {
+		if strings.TrimSpace(id) == "" {
 			return nil, fmt.Errorf("encode %T for %q: EventID returned nothing: give every value an ID", v, t.Name)
 		}
 		msg.Metadata.Set("event_id", id)

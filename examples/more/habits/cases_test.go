@@ -54,7 +54,7 @@ var habits = []habit{
 		tx := must(sqlx.NewDb(db, "postgres").BeginTxx(ctx, nil))
 		defer tx.Rollback()
 		var f []Fact
-		check(tx.Select(&f, "SELECT unnest($1::text[]) v", pq.Array([]string{"a", "b"})))
+		check(tx.Select(&f, "SELECT unnest($1::text[]) v", pq.Array([]string{"a", "b"}))) //nolint:musttag // the fields have Go's names
 		must(tx.NamedExec("INSERT INTO facts (v) VALUES (:v)", f))
 		check(tx.Commit())
 	}},
@@ -119,11 +119,11 @@ var habits = []habit{
 			check(tx.Commit())
 		}},
 	{name: "Exec without context", refused: "pass the handler's context",
-		run: func(ctx context.Context, db *sql.DB) {
+		run: func(_ context.Context, db *sql.DB) {
 			must(db.Exec(insert("a")))
 		}},
 	{name: "GORM without WithContext", only: onPostgres, refused: "pass the handler's context",
-		run: func(ctx context.Context, db *sql.DB) {
+		run: func(_ context.Context, db *sql.DB) {
 			check(orm(db, false).Create(&Fact{"a"}).Error)
 		}},
 	{name: "own timeout, go on", only: onPostgres, refused: "failed before", racy: true,

@@ -67,7 +67,7 @@ func TestMain(m *testing.M) {
 	}
 
 	var in instance
-	if err := json.Unmarshal([]byte(config), &in); err != nil {
+	if err := json.Unmarshal([]byte(config), &in); err != nil { //nolint:musttag // the fields have Go's names
 		log.Fatal(err)
 	}
 	log.Fatal("the service has ended: ", in.serve(context.Background()))

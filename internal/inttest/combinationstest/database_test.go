@@ -92,7 +92,8 @@ func (d *database) effects(t *testing.T) map[string]int {
 
 // dataSource returns the URL or DSN with the service's settings.
 func (s *service) dataSource() string {
-	source, parameter := s.db.source, ""
+	var parameter string
+	source := s.db.source
 	if s.has("pooler=pgbouncer") {
 		source = testservices.BehindPgBouncer(s.t, source)
 	}

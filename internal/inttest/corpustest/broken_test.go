@@ -55,7 +55,7 @@ var broken = []sample{
 		name: "seen after success", dialect: "postgres", payload: "apple",
 		why:    "Memory says done although COMMIT failed.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var seen sync.Map
 			return inTx(func(w work) (events, error) {
 				if _, ok := seen.Load(w.body); ok {
@@ -73,7 +73,7 @@ var broken = []sample{
 		name: "throttled event", dialect: "postgres", payload: "apple",
 		why:    "The rolled-back attempt uses up the notification.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var mu sync.Mutex
 			last := map[string]time.Time{}
 			return inTx(func(w work) (events, error) {
@@ -94,7 +94,7 @@ var broken = []sample{
 		name: "skip unknown item", dialect: "postgres", payload: "apple",
 		why:    "A lost connection is taken for a missing row and acknowledged.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				var n int
 				if w.row("SELECT n FROM stock WHERE item = $1", w.body).Scan(&n) != nil {
@@ -108,7 +108,7 @@ var broken = []sample{
 		name: "pending events", dialect: "postgres", payload: "apple",
 		why:    "Events of a failed statement stay in the buffer and go out with the retry.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var mu sync.Mutex
 			var pending events
 			return inTx(func(w work) (events, error) {
@@ -128,7 +128,7 @@ var broken = []sample{
 		name: "cached aggregate", dialect: "postgres", payload: "apple",
 		why:    "The cached count keeps a decrement that was rolled back.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var mu sync.Mutex
 			counts := map[string]int{}
 			return inTx(func(w work) (events, error) {
@@ -214,7 +214,7 @@ var broken = []sample{
 			`CREATE SEQUENCE issued START 100`,
 			`CREATE TABLE vouchers (item TEXT)`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				return nil, w.exec("INSERT INTO vouchers SELECT $1::text WHERE nextval('issued') <= 100", w.body)
 			})
@@ -259,7 +259,7 @@ var broken = []sample{
 		name: "resume import", dialect: "postgres", payload: "apple,pear",
 		why:    "The retry resumes after lines that were rolled back.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var mu sync.Mutex
 			next := map[string]int{}
 			return inTx(func(w work) (events, error) {
@@ -319,7 +319,7 @@ var broken = []sample{
 		name: "leaked busy flag", dialect: "postgres", payload: "apple",
 		why:    "An error leaves the flag set, and the retry does nothing.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var busy sync.Map
 			return inTx(func(w work) (events, error) {
 				if _, running := busy.LoadOrStore(w.body, true); running {
@@ -340,7 +340,7 @@ var broken = []sample{
 			`CREATE TABLE moves (id SERIAL, item TEXT) ENGINE=MyISAM`,
 			`CREATE TRIGGER moved AFTER UPDATE ON stock FOR EACH ROW INSERT INTO moves (item) VALUES (NEW.item)`,
 		),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				return nil, w.exec(takeMaria, w.body)
 			})
@@ -352,7 +352,7 @@ var broken = []sample{
 		schema: shop(
 			`CREATE TABLE report_cache (line TEXT)`,
 		),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				if err := w.exec("TRUNCATE TABLE report_cache"); err != nil {
 					return nil, err

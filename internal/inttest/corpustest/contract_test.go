@@ -116,7 +116,7 @@ var correctByContract = []sample{
 		handler: func(*sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				var in struct{ Cents int }
-				if err := json.Unmarshal([]byte(w.body), &in); err != nil {
+				if err := json.Unmarshal([]byte(w.body), &in); err != nil { //nolint:musttag // the fields have Go's names
 					return nil, inbox.Permanent(err)
 				}
 				id := uuid.NewString()
@@ -278,7 +278,7 @@ var correctByContract = []sample{
 				if err := w.exec("CREATE TEMP TABLE staging (item text, n int) ON COMMIT DROP"); err != nil {
 					return nil, err
 				}
-				err := w.exec("INSERT INTO staging SELECT * FROM json_to_recordset($1::json) AS r(item text, n int)", w.body)
+				err := w.exec("INSERT INTO staging SELECT * FROM json_to_recordset($1::json) AS r(item text, n int)", w.body) //nolint:unqueryvet // every column is copied
 				if err != nil {
 					return nil, err
 				}
@@ -344,7 +344,7 @@ var correctByContract = []sample{
 		handler: func(*sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				path := "{}"
-				for _, name := range strings.Split(w.body, "/") {
+				for name := range strings.SplitSeq(w.body, "/") {
 					err := w.row(`INSERT INTO folders (ancestors, name) VALUES ($1::text::int[], $2)
 						RETURNING (ancestors || id)::text`, path, name).Scan(&path)
 					if err != nil {
@@ -416,7 +416,7 @@ var correctByContract = []sample{
 				if err := w.exec("SAVEPOINT bundle"); err != nil {
 					return nil, err
 				}
-				for _, item := range strings.Split(w.body, ",") {
+				for item := range strings.SplitSeq(w.body, ",") {
 					res, err := w.tx.ExecContext(w.ctx, takeMaria+" AND n > 0", item)
 					if err != nil {
 						return nil, err

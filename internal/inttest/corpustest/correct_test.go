@@ -23,7 +23,7 @@ var correct = []sample{
 			`CREATE TABLE orders (id UUID PRIMARY KEY)`,
 			`CREATE TABLE lines (id UUID DEFAULT gen_random_uuid(), parent UUID REFERENCES orders, item TEXT)`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				id := uuid.NewString()
 				if err := w.exec("INSERT INTO orders VALUES ($1)", id); err != nil {
@@ -40,7 +40,7 @@ var correct = []sample{
 			`CREATE SEQUENCE numbers START 998`,
 			`CREATE TABLE invoices (code TEXT PRIMARY KEY)`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				var code string
 				if err := w.row("INSERT INTO invoices VALUES ('INV-' || nextval('numbers')) RETURNING code").Scan(&code); err != nil {
@@ -57,7 +57,7 @@ var correct = []sample{
 			`CREATE TABLE carts (id INT PRIMARY KEY, history JSONB)`,
 			`INSERT INTO carts VALUES (1, '[]')`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				var entry map[string]any
 				if err := json.Unmarshal([]byte(w.body), &entry); err != nil {
@@ -80,7 +80,7 @@ var correct = []sample{
 				BEGIN INSERT INTO audit (item) VALUES (NEW.item || txid_current()); RETURN NEW; END $$`,
 			`CREATE TRIGGER note AFTER UPDATE ON stock FOR EACH ROW EXECUTE FUNCTION note()`,
 		),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				return nil, w.exec(takePG, w.body)
 			})
@@ -90,7 +90,7 @@ var correct = []sample{
 		name: "savepoint upsert", dialect: "postgres", payload: "apple",
 		why:    "Only a duplicate key leads to the fallback.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				if err := w.exec("SAVEPOINT adding"); err != nil {
 					return nil, err
@@ -112,7 +112,7 @@ var correct = []sample{
 		schema: []string{
 			`CREATE TABLE holds (item TEXT, expires BIGINT)`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				return nil, w.exec("INSERT INTO holds VALUES ($1, $2)", w.body, time.Now().Add(time.Hour).Unix())
 			})
@@ -122,7 +122,7 @@ var correct = []sample{
 		name: "map fan out", dialect: "postgres", payload: `{"apple":2,"pear":3}`,
 		why:    "Each item gets one event, in any order.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				var items map[string]int
 				if err := json.Unmarshal([]byte(w.body), &items); err != nil {
@@ -164,7 +164,7 @@ var correct = []sample{
 		name: "optimistic update", dialect: "postgres", payload: "apple",
 		why:    "A conflict is retried from a fresh read.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				var n int
 				if err := w.row("SELECT n FROM stock WHERE item = $1", w.body).Scan(&n); err != nil {
@@ -183,7 +183,7 @@ var correct = []sample{
 		schema: shop(
 			`CREATE TABLE audit (id SERIAL PRIMARY KEY, item TEXT, at TIMESTAMPTZ DEFAULT clock_timestamp())`,
 		),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				return nil, w.exec(`WITH gone AS (DELETE FROM stock WHERE item = $1 RETURNING item)
 					INSERT INTO audit (item) SELECT item FROM gone`, w.body)
@@ -197,7 +197,7 @@ var correct = []sample{
 			`CREATE TABLE hits (shard INT PRIMARY KEY, n INT)`,
 			`INSERT INTO hits SELECT g, 0 FROM generate_series(0, 3) g`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				return nil, w.exec("UPDATE hits SET n = n + 1 WHERE shard = $1", uuid.New().ID()%4)
 			})
@@ -207,7 +207,7 @@ var correct = []sample{
 		name: "temporary staging", dialect: "postgres", payload: "apple",
 		why:    "The staging table ends with the transaction.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				if err := w.exec("CREATE TEMP TABLE staged (item TEXT) ON COMMIT DROP"); err != nil {
 					return nil, err
@@ -241,7 +241,7 @@ var correct = []sample{
 		schema: []string{
 			`CREATE TABLE labels (item TEXT)`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				if err := w.exec("INSERT INTO labels VALUES ($1), ($1)", w.body); err != nil {
 					return nil, err
@@ -257,7 +257,7 @@ var correct = []sample{
 			`CREATE TABLE links (id SERIAL, hash TEXT)`,
 			`INSERT INTO links (hash) VALUES ('root')`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				if err := w.exec("SELECT pg_advisory_xact_lock(7141)"); err != nil {
 					return nil, err
@@ -273,7 +273,7 @@ var correct = []sample{
 		schema: shop(
 			`CREATE TABLE audit (id SERIAL PRIMARY KEY, item TEXT, at TIMESTAMPTZ DEFAULT clock_timestamp())`,
 		),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				if err := w.exec(takePG, w.body); err != nil {
 					return nil, err
@@ -289,7 +289,7 @@ var correct = []sample{
 		name: "trace headers", dialect: "postgres", payload: "apple",
 		why:    "Only diagnostic metadata differs between attempts.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			var spans atomic.Int64
 			return inTx(func(w work) (events, error) {
 				if err := w.exec(takePG, w.body); err != nil {
@@ -308,7 +308,7 @@ var correct = []sample{
 		schema: []string{
 			`CREATE TABLE tickets (id SERIAL, item TEXT, at DATETIME DEFAULT NOW())`,
 		},
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				res, err := w.tx.ExecContext(w.ctx, "INSERT INTO tickets (item) VALUES (?)", w.body)
 				if err != nil {
@@ -326,7 +326,7 @@ var correct = []sample{
 			`CREATE TABLE sales (id BINARY(16) PRIMARY KEY, item VARCHAR(40))`,
 			`CREATE TRIGGER sold AFTER INSERT ON sales FOR EACH ROW UPDATE stock SET n = n - 1 WHERE item = NEW.item`,
 		),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				id := uuid.New()
 				return nil, w.exec("INSERT INTO sales VALUES (?, ?)", id[:], w.body)
@@ -337,7 +337,7 @@ var correct = []sample{
 		name: "duplicate key fallback", dialect: "mariadb", payload: "apple",
 		why:    "MariaDB undoes only the refused insert.",
 		schema: shop(),
-		handler: func(db *sql.DB) message.HandlerFunc {
+		handler: func(_ *sql.DB) message.HandlerFunc {
 			return inTx(func(w work) (events, error) {
 				err := w.exec("INSERT INTO stock VALUES (?, -1)", w.body)
 				if err != nil && strings.Contains(err.Error(), "Duplicate entry") {

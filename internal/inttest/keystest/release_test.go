@@ -21,7 +21,7 @@ func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
 	url, program := testservices.NewPostgresDatabase(t), release.Build(t, release.Format2, "testdata/consumer")
 	released := func(want string, all ...sent) {
 		t.Helper()
-		input, err := json.Marshal(all)
+		input, err := json.Marshal(all) //nolint:musttag // the fields have Go's names
 		must(t, err)
 
 		cmd := exec.CommandContext(t.Context(), program, url, t.Name(), rule)

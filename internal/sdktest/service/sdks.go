@@ -42,7 +42,7 @@ func stripeClient() *stripe.Client {
 	return stripe.NewClient("local", stripe.WithBackends(stripe.NewBackendsWithConfig(&stripe.BackendConfig{
 		HTTPClient:      &http.Client{Transport: transport},
 		URL:             stripe.String(providerURL()),
-		EnableTelemetry: stripe.Bool(false),
+		EnableTelemetry: new(false),
 		LeveledLogger:   &stripe.LeveledLogger{Level: stripe.LevelNull},
 	})))
 }
@@ -53,7 +53,7 @@ func withStripe(passKey bool) integration {
 
 	return integration{calls.Config{Remembers: 24 * time.Hour}, func(ctx context.Context, order string) (string, error) {
 		params := &stripe.PaymentIntentCreateParams{
-			Amount: stripe.Int64(1000), Currency: stripe.String("usd"), Confirm: stripe.Bool(true), Description: &order,
+			Amount: stripe.Int64(1000), Currency: stripe.String("usd"), Confirm: new(true), Description: &order,
 		}
 		if passKey {
 			params.SetIdempotencyKey(calls.Key(ctx))

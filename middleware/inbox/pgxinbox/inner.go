@@ -145,7 +145,7 @@ func (t *innerTx) undo() error {
 	others := t.overlapped()
 	switch {
 	case !slices.ContainsFunc(since, t.contains) && (others || s.failed != nil):
-		return nil
+		return nil //nolint:nilerr // the session keeps the failure
 	case s.mustRepeat():
 		_ = j.spoil(s.failed)
 		return nil
