@@ -93,6 +93,7 @@ func play(w *world) {
 		w.settle()
 	}
 
+	w.allCopied.Store(true)
 	for _, s := range services {
 		s.send(s.copyOf(flaky), s.copyOf(broken), s.original(late))
 		if s.has("mode=enforce") {

@@ -2,10 +2,12 @@ package combinationstest
 
 import (
 	"fmt"
+	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
@@ -34,4 +36,18 @@ func (s *service) checkTurn(name string) {
 	if before := s.reached.Swap(n); s.has("ordered=yes") && n != before && n != before+1 {
 		s.note(fmt.Sprintf("%s: number %d ran after %d", s.name, n, before))
 	}
+}
+
+// fromHolding reports whether an event is not the end of a sent message: that is held, or on a slow machine both a
+// worker and the sweep have taken it.
+func (w *world) fromHolding(e inbox.Event) bool {
+	if e.Outcome != inbox.Duplicate || !strings.Contains(e.Claim.Consumer, ".orders") {
+		return e.Outcome == inbox.Unclaimed
+	}
+	if !w.allCopied.Load() && !strings.Contains(e.Claim.Key, raced) {
+		return true
+	}
+
+	_, counted := w.copies.LoadOrStore([2]string{e.Claim.Consumer, e.Claim.Key}, true)
+	return counted
 }

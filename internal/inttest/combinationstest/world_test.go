@@ -35,6 +35,9 @@ type world struct {
 	ctx           context.Context // ends if a part of a service fails, or time is up
 	abort         context.CancelCauseFunc
 
+	allCopied atomic.Bool // before, only the raced order has a copy
+	copies    sync.Map    // by consumer and key
+
 	mu    sync.Mutex
 	noted []string // effects outside the database
 }
@@ -90,8 +93,8 @@ func (w *world) hooks(service string) inbox.Hooks {
 
 	return inbox.Hooks{
 		Done: func(_ context.Context, e inbox.Event) {
-			if e.Outcome == inbox.Unclaimed && w.has("ordered=yes") {
-				return // it is held
+			if w.has("ordered=yes") && w.fromHolding(e) {
+				return
 			}
 			if e.Outcome == inbox.Processed || e.Outcome == inbox.Duplicate || e.Outcome == inbox.Unclaimed {
 				if strings.Contains(e.Claim.Consumer, ".orders") && e.WouldBe == inbox.Duplicate {
