@@ -16,7 +16,7 @@ func TestNoFlagIsEmptyOrOverwritten(t *testing.T) {
 
 	everyCommand(newApp(nil, nil, nil, nil).root(), func(command *cobra.Command) {
 		var operands []string
-		for len(operands) < 2 && command.ValidateArgs(operands) != nil {
+		for len(operands) < 3 && command.ValidateArgs(operands) != nil {
 			operands = append(operands, "1")
 		}
 		call := func(args ...string) result {
