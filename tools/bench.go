@@ -65,6 +65,7 @@ type system struct {
 	database bool
 	run      func(ctx context.Context, w work) error
 	batch    batch // only for batches: what is special
+	apart    int   // only with ordering: the distance of a group's events in the queue
 }
 
 // systems in the order of the report. Each ratio divides by the system that it names.
@@ -80,6 +81,9 @@ var systems = []system{
 	{name: "router.New and pgxinbox, with a message returned and sent", database: true, run: sekali("pgxinbox", true, nil)},
 	{name: "inbox.Tx on lib/pq", database: true, run: repository(false)},
 	{name: "Inbox.DB on lib/pq", database: true, run: repository(true)},
+	ordered("ordered", 100, 0),
+	ordered("ordered, events side by side", 1, 0),
+	ordered("ordered, 10,000 held", 100, 10_000),
 	batches("batches on pgx", "pgxinbox", batch{}),
 	batches("batches on lib/pq", "pginbox", batch{}),
 	{name: "batches on pgx without Watermill", database: true, run: plainBatches},
@@ -97,6 +101,9 @@ var ratios = [][2]string{
 	{"router.New and pgxinbox, with a message returned", "router.New and pgxinbox"},
 	{"router.New and pgxinbox, with a message returned and sent", "router.New and pgxinbox"},
 	{"Inbox.DB on lib/pq", "inbox.Tx on lib/pq"},
+	{"ordered", "router.New and pgxinbox"},
+	{"ordered, events side by side", "router.New and pgxinbox"},
+	{"ordered, 10,000 held", "ordered"},
 	{"no claim, pgx", "consume and ack only"},
 	{"batches on pgx", "no claim, pgx"},
 	{"batches on pgx", "consume and ack only"},
@@ -155,7 +162,7 @@ func bench(ctx context.Context, t *tool) {
 				continue
 			}
 			fmt.Fprintf(os.Stderr, "round %d of %d: %s, %s\n", round+1, *rounds, s.name, place)
-			prepare(ctx, t, pool, conn, w.Queue, *messages)
+			prepare(ctx, t, pool, conn, w.Queue, *messages, s.apart)
 			if !strings.HasSuffix(s.name, "sent") { // a relay elsewhere sends, which costs this machine nothing
 				_, err := pool.Exec(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, now() + interval '1 hour'", outboxTarget(w.Broker))
 				t.must(err)
@@ -175,7 +182,7 @@ func bench(ctx context.Context, t *tool) {
 				continue
 			}
 			fmt.Fprintf(os.Stderr, "round %d of %d: %s\n", round+1, *rounds, s.name)
-			prepare(ctx, t, pool, conn, w.Queue, 0)
+			prepare(ctx, t, pool, conn, w.Queue, 0, 0)
 			w.meter, w.sent = newMeter(slowly/10, slowly-slowly/10), make([]time.Time, slowly)
 			sending := make(chan error, 1)
 			go func() { sending <- sendSlowly(ctx, conn, w) }()
@@ -206,7 +213,7 @@ func bench(ctx context.Context, t *tool) {
 }
 
 // prepare makes empty tables and a full queue. Each measurement begins after a checkpoint.
-func prepare(ctx context.Context, t *tool, pool *pgxpool.Pool, conn *amqp.Connection, queue string, messages int) {
+func prepare(ctx context.Context, t *tool, pool *pgxpool.Pool, conn *amqp.Connection, queue string, messages, apart int) {
 	for _, statement := range []string{
 		"TRUNCATE effects, by_hand, processed_messages, sekali_outbox", "DELETE FROM sekali_outbox_relay WHERE id = 1",
 		fmt.Sprintf("INSERT INTO effects SELECT id, 0 FROM generate_series(0, %d) id", max(messages, slowly)-1),
@@ -223,7 +230,7 @@ func prepare(ctx context.Context, t *tool, pool *pgxpool.Pool, conn *amqp.Connec
 		_, err := ch.QueuePurge(name, false)
 		t.must(err)
 	}
-	t.must(publish(ctx, conn, queue, events(messages)...))
+	t.must(publish(ctx, conn, queue, numbered(events(messages), apart)...))
 }
 
 // publishing is the message number n, as any producer would send it.
