@@ -32,6 +32,7 @@ type consumer struct {
 	config        Config
 	group, number inbox.Key
 	count         atomic.Int64 // of held messages, as far as this process knows
+	lastHeld      atomic.Int64 // when this process last held one, in Unix nanoseconds
 
 	ungrouped sync.Once // logged a message without a group
 

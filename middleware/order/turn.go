@@ -69,7 +69,7 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 	}
 
 	t.advanced = err == nil && t.timing == next
-	t.follow = t.advanced && (t.follow || time.Since(t.checked) >= slowRun)
+	t.follow = t.advanced && (t.follow || t.overtaken())
 	if err == nil && t.timing == early {
 		err = t.hold(ctx, claim)
 	}
@@ -77,6 +77,12 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 		out = inbox.Failed
 	}
 	return out, err
+}
+
+// overtaken guesses whether a successor was held during the run. Looking after each run would slow a busy database.
+func (t *turn) overtaken() bool {
+	took := time.Since(t.checked)
+	return took >= sweepEvery || took >= slowRun && t.lastHeld.Load() >= t.checked.UnixNano()
 }
 
 // try claims the message, and calls handle if its number is the next one.
@@ -175,6 +181,7 @@ func (t *turn) hold(ctx context.Context, claim inbox.Claim) error {
 		return err
 	}
 
+	t.lastHeld.Store(time.Now().UnixNano())
 	t.stored, t.follow = true, done == t.n-1 // its turn came meanwhile
 	return settle.ErrHeld
 }
