@@ -1,6 +1,6 @@
 // Kafka runs two instances of a service on Kafka, in one process and without any server.
 //
-//	go run ./examples/more/kafka
+//	go run -C examples/more ./kafka
 //
 // A third of the orders are sent twice. The first instance commits an order, and hangs before it can
 // commit the offset. So Kafka gives its partitions to the second instance, with the same order. Other

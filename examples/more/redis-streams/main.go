@@ -1,7 +1,7 @@
 // Redis-streams runs a shop whose orders come through Redis Streams.
 //
 //	scripts/services up redis && eval "$(scripts/services env redis)"
-//	go run ./examples/more/redis-streams
+//	go run -C examples/more ./redis-streams
 //
 // Two consumers read the orders. The stock is critical, so its claims are in the SQL database, with the
 // reservations. The mails are not, so their claims are in Redis. A third of the orders are sent twice, and

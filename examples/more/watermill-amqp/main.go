@@ -2,7 +2,7 @@
 // marshaler, and middleware.Stack around its handlers. See start in shop.go.
 //
 //	scripts/services up && eval "$(scripts/services env)"
-//	go run ./examples/more/watermill-amqp
+//	go run -C examples/more ./watermill-amqp
 //
 // The producer does not use Watermill. Its orders have an integer header, which the marshaler of watermill-amqp
 // cannot read. It sends a third of them twice, and one order that cannot be read. Two instances of the service read
