@@ -117,9 +117,11 @@ var ratios = [][2]string{
 func bench(ctx context.Context, t *tool) {
 	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
 	messages := t.flags.Int("messages", 10_000, "messages of each measurement")
-	trip := t.flags.Duration("trip", 500*time.Microsecond, "round trip to the database that is away, beside its own time")
+	trip := t.flags.Duration("trip", 500*time.Microsecond, "round trip to the database that is away, beside its own time; 0: only the local one")
 	only := t.flags.String("only", "", "regular expression for the names of systems to run")
+	cpuProfile := t.flags.String("cpuprofile", "", "file for a CPU profile of the whole run")
 	t.parse()
+	profile(t, *cpuProfile)
 	chosen, err := regexp.Compile(*only)
 	t.must(err)
 
@@ -151,6 +153,8 @@ func bench(ctx context.Context, t *tool) {
 	far := away(t, w.Database, *trip/2, 0)
 	t.add("near: round trip", ping(ctx, t, w.Database), "µs")
 	t.add("far: round trip", ping(ctx, t, far), "µs")
+	t.add("near: round trip, all connections busy", busyPing(ctx, t, w.Database), "µs")
+	t.add("far: round trip, all connections busy", busyPing(ctx, t, far), "µs")
 
 	for round := range *rounds {
 		for _, i := range rand.Perm(2 * len(systems)) { // in another order each time
@@ -158,7 +162,7 @@ func bench(ctx context.Context, t *tool) {
 			if i%2 == 1 {
 				place, w.Database = "far", far
 			}
-			if i%2 == 1 && !s.database || !chosen.MatchString(s.name) {
+			if i%2 == 1 && (!s.database || *trip == 0) || !chosen.MatchString(s.name) {
 				continue
 			}
 			fmt.Fprintf(os.Stderr, "round %d of %d: %s, %s\n", round+1, *rounds, s.name, place)

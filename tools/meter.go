@@ -20,6 +20,7 @@ type meter struct {
 	elapsed time.Duration
 	allocs  uint64
 	cpu     time.Duration
+	heap    float64 // after want messages
 
 	began  time.Time
 	before uint64
@@ -68,6 +69,7 @@ func (m *meter) settle(took time.Duration) {
 		m.start()
 	case m.settled == m.skip+m.want:
 		m.stop()
+		m.heap = liveHeap()
 		close(m.done)
 	}
 }
@@ -87,6 +89,7 @@ func (m *meter) print(r *report, name string) {
 	if m.want > 0 {
 		r.add(name+", allocations", float64(m.allocs)/float64(m.want), "a message")
 		r.add(name+", processor time", float64(m.cpu.Microseconds())/float64(m.want), "µs a message")
+		r.add(name+", live heap", m.heap, "MB")
 	}
 	m.printLatency(r, name)
 }

@@ -34,6 +34,7 @@ func away(t *tool, database string, each time.Duration, cut int) string {
 
 // proxy serves until it is killed.
 func proxy(_ context.Context, t *tool) {
+	runtime.GOMAXPROCS(128) // a thread that sleeps keeps its processor of Go, and would delay the other connections
 	each, err := time.ParseDuration(os.Args[3])
 	t.must(err)
 	cut, err := strconv.Atoi(os.Args[4])
