@@ -25,7 +25,7 @@ func handleInOrder(app *service.App, apply func(context.Context, Change) error) 
 }
 
 func publishNumbered(ctx context.Context, ch *amqp.Channel, c Change) error {
-	body, err := json.Marshal(c)
+	body, err := json.Marshal(c) //nolint:musttag // the fields have Go's names
 	if err != nil {
 		return err
 	}

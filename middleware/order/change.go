@@ -32,7 +32,7 @@ func (s *Store) Start(ctx context.Context, consumer, group string, number int64,
 
 // move marks all numbers up to last as done. With single, that must be exactly one.
 func (s *Store) move(ctx context.Context, consumer, group string, last int64, single bool, n inbox.Note) error {
-	if inbox.BlankKey(group) || last < 0 || last == math.MaxInt64 {
+	if strings.Trim(group, " \t") == "" || last < 0 || last == math.MaxInt64 {
 		return refuse("give a group, and a number from 1")
 	}
 	group = letter.StoredForms(group)[0]
@@ -69,7 +69,7 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 
 // Erase deletes the held messages of an idempotency key, for all consumers. Their groups then wait for a Skip.
 func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int64, err error) {
-	if inbox.BlankKey(key) {
+	if strings.Trim(key, " \t") == "" {
 		return 0, refuse("give the key to erase")
 	}
 

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -29,7 +30,7 @@ func (p publication) counter(cause context.Context, metadata url.Values, schedul
 	if copied {
 		metadata.Del(letter.HeaderNumber)
 	}
-	if inbox.BlankKey(group) {
+	if strings.Trim(group, " \t") == "" {
 		return "", nil
 	}
 

@@ -65,7 +65,7 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 
 	if t.Group != nil {
 		group := t.Group(v)
-		if inbox.BlankKey(group) {
+		if strings.Trim(group, " \t") == "" {
 			return nil, fmt.Errorf("encode %T for %q: Group returned nothing: give every value a group", v, t.Name)
 		}
 		msg.Metadata.Set(order.GroupHeader, group)
