@@ -182,7 +182,8 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 			return nil, fmt.Errorf("rabbit.Handle: %w", err)
 		}
 	}
-	switch err := l.letters.FindTopic(start, c.DeadLetterQueue(c.Queue)); {
+	deadLetters := c.DeadLetterQueue(c.Queue)
+	switch err := l.letters.FindTopic(start, deadLetters); {
 	case errors.Is(err, ErrNoQueue):
 		return nil, driver.ConfigErrorf("rabbit.Handle", "messages that cannot be handled need a place: create the queue, or name another one in DeadLetterQueue: %w", err)
 	case err != nil:
@@ -194,7 +195,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	if c.Delayer != nil {
 		steps = c.Delayer.steps
 	}
-	described := settle.WithTopology(ctx, c.Queue, c.DeadLetterQueue(c.Queue), steps)
+	described := settle.WithTopology(ctx, c.Queue, deadLetters, steps)
 	if err := l.settler.Register(ctxkey.WithHost(described, c.Letters.VirtualHost()), consumer); err != nil {
 		return nil, err
 	}
