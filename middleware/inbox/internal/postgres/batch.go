@@ -32,21 +32,33 @@ func (c SyncCommit) StartBatch(t sqlstore.Table, consumer string, wait time.Dura
 // ClaimAll makes the claims of one consumer that do not exist yet. It returns the key of each, and
 // processed_at in microseconds.
 func ClaimAll(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
-	list := make([][3]string, len(cs))
+	keys := make([]string, len(cs))
+	var prints, contents []byte // digits and commas need no quoting, which would double their length
 	for i, c := range cs {
-		list[i] = [3]string{c.Key, hex.EncodeToString(c.Fingerprint), hex.EncodeToString(c.Content)}
+		keys[i] = c.Key
+		prints = hex.AppendEncode(append(prints, ','), c.Fingerprint)
+		contents = hex.AppendEncode(append(contents, ','), c.Content)
 	}
-	text, err := json.Marshal(list)
+	text, err := json.Marshal(keys)
 	if err != nil {
 		panic(err) // they are strings
 	}
-	columns, values := "consumer_name, message_key", b.Text(cs[0].Consumer)+", c->>0"
+	columns, values := "consumer_name, message_key", b.Text(cs[0].Consumer)+", c.key"
 	if t.Fingerprint {
-		columns, values = columns+", fingerprint", values+", decode(nullif(c->>1, ''), 'hex')"
+		columns, values = columns+", fingerprint", values+", decode(c.print, 'hex')"
 	}
 	if t.Content {
-		columns, values = columns+", content_print", values+", decode(nullif(c->>2, ''), 'hex')"
+		columns, values = columns+", content_print", values+", decode(c.content, 'hex')"
 	}
-	return "INSERT INTO " + t.Claims + " (" + columns + ") SELECT " + values + " FROM jsonb_array_elements(" + b.Text(string(text)) + "::jsonb) c" +
+	split := func(list []byte) string {
+		value := "'" + string(list[1:]) + "'"
+		if len(b.Args) > 0 { // with parameters, the text must stay the same for the statement cache
+			value = b.Text(string(list[1:]))
+		}
+		return "unnest(string_to_array(" + value + ", ',', ''))"
+	}
+	return "INSERT INTO " + t.Claims + " (" + columns + ") SELECT " + values +
+		" FROM ROWS FROM (jsonb_array_elements_text(" + b.Text(string(text)) + "::jsonb), " +
+		split(prints) + ", " + split(contents) + ") c (key, print, content)" +
 		" ON CONFLICT (consumer_name, message_key) DO NOTHING RETURNING message_key, " + Micros("processed_at")
 }
