@@ -115,7 +115,8 @@ type statement struct {
 // slice becomes a list, a time becomes the value of a column, and a duration becomes the time so
 // long from now.
 func (d *Dialect) Compose(text string, args ...any) (string, []any) {
-	s := &statement{d: d}
+	s := &statement{d: d, args: make([]any, 0, len(args))}
+	s.text.Grow(2 * len(text))
 	for i, part := range strings.Split(d.words.Replace(text), "?") {
 		if i > 0 {
 			s.text.WriteString(s.argument(args[i-1]))
@@ -139,6 +140,9 @@ func (s *statement) argument(v any) string {
 		}
 		return fmt.Sprintf(s.d.at, s.bind(v.UnixMicro()))
 	case time.Duration:
+		if s.d.name == "postgres" { // without the detour through a numeric epoch
+			return "(clock_timestamp() + " + s.bind(v.Microseconds()) + "::bigint * INTERVAL '1 microsecond')"
+		}
 		return fmt.Sprintf(s.d.at, s.d.Time(s.d.words.Replace("now()"))+" + "+s.bind(v.Microseconds()))
 	}
 	switch r := reflect.ValueOf(v); r.Kind() { //nolint:exhaustive // all others are bound as they are

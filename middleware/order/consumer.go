@@ -128,6 +128,14 @@ func (t *turn) settle() (acknowledged bool) {
 	if t.active == nil {
 		t.active = make(map[string][]*turn)
 	}
+	for _, other := range t.active[t.key] {
+		switch other.n {
+		case t.n - 1:
+			t.before = other
+		case t.n + 1:
+			other.before = t
+		}
+	}
 	t.active[t.key] = append(t.active[t.key], t)
 	t.mu.Unlock()
 
@@ -139,6 +147,7 @@ func (t *turn) settle() (acknowledged bool) {
 		if len(t.active[t.key]) == 0 {
 			delete(t.active, t.key)
 		}
+		t.before = nil // or a busy group would keep all its messages
 		close(t.settled)
 	}()
 	return t.message.SettleInTurn(t)
@@ -146,13 +155,8 @@ func (t *turn) settle() (acknowledged bool) {
 
 // awaitPredecessor reports whether the previous number was running in this process, and is done now.
 func (t *turn) awaitPredecessor() bool {
-	var before *turn
 	t.mu.Lock()
-	for _, other := range t.active[t.key] {
-		if other.n == t.n-1 {
-			before = other
-		}
-	}
+	before := t.before
 	t.mu.Unlock()
 	if before == nil || t.waited {
 		return false

@@ -41,6 +41,7 @@ type turn struct {
 	invalid error // why group or number cannot be used
 	row     int64 // the id, if it is a held message
 	settled chan struct{}
+	before  *turn // the predecessor, if both were in this process at once; guarded by mu
 
 	timing   timing
 	checked  time.Time
