@@ -180,8 +180,8 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see the runbook
 		return s.config.checkOwner(b, consumer, handler)
 	}
+	topic := s.config.DeadLetterTopic(queue)
 	if finder, ok := PublisherAs[TopicFinder](s.letters); ok {
-		topic := s.config.DeadLetterTopic(queue)
 		err := finder.FindTopic(letter.ToQueue(ctx, topic), topic)
 		switch {
 		case err == nil:
@@ -195,7 +195,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if d, ok := s.config.Delayer.(settle.Stepper); ok {
 		steps = d.Steps()
 	}
-	ctx = settle.WithTopology(ctx, queue, s.config.DeadLetterTopic(queue), steps)
+	ctx = settle.WithTopology(ctx, queue, topic, steps)
 	queue, err := s.registeredQueue(ctx, b, consumer, queue)
 	if err != nil {
 		return err
