@@ -314,9 +314,9 @@ func (a *app) inboxKeyRule() *cobra.Command {
 recognise each other's messages: a copy of a message that was processed under the
 old rule would run again under the new one.
 
-Accept the new rule when no such copy can come any more. Stop the old version first,
-and let the queue and its retry queues run empty. Then redrive or discard the dead
-letters. It never changes claims.`,
+Accept the new rule when no such copy can come any more. Let the old version
+empty the queue and its retry queues, and redrive or discard the dead letters. Then
+stop it. It never changes claims.`,
 		Example: `  sekali inbox accept-key-rule orders.stock "json:/order/id" --why "the producer sends order ids now"`,
 	}, consumerChange{
 		args: []string{"CONSUMER", "RULE"},

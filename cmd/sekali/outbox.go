@@ -25,7 +25,7 @@ func (a *app) outboxCommand() *cobra.Command {
 of the handler. A relay sends them after the commit. It runs inside of the service,
 or as "sekali outbox relay".
 
-While the broker is away, messages wait, and are sent later. If the broker refuses a
+While the broker is unavailable, messages wait, and are sent later. If the broker refuses a
 message, it is set aside, and the others are sent. "list" shows both.
 
 The outbox is in the database of the inbox. If there are several, choose one with

@@ -42,7 +42,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Messages of {{ $labels.job }} are not sent
-          description: No relay runs, or the broker is away. "sekali outbox list" says which.
+          description: No relay runs, or the broker is unavailable. "sekali outbox list" says which.
       - alert: SekaliMessagesRefused
         expr: max by (job) (sekali_outbox_aside) > 0
         labels: { severity: warning }
