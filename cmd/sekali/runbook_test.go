@@ -81,23 +81,23 @@ func TestTheRunbookIsTrue(t *testing.T) {
 
 // situations in which the sections begin.
 var situations = map[string]func(d *desk){
-	"Is anything stopped?": func(d *desk) {
+	"Check consumer status": func(d *desk) {
 		d.dead(20) // in a row, so the consumer stops
 		d.until("the status says so", func() bool { return d.call("status", "--json").lines()[0]["state"] == "stopped" })
 	},
-	"What is dying, since when and why?":             func(d *desk) { d.dead(3) },
-	"What happens if I send them back?":              func(d *desk) { d.letters(40) },
-	"Who did what?":                                  func(d *desk) { d.letters(2) },
-	"The message itself is wrong. Can I correct it?": func(d *desk) { d.letters(1); d.fix() },
-	"A redrive stopped. What now?": func(d *desk) {
+	"Inspect dead letters": func(d *desk) { d.dead(3) },
+	"Redrive dead letters": func(d *desk) { d.letters(40) },
+	"Read the audit log":   func(d *desk) { d.letters(2) },
+	"Edit a dead letter":   func(d *desk) { d.letters(1); d.fix() },
+	"Resume an interrupted redrive": func(d *desk) {
 		d.letters(60)
 		d.fix()
 		p := d.spawn("dlq", "redrive", "--yes", "--queue", "orders.stock", "--rate", "5", "--why", "fixed in 1.4")
 		d.until("some were sent", func() bool { return d.count("--state", "sent,resolved") > 0 })
 		p.interrupt().wants(exitLeft)
 	},
-	"Was this message processed?": func(d *desk) { d.letters(1) },
-	"Some letters stay. What do I do with them?": func(d *desk) {
+	"Find out whether a message was processed": func(d *desk) { d.letters(1) },
+	"Resolve conflict, split and unknown letters": func(d *desk) {
 		d.fix()
 		for _, key := range []string{"order-1", "order-2"} {
 			d.publish("orders.stock", key, "body of "+key)
@@ -113,36 +113,36 @@ var situations = map[string]func(d *desk){
 		}
 		d.exec(`UPDATE processed_messages SET fingerprint = x'00' WHERE message_key = 'order-2'`)
 	},
-	"How do I stop a consumer?": func(*desk) {},
-	"Why are messages not sent?": func(d *desk) {
+	"Pause a consumer": func(*desk) {},
+	"Outbox messages are not sent": func(d *desk) {
 		d.call("outbox", "migrate").wants(exitDone)
 		d.write("orders.shipped", "0198c3a2-7b1c-7def-8a3b-5d2f1e0c9b8a", "0198c3a2-7b1d-7c04-9e51-c7f3a1b2d6e0")
 		d.refused(2)
 		d.write("orders.shipped", "0198c3a2-9f40-7a3e-8d17-2b6c5e4f9a01")
 	},
-	"A call is uncertain": func(d *desk) {
+	"Resolve an uncertain call": func(d *desk) {
 		d.courier()
 		d.uncertain("order-4711")
 	},
-	"A group waits for a number": func(d *desk) {
+	"Unblock an ordered group": func(d *desk) {
 		o := d.ordered()
 		o.send("order-7", 1, 3, 4)
 		o.applied("order-7", 1)
 		o.holds(1, 2)
 	},
-	"The key rule of a consumer changes":            func(*desk) {},
-	"A queue moves to another name or virtual host": func(*desk) {},
-	"A consumer is renamed":                         func(*desk) {},
-	"The tables grow": func(d *desk) {
+	"Change a key rule":       func(*desk) {},
+	"Replace or move a queue": func(*desk) {},
+	"Rename a consumer":       func(*desk) {},
+	"Purge old claims and dead letters": func(d *desk) {
 		d.fix()
 		d.publish("orders.stock", "old", "x")
 		d.publish("orders.stock", "young", "x")
 		d.processed("old", "young")
 		d.exec(strings.ReplaceAll(d.place.aged, "- 2 *", "- 40 *"))
 	},
-	"A customer wants their data deleted":     func(d *desk) { d.letters(1) },
-	"The database was restored from a backup": func(d *desk) { d.letters(1) },
-	"Something cannot be reached":             func(*desk) {},
+	"Erase personal data (GDPR)":              func(d *desk) { d.letters(1) },
+	"Recover after a restore from backup":     func(d *desk) { d.letters(1) },
+	"A database or the broker is unreachable": func(*desk) {},
 }
 
 // meanwhile is what happens between two commands.
@@ -152,7 +152,7 @@ var meanwhile = map[string]func(d *desk){
 }
 
 // varies has the sections whose output depends on the moment of an interrupt.
-var varies = map[string]bool{"A redrive stopped. What now?": true}
+var varies = map[string]bool{"Resume an interrupted redrive": true}
 
 // within reports whether text has all lines, in their order.
 func within(lines, text string) bool {
