@@ -1,4 +1,4 @@
-// Payments is the smallest service with a loop of its own on amqp091-go. It is the program of docs/amqp.md.
+// Payments is the smallest service with a loop of its own on amqp091-go. See docs/amqp.md.
 package main
 
 import (
