@@ -118,16 +118,23 @@ func (l *Letters) Needs(c inbox.Consumer) func(ctx context.Context, cs []inbox.C
 		for i, claim := range cs {
 			keys[i] = claim.Key
 		}
-		stay := make([]bool, len(cs))
+
+		needed := map[string]bool{}
 		err := l.read(ctx, func(q *tx) {
 			q.Each(func(scan func(...any)) {
 				var key, sent string
 				scan(&key, &sent)
-				for i := range keys {
-					stay[i] = stay[i] || keys[i] == key || sent != "" && keys[i] == inbox.StoredKey(sent)
+				needed[key] = true
+				if sent != "" {
+					needed[inbox.StoredKey(sent)] = true
 				}
 			}, "SELECT message_key, sent_key FROM sekali_dead_letters WHERE consumer_name IN ? AND state IN ? AND (sent_key <> '' OR message_key IN ?)", names(c), open, keys)
 		})
+
+		stay := make([]bool, len(cs))
+		for i, key := range keys {
+			stay[i] = needed[key]
+		}
 		return stay, err
 	}
 }

@@ -1,10 +1,12 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -29,13 +31,16 @@ type PurgeOptions struct {
 	// Defaults to no limit.
 	Until time.Time
 	// Batch is how many claims one step reads, old or not, and at most deletes.
-	// Defaults to 1000.
+	// Defaults to 1000 if Pause is positive, and otherwise to steps that adapt to the
+	// database's load, which is much faster.
 	Batch int
-	// Pause between two steps. A negative value means none. Defaults to 50 ms.
+	// Pause between two steps. A negative value means none. Defaults to the time
+	// that the step took, at most 5 s.
 	Pause time.Duration
 	// Stay is called outside of any transaction with the old claims of a step, those
 	// marked split included, and reports which of them must stay. Keys are in stored
-	// form. Defaults to nil: old claims are deleted, and those marked split stay.
+	// form. One call gets at most Batch claims, or 1000. Defaults to nil: old claims are
+	// deleted, and those marked split stay.
 	Stay func(ctx context.Context, cs []Claim) (stay []bool, err error)
 	// Progress is called after each step. Defaults to nil.
 	Progress func(Purged)
@@ -92,7 +97,7 @@ func (b *Inbox) Purge(ctx context.Context, consumer string, o PurgeOptions) (p P
 		if !o.Until.IsZero() && o.Until.Before(cutoff) {
 			cutoff = o.Until
 		}
-		r := &purge{b: b, o: o, step: driver.PurgeStep{Consumer: consumer, Purger: rand.Text(), Lease: purgeLease + o.Pause, Cutoff: cutoff.Truncate(clockUnit)}}
+		r := &purge{b: b, o: o, step: driver.PurgeStep{Consumer: consumer, Purger: rand.Text(), Lease: purgeLease + max(o.Pause, 0), Cutoff: cutoff.Truncate(clockUnit)}}
 		r.done.Cutoff = r.step.Cutoff
 		if o.Note != (Note{}) {
 			r.step.Actions = []Action{o.Note.action("purge", consumer, fmt.Sprintf("older than %s: cut-off %s", o.Keep, r.step.Cutoff.UTC().Format(time.RFC3339)))}
@@ -115,13 +120,9 @@ func (o *PurgeOptions) defaults() error {
 	if o.Batch < 0 {
 		errs = append(errs, fmt.Errorf("Batch is %d: must not be negative", o.Batch))
 	}
-	if o.Batch == 0 {
+	if o.Batch == 0 && o.Pause > 0 { // a fixed pause limits the rate only if the steps are fixed, too
 		o.Batch = purgeBatch
 	}
-	if o.Pause == 0 {
-		o.Pause = purgePause
-	}
-	o.Pause = max(o.Pause, 0)
 	if o.Note != (Note{}) {
 		errs = append(errs, o.Note.check())
 	}
@@ -156,60 +157,75 @@ func (p *purge) run(ctx context.Context) (err error) {
 			p.b.config.Logger.WarnContext(ctx, "purge could not return its lease: the next one is busy for a minute", "consumer", p.step.Consumer, "err", lerr)
 		}
 	}()
-	w := driver.PurgeWindow{Consumer: p.step.Consumer, First: true, Limit: p.o.Batch, Cutoff: p.step.Cutoff}
+
+	w, err := p.newWalk(ctx)
+	if err != nil {
+		return err
+	}
+
 	for {
-		found, err := p.b.store.PurgeWindow(ctx, w)
+		began := time.Now()
+		found, last, err := w.next(ctx)
 		if err != nil {
 			return err
 		}
-		keys, splits, err := p.choose(ctx, found)
+		keys, splits, err := p.choose(ctx, found.Old)
 		if err != nil {
 			return err
 		}
 		if len(keys)+len(splits) > 0 || time.Since(p.renew) > p.step.Lease/3 {
+			p.step.Pages = found.Pages
 			if err := p.delete(ctx, keys, splits); err != nil || p.done.Busy {
 				return err
 			}
 		}
-		p.done.Looked += int64(len(found))
+		took := time.Since(began)
+
+		p.done.Looked += found.Looked
 		if p.o.Progress != nil {
 			p.o.Progress(p.done)
 		}
-		if len(found) < w.Limit {
+		if last {
 			return nil
 		}
-		w.After, w.First = found[len(found)-1].Claim.Key, false
-		if err := pause(ctx, p.o.Pause); err != nil {
+
+		w.adapt(took, len(found.Old))
+		if err := pause(ctx, p.o.pauseAfter(took)); err != nil {
 			return err
 		}
 	}
 }
 
-// choose returns which claims of a window to delete.
-func (p *purge) choose(ctx context.Context, found []driver.PurgeCandidate) (keys, splits []string, err error) {
-	var old []Claim
-	for _, f := range found {
-		split := driver.IsSplitMark(f.Claim.Fingerprint)
-		switch {
-		case !f.Old:
-		case split && p.o.Stay == nil:
-			p.done.Splits++
-		default:
-			old = append(old, f.Claim)
+// mustStay reports which old claims stay. It asks in parts, because Stay may put all keys into one statement.
+func (p *purge) mustStay(ctx context.Context, old []Claim) ([]bool, error) {
+	stay := make([]bool, 0, len(old))
+	if p.o.Stay == nil {
+		for _, c := range old {
+			stay = append(stay, driver.IsSplitMark(c.Fingerprint))
 		}
+		return stay, nil
 	}
-	if len(old) == 0 {
-		return nil, nil, nil
-	}
-	stay := make([]bool, len(old))
-	if p.o.Stay != nil {
-		if stay, err = p.o.Stay(ctx, old); err != nil {
-			return nil, nil, fmt.Errorf("ask which claims must stay: %w", err)
+
+	for part := range slices.Chunk(old, cmp.Or(p.o.Batch, purgeBatch)) {
+		answer, err := p.o.Stay(ctx, part)
+		if err != nil {
+			return nil, fmt.Errorf("ask which claims must stay: %w", err)
 		}
-		if len(stay) != len(old) {
-			return nil, nil, refuse("Stay answered for %d claims of %d", len(stay), len(old))
+		if len(answer) != len(part) {
+			return nil, refuse("Stay answered for %d claims of %d", len(answer), len(part))
 		}
+		stay = append(stay, answer...)
 	}
+	return stay, nil
+}
+
+// choose returns which old claims to delete.
+func (p *purge) choose(ctx context.Context, old []Claim) (keys, splits []string, err error) {
+	stay, err := p.mustStay(ctx, old)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	for i, c := range old {
 		split := driver.IsSplitMark(c.Fingerprint)
 		switch {

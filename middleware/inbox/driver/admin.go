@@ -238,6 +238,9 @@ type PurgeStep struct {
 	Last bool
 	// Actions to write with this step.
 	Actions []Action
+	// Pages in which a PageStore found these claims; otherwise zero. It need not look
+	// for them elsewhere.
+	Pages PageRange
 }
 
 // PurgeResult is the result of a step.

@@ -25,7 +25,8 @@
 //
 // Operators change the registry with an [EditConsumer], which returns an [Action] for their list.
 // [ParseMode] reads a mode. Old claims are deleted in steps: a [PurgeWindow] reads each [PurgeCandidate],
-// and a [PurgeStep] deletes some and returns a [PurgeResult]. Other packages move their rows together with
+// and a [PurgeStep] deletes some and returns a [PurgeResult]. A [PageStore] can also read a [PageRange]: it
+// answers a [PageWindow] with [PageClaims]. Other packages move their rows together with
 // the claims through [RenameKey].
 //
 // This package may change before version 1.0.

@@ -167,6 +167,7 @@ var operations = []property{
 	{"PurgesAtOnce", purgesAtOnce, cannotAge},
 	{"PurgeBesideHandlers", purgeBesideHandlers, func(c Config) bool { return cannotAge(c) || oneWriter(c) }},
 	{"PurgeIsCancelled", purgeIsCancelled, cannotAge},
+	{"PurgePacesItself", purgePacesItself, cannotAge},
 	{"PurgeLimits", purgeLimits, cannotAge},
 }
 

@@ -148,14 +148,13 @@ func Register(b *sqlstore.Binder, t sqlstore.Table, c driver.Consumer, former st
 // Admin is sqlstore.Dialect's.
 func Admin() sqlstore.AdminDialect {
 	return sqlstore.AdminDialect{
-		Now:    Micros("clock_timestamp()"), // not now(), which is the start of the transaction
-		Micros: Micros,
-		Time: func(micros string) string {
-			return "(timestamptz 'epoch' + (" + micros + ")::bigint * interval '1 microsecond')"
-		},
+		Now:         Micros("clock_timestamp()"), // not now(), which is the start of the transaction
+		Micros:      Micros,
+		Time:        timestamp,
 		ProcessedAt: Micros,
 		Text:        func(column string) string { return "convert_to(" + column + "::text, 'UTF8')" },
 		Among:       among,
+		Pages:       heap{},
 
 		Touch: func(sqlstore.Table) string { return failover.PostgresWrite(failover.Work) },
 
@@ -167,12 +166,22 @@ func Admin() sqlstore.AdminDialect {
 	}
 }
 
+// timestamp is the reverse of Micros.
+func timestamp(micros string) string {
+	return "(timestamptz 'epoch' + (" + micros + ")::bigint * interval '1 microsecond')"
+}
+
 // among makes one text for any number of keys, so that a driver prepares it once. The array
 // is made first, then each key is looked up.
 func among(b *sqlstore.Binder, column string, keys []string) string {
+	return column + " = ANY(ARRAY(" + selectKeys(b, keys) + "))"
+}
+
+// selectKeys makes a query with one row for each key.
+func selectKeys(b *sqlstore.Binder, keys []string) string {
 	list, err := json.Marshal(keys)
 	if err != nil {
 		panic(err) // they are strings
 	}
-	return column + " = ANY(ARRAY(SELECT jsonb_array_elements_text(" + b.Text(string(list)) + "::jsonb)))"
+	return "SELECT jsonb_array_elements_text(" + b.Text(string(list)) + "::jsonb)"
 }

@@ -25,6 +25,8 @@ type AdminDialect struct {
 	Text func(column string) string
 	// Among is the condition that a column is one of keys, at most keyStep of them.
 	Among func(b *Binder, column string, keys []string) string
+	// Pages lets a purge read the table in the order of its storage. Defaults to nil: it follows the key.
+	Pages PageDialect
 
 	// Await makes an INSERT of a claim that waits, within the limit that AwaitLimit sets, for an open
 	// transaction that has inserted it. It is undone. Defaults to nil: an UPDATE waits for that, too.

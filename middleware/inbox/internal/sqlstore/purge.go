@@ -17,11 +17,7 @@ const keyStep = 500
 // the time. It reads young claims, too, so that a step is short if few are old.
 func (a *Admin) PurgeWindow(ctx context.Context, w driver.PurgeWindow) (found []driver.PurgeCandidate, err error) {
 	b := a.d.Bind()
-	fingerprint := "NULL"
-	if a.t.Fingerprint {
-		fingerprint = "fingerprint"
-	}
-	statement := "SELECT " + a.d.Admin.text("message_key") + ", CASE WHEN " + a.old(b, w.Cutoff.UnixMicro()) + " THEN 1 ELSE 0 END, " + fingerprint +
+	statement := "SELECT " + a.d.Admin.text("message_key") + ", CASE WHEN " + a.old(b, w.Cutoff.UnixMicro()) + " THEN 1 ELSE 0 END, " + a.fingerprintOrNull() +
 		" FROM " + a.t.Claims + " WHERE consumer_name = " + b.Text(w.Consumer)
 	if !w.First {
 		statement += " AND message_key > " + b.Text(w.After)
@@ -36,6 +32,13 @@ func (a *Admin) PurgeWindow(ctx context.Context, w driver.PurgeWindow) (found []
 		})
 	})
 	return found, err
+}
+
+func (a *Admin) fingerprintOrNull() string {
+	if a.t.Fingerprint {
+		return "fingerprint"
+	}
+	return "NULL"
 }
 
 // old is the condition that a claim is older than the cut-off.
@@ -94,16 +97,30 @@ func (a *Admin) lease(ctx context.Context, tx *sql.Tx, s driver.PurgeStep) (busy
 	return false, err
 }
 
+// stillOld is the condition that a claim has one of the keys, and was not made again since it was read.
+func (a *Admin) stillOld(b *Binder, s driver.PurgeStep, keys []string) string {
+	if d := a.d.Admin.Pages; s.Pages.Count > 0 {
+		return d.Old(b, s.Cutoff) + " AND " + d.Within(b, s.Consumer, s.Pages) + " AND " + d.Among(b, keys)
+	}
+
+	return "consumer_name = " + b.Text(s.Consumer) + " AND " + a.d.Admin.Among(b, "message_key", keys) +
+		" AND " + a.old(b, s.Cutoff.UnixMicro())
+}
+
 // deleteOld deletes by the table's key, so that it locks no other claim.
 func (a *Admin) deleteOld(ctx context.Context, tx *sql.Tx, s driver.PurgeStep, res *driver.PurgeResult) error {
+	perStatement := keyStep
+	if s.Pages.Count > 0 { // each statement reads all of the pages
+		perStatement = len(s.Keys) + len(s.Splits)
+	}
+
 	for _, part := range []struct {
 		keys  []string
 		split bool
 	}{{s.Keys, false}, {s.Splits, true}} {
-		for keys := range slices.Chunk(part.keys, keyStep) {
+		for keys := range slices.Chunk(part.keys, perStatement) {
 			n, err := a.exec(ctx, tx, func(b *Binder) string {
-				statement := "DELETE FROM " + a.t.Claims + " WHERE consumer_name = " + b.Text(s.Consumer) + " AND " + a.d.Admin.Among(b, "message_key", keys) +
-					" AND " + a.old(b, s.Cutoff.UnixMicro())
+				statement := "DELETE FROM " + a.t.Claims + " WHERE " + a.stillOld(b, s, keys)
 				switch mark := driver.SplitMark(); {
 				case !a.t.Fingerprint:
 				case part.split:

@@ -1,0 +1,78 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+var _ driver.PageStore = (*Admin)(nil)
+
+// PageDialect says how a database reads claims by their pages. No condition may lead the planner to an index.
+type PageDialect interface {
+	// Count is driver.PageStore's ClaimPages.
+	Count(ctx context.Context, tx *sql.Tx, t Table, consumer string) (int64, error)
+	// Within is the condition that a claim is the consumer's and is in these pages.
+	Within(b *Binder, consumer string, pages driver.PageRange) string
+	// Old is the condition that a claim is older than the cut-off.
+	Old(b *Binder, cutoff time.Time) string
+	// Among is the condition that a claim has one of any number of keys.
+	Among(b *Binder, keys []string) string
+}
+
+// ClaimPages implements driver.PageStore.
+func (a *Admin) ClaimPages(ctx context.Context, consumer string) (pages int64, err error) {
+	if a.d.Admin.Pages == nil {
+		return 0, nil
+	}
+
+	err = a.read(ctx, "read the size of the table", func(tx *sql.Tx) error {
+		pages, err = a.d.Admin.Pages.Count(ctx, tx, a.t, consumer)
+		return err
+	})
+	return pages, err
+}
+
+// PurgePages implements driver.PageStore. It counts first: most ranges have no old claim, and some have too many.
+func (a *Admin) PurgePages(ctx context.Context, w driver.PageWindow) (found driver.PageClaims, err error) {
+	err = a.read(ctx, "read the next claims", func(tx *sql.Tx) error {
+		for ; ; w.Pages.Count /= 2 {
+			all, old, err := a.countInPages(ctx, tx, w)
+			found = driver.PageClaims{Pages: w.Pages, Looked: all}
+			if err != nil || old == 0 {
+				return err
+			}
+
+			if old <= int64(w.Limit) || w.Pages.Count == 1 {
+				found.Old, err = a.oldInPages(ctx, tx, w)
+				return err
+			}
+		}
+	})
+	return found, err
+}
+
+func (a *Admin) countInPages(ctx context.Context, tx *sql.Tx, w driver.PageWindow) (all, old int64, err error) {
+	b, d := a.d.Bind(), a.d.Admin.Pages
+	statement := "SELECT count(*), count(*) FILTER (WHERE " + d.Old(b, w.Cutoff) + ") FROM " + a.t.Claims +
+		" WHERE " + d.Within(b, w.Consumer, w.Pages)
+
+	err = tx.QueryRowContext(ctx, statement, b.Args...).Scan(&all, &old)
+	return all, old, err
+}
+
+func (a *Admin) oldInPages(ctx context.Context, tx *sql.Tx, w driver.PageWindow) (old []driver.Claim, err error) {
+	b, d := a.d.Bind(), a.d.Admin.Pages
+	statement := "SELECT " + a.d.Admin.text("message_key") + ", " + a.fingerprintOrNull() + " FROM " + a.t.Claims +
+		" WHERE " + d.Old(b, w.Cutoff) + " AND " + d.Within(b, w.Consumer, w.Pages)
+
+	c := driver.Claim{Consumer: w.Consumer}
+	err = Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
+		err := rows.Scan(&c.Key, &c.Fingerprint)
+		old = append(old, c)
+		return err
+	})
+	return old, err
+}
