@@ -20,6 +20,8 @@ type Run interface {
 	Suspect(table Prober)
 	// DiscountUse says that one request for the transaction was ours, not the handler's.
 	DiscountUse()
+	// Abort fails the run even if the handler drops err.
+	Abort(err error)
 }
 
 // Controller is a handle outside database/sql that runs statements such as SAVEPOINT.

@@ -80,6 +80,9 @@ func (r *run) abort(err error) error {
 	return err
 }
 
+// Abort implements ctxkey.Run.
+func (r *run) Abort(err error) { _ = r.abort(err) }
+
 // unlessAborted returns the error of abort in place of a result that would acknowledge the message.
 func (r *run) unlessAborted(err error) error {
 	if cause := r.aborted.Load(); cause != nil && (err == nil || succeeded(err) || errors.Is(err, Skip)) {

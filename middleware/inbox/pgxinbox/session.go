@@ -1,7 +1,6 @@
 package pgxinbox
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,6 +47,7 @@ type session struct {
 	rows         pgx.Rows         // the last ones of the handler
 	results      pgx.BatchResults // likewise
 	undoes       bool             // results are of a batch with ROLLBACK TO SAVEPOINT
+	queued       pgx.Batch        // goes before the next statement, see Queue
 	last         pgx.Batch        // goes with COMMIT
 }
 
@@ -228,29 +228,11 @@ func (s *session) Commit(ctx context.Context) error {
 	if err == nil {
 		err = fmt.Errorf("a statement failed and its error was not returned: %w", pgx.ErrTxCommitRollback)
 	}
-	if postgres.Uncommitted(err) {
+	if s.uncommitted(err) {
 		return sqlstore.Because(s.ctx, fmt.Errorf("not committed: %w", err))
 	}
 	s.broken = true
 	return sqlstore.Because(s.ctx, fmt.Errorf("%w: %w", driver.ErrUnknownCommit, err))
-}
-
-// commit sends COMMIT, and before it what the handler left for the end.
-func (s *session) commit() (pgconn.CommandTag, error) {
-	n := s.last.Len()
-	if n == 0 {
-		return s.conn.Exec(s.own, "COMMIT")
-	}
-	s.last.Queue("COMMIT")
-	results := s.conn.SendBatch(s.own, &s.last)
-	for range n {
-		if _, err := results.Exec(); err != nil {
-			_ = results.Close() // the same error
-			return pgconn.CommandTag{}, err
-		}
-	}
-	tag, err := results.Exec()
-	return tag, cmp.Or(results.Close(), err)
 }
 
 // Rollback implements driver.Session.

@@ -58,27 +58,48 @@ var (
 // enter admits one call with these statements. If err is nil, the caller must unlock the
 // session. undoes reports a ROLLBACK TO SAVEPOINT.
 func (h *handle) enter(queries ...string) (undoes bool, err error) {
+	if err := h.lock(queries...); err != nil {
+		return false, err
+	}
+	admitted := false
+	defer func() {
+		if !admitted { // also if an argument of a queued write panics
+			h.session.mu.Unlock()
+		}
+	}()
+	undoes, err = h.session.admit(queries...)
+	admitted = err == nil
+	return undoes, err
+}
+
+// lock locks the session for these statements, unless it returns an error.
+func (h *handle) lock(queries ...string) error {
 	s := h.session
 	if !s.mu.TryLock() && (!s.joined.used.Load() || !s.await()) {
 		s.clashed.Store(true)
-		return false, errInUse
+		return errInUse
 	}
 	for outer := h; outer != nil; outer = outer.outer {
 		if outer.ended {
 			s.mu.Unlock()
-			return false, pgx.ErrTxClosed // as after the usual deferred Rollback
+			return pgx.ErrTxClosed // as after the usual deferred Rollback
 		}
 	}
 	s.takeTurn(queries)
 	s.joined.note(nil, queries...)
-	if undoes, err = s.admit(queries...); err != nil {
-		s.mu.Unlock()
+	return nil
+}
+
+// admit is allow for statements that are sent now, so the queued writes go first.
+func (s *session) admit(queries ...string) (undoes bool, err error) {
+	if undoes, err = s.allow(queries...); err == nil {
+		err = s.flush()
 	}
 	return undoes, err
 }
 
-// admit decides whether statements may be sent. The caller holds mu.
-func (s *session) admit(queries ...string) (undoes bool, err error) {
+// allow decides whether statements may be sent. The caller holds mu.
+func (s *session) allow(queries ...string) (undoes bool, err error) {
 	switch {
 	case s.closed:
 		err = errLate
@@ -146,10 +167,13 @@ func (h *handle) Exec(ctx context.Context, sql string, args ...any) (pgconn.Comm
 
 // Last sends a statement in one round trip with COMMIT. If it fails, nothing is committed. Package outbox uses it.
 func (h *handle) Last(query string, args ...any) error {
-	if _, err := h.enter(query); err != nil {
+	if err := h.lock(query); err != nil {
 		return err
 	}
 	defer h.session.mu.Unlock()
+	if _, err := h.session.allow(query); err != nil {
+		return err
+	}
 	h.session.last.Queue(query, args...)
 	return nil
 }
@@ -313,6 +337,9 @@ func (h *handle) LargeObjects() pgx.LargeObjects {
 func (h *handle) raw() (closed bool) {
 	h.session.mu.Lock()
 	defer h.session.mu.Unlock()
+	if !h.session.closed {
+		_ = h.session.flush() // it fails the run
+	}
 	h.session.mayHaveEnded, h.session.broken = true, true
 	return h.session.closed
 }
