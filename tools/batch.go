@@ -66,20 +66,26 @@ func (s store) applyAll(ctx context.Context, b batch, bodies [][]byte) error {
 	if len(failed) > 0 {
 		return failed
 	}
-	ids := slices.Sorted(maps.Keys(sums))
-	amounts := make([]int64, len(ids))
-	for i, id := range ids {
-		amounts[i] = sums[id]
-	}
+	ids, amounts := inOrder(sums)
 	if s.driver == "postgres" {
 		return s.exec(ctx, updateAll, pq.Array(ids), pq.Array(amounts))
 	}
 	return s.exec(ctx, updateAll, ids, amounts)
 }
 
+// inOrder returns the arguments of updateAll.
+func inOrder(sums map[int64]int64) (ids, amounts []int64) {
+	ids = slices.Sorted(maps.Keys(sums))
+	amounts = make([]int64, len(ids))
+	for i, id := range ids {
+		amounts[i] = sums[id]
+	}
+	return ids, amounts
+}
+
 // batches is a service whose handler takes batches.
 func batches(name, store string, b batch) system {
-	return system{name: name, database: true, batch: b, run: func(ctx context.Context, w work) error {
+	return system{name: name, database: true, fast: true, batch: b, run: func(ctx context.Context, w work) error {
 		errs := make(chan error)
 		for range max(1, b.instances) {
 			go func() { errs <- batchService(ctx, w, stores[store], b) }()

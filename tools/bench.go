@@ -63,6 +63,7 @@ const update = "UPDATE effects SET n = n + 1 WHERE id = $1"
 type system struct {
 	name     string
 	database bool
+	fast     bool // it gets more messages, or its measurement would be too short
 	run      func(ctx context.Context, w work) error
 	batch    batch // only for batches: what is special
 	apart    int   // only with ordering: the distance of a group's events in the queue
@@ -70,11 +71,12 @@ type system struct {
 
 // systems in the order of the report. Each ratio divides by the system that it names.
 var systems = []system{
-	{name: "consume and ack only", run: onlyAck},
+	{name: "consume and ack only", fast: true, run: onlyAck},
 	{name: "no claim, pgx", database: true, run: byHand(withoutClaim)},
 	{name: "by hand, amqp091-go and pgx", database: true, run: byHand(withClaim)},
 	{name: "by hand, watermill-amqp and lib/pq", database: true, run: byHandWatermill},
 	{name: "router.New and pgxinbox", database: true, run: sekali("pgxinbox", false, nil)},
+	{name: "router.New and pgxinbox, with queued writes", database: true, run: sekali("pgxinbox-queue", false, nil)},
 	{name: "router.New and pgxinbox, with metrics and traces", database: true, run: sekali("pgxinbox", false, observe)},
 	{name: "router.New and pginbox on lib/pq", database: true, run: sekali("pginbox", false, nil)},
 	{name: "router.New and pgxinbox, with a message returned", database: true, run: sekali("pgxinbox", true, nil)},
@@ -86,7 +88,8 @@ var systems = []system{
 	ordered("ordered, 10,000 held", 100, 10_000),
 	batches("batches on pgx", "pgxinbox", batch{}),
 	batches("batches on lib/pq", "pginbox", batch{}),
-	{name: "batches on pgx without Watermill", database: true, run: plainBatches},
+	{name: "batches on pgx without Watermill", database: true, fast: true, run: plainBatches},
+	{name: "batches by hand", database: true, fast: true, run: batchesByHand},
 	batches("batches, 1 in 1,000 fails", "pgxinbox", batch{fails: 1000}),
 	batches("batches, 1 in 1,000 fails and is named", "pgxinbox", batch{fails: 1000, named: true}),
 	batches("batches on 100 rows", "pgxinbox", batch{rows: 100}),
@@ -94,6 +97,7 @@ var systems = []system{
 }
 
 var ratios = [][2]string{
+	{"router.New and pgxinbox, with queued writes", "by hand, amqp091-go and pgx"},
 	{"router.New and pgxinbox", "by hand, amqp091-go and pgx"},
 	{"router.New and pginbox on lib/pq", "by hand, watermill-amqp and lib/pq"},
 	{"router.New and pgxinbox", "no claim, pgx"},
@@ -106,6 +110,8 @@ var ratios = [][2]string{
 	{"ordered, 10,000 held", "ordered"},
 	{"no claim, pgx", "consume and ack only"},
 	{"batches on pgx", "no claim, pgx"},
+	{"batches on pgx", "batches by hand"},
+	{"batches on pgx without Watermill", "batches by hand"},
 	{"batches on pgx", "consume and ack only"},
 	{"batches on lib/pq", "no claim, pgx"},
 	{"batches on pgx without Watermill", "no claim, pgx"},
@@ -116,8 +122,9 @@ var ratios = [][2]string{
 
 func bench(ctx context.Context, t *tool) {
 	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
-	messages := t.flags.Int("messages", 10_000, "messages of each measurement")
-	trip := t.flags.Duration("trip", 500*time.Microsecond, "round trip to the database that is away, beside its own time; 0: only the local one")
+	messages := t.flags.Int("messages", 10_000, "messages of each measurement; batches get four times as many")
+	trip := t.flags.Duration("trip", 500*time.Microsecond, "latency added to each round trip to the database; 0: measure only locally")
+	tolerance := t.flags.Float64("tolerance", 0.2, "share of -trip by which the measured latency may differ")
 	only := t.flags.String("only", "", "regular expression for the names of systems to run")
 	cpuProfile := t.flags.String("cpuprofile", "", "file for a CPU profile of the whole run")
 	t.parse()
@@ -150,35 +157,46 @@ func bench(ctx context.Context, t *tool) {
 	conn, err := amqp.Dial(w.Broker)
 	t.must(err)
 	t.Cleanup(func() { conn.Close() })
-	far := away(t, w.Database, *trip/2, 0)
+	far := newLink(t, w.Database, *trip/2, 0)
 	t.add("near: round trip", ping(ctx, t, w.Database), "µs")
-	t.add("far: round trip", ping(ctx, t, far), "µs")
+	t.add("far: round trip", ping(ctx, t, far.url), "µs")
 	t.add("near: round trip, all connections busy", busyPing(ctx, t, w.Database), "µs")
-	t.add("far: round trip, all connections busy", busyPing(ctx, t, far), "µs")
+	t.add("far: round trip, all connections busy", busyPing(ctx, t, far.url), "µs")
+	if *trip > 0 {
+		t.add("far: all connections busy"+addedLatency, far.added(t), "µs")
+	}
 
 	for round := range *rounds {
 		for _, i := range rand.Perm(2 * len(systems)) { // in another order each time
 			s, place, w := systems[i/2], "near", w
 			if i%2 == 1 {
-				place, w.Database = "far", far
+				place, w.Database = "far", far.url
 			}
 			if i%2 == 1 && (!s.database || *trip == 0) || !chosen.MatchString(s.name) {
 				continue
 			}
 			fmt.Fprintf(os.Stderr, "round %d of %d: %s, %s\n", round+1, *rounds, s.name, place)
-			prepare(ctx, t, pool, conn, w.Queue, *messages, s.apart)
+			n := *messages
+			if s.fast {
+				n *= 4
+			}
+			prepare(ctx, t, pool, conn, w.Queue, n, s.apart)
 			if !strings.HasSuffix(s.name, "sent") { // a relay elsewhere sends, which costs this machine nothing
 				_, err := pool.Exec(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, now() + interval '1 hour'", outboxTarget(w.Broker))
 				t.must(err)
 			}
-			w.meter = newMeter(*messages/20, *messages-*messages/20)
+			w.meter = newMeter(n/20, n-n/20)
 			measure(ctx, t, s, w)
 			w.print(&t.report, place+": "+s.name)
+			if i%2 == 1 {
+				t.add(place+": "+s.name+addedLatency, far.added(t), "µs")
+			}
 			if s.database {
-				count(ctx, t, pool, *messages, s.batch.wanted(*messages))
+				count(ctx, t, pool, n, s.batch.wanted(n))
 			}
 		}
 	}
+	t.checkLatency(*trip, *tolerance)
 	for round := range *rounds {
 		for _, i := range rand.Perm(len(latencies)) {
 			s, w := latencies[i], w

@@ -15,6 +15,7 @@ require (
 	github.com/sekali-mq/sekali/middleware/sekaliotel v0.1.0
 	github.com/sekali-mq/sekali/middleware/sekaliprom v0.1.0
 	go.opentelemetry.io/otel/sdk v1.48.0
+	golang.org/x/sys v0.50.0
 	modernc.org/sqlite v1.62.0
 )
 
@@ -51,7 +52,6 @@ require (
 	go.opentelemetry.io/otel/metric v1.48.0 // indirect
 	go.opentelemetry.io/otel/trace v1.48.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
-	golang.org/x/sys v0.50.0 // indirect
 	golang.org/x/text v0.44.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect

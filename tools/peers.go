@@ -26,14 +26,7 @@ func consume(ctx context.Context, w work, goroutines int, handle func(d amqp.Del
 		return err
 	}
 	defer conn.Close()
-	ch, err := conn.Channel()
-	if err != nil {
-		return err
-	}
-	if err := ch.Qos(prefetch, 0, false); err != nil {
-		return err
-	}
-	deliveries, err := ch.Consume(w.Queue, "bench", false, false, false, false, nil)
+	ch, deliveries, err := subscribe(conn, w.Queue, prefetch)
 	if err != nil {
 		return err
 	}
@@ -63,8 +56,17 @@ func consume(ctx context.Context, w work, goroutines int, handle func(d amqp.Del
 	return errors.Join(err, ch.Close())
 }
 
-func onlyAck(ctx context.Context, w work) error {
-	return consume(ctx, w, 1, func(amqp.Delivery) error { return nil })
+// subscribe starts the consumer "bench" on a new channel.
+func subscribe(conn *amqp.Connection, queue string, prefetch int) (*amqp.Channel, <-chan amqp.Delivery, error) {
+	ch, err := conn.Channel()
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := ch.Qos(prefetch, 0, false); err != nil {
+		return nil, nil, err
+	}
+	deliveries, err := ch.Consume(queue, "bench", false, false, false, false, nil)
+	return ch, deliveries, err
 }
 
 // byHand is a consumer on amqp091-go and pgx, which prepares the statements by itself.

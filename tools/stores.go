@@ -21,14 +21,18 @@ import (
 )
 
 // store is an inbox store with a driver.
-type store struct{ name, driver string }
+type store struct {
+	name, driver string
+	queues       bool // handlers write with pgxinbox.Queue
+}
 
 var stores = map[string]store{
-	"pginbox":     {"pginbox", "postgres"},
-	"pginbox-pgx": {"pginbox", "pgx"},
-	"pgxinbox":    {"pgxinbox", "pgx"},
-	"mysqlinbox":  {"mysqlinbox", "mysql"},
-	"sqliteinbox": {"sqliteinbox", "sqlite"},
+	"pginbox":        {name: "pginbox", driver: "postgres"},
+	"pginbox-pgx":    {name: "pginbox", driver: "pgx"},
+	"pgxinbox":       {name: "pgxinbox", driver: "pgx"},
+	"pgxinbox-queue": {name: "pgxinbox", driver: "pgx", queues: true},
+	"mysqlinbox":     {name: "mysqlinbox", driver: "mysql"},
+	"sqliteinbox":    {name: "sqliteinbox", driver: "sqlite"},
 }
 
 func (s store) open(url string) (*sql.DB, error) {
@@ -87,6 +91,9 @@ func (s store) inbox(ctx context.Context, url string, connections int, level sql
 
 // exec runs a statement in the claim's transaction. Its parameters are $1, $2.
 func (s store) exec(ctx context.Context, query string, args ...any) error {
+	if s.queues {
+		return pgxinbox.Queue(ctx, query, args...)
+	}
 	if s.name == "pgxinbox" {
 		tx, err := pgxinbox.Tx(ctx)
 		if err == nil {

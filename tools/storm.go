@@ -226,7 +226,7 @@ func storm(ctx context.Context, t *tool) {
 	kills := t.flags.Bool("kills", true, "kill connections and processes")
 	cut := t.flags.Int("cut", 1000, "one in so many packets to and from the database is lost with its connection; 0: none")
 	c := stormConfig{}
-	t.flags.StringVar(&c.Store, "store", "pgxinbox", "pginbox (lib/pq), pginbox-pgx, pgxinbox, mysqlinbox or sqliteinbox")
+	t.flags.StringVar(&c.Store, "store", "pgxinbox", "pginbox (lib/pq), pginbox-pgx, pgxinbox, pgxinbox-queue, mysqlinbox or sqliteinbox")
 	t.flags.Uint64Var(&c.Seed, "seed", rand.Uint64()>>1, "seed of everything that is random here; time and the servers are not")
 	t.flags.IntVar(&c.Workers, "workers", 16, "handlers at once in each process")
 	t.flags.BoolVar(&c.Batches, "batches", false, "handle messages in batches")

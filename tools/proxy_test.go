@@ -1,0 +1,58 @@
+package main
+
+import (
+	"bytes"
+	"io"
+	"math/rand/v2"
+	"net"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestLinkDeliversEverythingLate(t *testing.T) {
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+
+	sent := make([]byte, 16<<20) // more than the sockets buffer
+	rand.NewChaCha8([32]byte{}).Read(sent)
+	go func() {
+		if conn, err := server.Accept(); err == nil {
+			io.CopyN(conn, conn, int64(len(sent)))
+			conn.Close()
+		}
+	}()
+
+	var run tool
+	l := newLink(&run, "@"+server.Addr().String(), time.Millisecond, 0)
+	defer l.process.Process.Kill()
+	conn, err := net.Dial("tcp", l.url[1:])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+
+	conn.Write(sent)
+	if got, err := io.ReadAll(conn); err != nil || !bytes.Equal(got, sent) {
+		t.Errorf("%d of %d bytes came back, or other ones: %v", len(got), len(sent), err)
+	}
+	if added := l.added(&run); added < 1990 {
+		t.Errorf("added %.0f µs, want at least 2000", added)
+	}
+}
+
+func TestWrongLatencyIsAFault(t *testing.T) {
+	var r report
+	r.add("short"+addedLatency, 350, "µs")
+	r.add("right"+addedLatency, 550, "µs")
+	r.add("long"+addedLatency, 1900, "µs")
+	r.add("rate", 3000, "messages/s")
+
+	r.checkLatency(500*time.Microsecond, 0.2)
+	if len(r.Faults) != 2 || !strings.HasPrefix(r.Faults[0], "short") || !strings.HasPrefix(r.Faults[1], "long") {
+		t.Errorf("faults: %q", r.Faults)
+	}
+}
