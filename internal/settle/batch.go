@@ -149,9 +149,10 @@ func (b *Batcher[M]) next() (batch []*member[M]) {
 
 // together processes a batch. If the handler fails, it looks for the messages that are the cause by
 // running smaller batches. Those that the handler names wait until it is known whether others succeed.
-func (b *Batcher[M]) together(batch []*member[M]) {
+// clean reports that one transaction processed the whole batch.
+func (b *Batcher[M]) together(batch []*member[M]) (clean bool) {
 	var named []*member[M]
-	succeeded := false
+	succeeded, all := false, len(batch)
 	defer func() {
 		for _, w := range named {
 			w.named = succeeded
@@ -176,7 +177,7 @@ func (b *Batcher[M]) together(batch []*member[M]) {
 				}
 				w.done <- done[i]
 			}
-			return
+			return err == nil && len(batch) == all
 		case len(failures) > 0:
 			rest := batch[:0:0]
 			for i, w := range batch {
@@ -191,10 +192,20 @@ func (b *Batcher[M]) together(batch []*member[M]) {
 			_ = backoff.Sleep(batch[0].ctx, waits.Next())
 		default:
 			b.settler.config.Logger.Debug("a batch failed, so its messages run in smaller ones", "consumer", batch[0].claim.Consumer, "messages", len(batch), "err", e.Err)
-			b.together(batch[:len(batch)/2])
-			batch, try = batch[len(batch)/2:], 0
+			batch, try = b.search(batch), 0
 		}
 	}
+	return false
+}
+
+// search processes a batch that has failed, a third at a time, and returns what is left after the first failure. While
+// the parts succeed, the rest must fail, so it is not run. Thirds roll back half as many messages as halves would.
+func (b *Batcher[M]) search(batch []*member[M]) (rest []*member[M]) {
+	for clean := true; clean && len(batch) > batchFew; {
+		n := max(len(batch)/3, batchFew)
+		clean, batch = b.together(batch[:n]), batch[n:]
+	}
+	return batch
 }
 
 // noteWaits marks the members for which the handler returned inbox.RetryAfter. It reports whether that was for the
