@@ -42,3 +42,14 @@ func Example() {
 		fmt.Println(out, err) // processed <nil>, then duplicate <nil>
 	}
 }
+
+// Both writes share one round trip with COMMIT.
+func ExampleQueue() {
+	sell := func(ctx context.Context, item string) error {
+		if err := pgxinbox.Queue(ctx, "UPDATE stock SET n = n - 1 WHERE item = $1", item); err != nil {
+			return err
+		}
+		return pgxinbox.Queue(ctx, "INSERT INTO sales (item) VALUES ($1)", item)
+	}
+	_ = sell // call it with the context of a handler
+}
