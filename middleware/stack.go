@@ -127,7 +127,9 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
 	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, neighbors: neighbors{log: s.config.Logger}}
 	return func(msg *message.Message) ([]*message.Message, error) {
-		growStack()
+		if batches == nil { // a batch runs on a goroutine of its own
+			growStack()
+		}
 		h.neighbors.arrive(msg)
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()

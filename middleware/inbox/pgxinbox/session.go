@@ -64,17 +64,19 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	conn := s.conn.Conn().PgConn()
 	prepared, _ := conn.CustomData()[s.store.id].([]*pgconn.StatementDescription)
 	var batch pgconn.Batch
+	limits := s.store.idle.Limits(s.ctx, wait)
+	texts := s.store.texts
+	texts[textLocks], texts[textIdle] = limits.Locks, limits.Idle
 	add := func(n int, values ...[]byte) {
-		if prepared == nil {
-			batch.ExecParams(s.store.texts[n], values, nil, binary, nil)
+		if prepared == nil || prepared[n].SQL != texts[n] { // the limits can differ
+			batch.ExecParams(texts[n], values, nil, binary, nil)
 		} else {
 			batch.ExecStatement(prepared[n], values, binary, nil)
 		}
 	}
 	add(textBegin)
-	limits := s.store.idle.Limits(s.ctx, wait)
-	batch.ExecParams(limits.Locks, nil, nil, nil, nil)
-	batch.ExecParams(limits.Idle, nil, nil, nil, nil)
+	add(textLocks)
+	add(textIdle)
 	if c.Key != "" {
 		values := [][]byte{[]byte(c.Consumer), []byte(c.Key), c.Fingerprint, c.Content}
 		if !s.store.table.Fingerprint {
@@ -90,7 +92,7 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	results := conn.ExecBatch(s.own, &batch)
 	for n := 0; results.NextResult(); n++ {
 		rows := results.ResultReader()
-		if n == 3 && c.Key != "" && rows.NextRow() { // of the claim
+		if n == textClaim && c.Key != "" && rows.NextRow() {
 			var micros int64
 			micros, err = strconv.ParseInt(string(rows.Values()[0]), 10, 64)
 			record.New, record.ProcessedAt = true, time.UnixMicro(micros)
@@ -105,7 +107,7 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	if err != nil || prepared != nil || !s.store.prepares || c.Key == "" {
 		return record, err
 	}
-	for _, text := range s.store.texts {
+	for _, text := range texts {
 		sd, err := s.conn.Conn().Prepare(s.own, text, text)
 		if err != nil {
 			return record, err

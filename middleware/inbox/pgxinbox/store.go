@@ -28,7 +28,7 @@ type store struct {
 	commit postgres.SyncCommit
 	idle   postgres.Idle
 	// texts of the statements that are prepared. id is different if one of them is.
-	texts [2]string
+	texts [4]string
 	id    string
 	// prepares: connections keep prepared statements, as in the default mode of pgx.
 	prepares bool
@@ -39,6 +39,8 @@ type store struct {
 // Indexes of store.texts.
 const (
 	textBegin = iota
+	textLocks // each session fills in the limits
+	textIdle
 	textClaim
 )
 
