@@ -11,6 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -20,12 +22,16 @@ import (
 //
 // A queued write that fails always fails the run, as if the handler had returned its error: neither a savepoint nor
 // [inbox.Skip] undoes that. An UPDATE that matches no row does not fail. If you need to know, use Exec.
+// If the handler returns an error or Skip, writes that are still queued are dropped. Once a write is queued, only
+// Config.Deadline limits it, not ctx. If that passes after COMMIT was sent, the transaction may still commit.
 //
 // Arguments are copied, so the caller may reuse them. A write is sent at once if an argument hides a pointer in an
-// unexported field, if it is not a single INSERT, UPDATE, DELETE, MERGE or WITH, or if a transaction of [DB] is open.
+// unexported field (decimal.Decimal, big.Int) or encodes itself through a pointer, if it is not a single INSERT,
+// UPDATE, DELETE, MERGE or WITH, or if a transaction of [DB] is open.
 func Queue(ctx context.Context, sql string, args ...any) error {
 	tx, err := Tx(ctx)
 	if err != nil {
+		goroutine.NoteRefusal() // a handler that ignores err must not commit without the write
 		return err
 	}
 
@@ -33,6 +39,11 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 	if !ok {
 		_, err := tx.Exec(ctx, sql, args...)
 		return err
+	}
+
+	if ctxkey.IsOnPool(ctx) {
+		return h.session.abort(driver.ConfigErrorf("pgxinbox.Queue",
+			"the context is from inbox.OnPool, but a queued write is part of the transaction: use Exec of pgxinbox.DB"))
 	}
 
 	queued, err := h.queue(ctx, sql, args)

@@ -1,10 +1,15 @@
 package pgxinbox
 
 import (
+	sqldriver "database/sql/driver"
+	"encoding"
+	"encoding/json"
+	"fmt"
 	"reflect"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 )
 
 // snapshot returns arguments that share no mutable memory with args. ok is false if that is not possible, or if args
@@ -22,7 +27,7 @@ func snapshot(args []any) (copied []any, ok bool) {
 		}
 
 		copied[i] = arg
-		if !detach(reflect.ValueOf(&copied[i]).Elem(), maxDepth) {
+		if !detach(reflect.ValueOf(&copied[i]).Elem(), place{}) {
 			return nil, false
 		}
 	}
@@ -32,39 +37,77 @@ func snapshot(args []any) (copied []any, ok bool) {
 // maxDepth ends the walk through values that refer to themselves.
 const maxDepth = 16
 
+// place is where a value is in its argument.
+type place struct {
+	depth     int
+	inEncoder bool // a method encodes it, and may compare its pointers with sentinels
+}
+
+// encoders are the usual ways in which pgx lets a value encode itself.
+var encoders = []reflect.Type{
+	reflect.TypeFor[sqldriver.Valuer](),
+	reflect.TypeFor[json.Marshaler](),
+	reflect.TypeFor[encoding.TextMarshaler](),
+	reflect.TypeFor[fmt.Stringer](),
+	reflect.TypeFor[pgtype.TextValuer](),
+	reflect.TypeFor[pgtype.BytesValuer](),
+	reflect.TypeFor[pgtype.Int64Valuer](),
+}
+
+// encoderOf reports which receivers the encoding methods of t have.
+func encoderOf(t reflect.Type) (value, pointer bool) {
+	if t.PkgPath() == "" {
+		return false, false
+	}
+
+	for _, encoder := range encoders {
+		if t.Implements(encoder) {
+			value = true
+		} else if reflect.PointerTo(t).Implements(encoder) {
+			pointer = true
+		}
+	}
+	return value, pointer
+}
+
 // detach replaces all that v refers to by copies, and reports whether it could.
-func detach(v reflect.Value, depth int) bool {
+func detach(v reflect.Value, at place) bool {
+	byValue, byPointer := encoderOf(v.Type())
+	at = place{at.depth + 1, at.inEncoder || byValue}
+
 	switch kind := v.Kind(); {
+	case byPointer: // the method may depend on the address, or take a lock
+		return false
 	case isScalar(v.Type()):
 		return true
-	case depth == 0:
+	case at.depth > maxDepth:
 		return false
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
-			if !detach(v.Field(i), depth-1) {
+			if !detach(v.Field(i), at) {
 				return false
 			}
 		}
 		return true
 	case kind == reflect.Array:
-		return detachElements(v, depth)
+		return detachElements(v, at)
 	case v.IsNil():
 		return true
-	case !v.CanSet():
+	case !v.CanSet(), kind == reflect.Pointer && at.inEncoder:
 		return false
 	case kind == reflect.Slice:
 		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
-		return detachElements(v, depth)
+		return detachElements(v, at)
 	case kind == reflect.Pointer:
-		target, ok := detached(v.Elem(), depth)
+		target, ok := detached(v.Elem(), at)
 		v.Set(target.Addr())
 		return ok
 	case kind == reflect.Interface:
-		value, ok := detached(v.Elem(), depth)
+		value, ok := detached(v.Elem(), at)
 		v.Set(value)
 		return ok
 	case kind == reflect.Map:
-		return detachMap(v, depth)
+		return detachMap(v, at)
 	}
 	return false
 }
@@ -74,28 +117,28 @@ func isScalar(t reflect.Type) bool {
 }
 
 // detached returns an addressable deep copy of v.
-func detached(v reflect.Value, depth int) (_ reflect.Value, ok bool) {
+func detached(v reflect.Value, at place) (_ reflect.Value, ok bool) {
 	copied := reflect.New(v.Type()).Elem()
 	copied.Set(v)
-	return copied, detach(copied, depth-1)
+	return copied, detach(copied, at)
 }
 
-func detachElements(v reflect.Value, depth int) bool {
+func detachElements(v reflect.Value, at place) bool {
 	if isScalar(v.Type().Elem()) {
 		return true
 	}
 	for i := range v.Len() {
-		if !detach(v.Index(i), depth-1) {
+		if !detach(v.Index(i), at) {
 			return false
 		}
 	}
 	return true
 }
 
-func detachMap(v reflect.Value, depth int) bool {
+func detachMap(v reflect.Value, at place) bool {
 	copied := reflect.MakeMapWithSize(v.Type(), v.Len())
 	for key, value := range v.Seq2() {
-		value, ok := detached(value, depth)
+		value, ok := detached(value, at)
 		if !ok || !isScalar(key.Type()) {
 			return false
 		}
