@@ -29,7 +29,7 @@ the right tables, keys and collations, and loses no commit in a crash. With --am
 it also checks the queue of each consumer, its dead letter queue and its retry
 queues. With --management, it checks their limits and policies, too.
 
-It ends with 3 if something can lose messages or process them twice. Each fault is
+It exits with status 3 if something can lose messages or process them twice. Each fault is
 one sentence with the fix. It never changes anything, and takes no message.`,
 		Example: `  sekali inbox check
   sekali inbox check --amqp amqp://rabbit/ --management http://rabbit:15672`,

@@ -21,16 +21,16 @@ func (a *app) consoleCommand() *cobra.Command {
 		Short: "The same as a page for your browser",
 		Long: `Serves a page that shows what is stopped and what is dying, sends dead letters back,
 and pauses consumers. It prints a link with a secret. With this link, others can use
-the page under your name. The page runs until you interrupt it.
+the console under your name. The console runs until you interrupt it.
 
 Only this machine can reach it, unless you give --listen. Then put a proxy with TLS
-before it. A redrive that was begun on the page pauses when the page ends, and never
+before it. A redrive that was begun in the console pauses when the console ends, and never
 loses or doubles a letter.`,
 		Example: "  sekali console\n  sekali console --read-only --listen 127.0.0.1:8080",
 		Args:    cobra.NoArgs,
 	}
-	c.Flags().StringVar(&listen, "listen", "127.0.0.1:0", "the `address` of the page; port 0 means any free port")
-	c.Flags().BoolVar(&readOnly, "read-only", false, "the page changes nothing")
+	c.Flags().StringVar(&listen, "listen", "127.0.0.1:0", "the `address` of the console; port 0 means any free port")
+	c.Flags().BoolVar(&readOnly, "read-only", false, "the console changes nothing")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		who, err := a.who()
 		if err != nil {

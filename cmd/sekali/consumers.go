@@ -230,7 +230,7 @@ the data, a bug that makes a dead letter of every message. It never loses a mess
 and does not resume by itself: use sekali resume.
 
 To retire a consumer that is not needed any more, delete its queues and pause it.
-Then sekali status ends with 0 again. Its claims stay: if its service comes back, no
+Then sekali status exits with status 0 again. Its claims stay: if its service comes back, no
 message takes effect twice.`,
 		Example: `  sekali pause orders.stock --why "wrong prices, the fix is on its way"`,
 	}, consumerChange{

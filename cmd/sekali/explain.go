@@ -28,7 +28,7 @@ messages that it caused, and prints that journey as a tree. KEY can be a correla
 or a group of an ordered consumer.
 Give the key as it is in the message, or as sekali prints it.
 
-It ends with 1 if nothing is known about the key. It never changes anything, and takes
+It exits with status 1 if nothing is known about the key. It never changes anything, and takes
 nothing from the broker.`,
 		Example: "  sekali explain order-4711\n  sekali explain order-4711 --json",
 		Args:    exactly("KEY"),

@@ -144,7 +144,7 @@ func (a *app) dlqCount() *cobra.Command {
 		Short: "Count dead letters, for monitoring",
 		Long: `Counts the letters that need an operator: those in the table that are waiting,
 sending or parked, and those in dead letter queues that are not collected yet. With
---fail-over N, it ends with 3 if there are more than N. Use this instead of an alarm
+--fail-over N, it exits with status 3 if there are more than N. Use this instead of an alarm
 on the depth of a dead letter queue.
 
 Of a letter that is not collected, only the queue is known. So with --state parked,

@@ -51,7 +51,7 @@ Interrupt it at any time: it never loses or doubles a letter, and says how to
 continue. It pauses if 20 letters in a row came back (not with --keep-going).
 Letters that came back 3 times are parked.
 
-It ends with 0 if no chosen letter is left, and otherwise with 3.`
+It exits with status 0 if no chosen letter is left, and otherwise with 3.`
 
 func (a *app) dlqRedrive() *cobra.Command {
 	var f redriveFlags

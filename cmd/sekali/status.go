@@ -30,8 +30,8 @@ problem first.
 The commands that it suggests can change something: their --help says what. Above all,
 collecting from a retry queue ends the automatic retries of its messages.
 
-It ends with 3 if something needs an operator. If a server is unreachable, it shows
-the rest and ends with 1. It never changes anything, and takes no message.`,
+It exits with status 3 if something needs an operator. If a server is unreachable, it shows
+the rest and exits with status 1. It never changes anything, and takes no message.`,
 		Example: "  sekali status\n  sekali status --json",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
