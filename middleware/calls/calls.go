@@ -80,6 +80,7 @@ type caller struct {
 	limiter *rate.Limiter // nil without Config.Rate
 
 	sawKeyed, sawUnkeyed atomic.Bool // a run of the handler has used a key, or none
+	firstUndecided       func() time.Time
 }
 
 // Inbox returns an inbox for handlers that call another service. Give it to middleware.NewStack or
@@ -108,7 +109,7 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 			"set FindAfter to the longest lag of the search")
 	}
 
-	m := &caller{ledger: l, config: c, outbox: outbox, answers: answers}
+	m := &caller{ledger: l, config: c, outbox: outbox, answers: answers, firstUndecided: sync.OnceValue(time.Now)}
 	if c.Rate > 0 {
 		m.limiter = rate.NewLimiter(min(rate.Limit(c.Rate), rate.Inf), 1)
 	}

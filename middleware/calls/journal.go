@@ -26,6 +26,7 @@ type journal struct {
 	Keyed      bool `json:"keyed,omitempty"`      // the handler uses a key
 	Read       bool `json:"read,omitempty"`       // it has called Key
 	Unkeyed    bool `json:"unkeyed,omitempty"`    // a request may have left with an unknown key, or with none
+	Doubted    bool `json:"doubted,omitempty"`    // the process that began it had seen its handler use no key
 	Unrecorded bool `json:"unrecorded,omitempty"` // an older release made a request
 	Partial    bool `json:"partial,omitempty"`    // a request has succeeded, so the call must not begin anew
 
@@ -98,7 +99,19 @@ func (m *caller) keyed(j journal) bool {
 	if j.Unkeyed || j.Unrecorded && m.sawUnkeyed.Load() && !m.sawKeyed.Load() {
 		return false
 	}
-	return j.Keyed || m.sawKeyed.Load() && !m.sawUnkeyed.Load()
+	return j.Keyed || !j.Doubted && m.sawKeyed.Load() && !m.sawUnkeyed.Load()
+}
+
+// learnTimeouts is how many times Config.Timeout a new process waits for its first run of the handler.
+const learnTimeouts = 3
+
+// undecided returns how long a call should still wait for a run that decides keyed, or at most 0. After a restart,
+// the interrupted calls come first.
+func (m *caller) undecided(j journal) time.Duration {
+	if j.Keyed || j.Unkeyed || j.Doubted || m.sawKeyed.Load() || m.sawUnkeyed.Load() {
+		return 0
+	}
+	return learnTimeouts*m.config.Timeout - time.Since(m.firstUndecided())
 }
 
 // findable reports whether the call has had no effect if Find finds nothing.

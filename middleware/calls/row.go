@@ -131,7 +131,12 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 		return answered
 	case early.Before(r.until):
 		return wait
-	case r.first, remembered && m.keyed(r.journal):
+	case r.first:
+		return request
+	case s.state == "open" && (remembered || r.journal.Searchable) && m.undecided(r.journal) > 0:
+		r.until = early.Add(m.undecided(r.journal))
+		return wait
+	case remembered && m.keyed(r.journal):
 		return request
 	case m.config.Find == nil:
 		return lost
@@ -149,6 +154,7 @@ func (m *caller) reserve(q *database.Tx, c inbox.Claim, key string, r *row) {
 	if r.first {
 		r.key, r.firstAt = uuid.NewString(), r.at
 		r.journal = journal{Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys()}
+		r.journal.Doubted = m.sawUnkeyed.Load()
 		set += "call_key = ?, first_at = ?, fingerprint = ?, "
 		values = append(values, r.key, r.firstAt, append([]byte{}, c.Fingerprint...))
 		if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {

@@ -13,7 +13,6 @@ import (
 	"log"
 	"log/slog"
 	"os"
-	"reflect"
 	"sync"
 	"time"
 
@@ -120,7 +119,7 @@ func (s *shop) serve(ctx context.Context, conn *rabbit.Connection) error {
 	err = errors.Join(
 		svc.Handle("orders", s.order),
 		svc.Handle("events", event),
-		svc.HandleCall("charges", "events", chargeConfig(), charge),
+		svc.HandleCall("charges", "events", calls.Config{Timeout: 2 * time.Second, Remembers: 24 * time.Hour}, charge),
 	)
 	if err != nil {
 		return err
@@ -150,14 +149,4 @@ func (s *shop) collect(ctx context.Context, conn *rabbit.Connection) error {
 		collectors.AddConsumerHandler(queue, rabbit.DeadLetterQueue(queue), sub, s.letters.Collector(dlq.CollectorConfig{}))
 	}
 	return collectors.Run(ctx)
-}
-
-// chargeConfig declares that every request has a stable key, in builds that have the field. Otherwise an instance that
-// is killed before its first request leaves uncertain calls, which need an operator.
-func chargeConfig() calls.Config {
-	c := calls.Config{Timeout: 2 * time.Second, Remembers: 24 * time.Hour}
-	if field := reflect.ValueOf(&c).Elem().FieldByName("StableKey"); field.IsValid() {
-		field.SetBool(true)
-	}
-	return c
 }
