@@ -50,26 +50,29 @@ func (b *bench[DB, M]) playAll() string {
 	if f := b.refuses(second); f != nil {
 		return f.String()
 	}
-	for cutAt := 1; ; cutAt++ {
-		for _, fate := range []fate{loseRequest, loseAnswer} {
-			s := story{cutAt: cutAt, fate: fate, again: true}
-			r, f := b.play(s)
-			if f != "" {
-				return f
-			}
-			if r.cut == nil { // the run had fewer requests
-				return b.copies()
-			}
+
+	covered := &coverage{last: make(map[origin]int)}
+	for {
+		r, f := b.play(story{covered: covered, fate: loseRequest, again: true})
+		if f != "" {
+			return f
 		}
+		if r.cut == nil { // no request is left
+			return b.copies()
+		}
+		if _, f := b.play(story{cutAt: r.cut.point, fate: loseAnswer, again: true}); f != "" {
+			return f
+		}
+		covered.add(r.cut.point)
 	}
 }
 
 // fails tests that nothing stays of a message whose commit failed.
 func (b *bench[DB, M]) fails() *finding {
 	s := story{fate: loseRequest, fails: true}
-	r, err := b.run(s)
-	if err != nil {
-		return &finding{headline: err.Error()}
+	r, f := b.runToFault(s)
+	if f != nil {
+		return f
 	}
 	if r.err == nil { // the ledger of calls does not give up
 		return nil
@@ -79,7 +82,7 @@ func (b *bench[DB, M]) fails() *finding {
 	if len(changes) == 0 {
 		return nil
 	}
-	f := b.blame(r, changes)
+	f = b.blame(r, changes)
 	if f == nil {
 		f = &finding{headline: "Something stays of a message that failed.", advice: "Does the table have transactions? Is it a trigger that writes elsewhere?"}
 	}
@@ -97,12 +100,12 @@ func (b *bench[DB, M]) refuses(undisturbed *result) *finding {
 		if !q.claimed || q.site.file == "" || !q.writes("") && !reads.MatchString(q.statement) {
 			continue
 		}
-		s := story{cutAt: q.number, fate: refuse, fails: true}
-		r, err := b.run(s)
-		if err != nil {
-			return &finding{headline: err.Error()}
+		s := story{cutAt: q.point, fate: refuse, fails: true}
+		r, f := b.runToFault(s)
+		if f != nil {
+			return f
 		}
-		f := b.manners(r)
+		f = b.manners(r)
 		if f == nil && r.err == nil && b.wire.lost() != nil { // it went on without the result of a query
 			if r, f = b.confirm(s, r); f != nil && f.story != nil {
 				f.headline, f.statement = q.site.String()+" ignores the error of a statement.", q.statement

@@ -108,6 +108,9 @@ func packet(from io.Reader, typed bool) (kind byte, all []byte, err error) {
 	return kind, b.Bytes(), err
 }
 
+// ping is what pgx sends on a connection that was idle. It tries another one if that fails.
+const ping = "-- ping"
+
 // requests copies what the client sends. A request ends with a Query or a Sync.
 func (c *proxied) requests() error {
 	_, waiting, err := packet(c.client, false)
@@ -137,7 +140,7 @@ func (c *proxied) requests() error {
 		case 'D', 'E', 'C':
 			continue
 		}
-		if statement := strings.Join(statements, "; "); statement != "" {
+		if statement := strings.Join(statements, "; "); statement != "" && statement != ping {
 			switch _, fate := c.wire.send(&c.link, statement, c.sender(statement)); fate {
 			case loseRequest:
 				return errCut
@@ -157,6 +160,9 @@ func (c *proxied) requests() error {
 // transaction; a goroutine of the handler may wait for another statement at that time.
 func (c *proxied) sender(statement string) site {
 	if strings.Contains(statement, "processed_messages") || c.link.claimed && (strings.EqualFold(statement, commit) || strings.EqualFold(statement, rollback)) {
+		return site{}
+	}
+	if strings.Contains(statement, heartbeats) || strings.Contains(statement, "sekali_consumers") { // on a timer
 		return site{}
 	}
 	return c.wire.sender()

@@ -17,7 +17,9 @@ import (
 
 // story is what happens to the message in one run.
 type story struct {
-	cutAt  int  // the request that does not succeed
+	cutAt   point     // the request that does not succeed
+	covered *coverage // or it is the first one that this lacks
+
 	fate   fate // of that request
 	copies int  // that are delivered at once
 	again  bool // the broker delivers the message again after a restart of the service
@@ -113,6 +115,22 @@ func (b *bench[DB, M]) run(s story) (*result, error) {
 	left[messages] = r.state[messages]
 	r.state = left
 	return r, nil
+}
+
+// runToFault plays a story in which the message is delivered once. A run that fails before its fault, as after a
+// timeout, has tested nothing, and is repeated.
+func (b *bench[DB, M]) runToFault(s story) (*result, *finding) {
+	for try := 1; ; try++ {
+		r, err := b.run(s)
+		switch {
+		case err != nil:
+			return nil, &finding{headline: err.Error()}
+		case r.cut != nil || r.err == nil:
+			return r, nil
+		case try == tries:
+			return nil, b.undisturbed(r)
+		}
+	}
 }
 
 // started makes a handler. The goroutines that it starts are known as its own.

@@ -183,4 +183,4 @@ func (n nature) String() string {
 func isOurs(table string) bool { return slices.Contains(ours, table[strings.LastIndex(table, ".")+1:]) }
 
 // ours are the tables of the inbox and of the calls. They differ after each run.
-var ours = []string{"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes", "sekali_calls"}
+var ours = []string{"processed_messages", "sekali_consumers", "sekali_actions", "sekali_calls"}

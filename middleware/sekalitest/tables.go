@@ -35,6 +35,9 @@ func (d *database) query(ctx context.Context, statement string) (*content, error
 	return c, c.scan(rows)
 }
 
+// heartbeats is the table that the inbox writes on a timer. It is neither compared nor restored.
+const heartbeats = "sekali_processes"
+
 // list finds the tables and their columns.
 func (d *database) list(ctx context.Context) error {
 	columns, err := d.query(ctx, d.dialect.tables)
@@ -44,6 +47,9 @@ func (d *database) list(ctx context.Context) error {
 
 	for _, row := range columns.rows {
 		name, plain, column, only := row[0], row[1], row[2], row[3]
+		if strings.HasSuffix("."+plain, "."+heartbeats) {
+			continue
+		}
 		if n := len(d.tables); n == 0 || d.tables[n-1].name != name {
 			d.tables = append(d.tables, &table{name: name, from: only + name, plain: plain})
 		}

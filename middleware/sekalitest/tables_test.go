@@ -45,14 +45,21 @@ func TestUnrelatedTablesAreReadTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	counting := &wire{armed: true}
+	counting := &wire{}
+	counting.arm(story{}, false)
 	_ = p.database.direct.Close()
 	p.database.dsn += "&_pragma=busy_timeout(10000)"
 	if p.database.direct, err = p.database.pool(counting); err != nil {
 		t.Fatal(err)
 	}
 	s.leave(p)
-	Once(t, s, "order", takeThree)
+	starts := 0
+	Once(t, s, "order", func(db *sql.DB) func(context.Context, string) error {
+		if starts++; starts == 5 {
+			p.box.Ended(t.Context()) // a heartbeat after the first run, as on a slow machine
+		}
+		return takeThree(db)
+	})
 
 	requests, _ := counting.disarm()
 	n := 0

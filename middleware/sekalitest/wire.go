@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,11 +18,9 @@ type wire struct {
 	mu       sync.Mutex
 	requests []*request
 	armed    bool
-	ours     bool // requests of the inbox count, too
-	count    int  // of requests since it was armed
-	cutAt    int  // the number of the request that does not succeed; 0 for none
-	fate     fate // of that request
-	fails    bool // it is the inbox's COMMIT that does not succeed
+	ours     bool           // requests of the inbox count, too
+	counts   map[origin]int // of requests since it was armed
+	story    story
 	cut      *request
 	noticed  bool // the handler wanted to undo what was cut
 
@@ -41,8 +40,8 @@ type request struct {
 	claimed   bool // it is in the transaction of the message
 	cut       bool
 	err       error
-	number    int  // among those that can be cut
-	late      bool // it is in the transaction of the message, after the handler has returned
+	point     point // zero if it cannot be cut
+	late      bool  // it is in the transaction of the message, after the handler has returned
 }
 
 var (
@@ -98,8 +97,8 @@ func (lost) Unwrap() error { return syscall.ECONNRESET }
 func (w *wire) arm(s story, ours bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.requests, w.count, w.cutAt, w.fate, w.cut, w.noticed, w.armed = nil, 0, s.cutAt, s.fate, nil, false, true
-	w.silent, w.ours, w.fails = s.silent, ours, s.fails && s.cutAt == 0
+	w.requests, w.counts, w.story, w.cut, w.noticed, w.armed = nil, make(map[origin]int), s, nil, false, true
+	w.silent, w.ours = s.silent, ours
 }
 
 // disarm makes the wire pass everything. It returns what was sent, in its own copy.
@@ -145,13 +144,14 @@ func (w *wire) send(l *link, statement string, at site) (*request, fate) {
 	if at.file == "" && !w.ours || at.goroutine && w.lasting.Load() { // such a goroutine may never end
 		return r, pass
 	}
-	w.count++
-	fails := w.fails && w.cut == nil && commits && r.claimed && at.file == ""
-	if r.number = w.count; w.count != w.cutAt && !fails {
+
+	from := origin{at.file, r.claimed}
+	w.counts[from]++
+	if r.point = (point{from, w.counts[from]}); w.cut != nil || !w.story.cuts(r.point, commits) {
 		return r, pass
 	}
-	w.cut, r.cut, r.err, l.dead = r, true, errCut, w.fate != refuse
-	return r, w.fate
+	w.cut, r.cut, r.err, l.dead = r, true, errCut, w.story.fate != refuse
+	return r, w.story.fate
 }
 
 // note keeps a request that is never cut.
@@ -175,10 +175,10 @@ func (w *wire) undoes(statement string) {
 func (w *wire) forget(r *request) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if n := len(w.requests); n > 0 && w.requests[n-1] == r {
-		w.requests = w.requests[:n-1]
-		if r.number > 0 {
-			w.count--
+	if i := slices.Index(w.requests, r); i >= 0 {
+		w.requests = slices.Delete(w.requests, i, i+1)
+		if r.point.number > 0 {
+			w.counts[r.point.origin]--
 		}
 	}
 	if w.cut == r {
