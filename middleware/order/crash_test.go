@@ -124,10 +124,16 @@ func crash(t *testing.T, driver, dsn string) {
 	}
 	instances := []*exec.Cmd{start(), start(), start()}
 
-	limit, tick := time.Now().Add(10*time.Minute), time.Tick(200*time.Millisecond)
+	tick := time.Tick(200 * time.Millisecond)
 	await := func(done func() bool) {
-		for ; !done(); <-tick {
-			if time.Now().After(limit) {
+		const stall = 5 * time.Minute
+		for claims, limit := 0, time.Now().Add(stall); !done(); <-tick {
+			if time.Now().Before(limit) {
+				continue
+			}
+
+			before := claims
+			if claims, limit = count("processed_messages"), time.Now().Add(stall); claims == before {
 				t.Fatalf("%d orders are incomplete, %d messages held", count("trails WHERE trail <> 123"), count("sekali_order_held"))
 			}
 		}

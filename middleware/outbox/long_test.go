@@ -5,12 +5,14 @@ package outbox_test
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 // TestStuckQueue has a queue that confirms nothing, as a quorum queue that has lost its majority. Messages
@@ -42,18 +44,35 @@ func TestStuckQueue(t *testing.T) {
 	r.empty()
 }
 
-// TestManyMessagesAreDue checks that messages for later do not wait when many of them are due at once.
+// TestManyMessagesAreDue checks that messages for later do not wait when many of them are due at once: the relay
+// moves more of them before each page that it sends.
 func TestManyMessagesAreDue(t *testing.T) {
 	t.Parallel()
+	const due = 40_000
 	r := newRig(t, "pgx")
 	r.queue("events")
 	tx, err := r.db.Begin()
 	must(t, err)
-	must(t, r.outbox.In(tx).PublishAt(time.Now(), "name", "events", messages(numbered("", 40_000))...))
+	must(t, r.outbox.In(tx).PublishAt(time.Now(), "name", "events", messages(numbered("", due))...))
 	must(t, tx.Commit())
+
+	var left atomic.Int64
+	left.Store(due)
+	began := time.Now()
+	beforePage := func([]string, []*message.Message) func([]error) {
+		var n int64
+		if err := r.db.QueryRow("SELECT count(*) FROM sekali_outbox_later").Scan(&n); err != nil {
+			t.Error(err)
+		}
+		t.Logf("%d left after %s", n, time.Since(began).Round(time.Millisecond))
+		if before := left.Swap(n); n > 0 && n >= before {
+			t.Errorf("%d messages are due, and the relay moved none", n)
+		}
+		return nil
+	}
+	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{Hooks: outbox.Hooks{Publish: beforePage}})
+	must(t, err)
+
 	r.relay(r.target)
-	r.eventually("all messages", func() (done bool) {
-		must(t, r.db.QueryRow("SELECT count(*) = 0 FROM sekali_outbox_later").Scan(&done))
-		return done
-	})
+	r.drained("all messages", left.Load)
 }

@@ -142,13 +142,25 @@ func (r *rig) eventually(what string, done func() bool) {
 	}
 }
 
+// drained waits until left returns 0, for as long as its result falls.
+func (r *rig) drained(what string, left func() int64) {
+	r.Helper()
+	for n := left(); n > 0; {
+		before := n
+		r.eventually(what, func() bool {
+			n = left()
+			return n < before
+		})
+	}
+}
+
 // empty waits until nothing is left to send.
 func (r *rig) empty() {
 	r.Helper()
-	r.eventually("an empty outbox", func() bool {
+	r.drained("an empty outbox", func() int64 {
 		n, _, err := r.outbox.Waiting(context.Background())
 		must(r, err)
-		return n == 0
+		return n
 	})
 }
 
