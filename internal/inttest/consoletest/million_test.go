@@ -4,10 +4,13 @@ package consoletest
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // million copies the first letter a million times. Building the indexes afterwards is faster.
@@ -28,6 +31,9 @@ BEGIN
 	EXECUTE definitions;
 END $$`
 
+// afterFirst continues a search whose time was over after the newest letter, as on a busy machine.
+const afterFirst = "after=1000001"
+
 func TestThePageIsFastWithAMillionLetters(t *testing.T) {
 	s := newShop(t)
 	s.die(1, "price of item 4711 is missing", `{"order":#}`, nil)
@@ -36,35 +42,59 @@ func TestThePageIsFastWithAMillionLetters(t *testing.T) {
 		s.must(err)
 	}
 
-	const quick, search = time.Second, 2 * time.Second // quick is 0.3 s on an idle machine
+	testservices.Vacuum(t, s.db, "sekali_dead_letters")
+
+	var err error
+	recorded, inboxes := testservices.Record(t, "postgres", s.dsn), map[string]*inbox.Inbox{"shop": s.box}
+	s.letters, err = dlq.Open(t.Context(), recorded.DB, dlq.Config{Inboxes: inboxes, Logger: silent})
+	s.must(err)
+
+	const few, kind, step, all = 1000, 30_000, 51_000, 1_100_000
 	page := s.page("ada").URL
 	for _, c := range []struct {
-		path, says string
-		limit      time.Duration
+		path, says    string
+		rows, entries int  // the most that the database may read
+		perQuery      bool // a search takes as many steps as fit into its time
 	}{
-		{"", "001 dead letters", quick},
-		{"kind?id=kind-7", "would be sent", quick},
-		{"curve?id=kind-7", "<svg", quick},
-		{"letter?id=1", "order-4711", quick},
-		{"letters", "50 letters on this page", quick},
-		{"letters?after=500000&queue=" + queue, "50 letters on this page", quick},
-		{"key?key=key-500000", "is missing", quick},
-		{"letters?text=key-999999", ">key-999999</a>", search},
-		{"letters?text=nowhere", "Continue the search", search},
-		{"letters?until=2020-01-01", "Dead letters", search},
+		{"", "001 dead letters", few, all, false},
+		{"kind?id=kind-7", "would be sent", 2 * kind, 3 * kind, false},
+		{"curve?id=kind-7", "<svg", few, kind, false},
+		{"letter?id=1", "order-4711", few, few, false},
+		{"letters", "50 letters on this page", few, few, false},
+		{"letters?after=500000&queue=" + queue, "50 letters on this page", few, few, false},
+		{"key?key=key-500000", "is missing", few, few, false},
+		{"letters?text=key-999999", ">key-999999</a>", 2 * few, few, true},
+		{"letters?text=nowhere", "Continue the search", 2 * few, few, true},
+		{"letters?until=2020-01-01", "Dead letters", step, step, true},
 	} {
 		var times []time.Duration
-		for range 5 {
+		get := func() {
 			begin := time.Now()
-			if status, text := s.get(page + c.path); status != http.StatusOK || !strings.Contains(text, c.says) {
+			status, text := s.get(page + c.path)
+			if !strings.Contains(text, c.says) && strings.Contains(text, afterFirst) {
+				status, text = s.get(page + c.path + "&" + afterFirst)
+			}
+			if status != http.StatusOK || !strings.Contains(text, c.says) {
 				t.Errorf("/%s: %d, want %q in %.3000s", c.path, status, c.says, text)
 			}
 			times = append(times, time.Since(begin).Round(time.Millisecond))
 		}
+		for range 4 {
+			get()
+		}
 
-		t.Logf("/%s: %s", c.path, times)
-		if best := slices.Min(times); best > c.limit {
-			t.Errorf("/%s took %s", c.path, best)
+		var work testservices.Reads
+		for _, query := range recorded.Reads(t, get) {
+			if c.perQuery {
+				work.Rows, work.Entries = max(work.Rows, query.Rows), max(work.Entries, query.Entries)
+			} else {
+				work.Add(query)
+			}
+		}
+
+		t.Logf("/%s: %s, %+v", c.path, times, work)
+		if work.Rows+work.Entries == 0 || work.Rows > c.rows || work.Entries > c.entries {
+			t.Errorf("/%s read %+v, want some, and at most %d rows and %d entries", c.path, work, c.rows, c.entries)
 		}
 	}
 }

@@ -1,0 +1,99 @@
+package testservices
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"sync"
+	"testing"
+)
+
+// Recorded is a pool that keeps its queries, so that a test can ask how much they read.
+type Recorded struct {
+	// DB is for the code under test.
+	DB *sql.DB
+
+	driver, dsn string
+	direct      *sql.DB
+
+	mu      sync.Mutex
+	queries []recordedQuery
+}
+
+type recordedQuery struct {
+	text string
+	args []any
+}
+
+// Record opens a pool that is closed at the end of the test.
+func Record(t testing.TB, driverName, dsn string) *Recorded {
+	t.Helper()
+	direct, err := sql.Open(driverName, dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r := &Recorded{driver: driverName, dsn: dsn, direct: direct}
+	r.DB = sql.OpenDB(recordingConnector{r})
+	t.Cleanup(func() { _, _ = r.DB.Close(), direct.Close() })
+
+	return r
+}
+
+// take returns the queries since its last call.
+func (r *Recorded) take() (queries []recordedQuery) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	queries, r.queries = r.queries, nil
+
+	return queries
+}
+
+type recordingConnector struct{ pool *Recorded }
+
+// Driver implements driver.Connector.
+func (c recordingConnector) Driver() driver.Driver { return c.pool.direct.Driver() }
+
+// Connect implements driver.Connector.
+func (c recordingConnector) Connect(context.Context) (driver.Conn, error) {
+	raw, err := c.Driver().Open(c.pool.dsn)
+	if err != nil {
+		return nil, err
+	}
+
+	conn, ok := raw.(contextConn)
+	if !ok {
+		_ = raw.Close()
+		return nil, fmt.Errorf("record queries: %T takes no contexts", raw)
+	}
+
+	return &recordingConn{conn, c.pool}, nil
+}
+
+type contextConn interface {
+	driver.Conn
+	driver.ConnBeginTx
+	driver.ExecerContext
+	driver.QueryerContext
+}
+
+type recordingConn struct {
+	contextConn
+
+	pool *Recorded
+}
+
+// QueryContext implements driver.QueryerContext.
+func (c *recordingConn) QueryContext(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
+	q := recordedQuery{text: text}
+	for _, arg := range args {
+		q.args = append(q.args, arg.Value)
+	}
+
+	c.pool.mu.Lock()
+	c.pool.queries = append(c.pool.queries, q)
+	c.pool.mu.Unlock()
+
+	return c.contextConn.QueryContext(ctx, text, args)
+}
