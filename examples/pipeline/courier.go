@@ -24,8 +24,7 @@ const (
 
 var couriers = map[string]promise{
 	"keys": {courier.Config{Takes: takes, Remembers: time.Hour}, func(courier.Client) calls.Config {
-		// Every request has the key. Without StableKey, a process must first see that, and may be killed before.
-		return calls.Config{Timeout: callTimeout, Remembers: time.Hour, StableKey: true}
+		return calls.Config{Timeout: callTimeout, Remembers: time.Hour}
 	}},
 	"search": {courier.Config{Takes: takes, Search: true}, func(c courier.Client) calls.Config {
 		return calls.Config{Timeout: callTimeout, Find: c.Find}
