@@ -40,7 +40,13 @@ test: cc chromium ## Run all tests with -race on real servers, which it starts a
 .PHONY: test-long
 test-long: ## Run the tests that take long, too
 	$(MAKE) test TESTFLAGS='-tags long -timeout 2h $(TESTFLAGS)'
+	$(MAKE) test-million
 	$(MAKE) test-cluster
+
+.PHONY: test-million
+test-million: ## Count a million dead letters on each database, without -race, which makes SQLite too slow for that
+	$(IN_MEMORY) SEKALI_SERVICES=required scripts/services run -- \
+		go test -tags long -count 1 -v -parallel 3 -timeout 1h ./dlq -run AMillionLetters $(TESTFLAGS)
 
 .PHONY: test-cluster
 test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time

@@ -1,4 +1,4 @@
-//go:build long
+//go:build long && !race
 
 package dlq_test
 
@@ -29,6 +29,7 @@ const (
 )
 
 // An operator looks at the status first, and does not wait for it: the database counts each letter once, in an index.
+// With the race detector, SQLite needs many minutes to insert them, so "make test-million" runs this without it.
 func TestAMillionLettersAreCountedAtOnce(t *testing.T) {
 	t.Parallel()
 	const kinds, doubled, letters = millionKinds, millionDoubled, million
@@ -88,7 +89,7 @@ func TestAMillionLettersAreCountedAtOnce(t *testing.T) {
 		}
 		for name, view := range views {
 			best := time.Hour // others may use the machine, too
-			for range 10 {
+			for range 3 {
 				began := time.Now()
 				r.must(view())
 				best = min(best, time.Since(began))
@@ -150,7 +151,8 @@ func eachMetered(t *testing.T, f func(r *rig, measure meter)) {
 		d.open = func(t testing.TB) *sql.DB { return pool(t, "sqlite", dsn) }
 		r := newRig(t, d, dlq.Config{})
 		r.db = d.open(t)
-		r.db.SetMaxOpenConns(1) // which has the counters
+		r.db.SetMaxOpenConns(1)               // which has the counters
+		r.exec("PRAGMA cache_size = -262144") // KiB, to fill the indexes faster
 		r.reopen()
 
 		f(r, func(view func()) (string, bool) {
