@@ -29,7 +29,7 @@ type dailyPurge struct {
 
 // purge measures the purge of the oldest day beside the consumer. The first backlog is a guess.
 func (c growthCase) purge(ctx context.Context, t *tool, g *grownTable) {
-	const readEachSecond = 1e6
+	const readEachSecond = 150_000
 	alone := t.figure(c.label(g)).Value
 	backlog := c.messages + int(alone*float64(g.claims)/readEachSecond)
 
