@@ -29,7 +29,7 @@ func (r result) Value() (sqldriver.Value, error) {
 	return fmt.Sprint(errors.Is(r.Err, context.Canceled)), nil
 }
 
-// shared reports whether it could be locked. A copy that is made while it has a reader keeps that reader for ever.
+// shared reports whether it could be locked. A copy that is made while it has a reader keeps that reader forever.
 type shared struct{ mu sync.RWMutex }
 
 func (s *shared) MarshalJSON() ([]byte, error) {
