@@ -62,7 +62,7 @@ var queueable = sqlstore.Words{Known: []string{"INSERT", "UPDATE", "DELETE", "ME
 // queue adds a write to the queue, unless its effect could differ if it were sent later.
 func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool, err error) {
 	if ctx.Err() != nil || queueable.Judge(sql).Unknown {
-		return false, nil //nolint:nilerr // Exec reports it
+		return false, nil // Exec reports an ended context
 	}
 	args, ok := snapshot(args)
 	if !ok {

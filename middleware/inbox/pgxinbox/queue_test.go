@@ -185,7 +185,7 @@ func randomHandler(seed uint64, db *pgxinbox.Pool, write func(context.Context, s
 		conn := tx.Conn
 		errs := []error{write(ctx, note, "")}
 
-		for _, letter := range strings.Split("abcdefghijkl", "") {
+		for letter := range strings.SplitSeq("abcdefghijkl", "") {
 			var err error
 			switch random.IntN(16) {
 			case 0:

@@ -83,8 +83,8 @@ func detach(v reflect.Value, at place) bool {
 	case at.depth > maxDepth:
 		return false
 	case kind == reflect.Struct:
-		for i := range v.NumField() {
-			if !detach(v.Field(i), at) {
+		for _, field := range v.Fields() {
+			if !detach(field, at) {
 				return false
 			}
 		}
