@@ -35,6 +35,7 @@ func (c claimer) dialect() *sqlstore.Dialect {
 		StalePlan: postgres.StalePlan,
 		OneResult: true,
 		Postgres:  true,
+		WatchesTx: c.pq,
 
 		Lookup:   c.commit.Lookup,
 		Register: postgres.Register,
@@ -61,6 +62,7 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 	if c.pq {
 		limits := c.idle.Limits(ctx, wait)
 		limit, fence = limits.Locks+limits.Idle, "; "+failover.PostgresReadOnly
+		ctx = sqlstore.Unwatched(ctx, ctx)
 	} else if _, err := tx.ExecContext(ctx, c.idle.LimitWithLocks(ctx, wait)); err != nil {
 		return i, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // Tx returns the transaction that holds the claim of this context. All writes through it are
@@ -161,7 +162,10 @@ func (h *handle) Exec(ctx context.Context, sql string, args ...any) (pgconn.Comm
 	}
 	defer h.session.mu.Unlock()
 	h.session.rewriters(args)
-	tag, err := h.session.conn.Exec(ctx, sql, args...)
+	tag, err := h.session.conn.Exec(sqlstore.Unwatched(ctx, h.session.ctx), sql, args...)
+	if err != nil && ctx.Err() != nil && !errors.Is(err, ctx.Err()) { // the alarm has closed the socket
+		err = fmt.Errorf("%w: %w", ctx.Err(), err)
+	}
 	return tag, h.session.sent(undoes, err)
 }
 

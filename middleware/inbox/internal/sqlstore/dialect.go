@@ -37,6 +37,8 @@ type Dialect struct {
 	StalePlan func(err error) bool
 	// OneResult: a statement must not be sent while a result is open.
 	OneResult bool
+	// WatchesTx: the driver cancels a running statement when the context of its transaction ends.
+	WatchesTx bool
 	// Isolation of a transaction that is begun with sql.LevelDefault. Defaults to READ COMMITTED.
 	Isolation sql.IsolationLevel
 	// Postgres: the database has SET LOCAL and read-only savepoints, and every error fails the transaction.

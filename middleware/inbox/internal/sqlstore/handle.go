@@ -1,0 +1,337 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	driversql "database/sql/driver"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// errLate is returned after the handler returned.
+var errLate = fmt.Errorf("the handler has returned: finish all work on the transaction inside the handler: %w", sql.ErrTxDone)
+
+var errUnread = errors.New("a result of this transaction is still open: read it to the end or close it before the next statement")
+
+var _ driver.SQLHandle = (*handle)(nil)
+
+// handle is the driver.SQLHandle of a handler.
+type handle struct {
+	session *session
+	joined  joined
+
+	calls  sync.RWMutex // calls read; close writes, so it waits for them
+	closed bool
+
+	mu           sync.Mutex
+	failed       error       // the first error that was not undone
+	used         bool        // the handler used the transaction
+	mayHaveEnded bool        // the handler may have ended the transaction
+	rows         []*sql.Rows // that may be open
+	row          *sql.Row    // the last one, likewise
+	cancels      []func()    // of results
+}
+
+// close makes the handle unusable, and closes results. An open one would block the
+// connection.
+func (h *handle) close() {
+	h.calls.Lock()
+	defer h.calls.Unlock()
+	if h.closed {
+		return
+	}
+	h.closed = true
+	for _, rows := range h.rows {
+		_ = rows.Close()
+	}
+	h.unread()
+	if h.row != nil {
+		_ = h.row.Scan() // there is no other way to close it
+	}
+	for _, cancel := range h.cancels {
+		cancel()
+	}
+}
+
+// enter admits one call. If err is nil, the caller must call h.calls.RUnlock.
+func (h *handle) enter(query string) (v Verdict, err error) {
+	h.calls.RLock()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	d := h.session.store.d
+	v = d.Words.Judge(query)
+	switch {
+	case h.closed:
+		err = errLate
+	case v.Refused != nil:
+		err = v.Refused
+	case d.OneResult && h.unread():
+		err = errUnread
+	case h.failed != nil && (!d.Recovers || !v.Undoes):
+		err = fmt.Errorf("not sent, because the transaction failed before: %w", h.failed)
+	}
+	if err != nil {
+		if h.failed == nil && !h.closed {
+			h.failed = err // a handler that goes on as if it had succeeded must not commit
+		}
+		h.calls.RUnlock()
+		return v, err
+	}
+	h.used, h.mayHaveEnded = true, h.mayHaveEnded || v.Unknown
+	return v, nil
+}
+
+// unread reports whether a result is still open. Of the others, it notes the error that came while
+// the handler read them.
+func (h *handle) unread() bool {
+	h.rows = slices.DeleteFunc(h.rows, func(rows *sql.Rows) bool {
+		if _, err := rows.Columns(); err == nil {
+			return false
+		}
+		if err := rows.Err(); err != nil && h.failed == nil && !Cancelled(err) && h.session.store.d.Dooms(err) {
+			h.failed = err
+		}
+		return true
+	})
+	return len(h.rows) > 0
+}
+
+// sent notes the result of a statement.
+func (h *handle) sent(v Verdict, err error) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	d := h.session.store.d
+	if err != nil && d.StalePlan != nil && d.StalePlan(err) {
+		h.session.broken = true
+	}
+	switch {
+	case err == nil:
+		if v.Undoes && d.Recovers {
+			h.failed = nil
+		}
+	case !d.Dooms(err):
+	case h.failed == nil:
+		h.failed = err
+	default:
+		return fmt.Errorf("%w (and then: %w)", h.failed, err)
+	}
+	return err
+}
+
+// limit ends a statement with the transaction: database/sql does not do that if the
+// handler passes another context.
+func (h *handle) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	end, ok := h.session.ctx.Deadline()
+	if own, has := ctx.Deadline(); !ok || has && !own.After(end) {
+		return ctx, func() {}
+	}
+	return context.WithDeadline(ctx, end)
+}
+
+// limitResult does the same for a statement whose result stays open.
+func (h *handle) limitResult(ctx context.Context) context.Context {
+	limited, cancel := h.limit(ctx)
+	if limited != ctx {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.cancels = append(h.cancels, cancel)
+	}
+	return limited
+}
+
+// ExecContext implements driver.DBTX.
+func (h *handle) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	defer h.joined.lockFor(ctx, query).Unlock()
+	return h.exec(ctx, nil, query, args)
+}
+
+// QueryContext implements driver.DBTX.
+func (h *handle) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
+	defer h.joined.lockFor(ctx, query).Unlock()
+	return h.query(ctx, nil, query, args)
+}
+
+// QueryRowContext implements driver.DBTX. Scan returns the error of a refused statement,
+// as for all errors of a *sql.Row.
+func (h *handle) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	defer h.joined.lockFor(ctx, query).Unlock()
+	return h.queryRow(ctx, nil, query, args)
+}
+
+func (h *handle) exec(ctx context.Context, stmt *sql.Stmt, query string, args []any) (res sql.Result, err error) {
+	if stmt != nil { // else a panic does no harm
+		tryValues(args)
+	}
+	v, err := h.enter(query)
+	if err != nil {
+		return nil, err
+	}
+	defer h.calls.RUnlock()
+	ctx, cancel := h.limit(ctx)
+	defer cancel()
+	if h.session.store.d.WatchesTx {
+		ctx = Unwatched(ctx, h.session.ctx)
+	}
+	if stmt == nil {
+		res, err = h.session.tx.ExecContext(ctx, query, args...)
+	} else {
+		res, err = stmt.ExecContext(ctx, args...)
+	}
+	return res, h.sent(v, err)
+}
+
+func (h *handle) query(ctx context.Context, stmt *sql.Stmt, query string, args []any) (rows *sql.Rows, err error) {
+	tryValues(args)
+	v, err := h.enter(query)
+	if err != nil {
+		return nil, err
+	}
+	defer h.calls.RUnlock()
+	if stmt == nil {
+		rows, err = h.session.tx.QueryContext(h.limitResult(ctx), query, args...)
+	} else {
+		rows, err = stmt.QueryContext(h.limitResult(ctx), args...)
+	}
+	if err := h.sent(v, err); err != nil {
+		return nil, err
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.unread()
+	h.rows = append(h.rows, rows)
+	return rows, nil
+}
+
+func (h *handle) queryRow(ctx context.Context, stmt *sql.Stmt, query string, args []any) (row *sql.Row) {
+	tryValues(args)
+	v, err := h.enter(query)
+	if err != nil {
+		return h.session.tx.QueryRowContext(failedContext{context.Background(), err}, query)
+	}
+	defer h.calls.RUnlock()
+	if stmt == nil {
+		row = h.session.tx.QueryRowContext(h.limitResult(ctx), query, args...)
+	} else {
+		row = stmt.QueryRowContext(h.limitResult(ctx), args...)
+	}
+	_ = h.sent(v, row.Err())
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.row = row
+	return row
+}
+
+var valuer = reflect.TypeFor[driversql.Valuer]()
+
+// tryValues panics if the method Value of an argument panics. Inside of a statement, package database/sql would keep
+// the transaction locked after that, and no ROLLBACK would return. The driver gets the argument itself, because it may
+// know its type.
+func tryValues(args []any) {
+	for _, arg := range args {
+		if named, ok := arg.(sql.NamedArg); ok {
+			arg = named.Value
+		}
+		v, ok := arg.(driversql.Valuer)
+		if !ok {
+			continue
+		}
+		if p := reflect.ValueOf(arg); p.Kind() == reflect.Pointer && p.IsNil() && p.Type().Elem().Implements(valuer) {
+			continue // it is NULL
+		}
+		_, _ = v.Value()
+	}
+}
+
+// PrepareContext implements driver.DBTX. The store sees no errors of the prepared statement; the
+// answer to COMMIT, or the proof, shows them.
+func (h *handle) PrepareContext(ctx context.Context, query string) (*sql.Stmt, error) {
+	v, err := h.enter(query)
+	if err != nil {
+		return nil, err
+	}
+	defer h.calls.RUnlock()
+	stmt, err := h.session.tx.PrepareContext(h.limitResult(ctx), query)
+	return stmt, h.sent(v, err)
+}
+
+// statement is the driver.Stmt of a handler.
+type statement struct {
+	handle *handle
+	stmt   *sql.Stmt
+	query  string
+}
+
+// Stmt is for inbox.Stmt.
+func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
+	query := text(stmt)
+	if _, err := h.enter(query); err != nil {
+		return nil, err
+	}
+	defer h.calls.RUnlock()
+	return &statement{h, h.session.tx.StmtContext(h.limitResult(ctx), stmt), query}, nil
+}
+
+// ExecContext implements driver.Stmt.
+func (s *statement) ExecContext(ctx context.Context, args ...any) (sql.Result, error) {
+	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
+	return s.handle.exec(ctx, s.stmt, s.query, args)
+}
+
+// QueryContext implements driver.Stmt.
+func (s *statement) QueryContext(ctx context.Context, args ...any) (*sql.Rows, error) {
+	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
+	return s.handle.query(ctx, s.stmt, s.query, args)
+}
+
+// QueryRowContext implements driver.Stmt.
+func (s *statement) QueryRowContext(ctx context.Context, args ...any) *sql.Row {
+	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
+	return s.handle.queryRow(ctx, s.stmt, s.query, args)
+}
+
+// text returns the text of a prepared statement. Package sql does not tell it. Should it rename the field, the text is
+// empty, and the proof before COMMIT decides.
+func text(stmt *sql.Stmt) string {
+	if query := reflect.ValueOf(stmt).Elem().FieldByName("query"); query.Kind() == reflect.String {
+		return query.String()
+	}
+	return ""
+}
+
+// SQLTx is for inbox.SQLTx.
+func (h *handle) SQLTx() (*sql.Tx, error) {
+	h.calls.RLock()
+	defer h.calls.RUnlock()
+	if h.closed {
+		return nil, errLate
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.used, h.mayHaveEnded = true, true
+	return h.session.tx, nil
+}
+
+// failedContext is a context that has ended with an error of ours. database/sql has no
+// other way to make a *sql.Row with an error.
+type failedContext struct {
+	context.Context //nolint:containedctx // for its other methods
+
+	err error
+}
+
+var ended = func() <-chan struct{} {
+	c := make(chan struct{})
+	close(c)
+	return c
+}()
+
+// Done implements context.Context.
+func (failedContext) Done() <-chan struct{} { return ended }
+
+// Err implements context.Context.
+func (f failedContext) Err() error { return f.err }
