@@ -6,7 +6,9 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net"
+	"os"
 	"runtime"
+	"strconv"
 	"sync"
 	"syscall"
 	"time"
@@ -83,8 +85,8 @@ func takeSocket(conn net.Conn) (socket int, err error) {
 func (d *delayLine) run() {
 	runtime.LockOSThread()
 	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, 1, 0, 0, 0)
-	if d.delay > 0 { // without the permission, checkLatency decides
-		_ = unix.SchedSetAttr(0, &unix.SchedAttr{Policy: unix.SCHED_FIFO, Priority: 1}, 0)
+	if d.delay > 0 {
+		raisePriority()
 	}
 
 	tick := max(d.delay/2, 50*time.Microsecond)
@@ -109,6 +111,17 @@ func (d *delayLine) run() {
 		if rest := tick - time.Since(began); timeout == 0 && rest > 0 {
 			sleep := unix.NsecToTimespec(int64(rest)) // a raw call, so that Go does not hand the processor over
 			_, _, _ = unix.RawSyscall(unix.SYS_NANOSLEEP, uintptr(unsafe.Pointer(&sleep)), 0, 0)
+		}
+	}
+}
+
+// raisePriority asks for real-time priority; without the permission, checkLatency decides. All threads need it, because
+// Go's scheduler and collector make one wait for another.
+func raisePriority() {
+	threads, _ := os.ReadDir("/proc/self/task")
+	for _, thread := range threads {
+		if id, err := strconv.Atoi(thread.Name()); err == nil {
+			_ = unix.SchedSetAttr(id, &unix.SchedAttr{Policy: unix.SCHED_RR, Priority: 1}, 0)
 		}
 	}
 }
