@@ -18,6 +18,16 @@ const (
 // ErrNeutral ends an attempt that is neither progress nor a failure, such as a wait for another copy of a message.
 var ErrNeutral = errors.New("neither progress nor a failure")
 
+// ErrNoEffect ends an attempt that needed none of the locks that others may wait for, such as a duplicate. It is
+// progress, unless an attempt has just ended with a BlockedError.
+var ErrNoEffect = errors.New("done without an effect")
+
+// BlockedError is the failure of an attempt that did not get a lock.
+type BlockedError struct{ Err error }
+
+func (e BlockedError) Error() string { return e.Err.Error() }
+func (e BlockedError) Unwrap() error { return e.Err }
+
 // Meter watches one kind of work. The zero value is idle. It is safe for concurrent use.
 type Meter struct {
 	mu       sync.Mutex
@@ -58,6 +68,12 @@ func (m *Meter) Note(err error) {
 func (m *Meter) note(err error) {
 	if errors.Is(err, ErrNeutral) {
 		return
+	}
+	if errors.Is(err, ErrNoEffect) {
+		if _, blocked := errors.AsType[BlockedError](m.cause); blocked && time.Since(m.failedAt) < retryGap {
+			return
+		}
+		err = nil
 	}
 	if m.cause = err; err == nil {
 		m.since = time.Now()

@@ -48,7 +48,7 @@ type part struct {
 // On PostgreSQL, batches of one consumer take turns, also those of other instances.
 func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn func(ctx context.Context, claimed []int) error) (done []bool, err error) {
 	meter := b.stalls.begin(consumer)
-	defer func() { meter.End(stalling(err)) }()
+	defer func() { meter.End(progress(slices.Contains(done, true), err)) }()
 
 	done = make([]bool, len(cs))
 	r := &run{caller: context.WithValue(ctx, unclaimedKey{}, true), inbox: b, claim: Claim{Consumer: consumer}, began: time.Now()}

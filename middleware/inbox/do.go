@@ -70,7 +70,7 @@ func (r *run) AfterCommit(fn func()) {
 // can finish and commit.
 func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (out Outcome, err error) {
 	meter := b.stalls.begin(c.Consumer)
-	defer func() { meter.End(stalling(err)) }()
+	defer func() { meter.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
 
 	r := &run{caller: ctx, inbox: b, claim: c, began: time.Now()}
 	if b.around != nil {

@@ -51,6 +51,14 @@ func (s *stalls) check(deadline time.Duration) (errs []error) {
 	return errs
 }
 
+// progress is stalling for an attempt that may have ended without an effect.
+func progress(effect bool, err error) error {
+	if cause := stalling(err); cause != nil || effect || errors.Is(err, ErrPaused) {
+		return cause
+	}
+	return stall.ErrNoEffect
+}
+
 // stalling returns err if it means that no message can be handled. The failure of one message is progress.
 func stalling(err error) error {
 	e, ok := errors.AsType[*Error](err)
@@ -61,7 +69,7 @@ func stalling(err error) error {
 		return stall.ErrNeutral
 	}
 	if e.Class == driver.Transient && e.Claimed { // a lock timeout, as behind a frozen instance
-		return err
+		return stall.BlockedError{Err: err}
 	}
 	if e.Class == driver.Down || e.Class == driver.Unknown || errors.Is(e, context.DeadlineExceeded) {
 		return err
