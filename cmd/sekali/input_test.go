@@ -57,6 +57,8 @@ func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
 			t.Errorf("requests: %v", got)
 		}
 
+		run("inbox purge courier.book --keep 205m").wants(exitUsage, "retry window") // the last attempt is 10 s later
+		run("inbox purge courier.book --keep 206m").wants(exitDone)
 		run("calls purge --keep 90d").wants(exitDone, "Deleted 0 calls")
 		run("calls purge --keep 1ms").wants(exitUsage, "retry window")
 		run("calls purge --keep 1ms --yes").wants(exitDone)

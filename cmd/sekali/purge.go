@@ -12,15 +12,14 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/internal/settle"
 )
 
 // retryWindow is how long a message is retried by default.
-func retryWindow() (window time.Duration) {
-	for _, step := range rabbit.DefaultRetrySteps() {
-		window += step
-	}
-	return window
+func retryWindow() time.Duration {
+	policy := settle.DefaultPolicy()
+	policy.Delays = settle.DefaultDelays()
+	return policy.RetryWindow()
 }
 
 // confirmKeep asks if --keep is so short that copies of messages can still be under way.

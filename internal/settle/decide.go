@@ -169,6 +169,14 @@ func (p Policy) step(n int) time.Duration {
 	return p.Delays[min(max(0, (n-1)/2), len(p.Delays)-1)]
 }
 
+// RetryWindow is the sum of the delays between the first attempt and the last. The policy must have Delays.
+func (p Policy) RetryWindow() (window time.Duration) {
+	for attempt := 1; attempt < p.MaxAttempts; attempt++ {
+		window += p.step(attempt)
+	}
+	return window
+}
+
 func attempts(n int) string {
 	if n == 1 {
 		return "1 attempt"
