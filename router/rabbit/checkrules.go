@@ -102,12 +102,12 @@ func (k *checker) overflow(q queueInfo) {
 
 // queueInfo is the management API's description of a queue.
 type queueInfo struct {
-	Name      string         `json:"name"`
-	Type      string         `json:"type"`
-	Policy    string         `json:"policy"`
-	Arguments map[string]any `json:"arguments"`
+	Name      string        `json:"name"`
+	Type      string        `json:"type"`
+	Policy    string        `json:"policy"`
+	Arguments queueSettings `json:"arguments"`
 	// Policies has the result of policy and operator policy.
-	Policies map[string]any `json:"effective_policy_definition"`
+	Policies queueSettings `json:"effective_policy_definition"`
 	// DeadLettering counts dead letters that have not arrived yet (quorum queues, at least
 	// once).
 	DeadLettering int64 `json:"messages_dlx"`

@@ -74,6 +74,19 @@ func (m *management) get(ctx context.Context, path string, into any) error {
 	return nil
 }
 
+// queueSettings are the arguments or the policy definition of a queue. They are nil if the broker did not report them.
+type queueSettings map[string]any
+
+// UnmarshalJSON also accepts an empty array, which is how some versions of the broker encode "none".
+func (s *queueSettings) UnmarshalJSON(text []byte) error {
+	var list []json.RawMessage
+	if json.Unmarshal(text, &list) == nil && list != nil && len(list) == 0 {
+		*s = queueSettings{}
+		return nil
+	}
+	return json.Unmarshal(text, (*map[string]any)(s))
+}
+
 func (m *management) queue(ctx context.Context, name string) (queueInfo, error) {
 	q := queueInfo{vhost: m.vhost}
 	if m.server == 0 {
