@@ -145,8 +145,8 @@ func (ses *session) end() {
 
 var (
 	errCancelled = errors.New("the broker cancelled the consumer, because the queue was deleted or moved")
-	errTimedOut  = errors.New("the broker cancelled the consumer although the queue exists, probably at its consumer " +
-		"timeout: raise consumer-timeout, or lower Prefetch")
+	errTimedOut  = errors.New("the broker cancelled the consumer, and still lists the queue; unless it was just deleted, " +
+		"the cause is its consumer timeout: raise consumer-timeout, or lower Prefetch")
 )
 
 // whyLost asks the broker about a cancelled consumer, because a cancel carries no reason.
