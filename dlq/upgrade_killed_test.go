@@ -79,7 +79,9 @@ var definitions = map[string][]string{
 			"generation_expression FROM information_schema.columns WHERE table_schema = DATABASE()",
 		"SELECT table_name, index_name, non_unique, seq_in_index, column_name FROM information_schema.statistics " +
 			"WHERE table_schema = DATABASE()",
-		"SELECT check_clause FROM information_schema.check_constraints WHERE constraint_schema = DATABASE()",
+		// MySQL 9 labels the literals for a binary column in either way. Both compare as bytes.
+		"SELECT REPLACE(check_clause, '_binary', '_utf8mb4') FROM information_schema.check_constraints " +
+			"WHERE constraint_schema = DATABASE()",
 	},
 	"sqlite": {"SELECT name, sql FROM sqlite_master"},
 }

@@ -268,7 +268,8 @@ func publish(ctx context.Context, conn *amqp.Connection, queue string, messages 
 		return err
 	}
 	defer ch.Close()
-	for _, name := range []string{queue, queue + ".dlq", returned(queue)} {
+	source := strings.TrimSuffix(queue, ".dlq") // the collector declares those of a dead letter queue
+	for _, name := range []string{source, source + ".dlq", returned(source)} {
 		if _, err := ch.QueueDeclare(name, true, false, false, false, amqp.Table{"x-queue-type": "quorum"}); err != nil {
 			return err
 		}

@@ -61,6 +61,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	c.call("inbox", "migrate", "--inbox", "stock="+dsn).wants(exitDone)
 	s := &shop{t: t, dsn: dsn, caller: c}
 	s.connect()
+	s.exec("REVOKE CREATE ON SCHEMA public FROM PUBLIC") // the default since PostgreSQL 15
 	role := testservices.Name(t)
 	s.exec("CREATE ROLE " + role + " LOGIN PASSWORD 'only-looking'")
 	t.Cleanup(func() { s.exec("DROP ROLE " + role) })

@@ -23,7 +23,7 @@ func fromDump(t *testing.T, release, change string) string {
 	}
 	defer db.Close()
 
-	if _, err := db.ExecContext(t.Context(), string(dump)+"\n"+change); err != nil {
+	if _, err := db.ExecContext(t.Context(), testservices.PortableDump(dump)+"\n"+change); err != nil {
 		t.Fatal(err)
 	}
 	return url

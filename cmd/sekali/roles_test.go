@@ -32,7 +32,7 @@ func rolesPage(t *testing.T, heading string) string {
 // each test gives them a name of its own, which is also the password.
 func (d *desk) as(role string) caller {
 	d.t.Helper()
-	name := testservices.Name(d.t)
+	name := testservices.RoleName(d.t)
 	var code, drop, dsn string
 	if d.place.name == "MariaDB" {
 		c, err := mysql.ParseDSN(d.dsn)

@@ -128,7 +128,7 @@ func (r rig) acceptsReaders() {
 
 // reader returns the rig of a new user that may only read.
 func (r rig) reader() (reader rig, name string) {
-	reader, name = r, testservices.Name(r)
+	reader, name = r, testservices.RoleName(r)
 	if r.kind == "mariadb" {
 		c, err := mysql.ParseDSN(testservices.MariaDB(r))
 		r.must(err)

@@ -49,13 +49,12 @@ var working = map[string][]string{
 
 // refused has parameters and their fixes, by driver.
 var refused = map[string]map[string]string{
-	"pgx": {"default_query_exec_mode=simple_protocol&bytea_output=escape": "bytea_output=hex"},
-	"mysql": {
-		"sql_safe_updates=1":              "sql_safe_updates=0",
-		"sql_mode='ORACLE'":               "without ORACLE",
-		"sql_mode='EMPTY_STRING_IS_NULL'": "without EMPTY_STRING_IS_NULL",
-	},
+	"pgx":   {"default_query_exec_mode=simple_protocol&bytea_output=escape": "bytea_output=hex"},
+	"mysql": {"sql_safe_updates=1": "sql_safe_updates=0"},
 }
+
+// refusedModes exist only in MariaDB.
+var refusedModes = []string{"ORACLE", "EMPTY_STRING_IS_NULL"}
 
 func wantRefusal(t *testing.T, d shop.Database, fix string) {
 	t.Helper()
@@ -98,6 +97,11 @@ func TestSettingsWorkOrAreRefused(t *testing.T) {
 			d := migrated(t, driver)
 			for setting, fix := range refused[driver] {
 				wantRefusal(t, with(t, d, driver, setting), fix)
+			}
+			if driver == "mysql" && strings.Contains(d.Column(t, "SELECT VERSION()")[0], "MariaDB") {
+				for _, mode := range refusedModes {
+					wantRefusal(t, with(t, d, driver, "sql_mode='"+mode+"'"), "without "+mode)
+				}
 			}
 
 			for i, setting := range settings {
