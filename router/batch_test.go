@@ -92,6 +92,9 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 		return effects(ctx, msgs)
 	})
 	r.flood(2000, 2)
+	for n := 250; n < 4000; n += 250 { // the limit is for a stall, not for a busy machine
+		r.eventually("more copies are settled", func() bool { return e.of(inbox.Processed)+e.of(inbox.Duplicate) >= n })
+	}
 	r.eventually("all copies are settled", func() bool { return e.of(inbox.Processed)+e.of(inbox.Duplicate) == 4000 })
 	stop()
 	r.effects(2000)
