@@ -36,7 +36,7 @@ type Config struct {
 	// Defaults to none: all services without an Owner share one relay and the names of their timers.
 	Owner string
 	// Service names the service of this relay. Relays of one service may have different Topics, as in a rolling deploy
-	// that changes them. Defaults to Owner, or in package router to the inbox's Service.
+	// that changes them. Defaults to Owner (in package router: the inbox's Service).
 	Service string
 }
 

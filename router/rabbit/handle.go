@@ -34,7 +34,7 @@ type HandleConfig struct {
 	// declare Queue yourself, do that before Handle.
 	Letters *Publisher
 	// DeadLetterQueue names the queue for dead letters, which must exist. Defaults to that of
-	// the Topology of Letters, or to DeadLetterQueue.
+	// the Topology of Letters, or else the queue's name with ".dlq".
 	DeadLetterQueue func(queue string) string
 	// Delayer sends failed messages again after a while. Defaults to one for the retry queues
 	// of the Topology of Letters. Without a Topology there is none: if a message still fails
