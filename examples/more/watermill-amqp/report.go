@@ -18,17 +18,18 @@ type report struct {
 	reservations           int
 	lost, doubled          int
 	left, letters          int
+	lostLetterAcks         int // those of lostAcks that followed a dead letter
 }
 
 // correct reports whether each order took effect once, and the one that cannot be read is a dead letter.
 func (r *report) correct() bool {
-	// If the ack of that message was lost, there are two dead letters.
-	return r.lost == 0 && r.doubled == 0 && r.left == 0 && r.duplicates > 0 && (r.letters == 1 || r.letters == 2)
+	// That message has no claim, so each lost ack makes another copy of its dead letter.
+	return r.lost == 0 && r.doubled == 0 && r.left == 0 && r.duplicates > 0 && r.letters == 1+r.lostLetterAcks
 }
 
 func (s *shop) check(ctx context.Context, orders, sent int) (*report, error) {
 	r := &report{
-		orders: orders, sent: sent, lostAcks: int(s.lostAcks.Load()),
+		orders: orders, sent: sent, lostAcks: int(s.lostAcks.Load()), lostLetterAcks: int(s.lostLetterAcks.Load()),
 		processed: s.outcomes[inbox.Processed].Load(), duplicates: s.outcomes[inbox.Duplicate].Load(),
 	}
 	err := s.db.QueryRowContext(ctx, "SELECT count(*), $1::integer - count(DISTINCT order_id), count(*) - count(DISTINCT order_id) FROM reservations", orders).
@@ -61,7 +62,7 @@ func (r *report) print(w io.Writer) error {
 	fmt.Fprintf(t, "duplicates\t%d\tskipped\n", r.duplicates)
 	fmt.Fprintf(t, "reservations\t%d\tlost %d, doubled %d\n", r.reservations, r.lost, r.doubled)
 	fmt.Fprintf(t, "left in the queue\t%d\t\n", r.left)
-	fmt.Fprintf(t, "dead letters\t%d\tthe message that cannot be read\n", r.letters)
+	fmt.Fprintf(t, "dead letters\t%d\tthe message that cannot be read, and a copy for each lost ack of it\n", r.letters)
 	verdict := "every order took effect once"
 	if !r.correct() {
 		verdict = "ORDERS WERE LOST OR DOUBLED"

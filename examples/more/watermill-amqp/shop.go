@@ -48,6 +48,8 @@ type shop struct {
 	settled  atomic.Int64 // messages that will be acked
 	lostAcks atomic.Int64
 	outcomes [inbox.Unclaimed + 1]atomic.Int64
+
+	lostLetterAcks atomic.Int64 // those of lostAcks that followed a dead letter
 }
 
 func openShop(ctx context.Context) (*shop, error) {
@@ -138,6 +140,9 @@ func (s *shop) loseAcks() message.HandlerMiddleware {
 			produced, err := h(msg)
 			if err == nil && seen.Add(1)%5 == 0 {
 				s.lostAcks.Add(1)
+				if !json.Valid(msg.Payload) {
+					s.lostLetterAcks.Add(1)
+				}
 				return nil, errCrash
 			}
 			if err == nil {

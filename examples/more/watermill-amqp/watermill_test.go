@@ -24,6 +24,22 @@ func TestEveryOrderTakesEffectOnceOnWatermillAMQP(t *testing.T) {
 	}
 }
 
+// Which deliveries lose their ack depends on how the two instances interleave.
+func TestEachLostAckOfADeadLetterAllowsOneCopy(t *testing.T) {
+	var s shop
+	handle := s.loseAcks()(func(*message.Message) ([]*message.Message, error) { return nil, nil })
+	for _, body := range []string{"{no order", `{"id": 1}`, "{no order"} {
+		for range 5 {
+			_, _ = handle(message.NewMessage("", []byte(body)))
+		}
+	}
+
+	r := report{duplicates: 1, letters: 3, lostLetterAcks: int(s.lostLetterAcks.Load())}
+	if s.lostAcks.Load() != 3 || !r.correct() {
+		t.Errorf("%d acks lost, report: %+v", s.lostAcks.Load(), r)
+	}
+}
+
 // Whatever happens to the connection, the order is reserved once.
 func TestOrderIsReservedOnce(t *testing.T) {
 	shops := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, tables)
@@ -45,6 +61,7 @@ func TestFaultsAreNoticed(t *testing.T) {
 	for name, spoil := range map[string]func(*report){
 		"lost": func(r *report) { r.lost = 1 }, "doubled": func(r *report) { r.doubled = 1 },
 		"left": func(r *report) { r.left = 1 }, "no letter": func(r *report) { r.letters = 0 },
+		"extra letter": func(r *report) { r.letters = 2 }, "lost letter": func(r *report) { r.lostLetterAcks = 1 },
 	} {
 		bad := good
 		if spoil(&bad); bad.correct() || !good.correct() {
