@@ -9,6 +9,8 @@ MAKEFLAGS += --no-builtin-rules --warn-undefined-variables
 TESTFLAGS ?=
 # Arguments of the benchmark, as in: make bench BENCHFLAGS='-rounds 3'
 BENCHFLAGS ?=
+# Exporting it would expand the $ of a regular expression.
+unexport BENCHFLAGS
 GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 ACTIONLINT := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1

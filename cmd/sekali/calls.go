@@ -16,7 +16,7 @@ import (
 func (a *app) callsCommand() *cobra.Command {
 	return group("calls", "Calls of services to other services",
 		`A service that calls another one (a courier, a bank) remembers each call in its
-database, so that it takes effect once. If an answer is lost, and the other service
+database, and repeats it only when that is safe. If an answer is lost, and the other service
 neither knows keys nor can be searched, the call is uncertain: it is not repeated,
 and its message is a dead letter.
 

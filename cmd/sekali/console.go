@@ -18,8 +18,8 @@ func (a *app) consoleCommand() *cobra.Command {
 	listen, readOnly := "", false
 	c := &cobra.Command{
 		Use:   "console",
-		Short: "The same as a page for your browser",
-		Long: `Serves a page that shows what is stopped and what is dying, sends dead letters back,
+		Short: "Serve the web console",
+		Long: `Serves the web console, which shows stopped consumers and dead letters, redrives letters,
 and pauses consumers. It prints a link with a secret. With this link, others can use
 the console under your name. The console runs until you interrupt it.
 

@@ -176,7 +176,7 @@ It never changes a letter.`,
 		return nil
 	})
 	c.Flags().BoolVar(&inTable, "collected", false, "count only those in the table, and do not ask the broker")
-	c.Flags().Int64Var(&failOver, "fail-over", failOver, "end with 3 if there are more than `N`; -1 means never")
+	c.Flags().Int64Var(&failOver, "fail-over", failOver, "exit with status 3 if there are more than `N`; -1 means never")
 	return c
 }
 

@@ -35,8 +35,8 @@ ids or by flags.
 
 With --ramp, it sends ten letters first, and waits until their consumer has
 processed them. Then it continues in growing steps. It stops as soon as more than
-one in ten comes back. Before and meanwhile, it collects the dead letters of these
-queues. It needs a consumer that runs.
+one in ten comes back. These letters get no retries. Before and meanwhile, it
+collects the dead letters of these queues. It needs a consumer that runs.
 
 Each letter counts once, as what became of it last. So the numbers of a run add up:
 those that it looked at were sent, resolved or parked, or stayed; and those that it

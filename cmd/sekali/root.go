@@ -18,7 +18,7 @@ import (
 
 //nolint:gosec // its URLs are examples
 const rootLong = `Begin here:
-  sekali status           what is stopped, what is dying, since when and why
+  sekali status           stopped consumers and dead letters, since when and why
   sekali dlq kinds        dead letters by queue and error
   sekali explain KEY      everything that is known about one message
   sekali calls list       calls to other services that need a decision

@@ -17,7 +17,7 @@ import (
 func (a *app) statusCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
-		Short: "Begin here: what is stopped, what is dying, since when and why",
+		Short: "Begin here: stopped consumers and dead letters, since when and why",
 		Long: `Shows each queue: whether its consumer runs, how many messages wait, how many are
 retried after a failure, and how many are dead letters, in the dead letter queue and
 in the table. Below, it says what is wrong, since when, and what to do next. It also

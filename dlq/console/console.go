@@ -31,11 +31,11 @@ type Config struct {
 	// AuthorizeRead guards every request: on an error, the answer is 403 and shows no data. Authorize alone is no
 	// login, because those whom it refuses can still read dead letters. Defaults to none: everyone may read.
 	AuthorizeRead func(*http.Request) error
-	// Broker says what is in the queues, such as a rabbit.Connection. Defaults to none: the page
+	// Broker says what is in the queues, such as a rabbit.Connection. Defaults to none: the console
 	// shows only what the databases know.
 	Broker dlq.Broker
 	// Publisher sends dead letters back. Its topics are queues, see dlq.Letters.Redrive. Defaults
-	// to none: the page sends nothing.
+	// to none: the console sends nothing.
 	Publisher middleware.Confirmed
 	// DeadLetters collects what dies again, see dlq.RedriveConfig. Defaults to nil: a collector runs
 	// elsewhere.

@@ -16,6 +16,7 @@ var configurations = []struct{ file, name string }{
 	{"router/service/config.go", "Config"},
 	{"router/service/handle.go", "Options"},
 	{"router/router.go", "Config"},
+	{"router/settings.go", "HandlerConfig"},
 	{"middleware/stack.go", "StackConfig"},
 	{"middleware/idempotent.go", "Config"},
 	{"middleware/inbox/inbox.go", "Config"},
@@ -31,6 +32,12 @@ var configurations = []struct{ file, name string }{
 	{"router/rabbit/subscriber.go", "SubscriberConfig"},
 	{"router/rabbit/publisher.go", "PublisherConfig"},
 	{"router/rabbit/handle.go", "HandleConfig"},
+	{"router/rabbit/topology.go", "Topology"},
+	{"middleware/inbox/purge.go", "PurgeOptions"},
+	{"dlq/open.go", "Config"},
+	{"dlq/collect.go", "CollectorConfig"},
+	{"dlq/redrive.go", "RedriveConfig"},
+	{"dlq/retain.go", "RetainConfig"},
 	{"dlq/console/console.go", "Config"},
 }
 
