@@ -23,15 +23,30 @@ type aliasJudge struct {
 	judgement *Judgement
 }
 
-// judgeAliases reads the messages of letters, by their IDs. It loads only the bodies that a key rule asks for.
 func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge) error {
+	readers := make(map[int64]pairReader, len(judges))
+	for id, j := range judges {
+		readers[id] = pairReader{j.letter.Size, j.consumer.key}
+	}
+	return l.readPairs(ctx, readers, func(id int64, p *alias.Pair) error { return judges[id].judge(ctx, l, p) })
+}
+
+// pairReader is what it takes to read the keys of a letter's message.
+type pairReader struct {
+	size int64
+	rule inbox.Key
+}
+
+// readPairs reads the messages of letters, by their IDs, and visits those with two keys. It loads only the bodies that
+// a key rule asks for, and removes from readers what it has read.
+func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *alias.Pair) error) error {
 	const pageLetters, pageBytes = 500, 16 << 20
 
 	for _, p := range []part{withHeaders, withBody} {
-		for left := slices.Sorted(maps.Keys(judges)); len(left) > 0; {
+		for left := slices.Sorted(maps.Keys(readers)); len(left) > 0; {
 			n := 0
 			for size := int64(0); n < min(len(left), pageLetters) && size < pageBytes; n++ {
-				size += judges[left[n]].letter.Size
+				size += readers[left[n]].size
 			}
 
 			var page []*Letter
@@ -41,15 +56,17 @@ func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge)
 			left = left[n:]
 
 			for _, stored := range page {
-				j, m := judges[stored.ID], &bodyProbe{view: view{&death{Letter: *stored}}}
-				found, _ := inbox.ReadKey(j.consumer.key, m) // without a key, there is no alias
+				m := &bodyProbe{view: view{&death{Letter: *stored}}}
+				found, _ := inbox.ReadKey(readers[stored.ID].rule, m) // without a key, there is no alias
 				if m.asked && p != withBody {
 					continue
 				}
 
-				delete(judges, stored.ID)
-				if err := j.judge(ctx, l, found); err != nil {
-					return err
+				delete(readers, stored.ID)
+				if pair := alias.From(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
+					if err := visit(stored.ID, pair); err != nil {
+						return err
+					}
 				}
 			}
 		}
@@ -57,9 +74,8 @@ func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge)
 	return nil
 }
 
-func (j aliasJudge) judge(ctx context.Context, l *Letters, found inbox.Reading) error {
-	p := alias.From(found.Context(ctx), inbox.StoredKey(found.Key))
-	if key, _ := j.letter.claim(); p == nil || key != p.Key && key != p.Alias { // an operator can give a third one
+func (j aliasJudge) judge(ctx context.Context, l *Letters, p *alias.Pair) error {
+	if key, _ := j.letter.claim(); key != p.Key && key != p.Alias { // an operator can give a third one
 		return nil
 	}
 

@@ -113,14 +113,18 @@ func names(c inbox.Consumer) []string { return append([]string{c.Name}, c.Former
 // Needs returns a func for inbox.PurgeOptions.Stay. It keeps the claims that open letters of the
 // consumer need.
 func (l *Letters) Needs(c inbox.Consumer) func(ctx context.Context, cs []inbox.Claim) (stay []bool, err error) {
+	aliases := &neededAliases{letters: l, consumer: c}
 	return func(ctx context.Context, cs []inbox.Claim) ([]bool, error) {
 		keys := make([]string, len(cs))
 		for i, claim := range cs {
 			keys[i] = claim.Key
 		}
 
-		needed := map[string]bool{}
-		err := l.read(ctx, func(q *tx) {
+		needed, err := aliases.among(ctx, keys)
+		if err != nil {
+			return nil, err
+		}
+		err = l.read(ctx, func(q *tx) {
 			q.Each(func(scan func(...any)) {
 				var key, sent string
 				scan(&key, &sent)

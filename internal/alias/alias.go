@@ -94,10 +94,15 @@ type Inbox interface {
 	Lookup(ctx context.Context, cs ...driver.Claim) ([]driver.Record, error)
 }
 
+// Rows returns the claims of a State, in the order of its fields.
+func (p Pair) Rows(consumer string) []driver.Claim {
+	key, old := driver.Claim{Consumer: consumer, Key: p.Key}, driver.Claim{Consumer: consumer, Key: p.Alias}
+	return []driver.Claim{key, LinkOf(key), old, LinkOf(old), Spare(key)}
+}
+
 // Lookup reads the committed state.
 func (p Pair) Lookup(ctx context.Context, b Inbox, consumer string) (State, error) {
-	key, old := driver.Claim{Consumer: consumer, Key: p.Key}, driver.Claim{Consumer: consumer, Key: p.Alias}
-	r, err := b.Lookup(ctx, key, LinkOf(key), old, LinkOf(old), Spare(key))
+	r, err := b.Lookup(ctx, p.Rows(consumer)...)
 	if err != nil {
 		return State{}, err
 	}
