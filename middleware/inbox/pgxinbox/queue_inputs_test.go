@@ -2,12 +2,14 @@ package pgxinbox_test
 
 import (
 	"context"
+	"database/sql"
 	sqldriver "database/sql/driver"
 	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
+	"unsafe"
 
 	"github.com/jackc/pgx/v5"
 
@@ -83,4 +85,33 @@ func TestQueueWithAWrongContextFailsTheRun(t *testing.T) {
 	if got := b.take(); err != nil || got != "a" {
 		t.Errorf("InTx below OnPool committed %q: %v", got, err)
 	}
+}
+
+type label struct{ text string }
+
+func (l label) Value() (sqldriver.Value, error) { return l.text, nil }
+
+func TestQueueCopiesStringsOverAReusedBuffer(t *testing.T) {
+	t.Parallel()
+	inEachMode(t, func(b *bench) {
+		b.processed("k", func(ctx context.Context, _ pgx.Tx) (err error) {
+			write := func(letter byte, statement string, arg func(text string) any) {
+				buffer := []byte{letter}
+				err = errors.Join(err, pgxinbox.Queue(ctx, statement, arg(unsafe.String(&buffer[0], 1))))
+				buffer[0] = 'x'
+			}
+
+			write('a', note, func(text string) any { return text })
+			write('b', note, func(text string) any { return &text })
+			write('c', note, func(text string) any { return sql.NullString{String: text, Valid: true} })
+			write('d', note, func(text string) any { return label{text} })
+			write('e', "INSERT INTO effects VALUES (($1::text[])[1], 1)", func(text string) any { return []string{text} })
+			write('f', "INSERT INTO effects VALUES (@f, 1)", func(text string) any { return pgx.NamedArgs{text: text} })
+			return err
+		})
+
+		if got := b.take(); got != "a,b,c,d,e,f" {
+			b.Errorf("committed %q", got)
+		}
+	})
 }

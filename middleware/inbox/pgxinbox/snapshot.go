@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -17,8 +18,11 @@ import (
 func snapshot(args []any) (copied []any, ok bool) {
 	copied = make([]any, len(args))
 	for i, arg := range args {
-		switch arg.(type) {
-		case nil, string, int, int32, int64, float64, bool, time.Time:
+		switch arg := arg.(type) {
+		case string:
+			copied[i] = strings.Clone(arg) // zero-copy parsers return strings over a buffer that they reuse
+			continue
+		case nil, int, int32, int64, float64, bool, time.Time:
 			copied[i] = arg
 			continue
 		case pgx.NamedArgs, pgx.StrictNamedArgs:
@@ -80,6 +84,11 @@ func detach(v reflect.Value, at place) bool {
 		return false
 	case isScalar(v.Type()):
 		return true
+	case kind == reflect.String:
+		if v.CanSet() {
+			v.SetString(strings.Clone(v.String()))
+		}
+		return v.CanSet() || v.Len() == 0
 	case at.depth > maxDepth:
 		return false
 	case kind == reflect.Struct:
@@ -113,7 +122,7 @@ func detach(v reflect.Value, at place) bool {
 }
 
 func isScalar(t reflect.Type) bool {
-	return t.Kind() <= reflect.Complex128 || t.Kind() == reflect.String || t == reflect.TypeFor[time.Time]()
+	return t.Kind() <= reflect.Complex128 || t == reflect.TypeFor[time.Time]()
 }
 
 // detached returns an addressable deep copy of v.
@@ -139,7 +148,10 @@ func detachMap(v reflect.Value, at place) bool {
 	copied := reflect.MakeMapWithSize(v.Type(), v.Len())
 	for key, value := range v.Seq2() {
 		value, ok := detached(value, at)
-		if !ok || !isScalar(key.Type()) {
+		if !ok || !isScalar(key.Type()) && key.Kind() != reflect.String {
+			return false
+		}
+		if key, ok = detached(key, at); !ok {
 			return false
 		}
 		copied.SetMapIndex(key, value)
