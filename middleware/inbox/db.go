@@ -48,7 +48,8 @@ func OnPool(ctx context.Context) context.Context {
 }
 
 // InTx runs fn in a transaction without a claim, for an HTTP handler or a job. DB, Tx and the outbox work with the
-// context of fn as they do in a message handler. An error of fn rolls the transaction back, and is returned as it is.
+// context of fn as they do in a message handler. An error of fn rolls the transaction back, and is returned as it is,
+// unless it hides the failure of a queued write or of a Savepoint.
 //
 // InTx neither deduplicates nor retries. As with Do, only Config.Deadline ends the context of fn once it runs.
 func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
@@ -65,7 +66,7 @@ func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) er
 		returned = fn(ctx)
 		return returned
 	})
-	if returned != nil && !succeeded(returned) && !errors.Is(err, ErrSplit) {
+	if returned != nil && !succeeded(returned) && !r.overrules(returned) && !errors.Is(err, ErrSplit) {
 		return returned
 	}
 	return err
@@ -78,7 +79,7 @@ var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was ref
 func (r *run) callStrictly(fn func(ctx context.Context) error) error {
 	mark := goroutine.Mark()
 	err := fn(r)
-	if goroutine.RefusedSince(mark) {
+	if goroutine.RefusedSince(mark) && acknowledges(err) {
 		_ = r.abort(errIgnoredRefusal)
 	}
 	return err

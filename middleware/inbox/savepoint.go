@@ -83,10 +83,23 @@ func (r *run) abort(err error) error {
 // Abort implements ctxkey.Run.
 func (r *run) Abort(err error) { _ = r.abort(err) }
 
-// unlessAborted returns the error of abort in place of a result that would acknowledge the message.
+// acknowledges reports whether a handler's result would acknowledge the message.
+func acknowledges(err error) bool { return err == nil || succeeded(err) || errors.Is(err, Skip) }
+
+// overrules reports whether an abort counts instead of the handler's result. A handler that does not pass the cause
+// on may have mistaken it, for example a deadlock for a missing row.
+func (r *run) overrules(err error) bool {
+	cause := r.aborted.Load()
+	return cause != nil && (acknowledges(err) || !errors.Is(err, *cause))
+}
+
+// unlessAborted returns the error of abort in place of a result that it overrules.
 func (r *run) unlessAborted(err error) error {
-	if cause := r.aborted.Load(); cause != nil && (err == nil || succeeded(err) || errors.Is(err, Skip)) {
-		return *cause
+	switch {
+	case !r.overrules(err):
+		return err
+	case acknowledges(err):
+		return *r.aborted.Load()
 	}
-	return err
+	return fmt.Errorf("%w (then the handler returned: %s)", *r.aborted.Load(), err.Error())
 }

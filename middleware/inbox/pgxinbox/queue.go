@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -25,9 +26,10 @@ import (
 // If the handler returns an error or Skip, writes that are still queued are dropped. Once a write is queued, only
 // Config.Deadline limits it, not ctx. If that passes after COMMIT was sent, the transaction may still commit.
 //
-// Arguments are copied, so the caller may reuse them. A write is sent at once if an argument hides a pointer in an
-// unexported field (decimal.Decimal, big.Int) or encodes itself through a pointer, if it is not a single INSERT,
-// UPDATE, DELETE, MERGE or WITH, or if a transaction of [DB] is open.
+// Arguments are copied, so the caller may reuse them. A write is sent at once if an argument hides a pointer or a
+// string in an unexported field (decimal.Decimal, big.Int) or encodes itself through a pointer, if it is not a single
+// INSERT, UPDATE, DELETE, MERGE or WITH, if a transaction of [DB] is open, or if nothing was sent for a quarter of
+// Config.LockWait.
 func Queue(ctx context.Context, sql string, args ...any) error {
 	tx, err := Tx(ctx)
 	if err != nil {
@@ -78,14 +80,22 @@ func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool
 		return false, err
 	}
 
-	if s.queued.Queue(sql, args...); s.queued.Len() >= maxQueued {
+	if s.queued.Queue(sql, args...); s.queued.Len() >= maxQueued || s.longIdle() {
 		return true, s.flush()
 	}
 	return true, nil
 }
 
-// flush sends the queued writes. The caller holds mu.
+// longIdle reports whether the server could soon take a handler that only queues for a frozen one. It ends an idle batch
+// after LockWait, and any transaction after the session's own limit.
+func (s *session) longIdle() bool {
+	limit := min(s.lockWait, cmp.Or(time.Duration(s.store.idle), s.lockWait))
+	return time.Since(s.active) > limit/4
+}
+
+// flush sends the queued writes, as before every other statement. The caller holds mu.
 func (s *session) flush() error {
+	s.active = time.Now()
 	if s.queued.Len() == 0 {
 		return nil
 	}
@@ -142,8 +152,9 @@ func (s *session) sendQueued(writes int) (tag pgconn.CommandTag, err error) {
 // nameWrite says which write failed. Before anything is sent, the first one gets the error of any.
 func nameWrite(err error, sql string, sent bool) error {
 	if e, ok := errors.AsType[pgx.ErrPreprocessingBatch](err); ok {
-		sql = e.SQL()
-	} else if !sent {
+		sql, sent = e.SQL(), e.SQL() != "COMMIT"
+	}
+	if !sent {
 		return fmt.Errorf("queued write: %w", err)
 	}
 	return fmt.Errorf("queued write %.60q: %w", strings.Join(strings.Fields(sql), " "), err)

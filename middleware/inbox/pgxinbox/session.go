@@ -49,6 +49,7 @@ type session struct {
 	undoes       bool             // results are of a batch with ROLLBACK TO SAVEPOINT
 	queued       pgx.Batch        // goes before the next statement, see Queue
 	last         pgx.Batch        // goes with COMMIT
+	active       time.Time        // when a statement was last sent
 }
 
 // binary is the format of all parameters. For a text it makes no difference.

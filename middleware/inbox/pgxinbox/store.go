@@ -139,5 +139,6 @@ func (s *store) try(ctx context.Context, claim func(*session) error) (*session, 
 		session.end()
 		return nil, err
 	}
+	session.active = time.Now()
 	return session, nil
 }
