@@ -2,9 +2,11 @@ package outbox_test
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -34,12 +36,8 @@ func TestOverlappingTransactions(t *testing.T) {
 					mu.Lock()
 					before := len(committed)
 					mu.Unlock()
-					tx, err := r.db.Begin()
+					tx, err := r.beginWith(name)
 					if err != nil {
-						t.Error(err)
-						return
-					}
-					if err := r.outbox.In(tx).Publish("events", message.NewMessage(name, []byte(name))); err != nil {
 						t.Error(err)
 						return
 					}
@@ -78,6 +76,25 @@ func TestOverlappingTransactions(t *testing.T) {
 			latest = max(latest, place[name])
 		}
 	})
+}
+
+// beginWith begins a transaction and writes a message in it. SQLite's writers do not queue, so one can lose the lock to
+// the others for longer than its busy_timeout. Then it begins again.
+func (r *rig) beginWith(name string) (*sql.Tx, error) {
+	for try := 1; ; try++ {
+		tx, err := r.db.Begin()
+		if err != nil {
+			return nil, err
+		}
+		if err = r.outbox.In(tx).Publish("events", message.NewMessage(name, []byte(name))); err == nil {
+			return tx, nil
+		}
+
+		_ = tx.Rollback()
+		if try == 10 || !strings.Contains(err.Error(), "SQLITE_BUSY") {
+			return nil, err
+		}
+	}
 }
 
 // TestIDsBeginAgain checks a table that someone truncated, or restored from a dump. The ids of new

@@ -124,7 +124,7 @@ func (p publication) insert(rows []*row) error {
 	case err == nil:
 		return nil
 	case !p.outbox.checked(p.scope):
-		return p.writeFailed(table, fmt.Errorf("%w (%s)", err, useSameDatabase))
+		return p.writeFailed(table, fmt.Errorf("%w (if the table is missing, %s)", err, useSameDatabase))
 	default:
 		return p.writeFailed(table, err)
 	}
