@@ -3,15 +3,20 @@
 package rollingtest
 
 import (
+	"fmt"
 	"net/http"
 	"path"
+	"strings"
 	"sync"
 )
 
 // steps of each order: in its handler, through the outbox, through a timer, and after a call.
 var steps = []string{"ordered", "shipped", "reminded", "charged"}
 
-const countLetters = "SELECT COUNT(DISTINCT message_key) FROM sekali_dead_letters"
+const (
+	countLetters      = "SELECT COUNT(DISTINCT message_key) FROM sekali_dead_letters WHERE consumer_name <> 'charges'"
+	countWaitingCalls = "SELECT COUNT(*) FROM sekali_dead_letters WHERE consumer_name = 'charges' AND state = 'waiting' AND redrives = 0"
+)
 
 type effect struct{ order, step string }
 
@@ -106,4 +111,29 @@ func (w *world) audit() {
 		w.t.Error("each build must relay rows of the other")
 	}
 	w.t.Logf("%d orders; effects by build: %v; rows relayed for the other build: %v", len(w.orders), handled, relayed)
+}
+
+// auditRefusedCalls allows only those dead letters of calls that the old build made because it could not repeat them,
+// and that one redrive settled.
+func (w *world) auditRefusedCalls(old build) {
+	var logs strings.Builder
+	for _, in := range w.instances {
+		if in.build == old {
+			logs.Write(in.log.Bytes())
+		}
+	}
+
+	rows, err := w.db.Query("SELECT message_key, redrives FROM sekali_dead_letters WHERE consumer_name = 'charges'")
+	w.must(err)
+	defer rows.Close()
+	for rows.Next() {
+		var key string
+		var redrives int
+		w.must(rows.Scan(&key, &redrives))
+		refusal := fmt.Sprintf(`charges/\"%s\": it is not known whether the call took effect`, key)
+		if refused := strings.Contains(logs.String(), refusal); !refused || redrives > 1 {
+			w.t.Errorf("call %s became a dead letter; refused by the old build: %t, redrives: %d", key, refused, redrives)
+		}
+	}
+	w.must(rows.Err())
 }

@@ -23,6 +23,7 @@ type instance struct {
 	stdin         io.WriteCloser
 	ready, exited atomic.Bool
 	mayExit       bool
+	log           bytes.Buffer // read it only after the exit
 }
 
 // output is the set of lines that the instances have printed.
@@ -39,8 +40,8 @@ func (w *world) launch(b build, flags []string) *instance {
 	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(w.fixes)})
 	in := &instance{build: b, cmd: exec.CommandContext(w.t.Context(), b.executable, args...)}
 
-	var log bytes.Buffer
-	in.cmd.Stderr = &log
+	log := &in.log
+	in.cmd.Stderr = log
 	stdout, err := in.cmd.StdoutPipe()
 	w.must(err)
 	in.stdin, err = in.cmd.StdinPipe()

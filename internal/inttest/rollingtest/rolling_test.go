@@ -40,6 +40,8 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.leaveUnfinished()
 
 	w.stage("new beside old, on the old tables")
+	w.crash(w.launch(head, nil), "before the call") // its first one, so the row does not say that the handler uses keys
+	w.until("the old build to refuse that call", func() bool { return w.count(countWaitingCalls) > 0 })
 	w.crash(w.start(head), "before the commit")
 	unmigrated := w.start(head)
 	w.awaitWork(old, head)
@@ -56,8 +58,10 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.crash(firstOld, "after the relay's publish")
 	w.fixes++
 	lastNew := w.start(head, "-migrate")
+	w.awaitWork(head)
 	w.takeOver(head)
 	w.crash(w.start(head, "-migrate"), "before the ack")
+	w.finish(head, w.orders) // the old build would refuse the calls that this crash interrupted
 	w.leaveUnfinished()
 
 	w.stage("rollback: old beside new, on the new tables")
@@ -74,6 +78,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.drain(lastOld)
 	w.run(head, "-migrate", "-redrive") // a second upgrade is possible, and finds every letter processed
 	w.audit()
+	w.auditRefusedCalls(old)
 }
 
 // leaveUnfinished makes the running build store a queued retry, a dead letter, a timer and an open call. They stay
@@ -95,7 +100,7 @@ func (w *world) takeOver(b build) {
 	orders := w.orders
 	w.run(b, "-redrive")
 	w.exec("UPDATE sekali_outbox_later SET send_at = created_at WHERE name LIKE 'timer%'") // a day passes
-	w.until("the effects of all earlier orders", func() bool { return len(w.missing(orders)) == 0 })
+	w.finish(b, orders)
 
 	w.reports.forget()
 	for _, id := range orders {
@@ -104,6 +109,16 @@ func (w *world) takeOver(b build) {
 	for _, id := range orders {
 		w.until("a copy of "+id+" to be skipped", func() bool { return w.reports.has("skipped " + id) })
 	}
+}
+
+// finish waits for the effects of orders. It redrives refused calls whose letters are collected late.
+func (w *world) finish(b build, orders []string) {
+	w.until("the effects of all earlier orders", func() bool {
+		if w.count(countWaitingCalls) > 0 {
+			w.run(b, "-redrive")
+		}
+		return len(w.missing(orders)) == 0
+	})
 }
 
 // awaitWork waits until each build has committed each step, and has written each kind of message. If there are two

@@ -63,6 +63,7 @@ func (s *shop) order(msg *message.Message) error {
 func event(msg *message.Message) error { return record(msg, msg.Metadata.Get("step")) }
 
 func charge(msg *message.Message) ([]*message.Message, error) {
+	crashIfAsked("before the call")
 	req, err := http.NewRequestWithContext(msg.Context(), http.MethodPost, *provider+"/"+string(msg.Payload), nil)
 	if err != nil {
 		return nil, err
