@@ -94,7 +94,20 @@ func (r rig) open(component string, readOnly bool) (logged string, err error) {
 
 // requireColumn empties a table, and adds a column that we do not fill.
 func (r rig) requireColumn(table string) (repair func()) {
-	r.exec("DELETE FROM "+table, "ALTER TABLE "+table+" ADD COLUMN tenant TEXT NOT NULL")
+	statements := []string{"DELETE FROM " + table, "ALTER TABLE " + table + " ADD COLUMN tenant TEXT NOT NULL"}
+	if r.kind == "pgx" || r.kind == "lib/pq" {
+		statements = append([]string{"LOCK TABLE " + table}, statements...)
+	}
+
+	tx, err := r.db.BeginTx(r.Context(), nil) // or the inbox's heartbeat could add a row in between
+	r.must(err)
+	defer func() { _ = tx.Rollback() }()
+	for _, statement := range statements {
+		_, err := tx.ExecContext(r.Context(), statement)
+		r.must(err)
+	}
+	r.must(tx.Commit())
+
 	return func() { r.exec("ALTER TABLE " + table + " DROP COLUMN tenant") }
 }
 
