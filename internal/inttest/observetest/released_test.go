@@ -17,13 +17,19 @@ import (
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
 )
 
-// emptyTables has exactly the methods that the released plug-ins ask of an outbox and a ledger.
+// emptyTables has exactly the methods that the released plug-ins ask of an outbox, a ledger and an order store.
 type emptyTables struct{}
 
 func (emptyTables) Waiting(context.Context) (int64, time.Time, error) { return 0, time.Time{}, nil }
 func (emptyTables) CountAside(context.Context) (int64, error)         { return 0, nil }
 func (emptyTables) CountUncertain(context.Context) (int64, error)     { return 0, nil }
 func (emptyTables) Sent() int64                                       { return 0 }
+
+func (emptyTables) CountWaiting(context.Context) (groups, held int64, oldest time.Time, err error) {
+	return 0, 0, time.Time{}, nil
+}
+
+func alwaysReady() error { return nil }
 
 // createSeries reports a new consumer and one message. After that, every series exists.
 func createSeries(ctx context.Context, hooks inbox.Hooks) {
@@ -35,6 +41,7 @@ func createSeries(ctx context.Context, hooks inbox.Hooks) {
 func TestReleasedPrometheusMetrics(t *testing.T) {
 	metrics, registry := sekaliprom.New(), prometheus.NewRegistry()
 	registry.MustRegister(metrics, sekaliprom.Outbox(emptyTables{}), sekaliprom.Calls(emptyTables{}))
+	registry.MustRegister(sekaliprom.Order(emptyTables{}), sekaliprom.Ready(alwaysReady))
 	createSeries(t.Context(), metrics.Hooks())
 
 	families, err := registry.Gather()
@@ -69,7 +76,10 @@ func TestReleasedOpenTelemetryMetrics(t *testing.T) {
 	createSeries(t.Context(), telemetry.Hooks())
 
 	var data metricdata.ResourceMetrics
-	err = errors.Join(telemetry.Outbox(emptyTables{}), telemetry.Calls(emptyTables{}), reader.Collect(t.Context(), &data))
+	err = errors.Join(
+		telemetry.Outbox(emptyTables{}), telemetry.Calls(emptyTables{}), telemetry.Order(emptyTables{}),
+		telemetry.Ready(alwaysReady), reader.Collect(t.Context(), &data),
+	)
 	if err != nil {
 		t.Fatal(err)
 	}

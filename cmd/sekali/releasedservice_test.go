@@ -1,0 +1,175 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/pinned"
+)
+
+func TestReleasedOutputOfOrderCommands(t *testing.T) {
+	t.Parallel()
+
+	s := newTranscript(t)
+	s.stopService()
+	s.run("order list # no tables", "order skip orders.stock lost 2 --why x --yes # no tables")
+
+	o := s.ordered()
+	o.send("lost", 1, 3)
+	o.send("old", 8)
+	o.send("broken", 2, 1)
+	o.must(o.channel.PublishWithContext(t.Context(), "", orderedConsumer, true, false, amqp.Publishing{
+		Headers: amqp.Table{
+			"event_id": "child", "sekali_group": "family", "sekali_number": 2,
+			letter.HeaderCauseConsumer: "checkout", letter.HeaderCauseKey: "cart",
+		},
+	}))
+	o.applied("lost", 1)
+	o.holds(4, 4)
+	o.dies("broken/1")
+	o.halt()
+	s.until("both services are absent", func() bool { return strings.Count(s.call("status", "--json").out, `"absent"`) == 2 })
+
+	s.run(
+		"order list", "order list --consumer missing", "order list --limit 0", "status",
+		"explain lost", "explain cart", "explain broken/1",
+		"order skip orders.changes lost 2", "order skip orders.changes lost two --why x",
+		"order skip orders.changes lost 3 --why x --yes", "order skip orders.changes broken 1 --why x --yes",
+		"order skip orders.changes lost 2 --why x --yes",
+		"order start orders.changes old 9 --why x --yes", "order start orders.changes old 8 --why x --yes",
+		"dlq discard --key broken/1 --why x --yes", "erase cart --why x --yes", "actions",
+	)
+
+	s.facts.Check(t, "testdata/released/order.txt")
+}
+
+func TestReleasedOutputOfMigrate(t *testing.T) {
+	t.Parallel()
+
+	s := &transcript{desk: &desk{shop: newShop(t, places[0])}, facts: pinned.Facts{}}
+	s.run(
+		"migrate", "migrate missing", "migrate --apply --print", "migrate --from 2",
+		"migrate order", "migrate order --print", "migrate outbox --print --from 2",
+		"migrate inbox outbox calls dlq order --apply", "migrate # applied",
+	)
+
+	s.facts.Check(t, "testdata/released/migrate.txt")
+}
+
+func TestReleasedOutputOfDeprecatedCommands(t *testing.T) {
+	t.Parallel()
+
+	s := newTranscript(t)
+	s.publish(s.queue, "a", "x")
+	s.processed("a")
+	s.letters(1)
+	s.stopService()
+	s.run("hold orders.stock --why x", "inbox audit", "inbox show orders.stock a missing", "dlq history 1")
+
+	s.facts.Check(t, "testdata/released/deprecated.txt")
+}
+
+// The routes of App.Handler, and those of the console that need an outbox, calls or ordering.
+func TestReleasedRoutesOfAService(t *testing.T) {
+	t.Parallel()
+
+	s := newTranscript(t)
+	s.letters(2)
+	s.call("outbox", "migrate").wants(exitDone)
+	s.write("nowhere", "retried")
+	s.write("nowhere", "discarded")
+	relay := s.spawn("outbox", "relay")
+	s.until("the broker refused them", func() bool { return len(s.aside()) == 2 })
+	relay.interrupt()
+	s.vars = s.aside()
+	s.vars["KEY"] = fmt.Sprint(s.call("dlq", "list", "--limit", "1", "--json").wants(exitDone).line()["key"]) // of letter 2
+
+	o := s.ordered()
+	o.send("old", 8)
+	o.holds(1, 1)
+	s.exec(`INSERT INTO sekali_calls
+		(consumer, message_key, fingerprint, call_key, requests, until_at, searchable, ahead, state)
+		VALUES ('orders.stock', 'order-1', '1', 'k', 1, 1000, FALSE, 0, 'uncertain')`)
+
+	mux := http.NewServeMux()
+	mux.Handle("/sekali/", o.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
+	mux.Handle("/stranger/", o.app.Handler(func(*http.Request) (string, error) { return "", http.ErrNoCookie }))
+	mux.Handle("/probe/", o.app.Handler(nil))
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	v := &consoleVisit{transcript: s, client: server.Client(), base: server.URL}
+	v.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
+	s.until("the service is ready", func() bool { return o.app.Ready() == nil })
+	for _, line := range []string{"GET /probe/ready", "GET /probe/", "GET /stranger/ready", "GET /stranger/"} {
+		v.request(line)
+	}
+
+	v.shows("GET /sekali/", `action="release"`)
+	v.shows("GET /sekali/queue?name=orders.stock", `name="died-in"`)
+	v.shows("GET /sekali/outbox", "discarded")
+	form := regexp.MustCompile(`name="seen-1" value="([^"]*)"`).FindStringSubmatch(v.request("GET /sekali/calls"))
+	if form == nil {
+		t.Fatal("GET /sekali/calls has no form with the version of the call")
+	}
+	s.vars["SEEN"] = url.QueryEscape(form[1])
+
+	for _, filter := range []string{
+		"text=$KEY", "header=event_id=$KEY", "pick=2", "after=2", "queue=other", "kind=other", "state=parked",
+		"since=2100-01-01T00:00:00Z", "until=2000-01-01T00:00:00Z",
+	} {
+		line := "GET /sekali/letters?" + filter
+		page := v.request(line)
+		v.facts.Addf(line, "letters=%t,%t", strings.Contains(page, `letter?id=1"`), strings.Contains(page, `letter?id=2"`))
+	}
+
+	for _, line := range []string{
+		"GET /sekali/letters", "GET /sekali/letters?state=wrong",
+		"POST /sekali/set pick=2&do=park&why=x", "POST /sekali/set pick=2&do=reopen&why=x",
+		"POST /sekali/release database=shop&consumer=orders.changes&group=old&number=8",
+		"POST /sekali/release database=shop&consumer=orders.changes&group=old&number=8&why=x",
+		"POST /sekali/refused database=shop&pick=$discarded&do=discard",
+		"POST /sekali/refused database=shop&pick=$discarded&do=discard&why=x",
+		"POST /sekali/refused database=shop&pick=$retried&do=retry&why=x",
+		"POST /sekali/resolve database=shop&pick=1&seen-1=stale&outcome=not-made&why=x",
+		"POST /sekali/resolve database=shop&pick=1&seen-1=$SEEN&outcome=answered&answer={}&headers=a=b&why=x",
+	} {
+		v.request(line)
+	}
+	o.applied("old", 8)
+
+	o.halt()
+	v.request("GET /probe/ready?stopped")
+
+	v.facts.Check(t, "testdata/released/service.txt")
+}
+
+// Only the CLI prints these types. This covers the fields that appear only in rare states.
+func TestReleasedJSONOfInternalTypes(t *testing.T) {
+	t.Parallel()
+
+	facts := pinned.Facts{}
+	for name, value := range map[string]any{
+		"calls list": ops.DescribedCall{}, "erase": ops.Erased{}, "migrate": schemaReport{}, "order list": ops.Gap{},
+		"explain": explained{}, "explain .step": ops.Step{}, "explain .step.facts[]": ops.Fact{},
+		"status, calls": ops.UncertainCalls{}, "status, order": ops.WaitingGroups{}, "status, outbox": ops.OutboxHealth{},
+	} {
+		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
+			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" && tag != "-" {
+				facts.Addf(name, "%s", tag)
+			}
+		}
+	}
+
+	facts.Check(t, "testdata/released/fields.txt")
+}
