@@ -15,12 +15,13 @@ func (v view) HeaderNames(want string, match content.Match) []string {
 	return content.Names(v.Message.Headers, want, match)
 }
 
-// aliasJudge corrects the verdict on a letter if its message has two keys. The letter has only one of them, depending
-// on the release in which it died.
+// aliasJudge corrects the verdict on a letter if its message has two keys, or if its key is the alias of another event.
+// The letter has only one key, depending on the release in which it died.
 type aliasJudge struct {
 	letter    *Letter
 	consumer  *registered
 	judgement *Judgement
+	claim     *inbox.Record // of the letter's key
 }
 
 func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge) error {
@@ -37,8 +38,8 @@ type pairReader struct {
 	rule inbox.Key
 }
 
-// readPairs reads the messages of letters, by their IDs, and visits those with two keys. It loads only the bodies that
-// a key rule asks for, and removes from readers what it has read.
+// readPairs reads the messages of letters, by their IDs, and visits those that have a Pair. It loads only the bodies
+// that a key rule asks for, and removes from readers what it has read.
 func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *alias.Pair) error) error {
 	const pageLetters, pageBytes = 500, 16 << 20
 
@@ -79,24 +80,31 @@ func (j aliasJudge) judge(ctx context.Context, l *Letters, p *alias.Pair) error 
 		return nil
 	}
 
-	state, err := p.Lookup(ctx, j.consumer.inbox, j.consumer.Name)
+	to := j.judgement
+	if p.Alias == "" && (!j.claim.Found || !p.Yields(j.claim.Content, true, to.Verdict == Conflict)) {
+		return nil
+	}
+
+	state, err := p.Lookup(ctx, j.consumer.inbox.Lookup, inbox.Claim{Consumer: j.consumer.Name, Fingerprint: j.letter.Fingerprint})
 	if err != nil {
 		return err
 	}
+	if slices.ContainsFunc([]inbox.Record{state.Key, state.Spare, state.Alias}, j.letter.needsContent) {
+		contents, err := l.contents(ctx, []*Letter{j.letter})
+		if err != nil {
+			return err
+		}
+		state.Message.Content = contents[j.letter.ID]
+	}
 
-	to := j.judgement
-	record, ambiguous := p.Deciding(&state)
+	record, ambiguous := p.Deciding(state)
 	if ambiguous {
 		to.Verdict, to.Compared, to.Why = Conflict, false, alias.ErrAmbiguous.Error()
 		return nil
 	}
 
-	var contents map[int64][]byte
-	if j.letter.needsContent(record) {
-		contents, err = l.contents(ctx, []*Letter{j.letter})
-	}
-	to.Verdict, to.Compared, to.Why = j.letter.verdict(record, contents[j.letter.ID], to.at)
-	return err
+	to.Verdict, to.Compared, to.Why = j.letter.verdict(record, state.Message.Content, to.at)
+	return nil
 }
 
 // bodyProbe notes whether a key rule reads the body.

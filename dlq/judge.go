@@ -66,7 +66,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		return nil, err
 	}
 	lookups := make(map[string]*lookup)
-	aliases := make(map[int64]aliasJudge)
+	aliases, claims := make(map[int64]aliasJudge), make([]inbox.Record, len(letters))
 	for i, letter := range letters {
 		j := &judged[i]
 		j.Verdict = Unknown
@@ -88,7 +88,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 			continue
 		}
 		if c.keyError == nil {
-			aliases[letter.ID] = aliasJudge{letter, c, j}
+			aliases[letter.ID] = aliasJudge{letter, c, j, &claims[i]}
 		}
 		up := lookups[c.name]
 		up.claims, up.of = append(up.claims, inbox.Claim{Consumer: c.Name, Key: key}), append(up.of, i)
@@ -121,6 +121,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 
 		for n, record := range records {
 			j, letter := &judged[up.of[n]], letters[up.of[n]]
+			claims[up.of[n]] = record
 			j.Verdict, j.Compared, j.Why = letter.verdict(record, contents[letter.ID], now)
 		}
 	}

@@ -18,8 +18,8 @@ const (
 	aliasLifetime = time.Hour
 )
 
-// neededAliases finds the claims that decide about open letters with two keys. The table has only one key of a letter,
-// so it reads each message once, and later only those that changed.
+// neededAliases finds the aliases, links and spares that decide about open letters. The table has only one key of a
+// letter, so it reads each message once, and later only those that changed.
 type neededAliases struct {
 	letters  *Letters
 	consumer inbox.Consumer

@@ -3,6 +3,9 @@
 // Such a message claims both keys. The claim of the alias is an ordinary one, so that old instances find duplicates
 // and conflicts by it. Two more rows link the keys, one for each direction. They are claims, too, with the other key
 // in place of a fingerprint: so every store keeps, renames and purges them, without a migration.
+//
+// An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
+// claim records the source of its key (fingerprint.Origin). If the alias came first, the other event takes a Spare.
 package alias
 
 import (
@@ -11,12 +14,17 @@ import (
 	"encoding/hex"
 	"errors"
 
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Pair has the two keys of one message, in stored form.
+// Pair has the keys of one message, in stored form. Most messages have no Alias.
 type Pair struct {
 	Key, Alias string
+	// Source and AliasSource gave them, see fingerprint.Origin.
+	Source, AliasSource int
+	// Last: Source is the last one of the rule.
+	Last bool
 	// Shared: events of different sources can have this alias and the same body.
 	Shared bool
 }
@@ -27,7 +35,7 @@ var ErrAmbiguous = errors.New("its ID was claimed without a CloudEvents source, 
 
 type contextKey struct{}
 
-// With returns a context in which the claim of p.Key has an alias.
+// With returns a context for the claim of p.Key.
 func With(ctx context.Context, p Pair) context.Context {
 	return context.WithValue(ctx, contextKey{}, &p)
 }
@@ -38,6 +46,34 @@ func From(ctx context.Context, key string) *Pair {
 		return p
 	}
 	return nil
+}
+
+// Origin returns the origin of a claim of this message.
+func (p Pair) Origin(key string) fingerprint.Origin {
+	if key == p.Alias {
+		return fingerprint.Origin{Source: p.AliasSource, Owner: p.Source}
+	}
+	return fingerprint.Origin{Source: p.Source}
+}
+
+// Stamp adds its origin to a claim of this message.
+func (p Pair) Stamp(c driver.Claim) driver.Claim {
+	c.Content = p.Origin(c.Key).Stamp(c.Content)
+	return c
+}
+
+// Yields reports whether the existing claim of p.Key is the alias of another event. content is that of the claim,
+// marked says that a Mark leads from it, and differs that the message has other content.
+func (p Pair) Yields(content []byte, marked, differs bool) bool {
+	origin := fingerprint.OriginOf(content)
+	switch {
+	case p.Alias != "" && marked:
+		return true
+	case origin.Source != 0:
+		return origin.Apart(p.Origin(p.Key), differs)
+	}
+	// Most aliases come from the last source. If the key does, too, this may be a changed copy: it stays a conflict.
+	return marked && differs && !p.Last
 }
 
 // Kind is the first byte of a link's fingerprint.
@@ -79,50 +115,87 @@ func MadeAs(kind Kind, claim, link driver.Record) bool {
 		!link.ProcessedAt.Before(claim.ProcessedAt)
 }
 
-// Spare returns the claim that stands in for c if its key is taken by the alias of another message. That happens if
-// both order numbers and message IDs are counters.
+// Spare returns the claim that stands in for c if its key is taken by the alias of another event.
 func Spare(c driver.Claim) driver.Claim {
 	c.Key = LinkOf(c).Key + ":spare"
 	return c
 }
 
-// State is what a store has of a Pair.
-type State struct{ Key, KeyLink, Alias, AliasLink, Spare driver.Record }
-
-// Inbox looks up claims.
-type Inbox interface {
-	Lookup(ctx context.Context, cs ...driver.Claim) ([]driver.Record, error)
+// Renewer is a store that can make claims young again. A copy finds a Spare only through the alias that it stands in
+// for, so no purge may delete that one earlier.
+type Renewer interface {
+	// Renew sets the time of those claims that exist to the present, in order and atomically.
+	Renew(ctx context.Context, cs []driver.Claim) error
 }
+
+// State is what a store has of a Pair.
+type State struct {
+	Key, KeyLink, Spare, Alias, AliasLink driver.Record
+	// Message has the hashes of the message itself.
+	Message fingerprint.Pair
+}
+
+// Lookup is Inbox.Lookup.
+type Lookup func(ctx context.Context, cs ...driver.Claim) ([]driver.Record, error)
 
 // Rows returns the claims of a State, in the order of its fields.
 func (p Pair) Rows(consumer string) []driver.Claim {
 	key, old := driver.Claim{Consumer: consumer, Key: p.Key}, driver.Claim{Consumer: consumer, Key: p.Alias}
-	return []driver.Claim{key, LinkOf(key), old, LinkOf(old), Spare(key)}
+	rows := []driver.Claim{key, LinkOf(key), Spare(key)}
+	if p.Alias == "" {
+		return rows
+	}
+	return append(rows, old, LinkOf(old))
 }
 
-// Lookup reads the committed state.
-func (p Pair) Lookup(ctx context.Context, b Inbox, consumer string) (State, error) {
-	r, err := b.Lookup(ctx, p.Rows(consumer)...)
+// Lookup reads the committed state for the message that has the claim c.
+func (p Pair) Lookup(ctx context.Context, lookup Lookup, c driver.Claim) (*State, error) {
+	r, err := lookup(ctx, p.Rows(c.Consumer)...)
 	if err != nil {
-		return State{}, err
+		return nil, err
 	}
-	return State{r[0], r[1], r[2], r[3], r[4]}, nil
+
+	s := &State{Key: r[0], KeyLink: r[1], Spare: r[2], Message: Prints(c)}
+	if p.Alias != "" {
+		s.Alias, s.AliasLink = r[3], r[4]
+	}
+	return s, nil
 }
+
+// Prints returns the hashes of a claim.
+func Prints(c driver.Claim) fingerprint.Pair {
+	return fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content}
+}
+
+// Differs reports whether a record was made by a message with other content.
+func (s *State) Differs(r driver.Record) bool {
+	return fingerprint.Compare(s.Message, fingerprint.Pair{Fingerprint: r.Fingerprint, Content: r.Content}).Conflict()
+}
+
+// Marked reports whether the claim of the key is linked as an alias.
+func (s *State) Marked() bool { return MadeAs(Mark, s.Key, s.KeyLink) }
 
 // Displaced reports whether the spare claim counts instead of the key.
-func (s *State) Displaced() bool {
-	return MadeAs(Mark, s.Key, s.KeyLink) || Target(s.AliasLink) == Spare(s.Key.Claim).Key
+func (p Pair) Displaced(s *State) bool {
+	return s.Key.Found && p.Yields(s.Key.Content, s.Marked(), s.Differs(s.Key)) ||
+		Target(s.AliasLink) == Spare(s.Key.Claim).Key
+}
+
+// Foreign reports whether the claim of the alias was made by another event, from another source.
+func (p Pair) Foreign(s *State) bool {
+	return s.Alias.Found && fingerprint.OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
 }
 
 // Deciding returns the record that says whether the message was processed. That of the alias does so only if a
 // message with one key has made it: a copy with two keys would have claimed the key, too.
 func (p Pair) Deciding(s *State) (_ driver.Record, ambiguous bool) {
 	key := s.Key
-	if s.Displaced() {
+	if p.Displaced(s) {
 		key = s.Spare
 	}
 
-	if key.Found || !s.Alias.Found || MadeAs(Mark, s.Alias, s.AliasLink) || MadeAs(Own, s.Alias, s.AliasLink) {
+	linked := MadeAs(Mark, s.Alias, s.AliasLink) || MadeAs(Own, s.Alias, s.AliasLink)
+	if key.Found || !s.Alias.Found || linked || p.Foreign(s) {
 		return key, false
 	}
 	return s.Alias, p.Shared && !s.Alias.Split()

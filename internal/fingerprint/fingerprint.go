@@ -7,6 +7,7 @@
 //	value   16 bytes  hash of the decoded body; JSON by value
 //	body    17 bytes  default fingerprint, only with methodCustom
 //	types   9 bytes   for each place in which the message names its type: the place, and a hash
+//	origin  1 byte    optional, see Origin
 //
 // A content print with an unknown method counts as absent.
 package fingerprint
@@ -102,6 +103,8 @@ func Compare(a, b Pair) Result {
 	bothCustom := x.method == methodCustom && y.method == methodCustom // the func may read headers, too
 
 	switch {
+	case OriginOf(a.Content).Apart(OriginOf(b.Content), false):
+		return OtherContent
 	case len(a.Fingerprint) == 0 || len(b.Fingerprint) == 0:
 		return NotCompared
 	case typesDiffer(x.types, y.types, x.method == methodCustom || y.method == methodCustom):

@@ -22,7 +22,7 @@ var imports = map[string][]string{
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres":  {"internal/failover", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqlstore":  {"internal/failover", "middleware/inbox/internal/goroutine", "internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/sqlstore":  {"internal/alias", "internal/failover", "middleware/inbox/internal/goroutine", "internal/slots", "middleware/inbox/driver", "internal/ctxkey", "internal/txscope", "internal/migrate", "internal/pooler", "internal/writable"},
 	"middleware/inbox/internal/goroutine": {},
 	"middleware/inbox/internal/sqltest":   {"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
@@ -30,7 +30,7 @@ var imports = map[string][]string{
 	"middleware/inbox/pgxinbox":    {"internal/failover", "internal/ctxkey", "internal/slots", "middleware/inbox/...", "internal/migrate", "internal/txscope", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
-	"middleware/inbox/redisinbox":  {"middleware/inbox/...", "github.com/redis/go-redis/v9"},
+	"middleware/inbox/redisinbox":  {"internal/alias", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
 		"internal/txscope", "internal/content", "internal/shell",
@@ -99,8 +99,8 @@ var imports = map[string][]string{
 	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/order", "middleware/outbox"},
 	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
-	"internal/writable":     {},
-	"internal/alias":        {"middleware/inbox/driver"},
+	"internal/writable":     {"internal/failover"},
+	"internal/alias":        {"internal/fingerprint", "middleware/inbox/driver"},
 	"internal/content":      {},
 	"internal/txscope":      {},
 	"internal/ctxkey":       {},
@@ -108,7 +108,7 @@ var imports = map[string][]string{
 	"internal/database":     {"internal/failover", "middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
-	"internal/settle":       {"internal/txscope", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/settle":       {"internal/alias", "internal/txscope", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
 	"internal/nodes":        {"github.com/rabbitmq/amqp091-go"},

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
@@ -124,7 +125,12 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 	if err != nil || found.Alias != "" { // two keys are claimed alone
 		return c, false
 	}
-	return claimOf(consumer, key, m), true
+
+	c = claimOf(consumer, key, m)
+	if p := alias.From(found.Context(ctx), inbox.StoredKey(key)); p != nil {
+		c.Content = p.Origin(p.Key).Stamp(c.Content)
+	}
+	return c, true
 }
 
 // run runs one batch after the other, until no message waits.

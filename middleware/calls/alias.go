@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // The call of a message with an alias is kept under the alias, where old instances can continue it. Its key is locked
@@ -39,72 +42,179 @@ func (m *caller) locate(ctx context.Context, b *inbox.Inbox, c inbox.Claim) (str
 }
 
 func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, p *alias.Pair) (string, error) {
-	state, err := p.Lookup(ctx, b, c.Consumer)
+	state, err := p.Lookup(ctx, b.Lookup, c)
 	if err != nil {
 		return "", err
 	}
 
-	if record, _ := p.Deciding(&state); record.Found {
+	if record, _ := p.Deciding(state); record.Found {
 		return "", nil
 	}
-	if state.Displaced() {
-		p = &alias.Pair{Key: state.Spare.Claim.Key, Alias: p.Alias, Shared: p.Shared}
+	if p.Displaced(state) {
+		switch begun, err := m.peek(ctx, c, p.Key); {
+		case err != nil:
+			return "", err
+		case begun.unfinished: // the call began before the other event claimed its alias
+			return p.Key, nil
+		}
+
+		// This renews the alias, through which each later attempt must find the spare.
+		if out, err := b.Do(ctx, c, func(context.Context) error { return inbox.Skip }); out != inbox.Unclaimed {
+			if out == inbox.Conflict { // the claim decides
+				return "", nil
+			}
+			return "", err
+		}
+		spare := *p
+		spare.Key = state.Spare.Claim.Key
+		p = &spare
 	}
-	if state.Alias.Found { // by another event
+	if p.Alias == "" || state.Alias.Found { // by another event
 		return p.Key, nil
 	}
 	return m.lockPair(ctx, c, p)
 }
 
+// peeked is what a row says about its owner.
+type peeked struct {
+	prints             fingerprint.Pair
+	found, unfinished  bool
+	isPointer, pointed bool // pointed: the pointer of a message leads to it
+}
+
+func (m *caller) peek(ctx context.Context, c inbox.Claim, key string) (r peeked, err error) {
+	err = m.ledger.db.Read(ctx, func(q *database.Tx) { r = m.peekIn(q, c, key, "") })
+	return r, err
+}
+
+func (m *caller) peekIn(q *database.Tx, c inbox.Claim, key, lock string) (r peeked) {
+	content := "NULL"
+	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
+		content = "content_print"
+	}
+
+	var state, callKey string
+	r.found = q.One([]any{&r.prints.Fingerprint, &r.prints.Content, &state, &callKey}, "SELECT fingerprint, "+content+
+		", state, call_key FROM sekali_calls WHERE message_key = ? AND consumer = ?"+lock, key, c.Consumer)
+	r.unfinished, r.isPointer = r.found && state != "done", callKey == pointerKey
+	r.pointed = r.found &&
+		q.One([]any{new(int64)}, "SELECT id FROM sekali_calls WHERE "+isPointer+" AND answer = ?", c.Consumer, []byte(key))
+	return r
+}
+
+// apart reports whether the row belongs to another event than the claim c with this origin.
+func (r peeked) apart(c inbox.Claim, origin fingerprint.Origin) bool {
+	return origin.Apart(fingerprint.OriginOf(r.prints.Content), fingerprint.Compare(r.prints, alias.Prints(c)).Conflict())
+}
+
 // lockPair commits a row for both keys, unless the key has one, or the alias belongs to another event.
 func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (home string, err error) {
 	const (
-		lock   = "SELECT fingerprint FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT"
-		insert = "INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, " +
-			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')"
+		lock      = " FOR UPDATE NOWAIT"
 		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
 			"AND first_at IS NULL AND requests > 0"
 	)
+	insert := func(q *database.Tx, key string, prints fingerprint.Pair, callKey, answer string, until time.Duration) {
+		q.Insert("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, "+
+			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')",
+			c.Consumer, key, append([]byte{}, prints.Fingerprint...), callKey, append([]byte{}, answer...), false, until)
+		if len(prints.Content) > 0 && m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
+			q.Exec("UPDATE sekali_calls SET content_print = ? WHERE message_key = ? AND consumer = ?", prints.Content, key, c.Consumer)
+		}
+	}
 
+	origin := p.Origin(p.Alias)
 	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
 		home = p.Key
-		var fingerprint []byte
-		begun := q.One([]any{&fingerprint}, lock, p.Alias, c.Consumer)
-		if q.One([]any{new([]byte)}, lock, p.Key, c.Consumer) {
+		begun := m.peekIn(q, c, p.Alias, lock)
+		if m.peekIn(q, c, p.Key, lock).found {
 			return nil
 		}
 
 		switch {
-		case !begun:
-			q.Insert(insert, c.Consumer, p.Alias, append([]byte{}, c.Fingerprint...), "", []byte{}, false, -time.Hour)
-			if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
-				q.Exec("UPDATE sekali_calls SET content_print = ? WHERE message_key = ? AND consumer = ?",
-					append([]byte{}, c.Content...), p.Alias, c.Consumer)
-			}
-		case q.One([]any{new(int64)}, "SELECT id FROM sekali_calls WHERE "+isPointer+" AND answer = ?", c.Consumer, []byte(p.Alias)):
+		case !begun.found:
+			insert(q, p.Alias, fingerprint.Pair{Fingerprint: c.Fingerprint, Content: origin.Stamp(c.Content)}, "", "", -time.Hour)
+		case begun.pointed, begun.isPointer, begun.apart(c, origin):
 			return nil
 		case p.Shared && q.Err == nil:
 			return alias.ErrAmbiguous
-		case !bytes.Equal(fingerprint, c.Fingerprint) && !q.One([]any{new(int64)}, neverMade, p.Alias, c.Consumer):
+		case !bytes.Equal(begun.prints.Fingerprint, c.Fingerprint) && !q.One([]any{new(int64)}, neverMade, p.Alias, c.Consumer):
 			home = p.Alias // a conflict must not lock the key
 			return nil
 		}
 
-		q.Insert(insert, c.Consumer, p.Key, []byte{}, pointerKey, []byte(p.Alias), false, pointerLife)
+		// A copy in another form learns the source of the alias from the pointer.
+		source := fingerprint.Origin{Source: p.AliasSource}
+		insert(q, p.Key, fingerprint.Pair{Content: source.Stamp(nil)}, pointerKey, p.Alias, pointerLife)
 		return nil
 	})
 	return home, err
 }
 
+// errAliasBusy makes a message wait. Earlier releases would not find a second row for its key, and could repeat its call.
+var errAliasBusy = fmt.Errorf("%w: the unfinished call of another event has this key as its alias: see sekali calls list",
+	driver.ErrBusy)
+
 // follow is take for the row of a stored key, or for the row to which that one points.
 func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitted bool) (step, row, error) {
-	next, r, err := m.take(ctx, c, home, admitted)
-	located := home
-	if err == nil && next == wait && r.key == pointerKey && len(r.answer) > 0 {
-		home = string(r.answer)
-		next, r, err = m.take(ctx, c, home, admitted)
+	var p alias.Pair
+	if found := alias.From(ctx, inbox.StoredKey(c.Key)); found != nil {
+		p = *found
 	}
-	r.located, r.home = located, home
+
+	next, r, err := m.takeAs(ctx, c, p.Origin(home), home, admitted)
+	switch {
+	case err != nil:
+	case next == wait && r.key == pointerKey && len(r.answer) > 0:
+		return m.followPointer(ctx, c, p, home, string(r.answer), admitted)
+	case next == conflict && home == p.Key:
+		switch other, err := m.peek(ctx, c, home); {
+		case err != nil:
+			return next, r, err
+		case !p.Yields(other.prints.Content, other.pointed, true):
+		case other.unfinished:
+			return next, r, errAliasBusy
+		default: // its claims were purged
+			return m.follow(ctx, c, alias.Spare(inbox.Claim{Key: home}).Key, admitted)
+		}
+	}
+	return next, r, err
+}
+
+func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p alias.Pair, from, to string, admitted bool) (step, row, error) {
+	pointer, err := m.peek(ctx, c, from)
+	if err != nil {
+		return wait, row{}, err
+	}
+
+	origin := fingerprint.Origin{Source: fingerprint.OriginOf(pointer.prints.Content).Source, Owner: p.Source}
+	if p.Source == 0 {
+		origin = fingerprint.Origin{}
+	}
+	next, r, err := m.takeAs(ctx, c, origin, to, admitted)
+	if r.located = from; err != nil || next != conflict {
+		return next, r, err
+	}
+
+	// Another event can take over a row whose requests were not made. This one then needs its own.
+	if other, err := m.peek(ctx, c, to); err != nil || !other.apart(c, origin) {
+		return next, r, err
+	}
+	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
+		q.Exec("DELETE FROM sekali_calls WHERE "+isPointer+" AND message_key = ?", c.Consumer, from)
+		return nil
+	})
+	if err != nil {
+		return wait, row{}, err
+	}
+	return m.follow(ctx, c, from, admitted)
+}
+
+// takeAs is take for a key of this origin. The row of another event is a conflict, also if the content is equal.
+func (m *caller) takeAs(ctx context.Context, c inbox.Claim, origin fingerprint.Origin, key string, admitted bool) (step, row, error) {
+	c.Content = origin.Stamp(c.Content)
+	next, r, err := m.take(ctx, c, key, admitted)
+	r.located, r.home = key, key
 	return next, r, err
 }
 
@@ -127,7 +237,7 @@ func (l *Ledger) pointers(ctx context.Context) (pointers, error) {
 
 // filter extends a condition, so that it chooses the calls of a key.
 func (p pointers) filter(where string, args []any, key string) (string, []any) {
-	where, args = where+" AND (message_key = ?", append(args, key)
+	where, args = where+" AND (message_key IN (?, ?)", append(args, key, alias.Spare(inbox.Claim{Key: key}).Key)
 	for id, to := range p {
 		if to == key {
 			where, args = where+" OR message_key = ? AND consumer = ?", append(args, id.alias, id.consumer)

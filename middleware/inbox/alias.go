@@ -2,74 +2,147 @@ package inbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// beginAliased begins the transaction of a message with two keys, and returns the record that decides.
-func (r *run) beginAliased(p *alias.Pair) (_ driver.Session, record driver.Record, err error) {
-	first, second := r.claim, r.claim
-	first.Key, second.Key = min(p.Key, p.Alias), max(p.Key, p.Alias) // one order, so copies cannot deadlock
+// errKeyTaken means that the key may be taken by the alias of another event. The run begins again after checkKey.
+var errKeyTaken = errors.New("the key may be the alias of another event")
 
-	session, record, err := r.inbox.store.Begin(r, first, r.inbox.config.LockWait)
+// beginPair begins the transaction of a message that ReadKey has read, and returns the record that decides.
+func (r *run) beginPair(p *alias.Pair) (_ driver.Session, record driver.Record, err error) {
+	first, second := r.claim, r.claim
+	if p.Alias != "" {
+		first.Key, second.Key = min(p.Key, p.Alias), max(p.Key, p.Alias) // one order, so copies cannot deadlock
+	}
+
+	session, record, err := r.inbox.store.Begin(r, p.Stamp(first), r.inbox.config.LockWait)
 	if err != nil {
 		return nil, record, err
 	}
 
 	record.Claim = first
-	if record, err = r.claimRest(session, p, record, second); err != nil {
+	if p.Alias != "" {
+		record, err = r.claimRest(&claimer{run: r, session: session, pair: p}, record, second)
+	} else if record.Found {
+		record, err = r.claimSpare(&claimer{run: r, session: session, pair: p}, record)
+	}
+	if err != nil {
 		_ = r.rollback(session) // nothing ran in it
 		return nil, record, err
 	}
 	return session, record, nil
 }
 
+// claimer makes further claims in a transaction. It keeps the first error.
+type claimer struct {
+	run     *run
+	session driver.Session
+	pair    *alias.Pair
+	err     error
+}
+
+func (c *claimer) insert(row Claim) (record driver.Record) {
+	session, ok := c.session.(driver.MultiSession)
+	switch {
+	case c.err != nil:
+	case !ok:
+		c.err = &Error{Op: "claim", Claim: c.run.claim, Class: driver.Permanent,
+			Err: fmt.Errorf("the message has an alias: implement driver.MultiSession in %T", c.session)}
+	default:
+		record, c.err = session.Claim(c.run, row, c.run.inbox.config.LockWait)
+	}
+	record.Claim = row
+	return record
+}
+
+func (c *claimer) claim(row Claim) driver.Record {
+	record := c.insert(c.pair.Stamp(row))
+	record.Claim = row
+	return record
+}
+
+func (c *claimer) link(from driver.Record, kind alias.Kind, to string) driver.Record {
+	if !from.New {
+		kind = alias.Copy
+	}
+	return c.insert(alias.Link(from.Claim, kind, to))
+}
+
+// spare claims the row that stands in for key.
+func (c *claimer) spare(key driver.Record) driver.Record {
+	spare := c.claim(alias.Spare(key.Claim))
+	if spare.New && c.run.checked == nil && c.err == nil {
+		c.err = errKeyTaken
+	}
+	c.link(spare, alias.Own, c.pair.Alias)
+	return spare
+}
+
+// claimSpare returns the record that decides for a message with one key, whose claim exists.
+func (r *run) claimSpare(c *claimer, key driver.Record) (driver.Record, error) {
+	differs := conflict(r.claim, key) != nil
+	switch {
+	case c.pair.Yields(key.Content, r.checked != nil && r.checked.Marked(), differs):
+		key = c.spare(key)
+	case r.checked == nil && c.pair.Yields(key.Content, true, differs):
+		return key, errKeyTaken // only its link can tell
+	}
+	return key, c.err
+}
+
 // claimRest claims the second key and the links.
-func (r *run) claimRest(s driver.Session, p *alias.Pair, first driver.Record, second Claim) (_ driver.Record, err error) {
-	session, ok := s.(driver.MultiSession)
-	if !ok {
-		return first, &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent,
-			Err: fmt.Errorf("the message has an alias: implement driver.MultiSession in %T", s)}
-	}
-
-	claim := func(c Claim) (record driver.Record) {
-		if err == nil {
-			record, err = session.Claim(r, c, r.inbox.config.LockWait)
-		}
-		record.Claim = c
-		return record
-	}
-
-	key, old := first, claim(second)
+func (r *run) claimRest(c *claimer, first driver.Record, second Claim) (driver.Record, error) {
+	p := c.pair
+	key, old := first, c.claim(second)
 	if second.Key == p.Key {
 		key, old = old, key
 	}
 	if !key.New && !key.Found || !old.New && !old.Found {
-		return driver.Record{}, err // see errContradiction
+		return driver.Record{}, c.err // see errContradiction
 	}
 
-	link := func(from driver.Record, kind alias.Kind, to string) driver.Record {
-		if !from.New {
-			kind = alias.Copy
-		}
-		return claim(alias.Link(from.Claim, kind, to))
+	state := &alias.State{Key: key, Alias: old, KeyLink: c.link(key, alias.Own, p.Alias), Message: alias.Prints(r.claim)}
+	owner := p.Key
+	if p.Displaced(state) {
+		owner = alias.Spare(key.Claim).Key
 	}
-
-	state := &alias.State{Key: key, Alias: old, KeyLink: link(key, alias.Own, p.Alias)}
-	owner, spare := p.Key, alias.Spare(key.Claim)
-	if state.Displaced() {
-		owner = spare.Key
+	if !p.Foreign(state) { // Forget would follow the link
+		state.AliasLink = c.link(old, alias.Mark, owner)
 	}
-	if state.AliasLink = link(old, alias.Mark, owner); state.Displaced() {
-		state.Spare = claim(spare)
-		link(state.Spare, alias.Own, p.Alias)
+	if p.Displaced(state) {
+		state.Spare = c.spare(key)
 	}
 
 	record, ambiguous := p.Deciding(state)
 	r.aliased = &aliased{record: old, ambiguous: ambiguous}
-	return record, err
+	return record, c.err
+}
+
+// checkKey reads the link of the key. If the message will take the spare, it renews the alias, see alias.Renewer.
+// Neither is possible inside the claim's transaction.
+func (r *run) checkKey(p *alias.Pair) (err error) {
+	ctx, cancel := context.WithTimeout(r.caller, r.inbox.config.Deadline)
+	defer cancel()
+
+	lookup := func(ctx context.Context, cs ...Claim) ([]Record, error) { return r.inbox.store.Lookup(ctx, cs) }
+	if r.checked, err = p.Lookup(ctx, lookup, r.claim); err != nil {
+		return err
+	}
+
+	store, ok := r.inbox.store.(alias.Renewer)
+	if !ok || !p.Displaced(r.checked) || r.checked.Spare.Found {
+		return nil
+	}
+	rows := []Claim{r.claim}
+	if r.checked.Marked() {
+		rows = append(rows, alias.LinkOf(r.claim))
+	}
+	return store.Renew(ctx, rows)
 }
 
 // aliased is what a run knows about the alias of its message.
@@ -118,13 +191,23 @@ func (b *Inbox) linked(ctx context.Context, c Claim) ([]Claim, error) {
 	if links[1].Found {
 		c, other.Key = spare, alias.Target(links[1])
 	}
+	own := []Claim{c, alias.LinkOf(c)}
 	if other.Key == "" {
-		return []Claim{c}, nil
+		return own, nil
 	}
 
-	back, err := b.store.Lookup(ctx, []Claim{alias.LinkOf(other)})
-	if err != nil || alias.Target(back[0]) != c.Key { // it belongs to another message
-		return []Claim{c, alias.LinkOf(c)}, err
+	rows, err := b.store.Lookup(ctx, []Claim{c, other, alias.LinkOf(other), alias.Spare(other)})
+	if err != nil {
+		return nil, err
 	}
-	return []Claim{c, other, alias.LinkOf(other), alias.LinkOf(c)}, nil
+
+	origin := fingerprint.OriginOf(rows[0].Content)
+	switch {
+	case alias.Target(rows[2]) != c.Key: // it belongs to another message
+	case origin.Source != 0 && origin == fingerprint.OriginOf(rows[1].Content): // likewise, although an earlier release linked it
+	case rows[3].Found: // another message finds its claim through it
+	default:
+		return []Claim{c, other, alias.LinkOf(other), alias.LinkOf(c)}, nil
+	}
+	return own, nil
 }

@@ -30,8 +30,9 @@ type run struct {
 	turn    *turn  // nil without a key
 	batch   []part // of DoBatch, in the order of keys; nil for one message
 	record  driver.Record
-	aliased *aliased // nil for most
-	wouldBe Outcome  // of Enforce, in mode Observe
+	aliased *aliased     // nil for most
+	checked *alias.State // nil for most, see checkKey
+	wouldBe Outcome      // of Enforce, in mode Observe
 	handle  any
 	scope   *txscope.Scope
 	open    bool         // the transaction is neither committed nor rolled back
@@ -90,6 +91,12 @@ func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) er
 	}
 	defer b.copies.leave(r.claim, r.turn)
 	out, err = r.transaction(fn)
+	if errors.Is(err, errKeyTaken) {
+		if err := r.checkKey(alias.From(ctx, r.claim.Key)); err != nil {
+			return r.notBegun(err)
+		}
+		out, err = r.transaction(fn)
+	}
 	if errors.Is(err, errContradiction) { // a purge may have deleted the row between insert and look
 		out, err = r.transaction(fn)
 	}
@@ -156,7 +163,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	var session driver.Session
 	var record driver.Record
 	if p := alias.From(r.caller, r.claim.Key); p != nil {
-		session, record, err = r.beginAliased(p)
+		session, record, err = r.beginPair(p)
 	} else if r.batch == nil {
 		session, record, err = r.inbox.store.Begin(r, r.claim, r.inbox.config.LockWait)
 	} else {

@@ -43,21 +43,27 @@ func FirstOf(keys ...Key) Key {
 type firstOf struct{ keys []Key }
 
 func (f *firstOf) Of(m Message) (string, error) {
+	key, _, err := f.find(m)
+	return key, err
+}
+
+// find also returns the source of the key, counted from 1.
+func (f *firstOf) find(m Message) (key string, source int, err error) {
 	var whys []string
-	for _, k := range f.keys {
+	for i, k := range f.keys {
 		v, err := k.Of(m)
 		switch {
 		case err == nil && !isBlank(v):
-			return v, nil
+			return v, i + 1, nil
 		case err == nil:
 			whys = append(whys, k.String()+" gives a blank key")
 		case errors.Is(err, Skip) || !errors.Is(err, ErrNoKey):
-			return "", err
+			return "", 0, err
 		default:
 			whys = append(whys, whyAbsent(err))
 		}
 	}
-	return "", &absent{why: strings.Join(whys, "; ")}
+	return "", 0, &absent{why: strings.Join(whys, "; ")}
 }
 
 func (f *firstOf) String() string {

@@ -28,37 +28,56 @@ type Reading struct {
 	// Warning says that a source was passed over which may have been meant as the key. Log it once.
 	Warning string
 
-	shared bool
+	sources alias.Pair // without its keys
 }
 
-// Context returns the context for [Inbox.Do], which then claims the alias together with the key.
+// Context returns the context for [Inbox.Do], which then claims the alias together with the key, and tells the key
+// from an equal alias of another event.
 func (r Reading) Context(ctx context.Context) context.Context {
-	if r.Alias == "" {
+	if r.Alias == "" && r.sources.Source == 0 {
 		return ctx
 	}
-	return alias.With(ctx, alias.Pair{Key: StoredKey(r.Key), Alias: StoredKey(r.Alias), Shared: r.shared})
+
+	p := r.sources
+	p.Key, p.Alias = StoredKey(r.Key), StoredKey(r.Alias)
+	return alias.With(ctx, p)
 }
 
 // ReadKey returns the key of a message as Sekali's consumers read it. Unlike with Key.Of, it does not depend on
 // compression, text encoding or the type of a number. Errors are those of Key.Of, and [ErrUnreadable].
-func ReadKey(rule Key, m Message) (Reading, error) {
+func ReadKey(rule Key, m Message) (found Reading, err error) {
+	if call, ok := rule.(callKey); ok {
+		rule = call.Key
+	}
+
 	r := keyReader{m: m}
-	key, err := r.read(rule)
+	list, several := rule.(*firstOf)
+	if several {
+		found.Key, found.sources.Source, err = r.first(list.keys)
+		found.sources.Last = found.sources.Source == len(list.keys)
+	} else {
+		found.Key, err = r.read(rule)
+	}
 	if err != nil {
 		return Reading{Warning: r.warning}, err
 	}
 
-	found := Reading{Key: key, Warning: r.warning, shared: r.shared}
+	found.Warning, found.sources.Shared = r.warning, r.shared
 	if !r.converted {
 		return found, nil
 	}
 
-	old, err := rule.Of(m)
+	var old string
+	if several {
+		old, found.sources.AliasSource, err = list.find(m)
+	} else {
+		old, err = rule.Of(m)
+	}
 	switch {
 	case errors.Is(err, ErrNoKey), errors.Is(err, Skip):
 	case err != nil:
 		return Reading{}, err
-	case old != key:
+	case old != found.Key:
 		found.Alias = old
 	}
 	return found, nil
@@ -79,7 +98,8 @@ func (r *keyReader) read(k Key) (string, error) {
 	case callKey:
 		return r.read(k.Key)
 	case *firstOf:
-		return r.first(k.keys)
+		key, _, err := r.first(k.keys)
+		return key, err
 	case *joinKey:
 		return r.join(k.parts)
 	case headerKey:
@@ -92,19 +112,20 @@ func (r *keyReader) read(k Key) (string, error) {
 	return k.Of(r.m)
 }
 
-func (r *keyReader) first(keys []Key) (string, error) {
+// first also returns the source of the key, counted from 1.
+func (r *keyReader) first(keys []Key) (key string, source int, err error) {
 	var whys []string
-	for _, k := range keys {
+	for i, k := range keys {
 		key, err := r.read(k)
 		if err == nil && isBlank(key) {
 			err = absentf("%s gives a blank key", k)
 		}
 		if !errors.Is(err, ErrNoKey) || errors.Is(err, Skip) || errors.Is(err, ErrUnreadable) {
-			return key, err
+			return key, i + 1, err
 		}
 		whys = append(whys, whyAbsent(err))
 	}
-	return "", &absent{why: strings.Join(whys, "; ")}
+	return "", 0, &absent{why: strings.Join(whys, "; ")}
 }
 
 func (r *keyReader) join(parts []Key) (_ string, err error) {

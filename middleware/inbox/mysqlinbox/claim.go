@@ -151,24 +151,29 @@ func (c *claimer) insertMySQL(ctx context.Context, tx *sql.Tx, t sqlstore.Table,
 	return time.UnixMicro(micros), err
 }
 
+// clock is the value of processed_at for a new claim.
+func (c *claimer) clock() string {
+	if c.timestamp { // the server converts it from the time zone of the session
+		return "CURRENT_TIMESTAMP(6)"
+	}
+	return "UTC_TIMESTAMP(6)"
+}
+
 // insertion of claims. If aside is not empty, the server evaluates that expression, too.
 func (c *claimer) insertion(t sqlstore.Table, cs []driver.Claim, aside string) string {
-	columns, clock := "consumer_name, message_key, processed_at", "UTC_TIMESTAMP(6)"
+	columns := "consumer_name, message_key, processed_at"
 	if t.Fingerprint {
 		columns += ", fingerprint"
 	}
 	if t.Content {
 		columns += ", content_print"
 	}
-	if c.timestamp { // the server converts it from the time zone of the session
-		clock = "CURRENT_TIMESTAMP(6)"
-	}
 	return "INSERT INTO " + t.Claims + " (" + columns + ") VALUES " + sqlstore.Join(cs, ", ", func(_ int, claim driver.Claim) string {
 		consumer := text(claim.Consumer)
 		if aside != "" {
 			consumer = "IF(" + aside + " IS NULL, NULL, " + consumer + ")"
 		}
-		row := "(" + consumer + ", " + text(claim.Key) + ", " + clock
+		row := "(" + consumer + ", " + text(claim.Key) + ", " + c.clock()
 		if t.Fingerprint {
 			row += ", " + bind().Bytes(claim.Fingerprint)
 		}

@@ -71,6 +71,7 @@ func (c *claimer) admin() sqlstore.AdminDialect {
 			return "TIMESTAMPADD(MICROSECOND, " + micros + ", CAST('1970-01-01' AS DATETIME(6)))"
 		},
 		ProcessedAt: c.micros,
+		Renewed:     c.clock(),
 		// The connection's character set may not have all characters of a text.
 		Text:  func(column string) string { return "CAST(" + column + " AS BINARY)" },
 		Among: sqlstore.IsIn,

@@ -4,10 +4,16 @@ import (
 	"context"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
+	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var _ driver.MultiSession = (*session)(nil)
+var (
+	_ driver.MultiSession = (*session)(nil)
+	_ alias.Renewer       = (*store)(nil)
+)
 
 // Claim implements driver.MultiSession.
 func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration) (driver.Record, error) {
@@ -16,4 +22,15 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 		s.claims, record.ProcessedAt = append(s.claims, c), s.at
 	}
 	return record, err
+}
+
+// Renew implements alias.Renewer. Redis deletes by the TTL, so the time in the value can stay.
+func (s *store) Renew(ctx context.Context, cs []driver.Claim) error {
+	_, err := s.client.TxPipelined(ctx, func(p redis.Pipeliner) error {
+		for _, key := range recordKeys(cs) {
+			p.PExpire(ctx, key, s.keep)
+		}
+		return nil
+	})
+	return err
 }

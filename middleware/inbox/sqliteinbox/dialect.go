@@ -19,6 +19,9 @@ func processedAt(column string) string {
 	return fmt.Sprintf(`CASE typeof(%[1]s) WHEN 'integer' THEN %[1]s * 1000 WHEN 'text' THEN CAST(round(unixepoch(%[1]s, 'subsec') * 1000) AS INTEGER) * 1000 END`, column)
 }
 
+// renewed keeps the type of processed_at.
+const renewed = `CASE typeof(processed_at) WHEN 'text' THEN datetime('now', 'subsec') ELSE ` + now + ` / 1000 END`
+
 func bind() *sqlstore.Binder { return &sqlstore.Binder{Mark: sqlstore.QuestionMarks} }
 
 var words = sqlstore.Words{
@@ -48,6 +51,7 @@ func dialect(q *queue, inMemory bool) *sqlstore.Dialect {
 			Micros:      func(column string) string { return column + " * 1000" },
 			Time:        func(micros string) string { return "(" + micros + ") / 1000" },
 			ProcessedAt: processedAt,
+			Renewed:     renewed,
 			Among:       sqlstore.IsIn,
 			Touch:       func(t sqlstore.Table) string { return "UPDATE " + t.Consumers + " SET purger = purger WHERE 1 = 0" },
 		},

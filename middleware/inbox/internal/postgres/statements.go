@@ -152,6 +152,7 @@ func Admin() sqlstore.AdminDialect {
 		Micros:      Micros,
 		Time:        timestamp,
 		ProcessedAt: Micros,
+		Renewed:     "clock_timestamp()",
 		Text:        func(column string) string { return "convert_to(" + column + "::text, 'UTF8')" },
 		Among:       among,
 		Pages:       heap{},

@@ -17,6 +17,8 @@ type AdminDialect struct {
 	Time func(micros string) string
 	// ProcessedAt reads a claim's time.
 	ProcessedAt func(column string) string
+	// Renewed is the value of processed_at for a claim that is made now.
+	Renewed string
 	// Latest reads the latest time at which a claim may have been inserted, if an existing
 	// table does not know it exactly. Defaults to ProcessedAt.
 	Latest func(column string) string

@@ -2,12 +2,17 @@ package sqlstore
 
 import (
 	"context"
+	"database/sql"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var _ driver.MultiSession = (*session)(nil)
+var (
+	_ driver.MultiSession = (*session)(nil)
+	_ alias.Renewer       = (*Admin)(nil)
+)
 
 // Claim implements driver.MultiSession.
 func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration) (driver.Record, error) {
@@ -20,4 +25,19 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 		return record, Because(ctx, err)
 	}
 	return record, nil
+}
+
+// Renew implements alias.Renewer.
+func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
+	return a.write(ctx, "renew an alias", func(tx *sql.Tx) error {
+		for _, c := range cs {
+			_, err := a.exec(ctx, tx, func(b *Binder) string {
+				return "UPDATE " + a.t.Claims + " SET processed_at = " + a.d.Admin.Renewed + " WHERE " + claimIs(b, c)
+			})
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
