@@ -47,8 +47,8 @@ func Key(ctx context.Context) string {
 	return s.key
 }
 
-// Step returns the context for a further request of a handler, which has a key of its own. The name must be the same
-// in every attempt.
+// Step returns the context for one request of a handler, which has a key of its own. The name must be the same in
+// every attempt. The request keeps that key even if its body or its place among the others changes.
 func Step(ctx context.Context, name string) context.Context {
 	s := scopeOf(ctx)
 	if s.key == "" {
@@ -59,9 +59,14 @@ func Step(ctx context.Context, name string) context.Context {
 }
 
 // Harmless returns the context for a request that changes nothing, such as a login or a search by POST. Transport
-// gives it no key, and does not count it. GET, HEAD, OPTIONS and OAuth token requests do not need it.
+// gives it no key, and does not count it. OAuth token requests do not need it. GET, HEAD and OPTIONS need it only
+// to be retried without a key after a lost answer, because some providers act on them.
 func Harmless(ctx context.Context) context.Context {
 	s := scopeOf(ctx)
+	if a := s.attempt; a != nil && !s.harmless && !s.nested {
+		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.announced.Add(1) }})
+	}
+
 	s.harmless = true
 	return s.in(ctx)
 }
@@ -69,19 +74,25 @@ func Harmless(ctx context.Context) context.Context {
 // attempt is one run of a handler.
 type attempt struct {
 	caller     *caller
+	consumer   string
 	ctx        context.Context //nolint:containedctx // of the handler
+	earlier    []sentKey       // what earlier attempts have sent
 	connected  atomic.Bool     // a request has had a connection
 	strayed    atomic.Bool     // a request without context and key may have been its own
 	unanswered atomic.Int32    // requests without a response, also of clients without Transport
+	announced  atomic.Int32    // connections that Transport or Harmless has seen before noteConnection does
 
-	mu         sync.Mutex
-	row        row
-	read       bool // the handler has called Key
-	readFailed bool // its last request was one without effect, and failed
-	unstored   bool // the database kept its last request from being sent
-	sends      []*send
-	refusal    error // counts in place of the handler's result
-	retryAt    time.Time
+	mu           sync.Mutex
+	row          row
+	handed       []string // the keys that Key has returned
+	readFailed   bool     // its last request was one without effect, and failed
+	unstored     bool     // the database kept its last request from being sent
+	sends        []*send
+	reads        []*send
+	readRepeated bool  // one in doubt was sent again, with another key or with none
+	foreignRead  bool  // one had a key that is neither stored nor declared
+	refusal      error // counts in place of the handler's result
+	retryAt      time.Time
 }
 
 // callContext returns the context for a handler or for Find. Both can finish during a shutdown.
@@ -94,7 +105,7 @@ func (m *caller) callContext(ctx context.Context, c inbox.Claim, began time.Time
 // handlerContext adds the call to a context, and counts the requests that net/http makes with it.
 func (a *attempt) handlerContext(ctx context.Context) context.Context {
 	return httptrace.WithClientTrace(scope{attempt: a, key: a.current().key}.in(ctx), &httptrace.ClientTrace{
-		GotConn:              func(httptrace.GotConnInfo) { a.unanswered.Add(1) },
+		GotConn:              a.noteConnection,
 		GotFirstResponseByte: func() { a.unanswered.Add(-1) },
 	})
 }
@@ -106,7 +117,11 @@ func (a *attempt) readKey(key string) {
 	j := &a.row.journal
 	step := key != a.row.key
 	news := !j.Keyed || step && !j.Fenced
-	a.read, j.Read, j.Keyed, j.Fenced = true, true, true, j.Fenced || step
+	j.Read, j.Keyed, j.Fenced = true, true, j.Fenced || step
+	if !slices.Contains(a.handed, key) {
+		a.handed = append(a.handed, key)
+	}
+
 	if news && (j.Remembers > 0 || j.Searchable) {
 		inTime := a.ctx.Err() == nil
 		_ = a.caller.save(a.ctx, a.caller.ledger.urgent, a.row) // without it, a crash makes the call uncertain
@@ -144,45 +159,60 @@ type result struct {
 }
 
 // end compares what the handler returned with what was sent.
-func (a *attempt) end(c inbox.Claim, err error) result {
+func (a *attempt) end(err error) result {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	if a.refusal != nil {
+	switch {
+	case a.refusal != nil:
 		err = a.refusal
+	case err == nil && a.readRepeated && len(a.sends) == 0: // if the call had an effect, then by that GET
+		err = errReadRepeated
 	}
-	_, notMade := errors.AsType[notMadeError](err)
 	own, _ := inbox.RetryDelay(err)
 	if wait := time.Until(a.retryAt); wait > own {
 		err = inbox.RetryAfter(err, wait)
 	}
 
+	_, notMade := errors.AsType[notMadeError](err)
+	notMade = a.row.journal.Idle || notMade && !a.mayHaveActed()
+	a.noteKeys(err, notMade)
+
+	heldUp := a.unstored && !slices.ContainsFunc(a.sends, func(s *send) bool { return !s.succeeded() })
+	return result{row: a.row, err: err, notMade: notMade, heldUp: heldUp}
+}
+
+// noteKeys records whether the requests of an attempt had keys that the ledger knows.
+func (a *attempt) noteKeys(err error, notMade bool) {
 	m, j := a.caller, &a.row.journal
+	sent := len(a.sends) > 0
+	unseen := !sent && (a.strayed.Load() || a.foreignRead) // its effect may have left with another key
+
 	switch {
+	case errors.Is(err, errChanged):
+		j.Changed = true
 	case errors.Is(err, errUnknownKey):
 		j.Unkeyed = true
-	case m.config.StableKey, len(a.sends) > 0 && m.config.Remembers > 0, a.read && (len(a.sends) > 0 || !a.strayed.Load()):
+	case m.config.StableKey, sent && m.config.Remembers > 0, len(a.handed) > 0 && !unseen:
 		j.Keyed = true
 		m.sawKeyed.Store(true)
-	case notMade && !a.mayHaveActed(), errors.Is(err, inbox.Skip):
-	case (a.readFailed || a.unstored) && len(a.sends) == 0 && !a.strayed.Load():
+	case notMade, errors.Is(err, inbox.Skip), m.config.OnlyTransport && !sent && !unseen:
+	case (a.readFailed || a.unstored) && !sent && !unseen:
 		j.Keyed = true // it did not get to its request
 	default:
 		j.Unkeyed = true
 		if !m.sawUnkeyed.Swap(true) && (m.config.Remembers > 0 || m.config.Find != nil) {
 			m.config.Logger.WarnContext(a.ctx, "the handler of a call used no key, so a lost answer makes it uncertain: "+
-				"use calls.Transport with the handler's context, send calls.Key, or set StableKey", "consumer", c.Consumer)
+				"use calls.Transport with the handler's context, send calls.Key, or set StableKey; "+
+				"if some messages need no request, set OnlyTransport", "consumer", a.consumer)
 		}
 	}
-
-	heldUp := a.unstored && !slices.ContainsFunc(a.sends, func(s *send) bool { return !s.succeeded() })
-	return result{row: a.row, err: err, notMade: notMade && !a.mayHaveActed(), heldUp: heldUp}
 }
 
 // mayHaveActed reports whether a request contradicts NotMade. The handler has judged only the last answer.
 func (a *attempt) mayHaveActed() bool {
 	if len(a.sends) == 0 {
-		return a.read && !a.readFailed && a.unanswered.Load() > 0
+		return len(a.handed) > 0 && !a.readFailed && a.unanswered.Load() > 0
 	}
 
 	for _, s := range a.sends {

@@ -36,16 +36,17 @@ type Config struct {
 	// key as the first one, and does nothing. Defaults to 0: it ignores keys.
 	Remembers time.Duration
 	// Find asks the service for what it did under a key. It returns the answer as the handler would, or nil if
-	// the service did nothing. It is called when a result is not known and the service may have forgotten the
-	// key. For calls that began before Find was set, nil proves nothing, and they stay uncertain. Defaults to
-	// nil: the service cannot be asked.
+	// the service did nothing. If only some of a handler's requests took effect, it must return an error. It is
+	// called when a result is not known and the request cannot be repeated. For calls that began before Find was
+	// set, nil proves nothing, and they stay uncertain. Defaults to nil: the service cannot be asked.
 	Find func(ctx context.Context, key string) (*message.Message, error)
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 	// Header is where the service reads the key, for example "PayPal-Request-Id". Defaults to "Idempotency-Key".
 	Header string
-	// StableKey declares that the handler sends a key of its own, the same in every attempt, such as the ID of a
-	// payment. Defaults to false: Remembers and Find count only for keys of Key and Transport.
+	// StableKey declares that each request has a key of its own, the same in every attempt, such as the ID of a
+	// payment. Transport never replaces it. Defaults to false: Remembers and Find count only for keys of Key and
+	// Transport.
 	StableKey bool
 	// FindAfter is how long the search of the service can lag behind. Find is called so long after Timeout.
 	// Defaults to 0: it finds an effect at once.
@@ -53,6 +54,13 @@ type Config struct {
 	// Rate limits the calls per second of this handler in this process. Waiting costs no attempt, and nothing of
 	// Timeout. Defaults to 0: no limit.
 	Rate float64
+	// OneRequest declares that a call has at most one request with an effect, besides those of a Step. A retry then
+	// gets its key even if the body has changed, as with a timestamp. Defaults to false: only an equal request does.
+	OneRequest bool
+	// OnlyTransport declares that all requests of the handler go through Transport. A call that crashed or failed
+	// before its first request is then made again, whatever the service promises. Defaults to false: a handler that
+	// ends without a request may have made one in another way.
+	OnlyTransport bool
 }
 
 func (c Config) withDefaults() (Config, error) {
@@ -81,6 +89,8 @@ type caller struct {
 
 	sawKeyed, sawUnkeyed atomic.Bool // a run of the handler has used a key, or none
 	firstUndecided       func() time.Time
+
+	sawTwins, sawUntracked, sawPartFound atomic.Bool // the log has the warning
 }
 
 // Inbox returns an inbox for handlers that call another service. Give it to middleware.NewStack or

@@ -53,7 +53,7 @@ func run(ctx context.Context, db *sql.DB, broker string) error {
 	}
 	err = errors.Join(
 		svc.HandleAndPublish("orders.paid", "courier.book", reserve),
-		svc.HandleCall("courier.book", "courier.answered", calls.Config{Remembers: 24 * time.Hour}, book),
+		svc.HandleCall("courier.book", "courier.answered", calls.Config{Remembers: 24 * time.Hour, OnlyTransport: true}, book),
 		svc.Handle("courier.answered", ship),
 	)
 	if err != nil {

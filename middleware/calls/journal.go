@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -26,9 +27,13 @@ type journal struct {
 	Keyed      bool `json:"keyed,omitempty"`      // the handler uses a key
 	Read       bool `json:"read,omitempty"`       // it has called Key
 	Unkeyed    bool `json:"unkeyed,omitempty"`    // a request may have left with an unknown key, or with none
-	Doubted    bool `json:"doubted,omitempty"`    // the process that began it had seen its handler use no key
+	Doubted    bool `json:"doubted,omitempty"`    // its process had seen a request without a key or a context
 	Unrecorded bool `json:"unrecorded,omitempty"` // an older release made a request
-	Partial    bool `json:"partial,omitempty"`    // a request has succeeded, so the call must not begin anew
+	Partial    bool `json:"partial,omitempty"`    // it has several requests, or one has succeeded: it must not begin anew
+
+	// Older releases drop these fields when they continue the call.
+	Idle    bool `json:"idle,omitempty"`    // no request has left, see Config.OnlyTransport
+	Changed bool `json:"changed,omitempty"` // the last attempt had a request that may or may not be a stored one
 
 	Sent []sentKey `json:"sent,omitempty"`
 }
@@ -40,7 +45,10 @@ type sentKey struct {
 	Step     string `json:"step"`
 	Endpoint string `json:"endpoint"`
 	Digest   string `json:"digest"`
+	Declared bool   `json:"declared,omitempty"` // the request has this key in every attempt
 }
+
+func (j journal) equal(other journal) bool { return reflect.DeepEqual(j, other) }
 
 // readJournal returns the journal of a key, if data is one.
 func readJournal(data []byte, key string) (j journal, ok bool) {
@@ -60,6 +68,8 @@ func (r *row) restore(keyUntil time.Time, searchable bool) {
 		j.Remembers = keyUntil.Sub(r.firstAt)
 		j.Unrecorded = j.Unrecorded || j.Requests != r.requests
 	}
+	j.Idle = j.Idle && j.Requests == r.requests
+	j.Unkeyed = j.Unkeyed && !j.Changed // see journalValues
 	r.journal = j
 }
 
@@ -67,7 +77,7 @@ func (r *row) restore(keyUntil time.Time, searchable bool) {
 func (j journal) otherKeys(key string) string {
 	var keys []string
 	for _, s := range j.Sent {
-		if s.Key != key {
+		if s.Key != key && !slices.Contains(keys, s.Key) {
 			keys = append(keys, s.Key)
 		}
 	}
@@ -127,7 +137,8 @@ const journalColumns = "answer = ?, key_until = ?, searchable = ?"
 func (m *caller) journalValues(r row) []any {
 	j := r.journal
 	j.Key, j.Requests = r.key, r.requests
-	data, _ := json.Marshal(j) //nolint:errchkjson // only strings, numbers and booleans
+	j.Changed, j.Unkeyed = j.Changed && !j.Unkeyed, j.Unkeyed || j.Changed // they would guess the key of a changed request
+	data, _ := json.Marshal(j)                                             //nolint:errchkjson // only strings, numbers and booleans
 
 	var keyUntil time.Time
 	if j.Keyed && m.keyed(j) && !j.Fenced {

@@ -3,12 +3,15 @@ package calls
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
 	"net/http"
+	"net/url"
 	"path"
 	"regexp"
 	"slices"
@@ -17,33 +20,45 @@ import (
 
 const (
 	defaultHeader = "Idempotency-Key"
-	// comparedBytes is how much of a body tells two requests apart, besides its length.
-	comparedBytes = 1 << 20
+	// bufferedBytes is how much of a body is kept in memory to tell two requests apart.
+	bufferedBytes = 1 << 20
 )
 
-var (
-	headerName = regexp.MustCompile(`^[\w.-]*$`)
-	grantType  = regexp.MustCompile(`(^|&)grant_type=|"grant(_t|T)ype"\s*:`)
-)
+var headerName = regexp.MustCompile(`^[\w.-]*$`)
 
 func isRead(req *http.Request) bool {
 	return slices.Contains([]string{"", http.MethodGet, http.MethodHead, http.MethodOptions}, req.Method)
+}
+
+// isIdempotent reports whether the rules of HTTP allow a write to be repeated.
+func isIdempotent(req *http.Request) bool {
+	return req.Method == http.MethodPut || req.Method == http.MethodDelete
 }
 
 // isTokenRequest recognises OAuth. Neither sign is enough alone: card tokens are effects, and bodies have users' text.
 func isTokenRequest(req *http.Request, body []byte) bool {
 	name := strings.ToLower(path.Clean(req.URL.Path))
 	named := strings.Contains(name, "token") || strings.Contains(name, "oauth")
-	return named && (grantType.Match(body) || req.URL.Query().Has("grant_type"))
+	return named && (req.URL.Query().Has("grant_type") || hasGrantType(body))
 }
 
-// peek returns the start of the body, and leaves all of it to be sent.
+func hasGrantType(body []byte) bool {
+	if json.Valid(body) {
+		var fields map[string]json.RawMessage
+		return json.Unmarshal(body, &fields) == nil && (fields["grant_type"] != nil || fields["grantType"] != nil)
+	}
+
+	form, _ := url.ParseQuery(string(body)) // it returns the fields that it can read
+	return form.Has("grant_type")
+}
+
+// peek returns what stands for the body in a comparison, and leaves all of it to be sent.
 func peek(req *http.Request) ([]byte, error) {
 	if req.Body == nil || req.Body == http.NoBody {
 		return nil, nil
 	}
 
-	start, err := io.ReadAll(io.LimitReader(req.Body, comparedBytes))
+	start, err := io.ReadAll(io.LimitReader(req.Body, bufferedBytes))
 	if err != nil {
 		return nil, fmt.Errorf("read the body of the request: %w", err)
 	}
@@ -51,7 +66,30 @@ func peek(req *http.Request) ([]byte, error) {
 		io.Reader
 		io.Closer
 	}{io.MultiReader(bytes.NewReader(start), req.Body), req.Body}
+
+	if len(start) == bufferedBytes {
+		return hashOfBody(req)
+	}
 	return start, nil
+}
+
+// hashOfBody reads a copy of a large body. A stream has no copy, so it equals no other body.
+func hashOfBody(req *http.Request) ([]byte, error) {
+	if req.GetBody == nil {
+		return []byte(rand.Text()), nil
+	}
+
+	body, err := req.GetBody()
+	if err != nil {
+		return nil, fmt.Errorf("read the body of the request: %w", err)
+	}
+	defer body.Close()
+
+	sum := sha256.New()
+	if _, err := io.Copy(sum, body); err != nil {
+		return nil, fmt.Errorf("read the body of the request: %w", err)
+	}
+	return sum.Sum(nil), nil
 }
 
 func hash(text string) string {
@@ -73,21 +111,6 @@ func keyHeader(h http.Header, configured string) (name, key string) {
 		}
 	}
 	return name, key
-}
-
-// forbidReplay keeps net/http from sending a POST again when a kept connection breaks. It does that if it finds one
-// of two headers in canonical spelling, and can rewind the body.
-func forbidReplay(req *http.Request) {
-	for _, name := range []string{defaultHeader, "X-Idempotency-Key"} {
-		switch values, ok := req.Header[name]; {
-		case !ok:
-		case req.Body != nil && req.Body != http.NoBody:
-			req.GetBody = nil
-		default:
-			delete(req.Header, name)
-			req.Header[strings.ToLower(name)] = values
-		}
-	}
 }
 
 // knownHeader returns the header for the key at a provider that is known to ignore the default one, or "".

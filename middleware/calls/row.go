@@ -94,7 +94,7 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 			next = throttled
 		default:
 			if next == request {
-				r.quiet = r.began.Add(m.config.Timeout)
+				r.quiet, r.journal.Changed = r.began.Add(m.config.Timeout), false
 			}
 			m.reserve(q, c, key, &r)
 		}
@@ -131,12 +131,13 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 		return answered
 	case early.Before(r.until):
 		return wait
-	case r.first:
+	case r.first, r.journal.Idle:
+		r.first = true
 		return request
 	case s.state == "open" && (remembered || r.journal.Searchable) && m.undecided(r.journal) > 0:
 		r.until = early.Add(m.undecided(r.journal))
 		return wait
-	case remembered && m.keyed(r.journal):
+	case remembered && m.keyed(r.journal) && (!r.journal.Changed || s.state == "uncertain"): // a redrive may have the fix
 		return request
 	case m.config.Find == nil:
 		return lost
@@ -154,7 +155,7 @@ func (m *caller) reserve(q *database.Tx, c inbox.Claim, key string, r *row) {
 	if r.first {
 		r.key, r.firstAt = uuid.NewString(), r.at
 		r.journal = journal{Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys()}
-		r.journal.Doubted = m.sawUnkeyed.Load()
+		r.journal.Doubted, r.journal.Idle = m.sawUnkeyed.Load(), m.config.OnlyTransport
 		set += "call_key = ?, first_at = ?, fingerprint = ?, "
 		values = append(values, r.key, r.firstAt, append([]byte{}, c.Fingerprint...))
 		if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {

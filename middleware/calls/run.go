@@ -82,6 +82,10 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 	case errors.Is(res.err, inbox.Skip):
 		return r.write(ctx, r.box, r.claim, r.row)
 	case errors.Is(res.err, errUnknownKey):
+		if errors.Is(res.err, errChanged) {
+			r.config.Logger.WarnContext(ctx, "a call is not repeated, because its request has changed: "+changedAdvice,
+				"consumer", r.claim.Consumer, "key", r.claim.Key)
+		}
 		return r.do(ctx, r.box, r.claim, r.handler) // Find, or else uncertain
 	case inbox.ClassOf(res.err) == driver.Permanent:
 		if r.report.Conclude != nil { // a loop of the user's own does not conclude
@@ -102,14 +106,14 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 // attempt runs the handler, and records a failure, also a panic.
 func (r *run) attempt(ctx context.Context, published *answer) (res result) {
 	limited, cancel := r.callContext(ctx, r.claim, r.row.began)
-	a := &attempt{caller: r.caller, ctx: limited, row: r.row}
+	a := &attempt{caller: r.caller, consumer: r.claim.Consumer, ctx: limited, row: r.row, earlier: r.row.journal.Sent}
 	a.watch()
 
 	res.err = errLeft
 	defer func() {
 		a.unwatch()
 		cancel()
-		res = a.end(r.claim, res.err)
+		res = a.end(res.err)
 		r.row = res.row
 		if res.err != nil && !errors.Is(res.err, inbox.Skip) {
 			r.recordFailure(ctx, res.notMade || errors.Is(res.err, errUnknownKey) && !a.connected.Load() && !r.row.first)
@@ -144,7 +148,13 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 			err = fmt.Errorf("panic: %v", v)
 		}
 	}()
-	return r.config.Find(scope{key: r.row.key, harmless: true}.in(limited), r.row.providerKey())
+
+	found, err = r.config.Find(scope{key: r.row.key, harmless: true}.in(limited), r.row.providerKey())
+	if j := r.row.journal; found != nil && len(j.Sent) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
+		r.config.Logger.WarnContext(ctx, "Find ended a call of several requests, and was given the key of only one: "+
+			"send calls.Key as the reference of all, and return an error if one is missing", "consumer", r.claim.Consumer)
+	}
+	return found, err
 }
 
 // search asks the provider what became of the call, and makes it again if nothing did.
@@ -191,9 +201,17 @@ func (r *run) conclude(ctx context.Context, reason error) error {
 // uncertain is the error of a call that needs an operator.
 func uncertain(r row) error {
 	const advice = "%w: ask the other service for %s, then run: sekali calls resolve %d"
-	what := r.providerKey()
-	if j := r.journal; j.Unkeyed || j.Unrecorded || !j.Read && len(j.Sent) == 0 {
+	j, what := r.journal, r.providerKey()
+	if others := j.otherKeys(what); others != "" {
+		what += " and " + others
+	}
+	if j.Unkeyed || j.Unrecorded || !j.Read && len(j.Sent) == 0 {
 		what += " (it may not have got this key: also search by the content of the message)"
 	}
-	return fmt.Errorf(advice, ErrUncertain, what, r.id)
+
+	err := fmt.Errorf(advice, ErrUncertain, what, r.id)
+	if j.Changed {
+		return fmt.Errorf("%w (its request has changed: %s, then redrive)", err, changedAdvice)
+	}
+	return err
 }

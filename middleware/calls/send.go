@@ -7,53 +7,64 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-// ErrSecondRequest means that Transport did not send a request, because it would share its key with another one.
-var ErrSecondRequest = errors.New("a second, different request needs a key of its own: " +
-	"make it with calls.Step, or with calls.Harmless if it changes nothing")
 
 var (
-	errUnknownKey = errors.New("the request is not repeated: the provider may have seen it with another key")
-	errNoPromise  = errors.New("the request is not repeated, because it may have taken effect: " +
+	errNoPromise = errors.New("the request is not repeated, because it may have taken effect: " +
 		"set Remembers if the provider recognises keys")
+	errReadRepeated = errors.New("a GET can have an effect, and it was to be sent again without a key: " +
+		"make it with calls.Harmless if it changes nothing")
 )
 
-// send is one request that can have an effect.
+// send is one request that is not known to be harmless.
 type send struct {
 	step     string // the key of its scope
 	host     string
+	route    string // method and path
 	endpoint string // hash of method, host and path
 	digest   string // hash of endpoint, query and body
 	header   string
 	own      string // the key that it came with
 	key      string // the key that it left with
-	adopted  bool   // it had no context, see Transport.For
+	declared bool   // own is the same in every attempt, by the handler's word
+	redirect bool
+	adopted  bool // it had no context, see Transport.For
 
 	ended      bool
 	status     int
 	unanswered bool // at least once, since net/http can resend it
 }
 
+// describe fills in what tells a request from others.
+func (s *send) describe(req *http.Request, body []byte, header string) {
+	s.host, s.route, s.redirect = req.URL.Host, req.Method+" "+req.URL.Path, req.Response != nil
+	s.endpoint = hash(req.Method + " " + req.URL.Host + req.URL.Path)
+	s.digest = hash(fmt.Sprintf("%s %q %d %s", s.endpoint, req.URL.RawQuery, req.ContentLength, body))
+	s.header, s.own = keyHeader(req.Header, header)
+}
+
 func (s *send) succeeded() bool {
 	return s.status >= http.StatusOK && s.status < http.StatusTemporaryRedirect
 }
 
+func (s *send) failed() bool { return s.ended && !s.succeeded() }
+
 func (s *send) inDoubt() bool { return s.unanswered || s.status >= http.StatusInternalServerError }
 
-// retries reports whether s is the client's own retry of an earlier request. It can have a new timestamp.
-func (s *send) retries(earlier *send) bool {
-	return s.step == earlier.step && s.endpoint == earlier.endpoint && earlier.ended && !earlier.succeeded()
+// turnedAway reports whether the provider did not look at the request, or never got it.
+func (s *send) turnedAway() bool {
+	return s.ended && !s.unanswered && slices.Contains([]int{0, http.StatusUnauthorized, http.StatusTooManyRequests}, s.status)
+}
+
+// mayRetry reports whether s can be the client's own retry of an earlier request, also at another host.
+func (s *send) mayRetry(earlier *send) bool {
+	return s.step == earlier.step && s.route == earlier.route && earlier.failed()
 }
 
 // admit gives a request its key and commits that, or refuses the request.
 func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 	config := a.caller.config
-	s.host, s.endpoint = req.URL.Host, hash(req.Method+" "+req.URL.Host+req.URL.Path)
-	s.digest = hash(fmt.Sprintf("%s %q %d %s", s.endpoint, req.URL.RawQuery, req.ContentLength, body))
-	s.header, s.own = keyHeader(req.Header, cmp.Or(config.Header, knownHeader(req.URL.Hostname())))
+	s.describe(req, body, cmp.Or(config.Header, knownHeader(req.URL.Hostname())))
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -61,17 +72,17 @@ func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 		return err
 	}
 
-	if config.Remembers == 0 {
-		a.refusal = a.sendOnce(req, s)
-	} else {
-		s.key, a.refusal = a.chooseKey(req, s)
+	s.declared = s.own != "" && (config.StableKey || slices.Contains(a.handed, s.own))
+	if config.Remembers > 0 {
+		s.key, a.refusal = a.chooseKey(s)
+	} else if !isIdempotent(req) && slices.ContainsFunc(a.sends, func(e *send) bool { return s.mayRetry(e) && e.inDoubt() }) {
+		a.refusal = errNoPromise
 	}
 	if a.refusal != nil {
 		return a.refusal
 	}
-	err := a.record(req, s)
-	if a.unstored = err != nil; a.unstored {
-		return fmt.Errorf("store the key of the request: %w", err)
+	if err := a.store(a.journalWith(s)); err != nil {
+		return err
 	}
 
 	if config.Remembers > 0 {
@@ -84,6 +95,41 @@ func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 	return nil
 }
 
+// admitRead is admit for a GET. Most are lookups, but some providers act on them.
+func (a *attempt) admitRead(req *http.Request, s *send) error {
+	config := a.caller.config
+	s.describe(req, nil, config.Header)
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if config.Remembers > 0 {
+		s.key = cmp.Or(s.own, s.step)
+		req.Header[s.header] = []string{s.key}
+	}
+
+	for _, e := range a.reads {
+		switch {
+		case !s.mayRetry(e) || !e.inDoubt() || s.key != "" && s.key == e.key:
+		case e.unanswered && config.Remembers == 0:
+			return errReadRepeated
+		default:
+			a.readRepeated = true
+		}
+	}
+
+	foreign := s.own != "" && !config.StableKey && !slices.Contains(a.handed, s.own)
+	if j := a.row.journal; j.Idle {
+		j.Idle, j.Keyed = false, j.Read || config.Remembers > 0 && !foreign
+		if err := cmp.Or(a.ctx.Err(), a.store(j)); err != nil {
+			return err
+		}
+	}
+
+	a.foreignRead = a.foreignRead || foreign
+	a.reads = append(a.reads, s)
+	return nil
+}
+
 // defaultKey is the key of the call for the first request, as older releases send it.
 func (a *attempt) defaultKey(s *send) string {
 	if s.key == a.row.journal.Sent[0].Key {
@@ -92,80 +138,7 @@ func (a *attempt) defaultKey(s *send) string {
 	return s.key
 }
 
-// sendOnce guards a request to a provider that ignores keys.
-func (a *attempt) sendOnce(req *http.Request, s *send) error {
-	if req.Method == http.MethodPut || req.Method == http.MethodDelete { // idempotent by the rules of HTTP
-		return nil
-	}
-	if slices.ContainsFunc(a.sends, func(e *send) bool { return s.retries(e) && e.inDoubt() }) {
-		return errNoPromise
-	}
-	forbidReplay(req)
-	return nil
-}
-
-// chooseKey compares a request with the earlier ones of this attempt.
-func (a *attempt) chooseKey(req *http.Request, s *send) (string, error) {
-	for _, e := range slices.Backward(a.sends) {
-		switch {
-		case cmp.Or(s.own, s.step) != cmp.Or(e.own, e.step):
-		case s.digest == e.digest, s.retries(e), req.Response != nil: // the last is a redirect
-			return e.key, nil
-		case s.host == e.host:
-			return "", inbox.Permanent(ErrSecondRequest)
-		}
-	}
-
-	// Some clients make a new key for each of their retries.
-	for i, e := range slices.Backward(a.sends) {
-		answered := slices.ContainsFunc(a.sends[i:], func(l *send) bool { return l.key == e.key && l.succeeded() })
-		switch {
-		case answered || !s.retries(e) || a.caller.config.StableKey:
-		case s.digest == e.digest:
-			return e.key, nil
-		case e.inDoubt():
-			return "", ErrSecondRequest
-		}
-	}
-	return a.storedKey(s)
-}
-
-// storedKey compares a request with those of earlier attempts.
-func (a *attempt) storedKey(s *send) (string, error) {
-	key := cmp.Or(s.own, s.step)
-	if slices.ContainsFunc(a.sends, func(e *send) bool { return e.key == key && e.host == s.host }) {
-		return "", errUnknownKey // another request was mistaken for this one
-	}
-
-	var similar []sentKey
-	skipped := false
-	for _, k := range a.row.journal.Sent {
-		sameHeader := strings.EqualFold(k.Header, s.header)
-		switch {
-		case k.Key == key && sameHeader:
-			return key, nil
-		case slices.ContainsFunc(a.sends, func(e *send) bool { return e.key == k.Key }):
-		case k.Step == s.step && k.Endpoint == s.endpoint && sameHeader:
-			similar = append(similar, k)
-		case k.Step == s.step, k.Step == a.row.key && k.Endpoint == s.endpoint:
-			skipped = true
-		}
-	}
-
-	switch i := slices.IndexFunc(similar, func(k sentKey) bool { return k.Digest == s.digest }); {
-	case i >= 0:
-		return similar[i].Key, nil
-	case len(similar) == 1:
-		return similar[0].Key, nil
-	case len(similar) > 1, skipped:
-		return "", errUnknownKey
-	case a.row.journal.Unrecorded && !a.asReleased(s) && (s.own == "" || !a.caller.config.StableKey):
-		return "", errUnknownKey
-	}
-	return key, nil
-}
-
-// asReleased reports whether an older release sends this request with the same key.
+// asReleased reports whether release e3ebfa9 sends this request with the same key.
 func (a *attempt) asReleased(s *send) bool {
 	if s.own != "" {
 		return strings.Contains(s.own, a.row.key)
@@ -173,23 +146,47 @@ func (a *attempt) asReleased(s *send) bool {
 	return s.step == a.row.key && s.header == defaultHeader && !s.adopted
 }
 
-// record commits what a request adds to the journal.
-func (a *attempt) record(req *http.Request, s *send) error {
-	r := a.row
-	j := &r.journal
-	j.Partial = j.Partial || req.Response == nil && slices.ContainsFunc(a.sends, (*send).succeeded)
-
-	newKey := s.key != "" && !slices.ContainsFunc(j.Sent, func(k sentKey) bool { return k.Key == s.key })
-	if newKey {
-		j.Keyed, j.Fenced = true, j.Fenced || !a.asReleased(s)
-		j.Sent = append(j.Sent, sentKey{Key: s.key, Header: s.header, Step: s.step, Endpoint: s.endpoint, Digest: s.digest})
+// journalWith returns the journal as it must be before a request leaves.
+func (a *attempt) journalWith(s *send) journal {
+	j := a.row.journal
+	j.Idle = false
+	if s.redirect && slices.ContainsFunc(j.Sent, func(k sentKey) bool { return k.Key == s.key }) {
+		return j
 	}
-	if newKey || j.Partial != a.row.journal.Partial {
+
+	j.Partial = j.Partial || !s.redirect && slices.ContainsFunc(a.sends, (*send).succeeded)
+	if s.key == "" {
+		return j
+	}
+
+	sent := sentKey{
+		Key: s.key, Header: s.header, Step: s.step, Endpoint: s.endpoint, Digest: s.digest,
+		Declared: s.declared || a.caller.config.StableKey,
+	}
+	switch i := slices.IndexFunc(j.Sent, s.leftAs); {
+	case i < 0:
+		j.Keyed, j.Fenced, j.Partial = true, j.Fenced || !a.asReleased(s), j.Partial || len(j.Sent) > 0
+		j.Sent = append(slices.Clone(j.Sent), sent)
+	case a.unspent(s.key): // the key passes to this request
+		j.Sent = slices.Replace(slices.Clone(j.Sent), i, i+1, sent)
+	}
+	return j
+}
+
+// leftAs reports whether k is the record of this request.
+func (s *send) leftAs(k sentKey) bool { return k.Key == s.key && k.Endpoint == s.endpoint }
+
+// store commits a changed journal. The caller holds mu.
+func (a *attempt) store(j journal) error {
+	r := a.row
+	r.journal = j
+	if !j.equal(a.row.journal) {
 		if err := a.caller.save(a.ctx, a.caller.ledger.urgent, r); err != nil {
-			return err
+			a.unstored = true
+			return fmt.Errorf("store the key of the request: %w", err)
 		}
 	}
 
-	a.row = r
+	a.row, a.unstored = r, false
 	return nil
 }

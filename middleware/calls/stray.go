@@ -3,17 +3,21 @@ package calls
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
 )
 
-// unseen has the running attempts, with Remembers, that have made no request through a Transport yet. A request
-// without a context may belong to any of them. The values are channels that close when the attempt leaves.
+// unseen has the running attempts, with Remembers or OnlyTransport, that have made no request through a Transport yet.
+// A request without a context may belong to any of them. The values are channels that close when the attempt leaves.
 var unseen sync.Map
 
+// expectsKeys reports whether a call may be repeated only with keys that the ledger knows.
+func (c Config) expectsKeys() bool { return c.Remembers > 0 && !c.StableKey }
+
 func (a *attempt) watch() {
-	if config := a.caller.config; config.Remembers > 0 && !config.StableKey {
+	if config := a.caller.config; config.expectsKeys() || config.OnlyTransport {
 		unseen.Store(a, make(chan struct{}))
 	}
 }
@@ -25,12 +29,25 @@ func (a *attempt) unwatch() {
 	}
 }
 
-// stray handles a request that can have an effect and has no handler's context. While a call without a recorded request
-// is repeated, it waits until that handler has shown that the request is not its own.
+// stray handles a request that has no handler's context. While a call without a recorded request is repeated, a write
+// waits until that handler has shown that the request is not its own.
 func stray(req *http.Request) error {
+	for k := range unseen.Range {
+		a, _ := k.(*attempt)
+		if err := a.mayHaveSent(); err != nil {
+			return err
+		}
+	}
+	if isRead(req) {
+		return nil
+	}
+
 	suspects := make(map[*attempt]chan struct{})
 	for k, v := range unseen.Range {
 		a, _ := k.(*attempt)
+		if !a.caller.config.expectsKeys() {
+			continue
+		}
 		if _, key := keyHeader(req.Header, a.caller.config.Header); strings.Contains(key, a.current().key) {
 			a.unanswered.Add(1) // its resends are not counted
 			return nil
@@ -46,6 +63,24 @@ func stray(req *http.Request) error {
 		}
 	}
 	return refusal
+}
+
+// mayHaveSent commits that the call no longer counts as one without a request.
+func (a *attempt) mayHaveSent() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	j := a.row.journal
+	if !j.Idle || errors.Is(a.ctx.Err(), context.Canceled) { // the handler has returned
+		return nil
+	}
+
+	j.Idle, j.Doubted = false, true
+	a.strayed.Store(true)
+	if err := a.store(j); err != nil && !errors.Is(a.ctx.Err(), context.Canceled) {
+		return fmt.Errorf("the request has no context, and may belong to a running call: %w", err)
+	}
+	return nil
 }
 
 // disowns waits until the handler goes on without the request. If it does not, its call is not repeated.

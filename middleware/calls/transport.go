@@ -6,22 +6,23 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
-	"sync/atomic"
 	"time"
 )
 
 // Transport is an http.RoundTripper for handlers of calls. The request needs the context of the handler, see For.
 //
 // If the service remembers keys, Transport sends the key in Config.Header. If the request has a key already, that one
-// is stored first, and sent with each repeat. A second, different request needs its own key, or Step.
+// is stored first, and sent with each equal request of later attempts. A request that changes needs Step,
+// Config.OneRequest or Config.StableKey. A second, different request needs its own key, or Step.
 //
-// If the service ignores keys, Transport does not let the client repeat a request that may have taken effect. Each
-// request has a connection of its own then, because a kept one can be closed just when the request is sent.
+// If the service ignores keys, Transport lets neither the client nor net/http repeat a request that may have taken
+// effect. Without a Base, each request has a connection of its own then, because a kept one can be closed just when
+// the request is sent.
 //
 // An error is marked with NotMade if none of the handler's requests has had a connection. If the handler fails after
 // a response with Retry-After, the next attempt waits so long.
 type Transport struct {
-	// Base makes the requests. It must not set keys: put such a transport around this one. Defaults to
+	// Base makes the requests. A transport that sets keys or retries goes around this one. Defaults to
 	// http.DefaultTransport, or to a copy of it that keeps no connections.
 	Base http.RoundTripper
 }
@@ -83,7 +84,7 @@ func (t Transport) roundTrip(req *http.Request, adopted bool) (*http.Response, e
 	req = req.Clone(s.in(req.Context()))
 
 	if a == nil {
-		if !s.harmless && !isRead(req) && !isStrayToken(req) {
+		if !s.harmless && !isStrayToken(req) {
 			if err := stray(req); err != nil {
 				return nil, unsent(req, err)
 			}
@@ -91,7 +92,7 @@ func (t Transport) roundTrip(req *http.Request, adopted bool) (*http.Response, e
 		return base.RoundTrip(req)
 	}
 
-	x := &exchange{attempt: a, harmless: s.harmless}
+	x := &exchange{attempt: a, harmless: s.harmless, announced: !s.harmless && !adopted}
 	if err := x.prepare(req, &send{step: s.key, adopted: adopted}); err != nil {
 		return nil, unsent(req, a.unconnected(err))
 	}
@@ -117,9 +118,12 @@ func (a *attempt) unconnected(err error) error {
 
 // exchange is one request of a handler, and its response.
 type exchange struct {
-	attempt  *attempt
-	send     *send // nil for reads and harmless requests
-	harmless bool
+	attempt   *attempt
+	send      *send // nil for a harmless request
+	read      bool
+	harmless  bool
+	once      bool // the provider would not recognise a repeat
+	announced bool // it counts for attempt.announced
 }
 
 func (x *exchange) prepare(req *http.Request, s *send) error {
@@ -129,33 +133,35 @@ func (x *exchange) prepare(req *http.Request, s *send) error {
 	if req.Header == nil {
 		req.Header = make(http.Header)
 	}
-	if config := x.attempt.caller.config; isRead(req) {
-		if name, key := keyHeader(req.Header, config.Header); key == "" && config.Remembers > 0 {
-			req.Header.Set(name, s.step) // some providers act on a GET
-		}
-		return nil
-	}
 
 	body, err := peek(req)
 	if x.harmless = isTokenRequest(req, body); err != nil || x.harmless {
 		return err
 	}
-	x.send = s
-	x.attempt.unwatch()
-	return x.attempt.admit(req, body, s)
+
+	a := x.attempt
+	x.send, x.read, x.once = s, isRead(req), a.caller.config.Remembers == 0 && !isIdempotent(req)
+	if x.read {
+		return a.admitRead(req, s)
+	}
+	a.unwatch()
+	return a.admit(req, body, s)
 }
 
 func (x *exchange) run(base http.RoundTripper, req *http.Request) (*http.Response, error) {
 	a := x.attempt
-	var traced atomic.Bool // a Base that is not of net/http reports nothing
-	var connections atomic.Int32
-	res, err := base.RoundTrip(req.WithContext(httptrace.WithClientTrace(req.Context(), &httptrace.ClientTrace{
-		GetConn: func(string) { traced.Store(true) },
-		GotConn: func(httptrace.GotConnInfo) { connections.Add(1) },
-	})))
+	ctx, abort := context.WithCancelCause(req.Context()) // the end of the handler releases it
+	w := &wire{exchange: x, abort: abort}
+	res, err := base.RoundTrip(req.WithContext(httptrace.WithClientTrace(ctx, w.trace())))
+	if err != nil && w.stopped.Load() {
+		err = errResend
+		if x.read {
+			err = errReadRepeated
+		}
+	}
 
 	_, declared := errors.AsType[notMadeError](err)
-	left := err == nil || connections.Load() > 0 || !traced.Load() && !declared
+	left := err == nil || w.connections.Load() > 0 || !w.traced.Load() && !declared
 	if left && !x.harmless {
 		a.connected.Store(true)
 	}
@@ -167,7 +173,7 @@ func (x *exchange) run(base http.RoundTripper, req *http.Request) (*http.Respons
 		return nil, err
 	}
 
-	x.end(res.StatusCode, connections.Load() > 1, retryAfter(res.Header))
+	x.end(res.StatusCode, w.connections.Load() > 1, retryAfter(res.Header))
 	if res.Body != nil && res.StatusCode != http.StatusSwitchingProtocols {
 		res.Body = watchedBody{res.Body, x}
 	}
@@ -183,7 +189,7 @@ func (x *exchange) end(status int, unanswered bool, wait time.Duration) {
 	if at := time.Now().Add(wait); wait > 0 && at.After(a.retryAt) {
 		a.retryAt = at
 	}
-	a.readFailed = x.send == nil && (status == 0 || status >= http.StatusBadRequest && status != http.StatusNotFound)
+	a.readFailed = (x.harmless || x.read) && (status == 0 || status >= http.StatusBadRequest && status != http.StatusNotFound)
 	if x.send != nil {
 		x.send.ended, x.send.status, x.send.unanswered = true, status, unanswered
 	}

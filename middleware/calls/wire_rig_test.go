@@ -49,7 +49,8 @@ func newBank(t testing.TB, r *rig, c calls.Config, script ...int) *bank {
 		header = "Idempotency-Key"
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if req.URL.Path == "/charges" {
+		_, _ = io.Copy(io.Discard, req.Body)
+		if strings.HasPrefix(req.URL.Path, "/charges") {
 			b.charge(w, req.Header.Get(header))
 		}
 	}))
@@ -79,7 +80,11 @@ func (b *bank) charge(w http.ResponseWriter, key string) {
 }
 
 func (b *bank) post(ctx context.Context, via http.RoundTripper, path, body, key string) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, b.url+path, strings.NewReader(body))
+	return b.request(ctx, via, http.MethodPost, path, body, key)
+}
+
+func (b *bank) request(ctx context.Context, via http.RoundTripper, method, path, body, key string) error {
+	req, err := http.NewRequestWithContext(ctx, method, b.url+path, strings.NewReader(body))
 	must(b, err)
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)

@@ -67,6 +67,7 @@ func (b *bench[DB, M]) lostAnswer(r *result) *finding {
 			headline: "The call becomes uncertain, although Remembers or Find is set.",
 			advice: "The ledger repeats only a request whose key it knows. Send it calls.Key(ctx), or use calls.Transport " +
 				"and give the request the context of the handler. If it has a stable key of its own, set StableKey. " +
+				"If its body changes between attempts, set OneRequest, or use calls.Step. " +
 				"Do not return inbox.Permanent after a timeout. " +
 				"If there is a Find, it must find each request by its key.",
 		}

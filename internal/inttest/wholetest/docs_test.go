@@ -45,7 +45,7 @@ func run(ctx context.Context) error {
 	defer app.Close()
 
 	shop := Shop{app: app, orders: NewOrders(app.DB())}
-	courier := calls.Config{Remembers: service.Day, Timeout: 5 * time.Second}
+	courier := calls.Config{Remembers: service.Day, Timeout: 5 * time.Second, OnlyTransport: true}
 	service.Handle(app, paid, shop.Reserve, service.Options{Key: "json:/id", Concurrency: 8})
 	service.HandleCall(app, book, booked, bookLabel, courier, service.Options{})
 	service.Handle(app, booked, shop.orders.Ship, service.Options{Concurrency: 4})

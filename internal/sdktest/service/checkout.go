@@ -18,3 +18,8 @@ var (
 )
 
 func midtransTransport(ctx context.Context) http.RoundTripper { return transport.For(ctx) }
+
+func declare(c calls.Config) calls.Config {
+	c.OnlyTransport = true
+	return c
+}

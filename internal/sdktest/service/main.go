@@ -48,7 +48,7 @@ func run(ctx context.Context) error {
 
 	sdk := integrations[*sdkName]()
 	sdk.config.Timeout = 3 * time.Second
-	err = svc.HandleCall("charges", "answers", sdk.config, func(msg *message.Message) ([]*message.Message, error) {
+	err = svc.HandleCall("charges", "answers", declare(sdk.config), func(msg *message.Message) ([]*message.Message, error) {
 		id, err := sdk.charge(msg.Context(), string(msg.Payload))
 		if err != nil {
 			return nil, err

@@ -19,3 +19,5 @@ var (
 )
 
 func midtransTransport(context.Context) http.RoundTripper { return transport }
+
+func declare(c calls.Config) calls.Config { return c }
