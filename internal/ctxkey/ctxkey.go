@@ -74,7 +74,8 @@ func WithLast(ctx context.Context) context.Context { return context.WithValue(ct
 // IsLast reports whether ctx comes from WithLast.
 func IsLast(ctx context.Context) bool { return ctx.Value(lastKey{}) != nil }
 
-type laterKey struct{}
+// LaterKey is the key of a Later. A transaction that the handler begins hides it, so the innermost of the two counts.
+type LaterKey struct{}
 
 // Later calls fn in the transaction that writes the answer of a call. It returns an error if the call's handler has
 // returned already.
@@ -82,11 +83,11 @@ type Later func(fn func(ctx context.Context) error) error
 
 // WithLater returns the context for the handler of a call.
 func WithLater(ctx context.Context, later Later) context.Context {
-	return context.WithValue(ctx, laterKey{}, later)
+	return context.WithValue(ctx, LaterKey{}, later)
 }
 
 // LaterOf returns the Later of a call's handler.
 func LaterOf(ctx context.Context) (Later, bool) {
-	later, ok := ctx.Value(laterKey{}).(Later)
+	later, ok := ctx.Value(LaterKey{}).(Later)
 	return later, ok
 }

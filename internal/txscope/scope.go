@@ -15,6 +15,8 @@ type Key struct{}
 type Scope struct {
 	// Handler is the context of the run, or nil.
 	Handler context.Context //nolint:containedctx // for its values
+	// Caller is the context that began the run, or nil. For InTx inside a handler, it has that handler's claim.
+	Caller context.Context //nolint:containedctx // for its values
 	// Observing is true in mode Observe.
 	Observing bool
 	// Original is the stored fingerprint of the message that an observed duplicate is a copy of, or nil.
@@ -65,6 +67,17 @@ func Handling(message context.Context) {
 		defer s.mu.Unlock()
 		s.messages = append(s.messages, message)
 	}
+}
+
+// Open reports whether s is the transaction of a handler that still runs. s may be nil.
+func (s *Scope) Open() bool {
+	if s == nil {
+		return false
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.ended
 }
 
 // Messages returns what Handling has recorded. Of two contexts of one message, the later has more values.

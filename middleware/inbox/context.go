@@ -33,8 +33,8 @@ func (r *run) Value(key any) any {
 		return r.claim
 	case runKey, ctxkey.Running:
 		return r
-	case unclaimedKey, ctxkey.OnPool:
-		return nil // it was said of this run, not of those inside of it
+	case unclaimedKey, ctxkey.OnPool, ctxkey.LaterKey:
+		return nil // a nested run does not inherit these
 	}
 	if v := r.Context.Value(key); v != nil {
 		return v // package context finds out here how to cancel

@@ -151,7 +151,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	ctx, cancel := context.WithTimeout(context.Background(), r.inbox.config.Deadline)
 	defer cancel()
 	r.Context = ctx
-	r.scope = &txscope.Scope{Handler: r, Observing: r.mode == Observe, Checked: &r.inbox.outboxes}
+	r.scope = &txscope.Scope{Handler: r, Caller: r.caller, Observing: r.mode == Observe, Checked: &r.inbox.outboxes}
 	defer r.scope.End()
 	unbind := context.AfterFunc(r.caller, cancel)
 	slot, err := r.takeSlot()

@@ -101,6 +101,8 @@ func (p publication) cause(msg *message.Message, given string) context.Context {
 	switch {
 	case claim.Key != "":
 		return own
+	case p.scope.Caller != nil && keyOf(p.scope.Handler) == "" && keyOf(p.scope.Caller) != "":
+		return p.scope.Caller
 	case p.given != nil && p.scope.Handler != nil:
 		return p.scope.Handler
 	}

@@ -1,9 +1,11 @@
 package outbox
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"errors"
+	"slices"
 	"time"
 
 	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
@@ -11,31 +13,59 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Publish writes messages in the transaction of the handler whose context they have. They are sent
+// Publish writes messages in the innermost transaction of their context: that of a handler, or of InTx. They are sent
 // after the commit. In a handler for rabbit.Handle, make them with message.NewMessageWithContext. The
-// handler of a call has no transaction yet: its messages are written with the answer.
+// handler of a call has no transaction unless it begins one: its messages are written with the answer.
 func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 	if len(msgs) == 0 {
 		return nil
 	}
 	ctx := msgs[0].Context()
+	if slices.ContainsFunc(msgs[1:], func(msg *message.Message) bool { return elsewhere(msg.Context(), ctx) }) {
+		return driver.ConfigErrorf("publish", "the messages to %q have the contexts of different transactions: "+
+			"call Publish once for each", topic)
+	}
+
 	if later, ok := ctxkey.LaterOf(ctx); ok {
+		msgs = snapshot(msgs)
 		return later(func(inside context.Context) error {
-			tx, err := o.Tx(ctxkey.WithMetadata(inside, ctxkey.MetadataOf(ctx)))
-			if err != nil {
-				return err
-			}
-			return tx.Publish(topic, msgs...)
+			return o.publish(ctxkey.WithMetadata(inside, ctxkey.MetadataOf(ctx)), topic, msgs)
 		})
 	}
+	return o.publish(ctx, topic, msgs)
+}
+
+func (o *Outbox) publish(ctx context.Context, topic string, msgs []*message.Message) error {
 	tx, err := o.Tx(ctx)
 	if err != nil {
 		return err
 	}
 	return tx.Publish(topic, msgs...)
+}
+
+// elsewhere reports whether ctx has a transaction or a call that is not the one of first.
+func elsewhere(ctx, first context.Context) bool {
+	_, firstInCall := ctxkey.LaterOf(first)
+	if _, inCall := ctxkey.LaterOf(ctx); inCall {
+		return !firstInCall
+	}
+
+	scope := txscope.From(ctx)
+	return scope.Open() && (firstInCall || scope != txscope.From(first))
+}
+
+// snapshot copies messages that are written later, so that the caller can reuse them.
+func snapshot(msgs []*message.Message) []*message.Message {
+	copies := make([]*message.Message, len(msgs))
+	for i, msg := range msgs {
+		copies[i] = msg.CopyWithContext()
+		copies[i].Payload = bytes.Clone(msg.Payload)
+	}
+	return copies
 }
 
 // Close implements message.Publisher. It does nothing.
@@ -55,7 +85,7 @@ type Tx struct {
 
 var _ message.Publisher = (*Tx)(nil)
 
-// Tx returns the outbox in the transaction of a handler.
+// Tx returns the outbox in the innermost transaction of ctx: that of a handler, or of InTx.
 func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 	tx := &Tx{outbox: o, ctx: ctx}
 	switch h := ctx.Value(driver.HandleKey{}).(type) {
@@ -67,6 +97,10 @@ func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 			tx.exec = last{tx.exec, l}
 		}
 	default:
+		if _, inCall := ctxkey.LaterOf(ctx); inCall {
+			return nil, driver.ConfigErrorf("publish", "the handler of a call has no transaction: "+
+				"use InTx, or schedule and cancel in the handler of the answer")
+		}
 		return nil, driver.ConfigErrorf("publish", "%w", errNoTx)
 	}
 	if run, ok := ctxkey.RunOf(ctx); ok {

@@ -153,7 +153,13 @@ func (t *Tx) checkDatabase(s *txscope.Scope) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", useSameDatabase, err)
 	case !found:
-		return driver.ConfigErrorf("publish", useSameDatabase)
+		err := driver.ConfigErrorf("publish", useSameDatabase)
+		if s.Handler != nil { // the row is written, and the relay of that database would send it
+			if run, ok := ctxkey.RunOf(s.Handler); ok {
+				run.Abort(err)
+			}
+		}
+		return err
 	}
 	s.Checked.Store(t.outbox.name, true)
 	return nil
