@@ -158,6 +158,8 @@ func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdi
 		return Processed, false, "processed at " + at + ", but the fingerprint of its claim has another version, so the content was not compared"
 	case result == fingerprint.Same:
 		return Processed, true, "processed at " + at + " with the same content"
+	case result == fingerprint.OtherTopic:
+		return Conflict, true, "its key was processed at " + at + ", for what may be an event of another topic: give each topic its own IDs"
 	case result == fingerprint.OtherType:
 		return Conflict, true, "its key was processed at " + at + " with another message type: the producer used one key for two messages"
 	case l.FingerprintGuessed:

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -96,6 +97,11 @@ func (d *delivery) MessageID() string {
 	return cmp.Or(d.msg.Metadata[amqpMessageID], d.msg.Metadata[jmsMessageID], d.msg.UUID)
 }
 
+var _ fingerprint.Subscribed = (*delivery)(nil)
+
+// Subscription implements fingerprint.Subscribed.
+func (d *delivery) Subscription() string { return message.SubscribeTopicFromCtx(d.msg.Context()) }
+
 // Body implements inbox.Message.
 func (d *delivery) Body() []byte { return d.msg.Payload }
 
@@ -112,6 +118,7 @@ func (d *delivery) Fingerprint() []byte {
 func withoutRoute(msg *message.Message) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
+	delete(out.Metadata, fingerprint.TopicsHeader)
 
 	for _, name := range [...]string{letter.MetadataExchange, letter.MetadataRoutingKey} {
 		delete(out.Metadata, name)

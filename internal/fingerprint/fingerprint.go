@@ -6,7 +6,7 @@
 //	method  1 byte    what made the fingerprint
 //	value   16 bytes  hash of the decoded body; JSON by value
 //	body    17 bytes  default fingerprint, only with methodCustom
-//	types   9 bytes   for each place in which the message names its type: the place, and a hash
+//	types   9 bytes   for each place in which the message names its type or topic: the place, and a hash
 //	origin  1 byte    optional, see Origin
 //
 // A content print with an unknown method counts as absent.
@@ -92,10 +92,11 @@ const (
 	Same
 	OtherContent
 	OtherType
+	OtherTopic
 )
 
 // Conflict reports whether the messages are known to differ.
-func (r Result) Conflict() bool { return r == OtherContent || r == OtherType }
+func (r Result) Conflict() bool { return r == OtherContent || r == OtherType || r == OtherTopic }
 
 // Compare compares two messages with one key. Their order does not matter.
 func Compare(a, b Pair) Result {
@@ -107,6 +108,8 @@ func Compare(a, b Pair) Result {
 		return OtherContent
 	case len(a.Fingerprint) == 0 || len(b.Fingerprint) == 0:
 		return NotCompared
+	case topicsDiffer(x, y):
+		return OtherTopic
 	case typesDiffer(x.types, y.types, x.method == methodCustom || y.method == methodCustom):
 		return OtherType
 	case bytes.Equal(a.Fingerprint, b.Fingerprint),

@@ -63,7 +63,7 @@ func AppendTypes(out []byte, m content.Headers) []byte {
 			out, done = append(append(out, h.place), sum[:typeBytes-1]...), h.place
 		}
 	}
-	return out
+	return appendTopic(out, m)
 }
 
 func headerText(m content.Headers, name string) string {

@@ -5,12 +5,14 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -33,22 +35,25 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 
 	cause := p.cause(msg, given)
 	claim, _ := inbox.Current(cause)
-	inherited := p.inherited(cause, given)
-	event, err := p.eventID(given, inherited, claim)
+	id := p.identify(cause, msg, given)
+	event, err := p.eventID(id.given, id.replaced, claim)
 	if err != nil {
 		return nil, err
 	}
 
 	hooked := p.hooked(msg)
 	metadata := outgoingMetadata(cause, claim, p.topic, hooked)
-	if inherited {
-		metadata.Set(letter.HeaderInherited, cmp.Or(letter.Incoming(cause, letter.HeaderInherited), given))
+	if id.replaced {
+		metadata.Set(letter.HeaderInherited, cmp.Or(letter.Incoming(cause, letter.HeaderInherited), id.given))
 	}
-	if err := keepExpiration(cause, metadata); err != nil {
+	if id.topics != nil {
+		metadata.Set(fingerprint.TopicsHeader, fingerprint.FormatTopics(id.given, id.topics))
+	}
+	if err := p.keepExpiration(cause, hooked, metadata); err != nil {
 		return nil, err
 	}
 
-	delay, err := delayOf(cause, hooked)
+	delay, err := p.delayOf(cause, hooked)
 	if err != nil {
 		return nil, err
 	}
@@ -58,11 +63,48 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 	}
 
 	r := newRow(p.topic, event, hooked, metadata)
-	if event == given {
+	if event == id.given {
 		r.content = contentOf(msg)
 	}
 	r.timer, r.counter = delay, counter
 	return r, nil
+}
+
+// identity is what becomes of the event_id that a message has.
+type identity struct {
+	given    string
+	replaced bool
+	topics   []string // of fingerprint.TopicsHeader
+}
+
+// identify keeps an ID that the incoming message does not have, or that the sender declared for a new topic.
+func (p publication) identify(cause context.Context, msg *message.Message, given string) identity {
+	declared := letter.Declared(cause, msg.Metadata, eventID)
+	id := identity{given: cmp.Or(declared, given)}
+
+	source := p.source(cause, id.given)
+	if source == nil {
+		if declared != "" {
+			id.topics = []string{p.topic}
+		}
+		return id
+	}
+
+	passed := passedTopics(source, id.given)
+	returns := passed == nil || slices.Contains(passed, p.topic)
+	id.replaced = declared == "" || returns
+	if id.topics = passed; !returns {
+		id.topics = slices.Insert(passed, 0, p.topic)
+	}
+
+	switch {
+	case declared == "":
+		p.warnOfGuess(cause, msg, eventID)
+	case returns:
+		p.warn(cause, eventID, "outbox: an event_id returns to a topic that it came through, or may have, so it is "+
+			"replaced and cannot be deduplicated: give each round its own ID")
+	}
+	return id
 }
 
 // givenID returns the event_id of msg. Another letter case counts only in a forwarded header: the sender's own
@@ -73,7 +115,7 @@ func (p publication) givenID(msg *message.Message) string {
 	}
 
 	for name, id := range msg.Metadata {
-		if strings.EqualFold(name, eventID) && p.inherited(p.cause(msg, id), id) {
+		if strings.EqualFold(name, eventID) && p.source(p.cause(msg, id), id) != nil {
 			return id
 		}
 	}
@@ -131,29 +173,31 @@ func (p publication) incoming(id string) context.Context {
 	return published.Incoming[id]
 }
 
-// inherited reports whether the next consumer could take a message with this id for the incoming one, or for one
-// of its predecessors.
-func (p publication) inherited(cause context.Context, id string) bool {
+// source returns the context of the incoming message that has this id, or whose predecessor had it. It is nil if there
+// is none.
+func (p publication) source(cause context.Context, id string) context.Context {
 	switch {
 	case id == "":
-		return false
+		return nil
 	case id == letter.IncomingAnyCase(cause, eventID), id == letter.Incoming(cause, letter.HeaderInherited):
-		return true
+		return cause
 	case letter.HasIncoming(cause) || len(p.scope.Messages()) > 0:
-		return p.incoming(id) != nil
+		return p.incoming(id)
 	}
 
 	// Inbox.Do alone sees no message, so the key stands for its id.
-	run, inside := ctxkey.RunOf(p.ctx)
-	return inside && run.Holds(inbox.StoredKey(id))
+	if run, inside := ctxkey.RunOf(p.ctx); inside && run.Holds(inbox.StoredKey(id)) {
+		return p.ctx
+	}
+	return nil
 }
 
 // eventID returns the id that a message is sent with.
-func (p publication) eventID(given string, inherited bool, claim inbox.Claim) (string, error) {
+func (p publication) eventID(given string, replaced bool, claim inbox.Claim) (string, error) {
 	switch {
-	case given != "" && !inherited:
+	case given != "" && !replaced:
 		return given, nil
-	case inherited && p.scope.Observing && claim.Key != "":
+	case replaced && p.scope.Observing && claim.Key != "":
 		return p.derive(claim), nil
 	}
 
@@ -204,7 +248,8 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 
 	for name, value := range msg.Metadata {
 		switch name {
-		case eventID, letter.HeaderInherited, letter.HeaderCauseConsumer, letter.HeaderCauseKey, letter.HeaderCausePath:
+		case eventID, fingerprint.TopicsHeader, letter.HeaderInherited:
+		case letter.HeaderCauseConsumer, letter.HeaderCauseKey, letter.HeaderCausePath:
 		default:
 			if !letter.Ours(name) && !letter.Broker(name) {
 				metadata.Set(name, value)

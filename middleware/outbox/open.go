@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"sync"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -65,6 +66,14 @@ type Outbox struct {
 	maxPacket int // MySQL's limit for a statement
 
 	refusing atomic.Bool // the last probe found a table unwritable
+	warned   sync.Map    // see warnOnce
+}
+
+// warnOnce logs a text the first time that it comes with a subject.
+func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any) {
+	if _, logged := o.warned.LoadOrStore([2]string{subject, text}, true); !logged {
+		o.config.Logger.WarnContext(ctx, text, args...)
+	}
 }
 
 var _ middleware.Outbox = (*Outbox)(nil)

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -21,16 +22,22 @@ type timer struct {
 }
 
 // delayOf returns the timer that the sender set with Watermill's package delay, or nil.
-func delayOf(cause context.Context, msg *message.Message) (later *timer, err error) {
-	text := msg.Metadata.Get(delay.DelayedUntilKey)
-	if text != "" && text != letter.Incoming(cause, delay.DelayedUntilKey) {
-		at, err := time.Parse(time.RFC3339, text)
-		if err != nil {
-			return nil, inbox.Permanent(fmt.Errorf("publish: %s is %q: set it with delay.Message", delay.DelayedUntilKey, text))
-		}
-		if at.After(time.Now()) {
-			later = &timer{at: at}
-		}
+func (p publication) delayOf(cause context.Context, msg *message.Message) (later *timer, err error) {
+	declared := letter.Declared(cause, msg.Metadata, delay.DelayedUntilKey)
+	text := cmp.Or(declared, msg.Metadata.Get(delay.DelayedUntilKey))
+	if text == "" {
+		return nil, nil
+	}
+
+	copied := declared == "" && text == letter.Incoming(cause, delay.DelayedUntilKey)
+	switch at, err := time.Parse(time.RFC3339, text); {
+	case err != nil && !copied:
+		return nil, inbox.Permanent(fmt.Errorf("publish: %s is %q: set it with delay.Message", delay.DelayedUntilKey, text))
+	case !at.After(time.Now()):
+	case copied:
+		p.warnOfGuess(cause, msg, delay.DelayedUntilKey)
+	default:
+		later = &timer{at: at}
 	}
 	return later, nil
 }
@@ -40,9 +47,14 @@ const expiration = "amqp-expiration"
 
 // keepExpiration marks an expiration that the sender chose. One without the mark never applies, so neither a copy of
 // an incoming message nor a row of an earlier release expires by accident.
-func keepExpiration(cause context.Context, metadata url.Values) error {
-	text := metadata.Get(expiration)
-	if text == "" || inheritsExpiration(cause, metadata) {
+func (p publication) keepExpiration(cause context.Context, msg *message.Message, metadata url.Values) error {
+	declared := letter.Declared(cause, msg.Metadata, expiration)
+	text := cmp.Or(declared, metadata.Get(expiration))
+	if text == "" {
+		return nil
+	}
+	if declared == "" && inheritsExpiration(cause, metadata) {
+		p.warnOfGuess(cause, msg, expiration)
 		return nil
 	}
 

@@ -3,18 +3,23 @@ package outbox
 import (
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txscope"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // contentOf tells apart messages with one id.
 func contentOf(msg *message.Message) *[sha256.Size]byte {
+	metadata := maps.Clone(msg.Metadata)
+	maps.DeleteFunc(metadata, func(name, _ string) bool { return letter.IsDeclaration(name) })
+
 	h := sha256.New()
-	_, _ = fmt.Fprintf(h, "%q", msg.Metadata)
+	_, _ = fmt.Fprintf(h, "%q", metadata)
 	_, _ = h.Write(msg.Payload)
 	return (*[sha256.Size]byte)(h.Sum(nil))
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -302,6 +303,11 @@ func (p *plain) HeaderNames(want string, match content.Match) []string {
 
 // MessageID implements inbox.Message.
 func (p *plain) MessageID() string { return p.message.Delivery.MessageID() }
+
+var _ fingerprint.Subscribed = (*plain)(nil)
+
+// Subscription implements fingerprint.Subscribed. Here, a topic is a queue.
+func (p *plain) Subscription() string { return p.message.Delivery.Queue }
 
 // Body implements inbox.Message.
 func (p *plain) Body() []byte { return p.d.Body }

@@ -8,12 +8,14 @@ import (
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -23,8 +25,8 @@ type Topic[T any] struct {
 	Name string
 	// Codec reads and writes the body. Defaults to JSON; a Topic[[]byte] has the body as it is.
 	Codec Codec[T]
-	// EventID returns the event_id to publish a value with. Consumers take equal IDs for duplicates. Defaults to a new
-	// ID for each Publish.
+	// EventID returns the event_id to publish a value with. Consumers take equal IDs on one topic for duplicates.
+	// An ID that returns to a topic that it came through is replaced. Defaults to a new ID for each Publish.
 	EventID func(v T) string
 	// Group returns the group in which the outbox numbers a value, for consumers with Options.Order. Defaults to none.
 	Group func(v T) string
@@ -62,6 +64,7 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 		msg.Metadata.Set(rabbit.MetadataContentType, kind)
 	}
 	maps.Copy(msg.Metadata, t.Metadata)
+	outbox.Declare(msg, rabbit.MetadataExpiration, delay.DelayedUntilKey)
 
 	if t.Group != nil {
 		group := t.Group(v)
@@ -77,6 +80,7 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 			return nil, fmt.Errorf("encode %T for %q: EventID returned nothing: give every value an ID", v, t.Name)
 		}
 		msg.Metadata.Set("event_id", id)
+		outbox.Declare(msg, "event_id")
 	}
 
 	return msg, nil

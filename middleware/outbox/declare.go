@@ -1,0 +1,93 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Declare says that the present values of these headers are your own choice. Without that, the outbox takes an
+// event_id, an expiration or a delay that equals the incoming message's for a copy, and replaces or ignores it.
+// Package service declares what a Topic sets.
+//
+// A declared event_id is still replaced when it returns to a topic that it came through, whose consumer would skip it.
+//
+// Declare adds metadata that Sekali neither stores nor sends.
+func Declare(msg *message.Message, headers ...string) {
+	for _, name := range headers {
+		letter.Declare(msg.Metadata, name)
+	}
+}
+
+// maxTopics limits fingerprint.TopicsHeader.
+const maxTopics = 16
+
+// passedTopics returns the topics that id came through, up to the incoming message of source. It returns nil if they
+// are not known, because an older release has replaced the ID on the way.
+func passedTopics(source context.Context, id string) []string {
+	topics := fingerprint.ParseTopics(id, letter.Incoming(source, fingerprint.TopicsHeader))
+	subscribed := message.SubscribeTopicFromCtx(source)
+
+	names := []string{subscribed}
+	if topics == nil {
+		if id == letter.Incoming(source, letter.HeaderInherited) {
+			return nil
+		}
+
+		// The producer did not name the topic. Each of these can be its name.
+		if d, ok := letter.FromContext(source); ok {
+			_, exchange, routingKey := d.Origin()
+			names = append(names, cmp.Or(routingKey, exchange))
+		}
+		if claim, _ := inbox.Current(source); subscribed == "" {
+			names = append(names, claim.Consumer)
+		}
+	}
+
+	for _, name := range names {
+		if name != "" && !slices.Contains(topics, name) {
+			topics = append(topics, name)
+		}
+	}
+	if len(topics) >= maxTopics {
+		return nil
+	}
+	return topics
+}
+
+// warnOfGuess logs once for each consumer and header that a value was taken for a copy, although the message lacks
+// other headers of the incoming one.
+func (p publication) warnOfGuess(cause context.Context, msg *message.Message, header string) {
+	copied := letter.HasIncoming(cause)
+	check := func(name string) {
+		_, has := msg.Metadata[name]
+		copied = copied && (has || letter.Ours(name) || letter.Broker(name))
+	}
+
+	if metadata := ctxkey.MetadataOf(cause); metadata != nil {
+		for name := range metadata {
+			check(name)
+		}
+	} else if d, ok := letter.FromContext(cause); ok {
+		for name := range d.Headers {
+			check(name)
+		}
+	}
+
+	if !copied {
+		p.warn(cause, header, "outbox: a header equals that of the incoming message, so it is taken for a copy and does "+
+			"not apply: if you chose the value, pass the header to outbox.Declare")
+	}
+}
+
+func (p publication) warn(cause context.Context, header, text string) {
+	claim, _ := inbox.Current(cause)
+	p.outbox.warnOnce(cause, claim.Consumer+" "+header, text, "consumer", claim.Consumer, "topic", p.topic, "header", header)
+}
