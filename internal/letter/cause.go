@@ -23,6 +23,9 @@ const (
 // HeaderSendExpiration tells the marshaler that the sender chose this expiration, in milliseconds.
 const HeaderSendExpiration = Prefix + "send-expiration"
 
+// HeaderMandatory tells the publisher that AllowUnroutable does not apply to this message.
+const HeaderMandatory = Prefix + "mandatory"
+
 // IncomingAnyCase is Incoming for a header that key rules find in any letter case.
 func IncomingAnyCase(ctx context.Context, name string) string {
 	if text := Incoming(ctx, name); text != "" {

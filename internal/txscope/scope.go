@@ -17,6 +17,8 @@ type Scope struct {
 	Handler context.Context //nolint:containedctx // for its values
 	// Caller is the context that began the run, or nil. For InTx inside a handler, it has that handler's claim.
 	Caller context.Context //nolint:containedctx // for its values
+	// Service is that of the inbox, or "".
+	Service string
 	// Observing is true in mode Observe.
 	Observing bool
 	// Original is the stored fingerprint of the message that an observed duplicate is a copy of, or nil.

@@ -151,7 +151,9 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	ctx, cancel := context.WithTimeout(context.Background(), r.inbox.config.Deadline)
 	defer cancel()
 	r.Context = ctx
-	r.scope = &txscope.Scope{Handler: r, Caller: r.caller, Observing: r.mode == Observe, Checked: &r.inbox.outboxes}
+	r.scope = &txscope.Scope{
+		Handler: r, Caller: r.caller, Service: r.inbox.config.Service, Observing: r.mode == Observe, Checked: &r.inbox.outboxes,
+	}
 	defer r.scope.End()
 	unbind := context.AfterFunc(r.caller, cancel)
 	slot, err := r.takeSlot()

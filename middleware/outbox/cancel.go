@@ -17,11 +17,20 @@ const (
 
 // cancel deletes the timers of a name that belong to this outbox.
 func (t *Tx) cancel(name string) (int64, error) {
-	res, err := t.deleteTimers(name)
+	scope := t.currentScope()
+	own, args := "1 = 1", []any{name}
+	service := t.outbox.service(scope)
+	if service != "" {
+		var marks []any
+		own, marks = t.outbox.writtenBy(service)
+		args = append(args, marks...)
+	}
+
+	res, err := t.deleteTimers(name, " WHERE name = ? AND "+own+t.outbox.owner.own(), args)
 	if err != nil {
 		return 0, t.writeFailed(laterTable.Name, err)
 	}
-	if err := t.checkDatabase(t.currentScope()); err != nil {
+	if err := t.checkDatabase(scope); err != nil {
 		return 0, err
 	}
 
@@ -34,7 +43,18 @@ func (t *Tx) cancel(name string) (int64, error) {
 			return 0, driver.ConfigErrorf("cancel", "a scheduled message named %q has no owner: %s", name, useAdopt)
 		}
 	}
-	return res.RowsAffected()
+
+	removed, err := res.RowsAffected()
+	if removed > 0 || err != nil || service == "" {
+		return removed, err
+	}
+
+	others, err := t.exists("sekali_outbox_later WHERE name = ? AND NOT "+own+t.outbox.owner.own(), args...)
+	if others {
+		t.outbox.warnOnce(t.ctx, service, "outbox: Cancel kept the timer of another service: if it was meant, or if that is "+
+			"a former name, list the service in SharesWith of outbox.Config", "name", name, "service", service)
+	}
+	return 0, err
 }
 
 // deleteTimers runs the DELETE.
@@ -42,11 +62,11 @@ func (t *Tx) cancel(name string) (int64, error) {
 // At REPEATABLE READ, InnoDB locks the index gaps around the name. Transactions with different names share a gap, and
 // deadlock when they insert into it. Temporary rows right before and after the name leave no other name in those gaps.
 // A SELECT of the ids would lock nothing, but miss timers that are newer than the snapshot.
-func (t *Tx) deleteTimers(name string) (res wsql.Result, err error) {
+func (t *Tx) deleteTimers(name, where string, args []any) (res wsql.Result, err error) {
 	db := t.outbox.db
-	table, where := db.Schema+laterTable.Name, " WHERE name = ?"+t.outbox.owner.own()
+	table := db.Schema + laterTable.Name
 	if !db.MySQL() || len(name) > maxName || !db.Catalog.Index(laterTable.Name, nameIndex) {
-		return t.run("DELETE FROM "+table+where, name)
+		return t.run("DELETE FROM "+table+where, args...)
 	}
 
 	var fences []int64
@@ -58,7 +78,7 @@ func (t *Tx) deleteTimers(name string) (res wsql.Result, err error) {
 		fences = append(fences, id)
 	}
 	if err == nil {
-		res, err = t.run("DELETE "+table+" FROM "+table+" FORCE INDEX ("+nameIndex+")"+where, name)
+		res, err = t.run("DELETE "+table+" FROM "+table+" FORCE INDEX ("+nameIndex+")"+where, args...)
 	}
 
 	for _, id := range fences {

@@ -36,9 +36,16 @@ type Config struct {
 	// removes only its timers. Set it after all instances of all these services are upgraded, and see Adopt.
 	// Defaults to none: all services without an Owner share one relay and the names of their timers.
 	Owner string
-	// Service names the service of this relay. Relays of one service may have different Topics, as in a rolling deploy
-	// that changes them. Defaults to Owner (in package router: the inbox's Service).
+	// Service names the service that writes and relays. Without an Owner, each row records it, so that another service
+	// does not cancel, drop or reroute the row. Relays of one service may have different Topics, as in a rolling deploy
+	// that changes them. Defaults to Owner (in handlers and in package router: the inbox's Service).
 	Service string
+	// SharesWith names services whose rows count as this one's: Cancel removes their timers, and the relay applies its
+	// own settings to their messages. After a rename, list the former name. Defaults to none.
+	SharesWith []string
+	// AllowUnroutable lets the relay of another service drop this one's messages if no queue is bound, provided that
+	// relay allows it, too. Defaults to the setting of this outbox's own relay, once it runs.
+	AllowUnroutable bool
 }
 
 // Hooks observe the messages of an outbox, for traces and metrics. Each one defaults to nil. They must
@@ -61,7 +68,8 @@ type Outbox struct {
 	name   string // of the database, see Tx.checkDatabase
 	owner  owner
 
-	progress stall.Meter // of the relay
+	progress stall.Meter            // of the relay
+	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
 
 	maxPacket int // MySQL's limit for a statement
 

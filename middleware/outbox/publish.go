@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -138,9 +139,13 @@ func (t *Tx) PublishAt(at time.Time, name, topic string, msgs ...*message.Messag
 
 // Cancel removes the messages of a name that are not sent yet. Wait for the result: if removed is 0,
 // they may have been sent a moment ago. An empty name is refused, because all unnamed messages have it.
+// The timers of another service stay, unless it is in Config.SharesWith.
 func (t *Tx) Cancel(name string) (removed int64, err error) {
 	if name == "" {
 		return 0, errors.New("cancel scheduled messages: the name is empty: pass the same name to PublishAt and Cancel")
+	}
+	if name == retryName {
+		return 0, fmt.Errorf("cancel scheduled messages: all delayed retries have the name %q: choose another name", name)
 	}
 
 	if t.pool != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -44,6 +45,8 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
 	r := &relay{outbox: o, lease: o.newLease(ctx, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
+	r.sender = o.newSender(ctxkey.ServiceOf(ctx), target)
+	o.sender.Store(r.sender)
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)
 	r.wrapped = !direct
@@ -102,6 +105,7 @@ type relay struct {
 	outbox *Outbox
 	table  table
 	target middleware.Confirmed
+	sender *sender
 	waits  *backoff.Backoff // for the target
 
 	setback  setback
@@ -129,15 +133,47 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	case len(page) == 0:
 		return max(poll, 10*time.Since(began)), nil // a slow database gets fewer questions
 	}
-	return 0, r.send(ctx, page)
+	return 0, r.dispatch(ctx, page)
 }
 
-// send publishes rows, and removes those that need nothing more.
-func (r *relay) send(ctx context.Context, page []*row) error {
-	topics, msgs := make([]string, len(page)), make([]*message.Message, len(page))
-	for i, row := range page {
-		topics[i], msgs[i] = row.message()
+// dispatch sends a page, except for the messages that their writer would send elsewhere.
+func (r *relay) dispatch(ctx context.Context, page []*row) error {
+	topics, msgs := make([]string, 0, len(page)), make([]*message.Message, 0, len(page))
+	var sendable, misrouted []*row
+	var reasons []error
+	for _, row := range page {
+		topic, msg := row.message()
+		if err := r.respect(ctx, row.writer, topic, msg); err != nil {
+			misrouted, reasons = append(misrouted, row), append(reasons, err)
+			continue
+		}
+		sendable, topics, msgs = append(sendable, row), append(topics, topic), append(msgs, msg)
 	}
+
+	begun, cancel := lasting(ctx)
+	defer cancel()
+	if err := r.setAside(begun, misrouted, reasons, "messages would reach the wrong queue"); err != nil || len(sendable) == 0 {
+		return err
+	}
+	return r.send(ctx, sendable, topics, msgs)
+}
+
+// setAside moves rows out of the way, and logs why.
+func (r *relay) setAside(ctx context.Context, rows []*row, reasons []error, why string) error {
+	if len(rows) == 0 {
+		return nil
+	}
+
+	if err := r.table.setAside(ctx, rows, reasons); err != nil {
+		return fmt.Errorf("set messages aside: %w", err)
+	}
+	r.outbox.config.Logger.ErrorContext(ctx, "outbox: "+why+", so they were set aside: see sekali outbox list",
+		"messages", len(rows), "err", reasons[0])
+	return nil
+}
+
+// send publishes the messages of rows, and removes the rows that need nothing more.
+func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*message.Message) error {
 	began := time.Now()
 	begun, stop := lasting(ctx)
 	publishing, cancel := context.WithTimeout(begun, publishTimeout)
@@ -188,11 +224,8 @@ func (r *relay) send(ctx context.Context, page []*row) error {
 		r.recovery.undeleted = sent
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
-	if len(refused) > 0 {
-		if err := r.table.setAside(ctx, refused, reasons); err != nil {
-			return fmt.Errorf("set messages aside: %w", err)
-		}
-		r.outbox.config.Logger.ErrorContext(ctx, "outbox: the broker refused messages, so they were set aside: see sekali outbox list", "messages", len(refused), "err", reasons[0])
+	if err := r.setAside(ctx, refused, reasons, "the broker refused messages"); err != nil {
+		return err
 	}
 	if failed != nil {
 		r.setback.err, r.setback.at = failed, time.Now()

@@ -20,6 +20,7 @@ type row struct {
 	eventID, topic, uuid, metadata string
 	payload                        []byte
 	size                           int64
+	writer                         writer // set by message
 
 	// Only while it is written:
 	timer   *timer
@@ -63,6 +64,7 @@ func (r *row) message() (topic string, msg *message.Message) {
 	}
 	delete(msg.Metadata, nilPayload)
 	delete(msg.Metadata, retryKey)
+	r.writer = takeWriter(msg.Metadata)
 	if len(r.payload) == 0 {
 		msg.Payload = []byte{}
 		if metadata.Has(nilPayload) {

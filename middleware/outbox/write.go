@@ -74,7 +74,12 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 
 // rows makes and checks all rows before the first one is written.
 func (p publication) rows(later *timer, msgs []*message.Message) ([]*row, error) {
-	rows := make([]*row, len(msgs))
+	if later != nil && len(later.name) > maxName && p.outbox.db.MySQL() { // without strict mode, the server cuts it
+		return nil, inbox.Permanent(fmt.Errorf("publish: the name of a scheduled message to %q has %d bytes: "+
+			"use at most %d bytes, such as a hash", p.topic, len(later.name), maxName))
+	}
+
+	rows, signature := make([]*row, len(msgs)), p.signature()
 	for i, msg := range msgs {
 		r, err := p.row(msg, later != nil)
 		if err != nil {
@@ -87,6 +92,7 @@ func (p publication) rows(later *timer, msgs []*message.Message) ([]*row, error)
 		if later != nil {
 			r.timer = later
 		}
+		r.metadata += signature
 		rows[i] = r
 	}
 	return rows, p.checkUnique(rows)

@@ -177,14 +177,15 @@ func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (ou
 	if err != nil {
 		return outgoing{}, fmt.Errorf("marshal: %w: %w", ErrNotSent, err)
 	}
+	optional := p.config.AllowUnroutable && msg.Metadata.Get(letter.HeaderMandatory) == ""
 	if direct {
 		// A server-named address ends with its client, and RabbitMQ 3 returns even a direct reply that it delivered.
 		out, err := prepareMessage("", topic, publishing)
-		out.optional = p.config.AllowUnroutable || serverNamed(topic)
+		out.optional = optional || serverNamed(topic)
 		return out, err
 	}
 	out, err := prepareMessage(p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic), publishing)
-	out.optional = p.config.AllowUnroutable
+	out.optional = optional
 	return out, err
 }
 

@@ -74,6 +74,7 @@ func (c Config) withDefaults() Config {
 	c.DB.Strict = c.DB.Strict || !c.Lenient
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
+	c.Outbox.AllowUnroutable = c.Outbox.AllowUnroutable || c.Router.AllowUnroutable
 
 	r := &c.Router
 	r.Logger = cmp.Or(r.Logger, c.Logger)
