@@ -40,7 +40,7 @@ func TestTopics(t *testing.T) {
 		}
 	}
 
-	if got := in("*"); !bytes.HasPrefix(got.Content, unnamed.Content) || typesDiffer(parse(got.Content).types, nil, false) {
+	if got := in("*"); !bytes.HasPrefix(got.Content, unnamed.Content) || len(got.Content) != len(unnamed.Content)+2*typeBytes {
 		t.Errorf("an older release would not recognise its copy in %x", got.Content)
 	}
 }

@@ -33,12 +33,12 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"internal/alias", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
-		"internal/txscope", "internal/content", "internal/shell",
+		"internal/txscope", "internal/content", "internal/shell", "internal/fingerprint",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
-		"internal/nodes", "internal/stall",
+		"internal/nodes", "internal/stall", "internal/fingerprint",
 		"internal/content", "internal/ctxkey",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
@@ -57,7 +57,7 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"internal/failover", "internal/stall",
+		"internal/failover", "internal/stall", "internal/fingerprint",
 		"internal/txscope", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",

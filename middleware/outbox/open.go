@@ -34,7 +34,7 @@ type Config struct {
 	Logger *slog.Logger
 	// Owner names this service among those that share the tables. Its relay sends only its messages, and Cancel
 	// removes only its timers. Set it after all instances of all these services are upgraded, and see Adopt.
-	// Defaults to none: all services without an Owner share one relay and the names of their timers.
+	// Defaults to none: all services without an Owner share one relay, see Service.
 	Owner string
 	// Service names the service that writes and relays. Without an Owner, each row records it, so that another service
 	// does not cancel, drop or reroute the row. Relays of one service may have different Topics, as in a rolling deploy
