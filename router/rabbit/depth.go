@@ -63,8 +63,9 @@ func nodeIsDown(err error) bool {
 }
 
 // declared returns a queue that exists.
-func (l *link) declared(ctx context.Context, name string) (q amqp.Queue, err error) {
-	err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) (err error) {
+func (l *link) declared(ctx context.Context, name string) (amqp.Queue, error) {
+	var q amqp.Queue // read only after a success: if ctx ends first, the call still writes it
+	err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) (err error) {
 		q, err = ch.QueueDeclarePassive(name, true, false, false, false, nil)
 		if isCode(err, amqp.AccessRefused) {
 			return fmt.Errorf("%w (%w)", errHidden, err)
@@ -73,11 +74,11 @@ func (l *link) declared(ctx context.Context, name string) (q amqp.Queue, err err
 	})
 	switch {
 	case nodeIsDown(err):
-		return q, fmt.Errorf("queue %q: %w (%s)", name, errUnavailable, err.Error())
+		return amqp.Queue{}, fmt.Errorf("queue %q: %w (%s)", name, errUnavailable, err.Error())
 	case isCode(err, amqp.NotFound):
-		return q, fmt.Errorf("queue %q at %s: %w", name, l.owner.addr, ErrNoQueue)
+		return amqp.Queue{}, fmt.Errorf("queue %q at %s: %w", name, l.owner.addr, ErrNoQueue)
 	case err != nil:
-		return q, fmt.Errorf("look for queue %q: %w", name, err)
+		return amqp.Queue{}, fmt.Errorf("look for queue %q: %w", name, err)
 	}
 	return q, nil
 }
