@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -181,7 +182,7 @@ func TestGoroutineThatNeverEnds(t *testing.T) {
 	t.Parallel()
 	sekalitest.Once(t, sqlite(t), order(), func(db *sql.DB) message.NoPublishHandlerFunc {
 		go func() {
-			for t.Context().Err() == nil {
+			for tick := time.Tick(time.Millisecond); t.Context().Err() == nil; <-tick {
 				var price int
 				_ = db.QueryRowContext(t.Context(), "SELECT price FROM stock").Scan(&price)
 			}

@@ -36,7 +36,8 @@ func (w *wire) wait() {
 			w.lasting.Store(true)
 			return
 		}
-		time.Sleep(10 * time.Since(began)) // a look stops all tests of the process for a moment
+		// A look stops all tests of the process for a moment. But the Deadline of the handler runs meanwhile.
+		time.Sleep(min(10*time.Since(began), time.Until(end), 5*lateBy))
 	}
 }
 
@@ -57,23 +58,35 @@ func (w *wire) goroutines(inside string) (all []site) {
 		if !strings.Contains(group, strconv.Quote(label)+":"+strconv.Quote(w.mark())) || !strings.Contains(group, inside) {
 			continue
 		}
-		s := site{goroutine: true}
-		for line := range strings.Lines(group) {
-			// #	0x4a	shop.handle.func1+0x2a	/home/me/shop/stock.go:31
-			f := strings.FieldsFunc(strings.TrimSpace(line), func(r rune) bool { return r == '\t' })
-			if len(f) < 4 || f[0] != "#" {
-				continue
-			}
-			function, at := f[2], f[len(f)-1]
-			if strings.HasPrefix(function, kit+"call") || strings.HasPrefix(function, kit+"Once") { // Once makes the handler
-				s.goroutine = false
-				break
-			}
-			s.add(function, at)
-		}
-		if s.file != "" || strings.Contains(group, "database/sql.(*DB).Exec") { // as in: go db.Exec(...)
+		if s, ok := siteIn(group); ok {
 			all = append(all, s)
 		}
 	}
 	return all
+}
+
+// siteIn reads one stack of a goroutine profile. Goroutines that run only dependencies are left out: drivers and pools
+// start some that outlive a handler.
+func siteIn(stack string) (s site, ok bool) {
+	var t trace
+	for line := range strings.Lines(stack) {
+		// #	0x4a	shop.handle.func1+0x2a	/home/me/shop/stock.go:31
+		f := strings.FieldsFunc(strings.TrimSpace(line), func(r rune) bool { return r == '\t' })
+		if len(f) < 4 || f[0] != "#" {
+			continue
+		}
+
+		function, at := f[2], f[len(f)-1]
+		switch {
+		case strings.HasPrefix(function, kit+"call"):
+			return t.inHandler(), true
+		case strings.HasPrefix(function, kit+"Once"): // which makes the handler
+			return t.user, t.user.file != ""
+		}
+		t.add(function, at)
+	}
+
+	s = t.user
+	s.goroutine = true
+	return s, s.file != "" || strings.Contains(stack, "database/sql.(*DB).Exec") // as in: go db.Exec(...)
 }
