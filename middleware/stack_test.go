@@ -73,7 +73,7 @@ func TestFailingHandlersBecomeLetters(t *testing.T) {
 		"error":     {func() error { return errors.New("no such lamp") }, 3, "gave up after 3 attempts: handle stock/\"k\": no such lamp"},
 		"permanent": {func() error { return inbox.Permanent(errors.New("no such lamp")) }, 1, "handle stock/\"k\": no such lamp"},
 		"panic":     {func() error { panic("no such lamp") }, 3, "gave up after 3 attempts: handler panicked: no such lamp"},
-		"panic nil": {func() error { panic(nil) }, 3, "gave up after 3 attempts: handler panicked: panic called with nil argument"}, //nolint:govet // what some handlers do
+		"panic nil": {func() error { panic(nil) }, 3, "gave up after 3 attempts: handler panicked: " + new(runtime.PanicNilError).Error()}, //nolint:govet // what some handlers do
 		"goexit":    {func() error { runtime.Goexit(); return nil }, 1, "the handler called runtime.Goexit"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -481,10 +481,9 @@ func TestShutdownEndsRetries(t *testing.T) {
 	w.run()
 	w.publish("k")
 	w.until("two runs", func() bool { return len(w.events) >= 2 })
-	start := time.Now()
-	must(t, w.router.Close())
-	if time.Since(start) > 5*time.Second || len(w.letters) != 0 {
-		t.Errorf("closed after %s with %d letters", time.Since(start), len(w.letters))
+	must(t, w.router.Close()) // fails at its CloseTimeout if the retries go on
+	if len(w.letters) != 0 {
+		t.Errorf("closed with %d letters", len(w.letters))
 	}
 }
 
