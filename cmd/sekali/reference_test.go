@@ -42,6 +42,7 @@ func TestCLIReferenceIsCurrent(t *testing.T) {
 
 // writeReference describes a command and its visible subcommands.
 func writeReference(page *strings.Builder, c *cobra.Command) {
+	fit(c)
 	fmt.Fprintf(page, "\n## `%s`\n\n%s.\n", strings.TrimSuffix(c.UseLine(), " [flags]"), c.Short)
 	fmt.Fprintf(page, "\n```text\n%s\n```\n", strings.Trim(c.Long+"\n\n"+c.Example, "\n"))
 

@@ -60,11 +60,12 @@ func (a *app) root() *cobra.Command {
 	a.flags.register(root)
 	a.addDeprecated(root)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprintf(".FlagUsagesWrapped %d", report.Width)))
-	fit(root)
+	help := root.HelpFunc()
+	root.SetHelpFunc(func(c *cobra.Command, args []string) { fit(c); help(c, args) })
 	return root
 }
 
-// fit wraps the texts of all commands for a small terminal.
+// fit wraps the text of a command for a small terminal.
 func fit(c *cobra.Command) {
 	var text bytes.Buffer
 	p := report.New(&text, false)
@@ -79,9 +80,6 @@ func fit(c *cobra.Command) {
 		}
 	}
 	c.Long = strings.TrimSuffix(text.String(), "\n")
-	for _, sub := range c.Commands() {
-		fit(sub)
-	}
 }
 
 // group returns a command that only holds others.

@@ -233,7 +233,7 @@ var command = regexp.MustCompile(`^sekali(?: ` + shell.Any + `)* (?:` + shell.Qu
 func unbroken(text string) (parts []string) {
 	for {
 		whole := ""
-		if strings.HasPrefix(text, "sekali ") { // every start of the CLI wraps all help texts
+		if strings.HasPrefix(text, "sekali ") {
 			whole = command.FindString(text)
 		}
 		word, rest, more := strings.Cut(text[len(whole):], " ")
