@@ -24,20 +24,27 @@ MODULES := $(PUBLISHED) examples/more examples/pipeline internal/apicheck intern
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "%-14s %s\n", $$1, $$2 }'
 
-# Short on two processors, also on a new machine. One package more than processors runs at once, because tests wait, too. Vet
-# is part of lint. Only the standard library and SQLite are worth inlining (-l is without it). DWARF is for debuggers, and the code
-# has no unsafe pointers to check. The race detector leaves out SQLite, which is C made into Go.
-QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1) -vet=off -gcflags="all=-dwarf=false -d=checkptr=0 -l" \
-	-gcflags="std=-dwarf=false -d=checkptr=0" -gcflags="modernc.org/sqlite/lib=-dwarf=false -race=false"
+# Short on two processors, also on a new machine. More packages than processors run at once, because tests wait, too. Vet is part
+# of lint. Only the standard library and SQLite are worth inlining (-l is without it). DWARF is for debuggers, and the code has no
+# unsafe pointers to check. The race detector leaves out SQLite and its C library, which are C made into Go.
+QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off -gcflags="all=-dwarf=false -d=checkptr=0 -l" \
+	-gcflags="std=-dwarf=false -d=checkptr=0" \
+	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
+
+# The packages that take longest start first, so that none of them runs alone at the end.
+LONGEST := cmd/sekali middleware/sekalitest router dlq middleware/outbox internal/inttest/consoletest \
+	internal/inttest/combinationstest router/rabbit examples/pipeline examples/orders middleware/inbox/mysqlinbox \
+	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash
 
 # The tests create and drop a database each, so the servers keep their files in memory if 8 GB of it are free. Tests kill
 # processes, not the machine: a commit means the same there.
 IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/dev/null | \
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
+# By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
 .PHONY: test
 test: cc chromium ## Run all tests with -race on real servers, which it starts and stops
-	$(IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='-race $(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
+	$(IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='-race $(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
 
 .PHONY: test-long
 test-long: ## Run the tests that take long, too
@@ -61,7 +68,7 @@ test-short: go-test ## Run the tests that need no servers
 .PHONY: go-test
 go-test:
 	folder=$$(mktemp -d); trap 'rm -rf "$$folder"' EXIT; export GOWORK="$$folder/go.work"; \
-	go work init $(MODULES); go test $(TESTFLAGS) $(MODULES:%=./%/...)
+	go work init $(MODULES); go test $(TESTFLAGS) $(LONGEST:%=./%) $(MODULES:%=./%/...)
 
 .PHONY: lint
 lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
