@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -79,7 +81,7 @@ func (b *broker) effect(name string) int {
 func (b *broker) serve(queue string) {
 	b.Helper()
 	svc, err := router.New(b.url, b.box, router.Config{
-		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Concurrency: 2, CloseTimeout: 2 * time.Second,
+		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Concurrency: 2, CloseTimeout: patience / 2,
 		Logger: slog.New(slog.NewTextHandler(b.log, nil)),
 	})
 	b.must(err)
@@ -349,21 +351,18 @@ func (b *broker) loop(queue string) {
 // the end all letters are in the queue.
 func TestARunSurvivesACrashOfTheBroker(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a broker of its own")
-	}
-	server := testservices.Start(t, "rabbitmq")
+	address, crash, restart := testservices.Size(proxiedBroker, privateBroker)(t)
 	r := newRig(t, databases[3], dlq.Config{})
 	const n = 60
 	r.fill(n)
-	raw, err := amqp.Dial(server.URL())
+	raw, err := amqp.Dial(address)
 	r.must(err)
 	ch, err := raw.Channel()
 	r.must(err)
 	_, err = ch.QueueDeclare(queue, true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
 	r.must(err)
 	_ = raw.Close()
-	conn, err := rabbit.NewConnection(server.URL(), rabbit.ConnectionConfig{})
+	conn, err := rabbit.NewConnection(address, rabbit.ConnectionConfig{})
 	r.must(err)
 	defer func() { _ = conn.Close() }()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Timeout: time.Second})
@@ -380,7 +379,7 @@ func TestARunSurvivesACrashOfTheBroker(t *testing.T) {
 		done <- err
 	}()
 	<-batches
-	server.Kill()
+	crash()
 	close(killed)
 	limit := time.After(patience)
 	for !strings.Contains(r.log.String(), "waits for it") {
@@ -391,12 +390,12 @@ func TestARunSurvivesACrashOfTheBroker(t *testing.T) {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-	server.Start()
+	restart()
 	r.must(<-done)
 	if run.Sent != n || r.states()[dlq.Sent] != n {
 		t.Errorf("%+v: %v", run.Counts, r.states())
 	}
-	raw, err = amqp.Dial(server.URL())
+	raw, err = amqp.Dial(address)
 	r.must(err)
 	defer func() { _ = raw.Close() }()
 	ch, err = raw.Channel()
@@ -433,3 +432,22 @@ func (g *gate) PublishEach(ctx context.Context, topic string, msgs ...*message.M
 }
 
 var _ middleware.Confirmed = (*rabbit.Publisher)(nil)
+
+// privateBroker starts a broker that a test can kill.
+func privateBroker(t *testing.T) (address string, crash, restart func()) {
+	t.Helper()
+	server := testservices.Start(t, "rabbitmq")
+	return server.URL(), server.Kill, server.Start
+}
+
+// proxiedBroker looks the same to a client, and needs no time to start.
+func proxiedBroker(t *testing.T) (address string, crash, restart func()) {
+	t.Helper()
+	u, err := url.Parse(testservices.NewVirtualHost(t))
+	if err != nil {
+		t.Fatal("parse the URL of the broker")
+	}
+	proxy := inboxtest.NewProxy(t, u.Host)
+	u.Host = proxy.Addr()
+	return u.String(), proxy.Down, proxy.Up
+}

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -31,7 +31,8 @@ func (r *rig) fixed(_ string, m *message.Message) {
 func TestARampSendsTenIfTheBugIsNotFixed(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		r.fill(150)
+		n := testservices.Size(30, 150)
+		r.fill(n)
 		r.pub.after = func(_ string, m *message.Message) { r.must(r.collect(r.again(m, m.Metadata["event_id"]))) }
 		run, err := r.letters.Redrive(r.Context(), r.pub, ramp())
 		if !errors.Is(err, dlq.ErrPaused) || run.Sent != 10 || run.Back != 10 || !strings.Contains(err.Error(), "with: again") {
@@ -41,7 +42,7 @@ func TestARampSendsTenIfTheBugIsNotFixed(t *testing.T) {
 		if run, err = r.letters.Resume(r.Context(), r.pub, run.ID, dlq.ResumeConfig{}); err != nil || run.State != dlq.Done {
 			r.Fatalf("%+v, %v", run, err)
 		}
-		if states := r.states(); states[dlq.Resolved] != 150 || len(states) != 1 {
+		if states := r.states(); states[dlq.Resolved] != int64(n) || len(states) != 1 {
 			r.Errorf("states are %v", states)
 		}
 	})
@@ -110,7 +111,7 @@ func TestARampDoesNotWaitForAFingerprintThatOnlyTheConsumerKnows(t *testing.T) {
 	_, err := r.letters.Edit(t.Context(), only, dlq.Edit{Body: []byte(`{"price":5}`)}, note)
 	r.must(err)
 	r.pub.after = func(string, *message.Message) { r.process("k", "only a part") }
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	c := ramp()
 	c.Filter = only

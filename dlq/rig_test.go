@@ -29,7 +29,7 @@ import (
 )
 
 // patience limits how long a test waits.
-const patience = 40 * time.Second
+const patience = 2 * time.Minute
 
 var boxConfig = inbox.Config{Service: "test", Logger: slog.New(slog.DiscardHandler)}
 

@@ -128,7 +128,7 @@ func (w *world) note(change func()) {
 // until waits for a condition on what was noted; it is asked under the lock.
 func (w *world) until(what string, cond func() bool) {
 	w.t.Helper()
-	timeout := time.After(20 * time.Second)
+	timeout := time.After(2 * time.Minute)
 	for {
 		w.mu.Lock()
 		ok, changed := cond(), w.changed
@@ -147,7 +147,7 @@ func (w *world) until(what string, cond func() bool) {
 // untilLogged waits until the log has all words.
 func (w *world) untilLogged(words ...string) {
 	w.t.Helper()
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if log := w.log.String(); !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(log, word) }) {
 			return
 		}

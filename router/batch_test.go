@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -87,17 +88,16 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 	r := newRig(t)
 	var e events
 	var sizes []int
+	messages := testservices.Size(300, 2000)
+	r.declare(queue)
+	r.flood(messages, 2) // first, or a quick consumer would get them one by one
 	stop := r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
 		sizes = append(sizes, len(msgs))
 		return effects(ctx, msgs)
 	})
-	r.flood(2000, 2)
-	for n := 250; n < 4000; n += 250 { // the limit is for a stall, not for a busy machine
-		r.eventually("more copies are settled", func() bool { return e.of(inbox.Processed)+e.of(inbox.Duplicate) >= n })
-	}
-	r.eventually("all copies are settled", func() bool { return e.of(inbox.Processed)+e.of(inbox.Duplicate) == 4000 })
+	r.reaches("settled copies", 2*messages, func() int { return settled(&e) })
 	stop()
-	r.effects(2000)
+	r.effects(messages)
 	r.noDeadLetter()
 	if most := slices.Max(sizes); most < 20 {
 		t.Errorf("the largest of %d batches had %d messages", len(sizes), most)
@@ -148,7 +148,8 @@ func TestBatchWithManyMessagesThatFail(t *testing.T) {
 	r := newRig(t)
 	var e events
 	r.declare(queue)
-	r.flood(500, 1)
+	n := testservices.Size(200, 500)
+	r.flood(n, 1)
 	stop := r.batches(r.box("test", 8, &e), func(ctx context.Context, msgs []*message.Message) error {
 		failed := inbox.Failures{}
 		for i, msg := range msgs {
@@ -161,10 +162,10 @@ func TestBatchWithManyMessagesThatFail(t *testing.T) {
 		}
 		return failed
 	})
-	r.eventually("the others are processed", func() bool { return e.of(inbox.Processed) == 450 })
-	r.eventually("50 are dead letters", func() bool { return r.ready(rabbit.DeadLetterQueue(queue)) == 50 })
+	r.reaches("processed messages", n-n/10, func() int { return e.of(inbox.Processed) })
+	r.eventually("a tenth are dead letters", func() bool { return r.ready(rabbit.DeadLetterQueue(queue)) == n/10 })
 	stop()
-	r.effects(450)
+	r.effects(n - n/10)
 	r.neverPaused()
 }
 
@@ -189,7 +190,7 @@ func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 		}
 		return errors.Join(err, effects(ctx, msgs))
 	})
-	r.eventually("all are processed", func() bool { return e.of(inbox.Processed) == messages })
+	r.reaches("processed messages", messages, func() int { return e.of(inbox.Processed) })
 	stop()
 	r.effects(messages)
 	r.neverPaused()
@@ -220,7 +221,7 @@ func TestBatchesOfInstancesTakeTurns(t *testing.T) {
 	t.Parallel()
 	const messages = 1000
 	r := newRig(t)
-	r.exec("DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET statement_timeout = 200', current_database()); END $$")
+	r.exec("DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET statement_timeout = 1000', current_database()); END $$")
 	r.declare(queue)
 	r.flood(messages, 1)
 	var e events
@@ -230,7 +231,7 @@ func TestBatchesOfInstancesTakeTurns(t *testing.T) {
 		stops = append(stops, r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
 			calls.Add(1)
 			tx, err := inbox.Tx(ctx)
-			for range 4 {
+			for range 12 { // together longer than the limit, and each far from it
 				if err == nil {
 					_, err = tx.ExecContext(ctx, "SELECT pg_sleep(0.1)")
 				}
@@ -238,7 +239,7 @@ func TestBatchesOfInstancesTakeTurns(t *testing.T) {
 			return errors.Join(err, effects(ctx, msgs))
 		}))
 	}
-	r.eventually("all are processed", func() bool { return e.of(inbox.Processed) == messages })
+	r.reaches("processed messages", messages, func() int { return e.of(inbox.Processed) })
 	for _, stop := range stops {
 		stop()
 	}
@@ -285,30 +286,32 @@ func TestBatchWhoseHandlerEndsTheTransaction(t *testing.T) {
 
 // Large messages come in small batches, and small ones after them in large batches.
 func TestBatchesOfLargeMessages(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	var e events
+	size, large, small := testservices.Size(17, 40)<<20, testservices.Size(2, 4), testservices.Size(50, 1000) // a batch has 16 MB
+	r.declare(queue)
+	for i := range large {
+		r.send(event(fmt.Sprint("large-", i), strings.Repeat("x", size)))
+	}
+	r.flood(small, 1)
 	most := 0
 	stop := r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
-		large := 0
+		n := 0
 		for _, msg := range msgs {
 			if len(msg.Payload) > 1<<20 {
-				large++
+				n++
 			}
 			msg.Payload = []byte(msg.Metadata.Get("event_id"))
 		}
-		most = max(most, large)
+		most = max(most, n)
 		return effects(ctx, msgs)
 	})
-	body := strings.Repeat("x", 40<<20)
-	for i := range 4 {
-		r.send(event(fmt.Sprint("large-", i), body))
-	}
-	r.flood(1000, 1)
-	r.eventually("all are processed", func() bool { return e.of(inbox.Processed) == 1004 })
+	r.reaches("processed messages", large+small, func() int { return e.of(inbox.Processed) })
 	stop()
-	r.effects(1004)
+	r.effects(large + small)
 	r.noDeadLetter()
 	if most != 1 {
-		t.Errorf("%d messages of 40 MB in one batch", most)
+		t.Errorf("%d large messages in one batch", most)
 	}
 }

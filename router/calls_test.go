@@ -3,6 +3,7 @@ package router_test
 import (
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -28,6 +29,8 @@ type shipping struct {
 	ledger  *calls.Ledger
 	call    calls.Config
 	answer  message.NoPublishHandlerFunc // defaults to effect
+
+	beforeCall func() // may be nil
 }
 
 func (r *rig) shipping(c courier.Config) *shipping {
@@ -54,9 +57,12 @@ func (s *shipping) process(connections int) (stop func()) {
 	s.must(err)
 	ledger, err := calls.Open(s.Context(), db)
 	s.must(err)
-	svc, err := router.New(s.broker, box, router.Config{Topology: quick(), Outbox: out, Calls: ledger, CallConcurrency: 200, CloseTimeout: 5 * time.Second, Logger: s.log.logger()})
+	svc, err := router.New(s.broker, box, router.Config{Topology: quick(), Outbox: out, Calls: ledger, CallConcurrency: 200, CloseTimeout: s.call.Timeout + time.Second, Logger: s.log.logger()})
 	s.must(err)
 	s.must(svc.HandleCall(queue, answered, s.call, func(msg *message.Message) ([]*message.Message, error) {
+		if s.beforeCall != nil {
+			s.beforeCall()
+		}
 		label, err := s.client.Book(msg.Context(), string(msg.Payload))
 		if err != nil {
 			return nil, err
@@ -164,56 +170,25 @@ func TestCopiesOfCalls(t *testing.T) {
 	}
 }
 
-// A slow courier holds no connection and no transaction, and no backlog builds up: 50 messages a second, and
-// each call takes 2 s.
-func TestSlowCallsHoldNoTransaction(t *testing.T) {
-	fast := measureCalls(t, 0)
-	slow := measureCalls(t, 2*time.Second)
-	t.Logf("courier that answers at once: %s", fast)
-	t.Logf("courier that takes 2 s:       %s", slow)
-	// If calls held a transaction, the oldest would be 2 s old. A busy machine has more of them, but no older ones.
-	if slow.oldest > max(time.Second, 2*fast.oldest) {
-		t.Error("calls hold transactions")
-	}
-	if slow.late > fast.late+6*time.Second {
-		t.Error("a backlog built up")
-	}
-}
+// Calls that wait for the courier hold no connection and no transaction: there can be more of them than connections.
+func TestWaitingCallsHoldNoTransaction(t *testing.T) {
+	t.Parallel()
+	const n, connections = 20, 4
+	s := newRig(t).shipping(courier.Config{})
+	s.call.Timeout = 45 * time.Second
+	var waiting atomic.Int64
+	answer := make(chan struct{})
+	s.beforeCall = func() { waiting.Add(1); <-answer }
+	s.process(connections)
+	release := sync.OnceFunc(func() { close(answer) })
+	defer release()
 
-// load is what the database and the last message see of many calls.
-type load struct {
-	average float64       // number of connections with an open transaction
-	most    int           // of them
-	oldest  time.Duration // transaction
-	late    time.Duration // from the last message to the last answer
-}
-
-func (l load) String() string {
-	return fmt.Sprintf("%.1f transactions at once, at most %d, the oldest %s; the last answer came %s after the last message",
-		l.average, l.most, l.oldest, l.late.Round(time.Millisecond))
-}
-
-func measureCalls(t *testing.T, takes time.Duration) (l load) {
-	t.Helper()
-	s := newRig(t).shipping(courier.Config{Takes: takes})
-	defer s.process(8)()
-	const n, rate, every = 300, 50, 5
-	tick := time.NewTicker(time.Second / rate)
-	defer tick.Stop()
-	sum := 0
-	for i := range n {
-		<-tick.C
-		s.send(event(fmt.Sprintf("event-%d", i), fmt.Sprintf("order-%d", i)))
-		if i%every != 0 {
-			continue
-		}
-		open := s.count("SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND xact_start IS NOT NULL AND pid <> pg_backend_pid()")
-		oldest := s.count("SELECT coalesce(max(extract(epoch FROM clock_timestamp() - xact_start) * 1000), 0)::int FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
-		sum, l.most, l.oldest = sum+open, max(l.most, open), max(l.oldest, time.Duration(oldest)*time.Millisecond)
-	}
-	l.average = float64(sum) / (n / every)
-	sent := time.Now()
+	s.sendEvents(n, 1)
+	s.eventually("all calls wait at once", func() bool { return waiting.Load() == n })
+	s.eventually("no open transaction", func() bool { // those of the relay come and go
+		return s.count(`SELECT count(*) FROM pg_stat_activity
+			WHERE datname = current_database() AND xact_start IS NOT NULL AND pid <> pg_backend_pid()`) == 0
+	})
+	release()
 	s.labels(n)
-	l.late = time.Since(sent)
-	return l
 }

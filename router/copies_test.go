@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -70,7 +71,8 @@ func TestFourHandlersOnOneQueueShareTheirClaims(t *testing.T) {
 func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
 	t.Parallel()
 	const copies, consumers = 50, 8
-	for _, isolation := range []sql.IsolationLevel{sql.LevelReadCommitted, sql.LevelRepeatableRead, sql.LevelSerializable} {
+	levels := []sql.IsolationLevel{sql.LevelReadCommitted, sql.LevelSerializable, sql.LevelRepeatableRead}
+	for _, isolation := range testservices.Size(levels[:2], levels) {
 		t.Run("postgres "+isolation.String(), func(t *testing.T) {
 			r := newRig(t)
 			fiftyCopies(r, copies, consumers, func(e *events) *inbox.Inbox {

@@ -2,8 +2,8 @@ package router_test
 
 import (
 	"fmt"
+	"regexp"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -85,19 +85,27 @@ func TestShortOutageDelaysNoMessageForLong(t *testing.T) {
 	r := newRig(t)
 	var e events
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{250 * time.Millisecond, 1500 * time.Millisecond, 6 * time.Second, 30 * time.Second}}
-	var back atomic.Bool
+	sent := make(chan struct{})
+	back := sync.OnceValue(func() time.Time { <-sent; return time.Now().Add(outage) })
 	stop := r.start(r.box("test", 8, &e), router.Config{Topology: topology}, func(msg *message.Message) error {
-		if !back.Load() {
+		if time.Until(back()) > 0 {
 			return errHandler
 		}
 		return effect(msg)
 	})
 	r.sendEvents(orders, 1)
-	time.AfterFunc(outage, func() { back.Store(true) })
-	start := time.Now()
+	close(sent)
 	r.eventually("all orders took effect", func() bool { return e.of(inbox.Processed) == orders })
-	if took := time.Since(start); took > outage+6*time.Second {
-		t.Errorf("the last order came after %s", took)
+
+	// The waits that the service chose do not grow on a slow machine, unlike the time that the test takes.
+	waits := regexp.MustCompile(` wait=(\S+)`).FindAllStringSubmatch(r.log.String(), -1)
+	if len(waits) == 0 {
+		t.Error("no message had to wait")
+	}
+	for _, found := range waits {
+		if wait, err := time.ParseDuration(found[1]); err != nil || wait >= 6*time.Second {
+			t.Errorf("a message waits for %s", found[1])
+		}
 	}
 	stop()
 	r.effects(orders)

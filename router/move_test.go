@@ -58,7 +58,12 @@ func TestAQueueIsReplacedUnderTraffic(t *testing.T) {
 	_, err = box.Change(t.Context(), before, inbox.Change{Queue: &moved}, inbox.Note{Who: "test", Why: "now a quorum queue"})
 	r.must(err)
 	stopNew := r.start(box, config, effect)
-	send(func() bool { return is.of(inbox.Processed) > 50 && was.of(inbox.Duplicate)+is.of(inbox.Duplicate) > 50 })
+	func() { // the new version gets ahead, or the old one could win every claim
+		was.brake.Lock()
+		defer was.brake.Unlock()
+		send(func() bool { return is.of(inbox.Processed) > 50 })
+	}()
+	send(func() bool { return was.of(inbox.Duplicate) > 50 })
 
 	r.must(r.raw.QueueUnbind(before, "", queue, nil))
 	toOld := sent

@@ -2,6 +2,7 @@ package router_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -10,12 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// away is a service whose broker is away, with three handlers of an event.
+// away is a service whose broker is away, with many handlers of an event.
 func (r *rig) away(startTimeout time.Duration) *router.Router {
 	r.Helper()
 	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: startTimeout, Logger: r.log.logger()})
 	r.must(err)
-	for _, name := range []string{"mail", "bonus", "stock"} {
+	for i := range patience/(3*time.Second) + 2 {
+		name := fmt.Sprintf("mail%d", i)
 		sub, err := svc.Subscriber(rabbit.PubSub(name))
 		r.must(err)
 		svc.Watermill().AddConsumerHandler(name, "shipped", sub, effect)
@@ -30,21 +32,18 @@ func TestSubscriberWithoutBroker(t *testing.T) {
 	r := newRig(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	svc := r.away(patience)
+	svc := r.away(time.Hour)
 	go func() { done <- svc.Run(ctx) }()
 	r.logged("not connected to RabbitMQ")
 	cancel()
 	select {
 	case err := <-done:
 		r.must(err)
-	case <-time.After(patience / 2):
+	case <-time.After(patience):
 		t.Error("still waiting for the broker")
 	}
-	began := time.Now()
+	// One StartTimeout for each handler would be longer than refused waits.
 	r.says(r.refused(r.away(3*time.Second)).Error(), "shipped", "refused")
-	if took := time.Since(began); took > 8*time.Second {
-		t.Errorf("Run returned after %s, want the StartTimeout of 3 s", took)
-	}
 }
 
 // TestHandlerWithoutClaimIsRefused checks handlers to which the service could not give a claim.

@@ -63,10 +63,10 @@ func TestDatabaseStoppedUnderLoad(t *testing.T) {
 			r.says(r.logged("consumer paused"), "the database accepts no work", "resumes by itself")
 			close(noticed)
 			r.must(<-sent)
-			before := e.total()
+			before, began := e.total(), time.Now()
 			server.Start()
 			r.logged("consumer resumed")
-			if probes := e.total() - before; probes > 20 {
+			if probes := e.total() - before; probes > 20+int(time.Since(began).Seconds()) {
 				t.Errorf("%d probes while the server started", probes)
 			}
 			r.eventually("the queue is empty", func() bool { return r.ready(queue) == 0 })

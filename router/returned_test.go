@@ -22,7 +22,9 @@ func TestLockedTableLosesNoMessage(t *testing.T) {
 	r.declare(rabbit.DeadLetterQueue(queue))
 	_, err := r.raw.QueueDeclare(queue, true, false, false, false, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int64(2)})
 	r.must(err)
-	b, err := pginbox.Open(r.Context(), r.pool(4), pginbox.Config{Config: inbox.Config{Service: "test", LockWait: 100 * time.Millisecond}})
+	var e events
+	c := inbox.Config{Service: "test", LockWait: 100 * time.Millisecond, Hooks: e.hooks()}
+	b, err := pginbox.Open(r.Context(), r.pool(4), pginbox.Config{Config: c})
 	r.must(err)
 	stop := r.start(b, router.Config{Stack: middleware.StackConfig{InPlace: 100 * time.Millisecond}}, effect)
 	tx, err := r.db.BeginTx(context.Background(), nil)
@@ -30,9 +32,10 @@ func TestLockedTableLosesNoMessage(t *testing.T) {
 	_, err = tx.ExecContext(r.Context(), "LOCK TABLE processed_messages IN SHARE MODE")
 	r.must(err)
 	r.send(event("1", "effect"))
-	time.Sleep(3 * time.Second)
+	// Each run takes longer than InPlace. If the message were returned after each, the queue would drop it after three.
+	r.eventually("five runs meet the lock", func() bool { return e.of(inbox.Later) >= 5 })
 	r.must(tx.Rollback())
-	time.Sleep(3 * time.Second)
+	r.eventually("the message is processed", func() bool { return e.of(inbox.Processed) == 1 })
 	stop()
 	r.effects(1)
 	r.nothingLeft()

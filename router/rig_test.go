@@ -27,8 +27,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience limits how long a test waits. Nothing should take that long.
-const patience = 40 * time.Second
+// patience ends a test that hangs. It is far longer than anything takes on a busy machine.
+const patience = 2 * time.Minute
 
 // queue that the services consume from. Each test has its own virtual host.
 const queue = "orders.stock"
@@ -125,10 +125,14 @@ func (r *rig) effects(want int) {
 type events struct {
 	mu  sync.Mutex
 	all []inbox.Event
+
+	brake sync.RWMutex // while it is locked, each worker stops after its message
 }
 
 func (e *events) hooks() inbox.Hooks {
 	return inbox.Hooks{Done: func(_ context.Context, ev inbox.Event) {
+		e.brake.RLock()
+		defer e.brake.RUnlock()
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		e.all = append(e.all, ev)
@@ -207,7 +211,7 @@ func (r *rig) service(b *inbox.Inbox, c router.Config, h message.NoPublishHandle
 		c.Logger = r.log.logger()
 	}
 	if c.CloseTimeout == 0 {
-		c.CloseTimeout = 5 * time.Second
+		c.CloseTimeout = 30 * time.Second
 	}
 	svc, err := router.New(r.broker, b, c)
 	r.must(err)
@@ -343,6 +347,17 @@ func (r *rig) eventually(what string, f func() bool) {
 		case <-limit:
 			r.Fatalf("did not happen in %s: %s", patience, what)
 		}
+	}
+}
+
+// reaches waits until a count is n, for as long as it grows.
+func (r *rig) reaches(what string, n int, count func() int) {
+	r.Helper()
+	for before := count(); before < n; before = count() {
+		r.eventually(what, func() bool { return count() > before })
+	}
+	if got := count(); got != n {
+		r.Fatalf("%s: %d, want %d", what, got, n)
 	}
 }
 

@@ -194,7 +194,7 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{Logger: r.log.logger()})
+	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.logger()})
 	r.must(err)
 	r.must(svc.Handle(queue, effect))
 	ctx, cancel := context.WithCancel(t.Context())
@@ -207,7 +207,7 @@ func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
 		if err != nil {
 			t.Errorf("%v, want nil", err)
 		}
-	case <-time.After(15 * time.Second):
+	case <-time.After(patience):
 		t.Error("still waiting for the broker")
 	}
 }

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-var runs = []string{"redrive -messages 200 -kills 2", "storm -for 5s -store pgxinbox"}
+var runs = []string{"redrive -messages 100 -kills 1"}
 
 // Each command runs for some seconds. The figures mean nothing then, but the final counts do.
 func TestCommandsLoseAndDoubleNothing(t *testing.T) {

@@ -74,7 +74,7 @@ func (d *desk) start(queue string) (stop func(), err error) {
 		d.t.Fatal(err)
 	}
 	svc, err := router.New(d.url, box, router.Config{
-		Topology: &rabbit.Topology{RetrySteps: append([]time.Duration{}, d.retries...)}, Concurrency: 4, CloseTimeout: 5 * time.Second, Logger: silent.Logger,
+		Topology: &rabbit.Topology{RetrySteps: append([]time.Duration{}, d.retries...)}, Concurrency: 4, CloseTimeout: 30 * time.Second, Logger: silent.Logger,
 		Stack: middleware.StackConfig{Config: middleware.Config{Consumer: d.queue}},
 	})
 	if err == nil {
@@ -99,7 +99,7 @@ func (d *desk) start(queue string) (stop func(), err error) {
 	case err := <-ended:
 		cancel()
 		return nil, err
-	case <-time.After(30 * time.Second):
+	case <-time.After(patience):
 		cancel()
 		d.t.Fatal("the service does not start")
 		return nil, nil
@@ -181,11 +181,11 @@ func (d *desk) depth(queue string) int {
 // until waits for a condition.
 func (d *desk) until(what string, condition func() bool) {
 	d.t.Helper()
-	tick := time.NewTicker(50 * time.Millisecond)
+	tick := time.NewTicker(100 * time.Millisecond) // many conditions run a whole command
 	defer tick.Stop()
-	for end := time.Now().Add(40 * time.Second); !condition(); <-tick.C {
+	for end := time.Now().Add(patience); !condition(); <-tick.C {
 		if time.Now().After(end) {
-			d.t.Fatalf("not within 40 s: %s", what)
+			d.t.Fatalf("not within %s: %s", patience, what)
 		}
 	}
 }

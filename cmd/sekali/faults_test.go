@@ -159,15 +159,19 @@ func TestAServerThatDoesNotAnswerIsOneSentenceAndNoWait(t *testing.T) {
 	end := make(chan struct{})
 	silent := listen(t, func(net.Conn) { <-end })
 	defer close(end)
-	stats := func(dsn string) result { return s.call("inbox", "stats", "--timeout", "3s", "--inbox", "stock="+dsn) }
+	timeout := "1s"
+	stats := func(dsn string) result {
+		return s.call("inbox", "stats", "--timeout", timeout, "--inbox", "stock="+dsn)
+	}
 	collect := func(address string) result {
-		return s.call("dlq", "collect", "x", "--timeout", "3s", "--amqp", "amqp://u:pass-word@"+address+"/")
+		return s.call("dlq", "collect", "x", "--timeout", timeout, "--amqp", "amqp://u:pass-word@"+address+"/")
 	}
 	for _, dsn := range []string{"postgres://u:pass-word@" + silent + "/shop", "u:pass-word@tcp(" + silent + ")/shop"} {
 		stats(dsn).sentence(exitFailed, "no answer in time: check host, port and firewalls, or allow more time with --timeout")
 	}
 	collect(silent).sentence(exitFailed, "no answer in time")
 
+	timeout = "30s" // these servers answer, and a slow machine must not hide that
 	hasty := listen(t, func(net.Conn) {})
 	for _, dsn := range []string{"postgres://u:pass-word@" + hasty + "/shop?sslmode=disable", "u:pass-word@tcp(" + hasty + ")/shop"} {
 		stats(dsn).sentence(exitFailed, "the server closed the connection: check that this is the right port")

@@ -20,6 +20,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
+// patience ends a test that hangs.
+const patience = 2 * time.Minute
+
 // result of one call of the command.
 type result struct {
 	t            *testing.T
@@ -38,11 +41,27 @@ type caller struct {
 	answers string
 	// terminal: so is standard output.
 	terminal bool
+	// interruptAt is a text on standard error at which the command's context ends.
+	interruptAt string
+}
+
+// watcher calls seen when a text has been written to it.
+type watcher struct {
+	text    string
+	seen    func()
+	written strings.Builder
+}
+
+func (w *watcher) Write(p []byte) (int, error) {
+	if w.written.Write(p); w.text != "" && strings.Contains(w.written.String(), w.text) {
+		w.seen()
+	}
+	return len(p), nil
 }
 
 func (c caller) call(args ...string) result {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
 	defer cancel()
 	return c.callContext(ctx, args...)
 }
@@ -50,7 +69,10 @@ func (c caller) call(args ...string) result {
 func (c caller) callContext(ctx context.Context, args ...string) result {
 	c.t.Helper()
 	var out, errOut, both bytes.Buffer
-	a := newApp(strings.NewReader(c.answers), io.MultiWriter(&out, &both), io.MultiWriter(&errOut, &both), c.env)
+	ctx, interrupt := context.WithCancel(ctx)
+	defer interrupt()
+	stderr := io.MultiWriter(&errOut, &both, &watcher{text: c.interruptAt, seen: interrupt})
+	a := newApp(strings.NewReader(c.answers), io.MultiWriter(&out, &both), stderr, c.env)
 	if c.asks {
 		a.canAsk = func() bool { return true }
 	}

@@ -44,10 +44,10 @@ func (p *process) interrupt() result {
 
 func (p *process) wait() result {
 	p.t.Helper()
-	ended := time.AfterFunc(40*time.Second, func() { _ = p.command.Process.Kill() })
+	ended := time.AfterFunc(patience, func() { _ = p.command.Process.Kill() })
 	err := p.command.Wait()
 	if !ended.Stop() {
-		p.t.Errorf("it did not end within 40 s:\n%s%s", p.out.String(), p.err.String())
+		p.t.Errorf("it did not end within %s:\n%s%s", patience, p.out.String(), p.err.String())
 	}
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
 		p.t.Fatal(err)

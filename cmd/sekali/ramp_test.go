@@ -1,13 +1,12 @@
 package main
 
 import (
-	"context"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -43,10 +42,10 @@ func TestARampAlsoSendsWhatWasNotCollected(t *testing.T) {
 func TestARampThatWasKilledLosesAndDoublesNothing(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[1])
-	const n = 200
+	n, rate := testservices.Size(60, 200), testservices.Size("10", "40")
 	d.letters(n)
 	d.fix()
-	p := d.spawn("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--rate", "40", "--why", "fixed in 1.4")
+	p := d.spawn("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--rate", rate, "--why", "fixed in 1.4")
 	d.until("some were processed", func() bool { return d.count("--state", "resolved") > 10 })
 	if err := p.command.Process.Kill(); err != nil {
 		t.Fatal(err)
@@ -147,7 +146,6 @@ func TestAResumedRampSaysThatItsConsumerIsGone(t *testing.T) {
 	d.letters(15)
 	d.call("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--why", "fixed in 1.4").wants(exitLeft, "0 processed, 10 came back")
 	d.stop()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-	defer cancel()
-	d.callContext(ctx, "dlq", "redrive", "--resume", lastRun(d)).wants(exitLeft, `warning: queue "orders.stock" has no consumer`)
+	d.interruptAt = "has no consumer"
+	d.call("dlq", "redrive", "--resume", lastRun(d)).wants(exitLeft, `warning: queue "orders.stock" has no consumer`)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"database/sql"
+	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -26,16 +27,17 @@ func TestMain(m *testing.M) {
 func TestEveryOrderTakesEffectOnceAlthoughProcessesAreKilled(t *testing.T) {
 	testservices.Postgres(t)
 	testservices.RabbitMQ(t)
-	for driver := range driverNames {
+	n := testservices.Size(120, 400)
+	for _, driver := range testservices.Size([]string{"pq"}, []string{"pq", "pgx"}) {
 		t.Run(driver, func(t *testing.T) {
-			r, err := sell(t.Context(), options{messages: 400, kills: 3, processes: 2, driver: driver, timeout: 100 * time.Second})
+			r, err := sell(t.Context(), options{messages: n, kills: 3, processes: 2, driver: driver, timeout: 100 * time.Second})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if !r.correct() || r.Kills != 3 || r.ProducerKills != 1 {
 				t.Errorf("an invariant is broken: %+v", r)
 			}
-			if r.Claims != 800 || r.Published < 400+134 || r.Duplicates == 0 {
+			if r.Claims != 2*n || r.Published < n+(n+2)/3 || r.Duplicates == 0 {
 				t.Errorf("the story is not the one that was to be told: %+v", r)
 			}
 		})
@@ -45,11 +47,12 @@ func TestEveryOrderTakesEffectOnceAlthoughProcessesAreKilled(t *testing.T) {
 func TestBatchesOfOrdersTakeEffectOnce(t *testing.T) {
 	testservices.Postgres(t)
 	testservices.RabbitMQ(t)
-	r, err := sell(t.Context(), options{messages: 2000, kills: 3, poison: 20, processes: 2, driver: "pgx", batch: true, timeout: 100 * time.Second})
+	n, kills := testservices.Size(400, 2000), testservices.Size(1, 3)
+	r, err := sell(t.Context(), options{messages: n, kills: kills, poison: 20, processes: 2, driver: "pgx", batch: true, timeout: 100 * time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !r.correct() || r.Kills != 3 || r.Claims != 4000 || r.DeadLetters != 20 || r.Left != 0 {
+	if !r.correct() || r.Kills != kills || r.Claims != 2*n || r.DeadLetters != 20 || r.Left != 0 {
 		t.Errorf("an invariant is broken: %+v", r)
 	}
 }
@@ -74,11 +77,11 @@ func TestServicesHandleAnOrderOnce(t *testing.T) {
 func TestOrdersThatFailedAreRedrivenAfterTheFix(t *testing.T) {
 	testservices.Postgres(t)
 	testservices.RabbitMQ(t)
-	for name, o := range map[string]options{
-		"nothing is killed":    {messages: 100, driver: "pq"},
-		"processes are killed": {messages: 200, kills: 2, driver: "pgx"},
-	} {
-		t.Run(name, func(t *testing.T) {
+	for _, o := range testservices.Size(
+		[]options{{messages: 100, kills: 2, driver: "pgx"}},
+		[]options{{messages: 100, driver: "pq"}, {messages: 200, kills: 2, driver: "pgx"}},
+	) {
+		t.Run(fmt.Sprint(o.kills, " kills"), func(t *testing.T) {
 			o.poison, o.processes, o.timeout = 10, 2, 100*time.Second
 			r, err := sell(t.Context(), o)
 			if err != nil {
@@ -117,11 +120,13 @@ func TestGiftsAreSpreadOverTheOrders(t *testing.T) {
 func TestHandWrittenServicesAreSwitchedUnderLoad(t *testing.T) {
 	testservices.Postgres(t)
 	testservices.RabbitMQ(t)
-	r, err := sell(t.Context(), options{messages: 400, kills: 5, processes: 2, driver: "pq", adopt: true, timeout: 110 * time.Second})
+	o := testservices.Size(options{messages: 150, kills: 1, processes: 1}, options{messages: 400, kills: 5, processes: 2})
+	o.driver, o.adopt, o.timeout = "pq", true, 110*time.Second
+	r, err := sell(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !r.correct() || r.Kills != 5 || r.Claims != 800 {
+	if !r.correct() || r.Kills != o.kills || r.Claims != 2*o.messages {
 		t.Errorf("an invariant is broken: %+v, %+v", r, r.Adoption)
 	}
 }

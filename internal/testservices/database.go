@@ -12,7 +12,7 @@ import (
 )
 
 // patience bounds what the helpers themselves ask of a server.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute
 
 // NewPostgresDatabase creates an empty database on the shared PostgreSQL server and returns its URL; the database is dropped at
 // the end of the test, also if a client is still connected. It skips the test when there is no server.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
@@ -53,10 +54,12 @@ func TestEvents(t *testing.T) {
 }
 
 // The time of a slow handler must not look like a wait for the claim, and the other way round.
-func TestTheWaitForACopyIsNoTimeOfTheHandler(t *testing.T) {
+func TestTheWaitForACopyIsNoTimeOfTheHandler(t *testing.T) { synctest.Test(t, waitForACopy) }
+
+func waitForACopy(t *testing.T) {
 	events := make(chan inbox.Event, 2)
 	box := openWith(t, sqliteDSN(t), inbox.Config{Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { events <- e }}})
-	const slow = 50 * time.Millisecond
+	const slow = time.Second // of the fake clock
 	running := make(chan struct{})
 	go func() {
 		_, _ = box.Do(t.Context(), inbox.Claim{Consumer: "stock", Key: "a"}, func(context.Context) error {
@@ -73,10 +76,10 @@ func TestTheWaitForACopyIsNoTimeOfTheHandler(t *testing.T) {
 	if first.Outcome == inbox.Duplicate { // both end at the same time
 		first, copied = copied, first
 	}
-	if first.Handler < slow || first.Wait >= first.Handler || first.Cause() != "" {
+	if first.Handler != slow || first.Wait != 0 || first.Cause() != "" {
 		t.Errorf("first: %+v", first)
 	}
-	if copied.Handler != 0 || copied.Wait < slow/2 || copied.Cause() != "redelivered" {
+	if copied.Handler != 0 || copied.Wait != slow || copied.Cause() != "redelivered" {
 		t.Errorf("copy: %+v", copied)
 	}
 }

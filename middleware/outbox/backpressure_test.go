@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -36,7 +37,7 @@ func TestFullQueueHoldsItsTopic(t *testing.T) {
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			const n = 400
+			n := testservices.Size(200, 400)
 			r := newRig(t, "sqlite")
 			limit := amqp.Table{"x-queue-type": kind, "x-max-length": 40, "x-overflow": "reject-publish"}
 			_, err := r.broker.QueueDeclare("full", true, false, false, false, limit)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // TestOverlappingTransactions has six writers, whose transactions take up to 200 ms and sometimes end
@@ -31,7 +33,7 @@ func TestOverlappingTransactions(t *testing.T) {
 		var writers sync.WaitGroup
 		for w := range 6 {
 			writers.Go(func() {
-				for n := range 30 {
+				for n := range testservices.Size(12, 30) {
 					name := fmt.Sprint(w, ":", n)
 					mu.Lock()
 					before := len(committed)
@@ -234,7 +236,8 @@ func TestFrozenRelay(t *testing.T) {
 // TestWaitingRelay checks that a relay does not ask for its turn after each commit. That would slow down
 // the one that sends.
 func TestWaitingRelay(t *testing.T) {
-	r := newRig(t, "pgx")
+	t.Parallel()
+	r, began := newRig(t, "pgx"), time.Now()
 	r.queue("events")
 	r.relay(r.target)
 	write := func(name string) {
@@ -254,7 +257,8 @@ func TestWaitingRelay(t *testing.T) {
 		return n
 	}
 	r.eventually("the statistics of PostgreSQL", func() bool { return scans("sekali_outbox") > 300 })
-	if n := scans("sekali_outbox_relay"); n > 30 {
+	// Both relays also ask on a timer, so a slow machine sees more questions.
+	if n := scans("sekali_outbox_relay"); n > max(30, 4*int(time.Since(began).Seconds())) {
 		t.Errorf("%d questions about the turn while 300 messages were written", n)
 	}
 }
@@ -272,6 +276,23 @@ func TestAnotherTarget(t *testing.T) {
 	}
 }
 
+// failureCounter counts the messages that its target did not confirm.
+type failureCounter struct {
+	middleware.Confirmed
+
+	failures atomic.Int64
+}
+
+func (c *failureCounter) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+	errs := c.Confirmed.PublishEach(ctx, topic, msgs...)
+	for _, err := range errs {
+		if err != nil {
+			c.failures.Add(1)
+		}
+	}
+	return errs
+}
+
 // TestBrokerAway stops the broker, and then makes it accept nothing. No message may be lost, set aside or
 // sent twice with different ids.
 func TestBrokerAway(t *testing.T) {
@@ -279,7 +300,9 @@ func TestBrokerAway(t *testing.T) {
 	server := testservices.Start(t, "rabbitmq")
 	r := newRigAt(t, "pgx", server.URL())
 	r.queue("events")
-	r.relay(r.target)
+	target := &failureCounter{Confirmed: r.publisher(rabbit.PublisherConfig{Timeout: time.Second})}
+	r.relay(target)
+	batch := testservices.Size(40, 200)
 	var want []string
 	write := func(n int) {
 		for range n {
@@ -288,16 +311,23 @@ func TestBrokerAway(t *testing.T) {
 			r.handle(name, func(ctx context.Context) error { return r.outbox.Publish("events", event(ctx, "", name)) })
 		}
 	}
-	write(200)
+	write(batch)
 	server.Kill()
-	write(200)
+	write(batch)
 	server.Start()
 	r.dial(server.URL())
-	write(200)
+	write(batch)
 	r.empty()
 	server.Ctl("set_vm_memory_high_watermark", "0.0000001")
-	write(200)
-	time.Sleep(5 * time.Second) // longer than the publisher waits
+	before := target.failures.Load()
+	r.eventually("a publish that gives up", func() bool { // the alarm begins some time after the command
+		n, _, err := r.outbox.Waiting(t.Context())
+		if must(t, err); n == 0 {
+			write(batch)
+		}
+		return target.failures.Load() > before && strings.Contains(server.Ctl("-q", "eval", "rabbit_alarm:get_alarms()."), "memory")
+	})
+	write(batch)
 	if n, _, err := r.outbox.Waiting(t.Context()); err != nil || n == 0 {
 		t.Errorf("%d messages wait for a broker that accepts none, %v", n, err)
 	}

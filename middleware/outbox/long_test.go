@@ -76,3 +76,18 @@ func TestManyMessagesAreDue(t *testing.T) {
 	r.relay(r.target)
 	r.drained("all messages", left.Load)
 }
+
+// TestSlowTarget checks that a relay does not lose its lease while it sends a page to a slow target. Each
+// relay would send the same messages.
+func TestSlowTarget(t *testing.T) {
+	r := newRig(t, "pgx")
+	r.queue("events")
+	want := numbered("", 300) // 15 s, which is longer than a lease
+	r.write("events", want...)
+	for range 3 {
+		r.relay(slow{r.target})
+	}
+	got := bodies(r.receive("events", len(want)))
+	r.empty()
+	same(t, "sent", append(got, bodies(r.rest("events"))...), want)
+}

@@ -67,7 +67,7 @@ func newRigAt(t testing.TB, database, broker string) *rig {
 	must(t, r.box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 
 	r.dial(broker)
-	r.target = r.publisher(rabbit.PublisherConfig{Timeout: 2 * time.Second})
+	r.target = r.publisher(rabbit.PublisherConfig{Timeout: time.Minute}) // a late confirm would make a copy
 	return r
 }
 
@@ -133,9 +133,25 @@ func (r *rig) receive(queue string, n int) (got []amqp.Delivery) {
 	return got
 }
 
+// consume is receive for many messages, without a round trip for each. It is the last use of its queue.
+func (r *rig) consume(queue string, n int) (got []amqp.Delivery) {
+	r.Helper()
+	deliveries, err := r.broker.Consume(queue, "", true, false, false, false, nil)
+	must(r, err)
+	for len(got) < n {
+		select {
+		case d := <-deliveries:
+			got = append(got, d)
+		case <-time.After(time.Minute):
+			r.Fatalf("%d of %d messages came to %s", len(got), n, queue)
+		}
+	}
+	return got
+}
+
 func (r *rig) eventually(what string, done func() bool) {
 	r.Helper()
-	for end := time.Now().Add(30 * time.Second); !done(); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
 			r.Fatalf("still waiting for %s", what)
 		}

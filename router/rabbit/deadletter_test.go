@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -56,10 +57,14 @@ func TestMessageWaitsForItsDeadLetterQueue(t *testing.T) {
 			_, stop := r.loop(q, handle)
 			r.send(q, amqp.Publishing{MessageId: "m", Body: []byte("m")})
 			const refused = "dead letter could not be published"
-			r.eventually("a first refusal", func() bool { return r.log.count(refused) > 0 })
-			start := time.Now()
-			r.eventually("four more", func() bool { return r.log.count(refused) >= 5 })
-			if took := time.Since(start); took < 50*time.Millisecond { // the steps are 200 ms to 1.6 s
+			r.eventually("five refusals", func() bool { return r.log.count(refused) >= 5 })
+			var times []time.Time // of the log, because this goroutine may see it late
+			for _, found := range regexp.MustCompile(`(?m)^time=(\S+) .*`+refused).FindAllStringSubmatch(r.log.text(), 5) {
+				at, err := time.Parse(time.RFC3339, found[1])
+				r.must(err)
+				times = append(times, at)
+			}
+			if took := times[4].Sub(times[0]); took < 50*time.Millisecond { // the steps are 200 ms to 1.6 s
 				t.Errorf("five tries in %s: a hot loop", took)
 			}
 			if n := calls.Load(); n != 2 {

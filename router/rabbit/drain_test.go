@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -22,24 +23,31 @@ func TestShutdownUnderLoadReturnsNoRunningMessage(t *testing.T) {
 		t.Run(how, func(t *testing.T) {
 			r := newRig(t)
 			q := r.queue(amqp.Table{"x-queue-type": "quorum"})
-			const n, workers = 400, 16
+			const n, workers = 150, 16
 			for i := range n {
 				r.send(q, amqp.Publishing{MessageId: fmt.Sprint(i)})
 			}
-			sub := r.subscriber(rabbit.SubscriberConfig{Concurrency: workers, CloseTimeout: 10 * time.Second})
-			router, err := message.NewRouter(message.RouterConfig{CloseTimeout: 20 * time.Second}, nil)
+			sub := r.subscriber(rabbit.SubscriberConfig{Concurrency: workers, CloseTimeout: 2 * patience})
+			// The router returns an error if the subscriber waits for its own CloseTimeout.
+			router, err := message.NewRouter(message.RouterConfig{CloseTimeout: patience}, nil)
 			r.must(err)
 			var began, ended atomic.Int64
 			var mu sync.Mutex
 			done, enough := map[string]bool{}, make(chan struct{})
 			router.AddConsumerHandler("h", q, sub, func(msg *message.Message) error {
-				if began.Add(1) == 4*workers {
+				number := began.Add(1)
+				if number == 4*workers {
 					close(enough)
 				}
-				select {
-				case <-time.After(200 * time.Millisecond):
-				case <-msg.Context().Done():
-					t.Error("a running handler lost its context")
+				if number > 3*workers { // it runs until the shutdown has begun, and a while longer
+					stopping, cancel := letter.UntilStopping(msg.Context())
+					defer cancel()
+					<-stopping.Done()
+					select {
+					case <-time.After(200 * time.Millisecond):
+					case <-msg.Context().Done():
+						t.Error("a running handler lost its context")
+					}
 				}
 				mu.Lock()
 				done[msg.UUID] = true
@@ -52,18 +60,15 @@ func TestShutdownUnderLoadReturnsNoRunningMessage(t *testing.T) {
 			stopped := make(chan error, 1)
 			go func() { stopped <- router.Run(ctx) }()
 			<-enough
-			start := time.Now()
 			if how == "router closed" {
 				r.must(router.Close())
 			} else {
 				cancel()
 			}
 			r.must(<-stopped)
-			took := time.Since(start)
 			left := r.back(q, n-len(done))
-			t.Logf("closed in %s: %d handlers began, %d ended, %d messages left, stats %+v", took, began.Load(), ended.Load(), left, sub.Stats())
-			if took > 5*time.Second {
-				t.Errorf("close took %s", took)
+			if began.Load() != 4*workers {
+				t.Errorf("%d handlers began during the shutdown", began.Load()-4*workers)
 			}
 			if began.Load() != ended.Load() || len(done) != int(ended.Load()) || len(done)+left != n {
 				t.Errorf("began %d, ended %d, distinct %d, left %d: want the last two to make %d", began.Load(), ended.Load(), len(done), left, n)
@@ -147,7 +152,7 @@ func TestMessagesAreSettledInAnyOrder(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	q := r.queue(nil)
-	const n = 1500
+	n := testservices.Size(400, 1500)
 	for i := range n {
 		r.send(q, amqp.Publishing{MessageId: fmt.Sprint(i)})
 	}
@@ -185,7 +190,7 @@ func TestMessagesAreSettledInAnyOrder(t *testing.T) {
 			t.Errorf("message %q is in the queue and was acked", d.MessageId)
 		}
 	}
-	if s := sub.Stats(); s.Late != 0 || s.Reopened != 0 || s.Delivered != n {
+	if s := sub.Stats(); s.Late != 0 || s.Reopened != 0 || int(s.Delivered) != n {
 		t.Errorf("the channel did not survive: %+v", s)
 	}
 }

@@ -23,7 +23,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // patience limits how long a test waits. Nothing should take that long.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute
 
 // rig has a virtual host of its own, our connection to it, and a plain client.
 type rig struct {

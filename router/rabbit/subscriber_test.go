@@ -143,19 +143,12 @@ func TestNackedMessageComesBackWithoutAHotLoop(t *testing.T) {
 			r.send(q, amqp.Publishing{MessageId: "bad"})
 			sub := r.subscriber(rabbit.SubscriberConfig{Concurrency: 4})
 			msgs := r.subscribe(sub, q)
-			tries := 0
-			for end := time.After(2 * time.Second); ; {
-				select {
-				case m := <-msgs:
-					tries++
-					m.Nack()
-					continue
-				case <-end:
+			began := time.Now()
+			for tries := 1; tries <= 3 || time.Since(began) < 2*time.Second; tries++ {
+				r.receive(msgs).Nack()
+				if took := time.Since(began); tries > 10 && took < 2*time.Second {
+					t.Fatalf("%d tries in %s: want a handful", tries, took)
 				}
-				break
-			}
-			if tries < 3 || tries > 10 {
-				t.Errorf("%d tries in 2 s: want a handful", tries)
 			}
 			r.must(sub.Close())
 			r.eventually("the nacked message is in the queue", func() bool { return r.ready(q) == 1 })
@@ -223,6 +216,7 @@ func TestDeletedQueueGivesNoEmptyMessageAndNoHotLoop(t *testing.T) {
 	q := r.queue(nil)
 	sub := r.subscriber(rabbit.SubscriberConfig{Concurrency: 4})
 	msgs := r.subscribe(sub, q)
+	began := time.Now()
 	_, err := r.raw.QueueDelete(q, false, false, false)
 	r.must(err)
 	r.eventually("the missing queue is named in the log", func() bool { return r.log.count("cannot consume, trying again") > 0 })
@@ -234,8 +228,8 @@ func TestDeletedQueueGivesNoEmptyMessageAndNoHotLoop(t *testing.T) {
 		t.Fatalf("an empty message was delivered: %+v", m)
 	case <-time.After(2 * time.Second):
 	}
-	if n := r.log.count("cannot consume"); n > 15 {
-		t.Errorf("%d tries in 2 s", n)
+	if n := r.log.count("cannot consume"); float64(n) > 7.5*time.Since(began).Seconds() {
+		t.Errorf("%d tries in %s", n, time.Since(began))
 	}
 	r.declare(q, nil)
 	r.send(q, amqp.Publishing{MessageId: "after"})

@@ -30,8 +30,8 @@ func TestSuspiciousDeliveryThatWaitsDoesNotStopOthersForLong(t *testing.T) {
 	select {
 	case msg := <-msgs:
 		msg.Ack()
-	case <-time.After(40 * time.Second):
-		t.Error("another message waits behind it for more than 40 s")
+	case <-time.After(patience):
+		t.Error("another message waits behind it for good")
 	}
 	bad.Ack()
 	r.eventually("nothing is left", func() bool { return r.ready(q) == 0 })

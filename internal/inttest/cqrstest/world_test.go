@@ -26,7 +26,7 @@ const (
 	topic    = "shop"
 	consumer = "shop.stock"
 	attempts = 3
-	patience = 40 * time.Second
+	patience = 2 * time.Minute
 )
 
 var marshaler = cqrs.JSONMarshaler{GenerateName: cqrs.StructName}

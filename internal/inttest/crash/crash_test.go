@@ -15,7 +15,7 @@ import (
 )
 
 // patience limits what a test waits for. Nothing should take that long.
-const patience = 40 * time.Second
+const patience = 2 * time.Minute
 
 // stores are pginbox on lib/pq, and pgxinbox.
 var stores = []string{"pginbox", "pgxinbox"}

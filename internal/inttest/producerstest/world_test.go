@@ -18,7 +18,7 @@ import (
 )
 
 // patience limits how long a test waits. Nothing should take that long.
-const patience = 40 * time.Second
+const patience = 2 * time.Minute
 
 // queue is where the programs of the page send to.
 const queue = "orders"

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -43,6 +44,7 @@ func must(t *testing.T, err error) {
 
 // The network cuts connections again and again. Every confirmed message arrives.
 func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
+	t.Parallel()
 	conn, proxy := throughProxy(t, "", rabbit.ConnectionConfig{ReconnectMax: 200 * time.Millisecond})
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 16, Topology: topology, CloseTimeout: 5 * time.Second})
@@ -65,7 +67,7 @@ func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 		}
 	})
 	sent, unknown := 0, 0
-	for round := range 48 {
+	for round := range testservices.Size(12, 48) {
 		batch := make([]*message.Message, 50)
 		for i := range batch {
 			batch[i] = message.NewMessage(fmt.Sprint(sent+i), []byte("x"))
@@ -91,7 +93,7 @@ func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 			batch = again
 		}
 	}
-	deadline := time.After(30 * time.Second)
+	deadline := time.After(2 * time.Minute)
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 	for {
@@ -116,41 +118,43 @@ func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 	must(t, pub.Close())
 }
 
-// The network drops everything without an error. Heartbeats find that out, and Close does not
+// The network drops everything without an error. Heartbeats find that out, and Publish and Close do not
 // wait for them.
 func TestNetworkDropsEverything(t *testing.T) {
-	states := make(chan rabbit.StateChange, 100)
-	conn, proxy := throughProxy(t, "heartbeat=2", rabbit.ConnectionConfig{OnState: func(c rabbit.StateChange) { states <- c }})
-	q := testservices.Name(t)
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
-	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
-	must(t, err)
-	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Timeout: time.Second})
-	must(t, err)
-	_, err = sub.Subscribe(context.Background(), q)
-	must(t, err)
-	must(t, pub.Publish(q, message.NewMessage("1", nil)))
+	t.Parallel()
+	for _, heartbeat := range []string{"2", "60"} {
+		t.Run("heartbeat="+heartbeat, func(t *testing.T) {
+			t.Parallel()
+			var lost atomic.Int64
+			conn, proxy := throughProxy(t, "heartbeat="+heartbeat, rabbit.ConnectionConfig{OnState: func(c rabbit.StateChange) {
+				if c.State == rabbit.Disconnected && c.Direction == rabbit.Consume {
+					lost.Add(1)
+				}
+			}})
+			defer proxy.Heal()
+			q := testservices.Name(t)
+			topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+			sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
+			must(t, err)
+			pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Timeout: time.Second})
+			must(t, err)
+			_, err = sub.Subscribe(context.Background(), q)
+			must(t, err)
+			until(t, "an open channel", func() bool { return pub.Publish(q, message.NewMessage("1", nil)) == nil })
 
-	proxy.BlackHole()
-	start := time.Now()
-	if err := pub.Publish(q, message.NewMessage("2", nil)); !errors.Is(err, rabbit.ErrUnknown) || time.Since(start) > 3*time.Second {
-		t.Errorf("publish without a network: %v after %s", err, time.Since(start))
+			before := lost.Load()
+			proxy.BlackHole()
+			if heartbeat == "2" {
+				until(t, "heartbeats that end the connection", func() bool { return lost.Load() > before })
+			} else if err := pub.Publish(q, message.NewMessage("2", nil)); !errors.Is(err, rabbit.ErrUnknown) {
+				t.Errorf("publish without a network: %v", err)
+			}
+			must(t, sub.Close())
+			_ = pub.Close()
+			must(t, conn.Close())
+			if heartbeat == "60" && lost.Load() > before {
+				t.Error("Publish or Close waited for the heartbeats")
+			}
+		})
 	}
-	noticed := time.After(15 * time.Second)
-	for lost := false; !lost; {
-		select {
-		case c := <-states:
-			lost = c.State == rabbit.Disconnected && c.Direction == rabbit.Consume
-		case <-noticed:
-			t.Fatal("the heartbeats did not end the connection")
-		}
-	}
-	start = time.Now()
-	must(t, sub.Close())
-	_ = pub.Close()
-	must(t, conn.Close())
-	if took := time.Since(start); took > 20*time.Second {
-		t.Errorf("close took %s", took)
-	}
-	proxy.Heal()
 }

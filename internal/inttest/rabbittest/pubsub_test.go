@@ -24,7 +24,7 @@ var restart bool
 // Watermill's own suite, with 32 messages at once.
 func TestWatermillSuite(t *testing.T) {
 	var url string
-	features := tests.Features{ConsumerGroups: true, Persistent: true}
+	features := tests.Features{ConsumerGroups: true, Persistent: true, ForceShort: testservices.Size(true, false)}
 	if restart {
 		url, features.RestartServiceCommand = restartable(t)
 	} else {
@@ -39,6 +39,7 @@ func TestWatermillSuiteInOrder(t *testing.T) {
 	bed := suiteBed(testservices.NewVirtualHost(t), "classic", rabbit.SubscriberConfig{Concurrency: 1, Prefetch: 16})
 	tests.TestPubSub(t, tests.Features{
 		ConsumerGroups: true, Persistent: true, GuaranteedOrder: true, GuaranteedOrderWithSingleSubscriber: true,
+		ForceShort: testservices.Size(true, false),
 	}, ofGroup("test", bed), bed)
 }
 

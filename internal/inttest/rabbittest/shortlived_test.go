@@ -13,6 +13,7 @@ import (
 // A broker accepts the login and then closes the connection, each time. The waits between the
 // connections must grow as if the login had failed.
 func TestShortConnectionsAreNoHotLoop(t *testing.T) {
+	t.Parallel()
 	const enough = 14
 	var proxy atomic.Pointer[faultproxy.Proxy]
 	connected := make(chan time.Time, 1000)

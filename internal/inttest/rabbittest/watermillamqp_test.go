@@ -29,7 +29,7 @@ func receive(t *testing.T, msgs <-chan *message.Message) *message.Message {
 			return m
 		}
 		t.Fatal("the channel of messages was closed")
-	case <-time.After(30 * time.Second):
+	case <-time.After(2 * time.Minute):
 		t.Fatal("no message came")
 	}
 	return nil
@@ -156,7 +156,7 @@ func TestOldAndNewInstancesSideBySide(t *testing.T) {
 			byOld++
 		case m = <-newMsgs:
 			byNew++
-		case <-time.After(30 * time.Second):
+		case <-time.After(2 * time.Minute):
 			t.Fatalf("%d of 100 messages came", len(seen))
 		}
 		if m.Metadata["colour"] != "red" {

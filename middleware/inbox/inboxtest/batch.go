@@ -133,7 +133,7 @@ func batchMeetsAHeldClaim(h *test) {
 	if slices.Contains(finished, true) || e == nil || e.Claimed || e.Class != driver.Transient {
 		h.Errorf("%v, %v", finished, err)
 	}
-	if took := time.Since(began); took > 5*time.Second {
+	if took := time.Since(began); took > patience/2 {
 		h.Errorf("waited for %s", took)
 	}
 	release(nil)

@@ -114,9 +114,14 @@ func deadlineInHandler(h *test) {
 func deadlineEndsEveryStatement(h *test) {
 	box := h.open(inbox.Config{LockWait: 250 * time.Millisecond, Deadline: time.Second}, 0)
 	start := time.Now()
-	out, err := h.do(box, h.claim("k"), func(ctx context.Context) error {
-		return h.db.Exec(context.WithoutCancel(ctx), h.s.c.Endless)
-	})
+	var out inbox.Outcome
+	var err error
+	for called := false; !called && h.ctx.Err() == nil; { // a slow machine may need the deadline for the claim
+		out, err = h.do(box, h.claim("k"), func(ctx context.Context) error {
+			called = true
+			return h.db.Exec(context.WithoutCancel(ctx), h.s.c.Endless)
+		})
+	}
 	h.checkErr(out, err, driver.Plain, nil)
 	if d := time.Since(start); d > patience/2 {
 		h.Errorf("it took %s", d)

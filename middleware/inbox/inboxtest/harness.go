@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -153,7 +154,7 @@ func (h *test) never(context.Context) error {
 // waiting returns when a session of the database waits for a lock.
 func (h *test) waiting() {
 	h.Helper()
-	for h.db.Waiting != nil {
+	for tick := time.Tick(5 * time.Millisecond); h.db.Waiting != nil; <-tick {
 		ok, err := h.db.Waiting(h.ctx)
 		if err != nil {
 			h.Fatalf("look for a session that waits: %v", err)

@@ -36,7 +36,7 @@ func openStore(t *testing.T, v variant, dsn string) driver.Store {
 // locks the table.
 func TestWaitForAClaimIsLimited(t *testing.T) {
 	t.Parallel()
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		t.Run(v.name, func(t *testing.T) {
 			v.config.LockWait = time.Second
 			_, db, dsn := stock(t, v, v.config)
@@ -45,8 +45,8 @@ func TestWaitForAClaimIsLimited(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			start := time.Now()
-			if _, _, err := begin(t, store, claim("k"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) > 5*time.Second {
+			start := time.Now() // the server's own limit is 50 s
+			if _, _, err := begin(t, store, claim("k"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) > 40*time.Second {
 				t.Errorf("after %s: %v", time.Since(start), err)
 			}
 			if err := holder.Commit(t.Context()); err != nil {
@@ -67,10 +67,10 @@ func TestWaitForAClaimIsLimited(t *testing.T) {
 				done <- err
 			}()
 			for count(t, db, "SELECT count(*) FROM information_schema.PROCESSLIST WHERE DB = DATABASE() AND STATE LIKE 'Waiting for table metadata lock'") == 0 {
-				continue
+				exec(t, db, "DO SLEEP(0.01)")
 			}
 			start = time.Now()
-			if _, _, err := begin(t, store, claim("other"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) > 5*time.Second {
+			if _, _, err := begin(t, store, claim("other"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) > 40*time.Second {
 				t.Errorf("during DDL, after %s: %v", time.Since(start), err)
 			}
 			if err := errors.Join(reader.Rollback(), <-done); err != nil {
@@ -103,6 +103,7 @@ func TestProcessedAtIdentifiesAClaim(t *testing.T) {
 	} {
 		for _, plain := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/plain %t", name, plain), func(t *testing.T) {
+				t.Parallel()
 				v := variant{plain: plain, dsn: func(c *mysql.Config) { set(c, "time_zone", "'+09:00'") }}
 				_, db, dsn := stock(t, v, v.config)
 				if table != "" {

@@ -104,7 +104,7 @@ func victim(ctx context.Context, t *testing.T, db *sql.DB, ask func(ctx context.
 // handler sends then. The message runs again.
 func TestDeadlock(t *testing.T) {
 	t.Parallel()
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		for way, ask := range ways {
 			t.Run(v.name+"/"+way, func(t *testing.T) {
 				box, db, _ := stock(t, v, v.config)
@@ -140,7 +140,7 @@ func TestDeadlock(t *testing.T) {
 // too long for a lock. The server undoes only that statement.
 func TestIgnoredLockWait(t *testing.T) {
 	t.Parallel()
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		for _, way := range []string{"exec", "rows"} {
 			t.Run(v.name+"/"+way, func(t *testing.T) {
 				box, db, _ := stock(t, v, v.config)
@@ -293,7 +293,7 @@ func TestSnapshotConflict(t *testing.T) {
 // marked split, and what the handler wrote afterwards is undone.
 func TestImplicitCommits(t *testing.T) {
 	t.Parallel()
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		t.Run(v.name, func(t *testing.T) {
 			box, db, _ := stock(t, v, v.config)
 			exec(t, db, "CREATE PROCEDURE commits() COMMIT")

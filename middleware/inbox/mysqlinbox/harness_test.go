@@ -17,7 +17,7 @@ import (
 )
 
 // patience limits what the tests themselves ask the server.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute
 
 // variant is a way to use the store. It must make no difference.
 type variant struct {
@@ -48,6 +48,9 @@ var variants = []variant{
 		set(c, "time_zone", "'-08:00'", "sql_mode", "'ANSI_QUOTES,NO_BACKSLASH_ESCAPES,PIPES_AS_CONCAT'")
 	}},
 }
+
+// claimVariants cover both kinds of pool and both kinds of statements. With the tag "long", they are all four pairs.
+var claimVariants = testservices.Size([]variant{variants[0], variants[3]}, variants[:4])
 
 // set adds variables of the session, as name and value.
 func set(c *mysql.Config, variables ...string) {

@@ -21,7 +21,7 @@ import (
 // another plan.
 func TestPurgeOfALargeTableLocksItsRowsOnly(t *testing.T) {
 	t.Parallel()
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		t.Run(v.name, func(t *testing.T) {
 			box, db, dsn := stock(t, v, v.config)
 			exec(t, db, "INSERT INTO processed_messages (consumer_name, message_key, processed_at) SELECT 'stock', CONCAT('k', LPAD(seq, 6, '0')), UTC_TIMESTAMP(6) - INTERVAL seq MOD 2 * 48 HOUR FROM "+sequence(20000),

@@ -20,7 +20,7 @@ func TestInboxUnderFaults(t *testing.T) {
 	t.Parallel()
 	testservices.MariaDB(t) // skips this test without servers
 	server := testservices.Start(t, "mariadb")
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		t.Run(v.name, func(t *testing.T) {
 			direct := server.NewDatabase()
 			proxy, proxied := proxyTo(t, direct)
@@ -98,7 +98,7 @@ func TestServerSettings(t *testing.T) {
 
 	dsn, user := plainUser(t, admin, direct)
 	exec(t, admin, "GRANT SELECT, INSERT, UPDATE, DELETE ON *.* TO "+user)
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		t.Run("read-only/"+v.name, func(t *testing.T) {
 			box, _ := v.open(t, dsn, v.config)
 			register(t, box)

@@ -75,7 +75,7 @@ func TestSessionIsRestored(t *testing.T) {
 // message its run.
 func TestReadOnlySession(t *testing.T) {
 	t.Parallel()
-	for _, v := range variants[:4] {
+	for _, v := range claimVariants {
 		_, _, dsn := stock(t, v, v.config)
 		box, pool := v.open(t, dsn, v.config)
 		pool.SetMaxOpenConns(1)

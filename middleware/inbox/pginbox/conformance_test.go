@@ -100,7 +100,7 @@ func open(t testing.TB, driver, url string) *sql.DB {
 }
 
 // patience limits what the tests themselves ask.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute
 
 func exec(t *testing.T, db *sql.DB, statements ...string) {
 	t.Helper()

@@ -246,7 +246,7 @@ func TestDeadlock(t *testing.T) {
 // context, and that their open results do not block the next message.
 func TestPreparedStatementsEnd(t *testing.T) {
 	t.Parallel()
-	box := boxOn(t, "postgres", testservices.NewPostgresDatabase(t), pginbox.Config{Config: inbox.Config{Deadline: time.Second, LockWait: 500 * time.Millisecond}})
+	box := boxOn(t, "postgres", testservices.NewPostgresDatabase(t), pginbox.Config{Config: inbox.Config{Deadline: 3 * time.Second, LockWait: 500 * time.Millisecond}})
 	for what, statement := range map[string]string{"left open": "SELECT generate_series(1, 10)", "endless": "SELECT pg_sleep(1000)"} {
 		out, err := box.Do(t.Context(), claim(what), func(ctx context.Context) error {
 			tx, err := inbox.Tx(ctx)

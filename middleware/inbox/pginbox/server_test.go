@@ -91,6 +91,8 @@ func (p postgres) Restart(t *testing.T) {
 // configure changes a setting of the server until the end of the test.
 func configure(t *testing.T, db *sql.DB, name, value string) (reset func()) {
 	t.Helper()
+	// Each query gets a new session. The server accepts it only after it has told all others to reload.
+	db.SetMaxIdleConns(0)
 	set := func(statement, want string) {
 		exec(t, db, statement, "SELECT pg_reload_conf()")
 		for got := want + "?"; got != want && t.Context().Err() == nil; {
@@ -109,6 +111,39 @@ func configure(t *testing.T, db *sql.DB, name, value string) (reset func()) {
 	return reset
 }
 
+// loseStandby makes commits wait for a standby that does not exist. The server's checkpointer turns that on and off
+// some time after the sessions see the setting, so only a commit can tell.
+func loseStandby(t *testing.T, admin *sql.DB) (back func()) {
+	t.Helper()
+	const (
+		probe   = "INSERT INTO probes DEFAULT VALUES"
+		release = "SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+	)
+	exec(t, admin, "CREATE TABLE probes ()")
+	reset := configure(t, admin, "synchronous_standby_names", "away")
+
+	ended := make(chan error, 1)
+	ended <- nil
+	for blocked, tick := 0, time.Tick(5*time.Millisecond); blocked == 0; {
+		select {
+		case err := <-ended:
+			if err != nil {
+				t.Fatal(err)
+			}
+			go func() { _, err := admin.Exec(probe); ended <- err }()
+		case <-tick:
+			if err := admin.QueryRow(release).Scan(&blocked); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
+	return func() {
+		reset()
+		exec(t, admin, probe) // returns when commits wait no longer
+	}
+}
+
 // synchronousReplication checks a claim whose COMMIT waits for a standby that is away. Copies of the
 // message find the claim, but must not be duplicates before the standby has it: after a failover, it
 // would be lost. They are no failed attempts either. This works for a user without privileges.
@@ -121,26 +156,36 @@ func synchronousReplication(t *testing.T, server *testservices.Server) {
 	}
 	exec(t, admin, "CREATE TABLE effects (k TEXT)", "GRANT INSERT ON effects TO PUBLIC")
 	user := plainUser(t, admin, dsn)
-	c := inbox.Config{Deadline: 600 * time.Millisecond, LockWait: 300 * time.Millisecond}
-	boxes := map[string]*inbox.Inbox{"pgxpool": poolBoxOn(t, user, c)}
-	for _, name := range drivers {
-		boxes[name] = boxOn(t, name, user, pginbox.Config{Config: c})
+	boxes := func(c inbox.Config) map[string]*inbox.Inbox {
+		all := map[string]*inbox.Inbox{"pgxpool": poolBoxOn(t, user, c)}
+		for _, name := range drivers {
+			all[name] = boxOn(t, name, user, pginbox.Config{Config: c})
+		}
+		return all
 	}
-	reset := configure(t, admin, "synchronous_standby_names", "away")
-	for name, box := range boxes {
-		out, err := box.Do(t.Context(), claim(name), func(ctx context.Context) error { return write(ctx, "INSERT INTO effects VALUES ('"+name+"')") })
-		if out != inbox.Failed || inbox.ClassOf(err) != driver.Unknown {
-			t.Errorf("%s, the standby is away: %s, class %s, %v", name, out, inbox.ClassOf(err), err)
-		}
-		for out = inbox.Later; out == inbox.Later; { // until the server has cancelled the first COMMIT
-			out, err = box.Do(t.Context(), claim(name), nothing)
-		}
-		if e, ok := errors.AsType[*inbox.Error](err); out != inbox.Failed || !ok || e.Class != driver.Down || e.Claimed {
-			t.Errorf("%s, a copy: %s, class %s, %v", name, out, inbox.ClassOf(err), err)
-		}
+	// The Deadline has to end in the COMMIT, so it leaves a slow machine time for the claim.
+	hasty, patient := boxes(inbox.Config{Deadline: 3 * time.Second, LockWait: time.Second}), boxes(inbox.Config{})
+	back := loseStandby(t, admin)
+	var all sync.WaitGroup
+	for name, box := range hasty {
+		all.Go(func() {
+			out, err := box.Do(t.Context(), claim(name), func(ctx context.Context) error {
+				return write(ctx, "INSERT INTO effects VALUES ('"+name+"')")
+			})
+			if out != inbox.Failed || inbox.ClassOf(err) != driver.Unknown {
+				t.Errorf("%s, the standby is away: %s, class %s, %v", name, out, inbox.ClassOf(err), err)
+			}
+			for out = inbox.Later; out == inbox.Later; { // until the server has cancelled the first COMMIT
+				out, err = box.Do(t.Context(), claim(name), nothing)
+			}
+			if e, ok := errors.AsType[*inbox.Error](err); out != inbox.Failed || !ok || e.Class != driver.Down || e.Claimed {
+				t.Errorf("%s, a copy: %s, class %s, %v", name, out, inbox.ClassOf(err), err)
+			}
+		})
 	}
-	reset()
-	for name, box := range boxes {
+	all.Wait()
+	back()
+	for name, box := range patient {
 		if out, err := box.Do(t.Context(), claim(name), nothing); out != inbox.Duplicate {
 			t.Errorf("%s, the standby is back: %s, %v", name, out, err)
 		}

@@ -135,4 +135,4 @@ func openOn(t testing.TB, pool *pgxpool.Pool, c pgxinbox.Config) *inbox.Inbox {
 }
 
 // patience limits what the tests themselves ask.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute

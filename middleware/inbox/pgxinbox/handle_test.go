@@ -380,15 +380,23 @@ func TestDeadlineEndsEveryCall(t *testing.T) {
 		},
 	}
 	for name, way := range ways {
-		out, err := b.do(name, func(ctx context.Context, tx pgx.Tx) error {
-			if _, err := tx.Exec(ctx, insert(name)); err != nil {
-				return err
+		var out inbox.Outcome
+		var err error
+		for sent, end := false, time.Now().Add(patience); !sent; { // a slow machine may need the deadline to get there
+			if time.Now().After(end) {
+				t.Fatalf("%s: %s, %v", name, out, err)
 			}
-			if err := way(context.WithoutCancel(ctx), tx, long); err == nil {
-				t.Errorf("%s: it ran to its end", name)
-			}
-			return nil
-		})
+			out, err = b.do(name, func(ctx context.Context, tx pgx.Tx) error {
+				if _, err := tx.Exec(ctx, insert(name)); err != nil {
+					return err
+				}
+				sent = true
+				if err := way(context.WithoutCancel(ctx), tx, long); err == nil {
+					t.Errorf("%s: it ran to its end", name)
+				}
+				return nil
+			})
+		}
 		if out != inbox.Failed || inbox.ClassOf(err) != driver.Plain {
 			t.Errorf("%s: %s, class %s, %v", name, out, inbox.ClassOf(err), err)
 		}

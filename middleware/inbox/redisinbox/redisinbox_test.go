@@ -161,7 +161,7 @@ func TestClaimsExpire(t *testing.T) {
 	if out, err := box.Do(t.Context(), claim, none); out != inbox.Processed {
 		t.Fatalf("%s, %v", out, err)
 	}
-	for n := int64(1); n > 0; {
+	for n, tick := int64(1), time.Tick(10*time.Millisecond); n > 0; <-tick {
 		var err error
 		if n, err = client.Exists(t.Context(), "sekali:claim:mails:k").Result(); err != nil {
 			t.Fatal(err)

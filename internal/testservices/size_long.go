@@ -1,0 +1,5 @@
+//go:build long
+
+package testservices
+
+const isLong = true
