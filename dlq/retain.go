@@ -38,8 +38,8 @@ type Retained struct {
 const retention = 30 * 24 * time.Hour
 
 // Retain deletes the old claims of all consumers of the inboxes, but keeps those that letters
-// need. It also deletes old letters that are resolved or discarded. Call it once a day. An error
-// at one consumer does not keep it from the others.
+// or held messages need. The claims of a paused consumer do not age. It also deletes old letters
+// that are resolved or discarded. Call it once a day. An error at one consumer does not keep it from the others.
 func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err error) {
 	defer explainf(&err, "retain")
 	c.Claims, c.Letters = cmp.Or(c.Claims, retention), cmp.Or(c.Letters, retention)
@@ -97,9 +97,13 @@ func (l *Letters) purge(ctx context.Context, c RetainConfig, consumer registered
 			return 0, "all claims are kept, because only its service can compute the keys of some open letters", nil
 		}
 	}
-	p, err := consumer.inbox.Purge(ctx, consumer.Name, inbox.PurgeOptions{Keep: c.Claims, Stay: l.Needs(consumer.Consumer)})
+	o := inbox.PurgeOptions{Keep: c.Claims, Stay: l.Needs(consumer.Consumer)}
+	if consumer.Paused() { // copies wait in its queue, so its claims do not age
+		o.Until = consumer.PausedSince.Add(-c.Claims)
+	}
+	p, err := consumer.inbox.Purge(ctx, consumer.Name, o)
 	if p.Kept+p.Splits > 0 {
-		kept = fmt.Sprintf("%d old claims are kept, because open letters need them, and %d because they are split", p.Kept, p.Splits)
+		kept = fmt.Sprintf("%d old claims are kept, because open letters need them or held messages do, and %d because they are split", p.Kept, p.Splits)
 	}
 	return p.Deleted, kept, err
 }

@@ -225,7 +225,7 @@ func (a *app) purge(ctx context.Context, in openInbox, consumer inbox.Consumer, 
 	}{in.name, consumer.Name, got, !got.Busy && !interrupted}, func() {
 		a.out.Linef("Deleted %s of %s, of %d looked at.", plural(got.Deleted, "claim"), consumer.Name, got.Looked)
 		if got.Kept > 0 {
-			a.out.Linef("Kept for open dead letters: %d.", got.Kept)
+			a.out.Linef("Kept for open dead letters: %d (with those for held messages).", got.Kept)
 		}
 		if got.Splits > 0 {
 			a.out.Linef("Kept %s; see their dead letters: sekali dlq list --verdict split", plural(got.Splits, "split claim"))

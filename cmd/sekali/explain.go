@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strings"
 
@@ -52,7 +53,7 @@ nothing from the broker.`,
 			a.explainCalls(e.Calls)
 			a.explainOutbox(e.Unsent)
 			a.explainActions(e.Actions)
-			a.explainLetters(e.Letters)
+			a.explainLetters(c.Context(), system, e.Letters)
 
 			if err := a.incomplete(e.Unknown); err != nil {
 				return err
@@ -205,7 +206,7 @@ func (a *app) explainActions(all []inbox.Action) {
 	table.End("")
 }
 
-func (a *app) explainLetters(all []ops.Letter) {
+func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.Letter) {
 	if len(all) > 0 {
 		a.out.Linef("\nDead letters")
 	}
@@ -225,6 +226,6 @@ func (a *app) explainLetters(all []ops.Letter) {
 				a.out.Wrap("   "+report.Time(e.At)+"  ", report.Printable(e.What+" "+e.Text+by))
 			})
 		}
-		a.out.Linef("   Next: %s", report.Printable(ops.Next(l.Letter, l.Judgement)))
+		a.out.Linef("   Next: %s", report.Printable(system.Next(ctx, l.Letter, l.Judgement)))
 	}
 }

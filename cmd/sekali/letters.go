@@ -344,7 +344,7 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		}
 		var skips []string
 		if change.done == string(dlq.Discarded) {
-			if skips, err = skipsFor(c.Context(), l, chosen); err != nil {
+			if skips, err = a.skipsFor(c.Context(), l, chosen); err != nil {
 				return err
 			}
 		}

@@ -82,7 +82,47 @@ func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err erro
 		return nil, err
 	}
 
-	return all, l.explain(a.lettersSystem(l, nil).FindMissing(ctx, all))
+	if len(all) == 0 {
+		return nil, nil
+	}
+
+	s, err := a.orderSystem(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.addBroker(ctx, s); err != nil {
+		a.stderr.Linef("sekali: warning: retries and uncollected dead letters are not shown: %s", err)
+	}
+
+	return all, l.explain(s.FindMissing(ctx, all))
+}
+
+// orderSystem has the letters, and the ordering of each inbox.
+func (a *app) orderSystem(ctx context.Context, l *openLetters) (*ops.System, error) {
+	s := a.lettersSystem(l, nil)
+	for _, o := range l.inboxes {
+		store, err := o.ordering(ctx)
+		if err != nil {
+			return s, err
+		}
+		s.Databases = append(s.Databases, ops.Database{Name: o.name, Order: store, Explain: o.source.Explain})
+	}
+
+	return s, nil
+}
+
+// addBroker gives s the broker, if one is named.
+func (a *app) addBroker(ctx context.Context, s *ops.System) error {
+	if url, _ := a.brokerURL(); url == "" {
+		return nil
+	}
+
+	b, err := a.broker(ctx)
+	if err == nil {
+		s.Broker = b.conn
+	}
+
+	return err
 }
 
 // ordering returns nil if the database has no tables for it.
@@ -109,9 +149,12 @@ func (a *app) printGaps(gaps []ops.Gap, object func(ops.Gap) any) {
 	table := a.out.Table("CONSUMER", "GROUP", "WAITS FOR", "HELD", "SINCE")
 	for _, g := range gaps {
 		table.Row(object(g), g.Consumer, g.Group, g.Missing(), g.Held, g.Since)
-		if g.Letter != 0 {
+		switch {
+		case g.Letter != 0:
 			table.Notef("It is a dead letter: sekali dlq show %d", g.Letter)
-		} else if !g.Due() {
+		case g.Doubt != "":
+			table.Notef("It can still come: %s", g.Doubt)
+		case !g.Due():
 			table.Notef("To give up: %s", g.Release())
 		}
 	}
@@ -144,7 +187,10 @@ func (a *app) orderSkip() *cobra.Command {
 		Short: "Give up the number that a group waits for",
 		Long: `Lets a group continue without the message that it waits for. It cannot be undone:
 if that message comes after all, it becomes a dead letter. It never skips another
-number than the awaited one, and deletes no message.`,
+number than the awaited one, and deletes no message.
+
+It refuses while the message is an open dead letter, or the broker (--amqp) has
+uncollected ones. If the message may wait for a retry, it asks, and a script needs --yes.`,
 		Example: `  sekali order skip orders.stock order-4711 2 --why "never published, ticket 881"`,
 	}, "after", (*order.Store).Skip)
 }
@@ -155,7 +201,10 @@ func (a *app) orderStart() *cobra.Command {
 		Short: "Set the next number of a group, giving up all before it",
 		Long: `Sets the number that a group handles next, for a consumer that is younger than the
 group. It cannot be undone: lower numbers become dead letters if they come. It never
-moves a group back, or past a held message.`,
+moves a group past a held message, and refuses and asks as sekali order skip does.
+
+It also resumes a group that was stopped, because it got the numbers of two counters
+or a 0 after a 1. Only such a group can move back.`,
 		Example: `  sekali order start orders.stock order-4711 8 --why "1 to 7 were imported"`,
 	}, "at", (*order.Store).Start)
 }
@@ -168,8 +217,8 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 	c.RunE = func(c *cobra.Command, args []string) error {
 		ctx, name := c.Context(), args[1]
 		number, err := strconv.ParseInt(args[2], 10, 64)
-		if err != nil || number < 1 {
-			return usagef("%q is not a number of a message: they count from 1", args[2])
+		if err != nil || number < 0 {
+			return usagef("%q is not a number of a message: they count from 1, or from 0", args[2])
 		}
 		note, err := a.note()
 		if err != nil {
@@ -188,21 +237,29 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 			return failf("inbox %s has no tables for ordering: sekali migrate order --apply", o.name)
 		}
 
-		gap := ops.Gap{Consumer: consumer.Name, Group: name, FirstHeld: number}
+		gap := ops.Gap{Database: o.name, Consumer: consumer.Name, Group: name, FirstHeld: number}
 		if where == "after" {
-			gap.Next, gap.FirstHeld = number, number+1
+			gap.FirstHeld++
 		}
-		if err := a.checkRelease(ctx, store, gap); err != nil {
+		doubt, err := a.checkRelease(ctx, store, gap)
+		if err != nil {
 			return err
 		}
 
-		effect := fmt.Sprintf("Group %s of %s continues %s number %d", name, consumer.Name, where, number)
-		if err := a.ask(ctx, effect+", which cannot be undone"); err != nil {
+		effect, ask := fmt.Sprintf("Group %s of %s continues %s number %d", name, consumer.Name, where, number), a.ask
+		if doubt != "" {
+			a.stderr.Linef("sekali: warning: a missing message can still come: %s", report.Printable(doubt))
+			ask = a.confirm
+		}
+		if err := ask(ctx, effect+", which cannot be undone"); err != nil {
 			return err
 		}
-		if err := move(store, ctx, consumer.Name, name, number, note); errors.Is(err, order.ErrRefused) {
+		switch err := move(store, ctx, consumer.Name, name, number, note); {
+		case errors.Is(err, order.ErrRefused) && number == 0: // most consumers have no such number
+			return usagef("%s", err)
+		case errors.Is(err, order.ErrRefused):
 			return failf("%s", err)
-		} else if err != nil {
+		case err != nil:
 			return o.source.Explain(err)
 		}
 
@@ -215,35 +272,55 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 	return c
 }
 
-func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) error {
+func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (doubt string, err error) {
 	waiting, err := store.Waiting(ctx, order.Filter{Consumer: g.Consumer, Group: g.Group})
 	if err != nil {
-		return err
+		return "", err
 	}
-	if len(waiting) == 0 {
+	progress, err := store.Progress(ctx, g.Consumer, g.Group)
+	if err != nil {
+		return "", err
+	}
+	if len(waiting) == 0 && !progress.Stopped {
 		a.stderr.Linef("sekali: group %q holds no message: if it should, check its name with sekali order list", g.Group)
 	}
 
 	l, err := a.lettersIfAny(ctx)
 	if err != nil {
-		return err
+		return "", err
+	}
+	s := a.lettersSystem(l, nil)
+	s.Databases = []ops.Database{{Name: g.Database, Order: store}}
+	brokerErr := a.addBroker(ctx, s)
+
+	doubt, err = s.CheckRelease(ctx, store, g)
+	switch {
+	case err != nil || doubt != "":
+	case brokerErr != nil:
+		doubt = "it may wait for a retry or be an uncollected dead letter: " + brokerErr.Error()
+	case s.Broker == nil:
+		a.stderr.Linef("sekali: warning: uncollected dead letters were not looked at (name the broker with --amqp)")
 	}
 
-	return a.lettersSystem(l, nil).CheckRelease(ctx, g)
+	return doubt, err
 }
 
 // skipsFor returns the commands that release the groups of letters that are about to be discarded.
-func skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (commands []string, err error) {
-	for letter, err := range l.Each(ctx, f, dlq.OldestFirst) {
-		if err != nil {
-			return nil, l.explain(err)
-		}
-		if g, ok := ops.GapOf(letter); ok {
-			commands = append(commands, g.Release())
-		}
+func (a *app) skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (commands []string, err error) {
+	s, err := a.orderSystem(ctx, l)
+	var gaps []ops.Gap
+	if err == nil {
+		gaps, err = s.GapsOf(ctx, f)
+	}
+	if err != nil && ctx.Err() == nil { // this user need not have access to the tables of ordering
+		a.stderr.Linef("sekali: warning: an ordered group may wait for these letters, see sekali order list: %s", err)
 	}
 
-	return commands, nil
+	for _, g := range gaps {
+		commands = append(commands, g.Release())
+	}
+
+	return commands, ctx.Err()
 }
 
 func (a *app) offerSkips(commands []string) error {

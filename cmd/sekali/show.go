@@ -62,7 +62,11 @@ pipe byte by byte, and on a terminal without control characters.`,
 		if err != nil {
 			return l.explain(err)
 		}
-		a.show(letter, judged[0], events)
+		s := a.lettersSystem(l, nil)
+		if letter.State == dlq.Discarded {
+			s, _ = a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
+		}
+		a.show(letter, judged[0], events, s.Next(c.Context(), letter, judged[0]))
 		return nil
 	}
 	return c
@@ -138,8 +142,8 @@ func newHeaderOut(v any) headerOut {
 	return headerOut{fmt.Sprintf("%T", v), fmt.Sprint(v)} // the other types have the same name in Go
 }
 
-func (a *app) show(l *dlq.Letter, j dlq.Judgement, events []dlq.Event) {
-	out := showOut{letterOut{l, j}, newMessageOut(l.Message), events, ops.Next(l, j)}
+func (a *app) show(l *dlq.Letter, j dlq.Judgement, events []dlq.Event, next string) {
+	out := showOut{letterOut{l, j}, newMessageOut(l.Message), events, next}
 	a.out.Object(out, func() {
 		fingerprint := hex.EncodeToString(l.Fingerprint)
 		if l.FingerprintGuessed {

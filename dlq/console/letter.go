@@ -48,8 +48,10 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	chain, _ := letter.Text(l.Message.Headers[letter.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
 	p.Trace = h.system.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
-	if gap, ok := ops.GapOf(l); ok && l.State != dlq.Resolved {
-		p.Gap = &gap
+	if l.State != dlq.Resolved {
+		if p.Gap, err = h.system.GapOf(ctx, l); err != nil {
+			p.Trace.Unknown, err = append(p.Trace.Unknown, ops.Unknown{What: "ordering", Err: err}), nil
+		}
 	}
 	p.Offer, p.Option = ops.Offer(p.Judged)
 	if slices.Contains(edits, l.State) && l.MergedInto == 0 {

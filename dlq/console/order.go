@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -21,17 +22,21 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 		return "", fmt.Errorf("read the group: %w", err)
 	}
 
-	gap := ops.Gap{Consumer: r.PostFormValue("consumer"), Group: group, FirstHeld: number}
-	if err := h.system.CheckRelease(r.Context(), gap); err != nil {
+	name := r.PostFormValue("database")
+	at := slices.IndexFunc(h.system.Databases, func(d ops.Database) bool { return d.Name == name && d.Order != nil })
+	if at < 0 {
+		return "", fmt.Errorf("database %q is unreachable, or has no ordered consumer", name)
+	}
+
+	store := h.system.Databases[at].Order
+	gap := ops.Gap{Database: name, Consumer: r.PostFormValue("consumer"), Group: group, FirstHeld: number}
+	doubt, err := h.system.CheckRelease(r.Context(), store, gap)
+	if err != nil {
 		return "", err
 	}
-
-	name := r.PostFormValue("database")
-	for _, d := range h.system.Databases {
-		if d.Name == name && d.Order != nil {
-			return "./", d.Order.Start(r.Context(), gap.Consumer, group, number, note)
-		}
+	if doubt != "" && r.PostFormValue("anyway") == "" {
+		return "", fmt.Errorf("a missing message can still come: %s. Wait, or go back and confirm the skip", doubt)
 	}
 
-	return "", fmt.Errorf("database %q is unreachable, or has no ordered consumer", name)
+	return "./", store.Start(r.Context(), gap.Consumer, group, number, note)
 }

@@ -39,10 +39,12 @@ func (s *System) List(ctx context.Context, f dlq.Filter) (all []Judged, err erro
 	return all, err
 }
 
-// Next says what to do with a letter.
-func Next(l *dlq.Letter, j dlq.Judgement) string {
-	if g, ok := GapOf(l); ok && l.State == dlq.Discarded {
-		return "if its ordered group still waits for it: " + g.Release()
+// Next says what to do with a letter. If its ordered group cannot be looked up, it says what applies to any letter.
+func (s *System) Next(ctx context.Context, l *dlq.Letter, j dlq.Judgement) string {
+	if l.State == dlq.Discarded {
+		if g, _ := s.GapOf(ctx, l); g != nil {
+			return "if its ordered group still waits for it: " + g.Release()
+		}
 	}
 	switch l.State {
 	case dlq.Sent:

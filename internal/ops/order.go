@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -31,6 +30,8 @@ type Gap struct {
 	Since     time.Time `json:"since"`
 	// Letter is a dead letter with a missing number, see FindMissing.
 	Letter int64 `json:"letter,omitempty"`
+	// Doubt says why a missing message may still come, if there is no Letter.
+	Doubt string `json:"doubt,omitempty"`
 }
 
 // Due reports that nothing is missing: the consumer has yet to take the first held message.
@@ -66,7 +67,7 @@ func (d Database) Gaps(ctx context.Context, f order.Filter) (all []Gap, err erro
 
 	found, err := d.Order.Waiting(ctx, f)
 	for _, g := range found {
-		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0})
+		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0, ""})
 	}
 
 	return all, err
@@ -162,14 +163,6 @@ func (e *Explanation) readOrder(ctx context.Context, d Database, key string) err
 	}
 
 	return nil
-}
-
-// GapOf returns the gap that a dead letter leaves if it is given up, also if nothing is held behind it yet.
-func GapOf(l *dlq.Letter) (g Gap, ok bool) {
-	g.Consumer = l.Consumer
-	g.Group, g.Next, ok = order.Position(l.Error)
-
-	return g, ok
 }
 
 // heldKeys are the keys under which the erased message, or one that it caused, can be held.

@@ -65,7 +65,7 @@ var imports = map[string][]string{
 	},
 	"middleware/order": {
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/database",
-		"internal/letter", "internal/settle", "internal/writable",
+		"internal/letter", "internal/settle", "internal/writable", "dlq",
 	},
 	"middleware/calls": {
 		"internal/alias", "internal/fingerprint",

@@ -62,7 +62,7 @@ type Purged struct {
 	Looked int64 `json:"looked"`
 	// Deleted claims.
 	Deleted int64 `json:"deleted"`
-	// Kept is the number of old claims that Stay kept.
+	// Kept is the number of old claims that Stay kept, or that held messages need.
 	Kept int64 `json:"kept"`
 	// Splits is the number of old claims that stay because they are marked split.
 	Splits int64 `json:"splits"`
@@ -80,7 +80,7 @@ type Purged struct {
 // database's clock. It takes small steps with short transactions and pauses between
 // them, so that handlers can work beside it. After an error, or when ctx ended, what
 // it deleted stays deleted. You can call it again at any time. Of two runs at once, one
-// is Busy.
+// is Busy. Claims stay while an ordered consumer holds a message with their key.
 //
 // A copy of a message whose claim was deleted runs again. The horizon says so: before
 // it, the absence of a claim proves nothing.
@@ -99,6 +99,9 @@ func (b *Inbox) Purge(ctx context.Context, consumer string, o PurgeOptions) (p P
 		}
 		r := &purge{b: b, o: o, step: driver.PurgeStep{Consumer: consumer, Purger: rand.Text(), Lease: purgeLease + max(o.Pause, 0), Cutoff: cutoff.Truncate(clockUnit)}}
 		r.done.Cutoff = r.step.Cutoff
+		if err := r.findHolders(ctx); err != nil {
+			return err
+		}
 		if o.Note != (Note{}) {
 			r.step.Actions = []Action{o.Note.action("purge", consumer, fmt.Sprintf("older than %s: cut-off %s", o.Keep, r.step.Cutoff.UTC().Format(time.RFC3339)))}
 		}
@@ -137,6 +140,7 @@ type purge struct {
 	b     *Inbox
 	o     PurgeOptions
 	step  driver.PurgeStep
+	names []string // under which messages can be held: they follow a rename later
 	done  Purged
 	renew time.Time // when the lease was taken, by this process's clock
 }
@@ -219,6 +223,49 @@ func (p *purge) mustStay(ctx context.Context, old []Claim) ([]bool, error) {
 	return stay, nil
 }
 
+// findHolders sets names, and warns about a pause, during which the queue holds messages.
+func (p *purge) findHolders(ctx context.Context) error {
+	if _, ok := p.b.store.(driver.HeldStore); !ok {
+		return nil
+	}
+
+	row, _, err := p.b.Consumer(ctx, p.step.Consumer)
+	p.names = append([]string{p.step.Consumer}, row.FormerNames...)
+	if row.Paused() && p.step.Cutoff.After(row.PausedSince.Add(-p.o.Keep)) && !p.o.DryRun {
+		p.b.config.Logger.WarnContext(ctx, "the consumer is paused, so copies in its queue may need the claims that this "+
+			"purge deletes: add the length of the pause to the retention", "consumer", row.Name, "paused_since", row.PausedSince)
+	}
+	return err
+}
+
+// held returns the keys of old claims that an ordered consumer holds a message with: that would run again at its turn.
+func (p *purge) held(ctx context.Context, old []Claim) (map[string]bool, error) {
+	held := make(map[string]bool)
+	for part := range slices.Chunk(old, purgeBatch) {
+		keys := make([]string, len(part))
+		for i, c := range part {
+			keys[i] = c.Key
+		}
+
+		for _, name := range p.names {
+			found, err := p.b.Held(ctx, name, keys...)
+			if err != nil && p.b.Class(err) == driver.Config { // the table may be another service's
+				p.b.config.Logger.WarnContext(ctx, "the purge cannot keep the claims that held messages need: "+
+					"if the consumer is ordered, grant SELECT on sekali_order_held", "consumer", p.step.Consumer, "err", err)
+				p.names = nil
+				return held, nil
+			}
+			if err != nil {
+				return nil, err
+			}
+			for _, key := range found {
+				held[key] = true
+			}
+		}
+	}
+	return held, nil
+}
+
 // choose returns which old claims to delete.
 func (p *purge) choose(ctx context.Context, old []Claim) (keys, splits []string, err error) {
 	stay, err := p.mustStay(ctx, old)
@@ -226,8 +273,14 @@ func (p *purge) choose(ctx context.Context, old []Claim) (keys, splits []string,
 		return nil, nil, err
 	}
 
+	held, err := p.held(ctx, old)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	for i, c := range old {
 		split := driver.IsSplitMark(c.Fingerprint)
+		stay[i] = stay[i] || held[c.Key]
 		switch {
 		case stay[i] && split:
 			p.done.Splits++

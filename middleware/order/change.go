@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/database"
@@ -20,45 +19,57 @@ func refuse(format string, args ...any) error {
 }
 
 // Skip lets a group continue without the number that it waits for. If that message comes later, it is a dead letter.
+// Skip refuses while it is an open dead letter in the same database. To see whether it is being retried, call Progress.
 func (s *Store) Skip(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
 	return wrap(fmt.Sprintf("skip number %d of group %q", number, group), s.move(ctx, consumer, group, number, true, n))
 }
 
-// Start makes number the next one of a group, for a consumer that joined late. It moves only forward, and never past a
-// held message.
+// Start makes number the next one of a group, for a consumer that joined late. It never moves past a held message,
+// or past a dead letter as in Skip. It moves only forward, unless the group is stopped: that resumes at any number, with
+// the counter of the message that has it.
 func (s *Store) Start(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
 	return wrap(fmt.Sprintf("start group %q at %d", group, number), s.move(ctx, consumer, group, number-1, false, n))
 }
 
 // move marks all numbers up to last as done. With single, that must be exactly one.
 func (s *Store) move(ctx context.Context, consumer, group string, last int64, single bool, n inbox.Note) error {
-	if strings.Trim(group, " \t") == "" || last < 0 || last == math.MaxInt64 {
-		return refuse("give a group, and a number from 1")
+	if strings.Trim(group, " \t") == "" || last < -1 || last == maxNumber {
+		return refuse("give a group, and the number of a message")
 	}
 	group = letter.StoredForms(group)[0]
+	if err := s.checkLetters(ctx, consumer, group, last); err != nil {
+		return err
+	}
 
 	return s.change(ctx, n, func(q *database.Tx, registry string) error {
-		var done, lowest int64
-		q.One([]any{&done}, "SELECT done FROM "+s.groups+whereGroup+" FOR UPDATE", consumer, group)
-		holds := q.One([]any{&lowest}, "SELECT number FROM "+s.held+whereGroup+" AND number > ? ORDER BY number LIMIT 1",
-			consumer, group, done)
+		begun := q.One([]any{new(int64)}, "SELECT done FROM "+s.groups+whereGroup+" FOR UPDATE", consumer, group)
+		at, was := s.progress(q, consumer, group)
+		var lowest int64
+		holds := q.One([]any{&lowest}, "SELECT number FROM "+s.held+whereGroup+" AND number >= ? ORDER BY number LIMIT 1",
+			consumer, group, at.Next)
 
 		switch {
 		case !holds && !q.One([]any{new(int)}, "SELECT 1 FROM "+registry+"sekali_consumers WHERE name = ?", consumer):
 			return refuse("there is no consumer %q: check the name", consumer)
-		case single && last != done+1:
-			return refuse("the group waits for number %d: only that one can be skipped", done+1)
-		case last <= done:
-			return refuse("the group waits for number %d already: it can only move forward", done+1)
+		case single && at.Stopped:
+			return refuse("the group is stopped: see its first dead letter, and resume it with sekali order start")
+		case single && last != at.Next:
+			return refuse("the group waits for number %d: only that one can be skipped", at.Next)
+		case last < at.Next && !at.Stopped:
+			return refuse("the group waits for number %d already: it can only move forward", at.Next)
 		case holds && lowest <= last:
 			return refuse("number %d is held and would never run: the group can move up to it, but not past it", lowest)
-		case done == 0:
+		case !begun: // this fails if the first message has taken effect meanwhile
 			q.Exec("INSERT INTO "+s.groups+" ("+groupsTable.Inserted+") VALUES (?, ?, ?, now())", consumer, group, last)
 		default:
 			q.Exec("UPDATE "+s.groups+" SET done = ?, sweep_at = now()"+whereGroup, last, consumer, group)
 		}
+		if was == unnamed || was == stopped {
+			s.put(q, consumer, counterKey(group), int64(moved))
+		}
+		q.Exec("DELETE FROM "+s.groups+whereGroup, consumer, failedKey(group))
 
-		action, detail := "order-start", fmt.Sprintf("next number %d -> %d", done+1, last+1)
+		action, detail := "order-start", fmt.Sprintf("next number %d -> %d", at.Next, last+1)
 		if single {
 			action = "order-skip"
 		}

@@ -11,10 +11,11 @@ import (
 
 // stored is the format of a held message: gob, without registered types. Never rename its fields.
 type stored struct {
-	UUID     string
-	Metadata map[string]string
-	Payload  []byte
-	Empty    bool // the payload is empty, not nil
+	UUID      string
+	Metadata  map[string]string
+	Payload   []byte
+	Empty     bool // the payload is empty, not nil
+	Duplicate bool
 
 	AMQP                        bool
 	Queue, Exchange, RoutingKey string
@@ -36,6 +37,7 @@ type value struct {
 
 func encode(h letter.Held) ([]byte, error) {
 	s := stored{UUID: h.UUID, Metadata: h.Metadata, Payload: h.Payload, Empty: h.Payload != nil && len(h.Payload) == 0}
+	s.Duplicate = h.Duplicate
 	if d := h.Delivery; d != nil {
 		s.AMQP, s.Queue, s.Exchange, s.RoutingKey = true, d.Queue, d.Exchange, d.RoutingKey
 		s.Properties, s.Headers = d.Properties, pack(d.Headers)
@@ -61,7 +63,7 @@ func decode(raw []byte) (letter.Held, error) {
 		s.Body = s.Payload
 	}
 
-	h := letter.Held{UUID: s.UUID, Metadata: make(map[string]string), Payload: s.Payload}
+	h := letter.Held{UUID: s.UUID, Metadata: make(map[string]string), Payload: s.Payload, Duplicate: s.Duplicate}
 	maps.Copy(h.Metadata, s.Metadata)
 	if s.AMQP {
 		headers, _ := s.Headers.unpack().(map[string]any)

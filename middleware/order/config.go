@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -22,6 +21,9 @@ const (
 	// StreamHeader, "sekali_stream", makes the outbox count several topics together. Without it, each topic has its own
 	// numbers. It is not sent.
 	StreamHeader = letter.HeaderStream
+	// CounterHeader, "sekali_counter", names the counter that gave NumberHeader. The outbox sets it with the number, and
+	// other producers may. A group stops if it gets numbers of two counters.
+	CounterHeader = letter.HeaderCounter
 )
 
 // Config of an ordered consumer. The zero value reads what the outbox writes.
@@ -30,6 +32,9 @@ type Config struct {
 	Group string
 	// Number is a key rule, such as "json:/version". Defaults to NumberHeader.
 	Number string
+	// FromZero makes 0 the first number of a group, as Axon counts. Defaults to false: the first number is 1, as the
+	// outbox counts, and a group that gets a 0 waits.
+	FromZero bool
 	// MaxHeld limits the held messages of the consumer. Instances see each other's with a short delay. Further early
 	// messages wait in the retry queues, or become dead letters if there are none. Defaults to 100,000.
 	MaxHeld int
@@ -57,9 +62,7 @@ var errObserve = errors.New("mode Observe handles duplicates, which have no plac
 
 // Bind implements settle.Ordering.
 func (o ordering) Bind(ctx context.Context, to settle.Ordered) (settle.Sequencer, error) {
-	group, groupErr := inbox.ParseKey(cmp.Or(o.config.Group, "header:"+GroupHeader))
-	number, numberErr := inbox.ParseKey(cmp.Or(o.config.Number, "header:"+NumberHeader))
-	err := errors.Join(wrap("Group", groupErr), wrap("Number", numberErr))
+	by, err := o.config.rules()
 	if o.config.MaxHeld < 0 {
 		err = errors.Join(err, fmt.Errorf("MaxHeld is %d: must not be negative", o.config.MaxHeld))
 	}
@@ -70,10 +73,16 @@ func (o ordering) Bind(ctx context.Context, to settle.Ordered) (settle.Sequencer
 		return nil, driver.ConfigErrorf(opStart, "%w", err)
 	}
 
-	c := &consumer{Store: o.store, Ordered: to, config: o.config, group: group, number: number}
+	c := &consumer{Store: o.store, Ordered: to, config: o.config, rules: by, first: 1}
+	if c.config.FromZero {
+		c.first = 0
+	}
 	c.config.MaxHeld = cmp.Or(c.config.MaxHeld, 100_000)
 	if err := c.prepare(ctx); err != nil {
 		return nil, err
+	}
+	if err := c.record(ctx); err != nil {
+		return nil, wrap(opStart, err)
 	}
 
 	go c.sweepUntil(ctx)

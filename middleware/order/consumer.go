@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -22,17 +21,20 @@ const (
 	predecessorWait = 100 * time.Millisecond
 	// followLimit is how long one delivery runs held messages.
 	followLimit = 5 * time.Second
+	// maxNumber has no successor.
+	maxNumber = math.MaxInt64
 )
 
 // consumer is an ordered consumer in one process.
 type consumer struct {
 	*Store
 	settle.Ordered
+	rules
 
-	config        Config
-	group, number inbox.Key
-	count         atomic.Int64 // of held messages, as far as this process knows
-	lastHeld      atomic.Int64 // when this process last held one, in Unix nanoseconds
+	config   Config
+	first    int64        // the number that a new group waits for
+	count    atomic.Int64 // of held messages, as far as this process knows
+	lastHeld atomic.Int64 // when this process last held one, in Unix nanoseconds
 
 	ungrouped sync.Once // logged a message without a group
 
@@ -72,37 +74,49 @@ func (c *consumer) turnOf(m settle.Holdable) *turn {
 		return nil
 	}
 
-	n, err := strconv.ParseInt(strings.TrimSpace(number.Key), 10, 64)
+	n, ok := parseNumber(number.Key)
 	t := &turn{consumer: c, message: m, key: inbox.StoredKey(group.Key), n: n, settled: make(chan struct{})}
+	t.counter = c.counterOf(t.header)
 	switch {
 	case groupErr != nil:
 		t.invalid = fmt.Errorf("%w: its group is missing or unreadable: send it as %s", settle.ErrUnordered, c.group)
 	case numberErr != nil:
 		t.invalid = fmt.Errorf("%w: its number in group %q is missing or unreadable: send it as %s",
 			settle.ErrUnordered, t.key, c.number)
-	case err != nil || n < 1 || n == math.MaxInt64:
-		t.invalid = fmt.Errorf("%w: its number in group %q is %.40q: send a whole number from 1 as %s",
-			settle.ErrUnordered, t.key, number.Key, c.number)
+	case !ok:
+		t.invalid = fmt.Errorf("%w: its number in group %q is %.40q: send a whole number from %d as %s",
+			settle.ErrUnordered, t.key, number.Key, c.first, c.number)
+	case n < c.first:
+		t.zero, t.invalid = true, fmt.Errorf("%w: its number in group %q is 0: set FromZero in order.Config, or count from 1",
+			settle.ErrUnordered, t.key)
 	}
 	return t
 }
 
+func (t *turn) header(name string) string {
+	v, _ := t.message.Header(name)
+	text, _ := letter.Text(v)
+	return text
+}
+
 // runHeld settles the held message of a group whose turn has come. It returns nil if there is none.
 func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group string) (*turn, error) {
-	var id int64
-	var raw []byte
+	row := heldRow{group: group}
 	err := c.db.Poll(ctx, func(q *database.Tx) {
 		key, name := database.UTF8(group), database.UTF8(c.Consumer)
-		q.One([]any{&id, &raw}, "SELECT id, message FROM "+c.held+whereGroup+
+		q.One([]any{&row.id, &row.number, &row.raw}, "SELECT id, number, message FROM "+c.held+whereGroup+
 			" AND number = (SELECT done + 1 FROM "+c.groups+whereGroup+") LIMIT 1", name, key, name, key)
 	})
-	if err != nil || id == 0 {
+	if err != nil || row.id == 0 {
 		return nil, err
 	}
 
-	held, err := decode(raw)
+	held, err := decode(row.raw)
 	if err != nil {
 		return nil, err
+	}
+	if held.Duplicate {
+		return c.pass(ctx, row, held)
 	}
 	m, err := carrier.Revive(held)
 	if err != nil {
@@ -113,13 +127,32 @@ func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group s
 	if t == nil || t.key != group { // the rules have changed
 		return nil, nil
 	}
-	if t.row = id; !t.settle() || t.stored {
+	if t.row = row.id; !t.settle() || t.stored {
 		return nil, nil
 	}
 	if t.advanced {
 		return t, nil
 	}
-	return nil, c.remove(ctx, []int64{id})
+	return nil, c.remove(ctx, []int64{row.id})
+}
+
+// heldRow is a held message as it is stored.
+type heldRow struct {
+	id, number int64
+	group      string
+	raw        []byte
+}
+
+// pass uses up the number of a held duplicate. It does not ask the inbox again, whose claim may be purged by now.
+func (c *consumer) pass(ctx context.Context, row heldRow, held letter.Held) (*turn, error) {
+	t := &turn{consumer: c, key: row.group, n: row.number, row: row.id, counter: c.counterOf(held.Header)}
+	switch err := t.useUp(ctx); {
+	case err != nil || t.timing == early:
+		return nil, err
+	case t.timing == next:
+		return t, nil
+	}
+	return nil, c.remove(ctx, []int64{row.id})
 }
 
 // settle settles the message. Meanwhile, its successors in this process can wait for it.

@@ -3,7 +3,9 @@ package order
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/database"
@@ -66,10 +68,37 @@ func (s *Store) Waiting(ctx context.Context, f Filter) ([]Gap, error) {
 	where, args := f.where("(consumer, group_key) IN (SELECT consumer, group_key FROM " + s.held + " WHERE message_key IN ?)")
 	return list(ctx, s, func(g *Gap) []any {
 		return []any{&g.Consumer, &g.Group, &g.Next, &g.FirstHeld, &g.Held, database.Micros{Into: &g.Since}}
-	}, "SELECT h.consumer, h.group_key, coalesce(g.done, 0) + 1, lowest, n, "+s.db.Time("oldest")+
+	}, "SELECT h.consumer, h.group_key, coalesce(g.done + 1, f.done, 1), lowest, n, "+s.db.Time("oldest")+
 		" FROM (SELECT consumer, group_key, min(number) AS lowest, count(*) AS n, min(held_at) AS oldest FROM "+s.held+where+
 		" GROUP BY consumer, group_key) h LEFT JOIN "+s.groups+" g ON g.consumer = h.consumer AND g.group_key = h.group_key"+
-		" ORDER BY oldest, h.consumer, h.group_key LIMIT ?", args...)
+		" LEFT JOIN "+s.groups+" f ON f.consumer = h.consumer AND f.group_key = ?"+
+		" ORDER BY oldest, h.consumer, h.group_key LIMIT ?", slices.Insert(args, len(args)-1, any(firstKey))...)
+}
+
+// Progress says where a group stands.
+type Progress struct {
+	// Next is the number that it waits for.
+	Next int64
+	// Failed: that message has come and its handler has failed, so it is being retried or is a dead letter.
+	Failed bool
+	// Stopped: the group got numbers of two counters, or a 0 too late. Its messages are dead letters until Start.
+	Stopped bool
+}
+
+// Progress returns where a group stands, also if it holds no message.
+func (s *Store) Progress(ctx context.Context, consumer, group string) (p Progress, err error) {
+	err = s.db.Read(ctx, func(q *database.Tx) { p, _ = s.progress(q, consumer, letter.StoredForms(group)[0]) })
+	return p, wrap("read the progress of a group", err)
+}
+
+func (s *Store) progress(q *database.Tx, consumer, group string) (p Progress, was counter) {
+	var failed sql.NullInt64
+	q.One([]any{&p.Next, &failed, (*int64)(&was)},
+		"SELECT coalesce("+s.selectDone()+" + 1, "+s.selectDone()+", 1), "+s.selectDone()+", coalesce("+s.selectDone()+", 0)",
+		consumer, group, consumer, firstKey, consumer, failedKey(group), consumer, counterKey(group))
+
+	p.Failed, p.Stopped = failed.Valid && failed.Int64 == p.Next, was == stopped
+	return p, was
 }
 
 // Held lists held messages by consumer, group and number.

@@ -79,7 +79,7 @@ func (s shop) deadLetter(t *testing.T) {
 func (s shop) badNumbers(t *testing.T) {
 	r := s.consumer(t, "bad", order.Config{}, "d")
 	for range 4 { // more than open the circuit breaker
-		for _, number := range []string{"", "0", "-1", "x", "1.5", "9223372036854775807"} {
+		for _, number := range []string{"", "-1", "x", "1.5", "9223372036854775807"} {
 			r.deliver(event("d", 1, order.NumberHeader, number))
 			says(t, r.reason(), `its number in group "d" is`)
 		}

@@ -28,7 +28,7 @@ func (s *Store) Caused(ctx context.Context, key string) (causes map[string]strin
 
 				held, err := decode(raw)
 				q.Err = cmp.Or(q.Err, err)
-				if lineage := lineageOf(held); len(lineage.From(key)) > 0 {
+				if lineage := letter.LineageOf(held.Header); len(lineage.From(key)) > 0 {
 					causes[own] = lineage.String()
 				}
 			}, "SELECT message_key, message FROM "+s.held+" WHERE "+q.HasBytes("message"), []byte(text))
@@ -36,15 +36,4 @@ func (s *Store) Caused(ctx context.Context, key string) (causes map[string]strin
 	})
 
 	return causes, wrap("look for held messages", err)
-}
-
-func lineageOf(h letter.Held) letter.Lineage {
-	return letter.LineageOf(func(name string) string {
-		if h.Delivery == nil {
-			return h.Metadata[name]
-		}
-
-		text, _ := letter.Text(h.Delivery.Headers[name])
-		return text
-	})
 }

@@ -32,6 +32,7 @@ var (
 // Store has the positions of groups and the held messages. It is safe for concurrent use.
 type Store struct {
 	db           *database.DB
+	pool         *sql.DB
 	groups, held string // the tables, with their schema
 }
 
@@ -47,7 +48,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 
-	return &Store{db: found, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name}, nil
+	return &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name}, nil
 }
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at once.

@@ -53,8 +53,9 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 			groups = append(groups, "")
 			scan(&groups[len(groups)-1])
 		}, "SELECT h.group_key FROM (SELECT group_key, min(number) AS lowest FROM "+c.held+
-			" WHERE consumer = ? GROUP BY group_key) h WHERE h.lowest <= (SELECT done + 1 FROM "+c.groups+
-			" g WHERE g.consumer = ? AND g.group_key = h.group_key AND sweep_at <= now()) LIMIT ?", name, name, sweepGroups)
+			" WHERE consumer = ? GROUP BY group_key) h WHERE h.lowest <= coalesce("+
+			"(SELECT CASE WHEN sweep_at <= now() THEN done + 1 ELSE -1 END FROM "+c.groups+
+			" g WHERE g.consumer = ? AND g.group_key = h.group_key), ?) LIMIT ?", name, name, c.first, sweepGroups)
 	})
 	if err != nil || len(groups) == 0 {
 		return 0, err
@@ -74,13 +75,16 @@ func (c *consumer) recount(q *database.Tx) (n int64) {
 	return n
 }
 
-// lease returns the due messages, by id, of those groups that no instance works on.
-func (c *consumer) lease(ctx context.Context, groups []string) (due map[int64][]byte, err error) {
+// lease returns the due messages of those groups that no instance works on.
+func (c *consumer) lease(ctx context.Context, groups []string) (due []heldRow, err error) {
 	err = c.db.Write(ctx, func(q *database.Tx) error {
-		due = make(map[int64][]byte)
+		due = nil
 		size := 0
 		for _, group := range groups {
 			var done int64
+			if !q.One([]any{&done}, "SELECT done FROM "+c.groups+whereGroup, c.Consumer, group) { // held under another FromZero
+				q.Exec(c.insertNew(groupsTable, "?, ?, ?, now()"), c.Consumer, group, c.first-1)
+			}
 			if size > sweepBytes || c.busy(group) || !q.One([]any{&done},
 				"SELECT done FROM "+c.groups+whereGroup+" AND sweep_at <= now() FOR UPDATE SKIP LOCKED", c.Consumer, group) {
 				continue
@@ -88,11 +92,10 @@ func (c *consumer) lease(ctx context.Context, groups []string) (due map[int64][]
 
 			q.Exec("UPDATE "+c.groups+" SET sweep_at = ?"+whereGroup, sweepLease, c.Consumer, group)
 			q.Each(func(scan func(...any)) {
-				var id int64
-				var raw []byte
-				scan(&id, &raw)
-				due[id], size = raw, size+len(raw)
-			}, "SELECT id, message FROM "+c.held+whereGroup+" AND number <= ? ORDER BY number DESC LIMIT 10",
+				row := heldRow{group: group}
+				scan(&row.id, &row.number, &row.raw)
+				due, size = append(due, row), size+len(row.raw)
+			}, "SELECT id, number, message FROM "+c.held+whereGroup+" AND number <= ? ORDER BY number DESC LIMIT 10",
 				c.Consumer, group, done+1)
 		}
 		return nil
@@ -113,18 +116,25 @@ func (c *consumer) busy(group string) bool {
 	return false
 }
 
-// release publishes messages, and removes those that the broker has confirmed.
-func (c *consumer) release(ctx context.Context, due map[int64][]byte) (released int, failed error) {
+// release publishes messages, and removes those that the broker has confirmed. Duplicates only use up their numbers.
+func (c *consumer) release(ctx context.Context, due []heldRow) (released int, failed error) {
 	var ids, confirmed []int64
 	var msgs []letter.Held
-	for id, raw := range due {
-		held, err := decode(raw)
-		if failed = cmp.Or(failed, err); err == nil {
-			ids, msgs = append(ids, id), append(msgs, held)
+	for _, row := range due {
+		held, err := decode(row.raw)
+		switch {
+		case err != nil:
+		case !held.Duplicate:
+			ids, msgs = append(ids, row.id), append(msgs, held)
+		default:
+			if _, err = c.pass(ctx, row, held); err == nil {
+				released++
+			}
 		}
+		failed = cmp.Or(failed, err)
 	}
 	if len(msgs) == 0 {
-		return 0, failed
+		return released, failed
 	}
 
 	for i, err := range c.Release(ctx, msgs) {
@@ -133,9 +143,9 @@ func (c *consumer) release(ctx context.Context, due map[int64][]byte) (released 
 		}
 	}
 	if len(confirmed) == 0 {
-		return 0, failed
+		return released, failed
 	}
-	return len(confirmed), cmp.Or(c.remove(ctx, confirmed), failed)
+	return released + len(confirmed), cmp.Or(c.remove(ctx, confirmed), failed)
 }
 
 func (c *consumer) remove(ctx context.Context, ids []int64) error {

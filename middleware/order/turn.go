@@ -1,8 +1,10 @@
 package order
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
+	"database/sql"
 	"errors"
 	"fmt"
 	"regexp"
@@ -29,6 +31,9 @@ const (
 	early
 	next
 	late
+	foreign    // the number is of another counter than the group's
+	halted     // the group is stopped
+	belowFirst // the number is 0, and the consumer counts from 1
 )
 
 // turn is one message of a group on its way.
@@ -38,7 +43,9 @@ type turn struct {
 	message settle.Holdable
 	key     string // the group, in stored form
 	n       int64
+	counter counter
 	invalid error // why group or number cannot be used
+	zero    bool  // invalid only because the consumer counts from 1
 	row     int64 // the id, if it is a held message
 	settled chan struct{}
 	before  *turn // the predecessor, if both were in this process at once; guarded by mu
@@ -46,6 +53,7 @@ type turn struct {
 	timing   timing
 	checked  time.Time
 	waited   bool // for the predecessor
+	noted    bool // its failure, for operators
 	stored   bool // as a held message
 	advanced bool // the position is committed
 	follow   bool // a held message may be next
@@ -65,14 +73,23 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 			return nil
 		})
 	}
-	if err == nil && t.timing == unchecked && t.invalid == nil { // a duplicate, or skipped by the key rule
-		err = t.alone(ctx, t.advance)
+	duplicate := err == nil && t.timing == unchecked && t.invalid == nil // or skipped by the key rule
+	if duplicate {
+		err = t.useUp(ctx)
 	}
 
 	t.advanced = err == nil && t.timing == next
 	t.follow = t.advanced && (t.follow || t.overtaken())
-	if err == nil && t.timing == early {
-		err = t.hold(ctx, claim)
+	switch {
+	case err == nil && t.timing == early:
+		err = t.hold(ctx, claim, out == inbox.Duplicate)
+	case err == nil || duplicate:
+	case t.timing == next:
+		t.noteFailure(ctx, err)
+	case t.timing == foreign:
+		err = cmp.Or(t.alone(ctx, t.stop), err)
+	case t.timing == belowFirst:
+		err = t.awaitZero(ctx, err)
 	}
 	if err != nil && out != inbox.Conflict {
 		out = inbox.Failed
@@ -90,6 +107,9 @@ func (t *turn) overtaken() bool {
 func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, inbox.Outcome, error) {
 	t.timing = unchecked
 	return attempt(func(ctx context.Context) error {
+		if t.zero {
+			t.timing = belowFirst
+		}
 		if t.invalid != nil {
 			return inbox.Permanent(t.invalid)
 		}
@@ -107,42 +127,105 @@ func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, 
 			return fmt.Errorf("advance group %q: %w", t.key, q.err)
 		case t.timing == early:
 			return inbox.Skip
-		case t.timing == late:
-			return inbox.Permanent(fmt.Errorf("%w: number %d of group %q was used or skipped already: "+
-				"discard it, or publish it with a new number (topics that share a queue need one %s)",
-				settle.ErrUnordered, t.n, t.key, StreamHeader))
+		case t.timing != next:
+			return inbox.Permanent(t.refusal())
 		}
 		return handle(ctx)
 	})
 }
 
-// advance sets t.timing, and moves the position if the number is the next one. An early message waits for no lock.
+// advance sets t.timing, and moves the position if the number is the next one. Unless the timing is next, the caller
+// must roll back.
 func (t *turn) advance(q *inboxTx) {
-	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
-	successor := "EXISTS (SELECT 1 FROM " + t.held + whereGroup + " AND number = ?)"
+	was := t.step(q)
+	switch {
+	case was == stopped:
+		t.timing = halted
+	case was.excludes(t.counter, t.timing):
+		t.timing = foreign
+	case t.timing == next:
+		t.bind(q, was)
+		if t.row != 0 {
+			q.exec(t.db.DeleteByID(t.held)+"id = ?", t.row)
+		}
+	}
+}
 
-	step := "UPDATE " + t.groups + " SET done = ?, sweep_at = ?" + whereGroup + " AND done = ?"
-	args := []any{t.n, followGrace, name, key, t.n - 1}
-	if t.n == 1 {
-		step, args = t.insertNew(groupsTable, "?, ?, 1, ?"), []any{name, key, followGrace}
+// step compares the number with the position, moves that, and returns the counter of the group. An early message waits
+// for no lock.
+func (t *turn) step(q *inboxTx) (was counter) {
+	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
+	facts := "EXISTS (SELECT 1 FROM " + t.held + whereGroup + " AND number = ?), coalesce(" + t.selectDone() + ", 0)"
+	factArgs := []any{name, key, t.n + 1, name, database.UTF8(counterKey(t.key))}
+
+	move := func(begun bool) (string, []any) {
+		if !begun {
+			return t.insertNew(groupsTable, "?, ?, ?, ?"), []any{name, key, t.n, followGrace}
+		}
+		return "UPDATE " + t.groups + " SET done = ?, sweep_at = ?" + whereGroup + " AND done = ?",
+			[]any{t.n, followGrace, name, key, t.n - 1}
 	}
 
 	// MySQL reads first: it has no RETURNING, and its UPDATE waits for a row that does not match.
 	t.timing, t.checked = next, time.Now()
-	if t.db.MySQL() || !q.one([]any{&t.follow}, step+" RETURNING "+successor, append(args, name, key, t.n+1)...) {
-		var done int64
-		q.one([]any{&done, &t.follow}, "SELECT coalesce((SELECT done FROM "+t.groups+whereGroup+"), 0), "+successor,
-			name, key, name, key, t.n+1)
+	text, args := move(t.n != t.first)
+	if !t.db.MySQL() && q.one([]any{&t.follow, (*int64)(&was)}, text+" RETURNING "+facts, append(args, factArgs...)...) {
+		return was
+	}
 
-		if done < t.n-1 {
+	for range 2 { // another transaction can move the position between the two statements
+		var done sql.NullInt64
+		q.one([]any{&done, &t.follow, (*int64)(&was)}, "SELECT "+t.selectDone()+", "+facts, append([]any{name, key}, factArgs...)...)
+		if !done.Valid {
+			done.Int64 = t.first - 1
+		}
+
+		if done.Int64 < t.n-1 {
 			t.timing = early
-		} else if done >= t.n || !q.exec(step, args...) { // positions only move forward
-			t.timing = late
+			return was
+		}
+		if done.Int64 >= t.n {
+			break
+		}
+		if text, args := move(done.Valid); q.exec(text, args...) {
+			return was
 		}
 	}
 
-	if t.timing == next && t.row != 0 {
-		q.exec(t.db.DeleteByID(t.held)+"id = ?", t.row)
+	t.timing = late
+	return was
+}
+
+// errRollBack ends a transaction that must change nothing.
+var errRollBack = errors.New("roll back")
+
+// useUp advances the group without a claim, for a message that has no effect.
+func (t *turn) useUp(ctx context.Context) error {
+	err := t.alone(ctx, func(q *inboxTx) {
+		if t.advance(q); q.err == nil && (t.timing == foreign || t.timing == halted) {
+			q.err = errRollBack
+		}
+	})
+	if errors.Is(err, errRollBack) {
+		return nil
+	}
+	return err
+}
+
+// noteFailure records that the awaited message has come, so that no operator takes it for lost while it is retried.
+func (t *turn) noteFailure(ctx context.Context, failure error) {
+	if class := inbox.ClassOf(failure); t.noted || class != driver.Plain && class != driver.Permanent {
+		return
+	}
+
+	name, key := database.UTF8(t.Consumer), database.UTF8(failedKey(t.key))
+	err := t.alone(ctx, func(q *inboxTx) {
+		if !q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, t.n) {
+			q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup, t.n, name, key)
+		}
+	})
+	if t.noted = err == nil; !t.noted {
+		t.Logger.DebugContext(ctx, "the failure of an ordered message was not recorded", "consumer", t.Consumer, "err", err)
 	}
 }
 
@@ -158,8 +241,10 @@ func (t *turn) alone(ctx context.Context, fn func(q *inboxTx)) error {
 }
 
 // hold stores an early message, and then returns settle.ErrHeld. Copies share a row.
-func (t *turn) hold(ctx context.Context, claim inbox.Claim) error {
-	raw, err := encode(t.message.Held())
+func (t *turn) hold(ctx context.Context, claim inbox.Claim, duplicate bool) error {
+	held := t.message.Held()
+	held.Duplicate = duplicate
+	raw, err := encode(held)
 	if err != nil {
 		return fmt.Errorf("hold the message: %w", err)
 	}
@@ -171,7 +256,7 @@ func (t *turn) hold(ctx context.Context, claim inbox.Claim) error {
 
 	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
 	digest := sha256.Sum256(fmt.Appendf(nil, "%x %x %x", claim.Key, claim.Fingerprint, claim.Content))
-	var done int64
+	done := int64(-1)
 	err = t.alone(ctx, func(q *inboxTx) {
 		q.exec(t.insertNew(heldTable, "?, ?, ?, ?, ?, ?, now()"),
 			name, key, t.n, digest[:], database.UTF8(inbox.StoredKey(claim.Key)), raw)
@@ -211,7 +296,8 @@ func (e placedError) Error() string {
 
 var described = regexp.MustCompile(`\(number (\d+) of group ("(?:[^"\\]|\\.)*")\)$`)
 
-// Position reads from the reason of a dead letter which number its group lacks. ok is false if the reason does not say.
+// Position reads from the reason of a dead letter which number its group lacks. ok is false if the reason does not say,
+// as when the broker made the letter. Store.Missing reads the message itself.
 func Position(reason string) (group string, number int64, ok bool) {
 	m := described.FindStringSubmatch(reason)
 	if m == nil {

@@ -57,7 +57,7 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 	if err != nil {
 		return nil, err
 	}
-	counter, err := p.counter(cause, metadata, scheduled || delay != nil)
+	counter, err := p.counter(cause, hooked.Metadata, metadata, event, scheduled || delay != nil)
 	if err != nil {
 		return nil, err
 	}

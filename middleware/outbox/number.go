@@ -11,6 +11,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -19,16 +22,23 @@ import (
 const numbersTable = "sekali_outbox_numbers"
 
 // counter names the counter that numbers a message, or returns "". It removes from metadata the number that a copy has
-// of the incoming message, and also the group if the copy cannot get a number of its own.
-func (p publication) counter(cause context.Context, metadata url.Values, scheduled bool) (string, error) {
+// of the incoming message, and also the group if the copy cannot get a number of its own. given is the metadata that
+// the message was published with, and event its event_id.
+func (p publication) counter(
+	cause context.Context, given message.Metadata, metadata url.Values, event string, scheduled bool,
+) (string, error) {
 	group := metadata.Get(letter.HeaderGroup)
 	stream := cmp.Or(metadata.Get(letter.HeaderStream), p.topic)
 	metadata.Del(letter.HeaderStream)
 
 	number := metadata.Get(letter.HeaderNumber)
-	copied := number != "" && number == letter.Incoming(cause, letter.HeaderNumber)
+	copied := number != "" && number == letter.Incoming(cause, letter.HeaderNumber) &&
+		letter.Declared(cause, given, letter.HeaderNumber) != number &&
+		(metadata.Has(letter.HeaderInherited) || copiesHeaders(cause, given))
 	if copied {
 		metadata.Del(letter.HeaderNumber)
+		metadata.Del(letter.HeaderCounter)
+		metadata.Del(letter.HeaderCounted)
 	}
 	if strings.Trim(group, " \t") == "" {
 		return "", nil
@@ -50,7 +60,27 @@ func (p publication) counter(cause context.Context, metadata url.Values, schedul
 	}
 
 	metadata.Del(letter.HeaderNumber)
+	metadata.Set(letter.HeaderCounter, fmt.Sprintf("%s@%.16s", stream, p.outbox.name)) // each database counts by itself
+	metadata.Set(letter.HeaderCounted, event)
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%x %x", stream, group))), nil
+}
+
+// copiesHeaders reports whether a message took over the headers of the incoming one: it has one that only an outbox or
+// a broker writes, or it has them all. Otherwise its sender has chosen its number, even if the two are equal.
+func copiesHeaders(cause context.Context, given message.Metadata) bool {
+	for name := range given {
+		if name == letter.HeaderCounted || letter.Broker(name) {
+			return true
+		}
+	}
+
+	incoming := ctxkey.MetadataOf(cause)
+	for name, value := range incoming {
+		if given[name] != value {
+			return false
+		}
+	}
+	return len(incoming) > 0
 }
 
 // number gives rows the next numbers of their counters. These stay locked, so a rollback leaves no gap.

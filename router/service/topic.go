@@ -30,6 +30,9 @@ type Topic[T any] struct {
 	EventID func(v T) string
 	// Group returns the group in which the outbox numbers a value, for consumers with Options.Order. Defaults to none.
 	Group func(v T) string
+	// Stream names the counter of each Group. Give one name to all topics that reach the same ordered consumer, and
+	// keep it when Name changes. Defaults to Name.
+	Stream string
 	// Metadata has headers and AMQP properties for all published messages, such as rabbit.MetadataType. Defaults to none.
 	Metadata map[string]string
 }
@@ -72,6 +75,9 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 			return nil, fmt.Errorf("encode %T for %q: Group returned nothing: give every value a group", v, t.Name)
 		}
 		msg.Metadata.Set(order.GroupHeader, group)
+	}
+	if t.Stream != "" {
+		msg.Metadata.Set(order.StreamHeader, t.Stream)
 	}
 
 	if t.EventID != nil {

@@ -21,12 +21,17 @@ func (s *service) ordering() middleware.Ordering {
 
 	store, err := order.Open(s.ctx, s.pool)
 	check(s.t, err)
-	return store.By(order.Config{})
+	return store.By(order.Config{FromZero: s.has("first-number=0")})
 }
 
 func (s *service) number(headers amqp.Table, name string) {
 	if s.has("ordered=yes") {
-		headers[order.GroupHeader], headers[order.NumberHeader] = "André", fmt.Sprint(turns[name])
+		n := turns[name]
+		if s.has("first-number=0") {
+			n--
+		}
+		headers[order.GroupHeader], headers[order.NumberHeader] = "André", fmt.Sprint(n)
+		headers[order.CounterHeader] = "checkout"
 	}
 }
 

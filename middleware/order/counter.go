@@ -1,0 +1,107 @@
+package order
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/settle"
+)
+
+// counter says where numbers come from. Numbers of two counters cannot be compared, so a group has only one.
+// A positive value is the hash of its name.
+type counter int64
+
+const (
+	// unnamed is the counter of a message that names none, and of a group that has applied only such messages.
+	unnamed counter = 0
+	// stopped is the counter of a group whose order is in doubt. Its messages are dead letters until Store.Start.
+	stopped counter = -1
+	// moved is unnamed for a group that an operator has moved. Its late messages are expected.
+	moved counter = -2
+)
+
+// counterOf returns the counter of a message.
+func (c *consumer) counterOf(header func(name string) string) counter {
+	name, counted := header(CounterHeader), header(letter.HeaderCounted)
+	if name == "" || counted != "" && counted != header("event_id") ||
+		!strings.Contains(strings.ToLower(c.number.String()), NumberHeader) { // it says nothing about other numbers
+		return unnamed
+	}
+
+	sum := sha256.Sum256([]byte(name))
+	return counter(binary.BigEndian.Uint64(sum[:])>>1 | 1) //nolint:gosec // 63 bits
+}
+
+// excludes reports whether a group with this counter cannot take a message of another. If the group's counter has no
+// name, a number that is used already shows the difference.
+func (c counter) excludes(other counter, at timing) bool {
+	return other != unnamed && (c > 0 && c != other || c == unnamed && at == late)
+}
+
+// bind makes the counter of the message that of its group.
+func (t *turn) bind(q *inboxTx, was counter) {
+	name, key := database.UTF8(t.Consumer), database.UTF8(counterKey(t.key))
+	switch {
+	case t.counter == unnamed:
+	case was == unnamed:
+		q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(t.counter))
+	case was == moved:
+		q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done = ?", int64(t.counter), name, key, int64(moved))
+	}
+}
+
+// stop stops the group, unless an operator has moved it and no counter has taken over since.
+func (t *turn) stop(q *inboxTx) {
+	name, key := database.UTF8(t.Consumer), database.UTF8(counterKey(t.key))
+	q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(stopped))
+	q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done <> ?", int64(stopped), name, key, int64(moved))
+}
+
+// refusal says why the message has no place in its group, or returns nil.
+func (t *turn) refusal() error {
+	var why string
+	switch t.timing {
+	case late:
+		why = "was used or skipped already: discard it, or publish it with a new number " +
+			"(topics that share a queue need one " + StreamHeader + ")"
+	case foreign:
+		why = fmt.Sprintf("is from the counter %q, and its earlier numbers from another one, so the group is stopped: "+
+			"give the topics of one consumer one %s (Topic.Stream), and resume the group with sekali order start",
+			t.header(CounterHeader), StreamHeader)
+	case halted:
+		why = "cannot run, because the group is stopped: see its first dead letter, and resume it with sekali order start"
+	case unchecked, early, next, belowFirst:
+		return nil
+	}
+	return fmt.Errorf("%w: number %d of group %q %s", settle.ErrUnordered, t.n, t.key, why)
+}
+
+// awaitZero keeps a group from going on without a 0 that was refused. It adds to refused what became of the group.
+func (t *turn) awaitZero(ctx context.Context, refused error) error {
+	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
+	var done, was int64
+	err := t.alone(ctx, func(q *inboxTx) {
+		q.exec(t.insertNew(groupsTable, "?, ?, -1, now()"), name, key)
+		q.one([]any{&done, &was}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
+			name, key, name, database.UTF8(counterKey(t.key)))
+		if done > 0 {
+			t.stop(q)
+		}
+	})
+
+	switch {
+	case err != nil:
+		return err
+	case done < 0:
+		return fmt.Errorf("%w; the group waits until you redrive or skip it", refused)
+	case done > 0 && counter(was) != moved:
+		return fmt.Errorf("%w; numbers up to %d have taken effect before it, so the group is stopped: "+
+			"repair that, and resume the group at %d with sekali order start", refused, done, done+1)
+	}
+	return refused
+}
