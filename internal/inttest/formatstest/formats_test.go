@@ -18,6 +18,10 @@ func TestFormat2OpensWholeAfterMigrate(t *testing.T) {
 	eachRecording(t, release2, migrateAndWork)
 }
 
+func TestFormat3OpensWholeAfterMigrate(t *testing.T) {
+	eachRecording(t, release3, migrateAndWork)
+}
+
 func migrateAndWork(t *testing.T, r recording) {
 	d := r.loadTables(t)
 	migrate(t, d)
@@ -29,8 +33,8 @@ func TestFormat2OpensWholeWithoutMigrate(t *testing.T) {
 	eachRecording(t, release2, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
 }
 
-func TestPgxMigratesBothFormats(t *testing.T) {
-	for _, release := range []string{release1, release2} {
+func TestPgxMigratesAllFormats(t *testing.T) {
+	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			r := recording{release, "postgres"}
 			d := r.loadTables(t)
@@ -71,7 +75,7 @@ func (r recording) checkAll(t *testing.T, d shop.Database, virtualHost string) {
 	checkDeaths(t, s, unmerged)
 	checkRedrives(t, s, unmerged)
 
-	if r.release == release2 {
+	if r.release != release1 {
 		checkOutboxAndCalls(t, s)
 	}
 }

@@ -10,8 +10,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 )
 
+// TestServiceOfFormat3Continues covers the same tables in make test.
+func TestFormat3OpensWholeWithoutMigrate(t *testing.T) {
+	eachRecording(t, release3, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
+}
+
 func TestMigrationKilledBeforeEachWriteRunsAgain(t *testing.T) {
-	for _, release := range []string{release1, release2} {
+	for _, release := range releases {
 		eachRecording(t, release, func(t *testing.T, r recording) {
 			undisturbed := r.loadTables(t)
 			migrate(t, undisturbed)

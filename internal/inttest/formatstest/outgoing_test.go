@@ -54,7 +54,7 @@ func checkOutbox(t *testing.T, s *format2.Shop) {
 	_, err := s.Channel.QueueDeclare(format2.Events, true, false, false, false, nil)
 	shop.Must(t, err)
 	shop.Must(t, s.Outbox.Retry(t.Context(), shop.Note, 1))
-	s.Relay(func() bool {
+	format2.Relay(t, s.Shop, s.Outbox, func() bool {
 		return len(s.Column(t, "SELECT id FROM sekali_outbox UNION ALL SELECT id FROM sekali_outbox_later")) <= 1
 	})
 
@@ -76,7 +76,7 @@ func checkOutbox(t *testing.T, s *format2.Shop) {
 	want(t, "events", sorted(names), []string{"answer", "due", "first", "refused", "second"})
 	want(t, "first is before second", slices.Index(names, "first") < slices.Index(names, "second"), true)
 
-	s.Write(func(tx *outbox.Tx) error {
+	format2.Write(t, s.Shop, s.Outbox, func(tx *outbox.Tx) error {
 		n, err := tx.Cancel("later ☕")
 		want(t, "cancelled timers", n, 1)
 		return err

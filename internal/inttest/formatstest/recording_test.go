@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/go-sql-driver/mysql"
@@ -15,20 +16,26 @@ import (
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 const (
 	release1 = "7a9ae20"
 	release2 = "e3ebfa9"
+	release3 = "dcf7982"
+	// service3 is the second recording of release3, of a program on package service.
+	service3 = release3 + "/service"
 )
+
+var releases = []string{release1, release2, release3}
 
 // recording is what one release left on one database.
 type recording struct{ release, driver string }
 
 func eachRecording(t *testing.T, release string, test func(t *testing.T, r recording)) {
 	for _, driver := range shop.Drivers {
-		t.Run(release+"-"+driver, func(t *testing.T) {
+		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
 			test(t, recording{release, driver})
 		})
@@ -62,12 +69,26 @@ func (r recording) loadTables(t *testing.T) shop.Database {
 	return d
 }
 
+// queues returns the recorded messages. The time for which a retry waits has passed, whatever this clock shows.
+func (r recording) queues(t *testing.T) (queues map[string][]amqp.Publishing) {
+	t.Helper()
+	shop.Must(t, json.Unmarshal(r.file(t, ".queues.json"), &queues))
+
+	const notBefore = "sekali-not-before"
+	for _, msgs := range queues {
+		for _, p := range msgs {
+			if at, ok := p.Headers[notBefore].(string); ok {
+				p.Headers[notBefore] = "2000" + at[len("2000"):]
+			}
+		}
+	}
+	return queues
+}
+
 // loadQueues restores the messages. The retries expire at once, and the broker moves them to their work queue.
 func (r recording) loadQueues(t *testing.T, s *shop.Shop) {
 	t.Helper()
-	var queues map[string][]amqp.Publishing
-	shop.Must(t, json.Unmarshal(r.file(t, ".queues.json"), &queues))
-
+	queues := r.queues(t)
 	for _, queue := range []string{shop.Dead, shop.Orders, shop.Retries} {
 		for _, p := range queues[queue] {
 			if queue == shop.Retries {
@@ -91,6 +112,7 @@ func migrateOthers(t *testing.T, db *sql.DB) {
 	shop.Must(t, dlq.Migrate(t.Context(), db))
 	shop.Must(t, outbox.Migrate(t.Context(), db))
 	shop.Must(t, calls.Migrate(t.Context(), db))
+	shop.Must(t, order.Migrate(t.Context(), db))
 }
 
 func want[T any](t *testing.T, what string, got, want T) {

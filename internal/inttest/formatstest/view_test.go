@@ -14,6 +14,11 @@ import (
 // checkView wants the objects that the release showed, each with every field that it had then.
 func (r recording) checkView(t *testing.T, s *shop.Shop) {
 	t.Helper()
+	r.compareView(t, format2.Open(t, s).View())
+}
+
+func (r recording) compareView(t *testing.T, now shop.View) {
+	t.Helper()
 	var then shop.View
 	shop.Must(t, json.Unmarshal(r.file(t, ".view.json"), &then))
 	if r.release == release1 {
@@ -21,7 +26,6 @@ func (r recording) checkView(t *testing.T, s *shop.Shop) {
 			translate(then, name)
 		}
 	}
-	now := format2.Open(t, s).View()
 
 	for name, fields := range now {
 		if then[name] == nil {

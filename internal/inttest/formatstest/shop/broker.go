@@ -30,26 +30,34 @@ var topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duratio
 func (s *Shop) Connect(virtualHost string) {
 	t := s.t
 	t.Helper()
-	s.url = alias(t, testservices.NewVirtualHost(t), virtualHost)
+	s.URL = alias(t, testservices.NewVirtualHost(t), virtualHost)
 
-	raw, err := amqp.Dial(s.url)
+	raw, err := amqp.Dial(s.URL)
 	Must(t, err)
 	t.Cleanup(func() { raw.Close() })
 	s.Channel, err = raw.Channel()
 	Must(t, err)
 	Must(t, s.Channel.Confirm(false))
 
-	s.conn, err = rabbit.NewConnection(s.url, rabbit.ConnectionConfig{})
+	s.conn, err = rabbit.NewConnection(s.URL, rabbit.ConnectionConfig{})
 	Must(t, err)
 	t.Cleanup(func() { s.conn.Close() })
 	s.Publisher, err = rabbit.NewPublisher(s.conn, rabbit.PublisherConfig{})
 	Must(t, err)
 	t.Cleanup(func() { s.Publisher.Close() })
 
+	s.DeclareQueues(topology, Orders)
+}
+
+// DeclareQueues creates work queues, each with its retry and dead letter queues.
+func (s *Shop) DeclareQueues(topology *rabbit.Topology, queues ...string) {
+	s.t.Helper()
 	sub, err := rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Topology: topology})
-	Must(t, err)
-	Must(t, sub.SubscribeInitialize(Orders))
-	Must(t, sub.Close())
+	Must(s.t, err)
+	for _, queue := range queues {
+		Must(s.t, sub.SubscribeInitialize(queue))
+	}
+	Must(s.t, sub.Close())
 }
 
 // Publish returns when the queue has the message.

@@ -29,11 +29,11 @@ type Shop struct {
 	Database
 	Inbox     *inbox.Inbox
 	Letters   *dlq.Letters
+	URL       string
 	Channel   *amqp.Channel
 	Publisher *rabbit.Publisher
 
 	t    testing.TB
-	url  string
 	conn *rabbit.Connection
 }
 
@@ -55,7 +55,7 @@ func (s *Shop) Consume(check func(name string, msg *message.Message) error) {
 	ctx, stop := context.WithTimeout(s.t.Context(), timeout)
 	defer stop()
 
-	service, err := router.New(s.url, s.Inbox, router.Config{
+	service, err := router.New(s.URL, s.Inbox, router.Config{
 		Topology: topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
 		Logger: slog.New(slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 	})

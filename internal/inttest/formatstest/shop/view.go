@@ -1,6 +1,7 @@
 package shop
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -43,7 +44,7 @@ func (s *Shop) View() View {
 		history, err := s.Letters.History(ctx, l.ID)
 		Must(t, err)
 
-		name := fmt.Sprintf("%02d %s", l.ID, l.Message.Headers["name"])
+		name := fmt.Sprintf("%02d %s", l.ID, cmp.Or[any](l.Message.Headers["name"], l.Key))
 		v["letter "+name] = FieldsOf(l)
 		v["verdict "+name] = Fields{"Verdict": string(judged[0].Verdict), "Compared": fmt.Sprint(judged[0].Compared)}
 		Add(v, "event "+name, history)

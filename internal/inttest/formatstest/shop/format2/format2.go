@@ -42,27 +42,27 @@ func Open(t testing.TB, s *shop.Shop) *Shop {
 	return &Shop{s, out, ledger, t}
 }
 
-// Write commits what fn does to the outbox.
-func (s *Shop) Write(fn func(tx *outbox.Tx) error) {
-	s.t.Helper()
+// Write commits what fn does to an outbox.
+func Write(t testing.TB, s *shop.Shop, box *outbox.Outbox, fn func(tx *outbox.Tx) error) {
+	t.Helper()
 	tx, err := s.DB.Begin()
-	shop.Must(s.t, err)
+	shop.Must(t, err)
 	defer tx.Rollback()
 
-	shop.Must(s.t, fn(s.Outbox.In(tx)))
-	shop.Must(s.t, tx.Commit())
+	shop.Must(t, fn(box.In(tx)))
+	shop.Must(t, tx.Commit())
 }
 
-// Relay runs the relay until done returns true.
-func (s *Shop) Relay(done func() bool) {
-	s.t.Helper()
-	ctx, stop := context.WithCancel(s.t.Context())
+// Relay runs the relay of an outbox until done returns true.
+func Relay(t testing.TB, s *shop.Shop, box *outbox.Outbox, done func() bool) {
+	t.Helper()
+	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- s.Outbox.Relay(ctx, s.Publisher) }()
+	go func() { ended <- box.Relay(ctx, s.Publisher) }()
 
-	shop.Await(s.t, "the relay", func() bool { return len(ended) > 0 || done() })
+	shop.Await(t, "the relay", func() bool { return len(ended) > 0 || done() })
 	stop()
-	shop.Must(s.t, <-ended)
+	shop.Must(t, <-ended)
 }
 
 // Call delivers an order to the consumer that calls a provider.

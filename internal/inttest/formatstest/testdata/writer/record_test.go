@@ -20,9 +20,9 @@ import (
 
 var out = flag.String("out", "", "directory of the recordings")
 
-func record(t *testing.T, s *shop.Shop, view shop.View) {
+func record(t *testing.T, folder string, s *shop.Shop, view shop.View, names ...string) {
 	queues := map[string][]amqp.Publishing{}
-	for _, queue := range []string{shop.Orders, shop.Retries, shop.Dead} {
+	for _, queue := range names {
 		queues[queue] = s.Take(queue)
 		for _, p := range queues[queue] {
 			for name, value := range p.Headers {
@@ -34,8 +34,9 @@ func record(t *testing.T, s *shop.Shop, view shop.View) {
 	}
 
 	files := map[string]string{".sql": dump(t, s.Database), ".queues.json": lines(t, queues), ".view.json": lines(t, view)}
+	shop.Must(t, os.MkdirAll(filepath.Join(*out, folder), 0o755))
 	for ending, text := range files {
-		shop.Must(t, os.WriteFile(filepath.Join(*out, s.Driver+ending), []byte(text), 0o644))
+		shop.Must(t, os.WriteFile(filepath.Join(*out, folder, s.Driver+ending), []byte(text), 0o644))
 	}
 }
 

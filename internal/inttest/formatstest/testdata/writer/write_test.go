@@ -34,7 +34,7 @@ func TestWrite(t *testing.T) {
 			view := writeRelease(t, s)
 
 			maps.Copy(view, s.View())
-			record(t, s, view)
+			record(t, ".", s, view, shop.Orders, shop.Retries, shop.Dead)
 		})
 	}
 }

@@ -1,3 +1,5 @@
+//go:build !7a9ae20
+
 package writer
 
 import (
@@ -29,14 +31,14 @@ func writeRelease(t *testing.T, base *shop.Shop) shop.View {
 }
 
 func writeOutbox(t *testing.T, s *format2.Shop) {
-	s.Write(func(tx *outbox.Tx) error { return tx.Publish(format2.Events, shop.Event("refused")) })
-	s.Relay(func() bool { // the queue does not exist
+	format2.Write(t, s.Shop, s.Outbox, func(tx *outbox.Tx) error { return tx.Publish(format2.Events, shop.Event("refused")) })
+	format2.Relay(t, s.Shop, s.Outbox, func() bool { // the queue does not exist
 		n, err := s.Outbox.CountAside(t.Context())
 		shop.Must(t, err)
 		return n == 1
 	})
 
-	s.Write(func(tx *outbox.Tx) error {
+	format2.Write(t, s.Shop, s.Outbox, func(tx *outbox.Tx) error {
 		return errors.Join(
 			tx.Publish(format2.Events, shop.Event("first"), shop.Event("second")),
 			tx.PublishAt(shop.Past, "due ☕", format2.Events, shop.Event("due")),
@@ -52,7 +54,10 @@ func writeCalls(t *testing.T, s *format2.Shop) {
 	_, err := s.Call("done", brief, func(context.Context) error { return nil })
 	shop.Must(t, err)
 	s.Call("open", brief, lose)
-	s.Call("remembered", calls.Config{Timeout: time.Millisecond, Remembers: format2.Century}, lose)
+	s.Call("remembered", calls.Config{Timeout: time.Millisecond, Remembers: format2.Century}, func(ctx context.Context) error {
+		calls.Key(ctx) // since format 3, only a call that has used its key is repeated
+		return lose(ctx)
+	})
 	s.Call("not-made", brief, func(ctx context.Context) error { return calls.NotMade(lose(ctx)) })
 	for _, name := range []string{"uncertain", "made"} {
 		shop.Await(t, "an uncertain call", func() bool {

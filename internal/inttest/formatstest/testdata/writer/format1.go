@@ -1,3 +1,5 @@
+//go:build 7a9ae20
+
 package writer
 
 import (
