@@ -11,23 +11,39 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
+// wantOfRelease is want for the program that is built against a release.
+func (s *store) wantOfRelease(program string, want inbox.Outcome, key string, events ...event) {
+	s.Helper()
+	for _, e := range events {
+		out, err := exec.CommandContext(s.Context(), program, s.kind, s.address, consumer, key, e.kind, e.body).CombinedOutput()
+		if err != nil || !strings.HasSuffix(string(out), want.String()) {
+			s.Errorf("old instance, %s %v: %s, %v; want %s", key, e, out, err, want)
+		}
+	}
+}
+
 func TestOldInstancesStillSeeConflicts(t *testing.T) {
 	program := release.Build(t, release.Format2, "testdata/old")
 
 	everyStore(t, func(s *store) {
-		old := func(want inbox.Outcome, key, body string) {
-			s.Helper()
-			out, err := exec.CommandContext(s.Context(), program, s.kind, s.address, consumer, key, body).CombinedOutput()
-			if err != nil || !strings.HasSuffix(string(out), want.String()) {
-				s.Errorf("old instance, %s %s: %s, %v; want %s", key, body, out, err, want)
-			}
-		}
-
 		s.want(inbox.Processed, "new", paid)
-		old(inbox.Duplicate, "new", paid.body)
-		old(inbox.Conflict, "new", changed.body)
+		s.wantOfRelease(program, inbox.Duplicate, "new", paid)
+		s.wantOfRelease(program, inbox.Conflict, "new", changed)
 
-		old(inbox.Processed, "old", paid.body)
+		s.wantOfRelease(program, inbox.Processed, "old", paid)
 		s.wantAsReleased("old")
+	})
+}
+
+func TestContentPrintsAreSharedWithFormat3(t *testing.T) {
+	program := release.Build(t, release.Format3, "testdata/old")
+
+	everyStore(t, func(s *store) {
+		s.want(inbox.Processed, "new", paid)
+		s.wantOfRelease(program, inbox.Duplicate, "new", paid, respelled)
+		s.wantOfRelease(program, inbox.Conflict, "new", changed, cancelled)
+
+		s.wantOfRelease(program, inbox.Processed, "old", paid)
+		s.wantByValue("old")
 	})
 }

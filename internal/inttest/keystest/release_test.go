@@ -18,7 +18,13 @@ import (
 )
 
 func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
-	url, program := testservices.NewPostgresDatabase(t), release.Build(t, release.Format2, "testdata/consumer")
+	for _, v := range []release.Version{release.Format2, release.Format3} {
+		t.Run(v.Short(), func(t *testing.T) { besideRelease(t, v) })
+	}
+}
+
+func besideRelease(t *testing.T, v release.Version) {
+	url, program := testservices.NewPostgresDatabase(t), release.Build(t, v, "testdata/consumer")
 	released := func(want string, all ...sent) {
 		t.Helper()
 		input, err := json.Marshal(all) //nolint:musttag // the fields have Go's names
@@ -43,7 +49,14 @@ func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
 		for _, s := range up {
 			r.ran(0, r.send(s))
 		}
-		r.refused(alias.ErrAmbiguous, r.send(knative("/north", tables)))
+		if v == release.Format2 {
+			r.refused(alias.ErrAmbiguous, r.send(knative("/north", tables)))
+		} else { // each build reads the links of the other
+			r.ran(0, r.send(knative("/north", tables)))
+			r.ran(1, r.send(knative("/south", tables)))
+			released("duplicate", knative("/south", tables))
+			released("ran", knative("/east", tables))
+		}
 
 		for _, s := range down {
 			r.ran(1, r.send(s))

@@ -21,14 +21,20 @@ type Version string
 const (
 	// Format2 is the release that wrote storage format 2.
 	Format2 Version = "e3ebfa916f43e3770fffaf8ac31c2acae6375a4b"
+	// Format3 is the release that wrote storage format 3.
+	Format3 Version = "dcf79826d98873f1acb211629259689c8a418f29"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )
+
+// Short returns the name by which the docs know a release.
+func (v Version) Short() string { return string(v[:7]) }
 
 const module = "github.com/sekali-mq/sekali"
 
 // Build compiles the main package in the folder program against v, and returns the path of the executable. As a
 // user's program, it is a module of its own: it can import the public packages of v, and the dependencies of v.
+// Against Format2, it has the build tag "format2".
 func Build(t testing.TB, v Version, program string) string {
 	t.Helper()
 
@@ -63,8 +69,11 @@ func build(ctx context.Context, v Version, program, dir string) (string, error) 
 		return "", err
 	}
 
-	executable := filepath.Join(dir, "program")
-	_, err = run(ctx, dir, "go", "build", "-buildvcs=false", "-o", executable)
+	executable, tags := filepath.Join(dir, "program"), "-tags="
+	if v == Format2 {
+		tags += "format2"
+	}
+	_, err = run(ctx, dir, "go", "build", "-buildvcs=false", tags, "-o", executable)
 	return executable, err
 }
 

@@ -5,13 +5,11 @@ package rollingtest
 import (
 	"fmt"
 	"net/http"
-	"path"
 	"strings"
 	"sync"
-)
 
-// steps of each order: in its handler, through the outbox, through a timer, and after a call.
-var steps = []string{"ordered", "shipped", "reminded", "charged"}
+	"github.com/sekali-mq/sekali/internal/inttest/release"
+)
 
 const (
 	countLetters      = "SELECT COUNT(DISTINCT message_key) FROM sekali_dead_letters WHERE consumer_name <> 'charges'"
@@ -23,21 +21,20 @@ type effect struct{ order, step string }
 // signatures name the builds that handled a message, wrote it to the outbox, and relayed it.
 type signatures struct{ handler, writer, relay string }
 
-// provider charges an order once for each idempotency key.
+// provider makes a charge once for each idempotency key.
 type provider struct {
 	mu   sync.Mutex
-	keys map[string]map[string]bool // by order
+	keys map[string]map[string]bool // by path
 }
 
 func (p *provider) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	order := path.Base(r.URL.Path)
-	if p.keys[order] == nil {
-		p.keys[order] = map[string]bool{}
+	if p.keys[r.URL.Path] == nil {
+		p.keys[r.URL.Path] = map[string]bool{}
 	}
-	p.keys[order][r.Header.Get("Idempotency-Key")] = true
+	p.keys[r.URL.Path][r.Header.Get("Idempotency-Key")] = true
 }
 
 func (w *world) readEffects() {
@@ -65,7 +62,7 @@ func (w *world) happened(order, step string) bool {
 
 func (w *world) missing(orders []string) (all []effect) {
 	for _, order := range orders {
-		for _, step := range steps {
+		for _, step := range w.steps {
 			if !w.happened(order, step) {
 				all = append(all, effect{order, step})
 			}
@@ -77,16 +74,21 @@ func (w *world) missing(orders []string) (all []effect) {
 // audit checks the final state, when no instance runs.
 func (w *world) audit() {
 	w.readEffects()
-	if lost := w.missing(w.orders); len(lost) > 0 || len(w.effects) != len(w.orders)*len(steps) {
+	if lost := w.missing(w.orders); len(lost) > 0 || len(w.effects) != len(w.orders)*len(w.steps) {
 		w.t.Errorf("%d effects of %d orders; lost: %v", len(w.effects), len(w.orders), lost)
 	}
 
 	w.provider.mu.Lock()
 	defer w.provider.mu.Unlock()
 	for _, order := range w.orders {
-		if keys := w.provider.keys[order]; len(keys) != 1 || keys[""] {
-			w.t.Errorf("%s was charged with the keys %v; want one key", order, keys)
+		for _, charge := range w.charges {
+			if keys := w.provider.keys["/"+charge+"/"+order]; len(keys) != 1 || keys[""] {
+				w.t.Errorf("the %s of %s was charged with the keys %v; want one key", charge, order, keys)
+			}
 		}
+	}
+	if w.ordered {
+		w.auditOrder()
 	}
 
 	for query, want := range map[string]int{
@@ -113,8 +115,24 @@ func (w *world) audit() {
 	w.t.Logf("%d orders; effects by build: %v; rows relayed for the other build: %v", len(w.orders), handled, relayed)
 }
 
-// auditRefusedCalls allows only those dead letters of calls that the old build made because it could not repeat them,
-// and that one redrive settled.
+// auditOrder wants the nth effect of each group to have the number n, and each build to run what the other one held.
+func (w *world) auditOrder() {
+	if n := w.count("SELECT COUNT(*) FROM changes WHERE number <> place"); n > 0 {
+		w.t.Errorf("disordered: %d effects", n)
+	}
+	if n := w.count("SELECT COUNT(*) FROM (SELECT DISTINCT group_key, number FROM changes) c"); n != len(w.orders) {
+		w.t.Errorf("%d orders have %d different numbers", len(w.orders), n)
+	}
+
+	for i, want := range []string{"new", "old"} {
+		if by := w.effects[effect{w.held[i], "changed"}].handler; by != want {
+			w.t.Errorf("the %s build ran %s; want the %s one", by, w.held[i], want)
+		}
+	}
+}
+
+// auditRefusedCalls allows only those dead letters of calls that e3ebfa9 made because it could not repeat them, and
+// that one redrive settled.
 func (w *world) auditRefusedCalls(old build) {
 	var logs strings.Builder
 	for _, in := range w.instances {
@@ -131,7 +149,7 @@ func (w *world) auditRefusedCalls(old build) {
 		var redrives int
 		w.must(rows.Scan(&key, &redrives))
 		refusal := fmt.Sprintf(`charges/\"%s\": it is not known whether the call took effect`, key)
-		if refused := strings.Contains(logs.String(), refusal); !refused || redrives > 1 {
+		if refused := strings.Contains(logs.String(), refusal); !refused || redrives > 1 || w.from != release.Format2 {
 			w.t.Errorf("call %s became a dead letter; refused by the old build: %t, redrives: %d", key, refused, redrives)
 		}
 	}

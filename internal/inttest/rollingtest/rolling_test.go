@@ -3,6 +3,7 @@
 package rollingtest
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
 
@@ -11,27 +12,44 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
+// database is a driver, and how to make an empty database for it.
+type database struct {
+	name, driver string
+	create       func(testing.TB) string
+}
+
+var databases = []database{
+	{"pq", "postgres", testservices.NewPostgresDatabase},
+	{"pgx", "pgx", testservices.NewPostgresDatabase},
+	{"mariadb", "mysql", testservices.NewMariaDBDatabase},
+	{"sqlite", "sqlite", func(t testing.TB) string { return sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")) }},
+}
+
 func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 	testservices.RabbitMQ(t)
-	old := build{"old", release.Build(t, release.Format2, "service")}
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
-	for _, database := range []struct {
-		name, driver string
-		create       func(testing.TB) string
+	for _, c := range []struct {
+		from      release.Version
+		wiring    string
+		databases []database
 	}{
-		{"pq", "postgres", testservices.NewPostgresDatabase},
-		{"pgx", "pgx", testservices.NewPostgresDatabase},
-		{"mariadb", "mysql", testservices.NewMariaDBDatabase},
-		{"sqlite", "sqlite", func(t testing.TB) string { return sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")) }},
+		{release.Format3, "service", databases},
+		{release.Format3, "router", databases[:1]},
+		{release.Format2, "router", databases},
 	} {
-		t.Run(database.name, func(t *testing.T) {
-			upgradeAndRollBack(newWorld(t, database.driver, database.create(t)), old, head)
+		t.Run(c.from.Short()+"-"+c.wiring, func(t *testing.T) {
+			old := build{"old", release.Build(t, c.from, "service")}
+			for _, d := range c.databases {
+				t.Run(d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, c.from, c.wiring, d), old, head) })
+			}
 		})
 	}
 }
 
 func upgradeAndRollBack(w *world, old, head build) {
+	newSchema := w.schemaOf(head)
+
 	w.stage("old only")
 	firstOld := w.start(old, "-migrate")
 	w.loaded = true
@@ -41,15 +59,18 @@ func upgradeAndRollBack(w *world, old, head build) {
 
 	w.stage("new beside old, on the old tables")
 	w.crash(w.launch(head, nil), "before the call") // its first one, so the row does not say that the handler uses keys
-	w.until("the old build to refuse that call", func() bool { return w.count(countWaitingCalls) > 0 })
+	if w.from == release.Format2 {
+		w.until("the old build to refuse that call", func() bool { return w.count(countWaitingCalls) > 0 })
+	}
 	w.crash(w.start(head), "before the commit")
+	w.interrupt(head)
 	unmigrated := w.start(head)
 	w.awaitWork(old, head)
 
 	w.stage("migration")
 	w.crash(w.start(head, "-migrate"), "after the call")
-	if n := w.count("SELECT COUNT(*) FROM sekali_schema"); n != 4 { // Migrate returns nil if usable tables are busy
-		w.t.Fatalf("%d components were migrated under load; want inbox, outbox, calls and dead letters", n)
+	if got := w.schema(w.db); got != newSchema { // Migrate returns nil if usable tables are busy
+		w.t.Fatalf("the migration under load reached the versions %s; want %s", got, newSchema)
 	}
 	w.awaitWork(old, head)
 
@@ -61,12 +82,13 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.awaitWork(head)
 	w.takeOver(head)
 	w.crash(w.start(head, "-migrate"), "before the ack")
-	w.finish(head, w.orders) // the old build would refuse the calls that this crash interrupted
+	w.finish(head, w.orders) // e3ebfa9 would refuse the calls that this crash interrupted
 	w.leaveUnfinished()
 
 	w.stage("rollback: old beside new, on the new tables")
 	w.fixes++
 	w.crash(w.start(old), "after the call")
+	w.interrupt(old)
 	lastOld := w.start(old, "-migrate")
 	w.awaitWork(old, head)
 
@@ -81,8 +103,16 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.auditRefusedCalls(old)
 }
 
-// leaveUnfinished makes the running build store a queued retry, a dead letter, a timer and an open call. They stay
-// until an instance has the next fix.
+// interrupt leaves the other build half a call, and an ordered message whose handler has run.
+func (w *world) interrupt(b build) {
+	if w.ordered {
+		w.crash(w.start(b), "between two requests")
+		w.crash(w.start(b), "before an ordered commit")
+	}
+}
+
+// leaveUnfinished makes the running build store a queued retry, a dead letter, a timer, an open call and a held
+// message. They stay until an instance has the next fix.
 func (w *world) leaveUnfinished() {
 	fix := w.fixes + 1
 	retry, call, timer := w.order("retry", fix), w.order("call", fix), w.order("timer", fix)
@@ -92,6 +122,16 @@ func (w *world) leaveUnfinished() {
 	w.until("unfinished work of each kind", func() bool {
 		return w.reports.has("failed "+retry) && w.reports.has("failed "+call) &&
 			w.happened(timer, "ordered") && w.count(countLetters) == w.letters
+	})
+	if !w.ordered {
+		return
+	}
+
+	gap := w.order("gap", fix)
+	w.until("the gap to get its number", func() bool { return w.happened(gap, "ordered") })
+	w.held = append(w.held, w.order("held", fix))
+	w.until("a held message", func() bool {
+		return w.count(fmt.Sprintf("SELECT COUNT(*) FROM sekali_order_held WHERE group_key = 'gap-%d'", fix)) > 0
 	})
 }
 
@@ -138,10 +178,10 @@ func (w *world) awaitWork(builds ...build) {
 	}
 
 	for _, b := range builds {
-		for _, step := range steps {
+		for _, step := range w.steps {
 			await(b.name+" to commit "+step, func(e effect, by signatures) bool { return e.step == step && by.handler == b.name })
 		}
-		for _, step := range steps[1:] {
+		for _, step := range w.steps[1:] {
 			await(b.name+" to write "+step, func(e effect, by signatures) bool { return e.step == step && by.writer == b.name })
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/inttest/release"
 	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
 )
@@ -31,6 +32,12 @@ type world struct {
 	channel  *amqp.Channel
 	provider provider
 
+	from     release.Version
+	database database
+	ordered  bool     // the wiring has ordering, and calls with two requests
+	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
+	charges  []string // of each order
+
 	flags     []string // of all instances
 	fixes     int      // that the next instance has
 	instances []*instance
@@ -38,12 +45,21 @@ type world struct {
 
 	loaded  bool // the producer sends orders
 	orders  []string
-	letters int // orders that are meant to become dead letters
+	held    []string // orders whose change one build holds for the other
+	letters int      // orders that are meant to become dead letters
 	effects map[effect]signatures
 }
 
-func newWorld(t *testing.T, driver, dsn string) *world {
-	w := &world{t: t, began: time.Now(), db: testinbox.Open(t, driver, dsn)}
+func newWorld(t *testing.T, from release.Version, wiring string, d database) *world {
+	dsn := d.create(t)
+	w := &world{
+		t: t, began: time.Now(), db: testinbox.Open(t, d.driver, dsn), from: from, database: d, ordered: wiring == "service",
+		steps: []string{"ordered", "shipped", "reminded", "charged"}, charges: []string{"price"},
+	}
+	if w.ordered {
+		w.steps, w.charges = append(w.steps, "changed"), append(w.charges, "deposit")
+		w.exec("CREATE TABLE changes (group_key TEXT, number INTEGER, place INTEGER)")
+	}
 	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
 
 	broker := testservices.NewVirtualHost(t)
@@ -57,8 +73,31 @@ func newWorld(t *testing.T, driver, dsn string) *world {
 	server := httptest.NewServer(&w.provider)
 	t.Cleanup(server.Close)
 
-	w.flags = []string{"-driver", driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
+	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
 	return w
+}
+
+// schemaOf returns the schema versions that a build gives a new database.
+func (w *world) schemaOf(b build) string {
+	dsn := w.database.create(w.t)
+	db := testinbox.Open(w.t, w.database.driver, dsn)
+	w.run(b, "-dsn", dsn, "-migrate", "-redrive")
+
+	return w.schema(db)
+}
+
+func (w *world) schema(db *sql.DB) (versions string) {
+	rows, err := db.Query("SELECT component, version FROM sekali_schema ORDER BY 1")
+	w.must(err)
+	defer rows.Close()
+
+	for rows.Next() {
+		var component, version string
+		w.must(rows.Scan(&component, &version))
+		versions += " " + component + "=" + version
+	}
+	w.must(rows.Err())
+	return versions
 }
 
 func (w *world) stage(name string) {
@@ -104,7 +143,12 @@ func (w *world) publish(id string) {
 
 func (w *world) empty() bool {
 	n := w.count("SELECT COUNT(*) FROM sekali_outbox_later") + w.count("SELECT COUNT(*) FROM sekali_outbox")
-	for _, queue := range []string{"orders", "charges", "events"} {
+	queues := []string{"orders", "charges", "events"}
+	if w.ordered {
+		n, queues = n+w.count("SELECT COUNT(*) FROM sekali_order_held"), append(queues, "changes")
+	}
+
+	for _, queue := range queues {
 		for _, suffix := range []string{".retry.1s", "", ".dlq"} {
 			q, err := w.channel.QueueDeclarePassive(queue+suffix, true, false, false, false, nil)
 			w.must(err)

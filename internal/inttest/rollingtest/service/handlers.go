@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -63,23 +64,40 @@ func (s *shop) order(msg *message.Message) error {
 func event(msg *message.Message) error { return record(msg, msg.Metadata.Get("step")) }
 
 func charge(msg *message.Message) ([]*message.Message, error) {
+	err := call(msg, func() error { return post(msg.Context(), "price/"+string(msg.Payload), http.Header{}) })
+	if err != nil {
+		return nil, err
+	}
+	return []*message.Message{next(msg, "charged")}, nil
+}
+
+// call surrounds the requests of a call with its faults.
+func call(msg *message.Message, requests func() error) error {
 	crashIfAsked("before the call")
-	req, err := http.NewRequestWithContext(msg.Context(), http.MethodPost, *provider+"/"+string(msg.Payload), nil)
-	if err != nil {
-		return nil, err
+	if err := requests(); err != nil {
+		return err
 	}
-	res, err := (&http.Client{Transport: calls.Transport{}}).Do(req)
-	if err != nil {
-		return nil, err
-	}
-	res.Body.Close()
 
 	crashIfAsked("after the call")
 	if blocked(msg, "call") { // the provider has charged, and the call stays open
 		fmt.Println("failed", string(msg.Payload))
-		return nil, errNotFixed
+		return errNotFixed
 	}
-	return []*message.Message{next(msg, "charged")}, nil
+	return nil
+}
+
+func post(ctx context.Context, path string, header http.Header) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, *provider+"/"+path, nil)
+	if err != nil {
+		return err
+	}
+	req.Header = header
+
+	res, err := (&http.Client{Transport: calls.Transport{}}).Do(req)
+	if err != nil {
+		return err
+	}
+	return res.Body.Close()
 }
 
 // next returns the message for a later step of the same order.
@@ -92,24 +110,26 @@ func next(cause *message.Message, step string) *message.Message {
 
 // record writes an effect. Its table has no unique key, so only the inbox prevents a second row.
 func record(msg *message.Message, step string) error {
-	ctx := msg.Context()
 	args := []any{string(msg.Payload), step, *build, msg.Metadata.Get("writer"), msg.Metadata.Get("relay")}
 	insert := "INSERT INTO effects VALUES ($1, $2, $3, $4, $5)"
 	if *driver == "mysql" {
 		insert = "INSERT INTO effects VALUES (?, ?, ?, ?, ?)"
 	}
+	return exec(msg.Context(), insert, args...)
+}
 
+func exec(ctx context.Context, statement string, args ...any) error {
 	if *driver == "pgx" {
 		tx, err := pgxinbox.Tx(ctx)
 		if err == nil {
-			_, err = tx.Exec(ctx, insert, args...)
+			_, err = tx.Exec(ctx, statement, args...)
 		}
 		return err
 	}
 
 	tx, err := inbox.Tx(ctx)
 	if err == nil {
-		_, err = tx.ExecContext(ctx, insert, args...)
+		_, err = tx.ExecContext(ctx, statement, args...)
 	}
 	return err
 }

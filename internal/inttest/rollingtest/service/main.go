@@ -1,4 +1,5 @@
-// Service is the program that the rolling upgrade test builds twice. It must use only the released API.
+// Service is the program that the rolling upgrade test builds against each release and against the checkout.
+// It must use only their common API; the build tag format2 leaves out what e3ebfa9 lacks.
 //
 // It reports to the test on standard output. A line on standard input names a point at which it kills itself, and
 // the end of standard input stops it gracefully.
@@ -7,7 +8,7 @@ package main
 import (
 	"bufio"
 	"context"
-	"errors"
+	"database/sql"
 	"flag"
 	"fmt"
 	"log"
@@ -16,18 +17,20 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 var (
 	build    = flag.String("build", "", "name with which this instance signs its work")
+	wiring   = flag.String("wiring", "", "the package that runs the handlers: router or service")
 	driver   = flag.String("driver", "", "postgres, pgx, mysql or sqlite")
 	dsn      = flag.String("dsn", "", "data source name")
 	broker   = flag.String("broker", "", "AMQP URL")
@@ -37,7 +40,21 @@ var (
 	redrive  = flag.Bool("redrive", false, "redrive all dead letters and exit")
 )
 
-const retryDelay = time.Second
+const (
+	retryDelay  = time.Second
+	connections = 8
+)
+
+var callConfig = calls.Config{Timeout: 2 * time.Second, Remembers: 24 * time.Hour}
+
+type shop struct {
+	outbox  *outbox.Outbox
+	letters *dlq.Letters
+	serve   func(ctx context.Context) error
+}
+
+// wirings has those that the release offers.
+var wirings = map[string]func(context.Context) (*shop, error){"router": openRouter}
 
 var crashPoints sync.Map
 
@@ -67,24 +84,24 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	s, err := open(ctx)
+	s, err := wirings[*wiring](ctx)
 	if err != nil {
 		return err
 	}
+	if *redrive {
+		return s.redrive(ctx)
+	}
+	return s.serve(ctx)
+}
+
+// redrive resolves the letters that earlier runs of either build have sent, and sends those that wait.
+func (s *shop) redrive(ctx context.Context) error {
 	conn, err := rabbit.NewConnection(*broker, rabbit.ConnectionConfig{})
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 
-	if *redrive {
-		return s.redrive(ctx, conn)
-	}
-	return s.serve(ctx, conn)
-}
-
-// redrive resolves the letters that earlier runs of either build have sent, and sends those that wait.
-func (s *shop) redrive(ctx context.Context, conn *rabbit.Connection) error {
 	runs, err := s.letters.Runs(ctx, 0)
 	if err != nil {
 		return err
@@ -103,50 +120,36 @@ func (s *shop) redrive(ctx context.Context, conn *rabbit.Connection) error {
 	return err
 }
 
-func (s *shop) serve(ctx context.Context, conn *rabbit.Connection) error {
-	svc, err := router.New(*broker, s.inbox, router.Config{
+func routerConfig() router.Config {
+	return router.Config{
 		Topology:        &rabbit.Topology{RetrySteps: []time.Duration{retryDelay}},
 		Stack:           middleware.StackConfig{MaxAttempts: 10_000, InPlace: time.Millisecond},
-		Outbox:          s.outbox,
-		Calls:           s.ledger,
 		Concurrency:     3,
 		CallConcurrency: 16,
-	})
-	if err != nil {
-		return err
 	}
-
-	err = errors.Join(
-		svc.Handle("orders", s.order),
-		svc.Handle("events", event),
-		svc.HandleCall("charges", "events", calls.Config{Timeout: 2 * time.Second, Remembers: 24 * time.Hour}, charge),
-	)
-	if err != nil {
-		return err
-	}
-
-	go func() {
-		<-svc.Watermill().Running() // the queues exist
-		fmt.Println("ready")
-		if err := s.collect(ctx, conn); err != nil && ctx.Err() == nil {
-			log.Fatal(err)
-		}
-	}()
-	return svc.Run(ctx)
 }
 
-func (s *shop) collect(ctx context.Context, conn *rabbit.Connection) error {
-	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{})
-	if err != nil {
-		return err
+func openSQL() (*sql.DB, error) {
+	db, err := sql.Open(*driver, *dsn)
+	if err == nil {
+		db.SetMaxOpenConns(connections)
+		db.SetMaxIdleConns(connections)
 	}
-	collectors, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		return err
-	}
+	return db, err
+}
 
-	for _, queue := range []string{"orders", "events", "charges"} {
-		collectors.AddConsumerHandler(queue, rabbit.DeadLetterQueue(queue), sub, s.letters.Collector(dlq.CollectorConfig{}))
+func done(_ context.Context, e inbox.Event) {
+	if e.Outcome == inbox.Processed {
+		crashIfAsked("before the ack")
 	}
-	return collectors.Run(ctx)
+	if e.Outcome == inbox.Duplicate {
+		fmt.Println("skipped", e.Claim.Key)
+	}
+}
+
+func relayed(_ []string, msgs []*message.Message) func([]error) {
+	for _, msg := range msgs {
+		msg.Metadata.Set("relay", *build)
+	}
+	return func([]error) { crashIfAsked("after the relay's publish") }
 }

@@ -1,15 +1,18 @@
-// Old prints the outcome of one message. Its arguments are store, address, consumer, key and body.
+// Old prints the outcome of one message. Its arguments are store, address, consumer, key, type and body.
 package main
 
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"os"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -42,7 +45,16 @@ func main() {
 	box := must(open(ctx, os.Args[1], os.Args[2]))
 	must(0, box.Register(ctx, inbox.Consumer{Name: os.Args[3], Queue: os.Args[3], KeyRule: inbox.DefaultKey.String()}))
 
-	c := inbox.Claim{Consumer: os.Args[3], Key: os.Args[4], Fingerprint: inbox.Fingerprint([]byte(os.Args[5]))}
-	out, _ := box.Do(ctx, c, func(context.Context) error { return nil })
-	fmt.Print(out)
+	msg, out := message.NewMessage(os.Args[4], []byte(os.Args[6])), inbox.Duplicate
+	msg.Metadata.Set("amqp-type", os.Args[5])
+	once := must(middleware.NewIdempotent(box, middleware.Config{Consumer: os.Args[3]}))
+	_, err := once.Middleware(func(*message.Message) ([]*message.Message, error) {
+		out = inbox.Processed
+		return nil, nil
+	})(msg)
+
+	if errors.Is(err, inbox.ErrConflict) {
+		out, err = inbox.Conflict, nil
+	}
+	fmt.Print(must(out, err))
 }

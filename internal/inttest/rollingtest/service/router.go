@@ -5,7 +5,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"log"
 
+	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -19,18 +21,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-const connections = 8
-
-type shop struct {
-	inbox   *inbox.Inbox
-	outbox  *outbox.Outbox
-	ledger  *calls.Ledger
-	letters *dlq.Letters
-}
-
-func open(ctx context.Context) (*shop, error) {
+// openRouter wires the shop with package router, which all releases have.
+func openRouter(ctx context.Context) (*shop, error) {
 	db, box, err := openInbox(ctx, inbox.Config{Service: "shop", Hooks: inbox.Hooks{Done: done}})
 	if err != nil {
 		return nil, err
@@ -41,13 +37,16 @@ func open(ctx context.Context) (*shop, error) {
 		}
 	}
 
-	s := &shop{inbox: box}
+	s := &shop{}
 	if s.outbox, err = outbox.Open(ctx, db, outbox.Config{Hooks: outbox.Hooks{Publish: relayed}}); err != nil {
 		return nil, err
 	}
-	if s.ledger, err = calls.Open(ctx, db); err != nil {
+	ledger, err := calls.Open(ctx, db)
+	if err != nil {
 		return nil, err
 	}
+
+	s.serve = func(ctx context.Context) error { return s.serveRouter(ctx, box, ledger) }
 	s.letters, err = dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": box}})
 	return s, err
 }
@@ -62,11 +61,9 @@ func openInbox(ctx context.Context, c inbox.Config) (db *sql.DB, box *inbox.Inbo
 		return stdlib.OpenDBFromPool(pool), box, err
 	}
 
-	if db, err = sql.Open(*driver, *dsn); err != nil {
+	if db, err = openSQL(); err != nil {
 		return nil, nil, err
 	}
-	db.SetMaxOpenConns(connections)
-	db.SetMaxIdleConns(connections)
 
 	switch *driver {
 	case "postgres":
@@ -91,18 +88,51 @@ func openStore[DB, Config any](ctx context.Context, db DB, c Config,
 	return openTables(ctx, db, c)
 }
 
-func done(_ context.Context, e inbox.Event) {
-	if e.Outcome == inbox.Processed {
-		crashIfAsked("before the ack")
+func (s *shop) serveRouter(ctx context.Context, box *inbox.Inbox, ledger *calls.Ledger) error {
+	conn, err := rabbit.NewConnection(*broker, rabbit.ConnectionConfig{})
+	if err != nil {
+		return err
 	}
-	if e.Outcome == inbox.Duplicate {
-		fmt.Println("skipped", e.Claim.Key)
+	defer conn.Close()
+
+	c := routerConfig()
+	c.Outbox, c.Calls = s.outbox, ledger
+	svc, err := router.New(*broker, box, c)
+	if err != nil {
+		return err
 	}
+
+	err = errors.Join(
+		svc.Handle("orders", s.order),
+		svc.Handle("events", event),
+		svc.HandleCall("charges", "events", callConfig, charge),
+	)
+	if err != nil {
+		return err
+	}
+
+	go func() {
+		<-svc.Watermill().Running() // the queues exist
+		fmt.Println("ready")
+		if err := s.collect(ctx, conn); err != nil && ctx.Err() == nil {
+			log.Fatal(err)
+		}
+	}()
+	return svc.Run(ctx)
 }
 
-func relayed(_ []string, msgs []*message.Message) func([]error) {
-	for _, msg := range msgs {
-		msg.Metadata.Set("relay", *build)
+func (s *shop) collect(ctx context.Context, conn *rabbit.Connection) error {
+	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{})
+	if err != nil {
+		return err
 	}
-	return func([]error) { crashIfAsked("after the relay's publish") }
+	collectors, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	if err != nil {
+		return err
+	}
+
+	for _, queue := range []string{"orders", "events", "charges"} {
+		collectors.AddConsumerHandler(queue, rabbit.DeadLetterQueue(queue), sub, s.letters.Collector(dlq.CollectorConfig{}))
+	}
+	return collectors.Run(ctx)
 }
