@@ -188,7 +188,8 @@ func (s *Store) checkLetters(ctx context.Context, consumer, group string, last i
 	})
 	if err != nil {
 		if !errors.Is(err, dlq.ErrNoTable) { // this user need not have access to it
-			slog.WarnContext(ctx, "a number is given up without a look at the dead letters", "consumer", consumer, "err", err)
+			slog.Default().WarnContext(ctx, "a number is given up without a look at the dead letters",
+				"consumer", consumer, "err", err)
 		}
 		return nil
 	}
