@@ -209,15 +209,21 @@ func (a *attempt) noteKeys(err error, notMade bool) {
 	}
 }
 
-// mayHaveActed reports whether a request contradicts NotMade. The handler has judged only the last answer.
+// mayHaveActed reports whether a request contradicts NotMade. The handler has judged the last answer only if it made no
+// other request: its error may be that of any of them.
 func (a *attempt) mayHaveActed() bool {
 	if len(a.sends) == 0 {
 		return len(a.handed) > 0 && !a.readFailed && a.unanswered.Load() > 0
 	}
 
+	last := a.sends[len(a.sends)-1]
+	several := slices.ContainsFunc(a.sends, func(s *send) bool {
+		declared := s.endpoint == last.endpoint && (a.named(s) || s.own != "" && s.own == last.own)
+		return s.step != last.step || s.digest != last.digest && !declared
+	})
+
 	for _, s := range a.sends {
-		last := a.sends[len(a.sends)-1]
-		judged := s.digest == last.digest && s.status == last.status
+		judged := !several && s.digest == last.digest && s.status == last.status
 		if !s.ended || s.unanswered || !judged && (s.succeeded() || s.inDoubt()) {
 			return true
 		}

@@ -140,6 +140,12 @@ func TestRequestAfterAFailureIsNotTakenForItsRetry(t *testing.T) {
 		b := newBank(t, r, remembering, http.StatusPaymentRequired)
 		b.ends(anyway(plainClient, otherBody).at(b), calls.ErrSecondRequest, 1)
 	})
+	t.Run("NotMade of the first request only", func(t *testing.T) {
+		b := newBank(t, r, remembering, http.StatusTooManyRequests)
+		b.ends(func(ctx context.Context) error {
+			return errors.Join(inStep("deposit", plainClient)(ctx, b), inStep("rent", otherBody)(ctx, b))
+		}, nil, 2)
+	})
 	t.Run("another region", func(t *testing.T) {
 		b, region := newBank(t, r, remembering, dropped), newBank(t, r, remembering)
 		elsewhere := func(ctx context.Context, _ *bank) error { return plainClient(ctx, region) }

@@ -127,7 +127,7 @@ func drawWorld(r *rig, seed uint64) *world {
 	}
 }
 
-func (w *world) note(format string, args ...any) {
+func (w *world) notef(format string, args ...any) {
 	w.history = append(w.history, fmt.Sprintf(format, args...))
 }
 
@@ -153,7 +153,7 @@ func (w *world) start() {
 	w.service = w.process(c)
 
 	early := w.rand.IntN(2) == 0
-	w.note("a process starts; its first message returns early: %t", early)
+	w.notef("a process starts; its first message returns early: %t", early)
 	_, err := w.service.Do(w.Context(), inbox.Claim{Consumer: consumer, Key: uuid.NewString()}, func(ctx context.Context) error {
 		if early {
 			return nil
@@ -168,7 +168,7 @@ func (w *world) run() (err error) {
 	w.start()
 	for range maxAttempts {
 		_, err = w.service.Do(w.Context(), inbox.Claim{Consumer: consumer, Key: w.key}, w.handle)
-		w.note("-> %v", err)
+		w.notef("-> %v", err)
 
 		switch s := w.crashed; {
 		case s != nil:
@@ -180,7 +180,7 @@ func (w *world) run() (err error) {
 		}
 
 		if w.handler.Remembers && w.fault(12) {
-			w.note("two days pass")
+			w.notef("two days pass")
 			w.forgot = true
 			clear(w.answers)
 			w.update("first_at = first_at - ?1, key_until = key_until - ?1", (48 * time.Hour).Microseconds())
@@ -197,7 +197,7 @@ func (w *world) update(set string, args ...any) {
 
 // crash keeps the row as it is now. Nothing that the process does afterwards counts.
 func (w *world) crash() error {
-	w.note("the process is killed")
+	w.notef("the process is killed")
 	w.crashed = new(snapshot)
 	s := w.crashed
 	must(w, w.db.QueryRowContext(w.Context(), "SELECT answer, first_at, key_until, searchable FROM sekali_calls WHERE message_key = ?", w.key).
@@ -329,7 +329,7 @@ func (w *world) RoundTrip(req *http.Request) (*http.Response, error) {
 			w.answers[key] = answer
 		}
 	}
-	w.note("%s %q with key %q: known %t, acts %t, fault %q", req.URL.Path, body, key, known, acts, fault)
+	w.notef("%s %q with key %q: known %t, acts %t, fault %q", req.URL.Path, body, key, known, acts, fault)
 
 	switch fault {
 	case "lost":
@@ -348,7 +348,7 @@ func (w *world) RoundTrip(req *http.Request) (*http.Response, error) {
 
 // find searches by the order, and so sees all requests of the call.
 func (w *world) find(context.Context, string) (*message.Message, error) {
-	w.note("Find sees %v", w.charges)
+	w.notef("Find sees %v", w.charges)
 	switch len(w.charges) {
 	case 0:
 		return nil, nil
