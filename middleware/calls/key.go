@@ -113,7 +113,7 @@ func (a *attempt) keyOfRetry(s *send) (string, error) {
 		case retry && !s.declared && (equal || a.sole(s) && s.host == e.host && (a.undecided(e.key) || a.unspent(e.key))):
 			return e.key, nil
 		case retry && a.undecided(e.key) && (equal || !s.declared):
-			return "", ErrSecondRequest // the next attempt may get through both
+			return "", ErrSecondRequest // the next attempt may succeed with both
 		case a.sole(s) && !a.unspent(e.key):
 			return "", inbox.Permanent(ErrSecondRequest)
 		}
