@@ -108,7 +108,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	}
 	s := &Stack{config: c, inbox: b, letters: letters}
 	s.settler = settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
 		PublishTimeout: c.PublishTimeout, Logger: c.Logger,
 	})

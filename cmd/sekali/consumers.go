@@ -306,43 +306,6 @@ Running services follow within 10 seconds. It never changes existing claims.`,
 	})
 }
 
-func (a *app) inboxKeyRule() *cobra.Command {
-	return a.changeCommand(&cobra.Command{
-		Use:   "accept-key-rule CONSUMER RULE --why TEXT",
-		Short: "Let a consumer register with another key rule",
-		Long: `A service refuses to start if its key rule has changed. Keys of two rules do not
-recognise each other's messages: a copy of a message that was processed under the
-old rule would run again under the new one.
-
-Accept the new rule when no such copy can come any more. Let the old version
-empty the queue and its retry queues, and redrive or discard the dead letters. Then
-stop it. It never changes claims.`,
-		Example: `  sekali inbox accept-key-rule orders.stock "json:/order/id" --why "the producer sends order ids now"`,
-	}, consumerChange{
-		args: []string{"CONSUMER", "RULE"},
-		read: func(rule string) (inbox.Change, error) {
-			if key, err := inbox.ParseKey(rule); err == nil {
-				rule = key.String()
-			} else if !errors.Is(err, inbox.ErrFuncKey) {
-				return inbox.Change{}, err
-			}
-			return inbox.Change{KeyRule: &rule}, nil
-		},
-		check: func(before inbox.Consumer, ch inbox.Change) (string, error) {
-			if before.KeyRule == *ch.KeyRule {
-				return "", failf("%s has this key rule already: nothing to do", before.Name)
-			}
-			return fmt.Sprintf("Copies of messages that %s processed under %q will run again under %q", before.Name, before.KeyRule, *ch.KeyRule), nil
-		},
-		next: func(after inbox.Consumer) []string {
-			return []string{
-				"Accepted: " + after.Name + " registers with the key rule " + after.KeyRule + ".",
-				"Next: start the new version. A service with the old rule is refused when it starts.",
-			}
-		},
-	})
-}
-
 func (a *app) inboxQueue() *cobra.Command {
 	return a.changeCommand(&cobra.Command{
 		Use:   "accept-queue CONSUMER QUEUE --why TEXT",
@@ -419,8 +382,8 @@ its dead letters.
 
 Pause the consumer first, and wait until no earlier run can commit: the command says
 how long. If its services set a longer Deadline or LockWait than the defaults, stop
-all its processes instead, and give --stopped. Then deploy the new name. It never
-leaves a claim behind.`,
+all its processes instead, and give --stopped: that is refused while one still sends
+heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 		Example: `  sekali pause stock --why "renaming"
   sekali inbox rename stock orders.stock --why "one name for each queue"
   sekali resume orders.stock --why "renamed"`,

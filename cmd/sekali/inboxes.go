@@ -72,6 +72,7 @@ func (a *app) consumer(ctx context.Context, name string) (found openInbox, row i
 		return found, row, err
 	}
 	var in, known []string
+	var renamed error
 	for _, o := range all {
 		consumers, err := o.box.Consumers(ctx)
 		if err != nil {
@@ -82,13 +83,16 @@ func (a *app) consumer(ctx context.Context, name string) (found openInbox, row i
 			if c.Name == name {
 				found, row, in = o, c, append(in, o.name)
 			} else if slices.Contains(c.FormerNames, name) {
-				return found, row, failf("consumer %q is now called %q (inbox %s): use that name", name, c.Name, o.name)
+				renamed = failf("consumer %q is now called %q (inbox %s): use that name", name, c.Name, o.name)
 			}
 		}
 	}
 	a.warnUnknown(a.unreachable)
 	switch len(in) {
 	case 0:
+		if renamed != nil {
+			return found, row, renamed
+		}
 		if len(a.unreachable) > 0 {
 			return found, row, failf("consumer %q is in none of the inboxes that answer", name)
 		}

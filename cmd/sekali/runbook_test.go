@@ -130,6 +130,7 @@ var situations = map[string]func(d *desk){
 		o.applied("order-7", 1)
 		o.holds(1, 2)
 	},
+	"Turn ordering on or off": func(d *desk) { d.register(orderedConsumer) },
 	"Change a key rule":       func(*desk) {},
 	"Replace or move a queue": func(*desk) {},
 	"Rename a consumer":       func(*desk) {},

@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/failover", "internal/stall", "middleware/inbox/internal/goroutine", "internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/failover", "internal/stall", "middleware/inbox/internal/goroutine", "internal/slots", "internal/txscope", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell", "internal/former"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres":  {"internal/failover", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
@@ -65,7 +65,7 @@ var imports = map[string][]string{
 	},
 	"middleware/order": {
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/database",
-		"internal/letter", "internal/settle", "internal/writable", "dlq",
+		"internal/former", "internal/letter", "internal/settle", "internal/writable", "dlq",
 	},
 	"middleware/calls": {
 		"internal/alias", "internal/fingerprint",
@@ -101,6 +101,7 @@ var imports = map[string][]string{
 
 	"internal/writable":     {"internal/failover"},
 	"internal/alias":        {"internal/fingerprint", "middleware/inbox/driver"},
+	"internal/former":       {"middleware/inbox/driver"},
 	"internal/content":      {},
 	"internal/txscope":      {},
 	"internal/ctxkey":       {},

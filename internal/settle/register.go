@@ -13,9 +13,17 @@ import (
 // firstDefaultKey was inbox.DefaultKey in schema version 1.
 var firstDefaultKey, _ = inbox.ParseKey("header:event_id, message-id")
 
-// Register registers a consumer with the key rule of the configuration. A consumer on the default rule
-// keeps the default that it was registered with: under another one, copies would get new keys.
+// Register registers a consumer with the key rule of the configuration. The rule of an ordered one follows in Bind.
 func (s *Settler) Register(ctx context.Context, c inbox.Consumer) error {
+	if err := s.registerKeyRule(ctx, c); err != nil || s.config.Ordered {
+		return err
+	}
+	return s.config.Inbox.RegisterOrder(ctx, c.Name, "")
+}
+
+// registerKeyRule lets a consumer on the default rule keep the default that it was registered with: under another one,
+// copies would get new keys.
+func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer) error {
 	box := s.config.Inbox
 
 	c.KeyRule = s.config.Key.String()

@@ -24,6 +24,8 @@ type Config struct {
 	// ProcessUnclaimed runs the handler for messages without a key. Otherwise they
 	// become dead letters.
 	ProcessUnclaimed bool
+	// Ordered says that Bind will be called. Defaults to false.
+	Ordered bool
 	// Policy limits attempts and waits.
 	Policy Policy
 	// PublishTimeout limits one publish of a retry or dead letter.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/former"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -21,6 +22,9 @@ type Change struct {
 	// KeyRule that the consumer's services may register with from now on. Keys of the old
 	// rule do not recognise messages of the new one.
 	KeyRule *string
+	// Order is the ordering that the consumer's services may start with from now on: "off", or the rule that the
+	// error of a refused service shows. It is refused while instances run, and "off" also while messages are held.
+	Order *string
 	// Horizon only moves forward, and not into the future. Use it if others have deleted
 	// from the table: before the horizon, the absence of a claim proves nothing.
 	Horizon *time.Time
@@ -49,14 +53,31 @@ func (b *Inbox) Change(ctx context.Context, name string, ch Change, n Note) (row
 			return err
 		}
 		if ch == (Change{}) {
-			return refuse("nothing to change: set Mode, Queue, KeyRule, Horizon or Paused")
+			return refuse("nothing to change: set Mode, Queue, KeyRule, Order, Horizon or Paused")
+		}
+
+		ordering, err := b.changeOrdering(ctx, name, ch, n)
+		if err != nil {
+			return err
 		}
 		row, err = b.store.Change(ctx, name, func(row Consumer, now time.Time) (Consumer, []Action, error) {
-			return ch.edit(row, now, n)
+			row, actions, err := ch.edit(row, now, n)
+			return row, append(actions, ordering...), err
 		})
+		if err == nil && ch.KeyRule != nil {
+			b.warnOldKeyRule(ctx, name)
+		}
 		return err
 	})
 	return withHeld(row), err
+}
+
+// warnOldKeyRule names the instances that keep their key rule until they stop.
+func (b *Inbox) warnOldKeyRule(ctx context.Context, consumer string) {
+	if others, _ := b.othersRunning(ctx, consumer); len(others) > 0 {
+		b.config.Logger.WarnContext(ctx, "instances with the old key rule still run: stop them before the new version "+
+			"starts, or both can handle the same message", "consumer", consumer, "instances", processNames(others))
+	}
 }
 
 func (ch Change) edit(row Consumer, now time.Time, n Note) (_ Consumer, actions []Action, err error) {
@@ -66,7 +87,7 @@ func (ch Change) edit(row Consumer, now time.Time, n Note) (_ Consumer, actions 
 		row.Mode = *ch.Mode
 	}
 	if ch.Queue != nil && *ch.Queue != row.Queue {
-		changed("queue", fmt.Sprintf("%s -> %s", row.Queue, *ch.Queue))
+		changed(actionQueue, fmt.Sprintf("%s -> %s", row.Queue, *ch.Queue))
 		row.Queue = *ch.Queue
 	}
 	if ch.KeyRule != nil {
@@ -138,6 +159,7 @@ func (b *Inbox) renamePause() time.Duration {
 // 3 min 25 s with the defaults, or 15 s, LockWait, and three times Deadline. A claim that
 // is committed later would stay under the old name, and a copy of its message would
 // run again. If no process of the consumer runs, set Stopped in the note instead.
+// Rename then waits up to 12 s for the heartbeat of a process that did not shut down, and refuses if it comes.
 //
 // The database rewrites all claims of the consumer, and keeps them locked meanwhile.
 // Afterwards the consumer is still paused: deploy the new name, then resume. A process
@@ -153,6 +175,12 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 		if err := b.free(ctx, from, to); err != nil {
 			return err
 		}
+		if n.Stopped {
+			if err := b.checkStopped(ctx, from); err != nil {
+				return err
+			}
+		}
+
 		moved, err = b.store.Rename(ctx, from, func(row Consumer, now time.Time) (Consumer, []Action, error) {
 			if !n.Stopped {
 				if err := b.pausedLongEnough(row, now); err != nil {
@@ -165,7 +193,7 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 			row.FormerNames = slices.DeleteFunc(slices.Clone(row.FormerNames), func(f string) bool { return f == to || f == from })
 			row.FormerNames = append(row.FormerNames, from)
 			row.Name = to
-			return row, []Action{n.action("rename", to, from+" -> "+to)}, nil
+			return row, []Action{n.action(former.Action, to, former.Detail(from, to))}, nil
 		})
 		return err
 	})

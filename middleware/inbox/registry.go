@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,6 +28,7 @@ type registry struct {
 }
 
 type entry struct {
+	row     Consumer // as it was registered
 	mode    Mode
 	err     error // paused, or the row is gone
 	readAt  time.Time
@@ -63,14 +63,7 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	}
 	row, err := b.registered(ctx, c)
 	if err != nil {
-		if e, ok := errors.AsType[*Error](err); ok {
-			return e
-		}
-		class := b.store.Class(err)
-		if class == driver.Plain {
-			class = driver.Down
-		}
-		return &Error{Op: op, Class: class, Err: err}
+		return b.registerError(op, err)
 	}
 	switch {
 	case row.Service != c.Service:
@@ -98,6 +91,18 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	return nil
 }
 
+// registerError gives an error of the store its class. Without one, it counts as an outage.
+func (b *Inbox) registerError(op string, err error) error {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e
+	}
+	class := b.store.Class(err)
+	if class == driver.Plain {
+		class = driver.Down
+	}
+	return &Error{Op: op, Class: class, Err: err}
+}
+
 // registered returns the row of a consumer, and inserts it if there is none. It does
 // not insert over an existing row, which would wait for a rename or purge that has
 // the row locked.
@@ -110,13 +115,17 @@ func (b *Inbox) registered(ctx context.Context, c Consumer) (Consumer, error) {
 		if row.Name == c.Name {
 			return b.adoptVirtualHost(ctx, row, c)
 		}
-		if row.Queue == c.Queue && slices.Contains(row.FormerNames, c.Name) {
-			return row, driver.ConfigErrorf(fmt.Sprintf("register consumer %q", c.Name), "the consumer of queue %q was renamed to %q with all its claims (did an old deployment come back?): deploy with the new name", c.Queue, row.Name)
-		}
+	}
+	if err := b.checkRenamed(ctx, rows, c); err != nil {
+		return Consumer{}, err
+	}
+	if err := b.checkVacated(ctx, rows, c.Name); err != nil {
+		return Consumer{}, err
 	}
 	if err := b.checkLeftBehind(ctx, rows, c); err != nil {
 		return Consumer{}, err
 	}
+	b.warnSecondName(ctx, rows, c)
 	return b.store.Register(ctx, c)
 }
 
@@ -131,11 +140,20 @@ func (g *registry) set(row Consumer) {
 	if g.m == nil {
 		g.m = make(map[string]*entry)
 	}
-	e := &entry{mode: row.Mode, err: pausedError(row), readAt: time.Now()}
+	e := &entry{row: row, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {
 		e.handler, e.warned, e.stopped = was.handler, was.warned, was.stopped
 	}
 	g.m[row.Name] = e
+}
+
+// end marks a consumer as ended in this process, until it gets a message.
+func (g *registry) end(consumer string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if e := g.m[consumer]; e != nil {
+		e.ended = true
+	}
 }
 
 // unused reports whether no warning has said yet that the consumer's handler does not
@@ -200,6 +218,13 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Deadline)
 	defer cancel()
 	row, ok, err := b.store.Consumer(failover.WithLimit(ctx, failover.Answer), consumer)
+	var taken error
+	if ok && err == nil {
+		if err = b.checkOwnRow(ctx, e.row, row); errors.Is(err, ErrNotRegistered) {
+			taken, err = err, nil
+		}
+	}
+
 	b.registry.mu.Lock()
 	defer b.registry.mu.Unlock()
 	defer func() { close(e.reading); e.reading = nil }()
@@ -211,6 +236,8 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	was := errors.Is(e.err, ErrPaused)
 	e.mode, e.err, e.readAt = row.Mode, pausedError(row), time.Now()
 	switch {
+	case taken != nil:
+		e.err = taken
 	case !ok:
 		e.err = driver.ConfigErrorf(fmt.Sprintf("consumer %q", consumer), "its row is not in the registry any more (was it renamed?): deploy with the name that is in use: %w", ErrNotRegistered)
 	case row.Paused() && !was:

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -124,8 +123,7 @@ func (b *Inbox) report() {
 
 // processes returns this process, once for each of its consumers.
 func (g *registry) processes() (all []Process) {
-	host, _ := os.Hostname()
-	name := fmt.Sprintf("%.150s/%d", host, os.Getpid())
+	name := processName()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for consumer, e := range g.m {

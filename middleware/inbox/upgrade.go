@@ -7,12 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/former"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-// upgradeActions is how many of the newest actions adoptVirtualHost reads.
-const upgradeActions = 10_000
 
 // adoptVirtualHost completes a row of schema version 1, whose queue had no virtual host. It does so
 // only for the first registration after the migration: later, a bare name means the host "/", and
@@ -41,13 +39,10 @@ func (b *Inbox) adoptVirtualHost(ctx context.Context, row, c Consumer) (Consumer
 	})
 }
 
-// untouchedSinceUpgrade reports whether the consumer was migrated, and has neither run nor moved since.
+// untouchedSinceUpgrade reports whether the consumer was migrated, and has not run, moved or been renamed since.
 func (b *Inbox) untouchedSinceUpgrade(ctx context.Context, consumer string) (bool, error) {
-	actions, err := b.store.Actions(ctx, upgradeActions)
-	last := slices.IndexFunc(actions, func(a Action) bool {
-		return a.Consumer == consumer && (a.Action == "upgrade" || a.Action == "queue")
-	})
-	if err != nil || last < 0 || actions[last].Action != "upgrade" {
+	actions, err := b.history(ctx, consumer, "upgrade", actionQueue, former.Action)
+	if err != nil || len(actions) == 0 || actions[0].Action != "upgrade" {
 		return false, err
 	}
 

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// prepare refuses what cannot be ordered, and takes over the rows of the consumer's former names.
+// prepare refuses what cannot be ordered or was ordered otherwise, and takes over the rows of the consumer's former names.
 func (c *consumer) prepare(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, workTimeout)
 	defer cancel()
@@ -37,13 +37,18 @@ func (c *consumer) prepare(ctx context.Context) error {
 		return driver.ConfigErrorf(opStart, "order.Open needs the SQL database of the inbox: %w", err)
 	}
 
-	return wrap(opStart, c.db.Write(ctx, func(q *database.Tx) error {
-		for _, former := range row.FormerNames {
-			c.adopt(q, former)
-		}
-		c.recount(q)
-		return nil
-	}))
+	if err := c.Inbox.RegisterOrder(ctx, c.Consumer, c.rule()); err != nil {
+		return err
+	}
+	if err := c.FollowRename(ctx, c.Inbox, c.Consumer); err != nil {
+		return wrap(opStart, err)
+	}
+	return wrap(opStart, c.db.Read(ctx, func(q *database.Tx) { c.recount(q) }))
+}
+
+// rule describes what all instances of the consumer must agree on. The registry stores this text.
+func (c *consumer) rule() string {
+	return "group " + c.group.String() + "; number " + c.number.String()
 }
 
 // checkDatabase writes a row through the inbox, and deletes it through the store.
@@ -64,22 +69,4 @@ func (c *consumer) checkDatabase(ctx context.Context) error {
 		}
 		return nil
 	})
-}
-
-// adopt moves the rows of a former name. If an operator has moved a group under the new name, the later position stays.
-func (c *consumer) adopt(q *database.Tx, former string) {
-	behind := make(map[string]string)
-	q.Each(func(scan func(...any)) {
-		var group, name string
-		scan(&group, &name)
-		behind[group] = name
-	}, "SELECT a.group_key, CASE WHEN a.done < b.done THEN a.consumer ELSE b.consumer END FROM "+c.groups+" a JOIN "+
-		c.groups+" b ON b.group_key = a.group_key WHERE a.consumer = ? AND b.consumer = ? FOR UPDATE", former, c.Consumer)
-	for group, name := range behind {
-		q.Exec("DELETE FROM "+c.groups+whereGroup, name, group)
-	}
-
-	for _, table := range []string{c.groups, c.held} {
-		q.Exec("UPDATE "+table+" SET consumer = ? WHERE consumer = ?", c.Consumer, former)
-	}
 }

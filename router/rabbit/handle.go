@@ -190,7 +190,10 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	case err != nil:
 		return nil, fmt.Errorf("rabbit.Handle: %w", err)
 	}
-	l.settler = settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger})
+	l.settler = settle.New(settle.Config{
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil,
+		Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger,
+	})
 	consumer := inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}
 	var steps []time.Duration
 	if c.Delayer != nil {

@@ -155,9 +155,9 @@ type Action struct {
 	// Who did it, and Why.
 	Who string `json:"who"`
 	Why string `json:"why"`
-	// Action is what was done: forget, pause, resume, mode, queue, host, key-rule, horizon,
-	// rename, purge, for messages of an outbox "outbox retry" and "outbox discard", and
-	// for calls "calls resolve" and "calls purge".
+	// Action is what was done: forget, pause, resume, mode, queue, host, key-rule, ordering,
+	// horizon, rename, purge, for messages of an outbox "outbox retry" and "outbox discard",
+	// and for calls "calls resolve" and "calls purge".
 	Action string `json:"action"`
 	// Consumer that was changed. For a rename, its new name.
 	Consumer string `json:"consumer,omitempty"`

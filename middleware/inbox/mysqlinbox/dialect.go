@@ -75,6 +75,9 @@ func (c *claimer) admin() sqlstore.AdminDialect {
 		// The connection's character set may not have all characters of a text.
 		Text:  func(column string) string { return "CAST(" + column + " AS BINARY)" },
 		Among: sqlstore.IsIn,
+		FindTable: func(name string) string {
+			return "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = '" + name + "'"
+		},
 
 		ForUpdate:    " FOR UPDATE",
 		TryForUpdate: " FOR UPDATE NOWAIT",

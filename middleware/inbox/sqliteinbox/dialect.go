@@ -53,6 +53,7 @@ func dialect(q *queue, inMemory bool) *sqlstore.Dialect {
 			ProcessedAt: processedAt,
 			Renewed:     renewed,
 			Among:       sqlstore.IsIn,
+			FindTable:   func(name string) string { return "SELECT 1 FROM pragma_table_info('" + name + "') LIMIT 1" },
 			Touch:       func(t sqlstore.Table) string { return "UPDATE " + t.Consumers + " SET purger = purger WHERE 1 = 0" },
 		},
 

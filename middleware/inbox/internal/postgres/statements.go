@@ -157,6 +157,8 @@ func Admin() sqlstore.AdminDialect {
 		Among:       among,
 		Pages:       heap{},
 
+		FindTable: func(name string) string { return "SELECT 1 WHERE to_regclass('" + name + "') IS NOT NULL" },
+
 		Touch: func(sqlstore.Table) string { return failover.PostgresWrite(failover.Work) },
 
 		Await:      insert,

@@ -24,7 +24,10 @@ type Admin struct {
 	heldMissed atomic.Pointer[time.Time] // when Held found no table
 }
 
-var _ driver.Admin = (*Admin)(nil)
+var (
+	_ driver.Admin        = (*Admin)(nil)
+	_ driver.HistoryStore = (*Admin)(nil)
+)
 
 // NewAdmin puts a dialect on a pool. open returns the pool for one call, and done is
 // called after it. The tables must have been checked.
@@ -286,13 +289,24 @@ func (a *Admin) Stats(ctx context.Context, consumer string) (s driver.Stats, err
 	return s, err
 }
 
-// Actions implements driver.Admin.
-func (a *Admin) Actions(ctx context.Context, limit int) (actions []driver.Action, err error) {
+// Actions implements driver.Admin. It leaves out what each consumer records at its first start, which is no change.
+func (a *Admin) Actions(ctx context.Context, limit int) ([]driver.Action, error) {
+	return a.actions(ctx, " WHERE action <> 'first-ordering' ORDER BY id DESC LIMIT "+strconv.Itoa(limit))
+}
+
+// History implements driver.HistoryStore.
+func (a *Admin) History(ctx context.Context, kinds ...string) ([]driver.Action, error) {
+	b := a.d.Bind()
+	where := " WHERE " + IsIn(b, "action", kinds)
+	return a.actions(ctx, where+" ORDER BY id DESC", b.Args...)
+}
+
+func (a *Admin) actions(ctx context.Context, clauses string, args ...any) (actions []driver.Action, err error) {
 	text := a.d.Admin.text
 	statement := "SELECT " + a.d.Admin.Micros("at") + ", " + text("who") + ", " + text("why") + ", " + text("action") + ", " + text("consumer") + ", " +
-		text("message_key") + ", " + text("detail") + " FROM " + a.t.Actions + " ORDER BY id DESC LIMIT " + strconv.Itoa(limit)
+		text("message_key") + ", " + text("detail") + " FROM " + a.t.Actions + clauses
 	err = a.read(ctx, "read the list of changes", func(tx *sql.Tx) error {
-		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
+		return Each(ctx, tx, statement, args, func(rows *sql.Rows) error {
 			var act driver.Action
 			var at sql.NullInt64
 			err := rows.Scan(&at, &act.Who, &act.Why, &act.Action, &act.Consumer, &act.Key, &act.Detail)

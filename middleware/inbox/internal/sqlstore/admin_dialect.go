@@ -27,6 +27,8 @@ type AdminDialect struct {
 	Text func(column string) string
 	// Among is the condition that a column is one of keys, at most keyStep of them.
 	Among func(b *Binder, column string, keys []string) string
+	// FindTable makes a SELECT that has a row if a table of ours can be named without a schema.
+	FindTable func(name string) string
 	// Pages lets a purge read the table in the order of its storage. Defaults to nil: it follows the key.
 	Pages PageDialect
 

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func (a *app) inboxKeyRule() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "accept-key-rule CONSUMER RULE --why TEXT",
+		Short: "Let a consumer register with another key rule or ordering",
+		Long: `A service refuses to start if its key rule has changed. Keys of two rules do not
+recognise each other's messages: a copy of a message that was processed under the
+old rule would run again under the new one.
+
+Accept the new rule when no such copy can come any more. Let the old version
+empty the queue and its retry queues, and redrive or discard the dead letters. Then
+stop it. It never changes claims.
+
+A service also refuses to start if its Order was added, removed or changed. Stop all
+its instances, and give --order as its error shows; RULE is then optional. Ordering
+cannot be turned off while messages are held.`,
+		Example: `  sekali inbox accept-key-rule orders.stock "json:/order/id" --why "the producer sends order ids now"
+  sekali inbox accept-key-rule orders.changes --order off --why "events have the whole state now"`,
+	}
+	ordering := c.Flags().String("order", "", `the new ordering: "off", or the rule in the service's error`)
+
+	var ch inbox.Change
+	a.changeCommand(c, consumerChange{
+		read: func(rule string) (_ inbox.Change, err error) {
+			if c.Flags().Changed("order") {
+				ch.Order = ordering
+			}
+			if c.Flags().NArg() == 2 {
+				ch.KeyRule, err = readKeyRule(rule)
+			}
+			return ch, err
+		},
+		check: checkRules,
+		next:  func(after inbox.Consumer) []string { return acceptedRules(after, ch) },
+	})
+	c.Args = func(c *cobra.Command, args []string) error {
+		if c.Flags().Changed("order") && len(args) < 2 {
+			return exactly("CONSUMER")(c, args)
+		}
+		return exactly("CONSUMER", "RULE")(c, args)
+	}
+	return c
+}
+
+func readKeyRule(rule string) (*string, error) {
+	key, err := inbox.ParseKey(rule)
+	switch {
+	case errors.Is(err, inbox.ErrFuncKey):
+		return &rule, nil
+	case err != nil:
+		return nil, err
+	}
+	return new(key.String()), nil
+}
+
+func checkRules(before inbox.Consumer, ch inbox.Change) (question string, err error) {
+	switch {
+	case ch.KeyRule != nil && before.KeyRule != *ch.KeyRule:
+		return fmt.Sprintf("Copies of messages that %s processed under %q will run again under %q",
+			before.Name, before.KeyRule, *ch.KeyRule), nil
+	case ch.Order == nil:
+		return "", failf("%s has this key rule already: nothing to do", before.Name)
+	}
+	return fmt.Sprintf("%s will start only with the ordering %q", before.Name, *ch.Order), nil
+}
+
+func acceptedRules(after inbox.Consumer, ch inbox.Change) []string {
+	var rules []string
+	if ch.KeyRule != nil {
+		rules = append(rules, "the key rule "+after.KeyRule)
+	}
+	if ch.Order != nil {
+		rules = append(rules, "the ordering "+*ch.Order)
+	}
+
+	lines := []string{
+		"Accepted: " + after.Name + " registers with " + strings.Join(rules, " and ") + ".",
+		"Next: start the new version. A service with the old rule is refused when it starts.",
+	}
+	if ch.Order != nil && *ch.Order != "off" {
+		lines = append(lines, "Groups that have begun may wait for earlier numbers: continue them with sekali order start.")
+	}
+	return lines
+}

@@ -1,0 +1,54 @@
+package inbox
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const (
+	actionQueue = "queue"
+	// searchedActions is how many of the newest actions are read from a store that is no driver.HistoryStore.
+	searchedActions = 10_000
+	// recordTimeout limits the wait for a row that a purge has locked. The next start tries again.
+	recordTimeout = 5 * time.Second
+)
+
+// history returns the consumer's actions of some kinds, newest first. It follows renames, and leaves out what an
+// earlier owner of a name did.
+func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (found []Action, err error) {
+	var all []Action
+	if store, ok := b.store.(driver.HistoryStore); ok {
+		all, err = store.History(ctx, append([]string{former.Action}, kinds...)...)
+	} else {
+		all, err = b.store.Actions(ctx, searchedActions)
+	}
+
+	for _, a := range all {
+		if a.Consumer == consumer && slices.Contains(kinds, a.Action) {
+			found = append(found, a)
+		}
+
+		switch from, renamed := former.Name(a); {
+		case renamed && a.Consumer == consumer:
+			consumer = from
+		case renamed && from == consumer:
+			return found, err
+		}
+	}
+	return found, err
+}
+
+// record adds a fact about a consumer to the audit log. The lock on its row keeps concurrent records in order.
+func (b *Inbox) record(ctx context.Context, consumer, action, detail, why string) error {
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+
+	_, err := b.store.Change(ctx, consumer, func(row Consumer, _ time.Time) (Consumer, []Action, error) {
+		return row, []Action{Note{Who: "sekali", Why: why}.action(action, consumer, detail)}, nil
+	})
+	return err
+}

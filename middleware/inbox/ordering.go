@@ -1,0 +1,188 @@
+package inbox
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// The ordering of a consumer is recorded in the audit log. Its key rule has no room for it, because older releases
+// compare that text.
+const (
+	actionFirstOrdering = "first-ordering" // by the first instance that starts
+	actionOrdering      = "ordering"       // by an operator
+
+	orderOff = "off"
+)
+
+// RegisterOrder records how a registered consumer is ordered, and from then on refuses another rule, see Change.Order.
+// An empty rule means unordered. The middleware and package order call it; services need not.
+func (b *Inbox) RegisterOrder(ctx context.Context, consumer, rule string) error {
+	if _, ok := b.store.(driver.OrderStore); !ok && rule == "" {
+		return nil
+	}
+
+	op := fmt.Sprintf("register consumer %q", consumer)
+	if err := b.registerOrder(ctx, op, consumer, cmp.Or(rule, orderOff)); err != nil {
+		b.registry.end(consumer) // or its heartbeat would keep the operator from accepting the rule
+		return b.registerError(op, err)
+	}
+	return nil
+}
+
+func (b *Inbox) registerOrder(ctx context.Context, op, consumer, rule string) error {
+	recorded, err := b.ordering(ctx, consumer)
+	if err != nil {
+		return err
+	}
+	if recorded != "" && recorded != rule {
+		return changedOrdering(op, consumer, recorded, rule)
+	}
+	if recorded != "" && rule != orderOff {
+		return nil
+	}
+
+	positions, held, err := b.orderRows(ctx, consumer)
+	switch {
+	case err != nil && b.store.Class(err) == driver.Config: // a service without ordering needs no permission there
+		if recorded == "" {
+			b.config.Logger.WarnContext(ctx, "cannot check whether the consumer has held messages: "+
+				"if it was ever ordered, run sekali order list", "consumer", consumer, "err", err)
+		}
+	case err != nil:
+		return err
+	case held > 0 && rule == orderOff && recorded == "":
+		return driver.ConfigErrorf(op, "it has no Order now, so its %d held messages would never run: "+
+			"deploy with the Order until sekali order list shows none", held)
+	case held > 0 && rule == orderOff:
+		return driver.ConfigErrorf(op, "an older release has ordered it, and its %d held messages would never run: "+
+			"run that release until sekali order list shows none", held)
+	case recorded == "":
+		b.warnUnrecorded(ctx, consumer, rule, positions || held > 0)
+	}
+	if recorded != "" {
+		return nil
+	}
+
+	if err := b.record(ctx, consumer, actionFirstOrdering, rule, "registered"); err != nil {
+		b.config.Logger.WarnContext(ctx, "the consumer's ordering is not recorded, so a change would go unnoticed: "+
+			"fix the cause, then restart", "consumer", consumer, "err", err)
+		return nil
+	}
+	if recorded, err = b.ordering(ctx, consumer); err == nil && recorded != "" && recorded != rule {
+		return changedOrdering(op, consumer, recorded, rule) // another instance was first
+	}
+	return err
+}
+
+// ordering returns the last rule that an operator accepted, or else the first that was registered, or "".
+func (b *Inbox) ordering(ctx context.Context, consumer string) (rule string, err error) {
+	actions, err := b.history(ctx, consumer, actionOrdering, actionFirstOrdering)
+	for _, a := range actions {
+		if rule = a.Detail; a.Action == actionOrdering {
+			break
+		}
+	}
+	return rule, err
+}
+
+func changedOrdering(op, consumer, recorded, rule string) error {
+	harm := "the two rules would wait for each other's messages"
+	switch orderOff {
+	case recorded:
+		harm = "what an unordered instance handles leaves a gap"
+	case rule:
+		harm = "held messages would never run"
+	}
+
+	accept := shell.Command("sekali inbox accept-key-rule --order "+shell.Quote(rule), `--why "..."`, shell.Quote(consumer))
+	return driver.ConfigErrorf(op, "registered with ordering %q, now %q: %s; restore the Order, "+
+		"or stop all instances and run: %s", recorded, rule, harm, accept)
+}
+
+// orderRows looks for the rows of package order, also under former names: they move when an ordered instance starts.
+func (b *Inbox) orderRows(ctx context.Context, consumer string) (positions bool, held int64, err error) {
+	store, ok := b.store.(driver.OrderStore)
+	if !ok {
+		return false, 0, nil
+	}
+
+	row, _, err := b.store.Consumer(ctx, consumer)
+	if err != nil {
+		return false, 0, err
+	}
+	names, err := former.Owned(ctx, b.store, row)
+	if err != nil {
+		return false, 0, err
+	}
+	return store.OrderRows(ctx, append(names, consumer)...)
+}
+
+// warnUnrecorded warns if a consumer of an older release seems to change its ordering. That is no proof: an ordered
+// consumer may have had no group yet, and positions outlast the Order.
+func (b *Inbox) warnUnrecorded(ctx context.Context, consumer, rule string, hasGroups bool) {
+	if hasGroups == (rule != orderOff) {
+		return
+	}
+
+	others, _ := b.othersRunning(ctx, consumer)
+	log := b.config.Logger.With("consumer", consumer, "other_instances", processNames(others))
+	if hasGroups {
+		log.WarnContext(ctx, "the consumer was ordered before, and is not now: "+
+			"stop all instances that have an Order, and check that sekali order list shows no held messages")
+		return
+	}
+
+	claims, _ := b.store.PurgeWindow(ctx, driver.PurgeWindow{Consumer: consumer, First: true, Limit: 1})
+	if len(claims) > 0 || len(others) > 0 {
+		log.WarnContext(ctx, "the consumer may have run without ordering so far, which leaves gaps: "+
+			"stop all instances without an Order, and continue groups that have begun with sekali order start")
+	}
+}
+
+// changeOrdering checks a change against the ordering of a consumer, and returns the action that records a new one.
+func (b *Inbox) changeOrdering(ctx context.Context, consumer string, ch Change, n Note) ([]Action, error) {
+	observe := ch.Mode != nil && *ch.Mode == Observe
+	if ch.Order == nil && !observe {
+		return nil, nil
+	}
+
+	recorded, err := b.ordering(ctx, consumer)
+	rule := *cmp.Or(ch.Order, &recorded)
+	switch ordered := strings.HasPrefix(rule, "group "); {
+	case err != nil:
+		return nil, err
+	case ch.Order != nil && !ordered && rule != orderOff:
+		return nil, refuse("ordering %q is no rule: give %q, or copy the rule from the error of the service", rule, orderOff)
+	case observe && ordered:
+		return nil, refuse("the consumer is ordered, and would stop in mode observe: turn its ordering off first")
+	case rule == recorded:
+		return nil, nil
+	}
+
+	running, err := b.running(ctx, consumer)
+	if err != nil {
+		return nil, err
+	}
+	if len(running) > 0 {
+		return nil, refuse("instances with the old ordering still run (%s): stop them first; "+
+			"one that was killed counts for %s", processNames(running), silentAfter)
+	}
+
+	if rule == orderOff {
+		_, held, err := b.orderRows(ctx, consumer)
+		if err != nil {
+			return nil, err
+		}
+		if held > 0 {
+			return nil, refuse("%d held messages would never run: "+
+				"run the ordered version until sekali order list shows none", held)
+		}
+	}
+	return []Action{n.action(actionOrdering, consumer, rule)}, nil
+}

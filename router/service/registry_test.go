@@ -1,0 +1,77 @@
+package service_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// release opens an instance of a service with one handler.
+func release(t *testing.T, db inbox.Database, name, topic string, o *order.Config) *service.App {
+	app := open(t, db, service.InProcess, service.Config{Name: name})
+	service.Handle(app, service.Topic[Order]{Name: topic}, ignore, service.Options{Order: o})
+	return app
+}
+
+func wantRefusedStart(t *testing.T, app *service.App, want string) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+
+	ended := make(chan error, 1)
+	go func() { ended <- app.Run(ctx) }()
+	until(t, "the service runs or has ended", func() bool { return len(ended) > 0 || app.Ready() == nil })
+	cancel()
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), want) {
+		t.Fatalf("the start ended with %v, want a refusal with %q", err, want)
+	}
+}
+
+func TestTheOldReleaseIsRefusedAfterARenameAndAMove(t *testing.T) {
+	db, ctx := sqlite(t), t.Context()
+	old := release(t, db, "shop", "changes", nil)
+	start(t, old)()
+
+	note := inbox.Note{Who: "ana", Why: "clearer", Stopped: true}
+	_, renamed := old.Inbox().Rename(ctx, "changes", "stock", note)
+	_, moved := old.Inbox().Change(ctx, "stock", inbox.Change{Queue: new("stock")}, note)
+	must(t, errors.Join(renamed, moved))
+
+	wantRefusedStart(t, release(t, db, "shop", "changes", nil), `renamed to "stock"`)
+	start(t, release(t, db, "shop", "stock", nil))()
+	start(t, release(t, db, "audit", "changes", nil))()
+}
+
+func TestARollingDeployCannotTurnOrderingOnOrOff(t *testing.T) {
+	db := sqlite(t)
+	stop := start(t, release(t, db, "shop", "plain", nil))
+	wantRefusedStart(t, release(t, db, "shop", "plain", &order.Config{}), "sekali inbox accept-key-rule --order 'group ")
+	stop()
+
+	start(t, release(t, db, "shop", "sorted", &order.Config{}))()
+	wantRefusedStart(t, release(t, db, "shop", "sorted", nil), "--order 'off'")
+}
+
+func TestThePurgeLeavesAPausedConsumerItsClaims(t *testing.T) {
+	db, ctx := sqlite(t), t.Context()
+	app := open(t, db, service.InProcess, service.Config{Name: "shop", Keep: service.Day})
+	for _, name := range []string{"paused", "running"} { // in the order of the purge
+		service.Handle(app, service.Topic[Order]{Name: name}, ignore, service.Options{})
+		must(t, app.Inbox().Register(ctx, inbox.Consumer{Name: name, Queue: name, KeyRule: inbox.DefaultKey.String()}))
+		_, err := db.Pool.Exec("INSERT INTO processed_messages (consumer_name, message_key, processed_at) VALUES (?, 'k', 1000)", name)
+		must(t, err)
+	}
+	_, err := app.Inbox().Change(ctx, "paused", inbox.Change{Paused: new(true)}, inbox.Note{Who: "ana", Why: "a bug"})
+	must(t, err)
+
+	start(t, app)
+	until(t, "the purge has run", func() bool { return count(t, db.Pool, "processed_messages WHERE consumer_name = 'running'") == 0 })
+	if count(t, db.Pool, "processed_messages") != 1 {
+		t.Error("the claim is gone, although a copy may wait in the queue")
+	}
+}
