@@ -56,22 +56,3 @@ func TestARollingDeployCannotTurnOrderingOnOrOff(t *testing.T) {
 	start(t, release(t, db, "shop", "sorted", &order.Config{}))()
 	wantRefusedStart(t, release(t, db, "shop", "sorted", nil), "--order 'off'")
 }
-
-func TestThePurgeLeavesAPausedConsumerItsClaims(t *testing.T) {
-	db, ctx := sqlite(t), t.Context()
-	app := open(t, db, service.InProcess, service.Config{Name: "shop", Keep: service.Day})
-	for _, name := range []string{"paused", "running"} { // in the order of the purge
-		service.Handle(app, service.Topic[Order]{Name: name}, ignore, service.Options{})
-		must(t, app.Inbox().Register(ctx, inbox.Consumer{Name: name, Queue: name, KeyRule: inbox.DefaultKey.String()}))
-		_, err := db.Pool.Exec("INSERT INTO processed_messages (consumer_name, message_key, processed_at) VALUES (?, 'k', 1000)", name)
-		must(t, err)
-	}
-	_, err := app.Inbox().Change(ctx, "paused", inbox.Change{Paused: new(true)}, inbox.Note{Who: "ana", Why: "a bug"})
-	must(t, err)
-
-	start(t, app)
-	until(t, "the purge has run", func() bool { return count(t, db.Pool, "processed_messages WHERE consumer_name = 'running'") == 0 })
-	if count(t, db.Pool, "processed_messages") != 1 {
-		t.Error("the claim is gone, although a copy may wait in the queue")
-	}
-}

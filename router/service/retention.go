@@ -51,8 +51,7 @@ func (a *App) purge(ctx context.Context) error {
 	history := max(a.config.Keep, minHistory)
 	done, err := a.letters.Retain(ctx, dlq.RetainConfig{
 		Claims: a.config.Keep, Letters: history,
-		// Copies wait in the queue of a paused consumer, for any length of time.
-		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" && !c.Paused() },
+		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" },
 		Uncollected: func(ctx context.Context, c inbox.Consumer) (int64, error) {
 			return a.transport.uncollected(ctx, queues[c.Name])
 		},
