@@ -1,6 +1,11 @@
 package dlq
 
-import "context"
+import (
+	"context"
+	"errors"
+
+	"github.com/sekali-mq/sekali/internal/writable"
+)
 
 // countHeld counts the sent letters that their consumers hold until their turn.
 func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Letter) (n int64, err error) {
@@ -15,7 +20,7 @@ func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Lette
 
 	for h, keys := range keys {
 		held, err := l.config.Inboxes[h.inbox].Held(ctx, h.consumer, keys...)
-		if err != nil {
+		if err != nil && !errors.Is(err, writable.ErrMayBeMissing) { // if it is not, a ramp pauses for lack of results
 			return 0, err
 		}
 		n += int64(len(held))

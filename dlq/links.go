@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/writable"
 )
@@ -14,18 +15,19 @@ import (
 var linksTable = writable.Table{Name: "sekali_letter_links", Inserted: "link, letter_id", Defaulted: "id"}
 
 // hasLinks reports whether the index of causes exists, and this user was granted it.
-func (l *Letters) hasLinks(ctx context.Context) bool {
+func (l *Letters) hasLinks(ctx context.Context) (bool, error) {
 	if !l.db.Catalog.Table(linksTable.Name) || !l.db.Catalog.Column("sekali_dead_letters", "linked") {
-		return false
+		return false, nil
 	}
 
 	err := l.read(ctx, func(q *tx) { q.selectIDs("SELECT letter_id FROM sekali_letter_links WHERE 1 = 0") })
-	if err != nil {
+	if failover.Denied(err) {
 		l.config.Logger.WarnContext(ctx, "explain and erase read all dead letters: "+
 			"grant the privileges of sekali_dead_letters on sekali_letter_links, too", "err", err)
+		return false, nil
 	}
 
-	return err == nil
+	return err == nil, err
 }
 
 // insertLinked adds a letter with its links, and returns its id.

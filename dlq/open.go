@@ -36,7 +36,8 @@ type Config struct {
 type Letters struct {
 	db     *database.DB
 	config Config
-	links  bool // see hasLinks
+	links  bool     // see hasLinks
+	whole  *Letters // before WithoutInbox; nil for most
 }
 
 const opOpen = "open dlq"
@@ -61,7 +62,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 		return nil, driver.ConfigErrorf(opOpen, "%s, so a crash can lose dead letters that have left their queue: change it, or set AllowLossOnCrash", found.Loss)
 	}
 	l := &Letters{db: found, config: c}
-	l.links = l.hasLinks(ctx)
+	if l.links, err = l.hasLinks(ctx); err != nil {
+		return nil, fmt.Errorf("%s: read the links of letters: %w", opOpen, err)
+	}
 	if err := l.checkWritable(ctx); err != nil {
 		return nil, err
 	}

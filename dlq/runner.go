@@ -302,12 +302,16 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 
 // end stores why the run ended, and frees its queues.
 func (r *runner) end(ctx context.Context, cause error) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
-	defer cancel()
 	r.run.State, r.run.Reason = Done, ""
 	if cause != nil {
 		r.run.State, r.run.Reason = Paused, clean(cause.Error(), maxText)
 	}
+	if errors.Is(ctx.Err(), context.Canceled) && (errors.Is(cause, context.Canceled) || errors.Is(cause, context.Cause(ctx))) {
+		r.run.Reason = clean(context.Cause(ctx).Error(), maxText) // wherever it was interrupted
+	}
+
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
+	defer cancel()
 	err := r.l.write(ctx, func(q *tx) error {
 		if err := r.keep(q); err != nil {
 			return err

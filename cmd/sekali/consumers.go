@@ -193,6 +193,9 @@ func (a *app) changeCommand(c *cobra.Command, change consumerChange) *cobra.Comm
 		if err != nil {
 			return err
 		}
+		if ch.KeyRule != nil {
+			a.warnOldRule(c.Context(), o, before)
+		}
 		if question != "" && (ch.Horizon != nil || ch.KeyRule != nil) && a.canAsk() && !a.flags.yes {
 			more, err := a.consequences(c.Context(), o, before, ch.Horizon)
 			if err != nil {
@@ -433,7 +436,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 
 // rename renames a consumer, with its calls if its service makes some.
 func (o openInbox) rename(ctx context.Context, from, to string, n inbox.Note) (claims int64, err error) {
-	ledger, err := calls.Open(ctx, o.db)
+	ledger, err := o.ledger(ctx)
 	switch {
 	case errors.Is(err, calls.ErrNoTable):
 		return o.box.Rename(ctx, from, to, n)

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -209,7 +210,15 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (*openLetters, er
 	defer cancel()
 	l.source = o.source
 	l.Letters, err = dlq.Open(limited, o.db, a.lettersConfig(l.inboxes, allowLoss))
-	return &l, l.explain(err)
+	return &l, l.explain(o.unlessHidden(limited, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters"))
+}
+
+// unlessHidden replaces the error noTable if MySQL only hides the table from this user.
+func (o openInbox) unlessHidden(ctx context.Context, err, noTable error, component, table string) error {
+	if o.source.Kind != source.MySQL || !errors.Is(err, noTable) {
+		return err
+	}
+	return cmp.Or(writable.CheckHidden(ctx, o.db, component, table), err)
 }
 
 // newest returns the id of the newest letter. Letters that die while an operator reads a question are not part of it.
@@ -284,8 +293,10 @@ func (l *openLetters) explain(err error) error {
 	case errors.Is(err, dlq.ErrNoRun):
 		return failf("there is no run with this id: see sekali dlq runs")
 	case errors.Is(err, dlq.ErrBusy):
-		_, text, _ := strings.Cut(err.Error(), "run ")
-		return failf("run %s: sekali dlq redrive --cancel RUN --why ...", text)
+		for inner := errors.Unwrap(err); inner != nil && errors.Unwrap(inner) != nil; inner = errors.Unwrap(inner) {
+			err = inner // without the names of operations
+		}
+		return failf("%s: sekali dlq redrive --cancel RUN --why ...", err)
 	}
 	return l.source.Explain(err)
 }

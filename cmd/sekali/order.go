@@ -128,6 +128,7 @@ func (a *app) addBroker(ctx context.Context, s *ops.System) error {
 // ordering returns nil if the database has no tables for it.
 func (o openInbox) ordering(ctx context.Context) (*order.Store, error) {
 	store, err := order.Open(ctx, o.db)
+	err = o.unlessHidden(ctx, err, order.ErrNoTable, "order", "sekali_order_held")
 	if err != nil && !errors.Is(err, order.ErrNoTable) {
 		return nil, o.source.Explain(err)
 	}

@@ -186,7 +186,7 @@ func state(r dlq.Run) string {
 		return string(r.State) + " (its process is gone)"
 	case r.State == dlq.Running && r.Silent > 5*time.Second:
 		return fmt.Sprintf("%s (no progress for %s; if its process is gone, this shows a minute after its end)", r.State, report.Duration(r.Silent))
-	case strings.Contains(r.Reason, "signal received") || strings.Contains(r.Reason, context.Canceled.Error()):
+	case r.Reason == context.Canceled.Error(), r.Reason == "interrupt signal received", r.Reason == "terminated signal received":
 		return string(r.State) + " (interrupted)"
 	case r.Reason != "":
 		return fmt.Sprintf("%s (%s)", r.State, strings.TrimSuffix(r.Reason, ": "+dlq.ErrPaused.Error()))

@@ -38,19 +38,24 @@ func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
 	return s
 }
 
+func (o openInbox) ledger(ctx context.Context) (*calls.Ledger, error) {
+	ledger, err := calls.Open(ctx, o.db)
+	return ledger, o.unlessHidden(ctx, err, calls.ErrNoTable, "calls", "sekali_calls")
+}
+
 func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
 	d := ops.Database{Name: o.name, Inbox: o.box, Explain: o.source.Explain}
 
 	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
-	if err == nil {
+	if err = o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err == nil {
 		d.Outbox = box
 	} else if !errors.Is(err, outbox.ErrNoTable) {
 		s.Unknown = append(s.Unknown, ops.Unknown{What: "outbox " + o.name, Err: d.Explain(err)})
 	}
 
-	ledger, err := calls.Open(ctx, o.db)
+	ledger, err := o.ledger(ctx)
 	if err == nil {
 		d.Calls = ledger
 	} else if !errors.Is(err, calls.ErrNoTable) {

@@ -1,8 +1,11 @@
 package failover
 
 import (
+	"cmp"
 	"errors"
 	"reflect"
+	"slices"
+	"strconv"
 )
 
 // ErrSilent means that a limit of this package has passed. It is a net.Error, so stores class it as an outage.
@@ -38,6 +41,20 @@ func ReadOnly(err error) bool {
 	return SQLState(err) == "25006"
 }
 
+// HasCode reports whether err has one of these SQLSTATEs of PostgreSQL or numbers of MySQL.
+func HasCode(err error, codes ...string) bool {
+	return slices.Contains(codes, cmp.Or(SQLState(err), strconv.FormatUint(mysqlNumber(err), 10)))
+}
+
+// Denied reports a missing privilege.
+func Denied(err error) bool { return HasCode(err, "42501", "1044", "1142", "1143") }
+
+// NoTable reports that a table does not exist. SQLite has no code for that.
+func NoTable(err error) bool { return HasCode(err, "42P01", "1146") }
+
+// NoColumn does so for a column.
+func NoColumn(err error) bool { return HasCode(err, "42703", "1054") }
+
 // mysqlInTransaction: the isolation level cannot be set, because a transaction is open.
 const mysqlInTransaction = 1568
 
@@ -46,6 +63,13 @@ func mysqlNumber(err error) uint64 {
 	for ; err != nil; err = errors.Unwrap(err) {
 		if n := field(reflect.ValueOf(err), "Number"); n.CanUint() {
 			return n.Uint()
+		}
+		if joined, ok := err.(interface{ Unwrap() []error }); ok {
+			for _, one := range joined.Unwrap() {
+				if n := mysqlNumber(one); n != 0 {
+					return n
+				}
+			}
 		}
 	}
 	return 0

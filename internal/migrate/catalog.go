@@ -6,6 +6,8 @@ import (
 	"database/sql"
 	"fmt"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/failover"
 )
 
 // Catalog lists the tables of Sekali in one schema, under the names that they have in the files.
@@ -48,7 +50,7 @@ func (s Set) catalog(ctx context.Context, tx transaction, search bool) (Catalog,
 			return
 		}
 		err = tx.QueryRowContext(ctx, s.rename("SELECT "+columns+" FROM "+table+" WHERE "+where)).Scan(into...)
-		if denied(err) {
+		if failover.Denied(err) {
 			err = nil
 		}
 	}

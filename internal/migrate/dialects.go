@@ -5,9 +5,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/failover"
 )
 
 // Dialect says how a database lists its tables, and keeps two migrations apart.
@@ -103,29 +104,5 @@ func lockMySQL(ctx context.Context, conn *sql.Conn, wait time.Duration) error {
 	return nil
 }
 
-// postgresError is an error of lib/pq or pgx.
-type postgresError interface {
-	error
-	SQLState() string
-}
-
-// mysqlNumber reads an error of the MySQL driver, which this package must not link.
-var mysqlNumber = regexp.MustCompile(`\bError (\d{4})\b`)
-
-// hasCode reports whether err has one of these SQLSTATEs of PostgreSQL or numbers of MySQL.
-func hasCode(err error, codes ...string) bool {
-	if err == nil {
-		return false
-	}
-	if e, ok := errors.AsType[postgresError](err); ok {
-		return slices.Contains(codes, e.SQLState())
-	}
-	m := mysqlNumber.FindStringSubmatch(err.Error())
-	return m != nil && slices.Contains(codes, m[1])
-}
-
-// denied reports a missing privilege.
-func denied(err error) bool { return hasCode(err, "42501", "1044", "1142", "1143") }
-
 // lockTimeout reports that a statement did not get its table, or lost a deadlock for it.
-func lockTimeout(err error) bool { return hasCode(err, "55P03", "40P01", "1205", "1213") }
+func lockTimeout(err error) bool { return failover.HasCode(err, "55P03", "40P01", "1205", "1213") }

@@ -24,7 +24,7 @@ const unlockTimeout = 5 * time.Second
 // not extend them, or that a long transaction prevents it. Check then logs what they lack.
 func (s Set) Run(ctx context.Context, db *sql.DB) error {
 	err := s.Apply(ctx, db)
-	if denied(err) || lockTimeout(err) {
+	if failover.Denied(err) || lockTimeout(err) {
 		if state, failed := s.inspect(ctx, db, true); failed == nil && state.usable() {
 			return nil
 		}
@@ -68,7 +68,7 @@ func (s Set) Apply(ctx context.Context, db *sql.DB) error {
 func (s Set) race(ctx context.Context, db *sql.DB, wait time.Duration) (err error) {
 	for range len(s.Upgrade) + len(s.steps()) + len(s.recordSteps()) + 1 {
 		// The table, column, index or row exists already.
-		if err = s.attempt(ctx, db, wait); !hasCode(err, "1050", "1060", "1061", "1062") {
+		if err = s.attempt(ctx, db, wait); !failover.HasCode(err, "1050", "1060", "1061", "1062") {
 			break
 		}
 	}

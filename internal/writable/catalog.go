@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/failover"
 )
 
 // Dialect names a kind of database.
@@ -85,18 +87,16 @@ func (d Dialect) columns(ctx context.Context, tx *sql.Tx, schema, table string) 
 
 // hides reports whether a table may exist although the catalog lacks it: MySQL lists only those on which the user has
 // a privilege.
-func (d Dialect) hides(ctx context.Context, tx *sql.Tx, schema, table string) bool {
+func (d Dialect) hides(ctx context.Context, tx *sql.Tx, schema, table string) (bool, error) {
 	if d != MySQL {
-		return false
+		return false, nil
 	}
 
-	rows, err := tx.QueryContext(ctx, "SELECT 1 FROM "+qualified("`", schema, table)+" WHERE 1 = 0")
-	if err != nil {
-		const noSuchTable = "Error 1146" // read from the text, because this package links no driver
-		return !strings.Contains(err.Error(), noSuchTable)
+	err := tx.QueryRowContext(ctx, "SELECT count(*) FROM "+qualified("`", schema, table)+" WHERE 1 = 0").Scan(new(int))
+	if err == nil || failover.Denied(err) {
+		return true, nil
 	}
-	defer rows.Close()
-	return true
+	return false, unlessMissing(err)
 }
 
 func qualified(quote, schema, table string) string {

@@ -47,11 +47,15 @@ func (r Report) Accept(ctx context.Context, log *slog.Logger) error {
 func (d Dialect) Check(ctx context.Context, tx *sql.Tx, schema string, tables ...Table) (r Report, err error) {
 	for _, t := range tables {
 		columns, err := d.columns(ctx, tx, schema, t.Name)
+		hidden := false
+		if err == nil && len(columns) == 0 {
+			hidden, err = d.hides(ctx, tx, schema, t.Name)
+		}
 		if err != nil {
 			return Report{}, fmt.Errorf("read the definition of table %s: %w", t.Name, err)
 		}
 
-		if len(columns) == 0 && !d.hides(ctx, tx, schema, t.Name) {
+		if len(columns) == 0 && !hidden {
 			if t.IfExists {
 				continue
 			}

@@ -55,11 +55,11 @@ func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err erro
 var errHidden = errors.New("RabbitMQ 4.3 and later show a queue only to users with a permission on it: " +
 	"add it to the write pattern with rabbitmqctl set_permissions")
 
-// nodeIsDown reports whether a 404 is about a queue that exists.
+// nodeIsDown reports whether a 404 is about a queue that exists. Only the text tells, and the broker cuts off its end.
+// An unknown text counts as an outage, because a missing queue counts as empty.
 func nodeIsDown(err error) bool {
-	says := func(text string) bool { return strings.Contains(err.Error(), text) }
-	return isCode(err, amqp.NotFound) &&
-		(says("is down or inaccessible") || says("due to timeout") || says("stopped by supervisor"))
+	e, ok := errors.AsType[*amqp.Error](err)
+	return ok && e.Code == amqp.NotFound && !strings.HasPrefix(e.Reason, "NOT_FOUND - no ")
 }
 
 // declared returns a queue that exists.

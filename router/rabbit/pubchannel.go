@@ -169,23 +169,29 @@ func (p *pubChannel) outcome(r *request) error {
 		return errRetry // the broker ignored everything after the message that it refused
 	case p.reason.Code == amqp.NotFound:
 		return fmt.Errorf("%s: %w: %w", to, ErrNoExchange, p.reason)
-	case strings.Contains(p.reason.Reason, "message size"):
+	case strings.HasPrefix(p.reason.Reason, tooLarge):
 		return fmt.Errorf("%s: %w: %w", to, ErrTooLarge, p.reason)
 	}
 	return fmt.Errorf("%s: %w: %w", to, ErrRefused, p.reason)
 }
 
-// blamed reports whether the broker closed the channel because of a message like r. It then
-// names the exchange, the routing key, the size, or the property that it does not allow.
+// tooLarge begins the broker's reply to such a message.
+const tooLarge = "PRECONDITION_FAILED - message size "
+
+// blamed reports whether the broker closed the channel because of a message like r. It then names the exchange, the
+// routing key, the size, or the property that it does not allow. It also names the user and the virtual host, so a name
+// counts only in its place. If no message is blamed, the outcome of all is unknown.
 func (p *pubChannel) blamed(r *request) bool {
-	quotes := func(name string) bool { return name != "" && strings.Contains(p.reason.Reason, "'"+name+"'") }
+	reason := p.reason.Reason
+	names := func(what, name string) bool { return name != "" && strings.Contains(reason, what+" '"+name+"'") }
 	switch p.reason.Code {
 	case amqp.NotFound, amqp.AccessRefused:
 		const topic = "access to topic '" // a user may send only some routing keys
-		other := strings.Contains(p.reason.Reason, topic) && !strings.Contains(p.reason.Reason, topic+r.out.key+"' in exchange")
-		return !other && quotes(cmp.Or(r.out.exchange, "amq.default"))
+		other := strings.Contains(reason, topic) && !strings.Contains(reason, topic+r.out.key+"' in exchange")
+		return !other && names("exchange", cmp.Or(r.out.exchange, "amq.default"))
 	case amqp.PreconditionFailed:
-		return quotes(r.out.UserId) || quotes(r.out.Expiration) || strings.Contains(p.reason.Reason, "message size "+strconv.Itoa(len(r.out.Body))+" ")
+		return names("user_id property set to", r.out.UserId) || names("invalid expiration", r.out.Expiration) ||
+			strings.HasPrefix(reason, tooLarge+strconv.Itoa(len(r.out.Body))+" ")
 	}
 	return false
 }

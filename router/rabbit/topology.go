@@ -195,12 +195,16 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string) erro
 			_, err := ch.QueueDeclare(q.name, true, false, false, false, q.args)
 			return err
 		})
-		if isCode(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), "queue limit") {
-			return fmt.Errorf("declare queue %q: %w: raise the broker's max-queues limit, or delete queues", q.name, err)
-		}
-		if isCode(err, amqp.PreconditionFailed) {
-			l.owner.differs(q.name, err)
-			continue
+		if isCode(err, amqp.PreconditionFailed) { // the queue has other arguments, or the broker will not create it
+			switch _, found := l.declared(ctx, q.name); {
+			case found == nil:
+				l.owner.differs(q.name, err)
+				continue
+			case errors.Is(found, ErrNoQueue):
+				err = fmt.Errorf("%w: if a limit is reached, raise the broker's max-queues limit, or delete queues", err)
+			default:
+				err = found
+			}
 		}
 		if err != nil {
 			return fmt.Errorf("declare queue %q: %w", q.name, err)

@@ -52,6 +52,7 @@ func dialect(q *queue, inMemory bool) *sqlstore.Dialect {
 			Time:        func(micros string) string { return "(" + micros + ") / 1000" },
 			ProcessedAt: processedAt,
 			Renewed:     renewed,
+			Lacks:       lacks,
 			Among:       sqlstore.IsIn,
 			FindTable:   func(name string) string { return "SELECT 1 FROM pragma_table_info('" + name + "') LIMIT 1" },
 			Touch:       func(t sqlstore.Table) string { return "UPDATE " + t.Consumers + " SET purger = purger WHERE 1 = 0" },
@@ -60,6 +61,12 @@ func dialect(q *queue, inMemory bool) *sqlstore.Dialect {
 		Class:       class,
 		Uncommitted: uncommitted,
 	}
+}
+
+// lacks is false if the catalog cannot be read: the caller then reports its own error.
+func lacks(ctx context.Context, tx *sql.Tx, table, column string) (missing bool) {
+	const query = "SELECT NOT EXISTS (SELECT 1 FROM pragma_table_xinfo(?1) WHERE ?2 IN ('', lower(name)))"
+	return tx.QueryRowContext(ctx, query, table, column).Scan(&missing) == nil && missing
 }
 
 const savepoint = "sekali_claim"

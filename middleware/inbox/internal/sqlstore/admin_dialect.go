@@ -1,8 +1,11 @@
 package sqlstore
 
 import (
+	"context"
+	"database/sql"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -42,6 +45,9 @@ type AdminDialect struct {
 	ForUpdate, TryForUpdate string
 	// Locked defaults to nil: there is no such error.
 	Locked func(err error) bool
+	// Lacks asks the catalog whether a table is missing, or its column if that is not empty. Defaults to nil: the
+	// code of an error says that.
+	Lacks func(ctx context.Context, tx *sql.Tx, table, column string) bool
 	// Touch makes the first statement of a write. It takes the database's write lock, or sets limits.
 	// Defaults to nil: none is needed.
 	Touch func(t Table) string
@@ -52,6 +58,19 @@ func (a AdminDialect) text(column string) string {
 		return column
 	}
 	return a.Text(column)
+}
+
+// missing reports whether a statement failed with err for lack of a table, or of its column if that is not empty.
+func (a AdminDialect) missing(ctx context.Context, tx *sql.Tx, err error, table, column string) bool {
+	switch {
+	case err == nil:
+		return false
+	case a.Lacks != nil:
+		return a.Lacks(ctx, tx, table, column)
+	case column == "":
+		return failover.NoTable(err)
+	}
+	return failover.NoColumn(err)
 }
 
 func (a AdminDialect) latest(column string) string {

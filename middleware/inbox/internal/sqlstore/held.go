@@ -3,9 +3,12 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
-	"strings"
+	"errors"
+	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -27,15 +30,32 @@ func (a *Admin) Held(ctx context.Context, consumer string, keys []string) (held 
 
 	err = a.read(ctx, "read held messages", func(tx *sql.Tx) error {
 		held = nil
-		return Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
+		err := Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
 			held = append(held, "")
 			return rows.Scan(&held[len(held)-1])
 		})
+		return a.explainHeld(ctx, tx, err)
 	})
-	if err != nil && strings.Contains(err.Error(), heldTable) { // every server names a missing table
+	if errors.Is(err, errMissing) {
 		a.heldMissed.Store(new(time.Now()))
 		return nil, nil
 	}
 
 	return held, err
+}
+
+// errMissing ends a transaction that found an optional table or column to be missing.
+var errMissing = errors.New("not migrated")
+
+func (a *Admin) explainHeld(ctx context.Context, tx *sql.Tx, err error) error {
+	const grant = "%w: GRANT SELECT ON " + heldTable + " TO this user"
+	switch {
+	case a.d.Admin.missing(ctx, tx, err, heldTable, ""):
+		return errMissing
+	case !failover.Denied(err):
+		return err
+	case !a.d.Postgres && writable.CheckHidden(ctx, tx, "order", heldTable) == nil:
+		return fmt.Errorf(grant+" (%w)", err, writable.ErrMayBeMissing)
+	}
+	return fmt.Errorf(grant, err)
 }

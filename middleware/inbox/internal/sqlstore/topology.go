@@ -4,8 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -15,9 +15,12 @@ var _ driver.TopologyStore = (*Admin)(nil)
 // topologyColumn is missing until the tables are migrated, which can happen while a console runs.
 const topologyColumn = "queue_topology"
 
-// lacksTopology reports whether a statement failed for lack of the column. Every server names it then.
-func lacksTopology(err error) bool {
-	return err != nil && strings.Contains(err.Error(), topologyColumn)
+// markMissing adds errMissing to the error of a statement that failed for lack of the column.
+func (a *Admin) markMissing(ctx context.Context, tx *sql.Tx, err error) error {
+	if a.d.Admin.missing(ctx, tx, err, ConsumerTable, topologyColumn) {
+		return fmt.Errorf("%w: %w", errMissing, err)
+	}
+	return err
 }
 
 // Topologies implements driver.TopologyStore.
@@ -27,7 +30,7 @@ func (a *Admin) Topologies(ctx context.Context) (map[string]driver.Topology, err
 		" WHERE " + topologyColumn + " IS NOT NULL"
 
 	err := a.read(ctx, "read the registry", func(tx *sql.Tx) error {
-		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
+		err := Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
 			var name, text string
 			if err := rows.Scan(&name, &text); err != nil {
 				return err
@@ -39,8 +42,9 @@ func (a *Admin) Topologies(ctx context.Context) (map[string]driver.Topology, err
 
 			return err
 		})
+		return a.markMissing(ctx, tx, err)
 	})
-	if lacksTopology(err) {
+	if errors.Is(err, errMissing) {
 		return nil, nil
 	}
 
@@ -59,9 +63,9 @@ func (a *Admin) SetTopology(ctx context.Context, consumer string, t driver.Topol
 			return "UPDATE " + a.t.Consumers + " SET " + topologyColumn + " = " + b.Text(string(text)) +
 				" WHERE name = " + b.Text(consumer)
 		})
-		return err
+		return a.markMissing(ctx, tx, err)
 	})
-	if lacksTopology(err) {
+	if errors.Is(err, errMissing) {
 		return fmt.Errorf("%w: call Migrate, or run sekali migrate --apply", err)
 	}
 

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// warnOldRule names what can still bring copies of messages that were claimed under a consumer's present key rule. It
+// does not refuse, because the new rule may give the same keys.
+func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
+	processes, err := o.box.Processes(ctx)
+	running := int64(0)
+	for _, p := range processes {
+		if p.Consumer == c.Name && !p.Ended && p.Silent < 3*inbox.ReportEvery {
+			running++
+		}
+	}
+	if running > 0 {
+		a.stderr.Linef("sekali: warning: %s running with the old rule, so a message can run under both rules: "+
+			"stop the old version before the new one starts", ops.Plural(running, "process"))
+	}
+
+	l, lettersErr := a.letters(ctx)
+	waiting := int64(0)
+	if lettersErr == nil {
+		waiting, lettersErr = l.Count(ctx, dlq.Filter{Consumer: c.Name, States: open})
+	}
+	if waiting > 0 {
+		a.stderr.Linef("sekali: warning: %s with keys of the old rule: redrive or discard them first", plural(waiting, "dead letter"))
+	}
+
+	if !errors.Is(lettersErr, dlq.ErrNoTable) {
+		err = errors.Join(err, lettersErr)
+	}
+	if err != nil {
+		a.stderr.Linef("sekali: warning: cannot check what still uses the old rule: %s", err)
+	}
+}
