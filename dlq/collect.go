@@ -60,6 +60,10 @@ const (
 // With our subscriber, a letter keeps everything that was on the wire. With others, it
 // keeps the metadata, the payload and the UUID.
 func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
+	if l.whole != nil {
+		return l.whole.Collector(c)
+	}
+
 	c.Confirm = l.confirmOnce(c.Confirm)
 	return func(msg *message.Message) error {
 		err := l.collect(msg, c)

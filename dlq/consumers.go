@@ -29,10 +29,11 @@ func (l *Letters) Inbox(name string) *inbox.Inbox { return l.config.Inboxes[name
 // Inboxes returns a copy of Config.Inboxes.
 func (l *Letters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config.Inboxes) }
 
-// WithoutInbox returns the same table without one inbox, to read it while that is unavailable. Do not collect with
-// the result: letters of that inbox could be stored without their keys.
+// WithoutInbox returns the same table without one inbox, to read it while that is unavailable. Its Collector still
+// asks all inboxes, or it would store letters without their keys.
 func (l *Letters) WithoutInbox(name string) *Letters {
 	rest := *l
+	rest.whole = cmp.Or(l.whole, l)
 	rest.config.Inboxes = l.Inboxes()
 	delete(rest.config.Inboxes, name)
 

@@ -39,7 +39,7 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		for i, p := range ps {
 			ds[i] = p.forHandler()
 		}
-		return fn(ctx, ds, each)
+		return l.batchWithoutChannel(ds, func() error { return fn(ctx, ds, each) })
 	})
 	return func(ch *amqp.Channel) error {
 		const tag = "batch"
@@ -52,7 +52,8 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		}
 		a := &answers{to: ch}
 		var handling sync.WaitGroup
-		for d := range receive(ctx, deliveries) {
+		open := l.until(amqp.Delivery{Acknowledger: ch}) // with Config.Recovery, deliveries would go on
+		for d := range receive(open, deliveries) {
 			a.take(d.DeliveryTag)
 			p := l.plain(d)
 			p.answers = a

@@ -135,7 +135,8 @@ func (c HandleConfig) topology() *Topology {
 // The loop must consume with autoAck off. With autoAck, the broker has deleted the messages
 // already, and closes the channel at the first acknowledgement.
 //
-// fn gets the transaction with inbox.Tx from its context, and must not settle the delivery.
+// fn gets the transaction with inbox.Tx from its context. Its delivery does not lead to the channel:
+// Ack has no effect, and Nack or Reject fail the run, permanently without requeue.
 // It gets a copy of body and headers, which it may change. The returned func is safe for
 // concurrent use: call it on several goroutines, at most as many as the channel's prefetch.
 //
@@ -146,12 +147,14 @@ func (c HandleConfig) topology() *Topology {
 // With x-single-active-consumer, do not cancel: the next consumer would overtake the running calls.
 //
 // Do not set amqp091-go's Config.Recovery on the loop's connection. It sends delivery tags of
-// a dead channel on the new one, where they settle other messages.
+// a dead channel on the new one, where they settle other messages. Handle prevents that for
+// running calls and logs an error, but cannot recognise deliveries that were still buffered.
 func Handle(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ctx context.Context, d amqp.Delivery) error) (func(amqp.Delivery), error) {
 	l, err := newLoop(ctx, b, c, fn == nil)
 	if err != nil {
 		return nil, err
 	}
+	fn = l.withoutChannel(fn)
 	if c.Order != nil {
 		return l.ordered(fn)
 	}
@@ -218,6 +221,8 @@ type loop struct {
 	late    atomic.Int64 // answers on a channel that had died
 	left    sync.Once    // logged that deliveries stay unsettled
 
+	ownAnswers, recovery sync.Once // logged, see ownAnswer and closed
+
 	mu   sync.Mutex
 	open map[*amqp.Channel]context.Context // see until
 }
@@ -241,7 +246,7 @@ func (l *loop) until(d amqp.Delivery) context.Context {
 	defer l.mu.Unlock()
 	ctx := l.open[ch]
 	if ctx == nil {
-		ctx = whileOpen(l.ctx, ch, l.closed)
+		ctx = whileOpen(l.ctx, ch, func(err *amqp.Error) { l.closed(ch, err) })
 		l.open[ch] = ctx //nolint:fatcontext // one for each channel, until it is closed
 		context.AfterFunc(ctx, func() {
 			l.mu.Lock()
@@ -253,12 +258,21 @@ func (l *loop) until(d amqp.Delivery) context.Context {
 }
 
 // closed logs why the broker closed a channel of the loop.
-func (l *loop) closed(err *amqp.Error) {
+func (l *loop) closed(ch *amqp.Channel, err *amqp.Error) {
 	text := "the channel of the consume loop was closed; the broker delivers its messages again"
 	if err.Code == amqp.PreconditionFailed && strings.Contains(err.Reason, "delivery tag") {
-		text = "the broker closed the channel, because a delivery was settled twice: consume with autoAck off, and do not call Ack or Nack in the handler; messages that were consumed with autoAck and not handled yet are lost"
+		text = "the broker closed the channel, because a delivery was settled twice: consume with autoAck off, and do not call Ack or Nack in the loop; messages that were consumed with autoAck and not handled yet are lost"
 	}
 	l.config.Logger.Error(text, "queue", l.config.Queue, "err", err)
+
+	select {
+	case <-ch.NotifyClose(make(chan *amqp.Error, 1)): // closed for good
+	default:
+		l.recovery.Do(func() {
+			l.config.Logger.Error("the loop's connection has amqp091-go's Config.Recovery, whose old deliveries "+
+				"acknowledge other messages: remove it, and consume again on a new channel", "queue", l.config.Queue)
+		})
+	}
 }
 
 // plain is one delivery as package settle sees it.
@@ -371,6 +385,9 @@ func (p *plain) Settle(ack bool) {
 
 func (p *plain) answer(ack bool) error {
 	switch {
+	case errors.Is(context.Cause(p.message.Context), errChannelClosed): // after a recovery, the tag is another delivery's
+		p.late.Add(1)
+		return amqp.ErrClosed
 	case p.answers != nil:
 		p.answers.settle(answer{p.d.DeliveryTag, ack}, &p.late)
 		return nil

@@ -205,16 +205,20 @@ func (s *subscription) explain(err error) error {
 	return fmt.Errorf("consume from queue %q: %w", s.queue, err)
 }
 
+// errChannelClosed is the cause of a context of whileOpen.
+var errChannelClosed = fmt.Errorf("%w", context.Canceled)
+
 // whileOpen returns a context that ends with ctx, or when ch is closed. closed gets the
 // error with which the broker closed the channel.
 func whileOpen(ctx context.Context, ch *amqp.Channel, closed func(*amqp.Error)) context.Context {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
 	closes := ch.NotifyClose(make(chan *amqp.Error, 1))
 	go func() {
-		if e := <-closes; e != nil && closed != nil {
+		e := <-closes
+		cancel(errChannelClosed)
+		if e != nil && closed != nil {
 			closed(e)
 		}
-		cancel()
 	}()
 	return ctx
 }

@@ -127,6 +127,10 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 		c.Logger.WarnContext(ctx, "autocommit is off on this pool, so your own writes outside a transaction can be lost: "+
 			"set autocommit=1 in the data source name, unless only Sekali uses the pool")
 	}
+	if name := v.earlyWaitPoint(); name != "" && !c.AllowLossOnCrash && !c.AllowReadOnly {
+		c.Logger.WarnContext(ctx, "a failover can lose the work of an acknowledged message, because its copy sees the claim "+
+			"before a replica has it: SET GLOBAL "+name+" = 'AFTER_SYNC', or set AllowLossOnCrash")
+	}
 	if cl.local {
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")
 	}

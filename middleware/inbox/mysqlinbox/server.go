@@ -67,6 +67,17 @@ func (v variables) check(c Config) error {
 	return errors.Join(errs...)
 }
 
+// earlyWaitPoint returns the name of the variable with which semi-synchronous replication shows a commit to others
+// before a replica has it, or "". A copy of the message is then acknowledged, although a failover can lose its claim.
+func (v variables) earlyWaitPoint() string {
+	for _, prefix := range []string{"rpl_semi_sync_master_", "rpl_semi_sync_source_"} {
+		if v.on(prefix+"enabled") && v[prefix+"wait_point"] == "AFTER_COMMIT" {
+			return prefix + "wait_point"
+		}
+	}
+	return ""
+}
+
 // session returns the variables that a claim needs, and their values as SQL. Without autocommit,
 // nothing stays of what a handler sends after the server has ended the transaction. The isolation
 // level comes first: its variable has two names.

@@ -71,11 +71,12 @@ const minVersion = 130000
 
 func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (commit SyncCommit, err error) {
 	var version int
-	var standby, readOnly bool
+	var standby, readOnly, synchronous bool
 	var server, fsync string
 	if err := tx.QueryRowContext(ctx, `SELECT current_setting('server_version_num')::int, pg_is_in_recovery(),
 		current_setting('default_transaction_read_only') = 'on', current_setting('server_encoding'),
-		current_setting('fsync'), current_setting('synchronous_commit')`).Scan(&version, &standby, &readOnly, &server, &fsync, &commit); err != nil {
+		current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names') <> ''`,
+	).Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &synchronous); err != nil {
 		return "", err
 	}
 	var errs []error
@@ -106,6 +107,9 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (commit SyncCo
 		commit = ""
 	case commit == "off":
 		commit = "on"
+	case commit == "local" && synchronous && !o.AllowReadOnly:
+		o.Logger.WarnContext(ctx, "synchronous_commit is local, so messages are acknowledged before a synchronous standby has "+
+			"their work, and a failover can lose it: set it to on, or set AllowLossOnCrash")
 	}
 	return commit, nil
 }

@@ -1,0 +1,23 @@
+package dlq_test
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/letter"
+)
+
+func TestACollectorKeepsAllInboxes(t *testing.T) {
+	each(t, func(r *rig) {
+		rest := r.letters
+		for name := range r.letters.Inboxes() {
+			rest = rest.WithoutInbox(name)
+		}
+
+		keyless := r.died("a", "{}", map[string]any{letter.HeaderReason: nil, letter.HeaderLetterKey: nil})
+		r.must(rest.Collector(dlq.CollectorConfig{})(keyless))
+		if got := r.get(1); got.Key != "a" {
+			r.Errorf("the letter has the key %q: %s", got.Key, got.NoKey)
+		}
+	})
+}
