@@ -115,9 +115,13 @@ func (a *attempt) readKey(key string) {
 	defer a.mu.Unlock()
 
 	j := &a.row.journal
-	step := key != a.row.key
-	news := !j.Keyed || step && !j.Fenced
-	j.Read, j.Keyed, j.Fenced = true, true, j.Fenced || step
+	news := !j.Keyed
+	switch j.Keyed = true; {
+	case key == a.row.key:
+		news, j.Read = news || !j.Read && len(j.Steps) > 0, true
+	case !slices.Contains(j.Steps, key):
+		news, j.Fenced, j.Steps = true, true, append(j.Steps, key)
+	}
 	if !slices.Contains(a.handed, key) {
 		a.handed = append(a.handed, key)
 	}
@@ -212,6 +216,9 @@ func (a *attempt) noteKeys(err error, notMade bool) {
 // mayHaveActed reports whether a request contradicts NotMade. The handler has judged the last answer only if it made no
 // other request: its error may be that of any of them.
 func (a *attempt) mayHaveActed() bool {
+	if slices.ContainsFunc(a.reads, a.mayBeEffect) {
+		return true
+	}
 	if len(a.sends) == 0 {
 		return len(a.handed) > 0 && !a.readFailed && a.unanswered.Load() > 0
 	}
@@ -229,4 +236,13 @@ func (a *attempt) mayHaveActed() bool {
 		}
 	}
 	return false
+}
+
+// mayBeEffect reports whether a GET succeeded before the last request, and is not evidently a lookup for a write.
+func (a *attempt) mayBeEffect(read *send) bool {
+	if len(a.sends) == 0 {
+		return read.succeeded() && read.digest != a.reads[len(a.reads)-1].digest
+	}
+	return read.succeeded() && read.step != a.row.key &&
+		!slices.ContainsFunc(a.sends, func(s *send) bool { return s.step == read.step })
 }

@@ -27,6 +27,10 @@ func byGETWithRandomKey(ctx context.Context, b *bank) error {
 	return b.request(ctx, b.transport, http.MethodGet, "/charges", "", time.Now().String())
 }
 
+func otherGET(ctx context.Context, b *bank) error {
+	return b.request(ctx, b.transport, http.MethodGet, "/charges?to=other", "", "")
+}
+
 func harmlessGET(ctx context.Context, b *bank) error { return byGET(calls.Harmless(ctx), b) }
 
 // killedAfter leaves the row as it is after c, and starts a new process.
@@ -111,6 +115,9 @@ func TestGETIsNotRepeatedUnseen(t *testing.T) {
 		"by the client":            {none, retrying(byGET), lose, calls.ErrUncertain, 1},
 		"after 502, as the effect": {none, retrying(byGET), fail, calls.ErrUncertain, 2},
 		"after 502, as a lookup":   {none, both(retrying(byGET), plainClient), fail, nil, 3},
+		"NotMade of a second one":  {none, both(byGET, otherGET), []int{200, 429}, calls.ErrUncertain, 1},
+		"NotMade after its step":   {remembering, both(inStep("sms", byGET), plainClient), []int{200, 429}, nil, 2},
+		"NotMade after a lookup":   {none, both(byGET, plainClient), []int{200, 429}, nil, 3},
 		"harmless":                 {none, both(token, harmlessGET), lose, nil, 2},
 		"with the key of the call": {remembering, both(token, byGET), lose, nil, 1},
 		"with a random key":        {remembering, byGETWithRandomKey, lose, calls.ErrUncertain, 1},

@@ -102,6 +102,44 @@ func TestStoredKeyGoesOnlyToItsRequest(t *testing.T) {
 	}
 }
 
+func TestFindGetsTheKeyThatTheHandlerHasSent(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "sqlite", courier.Config{})
+	for name, test := range map[string]struct {
+		steps []string // the last one loses its answer
+		found bool
+		want  error
+		runs  int
+	}{
+		"one step, made":     {[]string{"charge"}, true, nil, 1},
+		"one step, not made": {[]string{"charge"}, false, nil, 2},
+		"two steps":          {[]string{"deposit", "rent"}, false, calls.ErrUncertain, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runs, reference := 0, ""
+			b := newBank(t, r, calls.Config{Find: func(_ context.Context, key string) (*message.Message, error) {
+				if test.found && key == reference {
+					return message.NewMessage("found", nil), nil
+				}
+				return nil, nil
+			}})
+			b.ends(func(ctx context.Context) error {
+				for _, step := range test.steps {
+					reference = calls.Key(calls.Step(ctx, step))
+				}
+				if runs++; runs == 1 {
+					return errors.New("lost")
+				}
+				return nil
+			}, test.want, 0)
+
+			if runs != test.runs {
+				t.Errorf("the handler ran %d times, want %d", runs, test.runs)
+			}
+		})
+	}
+}
+
 func TestChangedRequestIsRepeatedAfterTheFixInItsError(t *testing.T) {
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {

@@ -25,15 +25,16 @@ type journal struct {
 	Fenced     bool          `json:"fenced,omitempty"` // an older release would send another key
 
 	Keyed      bool `json:"keyed,omitempty"`      // the handler uses a key
-	Read       bool `json:"read,omitempty"`       // it has called Key
+	Read       bool `json:"read,omitempty"`       // it has read the key of the call
 	Unkeyed    bool `json:"unkeyed,omitempty"`    // a request may have left with an unknown key, or with none
 	Doubted    bool `json:"doubted,omitempty"`    // its process had seen a request without a key or a context
 	Unrecorded bool `json:"unrecorded,omitempty"` // an older release made a request
 	Partial    bool `json:"partial,omitempty"`    // it has several requests, or one has succeeded: it must not begin anew
 
 	// Older releases drop these fields when they continue the call.
-	Idle    bool `json:"idle,omitempty"`    // no request has left, see Config.OnlyTransport
-	Changed bool `json:"changed,omitempty"` // the last attempt had a request that may or may not be a stored one
+	Steps   []string `json:"steps,omitempty"`   // the keys of steps that the handler has read
+	Idle    bool     `json:"idle,omitempty"`    // no request has left, see Config.OnlyTransport
+	Changed bool     `json:"changed,omitempty"` // the last attempt had a request that may or may not be a stored one
 
 	Sent []sentKey `json:"sent,omitempty"`
 }
@@ -75,19 +76,24 @@ func (r *row) restore(keyUntil time.Time, searchable bool) {
 
 // otherKeys returns the keys that were sent in place of the call's key, or besides it.
 func (j journal) otherKeys(key string) string {
-	var keys []string
+	return strings.Join(slices.DeleteFunc(j.keys(), func(k string) bool { return k == key }), ", ")
+}
+
+// keys returns those of steps that the handler has read, and those that Transport has sent.
+func (j journal) keys() []string {
+	keys := slices.Clone(j.Steps)
 	for _, s := range j.Sent {
-		if s.Key != key && !slices.Contains(keys, s.Key) {
+		if !slices.Contains(keys, s.Key) {
 			keys = append(keys, s.Key)
 		}
 	}
-	return strings.Join(keys, ", ")
+	return keys
 }
 
 // keyKnown reports whether the provider can have got the key of the call.
 func (r row) keyKnown() bool {
-	j := r.journal
-	return j.Read || len(j.Sent) == 0 || slices.ContainsFunc(j.Sent, func(s sentKey) bool { return s.Key == r.key })
+	keys := r.journal.keys()
+	return r.journal.Read || len(keys) == 0 || slices.Contains(keys, r.key)
 }
 
 // providerKey is the key under which the provider knows the call.
@@ -95,7 +101,7 @@ func (r row) providerKey() string {
 	if r.keyKnown() {
 		return r.key
 	}
-	return r.journal.Sent[0].Key
+	return r.journal.keys()[0]
 }
 
 // usesKeys reports whether the handler has used a key in every run in this process.
@@ -127,7 +133,15 @@ func (m *caller) undecided(j journal) time.Duration {
 // findable reports whether the call has had no effect if Find finds nothing.
 func (m *caller) findable(r row) bool {
 	j := r.journal
-	return j.Searchable && !j.Partial && (j.Read || m.keyed(j) && (r.keyKnown() || m.config.StableKey))
+	switch {
+	case !j.Searchable || j.Partial:
+		return false
+	case j.Read:
+		return true
+	case len(j.Steps) > 0: // Find gets one key
+		return len(j.Steps) == 1 && !r.keyKnown()
+	}
+	return m.keyed(j) && (r.keyKnown() || m.config.StableKey)
 }
 
 // journalColumns are set to the result of journalValues.

@@ -150,7 +150,7 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 	}()
 
 	found, err = r.config.Find(scope{key: r.row.key, harmless: true}.in(limited), r.row.providerKey())
-	if j := r.row.journal; found != nil && len(j.Sent) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
+	if j := r.row.journal; found != nil && max(len(j.Sent), len(j.Steps)) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
 		r.config.Logger.WarnContext(ctx, "Find ended a call of several requests, and was given the key of only one: "+
 			"send calls.Key as the reference of all, and return an error if one is missing", "consumer", r.claim.Consumer)
 	}
@@ -205,7 +205,7 @@ func uncertain(r row) error {
 	if others := j.otherKeys(what); others != "" {
 		what += " and " + others
 	}
-	if j.Unkeyed || j.Unrecorded || !j.Read && len(j.Sent) == 0 {
+	if j.Unkeyed || j.Unrecorded || !j.Read && len(j.keys()) == 0 {
 		what += " (it may not have got this key: also search by the content of the message)"
 	}
 

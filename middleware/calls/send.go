@@ -119,7 +119,7 @@ func (a *attempt) admitRead(req *http.Request, s *send) error {
 
 	foreign := s.own != "" && !config.StableKey && !slices.Contains(a.handed, s.own)
 	if j := a.row.journal; j.Idle {
-		j.Idle, j.Keyed = false, j.Read || config.Remembers > 0 && !foreign
+		j.Idle, j.Keyed = false, j.Keyed || config.Remembers > 0 && !foreign
 		if err := cmp.Or(a.ctx.Err(), a.store(j)); err != nil {
 			return err
 		}
