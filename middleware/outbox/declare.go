@@ -3,7 +3,9 @@ package outbox
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -17,7 +19,8 @@ import (
 // event_id, an expiration or a delay that equals the incoming message's for a copy, and replaces or ignores it.
 // Package service declares what a Topic sets.
 //
-// A declared event_id is still replaced when it returns to a topic that it came through, whose consumer would skip it.
+// A declared event_id is still replaced when it is passed on to a topic that it came through, whose consumer would skip
+// it. If a message with another ID was in between, it stays, and is a duplicate.
 //
 // Declare adds metadata that Sekali neither stores nor sends.
 func Declare(msg *message.Message, headers ...string) {
@@ -60,6 +63,18 @@ func passedTopics(source context.Context, id string) []string {
 		return nil
 	}
 	return topics
+}
+
+// warnOfRound logs once if an ID goes to a consumer that has claimed it earlier in the same chain of causes. The names
+// of consumers only suggest their topics, and the duplicate may be meant, so the ID stays.
+func (p publication) warnOfRound(cause context.Context, id string) {
+	for _, c := range letter.LineageOf(func(name string) string { return letter.Incoming(cause, name) }) {
+		queue, _, _ := strings.Cut(path.Base(c.Consumer), "@")
+		if c.Key == inbox.StoredKey(id) && (queue == p.topic || strings.HasSuffix(queue, "."+p.topic)) {
+			p.warn(cause, eventID, "outbox: an event_id returns to a consumer that has handled it, so the message is a "+
+				"duplicate there: if it is a new round, give it its own ID")
+		}
+	}
 }
 
 // warnOfGuess logs once for each consumer and header that a value was taken for a copy, although the message lacks

@@ -86,6 +86,7 @@ func (p publication) identify(cause context.Context, msg *message.Message, given
 	if source == nil {
 		if declared != "" {
 			id.topics = []string{p.topic}
+			p.warnOfRound(cause, declared)
 		}
 		return id
 	}
