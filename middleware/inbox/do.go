@@ -95,12 +95,22 @@ func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) er
 		if err := r.checkKey(alias.From(ctx, r.claim.Key)); err != nil {
 			return r.notBegun(err)
 		}
+		r = r.again()
 		out, err = r.transaction(fn)
 	}
 	if errors.Is(err, errContradiction) { // a purge may have deleted the row between insert and look
+		r = r.again()
 		out, err = r.transaction(fn)
 	}
 	return out, err
+}
+
+// again returns a run for a second transaction. Goroutines of the driver may still read the first one as their context.
+func (r *run) again() *run {
+	return &run{
+		caller: r.caller, began: r.began, inbox: r.inbox, outer: r.outer,
+		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked,
+	}
 }
 
 // DoUnclaimed runs fn in a transaction without a claim, for messages that have no

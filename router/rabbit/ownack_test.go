@@ -114,6 +114,6 @@ func TestARecoveredChannelGetsNoOldAck(t *testing.T) {
 
 	r.must(ch.Close())
 	if n := r.back(q, 1); n != 1 {
-		t.Error("the old ack has settled a delivery that nobody handled")
+		t.Error("the old ack has settled a delivery that no handler got")
 	}
 }
