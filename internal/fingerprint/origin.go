@@ -1,5 +1,7 @@
 package fingerprint
 
+import "slices"
+
 // Origin says which source of a key rule gave the key of a claim. Sources are counted from 1. The zero value means
 // that it is not known: the claim is older, or its rule has one source.
 //
@@ -24,7 +26,7 @@ func (o Origin) Stamp(content []byte) []byte {
 	}
 
 	content, _ = cutOrigin(content)
-	return append(content[:len(content):len(content)], byte(originMark|o.Owner<<sourceBits|o.Source)) //nolint:gosec // checked above
+	return append(slices.Clip(content), byte(originMark|o.Owner<<sourceBits|o.Source)) //nolint:gosec // checked above
 }
 
 // OriginOf returns the origin in a content print.

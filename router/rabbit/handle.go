@@ -266,7 +266,7 @@ func (l *loop) closed(ch *amqp.Channel, err *amqp.Error) {
 	l.config.Logger.Error(text, "queue", l.config.Queue, "err", err)
 
 	select {
-	case <-ch.NotifyClose(make(chan *amqp.Error, 1)): // closed for good
+	case <-ch.NotifyClose(make(chan *amqp.Error, 1)): //nolint:errcheck // it is closed at once, unless the channel will recover
 	default:
 		l.recovery.Do(func() {
 			l.config.Logger.Error("the loop's connection has amqp091-go's Config.Recovery, whose old deliveries "+

@@ -19,7 +19,7 @@ import (
 func exec(t *testing.T, db *sql.DB, statements ...string) {
 	t.Helper()
 	for _, statement := range statements {
-		_, err := db.Exec(statement) //nolint:noctx // also in Cleanup
+		_, err := db.Exec(statement)
 		must(t, err)
 	}
 }
