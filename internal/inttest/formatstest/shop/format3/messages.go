@@ -50,7 +50,7 @@ func Numbered(group string, version int) amqp.Publishing {
 		p = shop.Order("typed")
 	}
 
-	p.Body, _ = json.Marshal(Event{group, version})
+	p.Body, _ = json.Marshal(Event{group, version}) //nolint:errchkjson // a string and a number
 	p.Headers["event_id"] = fmt.Sprint(group, "/", version)
 	p.Headers["sekali_group"], p.Headers["sekali_number"] = group, strconv.Itoa(version)
 	return p
