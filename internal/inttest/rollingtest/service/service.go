@@ -124,7 +124,8 @@ func change(ctx context.Context, id []byte) error {
 	}
 
 	crashIfAsked("before an ordered commit")
-	if blocked(msg, "gap") || number%20 == 3 && inbox.Attempt(ctx) == 1 { // its successors overtake it
+	overtaken := number%20 == 3 && inbox.Attempt(ctx) == 1
+	if overtaken || blocked(msg, "gap") || blocked(msg, "held") { // the sweep can give a held one to either build
 		return inbox.RetryAfter(errNotFixed, retryDelay)
 	}
 	return nil
