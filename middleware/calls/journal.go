@@ -151,8 +151,10 @@ const journalColumns = "answer = ?, key_until = ?, searchable = ?"
 func (m *caller) journalValues(r row) []any {
 	j := r.journal
 	j.Key, j.Requests = r.key, r.requests
-	j.Changed, j.Unkeyed = j.Changed && !j.Unkeyed, j.Unkeyed || j.Changed // they would guess the key of a changed request
-	data, _ := json.Marshal(j)                                             //nolint:errchkjson // only strings, numbers and booleans
+
+	// They would guess the key of a changed request.
+	j.Changed, j.Unkeyed = j.Changed && !j.Unkeyed, j.Unkeyed || j.Changed
+	data, _ := json.Marshal(j) //nolint:errchkjson // only strings, numbers and booleans
 
 	var keyUntil time.Time
 	if j.Keyed && m.keyed(j) && !j.Fenced {

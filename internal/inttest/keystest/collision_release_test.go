@@ -32,7 +32,7 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 			}
 		}
 	}
-	format2, format3 := build(release.Format2), build("dcf79826d98873f1acb211629259689c8a418f29")
+	format2, format3 := build(release.Format2), build(release.Format3)
 	format3("ran", zipped("1", "2"))
 
 	box, err := pginbox.Open(t.Context(), testinbox.Open(t, "postgres", url), pginbox.Config{Config: inbox.Config{Service: "shop"}})
