@@ -131,7 +131,7 @@ var situations = map[string]func(d *desk){
 		o.holds(1, 2)
 	},
 	"Turn ordering on or off": func(d *desk) { d.register(orderedConsumer) },
-	"Change a key rule":       func(*desk) {},
+	"Change a key rule":       func(d *desk) { d.stop() },
 	"Replace or move a queue": func(*desk) {},
 	"Rename a consumer":       func(*desk) {},
 	"Purge old claims and dead letters": func(d *desk) {
