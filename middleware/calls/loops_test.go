@@ -51,7 +51,7 @@ func TestPlainWatermill(t *testing.T) {
 	r.labels("1", 1, 1)
 	var metadata string
 	must(t, r.db.QueryRow("SELECT metadata FROM sekali_outbox").Scan(&metadata))
-	if metadata != "correlation_id=chain&sekali_cause_consumer=book&sekali_cause_key=1" {
+	if metadata != "correlation_id=chain&sekali_cause_consumer=book&sekali_cause_key=1&sekali-service=shop&" {
 		t.Errorf("the answer has the metadata %q", metadata)
 	}
 }
