@@ -141,8 +141,12 @@ func redrive(ctx context.Context, t *tool) {
 	fixed.Store(true)
 	rate := &meter{}
 	rate.start()
-	for killed < *kills && ctx.Err() == nil {
-		worker(300*time.Millisecond + rand.N(1500*time.Millisecond))
+	// The run takes half a second for each kill. If a worker finishes it early, the next ones have little to do.
+	for life := min(1800*time.Millisecond, time.Duration(*kills)*500*time.Millisecond); killed < *kills && ctx.Err() == nil; {
+		before := killed
+		if worker(life/6 + rand.N(life*5/6)); killed == before {
+			life /= 2
+		}
 	}
 	until("effects", int64(*messages), func() (n int64, err error) {
 		worker(time.Hour)
