@@ -126,15 +126,8 @@ func (b *broker) publish(exchange, key string, p amqp.Publishing) {
 
 func (b *broker) eventually(what string, f func() bool) {
 	b.Helper()
-	limit := time.After(patience)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !f() {
-		select {
-		case <-tick.C:
-		case <-limit:
-			b.Fatalf("did not happen in %s: %s\n%s", patience, what, b.log)
-		}
+	if !testservices.Poll(patience, f) {
+		b.Fatalf("did not happen in %s: %s\n%s", patience, what, b.log)
 	}
 }
 

@@ -338,16 +338,7 @@ func (r *rig) nothingLeft() {
 
 func (r *rig) eventually(what string, f func() bool) {
 	r.Helper()
-	limit := time.After(patience)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !f() {
-		select {
-		case <-tick.C:
-		case <-limit:
-			r.Fatalf("did not happen in %s: %s", patience, what)
-		}
-	}
+	testservices.Until(r, what, f)
 }
 
 // reaches waits until a count is n, for as long as it grows.

@@ -181,13 +181,7 @@ func (d *desk) depth(queue string) int {
 // until waits for a condition.
 func (d *desk) until(what string, condition func() bool) {
 	d.t.Helper()
-	tick := time.NewTicker(100 * time.Millisecond) // many conditions run a whole command
-	defer tick.Stop()
-	for end := time.Now().Add(patience); !condition(); <-tick.C {
-		if time.Now().After(end) {
-			d.t.Fatalf("not within %s: %s", patience, what)
-		}
-	}
+	testservices.Until(d.t, what, condition)
 }
 
 // letters makes n letters of messages that fail, and collects them.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/courier"
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -107,11 +108,7 @@ func (r *rig) settle(box *inbox.Inbox, order string, want inbox.Outcome) {
 
 func (r *rig) eventually(what string, done func() bool) {
 	r.Helper()
-	for end := time.Now().Add(30 * time.Second); !done(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.Fatalf("still waiting for: %s", what)
-		}
-	}
+	testservices.Until(r, what, done)
 }
 
 // labels checks how many labels an order has, and how many answers were written.

@@ -151,11 +151,7 @@ func (r *rig) consume(queue string, n int) (got []amqp.Delivery) {
 
 func (r *rig) eventually(what string, done func() bool) {
 	r.Helper()
-	for end := time.Now().Add(2 * time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.Fatalf("still waiting for %s", what)
-		}
-	}
+	testservices.Until(r, what, done)
 }
 
 // drained waits until left returns 0, for as long as its result falls.

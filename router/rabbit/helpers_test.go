@@ -126,18 +126,7 @@ func (r *rig) ready(queue string) int {
 }
 
 func (r *rig) poll(limit time.Duration, f func() bool) bool {
-	deadline := time.NewTimer(limit)
-	defer deadline.Stop()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !f() {
-		select {
-		case <-tick.C:
-		case <-deadline.C:
-			return f()
-		}
-	}
-	return true
+	return testservices.Poll(limit, f)
 }
 
 // back waits until the queue has that many messages again, and returns how many it has.

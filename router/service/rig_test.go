@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -53,13 +53,12 @@ func start(t *testing.T, app *service.App) (stop func()) {
 
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-
-	tick := time.Tick(20 * time.Millisecond)
-	for deadline := time.Now().Add(time.Minute); !condition(); <-tick {
-		if t.Failed() || time.Now().After(deadline) {
+	testservices.Until(t, what, func() bool {
+		if t.Failed() {
 			t.Fatalf("gave up waiting until %s", what)
 		}
-	}
+		return condition()
+	})
 }
 
 func count(t *testing.T, db *sql.DB, from string) (n int) {

@@ -123,13 +123,7 @@ func (s *shop) must(err error) {
 // until waits for a condition.
 func (s *shop) until(what string, condition func() bool) {
 	s.Helper()
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(40 * time.Second); !condition(); <-tick.C {
-		if time.Now().After(end) {
-			s.Fatalf("not within 40 s: %s", what)
-		}
-	}
+	testservices.Until(s, what, condition)
 }
 
 // die makes n dead letters with this error, and collects them. Each has the metadata.

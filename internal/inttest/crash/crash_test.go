@@ -194,16 +194,7 @@ func (w *world) await(what string, c <-chan struct{}) {
 
 func (w *world) eventually(what string, f func() bool) {
 	w.t.Helper()
-	limit := time.After(patience)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !f() {
-		select {
-		case <-tick.C:
-		case <-limit:
-			w.t.Fatalf("did not happen in %s: %s", patience, what)
-		}
-	}
+	testservices.Until(w.t, what, f)
 }
 
 func must(t *testing.T, err error) {

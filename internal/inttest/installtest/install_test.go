@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -134,11 +133,5 @@ func runReadme(t *testing.T, r *release) {
 
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-
-	tick := time.Tick(100 * time.Millisecond)
-	for deadline := time.Now().Add(2 * time.Minute); !condition(); <-tick {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within 2 minutes: %s", what)
-		}
-	}
+	testservices.Until(t, what, condition)
 }

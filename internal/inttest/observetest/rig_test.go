@@ -139,9 +139,5 @@ func (r *rig) sell(ctx context.Context, topic, event, body string) {
 
 func (r *rig) eventually(what string, done func() bool) {
 	r.Helper()
-	for end := time.Now().Add(patience); !done(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.Fatalf("still waiting for %s", what)
-		}
-	}
+	testservices.Until(r, what, done)
 }

@@ -20,13 +20,7 @@ import (
 
 func until(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for tick, late := time.Tick(50*time.Millisecond), time.After(time.Minute); !done(); {
-		select {
-		case <-tick:
-		case <-late:
-			t.Fatal("waited in vain for ", what)
-		}
-	}
+	testservices.Until(t, what, done)
 }
 
 // echo subscribes to a new queue. Its func returns when a new message has passed through that queue.
