@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Base is the version of the files without one in their name. It is also the oldest reader of all
@@ -101,11 +102,26 @@ func statements(text string) (all []string) {
 	return all
 }
 
+// parsed has the []Step of each file's text. Every Open needs them.
+var parsed sync.Map
+
+func (f file) steps() []Step {
+	found, _ := parsed.Load(f.text)
+	steps, known := found.([]Step)
+	if !known {
+		for _, text := range statements(f.text) {
+			steps = append(steps, Statement(text))
+		}
+		parsed.Store(f.text, steps)
+	}
+	return steps
+}
+
 // steps returns one step for each statement of the files.
 func (s Set) steps() (steps []Step) {
 	for _, f := range s.files() {
-		for _, text := range statements(f.text) {
-			step := s.spare(Statement(text))
+		for _, step := range f.steps() {
+			step = s.spare(step)
 			step.version = f.version
 			steps = append(steps, step)
 		}
@@ -140,7 +156,7 @@ func (s Set) Version() int {
 
 // main returns the name that the main table has in the files.
 func (s Set) main() string {
-	return createTable.FindStringSubmatch(statements(s.files()[0].text)[0])[1]
+	return createTable.FindStringSubmatch(s.files()[0].steps()[0].SQL)[1]
 }
 
 func (s Set) rename(text string) string {
