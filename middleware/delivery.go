@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -209,7 +209,7 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	msg := &message.Message{UUID: d.msg.UUID, Metadata: make(message.Metadata, len(d.msg.Metadata)), Payload: bytes.Clone(d.msg.Payload)}
 	maps.Copy(msg.Metadata, d.msg.Metadata)
 	msg.SetContext(ctxkey.WithMetadata(ctx, d.msg.Metadata))
-	txscope.Handling(msg.Context())
+	txn.Handling(msg.Context())
 	delete(msg.Metadata, reasonPoisoned) // of an earlier delivery
 	return msg
 }
@@ -220,13 +220,12 @@ func (d *delivery) publish(ctx context.Context, produced []*message.Message) err
 	if d.config.Outbox == nil || topic == "" {
 		return driver.ConfigErrorf("handle", "handler %q returned messages, and there is no outbox that keeps them: %s", message.HandlerNameFromCtx(ctx), useOutbox)
 	}
-	ctx = ctxkey.WithLast(ctx)
 	copies := make([]*message.Message, len(produced)) // the handler may return the same slice again
 	for i, msg := range produced {
 		copies[i] = &message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: msg.Payload}
 		copies[i].SetContext(ctx)
 	}
-	return d.config.Outbox.Publish(topic, copies...)
+	return txn.From(ctx).Closing(func() error { return d.config.Outbox.Publish(topic, copies...) })
 }
 
 // finish copies the metadata that the handler set.

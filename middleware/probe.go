@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -48,7 +49,7 @@ func (p *probe) Done() <-chan struct{} {
 // Value implements context.Context.
 func (p *probe) Value(key any) any {
 	switch key.(type) {
-	case driver.HandleKey, ctxkey.Running:
+	case driver.HandleKey, txn.Key:
 		all, _ := callers()
 		p.seen.Or(uint32(all))
 		p.used.Store(true)

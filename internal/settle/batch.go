@@ -10,9 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -251,7 +250,7 @@ func (b *Batcher[M]) try(batch []*member[M]) (done []bool, failures inbox.Failur
 			for n, i := range claimed {
 				batch[i].ran = true
 				msgs[n], each[n] = batch[i].message, &inBatch{ctx, batch[i].ctx, claims[i]}
-				txscope.Handling(each[n])
+				txn.Handling(each[n])
 			}
 			defer context.AfterFunc(ctx, func() { b.late(ended, claims[0].Consumer) })()
 			err := b.handle(ctx, msgs, each)
@@ -291,7 +290,7 @@ type inBatch struct {
 
 // Value implements context.Context.
 func (c *inBatch) Value(key any) any {
-	if key == (ctxkey.Claim{}) {
+	if key == (txn.ClaimKey{}) {
 		claim := c.claim
 		claim.Key = inbox.StoredKey(claim.Key)
 		return claim

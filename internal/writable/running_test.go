@@ -12,8 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -67,7 +67,9 @@ func (r rig) publishersWait(out *outbox.Outbox) {
 	publish := publisher(out, "paid")
 	handlers := map[string]handler{
 		"returns the error": publish,
-		"with the commit":   func(ctx context.Context) error { return publish(ctxkey.WithLast(ctx)) },
+		"with the commit": func(ctx context.Context) error {
+			return txn.From(ctx).Closing(func() error { return publish(ctx) })
+		},
 		"replaces the error": func(ctx context.Context) error {
 			if publish(ctx) != nil {
 				return inbox.Permanent(errors.New("no event"))

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -98,7 +98,7 @@ type attempt struct {
 // callContext returns the context for a handler or for Find. Both can finish during a shutdown.
 func (m *caller) callContext(ctx context.Context, c inbox.Claim, began time.Time) (context.Context, func()) {
 	c.Key = inbox.StoredKey(c.Key)
-	ctx = context.WithValue(context.WithoutCancel(ctx), ctxkey.Claim{}, c)
+	ctx = context.WithValue(context.WithoutCancel(ctx), txn.ClaimKey{}, c)
 	return context.WithDeadline(ctx, began.Add(m.config.Timeout))
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/courier"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -35,7 +36,7 @@ func TestARequestDoesNotWaitBehindTheAnswersOfOtherCalls(t *testing.T) {
 			all.Go(func() {
 				claim := inbox.Claim{Consumer: consumer, Key: fmt.Sprint(i)}
 				_, err := b.service.Do(t.Context(), claim, func(ctx context.Context) error {
-					later, _ := ctxkey.LaterOf(ctx)
+					later := txn.ScopeOf(ctx).Later
 					return later(slowAnswer)
 				})
 				if err != nil {

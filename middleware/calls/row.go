@@ -3,7 +3,7 @@ package calls
 import (
 	"cmp"
 	"context"
-	"database/sql"
+	"errors"
 	"strings"
 	"time"
 
@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -200,24 +201,18 @@ func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
 	})
 }
 
-// execer is what the handles of all SQL stores have in common.
-type execer interface {
-	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
-}
-
 // done notes in the transaction of the claim that the answer is there. If a failover has lost the row, the claim is
 // enough. Another call can have its id then.
 func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row) error {
-	tx, ok := ctx.Value(driver.HandleKey{}).(execer)
-	if !ok {
-		return driver.ConfigErrorf("call", "the transactions of this inbox have no ExecContext")
-	}
 	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', "+m.ledger.noAnswer()+
 		", until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
 		database.UTF8(cmp.Or(r.located, inbox.StoredKey(c.Key))), database.UTF8(cmp.Or(r.home, inbox.StoredKey(c.Key))),
 		database.UTF8(c.Consumer))
-	res, err := tx.ExecContext(ctx, text, args...)
+	res, err := txn.From(ctx).Exec(ctx, text, args...)
 	if err != nil {
+		if errors.Is(err, txn.ErrNoSQL) {
+			return driver.ConfigErrorf("call", "%w", err)
+		}
 		if b.Class(err) == driver.Permanent { // the statement writes nothing of the message
 			return driver.ConfigErrorf("call", "table sekali_calls refuses a change: compare it with calls.Schema: %w", err)
 		}

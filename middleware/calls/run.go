@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -119,7 +120,7 @@ func (r *run) attempt(ctx context.Context, published *answer) (res result) {
 			r.recordFailure(ctx, res.notMade || errors.Is(res.err, errUnknownKey) && !a.connected.Load() && !r.row.first)
 		}
 	}()
-	return result{err: r.handler(ctxkey.WithLater(a.handlerContext(limited), published.add))}
+	return result{err: r.handler(txn.WithLater(a.handlerContext(limited), published.add))}
 }
 
 func (r *run) recordFailure(ctx context.Context, notMade bool) {

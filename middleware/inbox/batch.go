@@ -51,7 +51,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 	defer func() { meter.End(progress(slices.Contains(done, true), err)) }()
 
 	done = make([]bool, len(cs))
-	r := &run{caller: context.WithValue(ctx, unclaimedKey{}, true), inbox: b, claim: Claim{Consumer: consumer}, began: time.Now()}
+	r := &run{caller: ctx, unclaimed: true, inbox: b, claim: Claim{Consumer: consumer}, began: time.Now()}
 	if err := r.enter(); err != nil {
 		_, err = r.notBegun(err)
 		return done, err
@@ -73,7 +73,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 		return done, nil
 	}
 	slices.SortFunc(r.batch, func(a, b part) int { return cmp.Compare(a.record.Claim.Key, b.record.Claim.Key) })
-	out, err := r.transaction(func(ctx context.Context) error {
+	handle := func(ctx context.Context) error {
 		var claimed []int
 		for _, p := range r.batch {
 			if p.record.New {
@@ -85,7 +85,16 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 		}
 		slices.Sort(claimed)
 		return fn(ctx, claimed)
-	})
+	}
+	out, err := r.transaction(handle)
+	for r.mustRepeat(err) {
+		parts := r.batch
+		r = r.again()
+		for _, p := range parts {
+			r.batch = append(r.batch, part{p.index, p.turn, driver.Record{Claim: p.record.Claim}})
+		}
+		out, err = r.transaction(handle)
+	}
 	for _, p := range r.batch {
 		if out == Processed && p.record.New {
 			done[p.index] = true
@@ -124,7 +133,7 @@ func (r *run) beginBatch() (driver.Session, error) {
 	return session, err
 }
 
-// Holds reports whether the transaction has made the claim of a key.
+// Holds implements txn.Owner.
 func (r *run) Holds(key string) bool {
 	return key == r.claim.Key || slices.ContainsFunc(r.batch, func(p part) bool { return p.record.Claim.Key == key })
 }

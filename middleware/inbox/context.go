@@ -5,36 +5,43 @@ import (
 	"database/sql"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-type (
-	runKey       struct{}
-	attemptKey   struct{}
-	unclaimedKey struct{}
-)
+type attemptKey struct{}
+
+// describeTx fills in what our packages know of the transaction before it begins.
+func (r *run) describeTx() {
+	b, tx := r.inbox, &r.tx
+	tx.Owner, tx.Outer, tx.Caller = r, txn.From(r.caller), r.caller
+	tx.Service, tx.Observing, tx.Checked = b.config.Service, r.mode == Observe, &b.outboxes
+	if tx.Repeatable = r.claim.Consumer != ""; tx.Repeatable {
+		tx.Isolation = b.levels.of(r.claim.Consumer)
+	}
+	r.scope.Tx = tx
+}
+
+func runOf(ctx context.Context) (r *run) {
+	if tx := txn.From(ctx); tx != nil {
+		r, _ = tx.Owner.(*run)
+	}
+	return r
+}
 
 // Value makes a run the context of its handler: it ends with the transaction, and
 // has the values of the context that Do was given.
 func (r *run) Value(key any) any {
 	switch key.(type) {
+	case txn.Key:
+		return &r.scope
 	case driver.HandleKey:
-		r.uses.Add(1)
-		r.scope.Bind(r.handle)
-		return r.handle
-	case txscope.Key:
-		return r.scope
-	case ctxkey.Claim:
+		return r.tx.Handle
+	case txn.ClaimKey:
 		if r.claim.Consumer == "" { // InTx
 			return nil
 		}
 		return r.claim
-	case runKey, ctxkey.Running:
-		return r
-	case unclaimedKey, ctxkey.OnPool, ctxkey.LaterKey:
-		return nil // a nested run does not inherit these
 	}
 	if v := r.Context.Value(key); v != nil {
 		return v // package context finds out here how to cancel
@@ -48,7 +55,7 @@ func (r *run) Value(key any) any {
 //
 // Without a claim in ctx it returns an error. It never falls back to the pool.
 func Tx(ctx context.Context) (DBTX, error) {
-	handle := ctx.Value(driver.HandleKey{})
+	handle := txn.Use(ctx)
 	if tx, ok := handle.(DBTX); ok {
 		return tx, nil
 	}
@@ -58,7 +65,7 @@ func Tx(ctx context.Context) (DBTX, error) {
 // Stmt returns a statement for the transaction that holds the claim. stmt was prepared before, on the *sql.DB of the
 // inbox. This saves the server the work to parse and plan it for each message. pgx does that by itself.
 func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
-	handle := ctx.Value(driver.HandleKey{})
+	handle := txn.Use(ctx)
 	if h, ok := handle.(driver.SQLHandle); ok {
 		return h.Stmt(ctx, stmt)
 	}
@@ -69,11 +76,11 @@ func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 // Commit: the message then becomes a dead letter, because what the handler writes
 // afterwards is missing. After its Rollback, the run has failed.
 func SQLTx(ctx context.Context) (*sql.Tx, error) {
-	handle := ctx.Value(driver.HandleKey{})
+	handle := txn.Use(ctx)
 	if h, ok := handle.(driver.SQLHandle); ok {
 		tx, err := h.SQLTx()
 		if err == nil {
-			txscope.From(ctx).Bind(tx)
+			txn.From(ctx).Bind(tx)
 		}
 		return tx, err
 	}
@@ -87,11 +94,19 @@ func noTx(handle any) error {
 	return errors.New("this store has its own handle: use the Tx function of its package (pgxinbox.Tx)")
 }
 
+// NoWrites declares that the handler of ctx writes nothing, or only publishes to the outbox. It turns off the
+// warning about a handler that does not use its transaction.
+func NoWrites(ctx context.Context) {
+	if tx := txn.From(ctx); tx != nil {
+		tx.MarkUsed()
+	}
+}
+
 // Current returns the claim of this context, with its key in stored form. It is the
 // same for every copy of the message, so derive the ids of other effects from it. In a
 // batch, the context of each message has its claim.
 func Current(ctx context.Context) (Claim, bool) {
-	c, ok := ctx.Value(ctxkey.Claim{}).(Claim)
+	c, ok := ctx.Value(txn.ClaimKey{}).(Claim)
 	return c, ok
 }
 

@@ -8,9 +8,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 // DBConfig configures [Inbox.DB]. Package driver documents its fields.
@@ -44,7 +43,19 @@ func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 // OnPool returns a context whose statements on [Inbox.DB] join no transaction, and are allowed with Strict. Use it for
 // HTTP requests and migrations. Inside of a handler, such a write is repeated whenever the handler runs again.
 func OnPool(ctx context.Context) context.Context {
-	return context.WithValue(ctx, ctxkey.OnPool{}, true)
+	return txn.WithOnPool(ctx)
+}
+
+// Raw is conn.Raw for a connection of [Inbox.DB], which hides that of the driver: fn gets the one that a statement with
+// ctx would use. In a handler, what fn sends is part of its transaction, as with CopyFrom of pgx. Other connections
+// work, too.
+func Raw(ctx context.Context, conn *sql.Conn, fn func(driverConn any) error) error {
+	return conn.Raw(func(driverConn any) error {
+		if joining, ok := driverConn.(txn.RawConn); ok {
+			return joining.RawContext(ctx, fn)
+		}
+		return fn(driverConn)
+	})
 }
 
 // InTx runs fn in a transaction without a claim, for an HTTP handler or a job. DB, Tx and the outbox work with the
@@ -53,6 +64,17 @@ func OnPool(ctx context.Context) context.Context {
 //
 // InTx neither deduplicates nor retries. As with Do, only Config.Deadline ends the context of fn once it runs.
 func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
+	return b.InTxAt(ctx, sql.LevelDefault, fn)
+}
+
+// InTxAt is InTx at an isolation level: sql.LevelReadCommitted, LevelRepeatableRead or LevelSerializable. With the last
+// two, be ready to call it again after an error of class Transient. SQLite is always serializable.
+func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
+	switch level {
+	case sql.LevelDefault, sql.LevelReadCommitted, sql.LevelRepeatableRead, sql.LevelSerializable:
+	default:
+		return driver.ConfigErrorf("InTxAt", "the level is %s: use READ COMMITTED, REPEATABLE READ or SERIALIZABLE", level)
+	}
 	for outer := runOf(ctx); outer != nil; outer = runOf(outer.caller) {
 		if outer.inbox == b {
 			return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox: "+
@@ -62,7 +84,11 @@ func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) er
 
 	var returned error
 	r := &run{caller: ctx, inbox: b, mode: Enforce, began: time.Now()}
+	r.tx.Isolation = level
 	_, err := r.transaction(func(ctx context.Context) error {
+		if _, ours := r.tx.Handle.(txn.Native); !ours && level != sql.LevelDefault {
+			return driver.ConfigErrorf("InTxAt", "this store cannot change its isolation level: use InTx")
+		}
 		returned = fn(ctx)
 		return returned
 	})
@@ -77,27 +103,10 @@ var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was ref
 // callStrictly calls fn, and aborts the run if a strict pool refused one of its statements. Such a statement has no
 // context that leads here, so it is known by its goroutine.
 func (r *run) callStrictly(fn func(ctx context.Context) error) error {
-	mark := goroutine.Mark()
+	mark := txn.RefusalMark()
 	err := fn(r)
-	if goroutine.RefusedSince(mark) && acknowledges(err) {
-		_ = r.abort(errIgnoredRefusal)
+	if txn.RefusedSince(mark) && acknowledges(err) {
+		_ = r.tx.Abort(errIgnoredRefusal)
 	}
 	return err
-}
-
-func runOf(ctx context.Context) *run {
-	r, _ := ctx.Value(runKey{}).(*run)
-	return r
-}
-
-var _ ctxkey.Nested = (*run)(nil)
-
-// Handles implements ctxkey.Nested.
-func (r *run) Handles(yield func(handle any) bool) {
-	for each := r; each != nil; each = runOf(each.caller) {
-		if !yield(each.handle) {
-			each.uses.Add(1)
-			return
-		}
-	}
 }

@@ -150,7 +150,7 @@ func (*Inbox) GroupSize() int { return 1 }
 //
 // Deprecated: Remove the call. Each Do has its own transaction.
 func Alone(ctx context.Context) error {
-	if ctx.Value(runKey{}) == nil {
+	if runOf(ctx) == nil {
 		return ConfigError("inbox.Alone", errNoTx)
 	}
 	return nil

@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -19,39 +18,25 @@ import (
 type run struct {
 	context.Context // of the transaction: ends at its deadline
 
-	caller  context.Context //nolint:containedctx // of Do, for its values
-	began   time.Time
-	called  time.Time     // the handler; zero if it was not
-	took    time.Duration // the handler
-	inbox   *Inbox
-	outer   *run // see Around; nil for most
-	claim   Claim
-	mode    Mode
-	turn    *turn  // nil without a key
-	batch   []part // of DoBatch, in the order of keys; nil for one message
-	record  driver.Record
-	aliased *aliased     // nil for most
-	checked *alias.State // nil for most, see checkKey
-	wouldBe Outcome      // of Enforce, in mode Observe
-	handle  any
-	scope   *txscope.Scope
-	open    bool         // the transaction is neither committed nor rolled back
-	uses    atomic.Int64 // how often the handler asked for the transaction
-
-	savepoints atomic.Int64
-	innermost  atomic.Int64          // the number of the open Savepoint, or 0
-	aborted    atomic.Pointer[error] // see abort
-
-	mu        sync.Mutex
-	committed []func()        // to call after the commit
-	suspects  []ctxkey.Prober // see blameTables
-}
-
-// AfterCommit implements ctxkey.Run.
-func (r *run) AfterCommit(fn func()) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.committed = append(r.committed, fn)
+	caller    context.Context //nolint:containedctx // of Do, for its values
+	began     time.Time
+	called    time.Time     // the handler; zero if it was not
+	took      time.Duration // the handler
+	inbox     *Inbox
+	outer     *run // see Around; nil for most
+	claim     Claim
+	mode      Mode
+	turn      *turn  // nil without a key
+	batch     []part // of DoBatch, in the order of keys; nil for one message
+	record    driver.Record
+	aliased   *aliased     // nil for most
+	checked   *alias.State // nil for most, see checkKey
+	wouldBe   Outcome      // of Enforce, in mode Observe
+	unclaimed bool         // a blank key is allowed
+	tx        txn.Tx
+	scope     txn.Scope   // has tx
+	open      bool        // the transaction is neither committed nor rolled back
+	raised    atomic.Bool // see Raise
 }
 
 // Do runs fn inside the claim c. It begins a transaction, inserts the claim, calls
@@ -60,7 +45,7 @@ func (r *run) AfterCommit(fn func()) {
 //
 // The effect of one (consumer, key) is committed at most once, no matter how often
 // and where Do is called for it. fn may run more than once before a commit, and
-// never after one. Do does not retry. The caller may call it again after any error.
+// never after one. Do repeats it only to raise the isolation level for a repository. The caller may call it again after any error.
 //
 // The error is nil exactly for Processed, Duplicate and Unclaimed. Otherwise it is an
 // *Error, whose class says what can be done. If fn panics or calls runtime.Goexit,
@@ -69,11 +54,15 @@ func (r *run) AfterCommit(fn func()) {
 // If ctx ends, Do stops to wait for a connection or for another copy. But once fn
 // runs, only Config.Deadline ends its context: a handler that runs during a shutdown
 // can finish and commit.
-func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (out Outcome, err error) {
+func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (Outcome, error) {
+	return b.do(ctx, c, false, fn)
+}
+
+func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx context.Context) error) (out Outcome, err error) {
 	meter := b.stalls.begin(c.Consumer)
 	defer func() { meter.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
 
-	r := &run{caller: ctx, inbox: b, claim: c, began: time.Now()}
+	r := &run{caller: ctx, inbox: b, claim: c, unclaimed: unclaimed, began: time.Now()}
 	if b.around != nil {
 		if r.outer = b.outer(ctx, c.Consumer); r.outer == nil {
 			return b.doAround(ctx, c, fn)
@@ -102,6 +91,10 @@ func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) er
 		r = r.again()
 		out, err = r.transaction(fn)
 	}
+	for r.mustRepeat(err) {
+		r = r.again()
+		out, err = r.transaction(fn)
+	}
 	return out, err
 }
 
@@ -109,7 +102,7 @@ func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) er
 func (r *run) again() *run {
 	return &run{
 		caller: r.caller, began: r.began, inbox: r.inbox, outer: r.outer,
-		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked,
+		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked, unclaimed: r.unclaimed,
 	}
 }
 
@@ -117,13 +110,13 @@ func (r *run) again() *run {
 // key. The effect happens once for each delivery, not once for each message. The
 // outcome is Unclaimed or Failed.
 func (b *Inbox) DoUnclaimed(ctx context.Context, consumer string, fn func(ctx context.Context) error) (Outcome, error) {
-	return b.Do(context.WithValue(ctx, unclaimedKey{}, true), Claim{Consumer: consumer}, fn)
+	return b.do(ctx, Claim{Consumer: consumer}, true, fn)
 }
 
 // enter does everything that needs no connection: it checks the claim and the
 // consumer, and waits until no other copy of the message runs in this process.
 func (r *run) enter() (err error) {
-	for outer, _ := r.caller.Value(runKey{}).(*run); outer != nil; outer, _ = outer.caller.Value(runKey{}).(*run) {
+	for outer := runOf(r.caller); outer != nil; outer = runOf(outer.caller) {
 		if outer.inbox == r.inbox {
 			return driver.ConfigErrorf("claim", "the context is already inside claim %s: write through its transaction instead", outer.claim)
 		}
@@ -135,7 +128,7 @@ func (r *run) enter() (err error) {
 	}
 	if isBlank(r.claim.Key) {
 		r.claim.Key = ""
-		if r.caller.Value(unclaimedKey{}) == nil {
+		if !r.unclaimed {
 			return &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: ErrNoKey}
 		}
 		return nil
@@ -161,10 +154,8 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	ctx, cancel := context.WithTimeout(context.Background(), r.inbox.config.Deadline)
 	defer cancel()
 	r.Context = ctx
-	r.scope = &txscope.Scope{
-		Handler: r, Caller: r.caller, Service: r.inbox.config.Service, Observing: r.mode == Observe, Checked: &r.inbox.outboxes,
-	}
-	defer r.scope.End()
+	r.describeTx()
+	defer r.tx.End()
 	unbind := context.AfterFunc(r.caller, cancel)
 	slot, err := r.takeSlot()
 	if err != nil {
@@ -185,7 +176,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 		unbind()
 		return r.notBegun(err)
 	}
-	r.record, r.handle = record, session.Handle()
+	r.record, r.tx.Handle = record, session.Handle()
 	r.open = true
 	defer func() {
 		if r.open { // fn, or a method of its error, panicked or called Goexit
@@ -205,13 +196,13 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 		}
 		r.wouldBe = out
 		if out == Duplicate {
-			r.scope.Original = record.Fingerprint
+			r.tx.Original = record.Fingerprint
 		}
 	}
 	out, err = Processed, r.already()
 	if err == nil {
 		r.called = time.Now()
-		r.uses.Store(0) // those of Already
+		r.tx.TakeUsed() // that of Already
 		err = r.unlessAborted(r.callStrictly(fn))
 		r.took = time.Since(r.called)
 	} else if errors.Is(err, errAlready) {
@@ -278,11 +269,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 	r.open = false
 	err = session.Commit(r)
 	if err == nil {
-		r.mu.Lock() // the handler may have left a goroutine
-		for _, fn := range r.committed {
-			fn()
-		}
-		r.mu.Unlock()
+		r.tx.Committed()
 		r.warnUnused(out)
 		return out, nil
 	}
@@ -429,7 +416,7 @@ func (r *run) mark(ctx context.Context, record *driver.Record, t *turn) (marked 
 
 // warnUnused warns once about a consumer whose handler does not use the transaction.
 func (r *run) warnUnused(out Outcome) {
-	if out == Processed && r.uses.Load() <= 0 && r.inbox.registry.unused(r.claim.Consumer) {
+	if out == Processed && !r.tx.TakeUsed() && r.inbox.registry.unused(r.claim.Consumer) {
 		r.inbox.config.Logger.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere can be lost or doubled by a crash; give repositories Inbox.DB, use inbox.Tx(ctx) (pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes",
 			"consumer", r.claim.Consumer, "key", r.claim.Key)
 	}

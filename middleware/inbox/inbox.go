@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/slots"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -100,13 +100,14 @@ type Inbox struct {
 	store    driver.Store
 	config   Config
 	copies   copies
-	slots    *slots.Pool
+	slots    *txn.Slots
 	registry registry
 	reporter reporter
 	stalls   stalls
+	levels   levels
 	around   Around // nil for most inboxes
 
-	outboxes sync.Map // see txscope.Scope.Checked
+	outboxes sync.Map // see txn.Tx.Checked
 }
 
 // New is for implementers of stores. Services call the Open function of their

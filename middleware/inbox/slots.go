@@ -1,21 +1,21 @@
 package inbox
 
 import (
-	"github.com/sekali-mq/sekali/internal/slots"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-func slotsOf(store driver.Store) *slots.Pool {
-	if s, ok := store.(slots.Sharer); ok {
+func slotsOf(store driver.Store) *txn.Slots {
+	if s, ok := store.(txn.SlotSharer); ok {
 		return s.Slots()
 	}
-	return new(slots.Pool)
+	return new(txn.Slots)
 }
 
 // takeSlot waits until the run can take a connection and still leave one free.
-func (r *run) takeSlot() (slots.Slot, error) {
-	if outer, ok := r.caller.Value(runKey{}).(*run); ok && outer.inbox.slots == r.inbox.slots {
-		return slots.Slot{}, nil // the free connection is for what handlers do
+func (r *run) takeSlot() (txn.Slot, error) {
+	if outer := runOf(r.caller); outer != nil && outer.inbox.slots == r.inbox.slots {
+		return txn.Slot{}, nil // the free connection is for what handlers do
 	}
 	return r.inbox.slots.Take(r, r.inbox.store.MaxOpen())
 }

@@ -4,22 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-var _ ctxkey.Run = (*run)(nil)
-
-// Suspect implements ctxkey.Run.
-func (r *run) Suspect(table ctxkey.Prober) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !slices.Contains(r.suspects, table) {
-		r.suspects = append(r.suspects, table)
-	}
-}
 
 // blameTables makes e a configuration error if the run wrote to a table of ours that refuses other rows, too. The
 // database's error does not tell: a violated constraint looks the same for a bad message and for a broken table.
@@ -28,15 +16,12 @@ func (r *run) blameTables(e *Error) *Error {
 		return e
 	}
 
-	var table ctxkey.Prober
+	var table txn.Prober
 	if errors.As(e.Err, &table) { // written without the handler's context
-		r.Suspect(table)
+		r.tx.Suspect(table)
 	}
-	r.mu.Lock()
-	suspects := r.suspects
-	r.mu.Unlock()
 
-	for _, table := range suspects {
+	for _, table := range r.tx.Suspects() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.caller), cleanUp)
 		err := table.Probe(ctx)
 		cancel()

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
@@ -118,10 +117,6 @@ func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, 
 		}
 
 		q := t.inside(ctx)
-		if run, ok := ctxkey.RunOf(ctx); ok {
-			run.DiscountUse()
-		}
-
 		switch t.advance(q); {
 		case q.err != nil:
 			return fmt.Errorf("advance group %q: %w", t.key, q.err)

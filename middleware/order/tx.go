@@ -5,46 +5,23 @@ import (
 	"database/sql"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/writable"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const whereGroup = " WHERE consumer = ? AND group_key = ?"
 
-// handle is a transaction of a SQL inbox.
-type handle interface {
-	ctxkey.RowScanner
-	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
-}
-
-type sqlHandle struct{ driver.DBTX }
-
-// ScanRow implements ctxkey.RowScanner.
-func (h sqlHandle) ScanRow(ctx context.Context, into []any, query string, args ...any) error {
-	return h.QueryRowContext(ctx, query, args...).Scan(into...)
-}
-
 // inboxTx runs our statements in a transaction of the inbox. After an error, it sends nothing more.
 type inboxTx struct {
-	ctx    context.Context
-	db     *database.DB
-	handle handle
-	err    error
+	ctx context.Context
+	db  *database.DB
+	tx  *txn.Tx
+	err error
 }
 
 func (s *Store) inside(ctx context.Context) *inboxTx {
-	q := &inboxTx{ctx: ctx, db: s.db}
-	switch h := ctx.Value(driver.HandleKey{}).(type) {
-	case handle:
-		q.handle = h
-	case driver.DBTX:
-		q.handle = sqlHandle{h}
-	default:
-		q.err = errors.New("an inbox such as Redis has no SQL transaction: use PostgreSQL, MySQL, MariaDB or SQLite")
-	}
-	return q
+	return &inboxTx{ctx: ctx, db: s.db, tx: txn.From(ctx)}
 }
 
 func (q *inboxTx) exec(text string, args ...any) (changed bool) {
@@ -53,7 +30,7 @@ func (q *inboxTx) exec(text string, args ...any) (changed bool) {
 	}
 
 	text, args = q.db.Compose(text, args...)
-	result, err := q.handle.ExecContext(q.ctx, text, args...)
+	result, err := q.tx.Exec(q.ctx, text, args...)
 	if q.err = err; err != nil {
 		return false
 	}
@@ -69,7 +46,7 @@ func (q *inboxTx) one(into []any, text string, args ...any) (found bool) {
 	}
 
 	text, args = q.db.Compose(text, args...)
-	err := q.handle.ScanRow(q.ctx, into, text, args...)
+	err := q.tx.QueryRow(q.ctx, text, args...).Scan(into...)
 	if !errors.Is(err, sql.ErrNoRows) {
 		q.err = err
 	}

@@ -2,10 +2,7 @@ package outbox
 
 import (
 	"database/sql"
-	"errors"
 	"strings"
-
-	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -17,9 +14,8 @@ const (
 
 // cancel deletes the timers of a name that belong to this outbox.
 func (t *Tx) cancel(name string) (int64, error) {
-	scope := t.currentScope()
 	own, args := "1 = 1", []any{name}
-	service := t.outbox.service(scope)
+	service := t.outbox.service(t.tx)
 	if service != "" {
 		var marks []any
 		own, marks = t.outbox.writtenBy(service)
@@ -30,7 +26,7 @@ func (t *Tx) cancel(name string) (int64, error) {
 	if err != nil {
 		return 0, t.writeFailed(laterTable.Name, err)
 	}
-	if err := t.checkDatabase(scope); err != nil {
+	if err := t.checkDatabase(); err != nil {
 		return 0, err
 	}
 
@@ -62,7 +58,7 @@ func (t *Tx) cancel(name string) (int64, error) {
 // At REPEATABLE READ, InnoDB locks the index gaps around the name. Transactions with different names share a gap, and
 // deadlock when they insert into it. Temporary rows right before and after the name leave no other name in those gaps.
 // A SELECT of the ids would lock nothing, but miss timers that are newer than the snapshot.
-func (t *Tx) deleteTimers(name, where string, args []any) (res wsql.Result, err error) {
+func (t *Tx) deleteTimers(name, where string, args []any) (res sql.Result, err error) {
 	db := t.outbox.db
 	table := db.Schema + laterTable.Name
 	if !db.MySQL() || len(name) > maxName || !db.Catalog.Index(laterTable.Name, nameIndex) {
@@ -94,12 +90,7 @@ func (t *Tx) insertFence(table, name string) (id int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-
-	inserted, ok := res.(sql.Result)
-	if !ok {
-		return 0, errors.New(useSameDatabase)
-	}
-	return inserted.LastInsertId()
+	return res.LastInsertId()
 }
 
 // neighbours returns the closest names before and after a name, in byte order.
@@ -116,7 +107,7 @@ func neighbours(name string) []string {
 	return []string{before, after}
 }
 
-func (t *Tx) run(text string, args ...any) (wsql.Result, error) {
+func (t *Tx) run(text string, args ...any) (sql.Result, error) {
 	text, args = t.outbox.db.Compose(text, args...)
-	return t.exec.ExecContext(t.ctx, text, args...)
+	return t.exec.Exec(t.ctx, text, args...)
 }

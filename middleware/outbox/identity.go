@@ -11,10 +11,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -22,7 +21,6 @@ import (
 type publication struct {
 	*Tx
 
-	scope *txscope.Scope
 	topic string
 }
 
@@ -134,9 +132,9 @@ func (p publication) cause(msg *message.Message, given string) context.Context {
 		return original
 	}
 
-	if handled := p.scope.Messages(); len(handled) > 0 {
+	if handled := p.tx.Messages(); len(handled) > 0 {
 		latest := handled[len(handled)-1]
-		if keyOf(p.scope.Handler) == keyOf(latest) { // a batch has no key
+		if keyOf(p.tx.Owner) == keyOf(latest) { // a batch has no key
 			return latest
 		}
 	}
@@ -144,10 +142,10 @@ func (p publication) cause(msg *message.Message, given string) context.Context {
 	switch {
 	case claim.Key != "":
 		return own
-	case p.scope.Caller != nil && keyOf(p.scope.Handler) == "" && keyOf(p.scope.Caller) != "":
-		return p.scope.Caller
-	case p.given != nil && p.scope.Handler != nil:
-		return p.scope.Handler
+	case p.tx.Caller != nil && keyOf(p.tx.Owner) == "" && keyOf(p.tx.Caller) != "":
+		return p.tx.Caller
+	case p.given != nil && p.tx.Owner != nil:
+		return p.tx.Owner
 	}
 	return p.ctx
 }
@@ -163,10 +161,10 @@ func (p publication) incoming(id string) context.Context {
 		return nil
 	}
 
-	published := &p.scope.Published
+	published := &p.tx.Published
 	if len(published.Incoming) == 0 {
 		published.Incoming = make(map[string]context.Context)
-		for _, ctx := range p.scope.Messages() {
+		for _, ctx := range p.tx.Messages() {
 			published.Incoming[letter.IncomingAnyCase(ctx, eventID)] = ctx //nolint:fatcontext // stored, not nested
 			published.Incoming[letter.Incoming(ctx, letter.HeaderInherited)] = ctx
 		}
@@ -182,12 +180,12 @@ func (p publication) source(cause context.Context, id string) context.Context {
 		return nil
 	case id == letter.IncomingAnyCase(cause, eventID), id == letter.Incoming(cause, letter.HeaderInherited):
 		return cause
-	case letter.HasIncoming(cause) || len(p.scope.Messages()) > 0:
+	case letter.HasIncoming(cause) || len(p.tx.Messages()) > 0:
 		return p.incoming(id)
 	}
 
 	// Inbox.Do alone sees no message, so the key stands for its id.
-	if run, inside := ctxkey.RunOf(p.ctx); inside && run.Holds(inbox.StoredKey(id)) {
+	if tx := txn.From(p.ctx); tx != nil && tx.Owner.Holds(inbox.StoredKey(id)) {
 		return p.ctx
 	}
 	return nil
@@ -198,7 +196,7 @@ func (p publication) eventID(given string, replaced bool, claim inbox.Claim) (st
 	switch {
 	case given != "" && !replaced:
 		return given, nil
-	case replaced && p.scope.Observing && claim.Key != "":
+	case replaced && p.tx.Observing && claim.Key != "":
 		return p.derive(claim), nil
 	}
 
@@ -208,14 +206,14 @@ func (p publication) eventID(given string, replaced bool, claim inbox.Claim) (st
 
 // derive returns the same id for each copy of an incoming message, because mode Observe handles all of them.
 func (p publication) derive(c inbox.Claim) string {
-	published := &p.scope.Published
+	published := &p.tx.Published
 	if published.Derived == nil {
 		published.Derived = make(map[string]int)
 	}
 	published.Derived[p.topic]++
 
-	if p.scope.Original != nil {
-		c.Fingerprint = p.scope.Original // a copy can have other bytes
+	if p.tx.Original != nil {
+		c.Fingerprint = p.tx.Original // a copy can have other bytes
 	}
 	name := fmt.Appendf(nil, "%x %x %x %x %x %d",
 		p.outbox.name, c.Consumer, c.Key, c.Fingerprint, p.topic, published.Derived[p.topic])

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -48,12 +48,11 @@ func TestRefusedWithTheCommit(t *testing.T) {
 			handle := func(key string, n int, want driver.Class) {
 				t.Helper()
 				outcome, err := box.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: key}, func(ctx context.Context) error {
-					ctx = ctxkey.WithLast(ctx) // as for messages that a handler returns
 					msgs := make([]*message.Message, n)
 					for i := range msgs {
 						msgs[i] = event(ctx, "", fmt.Sprint(i))
 					}
-					return out.Publish("events", msgs...)
+					return txn.From(ctx).Closing(func() error { return out.Publish("events", msgs...) }) // as for returned messages
 				})
 				if outcome == inbox.Processed {
 					written += int64(n)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -112,19 +111,13 @@ func (p publication) increment(counter string) (n int64, err error) {
 	if db.MySQL() {
 		text, args := db.Compose("INSERT INTO "+table+" (counter, last_number) VALUES (?, 1) "+
 			"ON DUPLICATE KEY UPDATE last_number = last_number + 1", counter)
-		if _, err := p.exec.ExecContext(p.ctx, text, args...); err != nil {
+		if _, err := p.exec.Exec(p.ctx, text, args...); err != nil {
 			return 0, err
 		}
 		query = "SELECT last_number FROM " + table + " WHERE counter = ?"
 	}
 
 	text, args := db.Compose(query, counter)
-	rows, err := p.exec.QueryContext(p.ctx, text, args...)
-	if err != nil {
-		return 0, err
-	}
-
-	rows.Next() // without a row, Scan reports the failure
-	err = rows.Scan(&n)
-	return n, errors.Join(err, rows.Close())
+	err = p.exec.QueryRow(p.ctx, text, args...).Scan(&n)
+	return n, err
 }

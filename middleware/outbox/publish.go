@@ -4,17 +4,17 @@ import (
 	"bytes"
 	"context"
 	"database/sql"
+	sqldriver "database/sql/driver"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -31,7 +31,7 @@ func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 			"call Publish once for each", topic)
 	}
 
-	if later, ok := ctxkey.LaterOf(ctx); ok {
+	if later := txn.ScopeOf(ctx).Later; later != nil {
 		msgs = snapshot(msgs)
 		return later(func(inside context.Context) error {
 			return o.publish(ctxkey.WithMetadata(inside, ctxkey.MetadataOf(ctx)), topic, msgs)
@@ -50,13 +50,11 @@ func (o *Outbox) publish(ctx context.Context, topic string, msgs []*message.Mess
 
 // elsewhere reports whether ctx has a transaction or a call that is not the one of first.
 func elsewhere(ctx, first context.Context) bool {
-	_, firstInCall := ctxkey.LaterOf(first)
-	if _, inCall := ctxkey.LaterOf(ctx); inCall {
-		return !firstInCall
+	own, other := txn.ScopeOf(ctx), txn.ScopeOf(first)
+	if own.Later != nil {
+		return other.Later == nil
 	}
-
-	scope := txscope.From(ctx)
-	return scope.Open() && (firstInCall || scope != txscope.From(first))
+	return own.Tx.Open() && (other.Later != nil || own.Tx != other.Tx)
 }
 
 // snapshot copies messages that are written later, so that the caller can reuse them.
@@ -79,34 +77,28 @@ func (o *Outbox) String() string { return "sekali outbox" }
 type Tx struct {
 	outbox *Outbox
 	ctx    context.Context //nolint:containedctx // of the handler; background without one
-	exec   wsql.ContextExecutor
-	pool   pool // instead of exec, if In got no transaction
-	given  any  // the argument of In or InPgx
+	tx     *txn.Tx
+	exec   txn.Executor // tx itself, or the argument of In or InPgx
+	pool   pool         // instead of both, if In got no transaction
+	given  any          // that argument
 }
 
 var _ message.Publisher = (*Tx)(nil)
 
 // Tx returns the outbox in the innermost transaction of ctx: that of a handler, or of InTx.
 func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
-	tx := &Tx{outbox: o, ctx: ctx}
-	switch h := ctx.Value(driver.HandleKey{}).(type) {
-	case driver.DBTX:
-		tx.exec = executor{h}
-	case pgx.Tx:
-		tx.exec = wsql.TxFromPgx(h)
-		if l, ok := h.(laster); ok && ctxkey.IsLast(ctx) && o.checked(tx.currentScope()) {
-			tx.exec = last{tx.exec, l}
-		}
+	scope := txn.ScopeOf(ctx)
+	tx := &Tx{outbox: o, ctx: ctx, tx: scope.Tx}
+	switch foreign, isPgx := ctx.Value(driver.HandleKey{}).(pgx.Tx); {
+	case scope.Tx != nil && scope.Tx.HasSQL():
+		tx.exec = scope.Tx
+	case scope.Tx != nil && isPgx:
+		tx.exec = pgxExecutor{foreign}
+	case scope.Later != nil:
+		return nil, driver.ConfigErrorf("publish", "the handler of a call has no transaction: "+
+			"use InTx, or schedule and cancel in the handler of the answer")
 	default:
-		if _, inCall := ctxkey.LaterOf(ctx); inCall {
-			return nil, driver.ConfigErrorf("publish", "the handler of a call has no transaction: "+
-				"use InTx, or schedule and cancel in the handler of the answer")
-		}
 		return nil, driver.ConfigErrorf("publish", "%w", errNoTx)
-	}
-	if run, ok := ctxkey.RunOf(ctx); ok {
-		run.DiscountUse()
-		run.AfterCommit(o.Wake)
 	}
 	return tx, nil
 }
@@ -118,12 +110,12 @@ func (o *Outbox) In(tx driver.DBTX) *Tx {
 	if p, ok := tx.(pool); ok {
 		return &Tx{outbox: o, ctx: context.Background(), pool: p}
 	}
-	return &Tx{outbox: o, ctx: context.Background(), exec: executor{tx}, given: tx}
+	return &Tx{outbox: o, ctx: context.Background(), exec: txn.SQL(tx), given: tx}
 }
 
 // InPgx is In for a transaction of pgx.
 func (o *Outbox) InPgx(tx pgx.Tx) *Tx {
-	return &Tx{outbox: o, ctx: context.Background(), exec: wsql.TxFromPgx(tx), given: tx}
+	return &Tx{outbox: o, ctx: context.Background(), exec: pgxExecutor{tx}, given: tx}
 }
 
 // Publish writes messages in the transaction. They are sent after the commit.
@@ -156,41 +148,24 @@ func (t *Tx) Cancel(name string) (removed int64, err error) {
 		return removed, err
 	}
 
+	t, release := t.bound()
+	defer release()
 	return t.cancel(name)
 }
 
 // Close implements message.Publisher. It does nothing.
 func (t *Tx) Close() error { return nil }
 
-// executor is a transaction as watermill-sql wants it.
-type executor struct{ tx driver.DBTX }
+// pgxExecutor is a user's transaction of pgx.
+type pgxExecutor struct{ tx pgx.Tx }
 
-// ExecContext implements wsql.ContextExecutor.
-func (e executor) ExecContext(ctx context.Context, query string, args ...any) (wsql.Result, error) {
-	return e.tx.ExecContext(ctx, query, args...)
+func (e pgxExecutor) Exec(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	tag, err := e.tx.Exec(ctx, query, args...)
+	return sqldriver.RowsAffected(tag.RowsAffected()), err
 }
 
-// QueryContext implements wsql.ContextExecutor.
-func (e executor) QueryContext(ctx context.Context, query string, args ...any) (wsql.Rows, error) {
-	return e.tx.QueryContext(ctx, query, args...)
-}
-
-// laster is a handle that can send last statements in one round trip with COMMIT, as that of pgxinbox. If one of them
-// fails, nothing is committed.
-type laster interface {
-	Last(query string, args ...any) error
-}
-
-// last writes in one round trip with the commit.
-type last struct {
-	wsql.ContextExecutor
-
-	handle laster
-}
-
-// ExecContext implements wsql.ContextExecutor.
-func (l last) ExecContext(_ context.Context, query string, args ...any) (wsql.Result, error) {
-	return nil, l.handle.Last(query, args...)
+func (e pgxExecutor) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
+	return e.tx.QueryRow(ctx, query, args...)
 }
 
 var _ driver.DBTX = (*sql.Tx)(nil)

@@ -9,7 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -48,9 +48,9 @@ func (p publication) checkUnique(rows []*row) error {
 // taken reports whether an earlier write has the id of r and other content. It asks the table, because Cancel or a
 // rollback to a savepoint may have removed that row.
 func (p publication) taken(r *row) (bool, error) {
-	event := txscope.Event{Topic: r.topic, ID: r.eventID}
-	earlier := p.scope.Published.Chosen[event]
-	differs := func(w txscope.Write) bool { return w.Content != *r.content }
+	event := txn.Event{Topic: r.topic, ID: r.eventID}
+	earlier := p.tx.Published.Chosen[event]
+	differs := func(w txn.Write) bool { return w.Content != *r.content }
 
 	for _, w := range earlier {
 		if !differs(w) {
@@ -67,23 +67,23 @@ func (p publication) taken(r *row) (bool, error) {
 	}
 
 	if len(earlier) > 0 {
-		p.scope.Published.Chosen[event] = slices.DeleteFunc(earlier, differs)
+		p.tx.Published.Chosen[event] = slices.DeleteFunc(earlier, differs)
 	}
 	return false, nil
 }
 
 // remember records written rows for checkUnique.
 func (p publication) remember(rows []*row) {
-	published := &p.scope.Published
+	published := &p.tx.Published
 	for _, r := range rows {
 		if r.content == nil {
 			continue
 		}
 		if published.Chosen == nil {
-			published.Chosen = make(map[txscope.Event][]txscope.Write)
+			published.Chosen = make(map[txn.Event][]txn.Write)
 		}
 
-		event, w := txscope.Event{Topic: r.topic, ID: r.eventID}, txscope.Write{Content: *r.content}
+		event, w := txn.Event{Topic: r.topic, ID: r.eventID}, txn.Write{Content: *r.content}
 		if r.timer != nil {
 			w.Timer, w.Name = true, r.timer.name
 		}

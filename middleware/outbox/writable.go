@@ -9,7 +9,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -48,7 +47,7 @@ type prober struct {
 
 func (o *Outbox) prober(table string) prober { return prober{o, table, o.refusing.Load()} }
 
-// Probe implements ctxkey.Prober.
+// Probe implements txn.Prober.
 func (p prober) Probe(ctx context.Context) error {
 	err := p.refusal(ctx)
 	p.outbox.refusing.Store(err != nil)
@@ -87,11 +86,7 @@ func (p prober) refusal(ctx context.Context) error {
 }
 
 // suspect makes the inbox probe a table if the handler's run fails, whatever the handler does with our error.
-func (t *Tx) suspect(table string) {
-	if run, ok := ctxkey.RunOf(t.ctx); ok {
-		run.Suspect(t.outbox.prober(table))
-	}
-}
+func (t *Tx) suspect(table string) { t.tx.Suspect(t.outbox.prober(table)) }
 
 // writeFailed returns err with the table that refused the write.
 func (t *Tx) writeFailed(table string, err error) error {
@@ -99,7 +94,7 @@ func (t *Tx) writeFailed(table string, err error) error {
 	return &writeError{err, t.outbox.prober(table)}
 }
 
-// writeError leads the inbox to the table if the Tx has no handler's context, as that of Outbox.In.
+// writeError leads the inbox to the table if the argument of Outbox.In hides the handler's transaction.
 type writeError struct {
 	error
 	prober

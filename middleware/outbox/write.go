@@ -1,16 +1,14 @@
 package outbox
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"strings"
-	"sync"
 
 	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -23,15 +21,23 @@ const (
 	chunkBytes = 1 << 20
 )
 
-// currentScope returns what is known of the transaction.
-func (t *Tx) currentScope() *txscope.Scope {
+// bound returns t with its txn.Tx, for one call. Until release, no rollback of another goroutine undoes its statements.
+func (t *Tx) bound() (_ *Tx, release func()) {
+	b := *t
 	if t.given != nil {
-		return txscope.Of(t.given)
+		b.tx = txn.Of(t.given)
+		if h, ours := t.given.(txn.Native); ours && any(h) == b.tx.Handle {
+			b.exec = b.tx
+		}
 	}
-	if s := txscope.From(t.ctx); s != nil {
-		return s
+
+	if b.tx.Owner != nil { // the caller does not see the commit
+		b.tx.AfterCommit(t.outbox.Wake)
 	}
-	return &txscope.Scope{Checked: new(sync.Map)}
+	if b.exec != txn.Executor(b.tx) { // a transaction of a repository has its turn already
+		return &b, func() {}
+	}
+	return &b, b.tx.Reserve(t.ctx)
 }
 
 // write is the one way of all messages into the tables. later is nil for Publish.
@@ -43,9 +49,12 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 		return t.ownTransaction(msgs[0].Context(), func(inside *Tx) error { return inside.write(later, topic, msgs) })
 	}
 
-	p := publication{Tx: t, scope: t.currentScope(), topic: topic}
-	p.scope.Published.Lock()
-	defer p.scope.Published.Unlock()
+	t, release := t.bound()
+	defer release()
+
+	p := publication{Tx: t, topic: topic}
+	p.tx.Published.Lock()
+	defer p.tx.Published.Unlock()
 
 	rows, err := p.rows(later, msgs)
 	if err == nil {
@@ -64,12 +73,7 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 		rows = rows[n:]
 	}
 
-	if t.given != nil && p.scope.Handler != nil { // the caller of In does not see the commit
-		if run, ok := ctxkey.RunOf(p.scope.Handler); ok {
-			run.AfterCommit(t.outbox.Wake)
-		}
-	}
-	return t.checkDatabase(p.scope)
+	return t.checkDatabase()
 }
 
 // rows makes and checks all rows before the first one is written.
@@ -115,11 +119,7 @@ func (o *Outbox) chunk(rows []*row) int {
 // insert writes rows of one table with one statement.
 func (p publication) insert(rows []*row) error {
 	table := rows[0].table()
-	if _, deferred := p.exec.(last); deferred { // its error comes with that of COMMIT
-		p.suspect(table)
-	}
-
-	publisher, err := wsql.NewPublisher(p.exec, wsql.PublisherConfig{SchemaAdapter: insert{outbox: p.outbox, rows: rows}}, nil)
+	publisher, err := wsql.NewPublisher(inserter{tx: p.Tx, table: table}, wsql.PublisherConfig{SchemaAdapter: insert{outbox: p.outbox, rows: rows}}, nil)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (p publication) insert(rows []*row) error {
 	switch err := publisher.Publish("outbox", one); {
 	case err == nil:
 		return nil
-	case !p.outbox.checked(p.scope):
+	case !p.checked():
 		return p.writeFailed(table, fmt.Errorf("%w (if the table is missing, %s)", err, useSameDatabase))
 	default:
 		return p.writeFailed(table, err)
@@ -141,16 +141,16 @@ const (
 	selectName      = "SELECT holder FROM sekali_outbox_relay WHERE id = 0"
 )
 
-func (o *Outbox) checked(s *txscope.Scope) bool {
-	_, ok := s.Checked.Load(o.name)
+func (t *Tx) checked() bool {
+	_, ok := t.tx.Checked.Load(t.outbox.name)
 	return ok
 }
 
 // checkDatabase refuses a transaction of another database, where no relay would find the messages. It asks once for
 // each inbox, and once in each transaction of a producer. It comes after the first write, because SQLite refuses to
 // write after a read if another transaction has written in between.
-func (t *Tx) checkDatabase(s *txscope.Scope) error {
-	if t.outbox.checked(s) {
+func (t *Tx) checkDatabase() error {
+	if t.checked() {
 		return nil
 	}
 
@@ -158,30 +158,40 @@ func (t *Tx) checkDatabase(s *txscope.Scope) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", useSameDatabase, err)
-	case !found:
-		err := driver.ConfigErrorf("publish", useSameDatabase)
-		if s.Handler != nil { // the row is written, and the relay of that database would send it
-			if run, ok := ctxkey.RunOf(s.Handler); ok {
-				run.Abort(err)
-			}
-		}
-		return err
+	case !found: // the row is written, and the relay of that database would send it
+		return t.tx.Abort(driver.ConfigErrorf("publish", useSameDatabase))
 	}
-	s.Checked.Store(t.outbox.name, true)
+	t.tx.Checked.Store(t.outbox.name, true)
 	return nil
 }
 
 // exists reports whether the transaction sees a row. from is a table and a condition.
 func (t *Tx) exists(from string, args ...any) (found bool, err error) {
 	text, args := t.outbox.db.Compose("SELECT EXISTS (SELECT 1 FROM "+t.outbox.db.Schema+from+")", args...)
-	rows, err := t.exec.QueryContext(t.ctx, text, args...)
-	if err != nil {
-		return false, err
+	err = t.exec.QueryRow(t.ctx, text, args...).Scan(&found)
+	return found, err
+}
+
+// inserter is a transaction as watermill-sql's publisher wants it.
+type inserter struct {
+	wsql.ContextExecutor // nil: the publisher calls only ExecContext
+
+	tx    *Tx
+	table string
+}
+
+// ExecContext implements wsql.ContextExecutor.
+func (i inserter) ExecContext(ctx context.Context, query string, args ...any) (wsql.Result, error) {
+	t := i.tx
+	if t.exec != txn.Executor(t.tx) || !t.checked() {
+		return t.exec.Exec(ctx, query, args...)
 	}
 
-	rows.Next() // there is always a row; without one, Scan reports the failure
-	err = rows.Scan(&found)
-	return found, errors.Join(err, rows.Close())
+	deferred, err := t.tx.WithCommit(ctx, query, args...)
+	if deferred { // its error comes with that of COMMIT
+		t.suspect(i.table)
+	}
+	return nil, err
 }
 
 // insert is watermill-sql's adapter for our tables. Only its publisher is in use.

@@ -12,7 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -58,12 +58,12 @@ func (s *sender) route(topic string) string {
 }
 
 // service names the writer of a transaction's rows. It is empty if that is not known, or if Owner separates the rows.
-func (o *Outbox) service(scope *txscope.Scope) string {
+func (o *Outbox) service(tx *txn.Tx) string {
 	if o.owner.name != "" {
 		return ""
 	}
 
-	name := cmp.Or(o.config.Service, scope.Service)
+	name := cmp.Or(o.config.Service, tx.Service)
 	if s := o.sender.Load(); s != nil {
 		return cmp.Or(name, s.service)
 	}
@@ -85,7 +85,7 @@ func (p publication) signature() (text string) {
 		text = "&" + writerDrops + "=keep"
 	}
 
-	service := o.service(p.scope)
+	service := o.service(p.tx)
 	if service == "" {
 		return text
 	}

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -284,7 +284,7 @@ func own(ctx context.Context, key string) context.Context {
 		return ctx
 	}
 	claim.Key = inbox.StoredKey(key)
-	return context.WithValue(ctx, ctxkey.Claim{}, claim)
+	return context.WithValue(ctx, txn.ClaimKey{}, claim)
 }
 
 // label marks this goroutine, and those that it starts, until the returned func is called.

@@ -173,6 +173,11 @@ func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) erro
 	return a.inbox.InTx(ctx, fn)
 }
 
+// InTxAt is InTx at an isolation level, see [inbox.Inbox.InTxAt].
+func (a *App) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
+	return a.inbox.InTxAt(ctx, level, fn)
+}
+
 // Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
 func (a *App) Ready() error { return a.transport.ready() }
 

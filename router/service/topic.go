@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -42,7 +42,7 @@ func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
 	if t.Name == "" {
 		return errors.New("publish: the topic has no Name: set it")
 	}
-	if _, inCall := ctxkey.LaterOf(ctx); !inCall && ctx.Value(driver.HandleKey{}) == nil {
+	if scope := txn.ScopeOf(ctx); scope.Later == nil && scope.Tx == nil {
 		return driver.ConfigErrorf("publish", "the context for %q has no transaction: pass that of the handler, or use app.InTx", t.Name)
 	}
 

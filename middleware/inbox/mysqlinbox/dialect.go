@@ -3,6 +3,8 @@ package mysqlinbox
 import (
 	"strconv"
 
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -10,15 +12,15 @@ import (
 // words refuses what ends a transaction, and everything that commits it implicitly.
 // https://dev.mysql.com/doc/refman/8.0/en/implicit-commit.html
 // https://mariadb.com/kb/en/sql-statements-that-cause-an-implicit-commit/
-var words = sqlstore.Words{
+var words = txn.Words{
 	Refused: append([]string{
 		"XA", "START", "STOP", "CHANGE", "CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "IMPORT",
 		"ANALYZE TABLE", "ANALYZE LOCAL", "ANALYZE NO_WRITE_TO_BINLOG", "OPTIMIZE", "REPAIR", "CHECK", "CACHE", "LOAD INDEX",
 		"FLUSH", "RESET", "BACKUP", "GRANT", "REVOKE", "SET PASSWORD", "SET DEFAULT ROLE", "INSTALL", "UNINSTALL", "LOCK", "UNLOCK",
-	}, sqlstore.RefusedEverywhere...),
-	Allowed:  []string{"CREATE TEMPORARY", "CREATE OR REPLACE TEMPORARY", "DROP TEMPORARY", "DROP PREPARE"},
-	Known:    []string{"SELECT", "INSERT", "UPDATE", "DELETE", "REPLACE", "WITH", "VALUES", "SAVEPOINT", "RELEASE", "ROLLBACK"},
-	Comments: true,
+	}, txn.RefusedEverywhere...),
+	Allowed: []string{"CREATE TEMPORARY", "CREATE OR REPLACE TEMPORARY", "DROP TEMPORARY", "DROP PREPARE"},
+	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "REPLACE", "WITH", "VALUES", "SAVEPOINT", "RELEASE", "ROLLBACK"},
+	Dialect: writable.MySQL,
 }
 
 func (c *claimer) dialect() *sqlstore.Dialect {

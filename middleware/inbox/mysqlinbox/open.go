@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -28,7 +29,8 @@ type Config struct {
 	Table string
 	// Isolation of the claim's transaction: sql.LevelReadCommitted, LevelRepeatableRead or
 	// LevelSerializable. With the last two, a handler also locks the gaps between rows, and the claims
-	// and writes of others wait for it. Defaults to READ COMMITTED.
+	// and writes of others wait for it. Defaults to READ COMMITTED, and to SERIALIZABLE for a consumer whose
+	// repositories on Inbox.DB rely on a stronger default of the pool: see docs/databases.md.
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server that can lose commits in a crash, although their messages
 	// were acknowledged: innodb_flush_log_at_trx_commit is not 1, or sync_binlog is not 1. Defaults to
@@ -135,8 +137,9 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")
 	}
 	d := cl.dialect()
-	d.Isolation = c.Isolation
-	return sqlstore.New(db, d, t, sql.LevelDefault), nil
+	d.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)
+	pool := txn.ParseLevel(cmp.Or(v["transaction_isolation"], v["tx_isolation"]))
+	return sqlstore.New(db, d, t, txn.Isolation{Declared: c.Isolation, Pool: pool}), nil
 }
 
 //go:embed schema/*.sql

@@ -93,13 +93,13 @@ func (c Config) session() ([4][2]string, error) {
 	return [4][2]string{{"transaction_isolation", "'" + isolation + "'"}, {"autocommit", "'OFF'"}, {"innodb_lock_wait_timeout", n}, {"lock_wait_timeout", n}}, nil
 }
 
-// DSN adds to dsn the isolation level and the lock wait timeouts of a claim. They apply to every
+// DSN adds to dsn the lock wait timeouts of a claim, and Config.Isolation if it is set. They apply to every
 // statement on the pool. It also sets rejectReadOnly, so that connections to a server that became
 // read-only are closed. Unless dsn says otherwise, autocommit is on, and the driver asks the server
 // for max_allowed_packet, so that a larger statement is an error and not a lost connection.
 //
-// If only Sekali uses the pool, put autocommit=0 into dsn: each message then takes two round trips
-// less. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
+// If only Sekali uses the pool, put autocommit=0 into dsn and set Isolation: each message then takes
+// two round trips less. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
 func DSN(dsn string, c Config) (string, error) {
 	const op = "make a data source name"
 	session, err := c.session()
@@ -131,7 +131,8 @@ func DSN(dsn string, c Config) (string, error) {
 	}
 
 	// MariaDB before 11.1 has the other name. Each server skips the comment for the other one.
-	isolation := session[0][1]
-	d.Params["lock_wait_timeout"] += " /*!80000 , SESSION transaction_isolation = " + isolation + " */ /*M!100000 , SESSION tx_isolation = " + isolation + " */"
+	if isolation := session[0][1]; c.Isolation != sql.LevelDefault {
+		d.Params["lock_wait_timeout"] += " /*!80000 , SESSION transaction_isolation = " + isolation + " */ /*M!100000 , SESSION tx_isolation = " + isolation + " */"
+	}
 	return d.FormatDSN(), nil
 }

@@ -34,7 +34,7 @@ func (c claimer) dialect() *sqlstore.Dialect {
 		Dooms:     func(error) bool { return true },
 		StalePlan: postgres.StalePlan,
 		OneResult: true,
-		Postgres:  true,
+		State:     postgres.SQLState,
 		WatchesTx: c.pq,
 
 		Lookup:   c.commit.Lookup,

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -23,7 +24,8 @@ type Config struct {
 	Table string
 	// Isolation of the claim's transaction: sql.LevelReadCommitted, LevelRepeatableRead or
 	// LevelSerializable. With the last two, a copy that comes while the first one runs gets a
-	// serialization failure, and runs again. Defaults to READ COMMITTED.
+	// serialization failure, and runs again. Defaults to READ COMMITTED, and for repositories on
+	// Inbox.DB and for InTx to the default of the pool, if that is stronger.
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server with fsync off, and leaves synchronous_commit as the
 	// session has it. A crash of the server can then undo commits whose messages were
@@ -45,15 +47,13 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 		return nil, driver.ConfigErrorf(opOpen, "%w", err)
 	}
 	switch c.Isolation {
-	case sql.LevelDefault:
-		c.Isolation = sql.LevelReadCommitted
-	case sql.LevelReadCommitted, sql.LevelRepeatableRead, sql.LevelSerializable:
+	case sql.LevelDefault, sql.LevelReadCommitted, sql.LevelRepeatableRead, sql.LevelSerializable:
 	default:
 		return nil, driver.ConfigErrorf(opOpen, "Isolation is %s: use READ COMMITTED, REPEATABLE READ or SERIALIZABLE", c.Isolation)
 	}
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	var claims claimer
-	claims.commit, err = postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pginbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
+	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pginbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
+	claims := claimer{commit: server.Commit}
 	if err == nil {
 		err = sqlstore.CheckPool(ctx, db, c.Logger, func(conn any) { claims.pq = isPQ(conn) })
 	}
@@ -63,7 +63,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)
 	}
-	store := sqlstore.New(db, claims.dialect(), t, c.Isolation)
+	store := sqlstore.New(db, claims.dialect(), t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
 	if err == nil {
 		err = store.Ready(ctx, "pginbox")
 	}

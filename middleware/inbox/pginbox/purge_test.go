@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	pg "github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -96,7 +97,7 @@ func TestPurgeOfPagesIsBounded(t *testing.T) {
 	fillClaims(t, db, 5000, "true", "n > 2000")
 
 	dialect := &sqlstore.Dialect{Bind: pg.Parameters, Admin: pg.Admin(), Class: pg.Class}
-	store := sqlstore.New(db, dialect, sqlstore.DefaultNames(sqlstore.QuoteDouble), sql.LevelReadCommitted)
+	store := sqlstore.New(db, dialect, sqlstore.DefaultNames(sqlstore.QuoteDouble), txn.Isolation{})
 	w := driver.PageWindow{Consumer: "c", Pages: driver.PageRange{Count: 128}, Limit: 500, Cutoff: time.Now().Add(-time.Hour)}
 
 	var looked, deleted, splits int64

@@ -46,7 +46,7 @@ func (s *session) buffer(rows pgx.Rows, room *int) (*bufferedRows, error) {
 			*room -= sliceSize + len(value)
 		}
 		if *room -= sliceSize; *room < 0 {
-			return nil, s.joined.spoil(errTooLarge)
+			return nil, s.join.Refuse(errTooLarge)
 		}
 		r.rest = append(r.rest, values)
 	}

@@ -1,153 +1,85 @@
 package pgxinbox
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"slices"
-	"time"
+	"fmt"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 )
 
 // member sends the statements of a Pool, or of one of its transactions, in a session.
 type member struct {
 	session *session
-	config  *inbox.DBConfig
+	pool    *txn.Pool
 	tx      *innerTx // nil for the Pool itself
 }
 
-// run admits statements and calls send, which must leave the connection idle.
-func (m member) run(ctx context.Context, send func(*pgx.Conn) error, statements ...*pgx.QueuedQuery) error {
-	s := m.session
-	return s.locked(func() error {
-		if err := m.awaitTurn(ctx, statements); err != nil {
-			return s.joined.spoil(err)
-		}
-
+// enter calls fn with the session's lock, unless the transaction or ctx has ended.
+func (m member) enter(ctx context.Context, fn func() error) error {
+	return m.session.Locked(func() error {
 		switch {
-		case s.closed:
-			return errLate
 		case !m.tx.open():
 			return pgx.ErrTxClosed
+		case m.session.closed:
+			return errLate
 		case ctx.Err() != nil:
 			return ctx.Err()
 		}
-
-		queries := make([]string, len(statements))
-		for i, q := range statements {
-			queries[i] = q.SQL
-			s.rewriters(q.Arguments)
-		}
-
-		undoes, err := s.admit(queries...)
-		if undoes && m.tx != nil && m.tx.overlapped() {
-			err = s.joined.spoil(errUndoesOthers)
-		}
-		if err == nil {
-			err = m.withSettings(statements, func() error {
-				return m.guarded(queries, func() error { return s.sent(undoes, send(s.conn.Conn())) })
-			})
-		}
-
-		if s.failed != nil { // only its author may undo a failure
-			s.joined.writers = append(s.joined.writers, m.tx)
-		} else if err == nil {
-			s.joined.note(m.tx, queries...)
-		}
-		return err
+		return fn()
 	})
 }
 
-var errNoTurn = errors.New("waited longer than LockWait for the transaction of another goroutine of this handler: " +
-	"they share one connection, so end that one first")
-
-// awaitTurn lets a write or a Begin of the Pool wait for the transactions of other goroutines. On one connection, row
-// locks do not prevent lost updates. The caller holds mu, which is released meanwhile.
-func (m member) awaitTurn(ctx context.Context, statements []*pgx.QueuedQuery) (err error) {
+// run admits statements and calls send, which takes their texts from batch and must leave the connection idle.
+func (m member) run(ctx context.Context, batch []txn.Statement, send func(*pgx.Conn) error) error {
 	s := m.session
-	for err == nil && m.tx == nil && !s.closed {
-		i := slices.IndexFunc(s.joined.stack, (*innerTx).open)
-		if i < 0 {
-			return nil
-		}
-
-		holder := s.joined.stack[i]
-		if holder.goroutine == sqlstore.Goroutine() {
-			return nil
-		}
-		if len(statements) == 1 && !sqlstore.MayWrite(statements[0].SQL) && len(holder.settings) == 0 {
-			s.joined.noteRead()
-			return nil
-		}
-
-		s.mu.Unlock()
-		select {
-		case <-holder.done:
-		case <-ctx.Done():
-			err = ctx.Err()
-		case <-time.After(s.lockWait):
-			err = errNoTurn
-		}
-		s.mu.Lock()
-	}
-	return err
-}
-
-// guarded puts a savepoint around send where ReadOnly or StatementSavepoints needs one.
-func (m member) guarded(queries []string, send func() error) error {
-	readOnly := m.tx != nil && m.tx.readOnly
-	forgives := m.tx == nil && m.config.StatementSavepoints
-	if !readOnly && !forgives || !slices.ContainsFunc(queries, sqlstore.MayWrite) ||
-		slices.ContainsFunc(queries, sqlstore.MovesSavepoint) {
-		return send()
+	var nested *txn.Nested
+	if m.tx != nil {
+		nested = m.tx.nested
+	} else if err := ctx.Err(); err != nil && !m.pool.StatementSavepoints && postgres.Words.Writes(batch...) {
+		return s.Locked(func() error {
+			return s.join.Fail(fmt.Errorf("a write was not sent, because its context had ended: %w", err))
+		})
 	}
 
-	const savepoint = "SAVEPOINT sekali_statement"
-	s, begin := m.session, []string{savepoint}
-	if readOnly {
-		begin = append(begin, "SET TRANSACTION READ ONLY") // ends with the savepoint
-	}
-	if err := s.control(begin...); err != nil {
-		return err
-	}
+	return m.enter(ctx, func() error {
+		return s.join.Send(ctx, m.pool, nested, batch, func() error {
+			queries := make([]string, len(batch))
+			for i, q := range batch {
+				queries[i] = q.SQL
+				s.rewriters(q.Args)
+			}
 
-	err := send()
-	if err == nil {
-		return s.control("RELEASE " + savepoint)
-	}
-	if forgives && !s.mustRepeat() {
-		return cmp.Or(s.control("ROLLBACK TO "+savepoint, "RELEASE "+savepoint), err)
-	}
-	return err
-}
-
-// mustRepeat reports a serialization failure or a deadlock. Only a new transaction cures those.
-func (s *session) mustRepeat() bool {
-	e, ok := errors.AsType[*pgconn.PgError](s.failed)
-	return ok && (e.Code == "40001" || e.Code == "40P01")
+			undoes, err := s.admit(queries...)
+			if err != nil {
+				return err
+			}
+			return s.sent(undoes, send(s.conn.Conn()))
+		})
+	})
 }
 
 func (m member) Exec(ctx context.Context, sql string, args ...any) (tag pgconn.CommandTag, err error) {
-	err = m.run(ctx, func(conn *pgx.Conn) (err error) {
-		tag, err = conn.Exec(ctx, sql, args...)
+	batch := []txn.Statement{{SQL: sql, Args: args}}
+	err = m.run(ctx, batch, func(conn *pgx.Conn) (err error) {
+		tag, err = conn.Exec(ctx, batch[0].SQL, args...)
 		return err
-	}, &pgx.QueuedQuery{SQL: sql, Arguments: args})
+	})
 	return tag, err
 }
 
 func (m member) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
 	var result *bufferedRows
-	err := m.run(ctx, func(conn *pgx.Conn) (err error) {
-		room := m.config.MaxBuffer
-		rows, _ := conn.Query(ctx, sql, args...) // they have the error
+	batch := []txn.Statement{{SQL: sql, Args: args}}
+	err := m.run(ctx, batch, func(conn *pgx.Conn) (err error) {
+		room := m.pool.MaxBuffer
+		rows, _ := conn.Query(ctx, batch[0].SQL, args...) // they have the error
 		result, err = m.session.buffer(rows, &room)
 		return err
-	}, &pgx.QueuedQuery{SQL: sql, Arguments: args})
+	})
 	if err != nil {
 		return failedRows(err), err
 	}
@@ -160,12 +92,17 @@ func (m member) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
 }
 
 func (m member) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
+	batch := make([]txn.Statement, len(b.QueuedQueries))
+	for i, q := range b.QueuedQueries {
+		batch[i] = txn.Statement{SQL: q.SQL, Args: q.Arguments}
+	}
+
 	all := &bufferedBatch{queries: b.QueuedQueries}
-	err := m.run(ctx, func(conn *pgx.Conn) error {
-		room := m.config.MaxBuffer
+	err := m.run(ctx, batch, func(conn *pgx.Conn) error {
+		room := m.pool.MaxBuffer
 		var own pgx.Batch // the user's callbacks run later, without the lock
-		for _, q := range b.QueuedQueries {
-			own.Queue(q.SQL, q.Arguments...).Query(func(rows pgx.Rows) error {
+		for _, q := range batch {
+			own.Queue(q.SQL, q.Args...).Query(func(rows pgx.Rows) error {
 				result, err := m.session.buffer(rows, &room)
 				if err == nil {
 					all.results = append(all.results, result)
@@ -174,7 +111,7 @@ func (m member) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 			})
 		}
 		return conn.SendBatch(ctx, &own).Close()
-	}, b.QueuedQueries...)
+	})
 	if err != nil && len(all.results) == 0 {
 		return pgx.FailedBatchResults(b, err)
 	}
@@ -184,9 +121,9 @@ func (m member) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 }
 
 func (m member) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (n int64, err error) {
-	err = m.run(ctx, func(conn *pgx.Conn) (err error) {
+	err = m.run(ctx, []txn.Statement{{SQL: "COPY " + table.Sanitize()}}, func(conn *pgx.Conn) (err error) {
 		n, err = conn.CopyFrom(ctx, table, columns, source{src, &m.session.joined})
 		return err
-	}, &pgx.QueuedQuery{SQL: "COPY"})
+	})
 	return n, err
 }

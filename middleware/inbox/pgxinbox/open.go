@@ -28,7 +28,8 @@ type Config struct {
 	Table string
 	// Isolation of the claim's transaction: pgx.ReadCommitted, pgx.RepeatableRead or
 	// pgx.Serializable. With the last two, a copy that comes while the first one runs gets a
-	// serialization failure, and runs again. Defaults to pgx.ReadCommitted.
+	// serialization failure, and runs again. Defaults to pgx.ReadCommitted, and for repositories on
+	// [DB] and for InTx to the default of the pool, if that is stronger.
 	Isolation pgx.TxIsoLevel
 	// AllowLossOnCrash accepts a server with fsync off, and leaves synchronous_commit as the
 	// session has it. A crash of the server can then undo commits whose messages were
@@ -51,15 +52,13 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 		return nil, driver.ConfigErrorf(opOpen, "%w", err)
 	}
 	switch c.Isolation {
-	case "":
-		c.Isolation = pgx.ReadCommitted
-	case pgx.ReadCommitted, pgx.RepeatableRead, pgx.Serializable:
+	case "", pgx.ReadCommitted, pgx.RepeatableRead, pgx.Serializable:
 	default:
 		return nil, driver.ConfigErrorf(opOpen, "Isolation is %q: use pgx.ReadCommitted, pgx.RepeatableRead or pgx.Serializable", c.Isolation)
 	}
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	db := stdlib.OpenDBFromPool(pool)
-	commit, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pgxinbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
+	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pgxinbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
 	var idle postgres.Idle
 	if err == nil {
 		idle, err = postgres.CheckFailover(ctx, db, c.Logger)
@@ -68,7 +67,7 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 		err = postgres.CheckPooler(ctx, db)
 	}
 	err = errors.Join(err, db.Close())
-	store := newStore(pool, t, c, commit)
+	store := newStore(pool, t, c, server)
 	store.idle = idle
 	if err == nil {
 		err = store.Ready(ctx, "pgxinbox")

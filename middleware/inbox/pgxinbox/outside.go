@@ -31,7 +31,7 @@ func (p *Pool) outside(tx pgx.Tx, err error) (pgx.Tx, error) {
 
 func (t *outsideTx) route(ctx context.Context) querier {
 	if s, _ := t.pool.session(ctx); s != nil {
-		_ = s.locked(func() error { return s.joined.spoil(errBegunOutside) })
+		_ = s.Locked(func() error { return s.join.Refuse(errBegunOutside) })
 		return refusal{errBegunOutside}
 	}
 	return t.Tx

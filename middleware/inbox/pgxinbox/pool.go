@@ -2,23 +2,19 @@ package pgxinbox
 
 import (
 	"context"
-	"log/slog"
-	"sync"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 // Pool has the query methods of a pgxpool.Pool, and joins the claim. It is safe for concurrent use. See [DB].
 type Pool struct {
 	pool   *pgxpool.Pool
-	config inbox.DBConfig
-	warned sync.Once
+	shared txn.Pool
 }
 
 // DB is [inbox.Inbox.DB] for pgx. Pass the pool that [Open] got, and give the result to your repositories.
@@ -34,7 +30,7 @@ func DB(pool *pgxpool.Pool, c inbox.DBConfig) *Pool {
 	if c.MaxBuffer <= 0 {
 		c.MaxBuffer = defaultMaxBuffer
 	}
-	return &Pool{pool: pool, config: c}
+	return &Pool{pool: pool, shared: txn.Pool{DBConfig: c, Database: pool}}
 }
 
 const defaultMaxBuffer = 16 << 20
@@ -49,33 +45,30 @@ type querier interface {
 }
 
 // session returns the transaction of ctx on this pool, or nil. It is an error if ctx has only others.
-func (p *Pool) session(ctx context.Context) (_ *session, err error) {
-	if ctxkey.IsOnPool(ctx) {
-		return nil, nil
+func (p *Pool) session(ctx context.Context) (*session, error) {
+	scope := txn.ScopeOf(ctx)
+	if join := p.shared.Find(scope); join != nil {
+		s, _ := join.Conn().(*session)
+		return s, nil
 	}
-	for h := range ctxkey.HandlesOf(ctx) {
-		if h, ok := h.(*handle); ok && h.session.store.pool == p.pool {
-			return h.session, nil
-		}
-		err = errOtherPool
+	if scope.Tx != nil && !scope.OnPool {
+		return nil, errOtherPool
 	}
-	return nil, err
+	return nil, nil
 }
 
 func (p *Pool) route(ctx context.Context) querier {
 	s, err := p.session(ctx)
-	switch {
-	case err != nil:
-		return refusal{err}
-	case s != nil:
+	if s != nil {
 		s.joined.used.Store(true)
-		return member{session: s, config: &p.config}
-	case p.config.Strict && !ctxkey.IsOnPool(ctx):
-		goroutine.NoteRefusal()
-		p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
-			slog.Default().WarnContext(ctx, "a strict pool refused a statement", "err", inbox.ErrNoTransaction)
-		})
-		return refusal{inbox.ErrNoTransaction}
+		return member{session: s, pool: &p.shared}
+	}
+
+	if err == nil {
+		err = p.shared.AdmitOutside(ctx)
+	}
+	if err != nil {
+		return refusal{err}
 	}
 	return p.pool
 }

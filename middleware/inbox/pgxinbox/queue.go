@@ -11,11 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // Queue is Exec of [Tx] for a write whose result the handler does not need. The write is pipelined with COMMIT, so it
@@ -33,7 +32,7 @@ import (
 func Queue(ctx context.Context, sql string, args ...any) error {
 	tx, err := Tx(ctx)
 	if err != nil {
-		goroutine.NoteRefusal() // a handler that ignores err must not commit without the write
+		txn.NoteRefusal() // a handler that ignores err must not commit without the write
 		return err
 	}
 
@@ -43,7 +42,7 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 		return err
 	}
 
-	if ctxkey.IsOnPool(ctx) {
+	if txn.ScopeOf(ctx).OnPool {
 		return h.session.abort(driver.ConfigErrorf("pgxinbox.Queue",
 			"the context is from inbox.OnPool, but a queued write is part of the transaction: use Exec of pgxinbox.DB"))
 	}
@@ -59,11 +58,11 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 const maxQueued = 1000
 
 // queueable statements do not change how later ones are prepared, which pgx does before it sends the first.
-var queueable = sqlstore.Words{Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
+var queueable = txn.Words{Dialect: writable.Postgres, Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
 
 // queue adds a write to the queue, unless its effect could differ if it were sent later.
 func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool, err error) {
-	if ctx.Err() != nil || queueable.Judge(sql).Unknown {
+	if ctx.Err() != nil || queueable.Classify(sql).Unknown {
 		return false, nil // Exec reports an ended context
 	}
 	args, ok := snapshot(args)
@@ -76,7 +75,7 @@ func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool
 		return false, err
 	}
 	defer s.mu.Unlock()
-	if _, err := s.allow(sql); err != nil || s.broken || len(s.joined.stack) > 0 { // broken: see raw
+	if _, err := s.allow(sql); err != nil || s.broken || s.join.Nests() { // broken: see raw
 		return false, err
 	}
 
@@ -109,15 +108,7 @@ func (s *session) flush() error {
 var errQueuePanicked = errors.New("an argument of a queued write panicked")
 
 // abort fails the run if err is not nil. The handler may take err for that of a later statement, and forgive it.
-func (s *session) abort(err error) error {
-	if err == nil {
-		return nil
-	}
-	if run, ok := ctxkey.RunOf(s.ctx); ok {
-		run.Abort(err)
-	}
-	return err
-}
+func (s *session) abort(err error) error { return s.join.Tx().Abort(err) }
 
 // commit sends COMMIT, and before it what the handler and the outbox left for the end.
 func (s *session) commit() (pgconn.CommandTag, error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -29,13 +30,16 @@ type session struct {
 	alarm  *alarm
 	unbind func() bool
 	handle handle
+	ours   handle // see executor
+	join   txn.Join
 	joined joined
 
 	acquiring acquiring
-	isolation pgx.TxIsoLevel
+	level     txn.Level
 	lockWait  time.Duration
 
-	clashed atomic.Bool // a statement was not sent, because another one was running
+	savepoints atomic.Int64
+	clashed    atomic.Bool // a statement was not sent, because another one was running
 
 	// mu is held while somebody uses the connection. It guards all below.
 	mu           sync.Mutex
@@ -43,7 +47,7 @@ type session struct {
 	failed       error // the first error that was not undone
 	mayHaveEnded bool  // the handler may have ended the transaction
 	broken       bool  // the connection must not be used again
-	savepoints   int
+	committed    bool
 	rows         pgx.Rows         // the last ones of the handler
 	results      pgx.BatchResults // likewise
 	undoes       bool             // results are of a batch with ROLLBACK TO SAVEPOINT
@@ -61,15 +65,14 @@ var binary = []int16{pgx.BinaryFormatCode}
 // it, DDL that has locked the table would block them without a limit.
 func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Record, err error) {
 	record.Claim = c
-	s.isolation, s.lockWait = s.store.isolation, wait
 	conn := s.conn.Conn().PgConn()
 	prepared, _ := conn.CustomData()[s.store.id].([]*pgconn.StatementDescription)
 	var batch pgconn.Batch
 	limits := s.store.idle.Limits(s.ctx, wait)
 	texts := s.store.texts
-	texts[textLocks], texts[textIdle] = limits.Locks, limits.Idle
+	texts[textBegin], texts[textLocks], texts[textIdle] = begins[s.level], limits.Locks, limits.Idle
 	add := func(n int, values ...[]byte) {
-		if prepared == nil || prepared[n].SQL != texts[n] { // the limits can differ
+		if prepared == nil || prepared[n].SQL != texts[n] { // the level and the limits can differ
 			batch.ExecParams(texts[n], values, nil, binary, nil)
 		} else {
 			batch.ExecStatement(prepared[n], values, binary, nil)
@@ -212,7 +215,7 @@ func (s *session) Commit(ctx context.Context) error {
 	if failed != nil {
 		failed = fmt.Errorf("the handler ignored an error of its transaction (return it, or undo it with ROLLBACK TO SAVEPOINT): %w", failed)
 	}
-	failed = errors.Join(s.joined.verdict(), failed)
+	failed = errors.Join(s.join.Verdict(), failed)
 	if s.mayHaveEnded {
 		if err := s.prove(ctx); err != nil {
 			return errors.Join(failed, err)
@@ -226,6 +229,7 @@ func (s *session) Commit(ctx context.Context) error {
 	}
 	tag, err := s.commit()
 	if err == nil && tag.String() == "COMMIT" {
+		s.committed = true
 		return nil
 	}
 	if err == nil {
@@ -272,7 +276,7 @@ const cleanUp = 5 * time.Second
 // of the transaction, which may have ended.
 func (s *session) end() {
 	conn := s.conn.Conn()
-	s.broken = !s.unbind() || s.broken || failover.ReadOnly(s.failed)
+	s.broken = !s.unbind() || s.broken || failover.ReadOnly(s.failed) || !s.committed && s.join.Altered()
 	if s.broken || conn.PgConn().TxStatus() != 'I' {
 		ctx, cancel := context.WithTimeout(context.Background(), cleanUp)
 		defer cancel()

@@ -2,17 +2,17 @@ package pgxinbox
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/internal/failover"
-	"github.com/sekali-mq/sekali/internal/slots"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -32,33 +32,44 @@ type store struct {
 	id    string
 	// prepares: connections keep prepared statements, as in the default mode of pgx.
 	prepares bool
-	// isolation of all transactions but batches.
-	isolation pgx.TxIsoLevel
+	rules    *txn.Rules
 }
 
 // Indexes of store.texts.
 const (
-	textBegin = iota
-	textLocks // each session fills in the limits
+	textBegin = iota // each session fills in these three
+	textLocks
 	textIdle
 	textClaim
 )
 
 var _ driver.Store = (*store)(nil)
 
-func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, commit postgres.SyncCommit) *store {
-	texts := [...]string{textBegin: "BEGIN ISOLATION LEVEL " + string(c.Isolation), textClaim: commit.Claim(postgres.Parameters(), t, driver.Claim{})}
-	return &store{size: int(pool.Config().MaxConns),
-		Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit, texts: texts, id: strings.Join(texts[:], ";"),
-		prepares: pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement, isolation: c.Isolation,
+var begins = map[txn.Level]string{
+	sql.LevelReadCommitted:  "BEGIN ISOLATION LEVEL READ COMMITTED",
+	sql.LevelRepeatableRead: "BEGIN ISOLATION LEVEL REPEATABLE READ",
+	sql.LevelSerializable:   "BEGIN ISOLATION LEVEL SERIALIZABLE",
+}
+
+func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Server) *store {
+	config, commit := pool.Config(), server.Commit
+	texts := [...]string{textClaim: commit.Claim(postgres.Parameters(), t, driver.Claim{})}
+	return &store{
+		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit,
+		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim],
+		prepares: config.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
+		rules: &txn.Rules{
+			Database: pool, Words: &postgres.Words, Class: postgres.Class, State: postgres.SQLState,
+			Isolation: txn.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},
+		},
 	}
 }
 
 // MaxOpen implements driver.Store.
 func (s *store) MaxOpen() int { return s.size }
 
-// Slots implements slots.Sharer.
-func (s *store) Slots() *slots.Pool { return slots.Of(s.pool) }
+// Slots implements txn.SlotSharer.
+func (s *store) Slots() *txn.Slots { return txn.SlotsOf(s.pool) }
 
 // Begin implements driver.Store.
 //
@@ -66,7 +77,7 @@ func (s *store) Slots() *slots.Pool { return slots.Of(s.pool) }
 // somebody left it with another role or search path. Then the next one is tried, once for
 // each that is idle and once more.
 func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (_ driver.Session, record driver.Record, err error) {
-	session, err := s.begin(ctx, func(session *session) (err error) {
+	session, err := s.begin(ctx, s.rules.LevelFor(ctx, false), wait, func(session *session) (err error) {
 		session.alarm.timer.Reset(max(wait+lockSlack, failover.Answer))
 		if record, err = session.begin(c, wait); err == nil && c.Key != "" && !record.New {
 			record, err = session.found(c)
@@ -92,9 +103,9 @@ func (s *store) dropIdle() {
 
 // BeginBatch implements driver.Store. Everything is one round trip.
 func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Duration) (_ driver.Session, records []driver.Record, err error) {
-	text := "BEGIN ISOLATION LEVEL READ COMMITTED; " + s.commit.StartBatch(s.table, cs[0].Consumer, wait) + "; " + postgres.ClaimAll(postgres.Literals(), s.table, cs) + "; " + postgres.Limit(postgres.Locks, wait)
-	session, err := s.begin(ctx, func(session *session) error {
-		session.isolation, session.lockWait = pgx.ReadCommitted, wait
+	level := s.rules.LevelFor(ctx, true)
+	text := begins[level] + "; " + s.commit.StartBatch(s.table, cs[0].Consumer, wait) + "; " + postgres.ClaimAll(postgres.Literals(), s.table, cs) + "; " + postgres.Limit(postgres.Locks, wait)
+	session, err := s.begin(ctx, level, wait, func(session *session) error {
 		results, err := session.conn.Conn().PgConn().Exec(session.own, text).ReadAll()
 		if err != nil {
 			return err
@@ -112,8 +123,8 @@ func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Dur
 }
 
 // begin calls claim with a connection. claim begins a transaction on it.
-func (s *store) begin(ctx context.Context, claim func(*session) error) (driver.Session, error) {
-	session, err := s.try(ctx, claim)
+func (s *store) begin(ctx context.Context, level txn.Level, wait time.Duration, claim func(*session) error) (driver.Session, error) {
+	session, err := s.try(ctx, level, wait, claim)
 	if err == nil {
 		return session, nil
 	}
@@ -121,16 +132,17 @@ func (s *store) begin(ctx context.Context, claim func(*session) error) (driver.S
 		if class := postgres.Class(err); class != driver.Down && class != driver.Config || errors.Is(err, failover.ErrSilent) {
 			break
 		}
-		if session, err = s.try(ctx, claim); err == nil {
+		if session, err = s.try(ctx, level, wait, claim); err == nil {
 			return session, nil
 		}
 	}
 	return nil, sqlstore.Because(ctx, postgres.ClaimError(err))
 }
 
-func (s *store) try(ctx context.Context, claim func(*session) error) (*session, error) {
-	session := &session{store: s, ctx: ctx, own: context.WithoutCancel(ctx)}
-	session.handle.session = session
+func (s *store) try(ctx context.Context, level txn.Level, wait time.Duration, claim func(*session) error) (*session, error) {
+	session := &session{store: s, ctx: ctx, own: context.WithoutCancel(ctx), level: level, lockWait: wait}
+	session.handle, session.ours = handle{session: session}, handle{session: session, isOurs: true}
+	session.join.Init(ctx, session, &session.mu, s.rules, level, wait)
 	if err := session.connect(); err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -31,7 +31,7 @@ import (
 //
 // Without a claim in ctx, Tx returns an error. It never falls back to the pool.
 func Tx(ctx context.Context) (pgx.Tx, error) {
-	switch h := ctx.Value(driver.HandleKey{}).(type) {
+	switch h := txn.Use(ctx).(type) {
 	case pgx.Tx:
 		return h, nil
 	case nil:
@@ -45,6 +45,7 @@ type handle struct {
 	session *session
 	outer   *handle // nil for the transaction itself
 	name    string  // of the savepoint
+	isOurs  bool    // see executor
 	ended   bool    // the savepoint was released or undone
 }
 
@@ -86,8 +87,11 @@ func (h *handle) lock(queries ...string) error {
 			return pgx.ErrTxClosed // as after the usual deferred Rollback
 		}
 	}
-	s.takeTurn(queries)
-	s.joined.note(nil, queries...)
+	if h.isOurs {
+		s.join.Note(queries...)
+	} else {
+		s.join.Admit(s.ctx, queries...)
+	}
 	return nil
 }
 
@@ -110,7 +114,7 @@ func (s *session) allow(queries ...string) (undoes bool, err error) {
 		s.look()
 	}
 	for _, query := range queries {
-		v := postgres.Words.Judge(query)
+		v := postgres.Words.Classify(query)
 		undoes = undoes || v.Undoes
 		s.mayHaveEnded = s.mayHaveEnded || v.Unknown
 		if err == nil {
@@ -167,19 +171,6 @@ func (h *handle) Exec(ctx context.Context, sql string, args ...any) (pgconn.Comm
 		err = fmt.Errorf("%w: %w", ctx.Err(), err)
 	}
 	return tag, h.session.sent(undoes, err)
-}
-
-// Last sends a statement in one round trip with COMMIT. If it fails, nothing is committed. Package outbox uses it.
-func (h *handle) Last(query string, args ...any) error {
-	if err := h.lock(query); err != nil {
-		return err
-	}
-	defer h.session.mu.Unlock()
-	if _, err := h.session.allow(query); err != nil {
-		return err
-	}
-	h.session.last.Queue(query, args...)
-	return nil
 }
 
 // ExecContext is Exec for packages that know no pgx.
@@ -283,12 +274,11 @@ func (h *handle) Begin(ctx context.Context) (pgx.Tx, error) {
 	}
 	s := h.session
 	defer s.mu.Unlock()
-	s.savepoints++
-	nested := &handle{session: s, outer: h, name: "sekali_" + strconv.Itoa(s.savepoints)}
+	nested := &handle{session: s, outer: h, name: "sekali_" + strconv.FormatInt(s.savepoints.Add(1), 10)}
 	if _, err := s.conn.Exec(ctx, "SAVEPOINT "+nested.name); err != nil {
 		return nil, s.sent(false, err)
 	}
-	txscope.From(s.ctx).Bind(nested)
+	s.join.Tx().Bind(nested)
 	return nested, nil
 }
 
@@ -346,15 +336,4 @@ func (h *handle) raw() (closed bool) {
 	}
 	h.session.mayHaveEnded, h.session.broken = true, true
 	return h.session.closed
-}
-
-// Control implements ctxkey.Controller.
-func (h *handle) Control(ctx context.Context, statement string) error {
-	_, err := h.Exec(ctx, statement)
-	return err
-}
-
-// ScanRow implements ctxkey.RowScanner.
-func (h *handle) ScanRow(ctx context.Context, into []any, query string, args ...any) error {
-	return h.QueryRow(ctx, query, args...).Scan(into...)
 }

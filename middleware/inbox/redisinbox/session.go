@@ -10,6 +10,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -25,7 +26,7 @@ var errClosed = errors.New("the handler has returned, so its commands are sent a
 
 // Tx returns the queue of a handler. Its commands are executed together with the claim, or not at all.
 func Tx(ctx context.Context) (*Queue, error) {
-	if q, ok := ctx.Value(driver.HandleKey{}).(*Queue); ok {
+	if q, ok := txn.Use(ctx).(*Queue); ok {
 		return q, nil
 	}
 	return nil, driver.ConfigErrorf("redisinbox.Tx", "no claim in this context: pass on the context that the handler was given, and open the inbox with redisinbox.Open")

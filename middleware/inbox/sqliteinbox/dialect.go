@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -24,10 +26,10 @@ const renewed = `CASE typeof(processed_at) WHEN 'text' THEN datetime('now', 'sub
 
 func bind() *sqlstore.Binder { return &sqlstore.Binder{Mark: sqlstore.QuestionMarks} }
 
-var words = sqlstore.Words{
-	Refused:  sqlstore.RefusedEverywhere,
-	Known:    []string{"SELECT", "INSERT", "UPDATE", "DELETE", "REPLACE", "WITH", "VALUES", "SAVEPOINT", "RELEASE", "ROLLBACK"},
-	Comments: true,
+var words = txn.Words{
+	Refused: txn.RefusedEverywhere,
+	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "REPLACE", "WITH", "VALUES", "SAVEPOINT", "RELEASE", "ROLLBACK"},
+	Dialect: writable.SQLite,
 }
 
 func dialect(q *queue, inMemory bool) *sqlstore.Dialect {

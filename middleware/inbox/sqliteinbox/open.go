@@ -15,6 +15,7 @@ import (
 	"modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -129,7 +130,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 			return nil, err
 		}
 	}
-	return sqlstore.New(db, dialect(queueOf(s.file), s.file == ""), t, sql.LevelDefault), nil
+	return sqlstore.New(db, dialect(queueOf(s.file), s.file == ""), t, txn.Isolation{}), nil
 }
 
 // table reads the name of the claims table.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/pooler"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -28,31 +29,38 @@ type CheckOptions struct {
 	Logger *slog.Logger
 }
 
-// Check reads the server and the live tables, and completes t. commit is the
-// synchronous_commit for claims; empty means the session's own.
-func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (commit SyncCommit, err error) {
+// Server is what Check finds out.
+type Server struct {
+	// Commit is the synchronous_commit for claims; empty means the session's own.
+	Commit SyncCommit
+	// Isolation is the default of the pool.
+	Isolation sql.IsolationLevel
+}
+
+// Check reads the server and the live tables, and completes t.
+func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (found Server, err error) {
 	if _, err := Migrations(*t).Check(ctx, db, o.Package, o.Logger); err != nil {
-		return "", err
+		return Server{}, err
 	}
 	// In one transaction, for poolers that change the server between statements. It is read-only,
 	// because lib/pq cannot begin another one on a standby.
 	begun, err := failover.Begin(ctx, db, sql.TxOptions{ReadOnly: true})
 	if err != nil {
-		return "", err
+		return Server{}, err
 	}
 	defer begun.End(&err)
 	tx := begun.Tx
-	if commit, err = checkServer(ctx, tx, o); err != nil {
-		return "", err
+	if found, err = checkServer(ctx, tx, o); err != nil {
+		return Server{}, err
 	}
 	if _, err := live(*t, o).Check(ctx, tx, t, o.Logger); err != nil {
-		return "", err
+		return Server{}, err
 	}
 	var schema, user string
 	var mayDelete bool
 	if err := tx.QueryRowContext(ctx, `SELECT nspname::text, current_user::text, has_table_privilege(c.oid, 'DELETE')
 		FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = to_regclass($1::text)`, t.Claims).Scan(&schema, &user, &mayDelete); err != nil {
-		return "", err
+		return Server{}, err
 	}
 	if !mayDelete && !o.AllowReadOnly {
 		o.Logger.WarnContext(ctx, "this user may not delete from "+t.Claims+", so it cannot purge old claims; to allow it: GRANT DELETE ON "+t.Claims+" TO "+sqlstore.QuoteDouble(user))
@@ -61,28 +69,30 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 		*t = t.In(schema, sqlstore.QuoteDouble)
 	}
 	if o.AllowReadOnly {
-		return commit, nil
+		return found, nil
 	}
-	return commit, t.CheckWritable(ctx, tx, writable.Postgres, o.Logger)
+	return found, t.CheckWritable(ctx, tx, writable.Postgres, o.Logger)
 }
 
 // minVersion is the first one that says whether a collation is deterministic.
 const minVersion = 130000
 
-func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (commit SyncCommit, err error) {
+func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error) {
+	var commit SyncCommit
 	var version int
 	var standby, readOnly, synchronous bool
-	var server, fsync string
+	var server, fsync, isolation string
 	if err := tx.QueryRowContext(ctx, `SELECT current_setting('server_version_num')::int, pg_is_in_recovery(),
 		current_setting('default_transaction_read_only') = 'on', current_setting('server_encoding'),
-		current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names') <> ''`,
-	).Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &synchronous); err != nil {
-		return "", err
+		current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names') <> '',
+		current_setting('default_transaction_isolation')`,
+	).Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &synchronous, &isolation); err != nil {
+		return Server{}, err
 	}
 	var errs []error
 	switch {
 	case standby:
-		return "", &driver.Error{Op: o.Op, Class: driver.Down, Err: errors.New("the server is a standby, which accepts no writes: connect to the primary (target_session_attrs=read-write)")}
+		return Server{}, &driver.Error{Op: o.Op, Class: driver.Down, Err: errors.New("the server is a standby, which accepts no writes: connect to the primary (target_session_attrs=read-write)")}
 	case version < minVersion:
 		errs = append(errs, errors.New("the server is older than PostgreSQL 13: upgrade it"))
 	case readOnly && !o.AllowReadOnly:
@@ -91,13 +101,13 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (commit SyncCo
 	if err := pooler.CheckBytea(ctx, tx); errors.Is(err, pooler.ErrBytea) {
 		errs = append(errs, err)
 	} else if err != nil {
-		return "", err
+		return Server{}, err
 	}
 	if fsync == "off" && !o.AllowLossOnCrash {
 		errs = append(errs, errors.New("fsync is off on the server, so a power failure can lose commits whose messages were acknowledged: switch it on, or set AllowLossOnCrash"))
 	}
 	if err := errors.Join(errs...); err != nil {
-		return "", driver.ConfigErrorf(o.Op, "%w", err)
+		return Server{}, driver.ConfigErrorf(o.Op, "%w", err)
 	}
 	if server != "UTF8" {
 		o.Logger.WarnContext(ctx, fmt.Sprintf("the encoding of the database is %s: a message whose key has other characters becomes a dead letter; use a database with ENCODING 'UTF8'", server))
@@ -111,5 +121,5 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (commit SyncCo
 		o.Logger.WarnContext(ctx, "synchronous_commit is local, so messages are acknowledged before a synchronous standby has "+
 			"their work, and a failover can lose it: set it to on, or set AllowLossOnCrash")
 	}
-	return commit, nil
+	return Server{commit, txn.ParseLevel(isolation)}, nil
 }

@@ -9,14 +9,17 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // Words of PostgreSQL. A statement of Known can call functions, but no function can end the
 // transaction. RESET ALL would remove the mark that Proof looks for.
-var Words = sqlstore.Words{
-	Refused: append([]string{"ABORT", "PREPARE TRANSACTION", "RESET ALL"}, sqlstore.RefusedEverywhere...),
+var Words = txn.Words{
+	Dialect: writable.Postgres,
+	Refused: append([]string{"ABORT", "PREPARE TRANSACTION", "RESET ALL"}, txn.RefusedEverywhere...),
 	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "MERGE", "VALUES", "COPY", "SET", "LOCK", "SAVEPOINT", "RELEASE", "ROLLBACK"},
 }
 

@@ -15,10 +15,11 @@ func TestWords(t *testing.T) {
 		"-- name: AddOrder :exec\nINSERT INTO orders VALUES ($1)": known, "ROLLBACK TO SAVEPOINT s": known, "rollback work to s": known,
 		"COMMIT": refused, "commit;": refused, "End": refused, "BEGIN": refused, "START TRANSACTION": refused, "ROLLBACK AND CHAIN": refused, "ROLLBACK": refused,
 		"PREPARE TRANSACTION 'x'": refused, "-- x\rABORT": refused, "RESET ALL": refused, "RESET all;": refused,
-		"/* x */ COMMIT": unknown, "SELECT 1; COMMIT": unknown, "CALL f()": unknown, "DO $$ $$": unknown, "(SELECT 1)": unknown, "": unknown, "--": unknown,
+		"/* x */ COMMIT": refused, "/* /* */ SELECT */ COMMIT": refused, "/*x*/ ROLLBACK TO s": known, "/* COMMIT": unknown,
+		"SELECT 1; COMMIT": unknown, "CALL f()": unknown, "DO $$ $$": unknown, "(SELECT 1)": unknown, "": unknown, "--": unknown,
 		"SELECT(1)": unknown, "COMMITS": unknown, "prepare x AS SELECT 1": unknown, "RESET ROLE": unknown,
 	})
-	if !Words.Judge("ROLLBACK TO s").Undoes || Words.Judge("SAVEPOINT to").Undoes {
+	if !Words.Classify("ROLLBACK TO s").Undoes || Words.Classify("SAVEPOINT to").Undoes {
 		t.Error("ROLLBACK TO is what undoes an error")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -12,7 +13,7 @@ import (
 // except where they say otherwise.
 type Dialect struct {
 	// Words says which statements of a handler may end the transaction.
-	Words Words
+	Words txn.Words
 	// Bind starts the arguments of one statement.
 	Bind func() *Binder
 
@@ -39,10 +40,10 @@ type Dialect struct {
 	OneResult bool
 	// WatchesTx: the driver cancels a running statement when the context of its transaction ends.
 	WatchesTx bool
-	// Isolation of a transaction that is begun with sql.LevelDefault. Defaults to READ COMMITTED.
+	// Isolation is the level that BEGIN gives without naming one, after Pin. Defaults to unknown.
 	Isolation sql.IsolationLevel
-	// Postgres: the database has SET LOCAL and read-only savepoints, and every error fails the transaction.
-	Postgres bool
+	// State is that of txn.Rules. Only PostgreSQL has it.
+	State func(err error) string
 
 	// Enter waits until a transaction may begin. Defaults to nil: any number at once.
 	Enter func(ctx context.Context, wait time.Duration) (leave func(), err error)

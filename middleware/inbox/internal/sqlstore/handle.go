@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -59,12 +60,12 @@ func (h *handle) close() {
 }
 
 // enter admits one call. If err is nil, the caller must call h.calls.RUnlock.
-func (h *handle) enter(query string) (v Verdict, err error) {
+func (h *handle) enter(query string) (v txn.Verdict, err error) {
 	h.calls.RLock()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	d := h.session.store.d
-	v = d.Words.Judge(query)
+	v = d.Words.Classify(query)
 	switch {
 	case h.closed:
 		err = errLate
@@ -102,7 +103,7 @@ func (h *handle) unread() bool {
 }
 
 // sent notes the result of a statement.
-func (h *handle) sent(v Verdict, err error) error {
+func (h *handle) sent(v txn.Verdict, err error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	d := h.session.store.d

@@ -54,7 +54,7 @@ func (a *Admin) explainHeld(ctx context.Context, tx *sql.Tx, err error) error {
 		return errMissing
 	case !failover.Denied(err):
 		return err
-	case !a.d.Postgres && writable.CheckHidden(ctx, tx, "order", heldTable) == nil:
+	case a.d.Words.Dialect != writable.Postgres && writable.CheckHidden(ctx, tx, "order", heldTable) == nil:
 		return fmt.Errorf(grant+" (%w)", err, writable.ErrMayBeMissing)
 	}
 	return fmt.Errorf(grant, err)

@@ -9,48 +9,42 @@ import (
 	"log/slog"
 	"math"
 	"regexp"
-	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/goroutine"
 )
 
 var _ driver.Joiner = (*Store)(nil)
 
 // DB implements driver.Joiner.
-func (s *Store) DB(c driver.DBConfig, wait time.Duration, log *slog.Logger) *sql.DB {
-	db := sql.OpenDB(&joinPool{DBConfig: c, db: s.db, wait: wait, log: log})
+func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB {
+	db := sql.OpenDB(&joinPool{Pool: txn.Pool{DBConfig: c, Database: s.db, Logger: log}, db: s.db, words: &s.d.Words})
 	db.SetMaxIdleConns(math.MaxInt) // an idle joinConn holds no connection
 	return db
 }
 
 // joinPool is the connector behind Inbox.DB.
 type joinPool struct {
-	driver.DBConfig
+	txn.Pool
 
-	db     *sql.DB
-	wait   time.Duration
-	log    *slog.Logger
-	warned sync.Once
+	db    *sql.DB
+	words *txn.Words
 }
 
 // Connect implements driversql.Connector.
-func (p *joinPool) Connect(context.Context) (driversql.Conn, error) { return &joinConn{pool: p}, nil }
+func (p *joinPool) Connect(context.Context) (driversql.Conn, error) {
+	return useInboxRaw{&joinConn{pool: p}}, nil
+}
 
 // Driver implements driversql.Connector. Some libraries choose their dialect by it.
 func (p *joinPool) Driver() driversql.Driver { return p.db.Driver() }
 
-// find returns the transaction of this database in ctx, or nil.
-func (p *joinPool) find(ctx context.Context) *joined {
-	if ctxkey.IsOnPool(ctx) {
-		return nil
-	}
-	for each := range ctxkey.HandlesOf(ctx) {
-		if h, ok := each.(*handle); ok && h.session.store.db == p.db {
-			return &h.joined
-		}
+// find returns the transaction of this database in a scope, or nil.
+func (p *joinPool) find(s txn.Scope) *joined {
+	if join := p.Find(s); join != nil {
+		j, _ := join.Conn().(*joined)
+		return j
 	}
 	return nil
 }
@@ -58,25 +52,16 @@ func (p *joinPool) find(ctx context.Context) *joined {
 // versionQuery is what GORM and bun send without a context when they start.
 var versionQuery = regexp.MustCompile(`(?i)^select (sqlite_)?version\(\);?$`)
 
-// admit decides on a statement that joins no transaction.
-func (p *joinPool) admit(ctx context.Context, query string) error {
-	if !p.Strict || ctxkey.IsOnPool(ctx) || versionQuery.MatchString(query) {
-		return nil
-	}
-
-	goroutine.NoteRefusal()
-	p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
-		p.log.WarnContext(ctx, "a strict pool refused a statement", "err", driver.ErrNoTransaction)
-	})
-	return driver.ErrNoTransaction
-}
-
 // joinConn routes statements. It borrows a connection only for those that join no transaction.
 type joinConn struct {
 	pool     *joinPool
 	borrowed *sql.Conn
 	plain    *plainTx // the open transaction, if it is on borrowed
 	inner    *innerTx // the open transaction, if it is a savepoint
+
+	// These last until package sql gets the connection back. So they matter for a *sql.Conn.
+	run      *joined // the one that it has joined
+	hasState bool    // borrowed has session locks or settings
 }
 
 // IsValid implements driversql.Validator. Package sql calls it after each use.
@@ -84,6 +69,7 @@ func (c *joinConn) IsValid() bool { return c.Close() == nil }
 
 // Close implements driversql.Conn.
 func (c *joinConn) Close() error {
+	c.run, c.hasState = nil, false
 	if c.borrowed == nil {
 		return nil
 	}
@@ -97,7 +83,7 @@ func (c *joinConn) CheckNamedValue(*driversql.NamedValue) error { return nil }
 
 // Ping implements driversql.Pinger.
 func (c *joinConn) Ping(ctx context.Context) error {
-	if c.pool.find(ctx) != nil {
+	if c.pool.find(txn.ScopeOf(ctx)) != nil {
 		_, err := c.ExecContext(ctx, "SELECT 1", nil)
 		return err
 	}
@@ -121,31 +107,56 @@ func (c *joinConn) borrow(ctx context.Context, use func() error) (err error) {
 	}
 }
 
-var errBegunOutside = fmt.Errorf("this transaction was begun apart from the claim: %w", driver.ErrNoTransaction)
+var (
+	errBegunOutside = fmt.Errorf("this transaction was begun apart from the claim: %w", driver.ErrNoTransaction)
+	errStateOutside = errors.New("this *sql.Conn has a session lock or a setting from outside of the handler's " +
+		"transaction, which is on another connection: pass the handler's context to that statement, too")
+)
+
+// route returns the run that the next statement joins, or nil. A *sql.Conn stays in its run, because its user expects
+// one session: a lock that it took there is often released with another context.
+func (c *joinConn) route(ctx context.Context) (*joined, error) {
+	if c.inner != nil {
+		return c.inner.joined, nil
+	}
+
+	scope := txn.ScopeOf(ctx)
+	j := c.pool.find(scope)
+	switch {
+	case c.plain != nil && (j == nil || c.plain.onPool):
+		return nil, nil
+	case c.plain != nil:
+		c.plain.refused = true
+		return nil, j.Locked(func() error { return j.join.Refuse(errBegunOutside) })
+	case j != nil && c.hasState:
+		return nil, j.Locked(func() error { return j.join.Refuse(errStateOutside) })
+	case j != nil:
+		c.run = j
+	case c.run != nil && c.borrowed == nil && !scope.OnPool && c.run.join.Tx().Open():
+		j = c.run
+	}
+	return j, nil
+}
 
 // send runs a statement where it belongs.
 func (c *joinConn) send(ctx context.Context, r *request) error {
-	if c.inner != nil {
-		return c.inner.joined.send(ctx, c, r)
-	}
-
-	j := c.pool.find(ctx)
-	switch {
-	case c.plain != nil && j != nil && !c.plain.onPool:
-		c.plain.refused = true
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		return j.fail(errBegunOutside)
-	case c.plain != nil:
-		return r.sendTo(ctx, c.plain.tx)
+	switch j, err := c.route(ctx); {
+	case err != nil:
+		return err
 	case j != nil:
 		return j.send(ctx, c, r)
+	case c.plain != nil:
+		return r.sendTo(ctx, c.plain.tx)
 	}
 
-	if err := c.pool.admit(ctx, r.query); err != nil {
-		return err
+	if !versionQuery.MatchString(r.query) {
+		if err := c.pool.AdmitOutside(ctx); err != nil {
+			return err
+		}
 	}
-	return c.borrow(ctx, func() error { return r.sendTo(ctx, c.borrowed) })
+	err := c.borrow(ctx, func() error { return r.sendTo(ctx, c.borrowed) })
+	c.hasState = c.hasState || c.pool.words.HoldsState(r.query)
+	return err
 }
 
 // ExecContext implements driversql.ExecerContext.
@@ -166,18 +177,22 @@ func (c *joinConn) Begin() (driversql.Tx, error) {
 // BeginTx implements driversql.ConnBeginTx.
 func (c *joinConn) BeginTx(ctx context.Context, o driversql.TxOptions) (_ driversql.Tx, err error) {
 	options := sql.TxOptions{Isolation: sql.IsolationLevel(o.Isolation), ReadOnly: o.ReadOnly}
-	if j := c.pool.find(ctx); j != nil {
+	j, err := c.route(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if j != nil {
 		c.inner, err = j.begin(ctx, c, options)
 		return c.inner, err
 	}
 
-	if err := c.pool.admit(ctx, "BEGIN"); err != nil {
+	if err := c.pool.AdmitOutside(ctx); err != nil {
 		return nil, err
 	}
 	err = c.borrow(ctx, func() error {
 		tx, err := c.borrowed.BeginTx(ctx, &options)
 		if err == nil {
-			c.plain = &plainTx{conn: c, tx: tx, onPool: ctxkey.IsOnPool(ctx)}
+			c.plain = &plainTx{conn: c, tx: tx, onPool: txn.ScopeOf(ctx).OnPool}
 		}
 		return err
 	})

@@ -1,85 +1,81 @@
 package sqlstore
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/internal/txn"
 )
 
-var (
-	errLeftOpen = errors.New("the handler left a transaction open: call Commit or Rollback before it returns")
-	errOverlap  = errors.New("a Rollback would also undo work from outside of its transaction: " +
-		"write through that transaction (publish with outbox.In(tx)), or after its end")
-	errTooLarge = errors.New("an open result is larger than DBConfig.MaxBuffer: " +
-		"raise it, or close the rows before the next statement")
-	errReadOnly = errors.New("cannot write in a read-only transaction: remove ReadOnly from its options")
-)
-
-// joined is what Inbox.DB knows about the transaction of one run.
+// joined adapts a handle to a txn.Join.
 type joined struct {
 	handle *handle
 
 	mu     sync.Mutex // one statement at a time; taken before the locks of the handle
-	open   []*innerTx // oldest first
-	begun  int
-	writes int       // statements that may have written while an innerTx was open
+	join   txn.Join
 	stream *sql.Rows // the last result, if it did not fit into the buffer
-	broken error     // why the run must not commit; no savepoint undoes it
 }
 
-// fail keeps the run from committing, even if the handler ignores err.
-func (j *joined) fail(err error) error {
-	j.broken = cmp.Or(j.broken, err)
-	return err
-}
+var (
+	_ txn.Conn     = (*joined)(nil)
+	_ txn.Executor = (*joined)(nil)
+	_ txn.Native   = (*handle)(nil)
+)
 
-// fault returns why the run must not commit, once the handler has returned.
-func (j *joined) fault() error {
+// Join implements txn.Native.
+func (h *handle) Join() *txn.Join { return &h.joined.join }
+
+// Executor implements txn.Native.
+func (h *handle) Executor() txn.Executor { return &h.joined }
+
+// Locked implements txn.Conn.
+func (j *joined) Locked(fn func() error) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if j.broken == nil && len(j.open) > 0 {
-		return errLeftOpen
-	}
-	return j.broken
+	return fn()
 }
 
-// lockFor admits a statement of inbox.Tx or of the outbox. The caller unlocks the result.
-func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
-	j.mu.Lock()
-	if len(j.open) == 0 {
-		return &j.mu
-	}
-
-	if !OfOutbox(query) {
-		_ = j.fail(j.admitOutsider(ctx, query, j.open[0].conn.pool.wait))
-	}
-	if effectOf(query) != readsOnly {
-		j.writes++
-	}
-	return &j.mu
-}
-
-// admitOutsider admits a statement that belongs to none of the open transactions. A write waits for its turn. A read
-// does not, because the transaction may be waiting for it.
-func (j *joined) admitOutsider(ctx context.Context, query string, wait time.Duration) error {
-	goroutine := goroutineID()
-	if effectOf(query) != readsOnly {
-		return j.awaitTurn(ctx, goroutine, wait)
-	}
-
-	for _, t := range j.open {
-		t.seen = t.seen || t.goroutine != goroutine && t.writes > 0 && !t.readOnly
+// Control implements txn.Conn. Not every driver takes several statements in one text.
+func (j *joined) Control(statements ...string) error {
+	for _, statement := range statements {
+		if _, err := j.handle.exec(j.handle.session.ctx, nil, statement, nil); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (j *joined) streaming() bool {
+// Strings implements txn.Conn.
+func (j *joined) Strings(query string, args ...any) (values []string, err error) {
+	rows, err := j.handle.query(j.handle.session.ctx, nil, query, args)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+
+	for rows.Next() {
+		var value sql.NullString
+		if err := rows.Scan(&value); err != nil {
+			return nil, err
+		}
+		values = append(values, value.String)
+	}
+	return values, rows.Err()
+}
+
+// Failure implements txn.Conn.
+func (j *joined) Failure() error {
+	j.handle.mu.Lock()
+	defer j.handle.mu.Unlock()
+	j.handle.unread()
+	return j.handle.failed
+}
+
+// Streaming implements txn.Conn.
+func (j *joined) Streaming() bool {
 	if j.stream == nil {
 		return false
 	}
@@ -87,60 +83,61 @@ func (j *joined) streaming() bool {
 	return err == nil
 }
 
-// available checks that tx, which may be nil, can use the connection.
-func (j *joined) available(tx *innerTx) error {
-	if j.streaming() {
-		return j.fail(errTooLarge)
-	}
-	for _, other := range j.open {
-		if other != tx && len(other.settings) > 0 {
-			return j.fail(errForeignSettings)
-		}
-	}
-	return nil
+// Exec implements txn.Executor.
+func (j *joined) Exec(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.join.Note(query)
+	return j.handle.exec(ctx, nil, query, args)
+}
+
+// QueryRow implements txn.Executor.
+func (j *joined) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
+	return lateRow(func(dest ...any) error {
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		j.join.Note(query)
+		return j.handle.queryRow(ctx, nil, query, args).Scan(dest...)
+	})
+}
+
+// lateRow sends its query in Scan, so that no other goroutine finds the result open.
+type lateRow func(dest ...any) error
+
+func (r lateRow) Scan(dest ...any) error { return r(dest...) }
+
+// lockFor admits a statement of inbox.Tx. The caller unlocks the result.
+func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
+	j.mu.Lock()
+	j.join.Admit(ctx, query)
+	return &j.mu
 }
 
 // send runs a request of c in the transaction.
 func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
+	return j.sendAs(ctx, c, txn.Statement{SQL: r.query, Args: r.args}, func(query string) error {
+		r.query = query
+		return j.run(ctx, r, c.pool.MaxBuffer)
+	})
+}
+
+// sendAs calls send with the text of a statement of c, once that may have the connection.
+func (j *joined) sendAs(ctx context.Context, c *joinConn, s txn.Statement, send func(query string) error) error {
+	var nested *txn.Nested
+	if c.inner != nil {
+		nested = c.inner.nested
+	}
+
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if c.inner == nil && len(j.open) > 0 {
-		if err := j.admitOutsider(ctx, r.query, c.pool.wait); err != nil {
-			return j.fail(err)
-		}
-	}
-	if err := j.available(c.inner); err != nil {
-		return err
-	}
-
-	postgres := j.handle.session.store.d.Postgres
-	readOnly := c.inner != nil && c.inner.readOnly
-	guard := postgres && (readOnly || c.inner == nil && c.pool.StatementSavepoints)
-	if !guard && len(j.open) == 0 {
-		return j.run(ctx, r, c.pool.MaxBuffer)
-	}
-
-	e := effectOf(r.query)
-	if readOnly && !postgres && e == changesData {
-		return errReadOnly
-	}
-	if e != readsOnly {
-		if err := c.inner.beforeWrite(r); err != nil {
-			return err
-		}
-		j.writes++
-	}
-
-	if guard && e != readsOnly && e != movesSavepoint {
-		return j.runGuarded(ctx, r, c.pool.MaxBuffer, readOnly)
-	}
-	return j.run(ctx, r, c.pool.MaxBuffer)
+	batch := []txn.Statement{s}
+	return j.join.Send(ctx, &c.pool.Pool, nested, batch, func() error { return send(batch[0].SQL) })
 }
 
 func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
 	defer func() {
 		if p := recover(); p != nil { // in package sql, it would block the repository's Rollback forever
-			err = j.fail(fmt.Errorf("an argument of a statement panicked: %v", p))
+			err = j.join.Fail(fmt.Errorf("an argument of a statement panicked: %v", p))
 		}
 	}()
 
@@ -160,58 +157,39 @@ func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
 	}
 	err = r.rows.readAhead(buffer)
 	j.stream = r.rows.source
-	return h.sent(Verdict{}, err)
+	return h.sent(txn.Verdict{}, err)
 }
 
-// runGuarded gives a request a savepoint of its own. PostgreSQL ends READ ONLY with that savepoint.
-func (j *joined) runGuarded(ctx context.Context, r *request, buffer int, readOnly bool) error {
-	name, err := j.savepoint()
-	if err == nil && readOnly {
-		err = j.exec("SET TRANSACTION READ ONLY")
-	}
+// innerTx is the transaction of a repository, as package sql wants it.
+type innerTx struct {
+	joined *joined
+	conn   *joinConn
+	nested *txn.Nested
+}
+
+func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (*innerTx, error) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	nested, err := j.join.Begin(ctx, o)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	if err := j.run(ctx, r, buffer); err != nil {
-		_ = j.undo(name) // fails the run
-		return err
-	}
-	if j.streaming() { // released with the transaction around it
-		return nil
-	}
-	return j.exec("RELEASE SAVEPOINT " + name)
+	t := &innerTx{joined: j, conn: c, nested: nested}
+	j.join.Tx().BindInner(t)
+	return t, nil
 }
 
-// exec sends a statement of our own.
-func (j *joined) exec(query string, args ...any) error {
-	_, err := j.handle.exec(j.handle.session.ctx, nil, query, args)
-	return err
+var errRolledBack = errors.New("rolled back, because a statement failed")
+
+// Commit implements driver.Tx of database/sql.
+func (t *innerTx) Commit() error {
+	t.conn.inner = nil
+	return t.joined.Locked(func() error { return t.nested.Commit(errRolledBack) })
 }
 
-func (j *joined) savepoint() (name string, err error) {
-	j.begun++
-	name = fmt.Sprint("sekali_join_", j.begun)
-	return name, j.exec("SAVEPOINT " + name)
-}
-
-// failure returns the error that keeps the transaction from accepting statements, or nil.
-func (j *joined) failure() error {
-	j.handle.mu.Lock()
-	defer j.handle.mu.Unlock()
-	return j.handle.failed
-}
-
-// undo returns to a savepoint. After a deadlock or a serialization failure, the whole run must be repeated instead:
-// the transaction would keep its older locks and its snapshot.
-func (j *joined) undo(name string) error {
-	if err := j.failure(); err != nil && j.handle.session.store.d.Class(err) == driver.Transient {
-		_ = j.fail(err)
-		return nil
-	}
-
-	if err := j.exec("ROLLBACK TO SAVEPOINT " + name); err != nil {
-		return j.fail(err)
-	}
-	return j.fail(j.exec("RELEASE SAVEPOINT " + name))
+// Rollback implements driver.Tx of database/sql.
+func (t *innerTx) Rollback() error {
+	t.conn.inner = nil
+	return t.joined.Locked(t.nested.Rollback)
 }

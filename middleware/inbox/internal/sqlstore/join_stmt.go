@@ -6,6 +6,7 @@ import (
 	driversql "database/sql/driver"
 	"errors"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -57,9 +58,10 @@ func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversq
 		s.prepared, err = c.plain.tx.PrepareContext(ctx, query)
 	case c.inner != nil:
 		j := c.inner.joined
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		s.prepared, err = j.handle.PrepareContext(ctx, query)
+		err = j.sendAs(ctx, c, txn.Statement{SQL: "SELECT 1"}, func(string) (err error) { // preparing changes nothing
+			s.prepared, err = j.handle.PrepareContext(ctx, j.handle.session.store.rules.Rewrite(query))
+			return err
+		})
 	}
 	return s, err
 }
@@ -78,10 +80,10 @@ func (s *joinStmt) Close() error {
 	defer j.mu.Unlock()
 	j.handle.calls.RLock()
 	defer j.handle.calls.RUnlock()
-	if j.handle.closed || j.streaming() { // the end of the transaction closes it
+	if j.handle.closed || j.Streaming() { // the end of the transaction closes it
 		return nil
 	}
-	return j.handle.sent(Verdict{}, s.prepared.Close())
+	return j.handle.sent(txn.Verdict{}, s.prepared.Close())
 }
 
 // NumInput implements driversql.Stmt.

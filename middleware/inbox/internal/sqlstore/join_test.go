@@ -12,7 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/txscope"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -107,7 +107,7 @@ var joinCases = map[string]func(t *testing.T, s shop){
 	"the outbox finds the handler of an inner transaction": func(t *testing.T, s shop) {
 		s.expect(t, s.do(t, func(ctx context.Context) error {
 			tx := must(s.db.BeginTx(ctx, nil))
-			if txscope.Of(tx) != txscope.From(ctx) {
+			if txn.Of(tx) != txn.From(ctx) {
 				t.Error("the transaction has a scope of its own, so a copied message would keep its event_id")
 			}
 			return errors.Join(s.out.In(tx).Publish("sold", message.NewMessage("", nil)), tx.Rollback())

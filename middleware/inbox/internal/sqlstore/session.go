@@ -25,7 +25,7 @@ type session struct {
 	cause    error // why it could not begin
 	proved   bool  // the proof of some databases works only once
 
-	isolation sql.IsolationLevel
+	committed bool
 	handle    handle
 }
 
@@ -38,8 +38,8 @@ func (s *session) Check(ctx context.Context) error {
 	if s.handle.failed != nil {
 		return s.handle.failed
 	}
-	if fault := s.handle.joined.fault(); fault != nil && !errors.Is(fault, errLeftOpen) {
-		return fault
+	if err := s.handle.joined.Locked(s.handle.Join().Err); err != nil {
+		return err
 	}
 	return s.prove(ctx)
 }
@@ -52,7 +52,7 @@ func (s *session) Commit(ctx context.Context) error {
 	if failed != nil {
 		failed = fmt.Errorf("the handler ignored an error of its transaction (return it, or undo it with ROLLBACK TO SAVEPOINT): %w", failed)
 	}
-	if fault := s.handle.joined.fault(); fault != nil {
+	if fault := s.handle.joined.Locked(s.handle.Join().Verdict); fault != nil {
 		failed = errors.Join(fault, s.handle.failed)
 	}
 	if s.handle.mayHaveEnded || s.store.d.ProvesAlways && s.handle.used && failed == nil {
@@ -69,6 +69,7 @@ func (s *session) Commit(ctx context.Context) error {
 	err := s.tx.Commit()
 	switch {
 	case err == nil && s.ctx.Err() == nil:
+		s.committed = true
 		return nil
 	case err == nil: // PostgreSQL calls a COMMIT done if it was cancelled while it waited for a standby
 		err = s.ctx.Err()
@@ -78,7 +79,7 @@ func (s *session) Commit(ctx context.Context) error {
 	case err == context.Canceled, err == context.DeadlineExceeded: //nolint:errorlint,err113 // see above
 		return Because(s.ctx, fmt.Errorf("not committed: %w", err))
 	case s.store.d.Uncommitted(err):
-		if !s.store.d.Postgres || failover.SQLState(err) != "" {
+		if s.store.d.State == nil || s.store.d.State(err) != "" {
 			return Because(s.ctx, fmt.Errorf("not committed, the database refused COMMIT: %w", err))
 		}
 		if s.store.d.Class(err) != driver.Plain { // the connection was lost before
@@ -148,6 +149,7 @@ func (s *session) end() {
 		err := s.tx.Rollback()
 		s.broken = s.broken || err != nil && !errors.Is(err, sql.ErrTxDone) || s.ctx.Err() != nil
 	}
+	s.resetSession()
 	if s.restore != nil && !s.restore(s.broken) || s.restore == nil && s.broken {
 		s.conn.Discard()
 	}
@@ -155,8 +157,23 @@ func (s *session) end() {
 	s.leave()
 }
 
+// resetSession keeps the session locks and the half-finished settings of repositories from the next user of the connection.
+func (s *session) resetSession() {
+	j := &s.handle.joined
+	j.mu.Lock()
+	defer j.mu.Unlock()
+
+	s.broken = s.broken || !s.committed && j.join.Altered()
+	if unlock := j.join.Unlock(); unlock != "" && !s.broken {
+		_, err := s.conn.ExecContext(s.ctx, unlock)
+		s.broken = err != nil
+	}
+}
+
 func (s *session) begin(isolation sql.IsolationLevel) (err error) {
-	s.isolation = cmp.Or(isolation, s.store.d.Isolation, sql.LevelReadCommitted)
+	if isolation == s.store.d.Isolation { // naming it can cost a round trip
+		isolation = sql.LevelDefault
+	}
 	if s.store.d.Pin != nil {
 		if s.restore, err = s.store.d.Pin(s.ctx, s.conn.Conn); err != nil {
 			return fmt.Errorf("prepare the connection: %w", err)

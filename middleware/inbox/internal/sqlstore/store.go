@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/failover"
-	"github.com/sekali-mq/sekali/internal/slots"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -17,16 +17,17 @@ import (
 type Store struct {
 	*Admin
 
-	db        *sql.DB
-	isolation sql.IsolationLevel
+	db    *sql.DB
+	rules *txn.Rules
 }
 
 var _ driver.Store = (*Store)(nil)
 
 // New returns a store. The tables must have been checked.
-func New(db *sql.DB, d *Dialect, t Table, isolation sql.IsolationLevel) *Store {
+func New(db *sql.DB, d *Dialect, t Table, levels txn.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
-	return &Store{Admin: admin, db: db, isolation: isolation}
+	rules := &txn.Rules{Database: db, Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
+	return &Store{Admin: admin, db: db, rules: rules}
 }
 
 // MaxOpen implements driver.Store. If transactions take turns in memory, they need no
@@ -44,7 +45,7 @@ func (s *Store) MaxOpen() int {
 // somebody left it with another role or search path. Then the next one is tried, once for
 // each that was idle and once more.
 func (s *Store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (_ driver.Session, record driver.Record, err error) {
-	session, err := s.begin(ctx, wait, s.isolation, func(session *session) (err error) {
+	session, err := s.begin(ctx, wait, s.rules.LevelFor(ctx, false), func(session *session) (err error) {
 		record, err = session.claim(c, wait)
 		return err
 	})
@@ -53,11 +54,7 @@ func (s *Store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 
 // BeginBatch implements driver.Store.
 func (s *Store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Duration) (_ driver.Session, records []driver.Record, err error) {
-	isolation := sql.LevelReadCommitted // with a higher one, batches that wait for each other fail
-	if s.d.Enter != nil {               // SQLite knows one level, and batches take turns
-		isolation = s.isolation
-	}
-	session, err := s.begin(ctx, wait, isolation, func(session *session) error {
+	session, err := s.begin(ctx, wait, s.rules.LevelFor(ctx, true), func(session *session) error {
 		records, err = s.d.ClaimAll(ctx, session.tx, s.t, cs, wait)
 		if err != nil || len(records) > 0 {
 			return err
@@ -105,7 +102,9 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 		return nil, fmt.Errorf("connect: %w", err)
 	}
 	session := &session{store: s, ctx: ctx, conn: conn, leave: leave}
-	session.handle.session, session.handle.joined.handle = session, &session.handle
+	j := &session.handle.joined
+	session.handle.session, j.handle = session, &session.handle
+	j.join.Init(ctx, j, &j.mu, s.rules, isolation, wait)
 	if err = conn.Within(failover.Answer, func() error { return session.begin(isolation) }); err == nil {
 		err = claim(session)
 	}
@@ -117,5 +116,5 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	return session, nil
 }
 
-// Slots implements slots.Sharer.
-func (s *Store) Slots() *slots.Pool { return slots.Of(s.db) }
+// Slots implements txn.SlotSharer.
+func (s *Store) Slots() *txn.Slots { return txn.SlotsOf(s.db) }

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // What the beginning of a statement says: the transaction cannot end, it may end, or the
@@ -25,10 +25,10 @@ const (
 )
 
 // Judge checks what words say of statements.
-func Judge(t *testing.T, words sqlstore.Words, want map[string]string) {
+func Judge(t *testing.T, words txn.Words, want map[string]string) {
 	t.Helper()
 	for statement, want := range want {
-		v, got := words.Judge(statement), Known
+		v, got := words.Classify(statement), Known
 		switch {
 		case v.Refused != nil:
 			got = Refused

@@ -1,6 +1,4 @@
-// Package slots keeps claims from taking the last connection of a pool. Handlers that also read through the pool
-// would otherwise wait for each other until their deadline.
-package slots
+package txn
 
 import (
 	"context"
@@ -10,28 +8,29 @@ import (
 	"weak"
 )
 
-// Pool counts the claims on one pool of connections. The zero value is ready.
-type Pool struct {
+// Slots keeps claims from taking the last connection of a pool. Handlers that also read through the pool would
+// otherwise wait for each other until their deadline. The zero value is ready.
+type Slots struct {
 	mu    sync.Mutex
 	taken chan struct{}
 }
 
-// Sharer is a store whose connections other stores may use, too.
-type Sharer interface {
-	Slots() *Pool
+// SlotSharer is a store whose connections other stores may use, too.
+type SlotSharer interface {
+	Slots() *Slots
 }
 
 var pools sync.Map // by weak pointer
 
-// Of returns the same Pool for as long as connections lives.
-func Of[T any](connections *T) *Pool {
+// SlotsOf returns the same Slots for as long as connections lives.
+func SlotsOf[T any](connections *T) *Slots {
 	key := weak.Make(connections)
-	found, known := pools.LoadOrStore(key, new(Pool))
+	found, known := pools.LoadOrStore(key, new(Slots))
 	if !known {
 		runtime.AddCleanup(connections, func(key weak.Pointer[T]) { pools.Delete(key) }, key)
 	}
 
-	p, _ := found.(*Pool)
+	p, _ := found.(*Slots)
 	return p
 }
 
@@ -39,7 +38,7 @@ func Of[T any](connections *T) *Pool {
 type Slot struct{ taken chan struct{} }
 
 // Take waits for one of size-1 slots. A pool without a limit, or of one connection, has none to keep free.
-func (p *Pool) Take(ctx context.Context, size int) (Slot, error) {
+func (p *Slots) Take(ctx context.Context, size int) (Slot, error) {
 	if size < 2 {
 		return Slot{}, nil
 	}

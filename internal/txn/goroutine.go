@@ -1,5 +1,4 @@
-// Package goroutine tells callers apart where their context cannot.
-package goroutine
+package txn
 
 import (
 	"runtime"
@@ -8,8 +7,8 @@ import (
 	"sync/atomic"
 )
 
-// ID returns the beginning of a stack trace, such as "goroutine 7".
-func ID() string {
+// goroutineID returns the beginning of a stack trace, such as "goroutine 7".
+func goroutineID() string {
 	var trace [32]byte
 	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
 	return id
@@ -28,7 +27,7 @@ var refusals struct {
 
 // NoteRefusal records that a strict pool refused a statement of the caller.
 func NoteRefusal() {
-	id := ID()
+	id := goroutineID()
 	refusals.mu.Lock()
 	defer refusals.mu.Unlock()
 
@@ -38,16 +37,16 @@ func NoteRefusal() {
 	refusals.recent[id] = refusals.count.Add(1)
 }
 
-// Mark returns the present moment, for RefusedSince.
-func Mark() uint64 { return refusals.count.Load() }
+// RefusalMark returns the present moment, for RefusedSince.
+func RefusalMark() uint64 { return refusals.count.Load() }
 
 // RefusedSince reports whether the caller had a refusal after mark. It is one atomic load if no one had one.
 func RefusedSince(mark uint64) bool {
-	if Mark() == mark {
+	if RefusalMark() == mark {
 		return false
 	}
 
-	id := ID()
+	id := goroutineID()
 	refusals.mu.Lock()
 	defer refusals.mu.Unlock()
 	return max(refusals.recent[id], refusals.older[id]) > mark

@@ -1,9 +1,11 @@
-package sqlstore
+package txn
 
 import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/writable"
 )
 
 // Words says what the first words of a statement mean for the transaction. Phrases are
@@ -16,9 +18,8 @@ type Words struct {
 	// Known single statements cannot end the transaction. After all others, the proof
 	// before COMMIT decides.
 	Known []string
-	// Comments: block comments do not nest, so they are skipped. There are # comments, too, and code
-	// in comments such as /*! COMMIT */.
-	Comments bool
+	// Dialect decides on comments and quotes.
+	Dialect writable.Dialect
 }
 
 // RefusedEverywhere are the phrases that every database has.
@@ -37,11 +38,11 @@ type Verdict struct {
 // maxWords of a phrase.
 const maxWords = 4
 
-// Judge reads the beginning of a statement.
-func (w *Words) Judge(query string) (v Verdict) {
+// Classify reads the beginning of a statement.
+func (w *Words) Classify(query string) (v Verdict) {
 	words, n := w.first(query)
 	v.Unknown = !matches(w.Known, words[:n]) || strings.IndexByte(strings.TrimRight(query, "; \t\r\n"), ';') >= 0 ||
-		w.Comments && (strings.Contains(query, "/*!") || strings.Contains(query, "/*M!"))
+		w.Dialect != writable.Postgres && (strings.Contains(query, "/*!") || strings.Contains(query, "/*M!"))
 	if n > 0 && strings.EqualFold(words[0], "ROLLBACK") {
 		for _, word := range words[1:n] {
 			v.Undoes = v.Undoes || strings.EqualFold(word, "TO")
@@ -98,22 +99,41 @@ var code = regexp.MustCompile(`^/\*M?![0-9]*`)
 
 // skip removes blanks and comments from the beginning.
 func (w *Words) skip(query string) string {
+	postgres := w.Dialect == writable.Postgres
 	for query != "" {
 		end := -1
 		switch {
 		case blank(query[0]):
 			end = 1
-		case strings.HasPrefix(query, "--"), w.Comments && query[0] == '#':
-			end = strings.IndexAny(query, "\r\n") + 1
-		case w.Comments && strings.HasPrefix(query, "/*"):
-			if end = len(code.FindString(query)); end == 0 {
-				end = strings.Index(query, "*/") + 2
+		case strings.HasPrefix(query, "--"), !postgres && query[0] == '#':
+			if end = strings.IndexAny(query, "\r\n"); end < 0 {
+				end = len(query)
 			}
+		case !strings.HasPrefix(query, "/*"):
+		case !postgres && code.MatchString(query):
+			end = len(code.FindString(query))
+		default:
+			end = endOfComment(query, postgres)
 		}
-		if end <= 1 && !blank(query[0]) {
+		if end < 0 {
 			return query
 		}
 		query = query[end:]
 	}
 	return query
+}
+
+// endOfComment returns the length of the block comment at the beginning of text, or -1 if it has no end.
+func endOfComment(text string, nests bool) int {
+	for i, depth := 2, 1; i+1 < len(text); i++ {
+		switch pair := text[i : i+2]; {
+		case pair == "*/" && depth == 1:
+			return i + 2
+		case pair == "*/":
+			i, depth = i+1, depth-1
+		case pair == "/*" && nests:
+			i, depth = i+1, depth+1
+		}
+	}
+	return -1
 }

@@ -1,0 +1,64 @@
+package txn
+
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Key is the context key of a *Scope.
+type Key struct{}
+
+// ClaimKey is the context key of a message's driver.Claim. A batch has one transaction and many claims, and the handler
+// of a call has a claim and no transaction.
+type ClaimKey struct{}
+
+// Scope says where the writes of a context go. A new transaction begins with a new Scope.
+type Scope struct {
+	// Tx is the innermost transaction, or nil.
+	Tx *Tx
+	// OnPool: statements on a joining pool stay outside of Tx.
+	OnPool bool
+	// Later is set in the handler of a call, whose messages are written with its answer.
+	Later Later
+
+	savepoint *savepoint // the innermost one, or nil
+}
+
+// Later calls fn in the transaction that writes the answer of a call. It returns an error if the call's handler has
+// returned already.
+type Later func(fn func(ctx context.Context) error) error
+
+// ScopeOf returns the zero Scope outside of handlers.
+func ScopeOf(ctx context.Context) Scope {
+	if s, ok := ctx.Value(Key{}).(*Scope); ok {
+		return *s
+	}
+	return Scope{}
+}
+
+// From returns the innermost transaction of ctx, or nil.
+func From(ctx context.Context) *Tx { return ScopeOf(ctx).Tx }
+
+// WithOnPool sets Scope.OnPool.
+func WithOnPool(ctx context.Context) context.Context {
+	s := ScopeOf(ctx)
+	s.OnPool = true
+	return context.WithValue(ctx, Key{}, &s)
+}
+
+// WithLater sets Scope.Later.
+func WithLater(ctx context.Context, later Later) context.Context {
+	s := ScopeOf(ctx)
+	s.Later = later
+	return context.WithValue(ctx, Key{}, &s)
+}
+
+// Use returns the store's handle for the user's own statements, or nil, and records that the handler took it.
+func Use(ctx context.Context) (handle any) {
+	if tx := From(ctx); tx != nil {
+		tx.MarkUsed()
+		tx.Bind(tx.Handle)
+	}
+	return ctx.Value(driver.HandleKey{}) // the test kit wraps it
+}

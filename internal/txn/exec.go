@@ -1,0 +1,119 @@
+package txn
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Executor sends statements of our own in a transaction.
+type Executor interface {
+	Exec(ctx context.Context, query string, args ...any) (sql.Result, error)
+	// QueryRow reads one row. Without one, the error of Scan wraps sql.ErrNoRows.
+	QueryRow(ctx context.Context, query string, args ...any) Row
+}
+
+// Row is that of database/sql or of pgx.
+type Row interface{ Scan(dest ...any) error }
+
+// Native is the handle of one of our SQL stores.
+type Native interface {
+	// Executor returns one whose statements do not wait for other goroutines: see Tx.Reserve.
+	Executor() Executor
+	Join() *Join
+}
+
+// Pipeliner is an Executor that can send a statement in one round trip with COMMIT.
+type Pipeliner interface {
+	// WithCommit keeps a statement for the commit. If it fails then, nothing is committed.
+	WithCommit(query string, args ...any) error
+}
+
+// SQL returns the Executor of a transaction of database/sql.
+func SQL(tx driver.DBTX) Executor { return foreign{tx} }
+
+// execer is the least that the handle of another SQL store has.
+type execer interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+}
+
+// ErrNoSQL is the error of a statement in a store without SQL.
+var ErrNoSQL = errors.New("an inbox such as Redis has no SQL transaction: use PostgreSQL, MySQL, MariaDB or SQLite")
+
+// foreign is a handle that is not ours.
+type foreign struct{ handle any }
+
+func (f foreign) Exec(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	if h, ok := f.handle.(execer); ok {
+		return h.ExecContext(ctx, query, args...)
+	}
+	return nil, ErrNoSQL
+}
+
+func (f foreign) QueryRow(ctx context.Context, query string, args ...any) Row {
+	if h, ok := f.handle.(driver.DBTX); ok {
+		return h.QueryRowContext(ctx, query, args...)
+	}
+	return noRow{}
+}
+
+type noRow struct{}
+
+func (noRow) Scan(...any) error { return ErrNoSQL }
+
+// HasSQL reports whether Exec and QueryRow work.
+func (tx *Tx) HasSQL() bool {
+	switch tx.Handle.(type) {
+	case Native, driver.DBTX:
+		return true
+	}
+	return false
+}
+
+func (tx *Tx) executor() Executor {
+	if h, ok := tx.Handle.(Native); ok {
+		return h.Executor()
+	}
+	return foreign{tx.Handle}
+}
+
+// Exec implements Executor.
+func (tx *Tx) Exec(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	return tx.executor().Exec(ctx, query, args...)
+}
+
+// QueryRow implements Executor.
+func (tx *Tx) QueryRow(ctx context.Context, query string, args ...any) Row {
+	return tx.executor().QueryRow(ctx, query, args...)
+}
+
+// Closing calls fn, after which the handler sends nothing more. tx may be nil.
+func (tx *Tx) Closing(fn func() error) error {
+	if tx != nil {
+		tx.closing.Store(true)
+		defer tx.closing.Store(false)
+	}
+	return fn()
+}
+
+// WithCommit is Exec for a write whose result nobody needs. During Closing, a store that can sends it with COMMIT.
+func (tx *Tx) WithCommit(ctx context.Context, query string, args ...any) (deferred bool, err error) {
+	e := tx.executor()
+	if p, ok := e.(Pipeliner); ok && tx.closing.Load() {
+		return true, p.WithCommit(query, args...)
+	}
+	_, err = e.Exec(ctx, query, args...)
+	return false, err
+}
+
+// Reserve waits for the repository transactions of other goroutines, and lets no new one begin until release. So no
+// Rollback undoes the statements in between. It does not fail: a transaction that lasts too long may be waiting for
+// the caller, and then fails the run only if it rolls back.
+func (tx *Tx) Reserve(ctx context.Context) (release func()) {
+	if h, ok := tx.Handle.(Native); ok {
+		return h.Join().reserve(ctx)
+	}
+	return func() {}
+}

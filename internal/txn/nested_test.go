@@ -1,0 +1,83 @@
+package txn_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+)
+
+func TestTheServerSaysWhichFunctionsWrite(t *testing.T) {
+	on(t, onPostgres, options{}, func(r *rig) {
+		r.setUp("CREATE FUNCTION audit() RETURNS void LANGUAGE sql AS 'INSERT INTO facts VALUES (1)'",
+			"CREATE FUNCTION price() RETURNS int STABLE LANGUAGE sql AS 'SELECT 1'")
+		besideARollback := func(inside, outside string) error {
+			return r.do(inside+outside, func(ctx context.Context) error {
+				tx := must(r.begin(ctx))
+				_, _, _ = tx.exec(ctx, inside), r.exec(ctx, outside), tx.rollback()
+				return nil
+			})
+		}
+
+		const report = "SELECT date_trunc('day', now()), json_agg(x), price(), random() FROM facts, LATERAL (SELECT 1) x"
+		r.ok(besideARollback(debit, report))
+		r.ok(besideARollback(report, credit))
+		r.want(130, "SELECT sum(n) FROM accounts")
+
+		r.wantError(besideARollback(debit, "SELECT audit()"), "would also undo")
+		r.wantError(besideARollback("SELECT audit()", credit), "would also undo")
+	})
+}
+
+func TestACommentDoesNotHideAStatement(t *testing.T) {
+	on(t, everywhere, options{}, func(r *rig) {
+		r.ok(r.do("savepoint", func(ctx context.Context) error {
+			return r.inTx(ctx, func(tx sender) error {
+				r.ok(tx.exec(ctx, "/*tag*/ SAVEPOINT a"))
+				r.wantError(tx.exec(ctx, "INSERT INTO accounts VALUES (1, 0)"), "")
+				return tx.all(ctx, "/*tag*/ ROLLBACK TO SAVEPOINT a", debit)
+			})
+		}))
+
+		r.wantError(r.do("commit", func(ctx context.Context) error {
+			_ = r.inTx(ctx, func(tx sender) error { return tx.all(ctx, credit, "/*tag*/ COMMIT") })
+			return nil
+		}), "COMMIT refused")
+		r.want(70, "SELECT sum(n) FROM accounts")
+	})
+}
+
+func TestARollbackUnderANewerTransaction(t *testing.T) {
+	on(t, everywhere, options{}, func(r *rig) {
+		r.ok(r.do("k", func(ctx context.Context) error {
+			older := must(r.begin(ctx))
+			r.ok(older.exec(ctx, debit))
+			newer := must(r.begin(ctx))
+			return errors.Join(older.rollback(), newer.exec(ctx, credit), newer.commit())
+		}))
+		r.want(130, "SELECT sum(n) FROM accounts")
+	})
+}
+
+func TestARollbackDoesNotHideTheFailureOfAnother(t *testing.T) {
+	on(t, onPostgres, options{}, func(r *rig) {
+		r.wantError(r.do("k", func(ctx context.Context) error {
+			tx := must(r.begin(ctx))
+			_, _, _, _ = tx.exec(ctx, debit), r.exec(ctx, "SELECT 1 / 0"), tx.exec(ctx, credit), tx.rollback()
+			return nil
+		}), "division by zero")
+	})
+}
+
+func TestNoWaitIsAnErrorThatARepositoryCanHandle(t *testing.T) {
+	on(t, onPostgres, options{}, func(r *rig) {
+		other := must(r.plain.Begin())
+		defer other.Rollback()
+		must(other.Exec(debit))
+
+		r.ok(r.do("k", func(ctx context.Context) error {
+			r.wantError(r.inTx(ctx, func(tx sender) error { return tx.exec(ctx, "SELECT n FROM accounts FOR UPDATE NOWAIT") }), "lock")
+			return r.exec(ctx, credit)
+		}))
+		r.want(80, "SELECT n FROM accounts WHERE id = 2")
+	})
+}

@@ -1,0 +1,159 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+)
+
+// The goroutines of a handler share one connection, where no row lock keeps them apart. So they take turns. Only the
+// goroutine tells a nested BeginTx from a concurrent one: both have the handler's context.
+
+// holder is something that other goroutines wait for.
+type holder struct {
+	goroutine string
+	done      chan struct{}
+}
+
+func newHolder() holder { return holder{goroutineID(), make(chan struct{})} }
+
+var (
+	errNoTurn = errors.New("waited longer than LockWait for the transaction of another goroutine of this handler: " +
+		"they share one connection, so end that one first")
+	errDirtyRead = errors.New("another goroutine of this handler may have read what a transaction went on to change " +
+		"or roll back: they share one connection, so read through that transaction, or after its end")
+)
+
+// patience is how long a caller waits that can also go on without its turn. The holder may be waiting for it.
+func (j *Join) patience() time.Duration { return j.wait / 10 }
+
+// awaitTurn lets a statement of the pool, or with nil a Begin, wait until no other goroutine is in its way.
+func (j *Join) awaitTurn(ctx context.Context, s *statement) error {
+	for {
+		blocker, err := j.blocker(ctx, s)
+		if blocker.done == nil || err != nil {
+			return err
+		}
+		if !blocker.onlyDirty {
+			err = j.await(ctx, blocker.done, j.wait)
+		} else if err = j.await(ctx, blocker.done, j.patience()); errors.Is(err, errNoTurn) {
+			j.readDirty()
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// obstacle is what a caller must wait for. The zero value is none.
+type obstacle struct {
+	done      <-chan struct{}
+	onlyDirty bool // the caller only reads, but could see uncommitted rows
+}
+
+func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
+	if s == nil && j.reserved > 0 {
+		if j.freed == nil {
+			j.freed = make(chan struct{})
+		}
+		return obstacle{done: j.freed}, nil
+	}
+
+	part := j.tx.innermost.Load()
+	if part != nil && (s == nil || s.effect > reads) && ScopeOf(ctx).savepoint == nil && part.goroutine != goroutineID() {
+		return obstacle{done: part.done}, nil
+	}
+
+	t := j.foreign()
+	if t == nil {
+		return obstacle{}, nil
+	}
+	if s == nil || s.effect > reads || j.conn.Failure() != nil || j.conn.Streaming() ||
+		slices.ContainsFunc(j.stack, func(t *Nested) bool { return t.open() && len(t.settings) > 0 }) {
+		return obstacle{done: t.done}, nil
+	}
+
+	if writes, err := j.mayWrite(s.calls); writes || err != nil {
+		return obstacle{done: t.done}, err
+	}
+	for _, t := range j.stack {
+		if dirty, err := j.mayRead(s, t); dirty && !t.seen || err != nil {
+			return obstacle{done: t.done, onlyDirty: true}, err
+		}
+	}
+	return obstacle{}, nil
+}
+
+// foreign returns the oldest open transaction if it is that of another goroutine. Those of one goroutine nest.
+func (j *Join) foreign() *Nested {
+	if i := slices.IndexFunc(j.stack, (*Nested).open); i >= 0 && j.stack[i].goroutine != goroutineID() {
+		return j.stack[i]
+	}
+	return nil
+}
+
+// readDirty lets a read see the open transactions. If they commit as they are, it could have come after them.
+func (j *Join) readDirty() {
+	for _, t := range j.stack {
+		t.seen = t.seen || t.open() && t.changes()
+	}
+}
+
+// changes reports whether t may have changed rows.
+func (t *Nested) changes() bool { return !t.options.ReadOnly && (t.opaque || len(t.tables) > 0) }
+
+// await releases the lock until done is closed.
+func (j *Join) await(ctx context.Context, done <-chan struct{}, limit time.Duration) error {
+	j.mu.Unlock()
+	defer j.mu.Lock()
+
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(limit):
+		return errNoTurn
+	}
+}
+
+// reserve is Tx.Reserve.
+func (j *Join) reserve(ctx context.Context) (release func()) {
+	err := j.conn.Locked(func() error {
+		for t := j.foreign(); t != nil && j.await(ctx, t.done, j.patience()) == nil; {
+			t = j.foreign()
+		}
+		j.reserved++
+		return nil
+	})
+	if err != nil { // the statements get the same error
+		return func() {}
+	}
+	return j.unreserve
+}
+
+func (j *Join) unreserve() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.reserved--; j.reserved == 0 && j.freed != nil {
+		close(j.freed)
+		j.freed = nil
+	}
+}
+
+// warnOfUncommitted warns of a statement that names a table which another open transaction of its goroutine has
+// changed. It cannot wait for that one, and is right if it reads other rows.
+func (j *Join) warnOfUncommitted(by *Nested, s *statement) {
+	if s.onlyInserts || j.tx.Owner == nil {
+		return
+	}
+
+	for _, t := range j.stack {
+		if t != by && t.open() && !t.seen && s.names(t.tables) {
+			j.tx.Owner.Warn("a statement outside of an open transaction sees that transaction's changes to its table, " +
+				"which it would not on a plain pool: send it through the transaction, before Begin, or after Commit")
+		}
+	}
+}

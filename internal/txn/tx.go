@@ -1,0 +1,170 @@
+package txn
+
+import (
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// Tx is one open transaction. One without an Owner is a producer's own, of which we see neither begin nor end.
+type Tx struct {
+	// Owner is the run that began it.
+	Owner Owner
+	// Outer is the transaction of another inbox around this one, or nil.
+	Outer *Tx
+	// Handle is that of the driver.Session.
+	Handle any
+	// Caller is the context that began the run. For InTx inside a handler, it has that handler's claim.
+	Caller context.Context
+	// Service is that of the inbox, or "".
+	Service string
+	// Isolation is the level to begin with. sql.LevelDefault leaves the choice to the store.
+	Isolation sql.IsolationLevel
+	// Repeatable reports that the owner can run the handler again. InTx cannot.
+	Repeatable bool
+	// Observing is true in mode Observe.
+	Observing bool
+	// Original is the stored fingerprint of the message that an observed duplicate is a copy of, or nil.
+	Original []byte
+	// Checked has the names of the outboxes that were found in this database. The runs of an inbox share it.
+	Checked *sync.Map
+	// Published belongs to the outbox.
+	Published Published
+
+	used, closing atomic.Bool
+	aborted       atomic.Pointer[error]
+	savepoints    atomic.Int64
+	innermost     atomic.Pointer[savepoint]
+
+	mu        sync.Mutex
+	committed []func()
+	suspects  []Prober
+	messages  []context.Context
+	bound     []any
+	ended     bool
+}
+
+// Owner is a run of an inbox, and the context of its handler.
+type Owner interface {
+	context.Context
+
+	// Holds reports whether the transaction made the claim of a stored key.
+	Holds(key string) bool
+	// Raise says that the statements of a repository need a higher isolation level. The result, if any, aborts the run.
+	Raise(level sql.IsolationLevel, reason string) error
+	// Warn logs a text once for the consumer.
+	Warn(text string)
+}
+
+// Published is what a transaction has published so far. Lock it first.
+type Published struct {
+	sync.Mutex
+
+	// Incoming has the contexts of the handled messages, by the ids that can be inherited from them.
+	Incoming map[string]context.Context
+	// Derived counts the derived ids by topic.
+	Derived map[string]int
+	// Chosen has the writes of each id that the sender chose.
+	Chosen map[Event][]Write
+}
+
+// Event is an id on a topic.
+type Event struct{ Topic, ID string }
+
+// Write is one row of an event.
+type Write struct {
+	Content [sha256.Size]byte
+	Timer   bool
+	Name    string
+}
+
+// Prober is one of our tables. Its values must be comparable.
+type Prober interface {
+	// Probe returns nil if the table accepts rows. It needs a connection, so it is called after the rollback.
+	Probe(ctx context.Context) error
+}
+
+// MarkUsed records that the handler writes through the transaction, or has declared that it need not.
+func (tx *Tx) MarkUsed() { tx.used.Store(true) }
+
+// TakeUsed reports whether MarkUsed was called since the last TakeUsed.
+func (tx *Tx) TakeUsed() bool { return tx.used.Swap(false) }
+
+// Abort fails the run even if the handler drops or replaces err, which it returns. It does nothing with nil.
+func (tx *Tx) Abort(err error) error {
+	if err != nil {
+		cause := err
+		tx.aborted.CompareAndSwap(nil, &cause)
+	}
+	return err
+}
+
+// Aborted returns the first error of Abort.
+func (tx *Tx) Aborted() error {
+	if cause := tx.aborted.Load(); cause != nil {
+		return *cause
+	}
+	return nil
+}
+
+// AfterCommit calls fn after the commit, and never after a rollback. fn must not block.
+func (tx *Tx) AfterCommit(fn func()) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	tx.committed = append(tx.committed, fn)
+}
+
+// Committed calls the funcs of AfterCommit.
+func (tx *Tx) Committed() {
+	tx.mu.Lock() // the handler may have left a goroutine
+	defer tx.mu.Unlock()
+	for _, fn := range tx.committed {
+		fn()
+	}
+}
+
+// Suspect notes a table of ours that may be the reason if the run fails.
+func (tx *Tx) Suspect(table Prober) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if !slices.Contains(tx.suspects, table) {
+		tx.suspects = append(tx.suspects, table)
+	}
+}
+
+// Suspects returns the tables of Suspect.
+func (tx *Tx) Suspects() []Prober {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.suspects
+}
+
+// Handling records the context of a message in the transaction that handles it, if there is one.
+func Handling(message context.Context) {
+	if tx := From(message); tx != nil {
+		tx.mu.Lock()
+		defer tx.mu.Unlock()
+		tx.messages = append(tx.messages, message)
+	}
+}
+
+// Messages returns what Handling has recorded. Of two contexts of one message, the later has more values.
+func (tx *Tx) Messages() []context.Context {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.messages
+}
+
+// Open reports whether the handler still runs. tx may be nil.
+func (tx *Tx) Open() bool {
+	if tx == nil {
+		return false
+	}
+
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return !tx.ended
+}

@@ -1,0 +1,66 @@
+package inbox
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// levels has the isolation levels that the repositories of consumers have needed since the start of the process.
+type levels struct {
+	mu     sync.RWMutex
+	raised map[string]sql.IsolationLevel
+
+	warned sync.Map // by consumer and text
+}
+
+func (l *levels) of(consumer string) sql.IsolationLevel {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.raised[consumer]
+}
+
+// raise reports whether the level is new.
+func (l *levels) raise(consumer string, level sql.IsolationLevel) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.raised[consumer] >= level {
+		return false
+	}
+
+	if l.raised == nil {
+		l.raised = map[string]sql.IsolationLevel{}
+	}
+	l.raised[consumer] = level
+	return true
+}
+
+// Raise implements txn.Owner.
+func (r *run) Raise(level sql.IsolationLevel, reason string) error {
+	if !r.tx.Repeatable {
+		r.Warn("InTx runs at READ COMMITTED, but " + reason + ": use InTxAt with the level that it needs, or set Config.Isolation")
+		return nil
+	}
+
+	if r.inbox.levels.raise(r.claim.Consumer, level) {
+		r.inbox.config.Logger.InfoContext(r.caller, "this consumer now runs at "+level.String()+", because "+reason+
+			": to choose the level yourself, set Config.Isolation", "consumer", r.claim.Consumer)
+	}
+	r.raised.Store(level > r.tx.Isolation)
+	return &Error{Op: "join", Class: driver.Transient, Err: fmt.Errorf("the run is repeated at %s, because %s", level, reason)}
+}
+
+// mustRepeat reports whether a run has failed because its level was too low.
+func (r *run) mustRepeat(err error) bool {
+	return err != nil && r.raised.Load() && !errors.Is(err, ErrSplit)
+}
+
+// Warn implements txn.Owner.
+func (r *run) Warn(text string) {
+	if _, warned := r.inbox.levels.warned.LoadOrStore([2]string{r.claim.Consumer, text}, true); !warned {
+		r.inbox.config.Logger.WarnContext(r.caller, text, "consumer", r.claim.Consumer)
+	}
+}

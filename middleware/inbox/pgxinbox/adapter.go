@@ -1,0 +1,96 @@
+package pgxinbox
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/sekali-mq/sekali/internal/txn"
+)
+
+var (
+	_ txn.Conn      = (*session)(nil)
+	_ txn.Native    = (*handle)(nil)
+	_ txn.Pipeliner = executor{}
+)
+
+// Control implements txn.Conn, in one round trip.
+func (s *session) Control(statements ...string) error {
+	undoes, err := s.admit(statements...)
+	if err != nil {
+		return err
+	}
+	_, err = s.conn.Exec(s.own, strings.Join(statements, "; "))
+	return s.sent(undoes, err)
+}
+
+// Strings implements txn.Conn.
+func (s *session) Strings(query string, args ...any) ([]string, error) {
+	if _, err := s.admit(query); err != nil {
+		return nil, err
+	}
+	rows, _ := s.conn.Query(s.own, query, args...) // they have the error
+	values, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	return values, s.sent(false, err)
+}
+
+// Failure implements txn.Conn.
+func (s *session) Failure() error {
+	if !s.closed && !s.conn.Conn().PgConn().IsBusy() {
+		s.look()
+	}
+	return s.failed
+}
+
+// Streaming implements txn.Conn. The results of a Pool are in memory.
+func (*session) Streaming() bool { return false }
+
+// Join implements txn.Native.
+func (h *handle) Join() *txn.Join { return &h.session.join }
+
+// Executor implements txn.Native.
+func (h *handle) Executor() txn.Executor { return executor{&h.session.ours} }
+
+// executor sends the statements of the outbox, of calls and of ordering.
+type executor struct{ handle *handle }
+
+func (e executor) Exec(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	return e.handle.ExecContext(ctx, query, args...)
+}
+
+// QueryRow reads the row at once, so that no other goroutine finds the result open.
+func (e executor) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
+	return lateRow(func(dest ...any) error {
+		s := e.handle.session
+		if _, err := e.handle.enter(query); err != nil {
+			return err
+		}
+		defer s.mu.Unlock()
+
+		rows, _ := s.conn.Conn().Query(ctx, query, args...) // they have the error
+		err := row{rows}.Scan(dest...)
+		_ = s.sent(false, rows.Err())
+		return err
+	})
+}
+
+type lateRow func(dest ...any) error
+
+func (r lateRow) Scan(dest ...any) error { return r(dest...) }
+
+// WithCommit implements txn.Pipeliner.
+func (e executor) WithCommit(query string, args ...any) error {
+	if err := e.handle.lock(query); err != nil {
+		return err
+	}
+
+	s := e.handle.session
+	defer s.mu.Unlock()
+	if _, err := s.allow(query); err != nil {
+		return err
+	}
+	s.last.Queue(query, args...)
+	return nil
+}
