@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -271,7 +272,7 @@ func TestBatchWhoseHandlerEndsTheTransaction(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		_, err = tx.ExecContext(ctx, "/* not seen */ ROLLBACK")
+		_, err = tx.ExecContext(ctx, "; ROLLBACK")
 		return errors.Join(err, effects(ctx, msgs))
 	})
 	r.flood(10, 1)

@@ -30,7 +30,7 @@
 //
 // Round trips of a message, besides those of the handler:
 //
-//	          any pool   DSN with autocommit=0
+//	          any pool   DSN with autocommit=0 and Isolation
 //	MariaDB   6          4
 //	MySQL     7          5
 //

@@ -1,6 +1,7 @@
 package mysqlinbox_test
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -25,7 +26,7 @@ type variant struct {
 	// dsn changes the data source name. Defaults to nil: no change.
 	dsn    func(*mysql.Config)
 	config mysqlinbox.Config
-	// own is a pool opened with mysqlinbox.DSN and autocommit=0.
+	// own is a pool opened with mysqlinbox.DSN, an Isolation and autocommit=0.
 	own bool
 	// plain uses only statements that MySQL has, too.
 	plain bool
@@ -88,6 +89,7 @@ func (v variant) source(t *testing.T, dsn string, c mysqlinbox.Config) string {
 	}
 	if v.own {
 		dsn = changed(t, dsn, func(c *mysql.Config) { set(c, "autocommit", "0") })
+		c.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)
 		var err error
 		if dsn, err = mysqlinbox.DSN(dsn, c); err != nil {
 			t.Fatal(err)

@@ -21,7 +21,8 @@ func TestDSN(t *testing.T) {
 	t.Parallel()
 	direct := testservices.NewMariaDBDatabase(t)
 	for level, want := range map[sql.IsolationLevel]string{
-		sql.LevelDefault: "READ-COMMITTED", sql.LevelRepeatableRead: "REPEATABLE-READ", sql.LevelSerializable: "SERIALIZABLE",
+		sql.LevelDefault:       "REPEATABLE-READ", // that of the server
+		sql.LevelReadCommitted: "READ-COMMITTED", sql.LevelRepeatableRead: "REPEATABLE-READ", sql.LevelSerializable: "SERIALIZABLE",
 	} {
 		dsn, err := mysqlinbox.DSN(direct, mysqlinbox.Config{Isolation: level, Config: inbox.Config{LockWait: 1500 * time.Millisecond}})
 		if err != nil {

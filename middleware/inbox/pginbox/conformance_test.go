@@ -36,8 +36,8 @@ func conforms(t *testing.T, driver string, c pginbox.Config) {
 		Database:             func(t *testing.T) inboxtest.Database { return newDatabase(t, driver, c) },
 		FailedStatementDooms: true,
 		Variant:              c.Isolation != sql.LevelDefault,
-		Refused:              []string{"ABORT", "PREPARE TRANSACTION 'x'"},
-		Unseen:               []string{"/* x */ COMMIT"},
+		Refused:              []string{"ABORT", "/* x */ COMMIT", "PREPARE TRANSACTION 'x'"},
+		Unseen:               []string{"; COMMIT"},
 		Leftovers: []string{
 			"SET search_path TO elsewhere", "SET ROLE pg_monitor", "SET client_encoding TO 'LATIN1'",
 			"SET standard_conforming_strings TO off", "SET datestyle TO 'German'", "SET timezone TO 'America/St_Johns'", "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY", "SET default_transaction_isolation TO 'serializable'",

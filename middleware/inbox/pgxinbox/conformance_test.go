@@ -40,8 +40,8 @@ func conforms(t *testing.T, mode pgx.QueryExecMode, c pgxinbox.Config) {
 		FailedStatementDooms: true,
 		NoSQLTx:              true,
 		Variant:              mode != modes[0] || c.Isolation != "",
-		Refused:              []string{"ABORT", "PREPARE TRANSACTION 'x'", "RESET ALL"},
-		Unseen:               []string{"/* x */ COMMIT"},
+		Refused:              []string{"ABORT", "/* x */ COMMIT", "PREPARE TRANSACTION 'x'", "RESET ALL"},
+		Unseen:               []string{"; COMMIT"},
 		Leftovers: []string{
 			"SET search_path TO elsewhere", "SET ROLE pg_monitor", "SET client_encoding TO 'LATIN1'",
 			"SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY",

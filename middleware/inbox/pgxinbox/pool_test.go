@@ -147,7 +147,6 @@ var asOnAPool = map[string]struct {
 		tx.Exec(ctx, show)
 		tx.Exec(ctx, "SET LOCAL ROLE pg_monitor")
 		tx.Commit(ctx)
-		db.Exec(ctx, "SELECT set_config('app.b', 'z', true)")
 		db.Exec(ctx, show)
 	}},
 }
@@ -208,7 +207,7 @@ func TestPoolFailsTheRunThatItCannotServe(t *testing.T) {
 			tx.Exec(ctx, insert("audit"))
 		})},
 		{"after its Commit", rolledBack("SET LOCAL app.a = 'x'", sending("SELECT 1"))},
-		{"as a literal", sending("SELECT set_config('app.' || 'a', 'x', true)")},
+		{"as a literal", rolledBack("SELECT set_config('app.' || 'a', 'x', true)", sending("SELECT 1"))},
 		{"ignored an error", sending(bad)},
 		{"COMMIT refused", sending("COMMIT")},
 		{"MaxBuffer", func(ctx context.Context, db *pgxinbox.Pool) { db.Query(ctx, "SELECT generate_series(1, 100)") }},
