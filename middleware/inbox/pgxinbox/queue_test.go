@@ -206,8 +206,8 @@ func randomHandler(seed uint64, db *pgxinbox.Pool, write func(context.Context, s
 					return write(ctx, add+" || current_setting('application_name')", letter)
 				})
 			case 5:
-				_, err = tx.CopyFrom(ctx, pgx.Identifier{"effects"}, []string{"name", "n"}, pgx.CopyFromRows([][]any{{"", 1}}))
-				errs = append(errs, write(ctx, "DELETE FROM effects WHERE name = '' AND ctid = (SELECT max(ctid) FROM effects)"))
+				_, err = tx.CopyFrom(ctx, pgx.Identifier{"effects"}, []string{"name", "n"}, pgx.CopyFromRows([][]any{{"", 2}}))
+				errs = append(errs, write(ctx, "DELETE FROM effects WHERE name = '' AND n = 2"))
 			case 6:
 				kept := conn()
 				conn = func() *pgx.Conn { return kept }
