@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -54,7 +55,8 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 		d.amqp, d.VirtualHost, d.Source = true, on.VirtualHost, on.Queue
 		d.Message = &Message{UUID: msg.UUID, Exchange: on.Exchange, RoutingKey: on.RoutingKey, Properties: on.Properties, Headers: on.Headers, Body: on.Body}
 	} else {
-		d.Source = message.SubscribeTopicFromCtx(msg.Context())
+		on, _ := broker.DeliveryOf(msg.Context())
+		d.VirtualHost, d.Source = on.Broker, cmp.Or(on.Queue, message.SubscribeTopicFromCtx(msg.Context()))
 		headers := make(map[string]any, len(msg.Metadata))
 		for name, v := range msg.Metadata {
 			headers[name] = v

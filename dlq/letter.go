@@ -67,7 +67,7 @@ type Letter struct {
 	State State `json:"state"`
 	// Queue it died in, to which a redrive sends it. Other Pub/Subs have a topic.
 	Queue string `json:"queue"`
-	// VirtualHost of the queue, if our subscriber collected the letter.
+	// VirtualHost of the queue, or the name of another broker.Broker. Empty if the subscriber named none.
 	VirtualHost string `json:"virtual_host,omitempty"`
 	// Source is the dead letter queue that it was collected from.
 	Source string `json:"source"`

@@ -22,6 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -406,8 +407,8 @@ func (r *rig) again(m *message.Message, key string) *message.Message {
 }
 
 var (
-	errUnsent  = letter.FateError(letter.FateUnsent, "not sent")
-	errRefused = letter.FateError(letter.FateRefused, "unroutable")
+	errUnsent  = broker.NotSent.Errorf("not sent")
+	errRefused = broker.Refused.Errorf("unroutable")
 	errLost    = errors.New("the answer was lost")
 )
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
@@ -55,13 +56,13 @@ func (r *runner) send(ctx context.Context, items []*item) error {
 		var done, again []*item
 		closed := false
 		for _, it := range items {
-			switch fate := letter.FateOf(it.err); {
-			case it.err == nil, fate == letter.FateRefused:
+			switch result := broker.ResultOf(it.err); {
+			case result == broker.Confirmed, result == broker.Refused:
 				answered = true
 				done = append(done, it)
-			case fate == letter.FateClosed:
+			case result == broker.NotSent && errors.Is(it.err, broker.ErrClosed):
 				closed = true
-			case fate == letter.FateUnsent:
+			case result == broker.NotSent:
 				again = append(again, it)
 				try = 0 // the letters are not at fault
 			case it.Key == "" && it.given == "" || try >= sendTries: // without a key, no consumer recognises a copy
@@ -158,7 +159,7 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 				if here {
 					confirmed = append(confirmed, it.ID)
 				}
-			case letter.FateOf(it.err) == letter.FateRefused:
+			case broker.ResultOf(it.err) == broker.Refused:
 				r.run.Failed++
 				e.What, e.State, e.Text = "failed", Waiting, it.err.Error()
 				if !here {
@@ -230,6 +231,8 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 			out.Metadata[letter.HeaderExchange], out.Metadata[letter.HeaderRoutingKey] = exchange, key
 		}
 		ctx = letter.WithDelivery(ctx, &letter.Delivery{Queue: it.Queue, RoutingKey: it.Queue, Properties: m.Properties, Headers: headers, Body: m.Body})
+	} else if route := m.header(letter.HeaderRoutingKey); route != "" { // see broker.SetDelivery
+		out.Metadata[letter.HeaderQueue], out.Metadata[letter.HeaderRoutingKey] = it.Queue, route
 	}
 	out.SetContext(letter.ToQueue(ctx, it.Queue))
 	return out

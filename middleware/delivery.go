@@ -11,10 +11,11 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/content"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -69,10 +70,9 @@ func (d *delivery) Register(ctx context.Context) error {
 
 // Header implements inbox.Message.
 func (d *delivery) Header(name string) (any, bool) {
-	if on, ok := letter.FromContext(d.msg.Context()); ok {
-		if h, ok := on.Header(name); ok {
-			return h, true
-		}
+	on, _ := broker.DeliveryOf(d.msg.Context())
+	if h, ok := letter.Header(on.Headers, name); ok {
+		return h, true
 	}
 	s, ok := d.msg.Metadata[name]
 	return s, ok
@@ -83,7 +83,7 @@ var _ content.Lister = (*delivery)(nil)
 // HeaderNames implements content.Lister.
 func (d *delivery) HeaderNames(want string, match content.Match) []string {
 	names := content.Names(d.msg.Metadata, want, match)
-	if on, ok := letter.FromContext(d.msg.Context()); ok {
+	if on, ok := broker.DeliveryOf(d.msg.Context()); ok {
 		names = append(names, content.Names(on.Headers, want, match)...)
 	}
 	return names
@@ -152,6 +152,8 @@ func (d *delivery) with(ctx context.Context, f letter.Facts) *message.Message {
 	f.Queue = d.config.queue(d.msg.Context(), "")
 	if on, ok := letter.FromContext(d.msg.Context()); ok {
 		f.Queue, f.Exchange, f.RoutingKey = on.Origin()
+	} else if on, ok := broker.DeliveryOf(d.msg.Context()); ok {
+		f.RoutingKey = on.Route
 	}
 	m := d.msg.Copy()
 	m.SetContext(ctx)
@@ -168,12 +170,10 @@ func (d *delivery) Settle(ack bool) {
 	}
 }
 
-// queueOf returns the queue that our subscriber read the message from, or "".
+// queueOf returns the queue that a Broker's subscriber read the message from, or "".
 func queueOf(ctx context.Context) string {
-	if on, ok := letter.FromContext(ctx); ok {
-		return on.Queue
-	}
-	return ""
+	on, _ := broker.DeliveryOf(ctx)
+	return on.Queue
 }
 
 // queue names the queue of a message, for the registry and for its dead letters.
@@ -208,7 +208,7 @@ func (d *delivery) handle(ctx context.Context) error {
 func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	msg := &message.Message{UUID: d.msg.UUID, Metadata: make(message.Metadata, len(d.msg.Metadata)), Payload: bytes.Clone(d.msg.Payload)}
 	maps.Copy(msg.Metadata, d.msg.Metadata)
-	msg.SetContext(ctxkey.WithMetadata(ctx, d.msg.Metadata))
+	msg.SetContext(inbound.WithMetadata(ctx, d.msg.Metadata, msg.Metadata))
 	txn.Handling(msg.Context())
 	delete(msg.Metadata, reasonPoisoned) // of an earlier delivery
 	return msg

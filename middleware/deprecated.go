@@ -7,6 +7,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -41,8 +42,8 @@ func (c Config) checkNamed() error {
 // Deprecated: Remove the call. The middleware registers its consumers.
 func (i *Idempotent) Register(ctx context.Context, queue string) error {
 	registered := cmp.Or(i.config.Queue, queue)
-	if on, ok := letter.FromContext(ctx); ok {
-		registered = letter.QueueName(on.VirtualHost, queue)
+	if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
+		registered = letter.QueueName(on.Broker, queue)
 	}
 	return i.config.register(ctx, i.settler, i.inbox, cmp.Or(i.config.Consumer, queue), registered, "")
 }

@@ -5,13 +5,14 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // registeredQueue returns the name of a queue in the registry, which includes the virtual host if it is known.
 func (s *Stack) registeredQueue(ctx context.Context, b *inbox.Inbox, consumer, queue string) (string, error) {
-	if broker, ok := s.letters.(VirtualHoster); ok {
-		return letter.QueueName(broker.VirtualHost(), queue), nil
+	if p, ok := s.letters.(VirtualHoster); ok {
+		return letter.QueueName(p.VirtualHost(), queue), nil
 	}
 
 	host := s.virtualHost(ctx)
@@ -42,11 +43,9 @@ func (s *Stack) warnHiddenHost(ctx context.Context) {
 
 // virtualHost returns that of the publisher, or else of the message, or "".
 func (s *Stack) virtualHost(ctx context.Context) string {
-	if broker, ok := PublisherAs[VirtualHoster](s.letters); ok {
-		return broker.VirtualHost()
+	if p, ok := PublisherAs[VirtualHoster](s.letters); ok {
+		return p.VirtualHost()
 	}
-	if d, ok := letter.FromContext(ctx); ok {
-		return d.VirtualHost
-	}
-	return ""
+	d, _ := broker.DeliveryOf(ctx)
+	return d.Broker
 }

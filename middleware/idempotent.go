@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -134,8 +135,8 @@ var errNoInbox = errors.New("inbox is nil: open one first, for instance with pgi
 // commit.
 func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	h := &handler{fn: fn, inbox: i.inbox, prepare: func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
-		if on, ok := letter.FromContext(ctx); ok {
-			queue = letter.QueueName(on.VirtualHost, queue)
+		if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
+			queue = letter.QueueName(on.Broker, queue)
 		}
 		return i.config.register(ctx, i.settler, b, consumer, queue, handler)
 	}}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -78,7 +78,7 @@ func (n *neighbors) call(fn message.HandlerFunc, msg *message.Message, again boo
 
 	inside := stock(n.inside.Load())
 	n.reportInside(ctx, inside, err)
-	again = again || inbox.Attempt(ctx) > 1 || ctxkey.IsRedelivered(ctx)
+	again = again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Redelivered
 
 	switch {
 	case err != nil:

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -107,8 +108,9 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 		return nil, driver.ConfigErrorf("new stack", "%w", err)
 	}
 	s := &Stack{config: c, inbox: b, letters: letters}
+	_, fixed := c.Delayer.(settle.Stepper)
 	s.settler = settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil,
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
 		PublishTimeout: c.PublishTimeout, Logger: c.Logger,
 	})
@@ -187,7 +189,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 		err := finder.FindTopic(letter.ToQueue(ctx, topic), topic)
 		switch {
 		case err == nil:
-		case letter.FateOf(err) == letter.FateRefused:
+		case broker.ResultOf(err) == broker.Refused:
 			return driver.ConfigErrorf("find the dead letter queue", "messages that cannot be handled need a place: create the queue, or name another one in DeadLetterTopic: %w", err)
 		default: // the broker is away
 			return &driver.Error{Op: "find the dead letter queue", Class: driver.Down, Err: err}

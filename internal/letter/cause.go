@@ -4,7 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Headers that the outbox gives the messages of a handler. They lack Prefix, because they belong to the event: every
@@ -32,12 +33,12 @@ func IncomingAnyCase(ctx context.Context, name string) string {
 		return text
 	}
 
-	for other, text := range ctxkey.MetadataOf(ctx) {
+	for other, text := range inbound.From(ctx).Metadata {
 		if strings.EqualFold(other, name) {
 			return text
 		}
 	}
-	if d, ok := FromContext(ctx); ok {
+	if d, ok := broker.DeliveryOf(ctx); ok {
 		for other := range d.Headers {
 			if strings.EqualFold(other, name) {
 				return Incoming(ctx, other)

@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/big"
@@ -8,11 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Delivery is one delivery of a message by the broker, as it was on the wire. Several
-// goroutines may read it, so it must not be changed.
+// Delivery is an AMQP 0-9-1 message as it was on the wire. Its copies are made of it, so that they lose nothing. What
+// all transports have in common is in broker.Delivery. Several goroutines may read it, so it must not be changed.
 type Delivery struct {
 	// VirtualHost and Queue that it was consumed from.
 	VirtualHost, Queue string
@@ -81,8 +83,11 @@ func (d Decimal) String() string {
 }
 
 // Header returns a header as key rules read it: they know no AMQP types.
-func (d *Delivery) Header(name string) (any, bool) {
-	v, ok := d.Headers[name]
+func (d *Delivery) Header(name string) (any, bool) { return Header(d.Headers, name) }
+
+// Header returns one of the typed headers as key rules read it.
+func Header(headers map[string]any, name string) (any, bool) {
+	v, ok := headers[name]
 	if n, isDecimal := v.(Decimal); isDecimal {
 		return n.String(), ok
 	}
@@ -138,36 +143,46 @@ func QueueName(virtualHost, queue string) string {
 	return "/" + url.PathEscape(virtualHost) + "/" + queue
 }
 
-type contextKey struct{}
-
-// Context is the context of one message of our subscriber.
+// Context is the context of one message of package rabbit. It is a part of the delivery, which saves allocations.
 type Context struct {
 	context.Context //nolint:containedctx // ends when the message is settled
 
-	Delivery Delivery
+	Delivery Delivery // see Set
+	common   broker.Delivery
+	message  inbound.Message
+}
+
+// Set gives the context its delivery.
+func (c *Context) Set(d Delivery) {
+	_, exchange, routingKey := d.Origin()
+	c.Delivery = d
+	c.common = broker.Delivery{
+		Broker: d.VirtualHost, Queue: d.Queue, Route: cmp.Or(routingKey, exchange), Headers: d.Headers,
+		Redelivered: d.Redelivered, Stopping: d.Until,
+	}
+	c.message = inbound.Message{Delivery: &c.common, AMQP: &c.Delivery, Redelivered: d.Redelivered}
 }
 
 // Value implements context.Context.
 func (c *Context) Value(key any) any {
-	switch key {
-	case contextKey{}:
-		return &c.Delivery
-	case ctxkey.Redelivered{}:
-		return c.Delivery.Redelivered
+	if key == (inbound.Key{}) {
+		return &c.message
 	}
 	return c.Context.Value(key)
 }
 
-// WithDelivery puts the delivery of a message into its context.
+// WithDelivery puts the delivery of an AMQP message into its context.
 func WithDelivery(ctx context.Context, d *Delivery) context.Context {
-	return &Context{ctx, *d}
+	c := &Context{Context: ctx}
+	c.Set(*d)
+	return c
 }
 
-// FromContext returns the delivery of the message that ctx belongs to. ok is false if the
-// message did not come from our AMQP subscriber.
+// FromContext returns the AMQP message that ctx belongs to. ok is false if the message did not come from package
+// rabbit, even if it has a broker.Delivery.
 func FromContext(ctx context.Context) (d *Delivery, ok bool) {
-	d, ok = ctx.Value(contextKey{}).(*Delivery)
-	return d, ok && d != nil
+	d, ok = inbound.From(ctx).AMQP.(*Delivery)
+	return d, ok
 }
 
 // UntilStopping returns the context for everything that only waits with a message: for a
@@ -179,8 +194,8 @@ func FromContext(ctx context.Context) (d *Delivery, ok bool) {
 // It does not end with a deadline that other middleware gave the message. Otherwise a message that fails would
 // return to its queue each time, and its attempts would be forgotten.
 func UntilStopping(ctx context.Context) (context.Context, context.CancelFunc) {
-	if d, ok := FromContext(ctx); ok && d.Until != nil {
-		return waiting{d.Until, ctx}, func() {}
+	if d, _ := broker.DeliveryOf(ctx); d.Stopping != nil {
+		return waiting{d.Stopping, ctx}, func() {}
 	}
 	if _, limited := ctx.Deadline(); !limited {
 		return ctx, func() {}
@@ -210,19 +225,16 @@ func (w waiting) Value(key any) any {
 
 // HasIncoming reports whether ctx is that of one incoming message.
 func HasIncoming(ctx context.Context) bool {
-	_, delivered := FromContext(ctx)
-	return delivered || ctxkey.MetadataOf(ctx) != nil
+	m := inbound.From(ctx)
+	return m.Delivery != nil || m.Metadata != nil
 }
 
 // Incoming returns a header of the message whose handler has this context, as text.
 func Incoming(ctx context.Context, name string) string {
-	if metadata := ctxkey.MetadataOf(ctx); metadata[name] != "" {
-		return metadata[name]
+	if text := inbound.From(ctx).Metadata[name]; text != "" {
+		return text
 	}
-	d, ok := FromContext(ctx)
-	if !ok {
-		return ""
-	}
+	d, _ := broker.DeliveryOf(ctx)
 	text, _ := Text(d.Headers[name])
 	return text
 }

@@ -158,25 +158,6 @@ func TestWrongCountsAreLimited(t *testing.T) {
 	}
 }
 
-// A redrive repeats a publish only if the message is not in the queue. So an unknown result
-// must stay unknown.
-func TestFateOfAPublish(t *testing.T) {
-	unknown, unsent := letter.FateError(letter.FateUnknown, "unknown"), letter.FateError(letter.FateUnsent, "not sent")
-	refused, closed := letter.FateError(letter.FateRefused, "refused"), letter.FateError(letter.FateClosed, "closed")
-	for want, errs := range map[letter.Fate][]error{
-		letter.FateUnknown: {errors.New("anything"), unknown, fmt.Errorf("a: %w: %w", unknown, closed), fmt.Errorf("%w: %w", unsent, unknown), closed, nil},
-		letter.FateUnsent:  {unsent, fmt.Errorf("b: %w", fmt.Errorf("%w: %w", unsent, errors.New("dial"))), errors.Join(errors.New("x"), unsent)},
-		letter.FateRefused: {refused, fmt.Errorf("c: %w", refused)},
-		letter.FateClosed:  {fmt.Errorf("publisher: %w: %w", unsent, closed)},
-	} {
-		for _, err := range errs {
-			if got := letter.FateOf(err); got != want {
-				t.Errorf("%v: %d, want %d", err, got, want)
-			}
-		}
-	}
-}
-
 // Metadata of a message from watermill-amqp, which reach the broker by any publisher.
 func TestARetryCarriesItsLastErrorOnlyOnce(t *testing.T) {
 	h := map[string]string{}

@@ -1,6 +1,10 @@
 package letter
 
-import "context"
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
 
 type queueKey struct{}
 
@@ -15,3 +19,6 @@ func IsQueue(ctx context.Context, topic string) bool {
 	queue, ok := ctx.Value(queueKey{}).(string)
 	return ok && queue == topic
 }
+
+// ErrNotBegun marks a message whose turn came after its context had ended. It says nothing about its topic.
+var ErrNotBegun = broker.NotSent.Errorf("the publish did not begin")

@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/failover", "internal/stall", "internal/txn", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell", "internal/former"},
+	"middleware/inbox":           {"internal/inbound", "internal/failover", "internal/stall", "internal/txn", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell", "internal/former"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"internal/txn", "internal/failover", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
@@ -32,11 +32,13 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"internal/txn", "internal/alias", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
+		"middleware/broker", "internal/inbound",
 		"internal/txn", "internal/content", "internal/shell", "internal/fingerprint",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
+		"middleware/broker",
 		"internal/nodes", "internal/stall", "internal/fingerprint",
 		"internal/content", "internal/ctxkey",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
@@ -48,6 +50,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
+		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order",
 		"internal/drain",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
@@ -56,6 +59,7 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
+		"middleware/broker", "internal/inbound",
 		"internal/failover", "internal/stall", "internal/fingerprint",
 		"internal/txn", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
@@ -80,6 +84,7 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
+		"middleware/broker",
 		"internal/drain",
 		"internal/failover", "internal/alias", "internal/fingerprint", "internal/content",
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
@@ -90,6 +95,8 @@ var imports = map[string][]string{
 	"internal/ops":   {"dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
+	"internal/inbound":     {},
+	"middleware/broker":    {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/fingerprint": {"internal/content"},
 	"internal/typed":       {"internal/content"},
 
@@ -107,8 +114,8 @@ var imports = map[string][]string{
 	"internal/migrate":      {"internal/failover"},
 	"internal/database":     {"internal/failover", "middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
-	"internal/letter":       {"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
-	"internal/settle":       {"internal/alias", "internal/txn", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/letter":       {"middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
+	"internal/settle":       {"middleware/broker", "internal/alias", "internal/txn", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
 	"internal/nodes":        {"github.com/rabbitmq/amqp091-go"},
@@ -160,6 +167,7 @@ var linked = map[string][]string{
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),
+	"middleware/broker":     watermill,
 	"middleware/calls":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"middleware/order":      and(watermill, "github.com/cenkalti/backoff/v5"),
 	"middleware/sekalitest": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),

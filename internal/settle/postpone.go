@@ -9,11 +9,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// notBefore returns the time that the handler asked for with inbox.RetryAfter, or zero. Only AMQP deliveries need
-// it, because their retry queues have fixed delays.
+// notBefore returns the time that the handler asked for with inbox.RetryAfter, or zero. It is needed only where
+// the delays are fixed. Those of AMQP retry queues are, even if a wrapper hides that the delayer is a Stepper.
 func (d *Delivery) notBefore(next decision) time.Time {
 	wait, wanted := inbox.RetryDelay(next.reason)
-	if _, amqp := letter.FromContext(d.ctx); !amqp || !wanted || !next.attempt {
+	if _, amqp := letter.FromContext(d.ctx); !amqp && !d.config.FixedDelays || !wanted || !next.attempt {
 		return time.Time{}
 	}
 	return time.Now().Add(wait)

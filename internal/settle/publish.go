@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -117,7 +118,7 @@ func (d *Delivery) publish(what string, reason error, tries int, fn func(ctx con
 			return true
 		}
 		d.log().Error(what+" could not be published, the message is not acknowledged", "try", try, "err", err, "reason", reason)
-		if letter.FateOf(err) != letter.FateUnsent {
+		if broker.ResultOf(err) != broker.NotSent || errors.Is(err, broker.ErrClosed) {
 			failed++
 		}
 		if tries > 0 && failed == tries || backoff.Sleep(d.ctx, waits.Next()) != nil {

@@ -28,6 +28,8 @@ type Config struct {
 	Ordered bool
 	// Policy limits attempts and waits.
 	Policy Policy
+	// FixedDelays says that the delayer is a Stepper, so a retry can come back early.
+	FixedDelays bool
 	// PublishTimeout limits one publish of a retry or dead letter.
 	PublishTimeout time.Duration
 	// Logger for operators.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -223,7 +224,7 @@ func TestLostConnectionOfASlowHandlerIsNoDeadLetter(t *testing.T) {
 // retry queue. So the message waits for its retry, and is no dead letter.
 func TestRetryWaitsForTheBroker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		start, unsent := time.Now(), letter.FateError(letter.FateUnsent, "not sent")
+		start, unsent := time.Now(), broker.NotSent.Errorf("not sent")
 		away := func() error {
 			if time.Since(start) < 10*time.Minute {
 				return unsent

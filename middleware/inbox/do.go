@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -439,7 +439,7 @@ func (r *run) report(out Outcome, err error) {
 	if e.Wait = e.Duration; !r.called.IsZero() {
 		e.Wait = r.called.Sub(r.began)
 	}
-	e.Redelivered = ctxkey.IsRedelivered(r.caller)
+	e.Redelivered = inbound.From(r.caller).Redelivered
 	if out == Processed && r.wouldBe != Failed {
 		e.WouldBe = r.wouldBe
 	}

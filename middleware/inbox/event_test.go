@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -69,7 +69,7 @@ func waitForACopy(t *testing.T) {
 		})
 	}()
 	<-running
-	if out, err := box.Do(context.WithValue(t.Context(), ctxkey.Redelivered{}, true), inbox.Claim{Consumer: "stock", Key: "a"}, nil); out != inbox.Duplicate || err != nil {
+	if out, err := box.Do(inbound.With(t.Context(), inbound.Message{Redelivered: true}), inbox.Claim{Consumer: "stock", Key: "a"}, nil); out != inbox.Duplicate || err != nil {
 		t.Fatal(out, err)
 	}
 	first, copied := <-events, <-events

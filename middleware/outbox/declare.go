@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -9,9 +8,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -45,9 +45,8 @@ func passedTopics(source context.Context, id string) []string {
 		}
 
 		// The producer did not name the topic. Each of these can be its name.
-		if d, ok := letter.FromContext(source); ok {
-			_, exchange, routingKey := d.Origin()
-			names = append(names, cmp.Or(routingKey, exchange))
+		if d, ok := broker.DeliveryOf(source); ok {
+			names = append(names, d.Route)
 		}
 		if claim, _ := inbox.Current(source); subscribed == "" {
 			names = append(names, claim.Consumer)
@@ -86,11 +85,11 @@ func (p publication) warnOfGuess(cause context.Context, msg *message.Message, he
 		copied = copied && (has || letter.Ours(name) || letter.Broker(name))
 	}
 
-	if metadata := ctxkey.MetadataOf(cause); metadata != nil {
+	if metadata := inbound.From(cause).Metadata; metadata != nil {
 		for name := range metadata {
 			check(name)
 		}
-	} else if d, ok := letter.FromContext(cause); ok {
+	} else if d, ok := broker.DeliveryOf(cause); ok {
 		for name := range d.Headers {
 			check(name)
 		}

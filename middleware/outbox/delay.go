@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -60,7 +61,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 
 // errAway keeps a message that failed with its consumer until the database is back. Otherwise it would become a
 // dead letter after a few tries.
-var errAway = letter.FateError(letter.FateUnsent, "the database of the outbox accepts no write")
+var errAway = broker.NotSent.Errorf("the database of the outbox accepts no write")
 
 // away reports whether the database refuses not only this message, but every write.
 func (o *Outbox) away(ctx context.Context) bool {

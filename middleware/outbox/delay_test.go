@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -90,22 +91,22 @@ func retries(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 func TestDelayWhileTheDatabaseIsAway(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "lib/pq")
-	delay := func() letter.Fate {
+	delay := func() broker.Result {
 		msg := message.NewMessage("a", nil)
 		msg.Metadata.Set(letter.HeaderQueue, "stock")
 		_, err := r.outbox.Delay(t.Context(), msg, time.Hour)
 		if err == nil {
 			t.Error("no error")
 		}
-		return letter.FateOf(err)
+		return broker.ResultOf(err)
 	}
 	_, err := r.db.Exec("ALTER TABLE sekali_outbox_later ADD CONSTRAINT refuse CHECK (topic <> 'stock')")
 	must(t, err)
-	if fate := delay(); fate == letter.FateUnsent {
+	if fate := delay(); fate == broker.NotSent {
 		t.Error("a message that is refused must not wait")
 	}
 	must(t, r.db.Close())
-	if fate := delay(); fate != letter.FateUnsent {
+	if fate := delay(); fate != broker.NotSent {
 		t.Errorf("without a connection: fate %d", fate)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -73,7 +73,7 @@ func copiesHeaders(cause context.Context, given message.Metadata) bool {
 		}
 	}
 
-	incoming := ctxkey.MetadataOf(cause)
+	incoming := inbound.From(cause).Metadata
 	for name, value := range incoming {
 		if given[name] != value {
 			return false

@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -34,7 +34,7 @@ func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 	if later := txn.ScopeOf(ctx).Later; later != nil {
 		msgs = snapshot(msgs)
 		return later(func(inside context.Context) error {
-			return o.publish(ctxkey.WithMetadata(inside, ctxkey.MetadataOf(ctx)), topic, msgs)
+			return o.publish(inbound.WithMetadata(inside, inbound.From(ctx).Metadata, nil), topic, msgs)
 		})
 	}
 	return o.publish(ctx, topic, msgs)

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -204,9 +205,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			sent = append(sent, page[i])
 			taken[page[i].topic] = page[i].id
 		case errors.Is(err, letter.ErrNotBegun): // the next page has it, without the topic that took the time
-		case errors.Is(err, letter.ErrNacked):
+		case errors.Is(err, broker.ErrFull):
 			nacked, full = append(nacked, page[i]), err
-		case letter.FateOf(err) == letter.FateRefused, inbox.ClassOf(err) == driver.Permanent:
+		case broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
 			refused, reasons = append(refused, page[i]), append(reasons, err)
 			taken[page[i].topic] = page[i].id
 		default:
@@ -230,7 +231,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	if failed != nil {
 		r.setback.err, r.setback.at = failed, time.Now()
 		wait := r.waits.Next()
-		if letter.FateOf(failed) == letter.FateUnknown {
+		if broker.ResultOf(failed) == broker.Unknown {
 			wait = max(wait, r.setback.penalty(took, r.outbox.Sent()))
 		}
 		r.table.skip(left, taken, wait)

@@ -11,7 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // maxDeclared limits the names that a publisher remembers, because those of temporary queues never repeat.
@@ -92,7 +92,7 @@ func (f *confirmer) prepare(ctx context.Context, topic string, topology *Topolog
 	switch {
 	case isCode(err, amqp.NotFound) && !nodeIsDown(err):
 		return fmt.Errorf("exchange %q: %w: %s", exchange, ErrNoExchange, orDeclared)
-	case letter.FateOf(err) == letter.FateRefused: // no broker takes this name
+	case broker.ResultOf(err) == broker.Refused: // no broker takes this name
 		return err
 	case err != nil:
 		return fmt.Errorf("%w: exchange %q: %w", ErrNotSent, exchange, err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Delayer sends a message to a retry queue. When the time of that queue is over, the broker
@@ -47,7 +48,7 @@ var _ settle.Stepper = (*Delayer)(nil)
 func (d *Delayer) Steps() []time.Duration { return slices.Clone(d.steps) }
 
 // errForeign comes again with each try, unlike ErrNotSent.
-var errForeign = letter.FateError(letter.FateRefused, "it did not come from this package's Subscriber")
+var errForeign = broker.Refused.Errorf("it did not come from this package's Subscriber")
 
 // Check looks for the retry queues of a queue. If one is missing, the error names it and
 // wraps ErrNoQueue.

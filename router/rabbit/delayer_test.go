@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -98,7 +99,7 @@ func TestDelayWithoutItsQueueIsAnError(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	msg.Ack()
-	if _, err := delayer.Delay(context.Background(), message.NewMessage("u", nil), time.Second); err == nil || letter.FateOf(err) != letter.FateRefused {
+	if _, err := delayer.Delay(context.Background(), message.NewMessage("u", nil), time.Second); err == nil || broker.ResultOf(err) != broker.Refused {
 		t.Errorf("a message that no subscriber delivered: %v", err)
 	}
 }

@@ -3,35 +3,35 @@ package rabbit
 import (
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // What became of a message that could not be published. Every error of a publish wraps
 // exactly one of these, or ErrClosed together with ErrNotSent or ErrUnknown.
 var (
 	// ErrUnroutable: no queue is bound for the message. It is in no queue.
-	ErrUnroutable = letter.FateError(letter.FateRefused, "no queue is bound for it, so the broker returned the message")
+	ErrUnroutable = broker.Refused.Errorf("no queue is bound for it, so the broker returned the message")
 	// ErrRefused: the broker refused the message, because a queue is full, a permission is
 	// missing, or a property is not allowed. At least one queue does not have it.
-	ErrRefused = letter.FateError(letter.FateRefused, "the broker refused the message")
+	ErrRefused = broker.Refused.Errorf("the broker refused the message")
 	// ErrNoExchange: the exchange does not exist.
-	ErrNoExchange = letter.FateError(letter.FateRefused, "the exchange does not exist")
+	ErrNoExchange = broker.Refused.Errorf("the exchange does not exist")
 	// ErrTooLarge: headers, properties, a name or the body are larger than the broker allows.
-	ErrTooLarge = letter.FateError(letter.FateRefused, "larger than the broker allows")
+	ErrTooLarge = broker.Refused.Errorf("larger than the broker allows")
 	// ErrBadHeader: a header has a type that AMQP cannot carry without loss. Nothing was sent.
-	ErrBadHeader = letter.FateError(letter.FateRefused, "header cannot be sent")
+	ErrBadHeader = broker.Refused.Errorf("header cannot be sent")
 	// ErrNotSent: the message was not sent, because there was no connection within the
 	// timeout, or the broker accepted no messages. A second publish makes no copy.
-	ErrNotSent = letter.FateError(letter.FateUnsent, "not sent")
+	ErrNotSent = broker.NotSent.Errorf("not sent")
 	// ErrUnknown: the message was sent and not confirmed, because the connection broke or the
 	// timeout was over. A second publish may make a copy, which an idempotent consumer skips.
-	ErrUnknown = letter.FateError(letter.FateUnknown, "sent, but not confirmed: it may be in its queues")
+	ErrUnknown = broker.Unknown.Errorf("sent, but not confirmed: it may be in its queues")
 	// ErrClosed: the publisher, subscriber or connection was closed.
-	ErrClosed = letter.FateError(letter.FateClosed, "closed")
+	ErrClosed = broker.ErrClosed
 )
 
 // ErrNoQueue means that a queue does not exist.
-var ErrNoQueue = letter.FateError(letter.FateRefused, "the queue does not exist")
+var ErrNoQueue = broker.Refused.Errorf("the queue does not exist")
 
 // orDeclared is the advice where a Topology applies.
 const orDeclared = "create it, or set Topology to have it declared"

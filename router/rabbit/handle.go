@@ -230,7 +230,7 @@ type loop struct {
 func (l *loop) plain(d amqp.Delivery) *plain {
 	p := &plain{loop: l, d: d}
 	p.message.Context = l.until(d) //nolint:fatcontext // each message has a new one
-	p.message.Delivery = delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d)
+	p.message.Set(delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d))
 	restore(&p.d, &p.message.Delivery)
 	return p
 }

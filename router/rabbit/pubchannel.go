@@ -13,7 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // pubChannel is one AMQP channel in confirm mode.
@@ -160,7 +160,7 @@ func (p *pubChannel) outcome(r *request) error {
 	case !dead && r.err != nil:
 		return fmt.Errorf("%w: %w", ErrUnknown, r.err) // a part of it may have been sent
 	case !dead:
-		return fmt.Errorf("%s: %w: %w", to, ErrRefused, letter.ErrNacked)
+		return fmt.Errorf("%s: %w: %w", to, ErrRefused, broker.ErrFull)
 	case p.reason == nil:
 		return fmt.Errorf("%w: %w", ErrUnknown, ErrClosed)
 	case p.refused == nil || r.number < p.refused.number:

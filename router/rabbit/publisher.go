@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // PublisherConfig configures a Publisher. The zero value works.
@@ -141,7 +142,7 @@ func (p *Publisher) send(ctx context.Context, topics []string, msgs []*message.M
 		if !known && away == nil {
 			to = p.wire.resolve(ctx, a)
 			ready[a] = to
-			if letter.FateOf(to.err) == letter.FateUnsent && !p.wire.conn.publish.open() {
+			if broker.ResultOf(to.err) == broker.NotSent && !p.wire.conn.publish.open() {
 				away = to.err
 			}
 		}

@@ -145,7 +145,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	ses.active.Store(true)
 	s.alive.Note(nil)
 	it := &item{session: ses, tag: d.DeliveryTag}
-	it.ctx.Delivery = delivered(ses.until, s.owner.conn.vhost, s.queue, d)
+	it.ctx.Set(delivered(ses.until, s.owner.conn.vhost, s.queue, d))
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })

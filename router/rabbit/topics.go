@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Topics says what a Watermill topic is on the broker. Start with a preset, and replace
@@ -72,7 +72,7 @@ func TopicExchange(exchange, service string) Topics {
 	}
 }
 
-var errNoName = letter.FateError(letter.FateRefused, "has no queue")
+var errNoName = broker.Refused.Errorf("has no queue")
 
 // queue returns the queue of a topic.
 func (t Topics) queue(topic string) (string, error) {

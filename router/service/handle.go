@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -54,7 +55,7 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 			return err
 		}
 
-		return fn(withMessage(msg), v)
+		return fn(msg.Context(), v)
 	}})
 }
 
@@ -88,7 +89,7 @@ func HandleCall[T, A any](
 			return nil, calls.NotMade(err)
 		}
 
-		result, err := fn(withMessage(msg), v)
+		result, err := fn(msg.Context(), v)
 		if err != nil || answers.Name == "" {
 			return nil, err
 		}
@@ -139,18 +140,8 @@ func (a *App) add(o Options, isNil bool, r route) {
 	a.routes = append(a.routes, r)
 }
 
-type messageKey struct{}
-
-func withMessage(msg *message.Message) context.Context {
-	return context.WithValue(msg.Context(), messageKey{}, msg)
-}
-
 // Metadata returns the headers and AMQP properties of the message, in a handler of Handle or HandleCall.
 // Elsewhere it returns nil.
 func Metadata(ctx context.Context) message.Metadata {
-	if msg, ok := ctx.Value(messageKey{}).(*message.Message); ok {
-		return msg.Metadata
-	}
-
-	return nil
+	return inbound.From(ctx).Editable
 }

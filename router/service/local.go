@@ -13,8 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -23,7 +23,7 @@ import (
 // queue: its relay passes each message to the handler of its topic, one at a time. Give it a database of its own.
 const InProcess = "in-process"
 
-var errNoHandler = letter.FateError(letter.FateRefused, "has no handler in this process")
+var errNoHandler = broker.Refused.Errorf("has no handler in this process")
 
 // local is the transport of InProcess. Unlike Watermill's GoChannel, it confirms only what a handler has acknowledged.
 type local struct {

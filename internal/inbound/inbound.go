@@ -1,0 +1,42 @@
+// Package inbound has the one context key for the incoming message. It imports only the standard library, so that
+// package inbox can read it.
+package inbound
+
+import "context"
+
+// Key is the context key of a *Message.
+type Key struct{}
+
+// Message is what a context knows about the incoming message. Outside of a delivery it is zero.
+type Message struct {
+	// Delivery is a *broker.Delivery, or nil if the subscriber is not that of a Broker.
+	Delivery any
+	// AMQP is a *letter.Delivery if the message came from package rabbit, and otherwise nil.
+	AMQP any
+	// Redelivered is that of the Delivery.
+	Redelivered bool
+	// Metadata as it arrived. It is nil until the handler runs, and must not be changed.
+	Metadata map[string]string
+	// Editable is the handler's own copy of Metadata.
+	Editable map[string]string
+}
+
+// From returns the message of a context.
+func From(ctx context.Context) Message {
+	if m, ok := ctx.Value(Key{}).(*Message); ok {
+		return *m
+	}
+
+	return Message{}
+}
+
+// With replaces the message of a context.
+func With(ctx context.Context, m Message) context.Context { return context.WithValue(ctx, Key{}, &m) }
+
+// WithMetadata sets the Metadata and Editable of a context's message.
+func WithMetadata(ctx context.Context, arrived, editable map[string]string) context.Context {
+	m := From(ctx)
+	m.Metadata, m.Editable = arrived, editable
+
+	return With(ctx, m)
+}

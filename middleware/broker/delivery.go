@@ -1,0 +1,52 @@
+package broker
+
+import (
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/inbound"
+)
+
+// Delivery says how a message arrived.
+type Delivery struct {
+	// Broker is the Name of the Broker.
+	Broker string
+	// Queue that the message was consumed from. Required.
+	Queue string
+	// Route is the topic or routing key to which the message was first published. Empty if that is not known.
+	Route string
+	// Headers with the types that they have on the wire, for key rules. They must not be changed. Retries and dead
+	// letters are made of the metadata, so it must have them as text. Nil if the broker has only text.
+	Headers map[string]any
+	// Redelivered reports that the broker may have delivered this copy before.
+	Redelivered bool
+	// Stopping ends when the subscriber stops, or can no longer settle the message. A running handler may finish,
+	// but nothing waits with the message any longer. Nil means the context of the message.
+	Stopping context.Context
+}
+
+// The metadata in which a retry or redrive names its queue and its first route.
+const (
+	firstQueue = "sekali-queue"
+	firstRoute = "sekali-routing-key"
+)
+
+// SetDelivery adds d to the context of msg. A transport calls it last, before it delivers the message. A retry or
+// redrive gets its first Route back.
+func SetDelivery(msg *message.Message, d Delivery) {
+	if msg.Metadata[firstQueue] == d.Queue {
+		d.Route = msg.Metadata[firstRoute]
+	}
+
+	msg.SetContext(inbound.With(msg.Context(), inbound.Message{Delivery: &d, Redelivered: d.Redelivered}))
+}
+
+// DeliveryOf returns the Delivery in the context of a message or a handler. ok is false if its subscriber sets none.
+func DeliveryOf(ctx context.Context) (d Delivery, ok bool) {
+	if found, ok := inbound.From(ctx).Delivery.(*Delivery); ok {
+		return *found, true
+	}
+
+	return Delivery{}, false
+}

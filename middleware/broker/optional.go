@@ -1,0 +1,41 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// Declarer is a Broker that can create queues. Whether it may is a setting of the transport.
+type Declarer interface {
+	// Declare creates a queue if it is missing. With a topic, it must also bind the queue to it, and create its
+	// DeadLetterQueues. It must not change what exists. If it may not create the queue of a topic, it must return an
+	// error that names the missing queue.
+	Declare(ctx context.Context, topic, queue string) error
+}
+
+// Delayer is a Broker that can hold a message back.
+type Delayer interface {
+	// Delays returns the delays that a queue has, in rising order. wanted is the user's setting; if it is nil, the
+	// transport chooses. No delays turn delayed retry off. Sekali makes a longer wait of several delays.
+	Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error)
+	// Delay is ToQueues for one message that must not arrive before d is over. d is one of the Delays.
+	Delay(ctx context.Context, queue string, msg *message.Message, d time.Duration) error
+}
+
+// Counter is a Broker that can tell what is in a queue.
+type Counter interface {
+	// Count must not create the queue. A missing queue is no error. A number that is not known must be one.
+	Count(ctx context.Context, queue string) (Count, error)
+}
+
+// Count is the state of one queue.
+type Count struct {
+	// Waiting messages. Those that consumers hold may count, too.
+	Waiting int
+	// Consumers that are connected.
+	Consumers int
+	// Missing reports that there is no such queue.
+	Missing bool
+}
