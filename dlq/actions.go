@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -39,7 +39,7 @@ func (l *Letters) Actions(ctx context.Context, limit int) (all []inbox.Action, e
 		q.Each(func(scan func(...any)) {
 			var a inbox.Action
 			var letters int64
-			scan(database.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
+			scan(sqldb.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
 			if letters == 1 {
 				a.Detail = "1 letter: " + a.Detail
 			} else if letters > 0 {

@@ -9,8 +9,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -117,7 +117,7 @@ func (l *Letters) collect(msg *message.Message, c CollectorConfig) error {
 
 // probe stores a small letter with its history, changes it, and undoes that.
 func (l *Letters) probe(ctx context.Context) error {
-	return l.db.Rehearse(ctx, func(t *database.Tx) {
+	return l.db.Rehearse(ctx, func(t *sqldb.Tx) {
 		q := &tx{t}
 		d := &death{Letter: Letter{Reason: Unexplained, Message: &Message{}, bodyPrint: []byte{0}}, envelope: []byte{0}}
 		id := l.insertLinked(q, &Message{Properties: Properties{CorrelationID: "probe"}}, d.row(nil, 0))

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // eventStep limits the rows of one INSERT, because the number of arguments is limited.
@@ -30,7 +30,7 @@ func (l *Letters) History(ctx context.Context, id int64) (events []Event, err er
 	err = l.read(ctx, func(q *tx) {
 		q.Each(func(scan func(...any)) {
 			e := Event{Letter: id}
-			scan(database.Micros{Into: &e.At}, &e.What, &e.State, &e.Run, &e.Who, &e.Why, &e.Text)
+			scan(sqldb.Micros{Into: &e.At}, &e.What, &e.State, &e.Run, &e.Who, &e.Why, &e.Text)
 			events = append(events, e)
 		}, "SELECT "+q.Time("at")+", what, state, run_id, who, why, note FROM sekali_dead_letter_events WHERE letter_id = ? ORDER BY id", id)
 	})

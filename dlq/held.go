@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // countHeld counts the sent letters that their consumers hold until their turn.
@@ -20,7 +20,7 @@ func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Lette
 
 	for h, keys := range keys {
 		held, err := l.config.Inboxes[h.inbox].Held(ctx, h.consumer, keys...)
-		if err != nil && !errors.Is(err, writable.ErrMayBeMissing) { // if it is not, a ramp pauses for lack of results
+		if err != nil && !errors.Is(err, sqldb.ErrMayBeMissing) { // if it is not, a ramp pauses for lack of results
 			return 0, err
 		}
 		n += int64(len(held))

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Kind is a group of letters that died alike.
@@ -61,7 +61,7 @@ func (l *Letters) Kinds(ctx context.Context, f Filter) (kinds []Kind, err error)
 	err = l.read(ctx, func(q *tx) {
 		q.Each(func(scan func(...any)) {
 			var k Kind
-			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, database.Micros{Into: &k.Since}, database.Micros{Into: &k.Last}, &k.Example)
+			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, sqldb.Micros{Into: &k.Since}, sqldb.Micros{Into: &k.Last}, &k.Example)
 			if found[k.ID] == nil {
 				found[k.ID] = &k
 			} else {
@@ -126,7 +126,7 @@ func (l *Letters) Deaths(ctx context.Context, f Filter, period time.Duration) (d
 		q.Each(func(scan func(...any)) {
 			var begin time.Time
 			var n int64
-			scan(database.Micros{Into: &begin}, &n)
+			scan(sqldb.Micros{Into: &begin}, &n)
 			deaths[begin] = n
 		}, "SELECT "+at+" - "+at+" % "+strconv.FormatInt(period.Microseconds(), 10)+", count(*) FROM sekali_dead_letters"+where+" GROUP BY 1", args...)
 	})

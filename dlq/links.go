@@ -7,12 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
-var linksTable = writable.Table{Name: "sekali_letter_links", Inserted: "link, letter_id", Defaulted: "id"}
+var linksTable = sqldb.TableSpec{Name: "sekali_letter_links", Inserted: "link, letter_id", Defaulted: "id"}
 
 // hasLinks reports whether the index of causes exists, and this user was granted it.
 func (l *Letters) hasLinks(ctx context.Context) (bool, error) {
@@ -21,7 +20,7 @@ func (l *Letters) hasLinks(ctx context.Context) (bool, error) {
 	}
 
 	err := l.read(ctx, func(q *tx) { q.selectIDs("SELECT letter_id FROM sekali_letter_links WHERE 1 = 0") })
-	if failover.Denied(err) {
+	if sqldb.IsDenied(err) {
 		l.config.Logger.WarnContext(ctx, "explain and erase read all dead letters: "+
 			"grant the privileges of sekali_dead_letters on sekali_letter_links, too", "err", err)
 		return false, nil

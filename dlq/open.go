@@ -10,7 +10,7 @@ import (
 	"log/slog"
 	"maps"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -34,7 +34,7 @@ type Config struct {
 // Letters is the table of dead letters. It is safe for concurrent use, and several
 // processes can use it at once.
 type Letters struct {
-	db     *database.DB
+	db     *sqldb.DB
 	config Config
 	links  bool     // see hasLinks
 	whole  *Letters // before WithoutInbox; nil for most
@@ -54,7 +54,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 	c.Inboxes, c.Logger = maps.Clone(c.Inboxes), cmp.Or(c.Logger, slog.Default())
 	found, err := migrations.Open(ctx, db, "sekali_dead_letters", c.Logger)
 	switch {
-	case errors.Is(err, database.ErrNoTable):
+	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(opOpen, "%w: call dlq.Migrate, or run the statements of dlq.Schema with your migration tool", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", opOpen, err)
@@ -80,7 +80,7 @@ var ErrNoTable = errors.New("there is no table sekali_dead_letters")
 //go:embed schema
 var schema embed.FS
 
-var migrations = database.NewTables("dlq", schema, upgradeSteps)
+var migrations = sqldb.NewTables("dlq", schema, upgradeSteps)
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call
 // from several processes at once, and at every start.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -109,7 +109,7 @@ func (a *neededAliases) page(ctx context.Context, after int64) (page []*Letter, 
 
 	err = a.letters.read(ctx, func(q *tx) {
 		page = q.letters(withoutMessage, where+" ORDER BY id LIMIT ?", append(args, pageSize)...)
-		q.One([]any{database.Micros{Into: &now}}, "SELECT "+q.Time("now()"))
+		q.One([]any{sqldb.Micros{Into: &now}}, "SELECT "+q.Time("now()"))
 	})
 	return page, now, err
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // part of a letter that is read.
@@ -32,7 +32,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 		into := []any{
 			&l.ID, &l.State, &l.Queue, &l.VirtualHost, &l.Source, &l.Consumer, &l.Key, &l.NoKey, &l.Fingerprint, &l.FingerprintGuessed, &l.Reason, &l.Error, &l.Kind, &l.Shape, &l.Attempts,
 			&l.Seen, &l.Redrives, &l.Run, &l.CopyOf, &l.MergedInto, &l.Size, &l.bodyPrint, &l.amqp, &l.sentKey,
-			database.Micros{Into: &l.sentAt}, database.Micros{Into: &l.FirstFailure}, database.Micros{Into: &l.DiedAt}, database.Micros{Into: &l.ClaimedAt}, database.Micros{Into: &l.CollectedAt}, database.Micros{Into: &l.ChangedAt}, database.Micros{Into: &now},
+			sqldb.Micros{Into: &l.sentAt}, sqldb.Micros{Into: &l.FirstFailure}, sqldb.Micros{Into: &l.DiedAt}, sqldb.Micros{Into: &l.ClaimedAt}, sqldb.Micros{Into: &l.CollectedAt}, sqldb.Micros{Into: &l.ChangedAt}, sqldb.Micros{Into: &now},
 		}
 		scan(append(into, []any{&envelope, &body}[:p]...)...)
 		l.Age = max(0, now.Sub(l.died()))

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -59,7 +59,10 @@ func (r *runner) drive(ctx context.Context) (run Run, err error) {
 }
 
 func (r *runner) work(ctx context.Context) error {
-	ctx = failover.WithLimit(ctx, max(failover.Work, r.config.Lease)) // a filter can scan millions of letters
+	limited := *r.l
+	limited.db = r.l.db.WithTimeout(max(sqldb.ServiceTimeout, r.config.Lease)) // a filter can scan millions of letters
+	r.l = &limited
+
 	r.begun = time.Now()
 	if r.config.Progress != nil {
 		r.config.Progress(r.run)

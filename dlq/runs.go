@@ -8,7 +8,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // details is the JSON that the row of a run keeps.
@@ -39,7 +39,7 @@ func (q *tx) runs(where string, args ...any) (runs []*runner) {
 		var state RunState
 		var begun, changed, now time.Time
 		var live int
-		scan(&state, &b, database.Micros{Into: &begun}, database.Micros{Into: &changed}, database.Micros{Into: &now}, &live)
+		scan(&state, &b, sqldb.Micros{Into: &begun}, sqldb.Micros{Into: &changed}, sqldb.Micros{Into: &now}, &live)
 		if q.Err == nil {
 			q.Err = json.Unmarshal(b, new(r.details())) //nolint:musttag // only this package writes it
 		}
@@ -123,7 +123,7 @@ func (r *runner) reserve(q *tx) error {
 	q.Each(func(scan func(...any)) { scan(new(string)) }, "SELECT queue FROM sekali_run_leases WHERE queue IN ? ORDER BY queue FOR UPDATE", r.run.Queues)
 	var queue, run string
 	var until, now time.Time
-	if q.One([]any{&queue, &run, database.Micros{Into: &until}, database.Micros{Into: &now}},
+	if q.One([]any{&queue, &run, sqldb.Micros{Into: &until}, sqldb.Micros{Into: &now}},
 		"SELECT queue, run_id, "+q.Time("until")+", "+q.Time("now()")+" FROM sekali_run_leases WHERE queue IN ? AND until > now() LIMIT 1", r.run.Queues) {
 		who := "?"
 		if others := q.runs(" WHERE id = ?", run); len(others) > 0 {

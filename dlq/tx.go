@@ -4,18 +4,18 @@ import (
 	"context"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // tx is a transaction on the tables of letters.
-type tx struct{ *database.Tx }
+type tx struct{ *sqldb.Tx }
 
 func (l *Letters) write(ctx context.Context, fn func(q *tx) error) error {
-	return l.db.Write(ctx, func(q *database.Tx) error { return fn(&tx{q}) })
+	return l.db.Write(ctx, func(q *sqldb.Tx) error { return fn(&tx{q}) })
 }
 
 func (l *Letters) read(ctx context.Context, fn func(q *tx)) error {
-	return l.db.Read(ctx, func(q *database.Tx) { fn(&tx{q}) })
+	return l.db.Read(ctx, func(q *sqldb.Tx) { fn(&tx{q}) })
 }
 
 // field is a column with its value.

@@ -7,48 +7,47 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/database"
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 //go:embed upgrade
 var upgradeFiles embed.FS
 
 // upgradeSteps convert the tables of format 1. The step in Go comes last, so a migration tool can run all others.
-func upgradeSteps(dialect string, d *database.Dialect) (steps []migrate.Step) {
-	oldLetters := func(c migrate.Catalog) bool { return c.Column("sekali_dead_letters", "spared") }
-	oldEvents := func(c migrate.Catalog) bool { return c.Column("sekali_dead_letter_events", "n") }
-	oldRuns := func(c migrate.Catalog) bool { return c.Column("sekali_runs", "config") }
-	noDetails := func(c migrate.Catalog) bool { return oldRuns(c) && !c.Column("sekali_runs", "details") }
+func upgradeSteps(d *sqldb.Dialect) (steps []sqldb.Step) {
+	oldLetters := func(c sqldb.Catalog) bool { return c.Column("sekali_dead_letters", "spared") }
+	oldEvents := func(c sqldb.Catalog) bool { return c.Column("sekali_dead_letter_events", "n") }
+	oldRuns := func(c sqldb.Catalog) bool { return c.Column("sekali_runs", "config") }
+	noDetails := func(c sqldb.Catalog) bool { return oldRuns(c) && !c.Column("sekali_runs", "details") }
 
-	add := func(name, file string, due func(migrate.Catalog) bool) {
-		steps = append(steps, migrate.Step{Name: name, Due: due, SQL: upgradeSQL(dialect, file)})
+	add := func(name, file string, due func(sqldb.Catalog) bool) {
+		steps = append(steps, sqldb.Step{Name: name, Due: due, SQL: upgradeSQL(d.Name, file)})
 	}
 
-	if dialect == "mysql" {
+	if d.MySQL() {
 		add("count redrives from the last reopening", "letters-values", oldLetters)
 	}
 	add("convert table sekali_dead_letters", "letters", oldLetters)
 
-	if dialect == "mysql" {
+	if d.MySQL() {
 		add("keep the numbers of redrives", "events-values", oldEvents)
 	}
 	add("convert table sekali_dead_letter_events", "events", oldEvents)
 	add("add column sekali_runs.details", "runs", noDetails)
 
-	return append(steps, migrate.Step{
+	return append(steps, sqldb.Step{
 		Name: "re-encode runs and dead letters",
 		Due:  oldRuns,
 		Run: func(ctx context.Context, conn *sql.Conn) error {
-			return (&tx{d.Within(ctx, conn)}).upgradeRows(dialect)
+			return (&tx{d.Within(ctx, conn)}).upgradeRows()
 		},
 	})
 }
 
 // upgradeRows converts the rows that are left. Only then it drops the old columns of the runs, which keep it due.
-func (q *tx) upgradeRows(dialect string) error {
+func (q *tx) upgradeRows() error {
 	endPage := func() {
-		if dialect == "mysql" { // the others convert everything or nothing
+		if q.MySQL() { // the others convert everything or nothing
 			q.Exec("START TRANSACTION") // commits the open one
 		}
 	}
@@ -60,7 +59,7 @@ func (q *tx) upgradeRows(dialect string) error {
 		endPage()
 	}
 
-	for statement := range strings.SplitSeq(upgradeSQL(dialect, "finish"), ";\n") {
+	for statement := range strings.SplitSeq(upgradeSQL(q.Name, "finish"), ";\n") {
 		if statement != "" {
 			q.Exec(statement)
 		}

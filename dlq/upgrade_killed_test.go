@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
@@ -128,7 +128,7 @@ func TestUpgradeSurvivesAKillAfterEachStatement(t *testing.T) {
 
 // upgradeByScript runs the printed SQL as a migration tool does, and leaves the rest to Migrate.
 func upgradeByScript(o oldTables) {
-	set, err := migrate.Find("dlq", o.dialect, "")
+	set, err := sqldb.FindMigrations("dlq", o.dialect, "")
 	o.must(err)
 	text, _ := set.Script(set.Since(1))
 	o.script(text[:strings.LastIndex(text, ";\n")])

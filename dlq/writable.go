@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var writtenTables = []writable.Table{
+var writtenTables = []sqldb.TableSpec{
 	{
 		Name: "sekali_dead_letters",
 		Inserted: "state, queue, virtual_host, source, consumer_name, message_key, no_key, guessed, body_print, reason, " +
@@ -33,7 +33,7 @@ func (l *Letters) checkWritable(ctx context.Context) error {
 
 	tables := writtenTables
 	if l.links {
-		tables = append([]writable.Table{linksTable}, tables...)
+		tables = append([]sqldb.TableSpec{linksTable}, tables...)
 	}
 
 	report, err := l.db.Writable(ctx, tables...)

@@ -12,7 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -218,7 +218,7 @@ func (o openInbox) unlessHidden(ctx context.Context, err, noTable error, compone
 	if o.source.Kind != source.MySQL || !errors.Is(err, noTable) {
 		return err
 	}
-	return cmp.Or(writable.CheckHidden(ctx, o.db, component, table), err)
+	return cmp.Or(sqldb.CheckHidden(ctx, o.db, component, table), err)
 }
 
 // newest returns the id of the newest letter. Letters that die while an operator reads a question are not part of it.

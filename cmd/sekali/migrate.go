@@ -7,7 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -27,7 +27,7 @@ the statements that create new tables, for your own migration tool.`,
   sekali inbox migrate --print --inbox stock=postgres://db/shop > migrations/0007_inbox.sql`,
 	}, a.sources, func(o openInbox) (string, error) {
 		table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
-		set, err := migrate.Find("inbox", dialects[o.source.Kind], table)
+		set, err := sqldb.FindMigrations("inbox", dialects[o.source.Kind], table)
 		if err != nil {
 			return "", usagef("%s", err)
 		}

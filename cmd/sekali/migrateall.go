@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // components have tables, each with a schema version of its own.
@@ -148,7 +148,7 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 // migrateComponent returns nil for a component that is not named and has no tables.
 func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, name string, named bool) (*schemaReport, error) {
 	table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
-	set, err := migrate.Find(name, dialects[o.source.Kind], table)
+	set, err := sqldb.FindMigrations(name, dialects[o.source.Kind], table)
 	if err != nil {
 		return nil, usagef("%s", err)
 	}
@@ -156,7 +156,7 @@ func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, na
 		return nil, usagef("--from %d: %s has the versions 0 to %d", m.from, name, set.Version())
 	}
 
-	state := migrate.State{Version: m.from, Due: set.Since(m.from)}
+	state := sqldb.SchemaState{Version: m.from, Due: set.Since(m.from)}
 	if !m.offline {
 		if state, err = set.Inspect(ctx, o.db); err != nil {
 			return nil, o.source.Explain(err)
@@ -169,7 +169,7 @@ func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, na
 		if err := set.Apply(ctx, o.db); err != nil {
 			return nil, o.source.Explain(err)
 		}
-		state = migrate.State{Version: max(state.Version, set.Version())}
+		state = sqldb.SchemaState{Version: max(state.Version, set.Version())}
 	}
 
 	r := &schemaReport{Database: o.source.String(), Component: name, Version: state.Version, Latest: set.Version()}
@@ -185,7 +185,7 @@ func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, na
 }
 
 // checkLocation refuses to overlook tables in another schema or under another name, or to create empty twins of them.
-func checkLocation(set migrate.Set, state migrate.State, table string) error {
+func checkLocation(set sqldb.Migrations, state sqldb.SchemaState, table string) error {
 	switch c := state.Catalog; {
 	case state.Shadowed > 0:
 		return failf("%s", set.ShadowError())

@@ -18,17 +18,17 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/inbound", "internal/failover", "internal/stall", "internal/txn", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell", "internal/former"},
+	"middleware/inbox":           {"internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell", "internal/former"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
-	"middleware/inbox/internal/postgres": {"internal/txn", "internal/failover", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore", "internal/migrate", "internal/pooler", "internal/writable"},
-	"middleware/inbox/internal/sqlstore": {"internal/alias", "internal/failover", "middleware/inbox/driver", "internal/ctxkey", "internal/txn", "internal/migrate", "internal/pooler", "internal/writable"},
+	"middleware/inbox/internal/postgres": {"internal/txn", "internal/sqldb", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
+	"middleware/inbox/internal/sqlstore": {"internal/alias", "internal/sqldb", "middleware/inbox/driver", "internal/ctxkey", "internal/txn"},
 	"middleware/inbox/internal/sqltest":  {"internal/txn", "middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
-	"middleware/inbox/pginbox":     {"internal/txn", "internal/failover", "middleware/inbox/...", "internal/migrate"},
-	"middleware/inbox/pgxinbox":    {"internal/writable", "internal/failover", "internal/ctxkey", "middleware/inbox/...", "internal/migrate", "internal/txn", "github.com/jackc/pgx/v5/..."},
-	"middleware/inbox/mysqlinbox":  {"internal/txn", "internal/writable", "middleware/inbox/...", "internal/migrate", "github.com/go-sql-driver/mysql"},
-	"middleware/inbox/sqliteinbox": {"internal/txn", "internal/writable", "middleware/inbox/...", "internal/migrate", "modernc.org/sqlite/..."},
+	"middleware/inbox/pginbox":     {"internal/txn", "internal/sqldb", "middleware/inbox/..."},
+	"middleware/inbox/pgxinbox":    {"internal/sqldb", "internal/ctxkey", "middleware/inbox/...", "internal/txn", "github.com/jackc/pgx/v5/..."},
+	"middleware/inbox/mysqlinbox":  {"internal/txn", "internal/sqldb", "middleware/inbox/...", "github.com/go-sql-driver/mysql"},
+	"middleware/inbox/sqliteinbox": {"internal/txn", "internal/sqldb", "middleware/inbox/...", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"internal/txn", "internal/alias", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
@@ -60,20 +60,20 @@ var imports = map[string][]string{
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
 		"middleware/broker", "internal/inbound",
-		"internal/failover", "internal/stall", "internal/fingerprint",
+		"internal/sqldb", "internal/stall", "internal/fingerprint",
 		"internal/txn", "github.com/ThreeDotsLabs/watermill/components/delay",
-		"internal/writable", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff", "internal/database",
+		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/order": {
-		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/database",
-		"internal/former", "internal/letter", "internal/settle", "internal/writable", "dlq",
+		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/sqldb",
+		"internal/former", "internal/letter", "internal/settle", "dlq",
 	},
 	"middleware/calls": {
 		"internal/txn", "internal/alias", "internal/fingerprint",
 		"golang.org/x/time/rate",
-		"internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff", "internal/database",
+		"internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
@@ -86,9 +86,8 @@ var imports = map[string][]string{
 	"dlq": {
 		"middleware/broker",
 		"internal/drain",
-		"internal/failover", "internal/alias", "internal/fingerprint", "internal/content",
-		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff", "internal/database", "internal/migrate",
-		"internal/writable",
+		"internal/sqldb", "internal/alias", "internal/fingerprint", "internal/content",
+		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
@@ -105,24 +104,20 @@ var imports = map[string][]string{
 	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/order", "middleware/outbox"},
 	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
-	"internal/writable":     {"internal/failover"},
 	"internal/alias":        {"internal/fingerprint", "middleware/inbox/driver"},
 	"internal/former":       {"middleware/inbox/driver"},
 	"internal/content":      {},
-	"internal/txn":          {"internal/writable", "middleware/inbox/driver"},
+	"internal/txn":          {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/ctxkey":       {},
-	"internal/migrate":      {"internal/failover"},
-	"internal/database":     {"internal/failover", "middleware/inbox/driver", "internal/migrate", "internal/backoff", "internal/pooler", "internal/writable"},
+	"internal/sqldb":        {"middleware/inbox/driver"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
-	"internal/settle":       {"middleware/broker", "internal/alias", "internal/txn", "internal/fingerprint", "internal/writable", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/settle":       {"middleware/broker", "internal/alias", "internal/txn", "internal/fingerprint", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
 	"internal/nodes":        {"github.com/rabbitmq/amqp091-go"},
-	"internal/failover":     {},
 	"internal/picture":      {},
 	"internal/pinned":       {},
-	"internal/pooler":       {},
 	"internal/dashboard":    {},
 	"internal/testservices": {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5"},
 	"internal/testinbox": {

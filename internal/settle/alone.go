@@ -3,14 +3,14 @@ package settle
 import (
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // failsAlone reports whether a configuration error is this message's own, because others have succeeded since it
 // paused the consumer.
 func (d *Delivery) failsAlone(err error) bool {
-	refusal, refused := errors.AsType[*writable.RefusedError](err)
+	refusal, refused := errors.AsType[*sqldb.UnwritableError](err)
 	if refused && refusal.Certain { // the others do not write to that table
 		return false
 	}

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -15,7 +15,7 @@ import (
 // A table of ours refuses a message for five minutes, while some others succeed.
 func TestMessageWaitsForAnUnwritableTable(t *testing.T) {
 	refused := func(certain bool) error {
-		return &inbox.Error{Class: driver.Config, Claimed: true, Err: &writable.RefusedError{Certain: certain, Err: errBroken}}
+		return &inbox.Error{Class: driver.Config, Claimed: true, Err: &sqldb.UnwritableError{Certain: certain, Err: errBroken}}
 	}
 	for name, c := range map[string]struct {
 		err    error

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Recorded is a pool that keeps its queries, so that a test can ask how much they read.
@@ -17,8 +18,9 @@ type Recorded struct {
 	driver, dsn string
 	direct      *sql.DB
 
-	mu      sync.Mutex
-	queries []recordedQuery
+	mu       sync.Mutex
+	queries  []recordedQuery
+	timeouts []time.Duration
 }
 
 type recordedQuery struct {
@@ -48,6 +50,15 @@ func (r *Recorded) take() (queries []recordedQuery) {
 	queries, r.queries = r.queries, nil
 
 	return queries
+}
+
+// Timeouts returns the time limit of each transaction that began since its last call, in whole minutes.
+func (r *Recorded) Timeouts() (timeouts []time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	timeouts, r.timeouts = r.timeouts, nil
+
+	return timeouts
 }
 
 type recordingConnector struct{ pool *Recorded }
@@ -82,6 +93,20 @@ type recordingConn struct {
 	contextConn
 
 	pool *Recorded
+}
+
+// BeginTx implements driver.ConnBeginTx.
+func (c *recordingConn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, error) {
+	var timeout time.Duration
+	if end, ok := ctx.Deadline(); ok {
+		timeout = time.Until(end).Round(time.Minute)
+	}
+
+	c.pool.mu.Lock()
+	c.pool.timeouts = append(c.pool.timeouts, timeout)
+	c.pool.mu.Unlock()
+
+	return c.contextConn.BeginTx(ctx, o)
 }
 
 // QueryContext implements driver.QueryerContext.

@@ -4,27 +4,27 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // hiding lists the objects whose effects the text of a statement does not show: views, functions, and tables whose
 // writes reach other tables. A function that may write has a parenthesis after its name. Of PostgreSQL's own functions,
 // only those count whose effect a rollback undoes.
-var hiding = map[writable.Dialect]string{
-	writable.Postgres: `SELECT proname || CASE provolatile WHEN 'v' THEN '(' ELSE '' END FROM pg_catalog.pg_proc
+var hiding = map[*sqldb.Dialect]string{
+	sqldb.Postgres: `SELECT proname || CASE provolatile WHEN 'v' THEN '(' ELSE '' END FROM pg_catalog.pg_proc
 		WHERE pronamespace <> 'pg_catalog'::regnamespace OR proname ~ '^(set_config|pg_notify|pg_(try_)?advisory|lo_)'
 		UNION SELECT relname FROM pg_catalog.pg_class c WHERE relnamespace <> 'pg_catalog'::regnamespace
 		AND (relhasrules OR relhassubclass OR relispartition OR relrowsecurity
 			OR c.oid IN (SELECT tgrelid FROM pg_catalog.pg_trigger WHERE NOT tgisinternal)
 			OR c.oid IN (SELECT confrelid FROM pg_catalog.pg_constraint WHERE concat(confdeltype, confupdtype) ~ '[cnd]'))`,
 
-	writable.MySQL: `SELECT CAST(CONCAT(routine_name, '(') AS BINARY) FROM information_schema.routines WHERE routine_schema = DATABASE()
+	sqldb.MySQL: `SELECT CAST(CONCAT(routine_name, '(') AS BINARY) FROM information_schema.routines WHERE routine_schema = DATABASE()
 		UNION ALL SELECT CAST(table_name AS BINARY) FROM information_schema.views WHERE table_schema = DATABASE()
 		UNION ALL SELECT CAST(event_object_table AS BINARY) FROM information_schema.triggers WHERE event_object_schema = DATABASE()
 		UNION ALL SELECT CAST(referenced_table_name AS BINARY) FROM information_schema.referential_constraints
 		WHERE constraint_schema = DATABASE() AND CONCAT(update_rule, delete_rule) REGEXP 'CASCADE|SET'`,
 
-	writable.SQLite: `SELECT tbl_name FROM sqlite_master WHERE type IN ('view', 'trigger')
+	sqldb.SQLite: `SELECT tbl_name FROM sqlite_master WHERE type IN ('view', 'trigger')
 		UNION SELECT k."table" FROM sqlite_master m, pragma_foreign_key_list(m.name) k
 		WHERE m.type = 'table' AND (k.on_update || k.on_delete LIKE '%CASCADE%' OR k.on_update || k.on_delete LIKE '%SET%')`,
 }

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // A run is READ COMMITTED unless the user declares otherwise. A repository may rely on the stronger default of its
@@ -39,13 +39,13 @@ func ParseLevel(text string) Level {
 func (r *Rules) LevelFor(ctx context.Context, batch bool) Level {
 	tx, levels := From(ctx), r.Isolation
 	switch {
-	case r.Words.Dialect == writable.SQLite:
+	case r.Words.Dialect == sqldb.SQLite:
 		return sql.LevelSerializable
 	case tx != nil && tx.Isolation != sql.LevelDefault:
 		return tx.Isolation
 	case batch: // with a higher level, batches that wait for each other fail
 		return sql.LevelReadCommitted
-	case tx != nil && !tx.Repeatable && r.Words.Dialect == writable.Postgres: // it cannot be raised later
+	case tx != nil && !tx.Repeatable && r.Words.Dialect == sqldb.Postgres: // it cannot be raised later
 		return cmp.Or(levels.Declared, max(levels.Pool, sql.LevelReadCommitted))
 	}
 	return cmp.Or(levels.Declared, sql.LevelReadCommitted)

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -116,7 +116,7 @@ func (j *Join) Nests() bool { return len(j.stack) > 0 }
 // removed it were not sent.
 func (j *Join) Altered() bool { return j.altered }
 
-func (j *Join) postgres() bool { return j.rules.Words.Dialect == writable.Postgres }
+func (j *Join) postgres() bool { return j.rules.Words.Dialect == sqldb.Postgres }
 
 // Statement is one of a repository.
 type Statement struct {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // leftovers are what a COMMIT of PostgreSQL ends, and the release of a savepoint does not.
@@ -123,7 +123,7 @@ func (t token) onServer() string {
 // outlasts the run. t may be nil.
 func (r *Rules) noteTemporaryTables(t *Nested, s *statement) {
 	for _, p := range s.parts {
-		if r.Words.Dialect != writable.Postgres || !p.is(0, "create") || !p.has("temp", "table") && !p.has("temporary", "table") {
+		if r.Words.Dialect != sqldb.Postgres || !p.is(0, "create") || !p.has("temp", "table") && !p.has("temporary", "table") {
 			continue
 		}
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // A repository releases a session lock after its commit, which is before the real one. So the lock must last until the
@@ -26,8 +26,8 @@ type lockFunction struct {
 	instead string
 }
 
-var lockFunctions = map[writable.Dialect]map[string]lockFunction{
-	writable.Postgres: {
+var lockFunctions = map[*sqldb.Dialect]map[string]lockFunction{
+	sqldb.Postgres: {
 		"pg_advisory_lock":            {takesLock, "pg_advisory_xact_lock("},
 		"pg_advisory_lock_shared":     {takesLock, "pg_advisory_xact_lock_shared("},
 		"pg_try_advisory_lock":        {takesLock, "pg_try_advisory_xact_lock("},
@@ -36,7 +36,7 @@ var lockFunctions = map[writable.Dialect]map[string]lockFunction{
 		"pg_advisory_unlock_shared":   {releasesLock, "pg_try_advisory_xact_lock_shared("},
 		"pg_advisory_unlock_all":      {releasesLock, "pg_sleep(0"},
 	},
-	writable.MySQL: {
+	sqldb.MySQL: {
 		"get_lock":          {takesLock, "GET_LOCK("},
 		"release_lock":      {releasesLock, "CONNECTION_ID() = IS_USED_LOCK("},
 		"release_all_locks": {releasesLock, "(1"},
@@ -58,7 +58,7 @@ func (r *Rules) Rewrite(query string) string {
 
 		end := ts.closing(i + 1)
 		isColumn := ts.is(i-1, "select") && end < len(ts) && (end+1 == len(ts) || ts.is(end+1, ";") || ts.is(end+1, "from"))
-		if isColumn && r.Words.Dialect == writable.Postgres { // it keeps its name
+		if isColumn && r.Words.Dialect == sqldb.Postgres { // it keeps its name
 			out.WriteString(query[copied:ts[end].at+1] + " AS " + ts[i].text)
 			copied, i = ts[end].at+1, end
 		}
@@ -123,7 +123,7 @@ func (l *sessionLocks) undone(t *Nested) {
 
 // Unlock returns the statement that releases the run's session locks after its end, or "".
 func (j *Join) Unlock() string {
-	if j.locks.used && j.rules.Words.Dialect == writable.MySQL {
+	if j.locks.used && j.rules.Words.Dialect == sqldb.MySQL {
 		return "DO RELEASE_ALL_LOCKS()"
 	}
 	return ""

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // effect is what the text of a statement shows about its writes. When in doubt, it is not reads.
@@ -94,7 +94,7 @@ func (w *Words) read(batch ...Statement) (s statement) {
 	return s
 }
 
-func (s *statement) add(d writable.Dialect, p part) {
+func (s *statement) add(d *sqldb.Dialect, p part) {
 	s.parts, s.tokens = append(s.parts, p), p.tokens
 	first := 0
 	for p.is(first, "(") {
@@ -113,16 +113,16 @@ func (s *statement) add(d writable.Dialect, p part) {
 	case "set":
 		ofTransaction := p.is(1, "transaction")
 		s.setsTransaction = s.setsTransaction || ofTransaction
-		s.altersSession = s.altersSession || d != writable.Postgres && !ofTransaction
+		s.altersSession = s.altersSession || d != sqldb.Postgres && !ofTransaction
 	case "pragma", "use", "prepare":
 		s.altersSession = true
 	case "reset", "declare", "fetch", "move", "close", "lock", "notify", "listen", "deallocate":
 		s.noWait = s.noWait || p.has("nowait")
 	default:
-		if verb != "do" || d != writable.MySQL { // there, DO only evaluates expressions
+		if verb != "do" || d != sqldb.MySQL { // there, DO only evaluates expressions
 			e, s.opaque = changesData, true
 		}
-		s.altersSession = s.altersSession || d == writable.MySQL && p.has("temporary")
+		s.altersSession = s.altersSession || d == sqldb.MySQL && p.has("temporary")
 	}
 
 	s.effect = max(s.effect, e)
@@ -147,7 +147,7 @@ func (s *statement) effectOfQuery(ts tokens) (e effect) {
 }
 
 // addNames collects the functions of a part, and its tables if it writes.
-func (s *statement) addNames(d writable.Dialect, ts tokens, writes bool) {
+func (s *statement) addNames(d *sqldb.Dialect, ts tokens, writes bool) {
 	table := -1
 	for i, t := range ts {
 		if at := ts.tableAfter(i); at >= 0 && writes {
@@ -160,8 +160,8 @@ func (s *statement) addNames(d writable.Dialect, ts tokens, writes bool) {
 		qualified := ts.is(i-1, ".")
 		s.locks |= lockFunctions[d][t.text].use
 		switch {
-		case d == writable.SQLite, t.kind == word && !qualified && harmless[t.text]: // no function of SQLite writes
-		case d == writable.MySQL && qualified: // the server is asked only about the current database
+		case d == sqldb.SQLite, t.kind == word && !qualified && harmless[t.text]: // no function of SQLite writes
+		case d == sqldb.MySQL && qualified: // the server is asked only about the current database
 			s.effect, s.opaque = max(s.effect, changesState), true
 		case !slices.Contains(s.calls, t.text):
 			s.calls = append(s.calls, t.text)

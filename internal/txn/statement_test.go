@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 var (
-	dialects = []writable.Dialect{writable.Postgres, writable.MySQL, writable.SQLite}
-	postgres = &Words{Dialect: writable.Postgres}
-	mySQL    = &Words{Dialect: writable.MySQL}
+	dialects = []*sqldb.Dialect{sqldb.Postgres, sqldb.MySQL, sqldb.SQLite}
+	postgres = &Words{Dialect: sqldb.Postgres}
+	mySQL    = &Words{Dialect: sqldb.MySQL}
 )
 
 func TestTheTextShowsTheEffect(t *testing.T) {

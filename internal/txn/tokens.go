@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // token is a part of a statement.
@@ -110,15 +110,15 @@ func (w *Words) tokens(query string) tokens {
 // measure returns the length of the token at the beginning of text, and that of its quotes. afterE: it follows the
 // letter that gives a literal of PostgreSQL backslash escapes.
 func (w *Words) measure(text string, afterE bool) (n int, k kind, margin int) {
-	mySQL := w.Dialect == writable.MySQL
+	mySQL := w.Dialect == sqldb.MySQL
 	switch c := text[0]; {
 	case c == '\'':
 		return endOfQuote(text, c, mySQL || afterE), literal, 1
-	case c == '"', c == '`' && w.Dialect != writable.Postgres:
+	case c == '"', c == '`' && w.Dialect != sqldb.Postgres:
 		return endOfQuote(text, c, mySQL && c == '"'), quoted, 1
-	case c == '[' && w.Dialect == writable.SQLite:
+	case c == '[' && w.Dialect == sqldb.SQLite:
 		return endOfQuote(text, ']', false), quoted, 1
-	case c == '$' && w.Dialect == writable.Postgres && len(text) > 1 && (text[1] < '0' || text[1] > '9'):
+	case c == '$' && w.Dialect == sqldb.Postgres && len(text) > 1 && (text[1] < '0' || text[1] > '9'):
 		if tag := dollarQuote.FindString(text); tag != "" {
 			if end := strings.Index(text[len(tag):], tag); end >= 0 {
 				return end + 2*len(tag), literal, len(tag)

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Words says what the first words of a statement mean for the transaction. Phrases are
@@ -19,7 +19,7 @@ type Words struct {
 	// before COMMIT decides.
 	Known []string
 	// Dialect decides on comments and quotes.
-	Dialect writable.Dialect
+	Dialect *sqldb.Dialect
 }
 
 // RefusedEverywhere are the phrases that every database has.
@@ -42,7 +42,7 @@ const maxWords = 4
 func (w *Words) Classify(query string) (v Verdict) {
 	words, n := w.first(query)
 	v.Unknown = !matches(w.Known, words[:n]) || strings.IndexByte(strings.TrimRight(query, "; \t\r\n"), ';') >= 0 ||
-		w.Dialect != writable.Postgres && (strings.Contains(query, "/*!") || strings.Contains(query, "/*M!"))
+		w.Dialect != sqldb.Postgres && (strings.Contains(query, "/*!") || strings.Contains(query, "/*M!"))
 	if n > 0 && strings.EqualFold(words[0], "ROLLBACK") {
 		for _, word := range words[1:n] {
 			v.Undoes = v.Undoes || strings.EqualFold(word, "TO")
@@ -99,7 +99,7 @@ var code = regexp.MustCompile(`^/\*M?![0-9]*`)
 
 // skip removes blanks and comments from the beginning.
 func (w *Words) skip(query string) string {
-	postgres := w.Dialect == writable.Postgres
+	postgres := w.Dialect == sqldb.Postgres
 	for query != "" {
 		end := -1
 		switch {

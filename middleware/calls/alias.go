@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -83,11 +83,11 @@ type peeked struct {
 }
 
 func (m *caller) peek(ctx context.Context, c inbox.Claim, key string) (r peeked, err error) {
-	err = m.ledger.db.Read(ctx, func(q *database.Tx) { r = m.peekIn(q, c, key, "") })
+	err = m.ledger.db.Read(ctx, func(q *sqldb.Tx) { r = m.peekIn(q, c, key, "") })
 	return r, err
 }
 
-func (m *caller) peekIn(q *database.Tx, c inbox.Claim, key, lock string) (r peeked) {
+func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key, lock string) (r peeked) {
 	content := "NULL"
 	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
 		content = "content_print"
@@ -114,7 +114,7 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
 			"AND first_at IS NULL AND requests > 0"
 	)
-	insert := func(q *database.Tx, key string, prints fingerprint.Pair, callKey, answer string, until time.Duration) {
+	insert := func(q *sqldb.Tx, key string, prints fingerprint.Pair, callKey, answer string, until time.Duration) {
 		q.Insert("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, "+
 			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')",
 			c.Consumer, key, append([]byte{}, prints.Fingerprint...), callKey, append([]byte{}, answer...), false, until)
@@ -124,7 +124,7 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 	}
 
 	origin := p.Origin(p.Alias)
-	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
+	err = m.ledger.db.Write(ctx, func(q *sqldb.Tx) error {
 		home = p.Key
 		begun := m.peekIn(q, c, p.Alias, lock)
 		if m.peekIn(q, c, p.Key, lock).found {
@@ -200,7 +200,7 @@ func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p alias.Pair,
 	if other, err := m.peek(ctx, c, to); err != nil || !other.apart(c, origin) {
 		return next, r, err
 	}
-	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
+	err = m.ledger.db.Write(ctx, func(q *sqldb.Tx) error {
 		q.Exec("DELETE FROM sekali_calls WHERE "+isPointer+" AND message_key = ?", c.Consumer, from)
 		return nil
 	})
@@ -225,7 +225,7 @@ type aliasID struct{ consumer, alias string }
 
 func (l *Ledger) pointers(ctx context.Context) (pointers, error) {
 	all := make(pointers)
-	return all, l.db.Read(ctx, func(q *database.Tx) {
+	return all, l.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var consumer, key string
 			var home []byte

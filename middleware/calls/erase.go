@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -27,7 +27,7 @@ func (l *Ledger) Erase(ctx context.Context, key string, n inbox.Note) (answers i
 	}
 
 	where, args := keys.filter("answer IS NOT NULL AND state = 'made'", nil, key)
-	err = l.db.Write(ctx, func(q *database.Tx) (err error) {
+	err = l.db.Write(ctx, func(q *sqldb.Tx) (err error) {
 		res := q.Exec("UPDATE sekali_calls SET "+l.noAnswer()+" WHERE "+where, args...)
 		if q.Err == nil {
 			answers, err = res.RowsAffected()

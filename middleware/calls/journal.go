@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // journal is what the provider may have seen of a call. It is in the column answer until there is an answer. Older
@@ -167,7 +167,7 @@ var errSuperseded = errors.New("another process or an operator has taken over th
 
 // save commits the journal of a row.
 func (m *caller) save(ctx context.Context, in lane, r row) error {
-	return m.ledger.writeIn(ctx, in, func(q *database.Tx) error {
+	return m.ledger.writeIn(ctx, in, func(q *sqldb.Tx) error {
 		const lock = "SELECT id FROM sekali_calls WHERE " + unchanged + " FOR UPDATE"
 		if !q.One([]any{new(int64)}, lock, r.id, r.key, r.requests) && q.Err == nil {
 			return errSuperseded

@@ -13,14 +13,14 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Ledger remembers which calls were made. It is safe for concurrent use.
 type Ledger struct {
-	db     *database.DB
+	db     *sqldb.DB
 	busy   lane
 	urgent lane        // for running handlers, whose Timeout would pass behind a backlog in busy
 	found  atomic.Bool // a transaction of the inbox has found a call: both use one database
@@ -48,11 +48,11 @@ func (l lane) connect(ctx context.Context) (release func(), err error) {
 }
 
 // write runs a transaction on one of these connections.
-func (l *Ledger) write(ctx context.Context, fn func(q *database.Tx) error) error {
+func (l *Ledger) write(ctx context.Context, fn func(q *sqldb.Tx) error) error {
 	return l.writeIn(ctx, l.busy, fn)
 }
 
-func (l *Ledger) writeIn(ctx context.Context, in lane, fn func(q *database.Tx) error) error {
+func (l *Ledger) writeIn(ctx context.Context, in lane, fn func(q *sqldb.Tx) error) error {
 	release, err := in.connect(ctx)
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ var ErrNoTable = errors.New("there is no table sekali_calls")
 func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 	found, err := migrations.Open(ctx, db, "sekali_calls", slog.Default())
 	switch {
-	case errors.Is(err, database.ErrNoTable):
+	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf("open ledger of calls", "%w: call calls.Migrate, or run the statements of calls.Schema with your migration tool", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("open ledger of calls: %w", err)
@@ -90,7 +90,7 @@ func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 //go:embed schema
 var schema embed.FS
 
-var migrations = database.NewTables("calls", schema, nil)
+var migrations = sqldb.NewTables("calls", schema, nil)
 
 // Migrate creates or upgrades the table that Open needs. It is safe to call from several processes at
 // once, and at every start.
@@ -164,11 +164,11 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 	if f.Limit == 0 {
 		f.Limit = 100
 	}
-	err = l.db.Read(ctx, func(q *database.Tx) {
+	err = l.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var c Call
 			var data []byte
-			scan(&data, &c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, database.Micros{Into: &c.First}, database.Micros{Into: &c.Until})
+			scan(&data, &c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, sqldb.Micros{Into: &c.First}, sqldb.Micros{Into: &c.Until})
 			if j, ok := readJournal(data, c.CallKey); ok {
 				c.SentKeys = j.otherKeys(c.CallKey)
 			}
@@ -187,7 +187,7 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 
 // CountUncertain returns how many calls wait for an operator to find out whether they took effect.
 func (l *Ledger) CountUncertain(ctx context.Context) (n int64, err error) {
-	err = l.db.Read(ctx, func(q *database.Tx) { q.One([]any{&n}, "SELECT count(*) FROM sekali_calls WHERE state = 'uncertain'") })
+	err = l.db.Read(ctx, func(q *sqldb.Tx) { q.One([]any{&n}, "SELECT count(*) FROM sekali_calls WHERE state = 'uncertain'") })
 	return n, err
 }
 
@@ -215,7 +215,7 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, se
 	if err != nil {
 		return fmt.Errorf("resolve call %d: find the list of changes: %w", id, err)
 	}
-	return l.db.Write(ctx, func(q *database.Tx) error {
+	return l.db.Write(ctx, func(q *sqldb.Tx) error {
 		var consumer, key string
 		if !q.One([]any{&consumer, &key}, "SELECT consumer, message_key FROM sekali_calls WHERE id = ? AND state = 'uncertain' FOR UPDATE", id) && q.Err == nil {
 			return fmt.Errorf("call %d: %w", id, ErrNotUncertain)
@@ -231,7 +231,7 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, se
 func (l *Ledger) Rename(ctx context.Context, b *inbox.Inbox, from, to string, n inbox.Note) (claims int64, err error) {
 	move := func(ctx context.Context, tx *sql.Tx) error {
 		text, args := l.db.Compose("UPDATE "+l.db.Schema+"sekali_calls SET consumer = ? WHERE consumer = ?",
-			database.UTF8(to), database.UTF8(from))
+			sqldb.UTF8(to), sqldb.UTF8(from))
 		_, err := tx.ExecContext(ctx, text, args...)
 		return err
 	}
@@ -244,7 +244,7 @@ const purgePage = 1000
 // Purge forgets calls whose answer was committed longer ago than keep. All others stay. A call is made again
 // if a copy of its message comes after both its row and its claim were purged.
 func (l *Ledger) Purge(ctx context.Context, keep time.Duration) (deleted int64, err error) {
-	return l.purge(ctx, keep, func(*database.Tx) {})
+	return l.purge(ctx, keep, func(*sqldb.Tx) {})
 }
 
 // PurgeWithNote is Purge with an entry in the list of changes, which commits with the first deleted rows.
@@ -257,18 +257,18 @@ func (l *Ledger) PurgeWithNote(ctx context.Context, keep time.Duration, n inbox.
 		return 0, fmt.Errorf("purge calls: find the list of changes: %w", err)
 	}
 
-	return l.purge(ctx, keep, func(q *database.Tx) {
+	return l.purge(ctx, keep, func(q *sqldb.Tx) {
 		q.Action(list.Schema, n.Who, n.Why, "calls purge", "", "", "older than "+keep.String())
 	})
 }
 
-func (l *Ledger) purge(ctx context.Context, keep time.Duration, record func(*database.Tx)) (deleted int64, err error) {
+func (l *Ledger) purge(ctx context.Context, keep time.Duration, record func(*sqldb.Tx)) (deleted int64, err error) {
 	if keep <= 0 {
 		return 0, driver.ConfigErrorf("purge calls", "keep is %s: must be positive", keep)
 	}
 	for after := int64(0); ; {
 		var ids []int64
-		err := l.db.Write(ctx, func(q *database.Tx) error {
+		err := l.db.Write(ctx, func(q *sqldb.Tx) error {
 			ids = nil
 			q.Each(func(scan func(into ...any)) {
 				var id int64

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -59,7 +59,7 @@ func (l *Ledger) noAnswer() string {
 }
 
 // readMetadata completes a row that has an operator's answer.
-func (l *Ledger) readMetadata(q *database.Tx, r *row) error {
+func (l *Ledger) readMetadata(q *sqldb.Tx, r *row) error {
 	var encoded []byte
 	if l.storesMetadata() {
 		q.One([]any{&encoded}, "SELECT answer_metadata FROM sekali_calls WHERE id = ?", r.id)

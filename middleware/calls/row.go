@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -60,13 +60,13 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 		content = "content_print"
 	}
 
-	err = m.ledger.db.Write(ctx, func(q *database.Tx) error {
+	err = m.ledger.db.Write(ctx, func(q *sqldb.Tx) error {
 		var s stored
 		r = row{began: time.Now()}
 		into := []any{
 			&r.id, &s.prints.Fingerprint, &s.prints.Content, &r.key, &r.requests, &s.state, &r.answer, &s.searchable,
-			&s.ahead, database.Micros{Into: &r.firstAt}, database.Micros{Into: &s.keyUntil},
-			database.Micros{Into: &r.until}, database.Micros{Into: &r.at},
+			&s.ahead, sqldb.Micros{Into: &r.firstAt}, sqldb.Micros{Into: &s.keyUntil},
+			sqldb.Micros{Into: &r.until}, sqldb.Micros{Into: &r.at},
 		}
 		found := q.One(into, "SELECT id, fingerprint, "+content+", call_key, requests, state, answer, searchable, ahead, "+
 			q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
@@ -80,7 +80,7 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 			r.restore(s.keyUntil, s.searchable)
 			next = m.decide(c, &r, s)
 		} else {
-			q.One([]any{database.Micros{Into: &r.at}}, "SELECT "+q.Time("now()"))
+			q.One([]any{sqldb.Micros{Into: &r.at}}, "SELECT "+q.Time("now()"))
 		}
 
 		switch {
@@ -150,7 +150,7 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 }
 
 // reserve writes the row for one more request or search.
-func (m *caller) reserve(q *database.Tx, c inbox.Claim, key string, r *row) {
+func (m *caller) reserve(q *sqldb.Tx, c inbox.Claim, key string, r *row) {
 	r.requests++
 	set, values := "state = ?, requests = ?, until_at = ?, ahead = ?, ", []any{"open", r.requests, m.config.Timeout, r.ahead()}
 	if r.first {
@@ -182,7 +182,7 @@ func (m *caller) giveUp(ctx context.Context, r row, quiet bool) error {
 	if quiet {
 		set += ", until_at = now()"
 	}
-	return m.ledger.write(ctx, func(q *database.Tx) error {
+	return m.ledger.write(ctx, func(q *sqldb.Tx) error {
 		q.Exec("UPDATE sekali_calls SET "+set+" WHERE first_at IS NOT NULL AND "+unchanged, r.id, r.key, r.requests)
 		return nil
 	})
@@ -191,7 +191,7 @@ func (m *caller) giveUp(ctx context.Context, r row, quiet bool) error {
 // notMade notes that the last request did not take effect, and cannot any more. If no earlier one with the same
 // key may have, the next request has a new key.
 func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
-	return m.ledger.write(ctx, func(q *database.Tx) error {
+	return m.ledger.write(ctx, func(q *sqldb.Tx) error {
 		set := "state = 'open', first_at = NULL, answer = NULL, "
 		if earlier {
 			set = ""
@@ -206,8 +206,8 @@ func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
 func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row) error {
 	text, args := m.ledger.db.Compose("UPDATE "+m.ledger.db.Schema+"sekali_calls SET state = 'done', "+m.ledger.noAnswer()+
 		", until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
-		database.UTF8(cmp.Or(r.located, inbox.StoredKey(c.Key))), database.UTF8(cmp.Or(r.home, inbox.StoredKey(c.Key))),
-		database.UTF8(c.Consumer))
+		sqldb.UTF8(cmp.Or(r.located, inbox.StoredKey(c.Key))), sqldb.UTF8(cmp.Or(r.home, inbox.StoredKey(c.Key))),
+		sqldb.UTF8(c.Consumer))
 	res, err := txn.From(ctx).Exec(ctx, text, args...)
 	if err != nil {
 		if errors.Is(err, txn.ErrNoSQL) {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var callsTable = writable.Table{
+var callsTable = sqldb.TableSpec{
 	Name:     "sekali_calls",
 	Inserted: "consumer, message_key, fingerprint, call_key, requests, searchable, until_at, ahead, state",
 	Nullable: "first_at, key_until, answer", Defaulted: "id", Updated: true,

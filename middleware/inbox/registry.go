@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -217,7 +217,11 @@ func (b *Inbox) mode(ctx context.Context, consumer string) (Mode, error) {
 func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Deadline)
 	defer cancel()
-	row, ok, err := b.store.Consumer(failover.WithLimit(ctx, failover.Answer), consumer)
+	read := b.store.Consumer
+	if s, ok := b.store.(sqldb.ConsumerRefresher); ok {
+		read = s.RefreshConsumer
+	}
+	row, ok, err := read(ctx, consumer)
 	var taken error
 	if ok && err == nil {
 		if err = b.checkOwnRow(ctx, e.row, row); errors.Is(err, ErrNotRegistered) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -23,22 +24,16 @@ func (r *run) checkSkip(session driver.Session, err error) error {
 		"(skip only on the error that you expect, such as sql.ErrNoRows): %w", cause)
 }
 
-// stateError is an error of PostgreSQL, the only database whose transactions fail with every failed statement.
-type stateError interface {
-	error
-	SQLState() string
-}
-
 // rejectsData reports whether a constraint or a trigger may have failed the statement: a valid reason to skip.
 func (r *run) rejectsData(err error) bool {
-	e, ok := errors.AsType[stateError](err)
-	if !ok {
+	code := sqldb.SQLState(err)
+	if code == "" { // only PostgreSQL aborts a transaction with every failed statement
 		return false
 	}
 
 	// Timeouts, invalid SQL and internal errors have the class Plain, as a unique violation has.
 	for _, state := range []string{"57", "25P03", "25P04", "42", "XX"} {
-		if strings.HasPrefix(e.SQLState(), state) {
+		if strings.HasPrefix(code, state) {
 			return false
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -41,7 +41,7 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 		return err
 	}
 
-	return s.change(ctx, n, func(q *database.Tx, registry string) error {
+	return s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		begun := q.One([]any{new(int64)}, "SELECT done FROM "+s.groups+whereGroup+" FOR UPDATE", consumer, group)
 		at, was := s.progress(q, consumer, group)
 		var lowest int64
@@ -85,7 +85,7 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 	}
 
 	forms := letter.StoredForms(key)
-	err = s.change(ctx, n, func(q *database.Tx, registry string) error {
+	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = affected(q, "DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
 			q.Action(registry, n.Who, n.Why, "order-erase", "", forms[0], fmt.Sprintf("held messages: %d", erased))
 		}
@@ -98,7 +98,7 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 }
 
 // change runs an operator's transaction. registry is the schema of the inbox's tables.
-func (s *Store) change(ctx context.Context, n inbox.Note, fn func(q *database.Tx, registry string) error) error {
+func (s *Store) change(ctx context.Context, n inbox.Note, fn func(q *sqldb.Tx, registry string) error) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return refuse("say who makes this change and why")
 	}
@@ -107,5 +107,5 @@ func (s *Store) change(ctx context.Context, n inbox.Note, fn func(q *database.Tx
 	if err != nil {
 		return err
 	}
-	return s.db.Write(ctx, func(q *database.Tx) error { return fn(q, actions.Schema) })
+	return s.db.Write(ctx, func(q *sqldb.Tx) error { return fn(q, actions.Schema) })
 }

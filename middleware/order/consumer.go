@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -102,8 +102,8 @@ func (t *turn) header(name string) string {
 // runHeld settles the held message of a group whose turn has come. It returns nil if there is none.
 func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group string) (*turn, error) {
 	row := heldRow{group: group}
-	err := c.db.Poll(ctx, func(q *database.Tx) {
-		key, name := database.UTF8(group), database.UTF8(c.Consumer)
+	err := c.db.Poll(ctx, func(q *sqldb.Tx) {
+		key, name := sqldb.UTF8(group), sqldb.UTF8(c.Consumer)
 		q.One([]any{&row.id, &row.number, &row.raw}, "SELECT id, number, message FROM "+c.held+whereGroup+
 			" AND number = (SELECT done + 1 FROM "+c.groups+whereGroup+") LIMIT 1", name, key, name, key)
 	})

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // counter says where numbers come from. Numbers of two counters cannot be compared, so a group has only one.
@@ -45,7 +45,7 @@ func (c counter) excludes(other counter, at timing) bool {
 
 // bind makes the counter of the message that of its group.
 func (t *turn) bind(q *inboxTx, was counter) {
-	name, key := database.UTF8(t.Consumer), database.UTF8(counterKey(t.key))
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(counterKey(t.key))
 	switch {
 	case t.counter == unnamed:
 	case was == unnamed:
@@ -57,7 +57,7 @@ func (t *turn) bind(q *inboxTx, was counter) {
 
 // stop stops the group, unless an operator has moved it and no counter has taken over since.
 func (t *turn) stop(q *inboxTx) {
-	name, key := database.UTF8(t.Consumer), database.UTF8(counterKey(t.key))
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(counterKey(t.key))
 	q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(stopped))
 	q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done <> ?", int64(stopped), name, key, int64(moved))
 }
@@ -83,12 +83,12 @@ func (t *turn) refusal() error {
 
 // awaitZero keeps a group from going on without a 0 that was refused. It adds to refused what became of the group.
 func (t *turn) awaitZero(ctx context.Context, refused error) error {
-	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
 	var done, was int64
 	err := t.alone(ctx, func(q *inboxTx) {
 		q.exec(t.insertNew(groupsTable, "?, ?, -1, now()"), name, key)
 		q.one([]any{&done, &was}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
-			name, key, name, database.UTF8(counterKey(t.key)))
+			name, key, name, sqldb.UTF8(counterKey(t.key)))
 		if done > 0 {
 			t.stop(q)
 		}

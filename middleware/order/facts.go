@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -39,7 +39,7 @@ func groupFact(name, group string) string {
 func (s *Store) selectDone() string { return "(SELECT done FROM " + s.groups + whereGroup + ")" }
 
 // put sets the value of a row, and locks it.
-func (s *Store) put(q *database.Tx, consumer, key string, value int64) {
+func (s *Store) put(q *sqldb.Tx, consumer, key string, value int64) {
 	q.Exec(s.insertNew(groupsTable, "?, ?, ?, now()"), consumer, key, value)
 	q.Exec("UPDATE "+s.groups+" SET done = ?, sweep_at = now()"+whereGroup, value, consumer, key)
 }
@@ -59,7 +59,7 @@ func (c *consumer) record(ctx context.Context) error {
 	defer cancel()
 
 	text := url.Values{"group": {c.group.String()}, "number": {c.number.String()}}.Encode()
-	return c.db.Write(ctx, func(q *database.Tx) error {
+	return c.db.Write(ctx, func(q *sqldb.Tx) error {
 		c.put(q, c.Consumer, firstKey, c.first) // its lock keeps other instances from the pieces
 		before, known := c.recorded(q, c.Consumer)
 		if known && before.Group == c.group.String() && before.Number == c.number.String() {
@@ -77,7 +77,7 @@ func (c *consumer) record(ctx context.Context) error {
 const whereRules = " WHERE consumer = ? AND group_key >= ? AND group_key < ?"
 
 // recorded returns Group and Number of a consumer. They are not known if only older releases have run it.
-func (s *Store) recorded(q *database.Tx, consumer string) (c Config, known bool) {
+func (s *Store) recorded(q *sqldb.Tx, consumer string) (c Config, known bool) {
 	text := ""
 	q.Each(func(scan func(...any)) {
 		var key string

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Filter selects held messages, or the groups that have them. The zero value selects all.
@@ -67,7 +67,7 @@ func (f Filter) where(byKey string) (text string, args []any) {
 func (s *Store) Waiting(ctx context.Context, f Filter) ([]Gap, error) {
 	where, args := f.where("(consumer, group_key) IN (SELECT consumer, group_key FROM " + s.held + " WHERE message_key IN ?)")
 	return list(ctx, s, func(g *Gap) []any {
-		return []any{&g.Consumer, &g.Group, &g.Next, &g.FirstHeld, &g.Held, database.Micros{Into: &g.Since}}
+		return []any{&g.Consumer, &g.Group, &g.Next, &g.FirstHeld, &g.Held, sqldb.Micros{Into: &g.Since}}
 	}, "SELECT h.consumer, h.group_key, coalesce(g.done + 1, f.done, 1), lowest, n, "+s.db.Time("oldest")+
 		" FROM (SELECT consumer, group_key, min(number) AS lowest, count(*) AS n, min(held_at) AS oldest FROM "+s.held+where+
 		" GROUP BY consumer, group_key) h LEFT JOIN "+s.groups+" g ON g.consumer = h.consumer AND g.group_key = h.group_key"+
@@ -87,11 +87,11 @@ type Progress struct {
 
 // Progress returns where a group stands, also if it holds no message.
 func (s *Store) Progress(ctx context.Context, consumer, group string) (p Progress, err error) {
-	err = s.db.Read(ctx, func(q *database.Tx) { p, _ = s.progress(q, consumer, letter.StoredForms(group)[0]) })
+	err = s.db.Read(ctx, func(q *sqldb.Tx) { p, _ = s.progress(q, consumer, letter.StoredForms(group)[0]) })
 	return p, wrap("read the progress of a group", err)
 }
 
-func (s *Store) progress(q *database.Tx, consumer, group string) (p Progress, was counter) {
+func (s *Store) progress(q *sqldb.Tx, consumer, group string) (p Progress, was counter) {
 	var failed sql.NullInt64
 	q.One([]any{&p.Next, &failed, (*int64)(&was)},
 		"SELECT coalesce("+s.selectDone()+" + 1, "+s.selectDone()+", 1), "+s.selectDone()+", coalesce("+s.selectDone()+", 0)",
@@ -105,7 +105,7 @@ func (s *Store) progress(q *database.Tx, consumer, group string) (p Progress, wa
 func (s *Store) Held(ctx context.Context, f Filter) ([]Held, error) {
 	where, args := f.where("message_key IN ?")
 	return list(ctx, s, func(h *Held) []any {
-		return []any{&h.Consumer, &h.Group, &h.Key, &h.Number, database.Micros{Into: &h.Since}}
+		return []any{&h.Consumer, &h.Group, &h.Key, &h.Number, sqldb.Micros{Into: &h.Since}}
 	}, "SELECT consumer, group_key, message_key, number, "+s.db.Time("held_at")+" FROM "+s.held+where+
 		" ORDER BY consumer, group_key, number LIMIT ?", args...)
 }
@@ -113,13 +113,13 @@ func (s *Store) Held(ctx context.Context, f Filter) ([]Held, error) {
 // Stats lists the consumers that have held messages, by name.
 func (s *Store) Stats(ctx context.Context) ([]Stats, error) {
 	return list(ctx, s, func(c *Stats) []any {
-		return []any{&c.Consumer, &c.Groups, &c.Held, database.Micros{Into: &c.Since}}
+		return []any{&c.Consumer, &c.Groups, &c.Held, sqldb.Micros{Into: &c.Since}}
 	}, "SELECT consumer, count(DISTINCT group_key), count(*), "+s.db.Time("min(held_at)")+" FROM "+s.held+
 		" GROUP BY consumer ORDER BY consumer")
 }
 
 func list[T any](ctx context.Context, s *Store, fields func(*T) []any, text string, args ...any) (all []T, err error) {
-	err = s.db.Read(ctx, func(q *database.Tx) {
+	err = s.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(...any)) {
 			var one T
 			scan(fields(&one)...)

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -81,7 +81,7 @@ func (s *Store) owners(ctx context.Context, consumer string) (all []*owner, err 
 		return nil, err
 	}
 
-	err = s.db.Read(ctx, func(q *database.Tx) {
+	err = s.db.Read(ctx, func(q *sqldb.Tx) {
 		all = nil
 		q.Each(func(scan func(...any)) {
 			var name, queue, former string
@@ -160,7 +160,7 @@ func (s *Store) notPassed(ctx context.Context, all []Missing) (open []Missing, e
 			groups[i] = m.Group
 		}
 
-		err := s.db.Read(ctx, func(q *database.Tx) {
+		err := s.db.Read(ctx, func(q *sqldb.Tx) {
 			q.Each(func(scan func(...any)) {
 				var group string
 				var n int64

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Caused returns the keys of the held messages that the message with this key led to, in any service. Each has its
@@ -19,7 +19,7 @@ func (s *Store) Caused(ctx context.Context, key string) (causes map[string]strin
 	}
 
 	causes = make(map[string]string)
-	err = s.db.Read(ctx, func(q *database.Tx) {
+	err = s.db.Read(ctx, func(q *sqldb.Tx) {
 		for _, text := range slices.Compact(texts) {
 			q.Each(func(scan func(...any)) {
 				var own string

@@ -3,8 +3,8 @@ package order
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -25,7 +25,7 @@ func (s *Store) FollowRename(ctx context.Context, b *inbox.Inbox, name string) e
 		return err
 	}
 
-	return wrap(opMove, s.db.Write(ctx, func(q *database.Tx) error {
+	return wrap(opMove, s.db.Write(ctx, func(q *sqldb.Tx) error {
 		for _, from := range owned {
 			s.adopt(q, from, name)
 		}
@@ -41,7 +41,7 @@ func (s *Store) withRows(ctx context.Context, consumers []string) (found []strin
 		return nil, nil
 	}
 
-	err = s.db.Read(ctx, func(q *database.Tx) {
+	err = s.db.Read(ctx, func(q *sqldb.Tx) {
 		found = nil
 		for _, name := range consumers {
 			has := func(table string) bool {
@@ -56,7 +56,7 @@ func (s *Store) withRows(ctx context.Context, consumers []string) (found []strin
 }
 
 // adopt moves the rows of a former name. If an operator has moved a group under the new name, the later position stays.
-func (s *Store) adopt(q *database.Tx, from, to string) {
+func (s *Store) adopt(q *sqldb.Tx, from, to string) {
 	behind := make(map[string]string)
 	q.Each(func(scan func(...any)) {
 		var group, name string

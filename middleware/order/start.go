@@ -6,7 +6,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -43,7 +43,7 @@ func (c *consumer) prepare(ctx context.Context) error {
 	if err := c.FollowRename(ctx, c.Inbox, c.Consumer); err != nil {
 		return wrap(opStart, err)
 	}
-	return wrap(opStart, c.db.Read(ctx, func(q *database.Tx) { c.recount(q) }))
+	return wrap(opStart, c.db.Read(ctx, func(q *sqldb.Tx) { c.recount(q) }))
 }
 
 // rule describes what all instances of the consumer must agree on. The registry stores this text.
@@ -63,7 +63,7 @@ func (c *consumer) checkDatabase(ctx context.Context) error {
 		return err
 	}
 
-	return c.db.Write(ctx, func(q *database.Tx) error {
+	return c.db.Write(ctx, func(q *sqldb.Tx) error {
 		if affected(q, "DELETE FROM "+c.groups+whereGroup, "", mark) == 0 {
 			return errors.New("they are different databases")
 		}

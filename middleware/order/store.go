@@ -8,8 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/sekali-mq/sekali/internal/database"
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -20,10 +19,10 @@ var ErrNoTable = errors.New("there is no table sekali_order_held")
 var schema embed.FS
 
 var (
-	migrations = database.NewTables("order", schema, nil)
+	migrations = sqldb.NewTables("order", schema, nil)
 
-	groupsTable = writable.Table{Name: "sekali_order_groups", Inserted: "consumer, group_key, done, sweep_at", Updated: true}
-	heldTable   = writable.Table{
+	groupsTable = sqldb.TableSpec{Name: "sekali_order_groups", Inserted: "consumer, group_key, done, sweep_at", Updated: true}
+	heldTable   = sqldb.TableSpec{
 		Name: "sekali_order_held", Inserted: "consumer, group_key, number, digest, message_key, message, held_at",
 		Defaulted: "id", Updated: true,
 	}
@@ -31,7 +30,7 @@ var (
 
 // Store has the positions of groups and the held messages. It is safe for concurrent use.
 type Store struct {
-	db           *database.DB
+	db           *sqldb.DB
 	pool         *sql.DB
 	groups, held string // the tables, with their schema
 }
@@ -42,7 +41,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	const op = "open ordering"
 	found, err := migrations.Open(ctx, db, heldTable.Name, slog.Default())
 	switch {
-	case errors.Is(err, database.ErrNoTable):
+	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call order.Migrate, or run the statements of order.Schema", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)

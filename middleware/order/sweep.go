@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 const (
@@ -44,11 +44,11 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 	defer cancel()
 
 	var groups []string
-	err = c.db.Poll(ctx, func(q *database.Tx) {
+	err = c.db.Poll(ctx, func(q *sqldb.Tx) {
 		if c.recount(q) == 0 {
 			return
 		}
-		name := database.UTF8(c.Consumer)
+		name := sqldb.UTF8(c.Consumer)
 		q.Each(func(scan func(...any)) {
 			groups = append(groups, "")
 			scan(&groups[len(groups)-1])
@@ -68,8 +68,8 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 	return c.release(ctx, due)
 }
 
-func (c *consumer) recount(q *database.Tx) (n int64) {
-	if q.One([]any{&n}, "SELECT count(*) FROM "+c.held+" WHERE consumer = ?", database.UTF8(c.Consumer)); q.Err == nil {
+func (c *consumer) recount(q *sqldb.Tx) (n int64) {
+	if q.One([]any{&n}, "SELECT count(*) FROM "+c.held+" WHERE consumer = ?", sqldb.UTF8(c.Consumer)); q.Err == nil {
 		c.count.Store(n)
 	}
 	return n
@@ -77,7 +77,7 @@ func (c *consumer) recount(q *database.Tx) (n int64) {
 
 // lease returns the due messages of those groups that no instance works on.
 func (c *consumer) lease(ctx context.Context, groups []string) (due []heldRow, err error) {
-	err = c.db.Write(ctx, func(q *database.Tx) error {
+	err = c.db.Write(ctx, func(q *sqldb.Tx) error {
 		due = nil
 		size := 0
 		for _, group := range groups {
@@ -152,7 +152,7 @@ func (c *consumer) remove(ctx context.Context, ids []int64) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sweepLease)
 	defer cancel()
 
-	return c.db.Write(ctx, func(q *database.Tx) error {
+	return c.db.Write(ctx, func(q *sqldb.Tx) error {
 		q.Exec(q.DeleteByID(c.held)+"id IN ?", ids)
 		return nil
 	})

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -149,9 +149,9 @@ func (t *turn) advance(q *inboxTx) {
 // step compares the number with the position, moves that, and returns the counter of the group. An early message waits
 // for no lock.
 func (t *turn) step(q *inboxTx) (was counter) {
-	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
 	facts := "EXISTS (SELECT 1 FROM " + t.held + whereGroup + " AND number = ?), coalesce(" + t.selectDone() + ", 0)"
-	factArgs := []any{name, key, t.n + 1, name, database.UTF8(counterKey(t.key))}
+	factArgs := []any{name, key, t.n + 1, name, sqldb.UTF8(counterKey(t.key))}
 
 	move := func(begun bool) (string, []any) {
 		if !begun {
@@ -213,7 +213,7 @@ func (t *turn) noteFailure(ctx context.Context, failure error) {
 		return
 	}
 
-	name, key := database.UTF8(t.Consumer), database.UTF8(failedKey(t.key))
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(failedKey(t.key))
 	err := t.alone(ctx, func(q *inboxTx) {
 		if !q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, t.n) {
 			q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup, t.n, name, key)
@@ -249,12 +249,12 @@ func (t *turn) hold(ctx context.Context, claim inbox.Claim, duplicate bool) erro
 		return fmt.Errorf("%w (%d): release the waiting groups, or raise MaxHeld", settle.ErrHeldLimit, t.config.MaxHeld)
 	}
 
-	name, key := database.UTF8(t.Consumer), database.UTF8(t.key)
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
 	digest := sha256.Sum256(fmt.Appendf(nil, "%x %x %x", claim.Key, claim.Fingerprint, claim.Content))
 	done := int64(-1)
 	err = t.alone(ctx, func(q *inboxTx) {
 		q.exec(t.insertNew(heldTable, "?, ?, ?, ?, ?, ?, now()"),
-			name, key, t.n, digest[:], database.UTF8(inbox.StoredKey(claim.Key)), raw)
+			name, key, t.n, digest[:], sqldb.UTF8(inbox.StoredKey(claim.Key)), raw)
 		q.one([]any{&done}, "SELECT done FROM "+t.groups+whereGroup, name, key)
 	})
 	if err != nil {

@@ -5,9 +5,8 @@ import (
 	"database/sql"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/writable"
 )
 
 const whereGroup = " WHERE consumer = ? AND group_key = ?"
@@ -15,7 +14,7 @@ const whereGroup = " WHERE consumer = ? AND group_key = ?"
 // inboxTx runs our statements in a transaction of the inbox. After an error, it sends nothing more.
 type inboxTx struct {
 	ctx context.Context
-	db  *database.DB
+	db  *sqldb.DB
 	tx  *txn.Tx
 	err error
 }
@@ -54,7 +53,7 @@ func (q *inboxTx) one(into []any, text string, args ...any) (found bool) {
 }
 
 // insertNew returns an INSERT that does nothing if the row exists.
-func (s *Store) insertNew(t writable.Table, values string) string {
+func (s *Store) insertNew(t sqldb.TableSpec, values string) string {
 	into := "INTO " + s.db.Schema + t.Name + " (" + t.Inserted + ") VALUES (" + values + ")"
 	switch {
 	case !s.db.MySQL():
@@ -65,7 +64,7 @@ func (s *Store) insertNew(t writable.Table, values string) string {
 	return "INSERT IGNORE " + into // its count of rows does not depend on clientFoundRows
 }
 
-func affected(q *database.Tx, text string, args ...any) (n int64) {
+func affected(q *sqldb.Tx, text string, args ...any) (n int64) {
 	if result := q.Exec(text, args...); q.Err == nil {
 		n, q.Err = result.RowsAffected()
 	}

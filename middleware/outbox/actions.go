@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -18,7 +18,7 @@ type actions struct {
 func (o *Outbox) actions(ctx context.Context) (actions, error) {
 	list, err := o.db.Beside(ctx, "sekali_actions")
 	switch {
-	case errors.Is(err, database.ErrNoTable):
+	case errors.Is(err, sqldb.ErrNoTable):
 		return actions{}, nil
 	case err != nil:
 		return actions{}, fmt.Errorf("find the list of changes: %w", err)
@@ -27,7 +27,7 @@ func (o *Outbox) actions(ctx context.Context) (actions, error) {
 }
 
 // add a change to a message, in the transaction that makes it.
-func (a actions) add(q *database.Tx, n inbox.Note, action, key, detail string) {
+func (a actions) add(q *sqldb.Tx, n inbox.Note, action, key, detail string) {
 	if a.exists {
 		q.Action(a.schema, n.Who, n.Why, action, "", inbox.StoredKey(key), detail)
 	}

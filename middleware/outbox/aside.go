@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -31,11 +31,11 @@ type Aside struct {
 // after.
 func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, error) {
 	var all []Aside
-	err := o.db.Read(ctx, func(q *database.Tx) {
+	err := o.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var a Aside
 			var r row
-			scan(&a.ID, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.payload, database.Micros{Into: &a.WrittenAt}, database.Micros{Into: &a.RefusedAt}, &a.Reason)
+			scan(&a.ID, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.payload, sqldb.Micros{Into: &a.WrittenAt}, sqldb.Micros{Into: &a.RefusedAt}, &a.Reason)
 			a.Topic, a.Message = r.message()
 			a.Reason = decode(a.Reason)
 			all = append(all, a)
@@ -49,7 +49,7 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 
 // CountAside returns how many messages are set aside.
 func (o *Outbox) CountAside(ctx context.Context) (n int64, err error) {
-	err = o.db.Read(ctx, func(q *database.Tx) {
+	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside WHERE "+o.owner.visible())
 	})
 	return n, err
@@ -61,7 +61,7 @@ var ErrNotAside = errors.New("no message with this id is set aside")
 // Retry gives messages that were set aside back to the relay. If one of them does not exist, it
 // returns ErrNotAside and changes nothing. n is for the list of changes beside the inbox.
 func (o *Outbox) Retry(ctx context.Context, n inbox.Note, ids ...int64) error {
-	err := o.change(ctx, "outbox retry", n, ids, func(q *database.Tx) {
+	err := o.change(ctx, "outbox retry", n, ids, func(q *sqldb.Tx) {
 		q.Exec("INSERT INTO sekali_outbox ("+o.owner.moved()+", created_at) SELECT "+o.owner.moved()+", created_at FROM sekali_outbox_aside WHERE id IN ? ORDER BY id", ids)
 	})
 	if err == nil {
@@ -73,11 +73,11 @@ func (o *Outbox) Retry(ctx context.Context, n inbox.Note, ids ...int64) error {
 // Discard deletes messages that were set aside. If one of them does not exist, it returns ErrNotAside
 // and changes nothing. n is for the list of changes beside the inbox.
 func (o *Outbox) Discard(ctx context.Context, n inbox.Note, ids ...int64) error {
-	return o.change(ctx, "outbox discard", n, ids, func(*database.Tx) {})
+	return o.change(ctx, "outbox discard", n, ids, func(*sqldb.Tx) {})
 }
 
 // change deletes messages that were set aside, and adds that to the list of changes in the same transaction.
-func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []int64, before func(q *database.Tx)) error {
+func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []int64, before func(q *sqldb.Tx)) error {
 	if len(ids) == 0 {
 		return nil
 	}
@@ -85,7 +85,7 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 	if err != nil {
 		return err
 	}
-	return o.db.Write(ctx, func(q *database.Tx) error {
+	return o.db.Write(ctx, func(q *sqldb.Tx) error {
 		type aside struct{ event, topic, reason string }
 		found := make(map[int64]aside)
 		q.Each(func(scan func(into ...any)) {
@@ -110,8 +110,8 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 // Waiting returns how many messages are not sent yet, and when the oldest one was written. A scheduled
 // message counts from the time at which it is due.
 func (o *Outbox) Waiting(ctx context.Context) (n int64, oldest time.Time, err error) {
-	err = o.db.Read(ctx, func(q *database.Tx) {
-		q.One([]any{&n, database.Micros{Into: &oldest}}, "SELECT count(*), "+q.Time("min(created_at)")+
+	err = o.db.Read(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&n, sqldb.Micros{Into: &oldest}}, "SELECT count(*), "+q.Time("min(created_at)")+
 			" FROM (SELECT created_at FROM sekali_outbox WHERE "+o.owner.visible()+
 			" UNION ALL SELECT CASE WHEN send_at > created_at THEN send_at ELSE created_at END"+
 			" FROM sekali_outbox_later WHERE send_at <= now() AND "+o.owner.visible()+") AS waiting")

@@ -9,8 +9,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -45,7 +45,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 	}
 	r := newRow(topic, msg.Metadata.Get(eventID), msg, metadata)
 	names, places := o.owner.inserted()
-	err := o.db.Write(ctx, func(q *database.Tx) error {
+	err := o.db.Write(ctx, func(q *sqldb.Tx) error {
 		q.Exec("INSERT INTO sekali_outbox_later (send_at, name, "+names+") VALUES (?, ?, "+places+")", append([]any{d, retryName}, r.values()...)...)
 		return nil
 	})

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -30,7 +30,7 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 	if err != nil {
 		return 0, err
 	}
-	err = o.db.Write(ctx, func(q *database.Tx) error {
+	err = o.db.Write(ctx, func(q *sqldb.Tx) error {
 		deleted = 0
 		// A DELETE waits for a transaction that moves a message to another table. That table is looked at later.
 		for _, table := range []string{"sekali_outbox_aside", "sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside"} {
@@ -56,7 +56,7 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 }
 
 // ofKey returns the ids of the messages to erase.
-func ofKey(q *database.Tx, table, key string, correlated bool) (ids []int64) {
+func ofKey(q *sqldb.Tx, table, key string, correlated bool) (ids []int64) {
 	where, args := mentions(key)
 	q.Each(func(scan func(into ...any)) {
 		var r row

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // firstLimit limits a transaction of the relay, until the database has proved to be slower.
@@ -18,16 +18,17 @@ type recovery struct {
 	undeleted []*row        // were sent
 }
 
-// limitedStep is step, but leaves a silent server. The limit grows, so that a slow server can still finish.
+// limitedStep is step, but leaves an unresponsive server. The limit grows, so that a slow server can still finish.
 func (r *relay) limitedStep(ctx context.Context) (idle time.Duration, err error) {
 	limit, began := max(r.recovery.limit, firstLimit), time.Now()
-	ctx = failover.WithLimit(ctx, limit)
+	r.db = r.outbox.db.WithTimeout(limit)
+	r.table.db = r.db
 	if err = r.deleteSent(ctx); err == nil {
 		idle, err = r.step(ctx)
 	}
 
 	switch {
-	case errors.Is(err, failover.ErrSilent):
+	case errors.Is(err, sqldb.ErrUnresponsive):
 		r.recovery.limit = min(2*limit, stepTimeout)
 	case err == nil:
 		r.recovery.limit = min(limit, max(limit*9/10, 2*time.Since(began)))

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -16,7 +16,7 @@ const leaseTime = 5 * time.Second
 // lease chooses one relay. If two of them send for a moment, they send the same messages twice, with the
 // same ids.
 type lease struct {
-	db             *database.DB
+	db             *sqldb.DB
 	id             int64
 	holder, target string
 	renewed        time.Time
@@ -32,7 +32,7 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	}
 	began := time.Now()
 	l.renewed = time.Time{}
-	err = l.db.Write(ctx, func(q *database.Tx) error {
+	err = l.db.Write(ctx, func(q *sqldb.Tx) error {
 		var holder, target string
 		var free bool
 		found := q.One([]any{&holder, &target, &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = ? FOR UPDATE", 2*leaseTime, l.id) // the clock may have been wrong
@@ -68,7 +68,7 @@ func (l *lease) release(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finish)
 	defer cancel()
-	_ = l.db.Write(ctx, func(q *database.Tx) error { // if it fails, the lease ends by itself
+	_ = l.db.Write(ctx, func(q *sqldb.Tx) error { // if it fails, the lease ends by itself
 		q.Exec("DELETE FROM sekali_outbox_relay WHERE id = ? AND holder = ?", l.id, l.holder)
 		return nil
 	})
@@ -82,7 +82,7 @@ func (o *Outbox) Target(ctx context.Context) (target string, err error) {
 		whose = fmt.Sprint("id = ", o.owner.leaseID())
 	}
 
-	err = o.db.Read(ctx, func(q *database.Tx) {
+	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		// While the broker is away, a relay waits for it longer than its lease.
 		q.One([]any{&target}, "SELECT target FROM sekali_outbox_relay WHERE "+whose+" AND until > ? ORDER BY id LIMIT 1", -time.Minute)
 	})

@@ -14,7 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/stall"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -61,7 +61,7 @@ type Hooks struct {
 
 // Outbox keeps messages until they are sent. It is safe for concurrent use.
 type Outbox struct {
-	db     *database.DB
+	db     *sqldb.DB
 	config Config
 	woken  chan struct{} // has a place for one signal to the relay
 	sent   atomic.Int64
@@ -97,7 +97,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {
-	case errors.Is(err, database.ErrNoTable):
+	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call outbox.Migrate, or run the statements of outbox.Schema with your migration tool", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
@@ -114,7 +114,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	if _, err := o.Aside(ctx, 0, 1); err != nil { // the tables were made by another release, or not all of them
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
-	err = found.Read(ctx, func(q *database.Tx) {
+	err = found.Read(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&o.name}, selectName)
 		if q.MySQL() {
 			q.One([]any{&o.maxPacket}, "SELECT @@max_allowed_packet")
@@ -135,7 +135,7 @@ var ErrNoTable = errors.New("there is no table sekali_outbox")
 //go:embed schema
 var schema embed.FS
 
-var migrations = database.NewTables("outbox", schema, nil)
+var migrations = sqldb.NewTables("outbox", schema, nil)
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call from several
 // processes at once, and at every start.

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"regexp"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -87,7 +87,7 @@ func (o *Outbox) openOwner(ctx context.Context, op string) error {
 
 	var holder, topic string
 	var runs, unowned bool
-	err := o.db.Read(ctx, func(q *database.Tx) {
+	err := o.db.Read(ctx, func(q *sqldb.Tx) {
 		runs = q.One([]any{&holder}, "SELECT holder FROM sekali_outbox_relay WHERE id = 1 AND until > now()")
 		for _, table := range messageTables {
 			unowned = unowned || q.One([]any{&topic}, "SELECT topic FROM "+table+" WHERE sekali_owner IS NULL LIMIT 1")
@@ -118,7 +118,7 @@ func (o *Outbox) Adopt(ctx context.Context, topics ...string) (adopted int64, er
 		stored[i] = url.QueryEscape(topic)
 	}
 
-	err = o.db.Write(ctx, func(q *database.Tx) error {
+	err = o.db.Write(ctx, func(q *sqldb.Tx) error {
 		adopted = 0
 		for _, table := range messageTables {
 			res := q.Exec("UPDATE "+table+" SET sekali_owner = ? WHERE sekali_owner IS NULL AND topic IN ?", o.owner.name, stored)

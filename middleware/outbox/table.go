@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/database"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 const (
@@ -41,7 +41,7 @@ const (
 // one's commit never comes first. It does not begin at the first row, because the database reads deleted
 // rows, too, while an old snapshot needs them.
 type table struct {
-	db      *database.DB
+	db      *sqldb.DB
 	owner   owner
 	limit   int   // of rows in a page, smaller for a slow target
 	from    int64 // pages have larger ids
@@ -112,7 +112,7 @@ func (t *table) read(ctx context.Context, from int64, paused []string) (page []*
 	if len(t.late) > 0 && time.Now().Before(t.retryAt) {
 		where += " AND id NOT IN (" + numbers(slices.Sorted(maps.Keys(t.late))) + ")"
 	}
-	err = t.db.Poll(ctx, func(q *database.Tx) {
+	err = t.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			r := new(row)
 			scan(&r.id, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.size, &r.payload)
@@ -136,7 +136,7 @@ func (t *table) load(ctx context.Context, page []*row) error {
 	}
 
 	ids := numbers(slices.Sorted(maps.Keys(large)))
-	return t.db.Poll(ctx, func(q *database.Tx) {
+	return t.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var found row
 			scan(&found.id, &found.eventID, &found.payload)
@@ -174,14 +174,14 @@ func (t *table) remove(ctx context.Context, rows []*row) error {
 	if statement, others := t.deletion(rows); len(others) == 0 {
 		return t.db.Autocommit(ctx, statement)
 	}
-	return t.db.Write(ctx, func(q *database.Tx) error {
+	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		t.delete(q, rows)
 		return nil
 	})
 }
 
 // delete deletes rows in a transaction.
-func (t *table) delete(q *database.Tx, rows []*row) {
+func (t *table) delete(q *sqldb.Tx, rows []*row) {
 	statement, others := t.deletion(rows)
 	q.Exec(statement)
 	for _, r := range others {
@@ -208,7 +208,7 @@ func (t *table) deletion(rows []*row) (statement string, others []*row) {
 
 // setAside moves rows to the messages that were set aside.
 func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) error {
-	return t.db.Write(ctx, func(q *database.Tx) error {
+	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		for i, r := range rows {
 			q.Exec("INSERT INTO sekali_outbox_aside ("+t.owner.moved()+", created_at, refused_at, reason) SELECT "+t.owner.moved()+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
 				time.Duration(0), url.QueryEscape(reasons[i].Error()), r.id, r.eventID)
@@ -224,11 +224,11 @@ func (t *table) due(ctx context.Context) error {
 		return nil
 	}
 	var some, more bool
-	err := t.db.Poll(ctx, func(q *database.Tx) {
+	err := t.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE send_at <= now()"+t.owner.own()+")")
 	})
 	if err == nil && some {
-		err = t.db.Write(ctx, func(q *database.Tx) error {
+		err = t.db.Write(ctx, func(q *sqldb.Tx) error {
 			var ids []int64
 			// A handler that cancels a message has locked it.
 			q.Each(func(scan func(into ...any)) {

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/database"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Unsent is a message that is not sent yet, with its Topic and EventID. WrittenAt is when it was written, and SendAt
@@ -18,12 +18,12 @@ type Unsent = letter.Unsent
 // this key caused. It reads the whole outbox.
 func (o *Outbox) Unsent(ctx context.Context, key string) (all []Unsent, err error) {
 	where, args := mentions(key)
-	err = o.db.Read(ctx, func(q *database.Tx) {
+	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		for table, more := range map[string]string{"sekali_outbox": "0, NULL", "sekali_outbox_later": "0, " + q.Time("send_at"), "sekali_outbox_aside": "id, NULL"} {
 			q.Each(func(scan func(into ...any)) {
 				var r row
 				var u Unsent
-				scan(&r.eventID, &r.topic, &r.metadata, database.Micros{Into: &u.WrittenAt}, &u.Aside, database.Micros{Into: &u.SendAt})
+				scan(&r.eventID, &r.topic, &r.metadata, sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt})
 				if r.relate(key, &u) {
 					all = append(all, u)
 				}

@@ -9,16 +9,15 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/database"
-	"github.com/sekali-mq/sekali/internal/writable"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 var (
-	outboxTable = writable.Table{Name: "sekali_outbox", Inserted: columns, Defaulted: "id, created_at"}
-	laterTable  = writable.Table{Name: "sekali_outbox_later", Inserted: "send_at, name, " + columns, Defaulted: "id, created_at"}
-	asideTable  = writable.Table{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason", Defaulted: "id"}
-	relayTable  = writable.Table{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until", Updated: true}
+	outboxTable = sqldb.TableSpec{Name: "sekali_outbox", Inserted: columns, Defaulted: "id, created_at"}
+	laterTable  = sqldb.TableSpec{Name: "sekali_outbox_later", Inserted: "send_at, name, " + columns, Defaulted: "id, created_at"}
+	asideTable  = sqldb.TableSpec{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason", Defaulted: "id"}
+	relayTable  = sqldb.TableSpec{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until", Updated: true}
 )
 
 // checkWritable refuses tables that do not accept our rows.
@@ -52,7 +51,7 @@ func (p prober) Probe(ctx context.Context) error {
 	err := p.refusal(ctx)
 	p.outbox.refusing.Store(err != nil)
 	if err == nil && p.refusing { // the repair may have come between the write and the probe
-		return &writable.RefusedError{Certain: true, Err: fmt.Errorf("table %s accepts rows again", p.table)}
+		return &sqldb.UnwritableError{Certain: true, Err: fmt.Errorf("table %s accepts rows again", p.table)}
 	}
 	return err
 }
@@ -67,19 +66,19 @@ func (p prober) refusal(ctx context.Context) error {
 
 	report, err := p.outbox.db.Writable(ctx, table)
 	if fault := errors.Join(report.Broken, report.Denied); fault != nil {
-		return &writable.RefusedError{Certain: true, Err: fault}
+		return &sqldb.UnwritableError{Certain: true, Err: fault}
 	}
 
 	if err == nil {
 		id := uuid.NewString()
 		sample := newRow("sekali.probe", id, message.NewMessage(id, []byte("{}")), url.Values{"correlation_id": {id}})
-		err = p.outbox.db.Rehearse(ctx, func(q *database.Tx) {
+		err = p.outbox.db.Rehearse(ctx, func(q *sqldb.Tx) {
 			q.Exec("INSERT INTO "+table.Name+" ("+table.Inserted+") VALUES ("+values+")", sample.values()...)
 		})
 	}
 	if err != nil {
 		p.outbox.config.Logger.DebugContext(ctx, "outbox: a sample row was refused", "table", table.Name, "err", err)
-		return &writable.RefusedError{Err: fmt.Errorf(
+		return &sqldb.UnwritableError{Err: fmt.Errorf(
 			"table %s refuses a sample row, too: compare it with outbox.Schema", table.Name)}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -137,7 +138,7 @@ func (c *claimer) insertMariaDB(ctx context.Context, tx *sql.Tx, t sqlstore.Tabl
 
 // insertMySQL gets the server's time as the "last insert id" of the answer.
 func (c *claimer) insertMySQL(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim) (at time.Time, err error) {
-	res, err := tx.ExecContext(ctx, c.insertion(t, cs, "LAST_INSERT_ID("+now+")"))
+	res, err := tx.ExecContext(ctx, c.insertion(t, cs, "LAST_INSERT_ID("+sqldb.MySQL.Now()+")"))
 	if err != nil {
 		return at, err
 	}

@@ -2,9 +2,11 @@ package mysqlinbox
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -21,15 +23,10 @@ const (
 	readOnlyMode   = 1836
 )
 
-// server returns the server's error, or an empty one if err is not the server's.
-func server(err error) *mysql.MySQLError {
-	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
-		return e
-	}
-	return new(mysql.MySQLError)
+func number(err error) uint16 {
+	n, _ := sqldb.MySQLCode(err)
+	return n
 }
-
-func number(err error) uint16 { return server(err).Number }
 
 // classes of numbers that SQLSTATE does not tell apart.
 // https://dev.mysql.com/doc/mysql-errors/8.0/en/server-error-reference.html
@@ -91,16 +88,16 @@ func class(err error) driver.Class {
 	if c, ok := sqlstore.Common(err); ok {
 		return c
 	}
-	e := server(err)
-	if c, ok := byNumber[e.Number]; ok {
+	n, state := sqldb.MySQLCode(err)
+	if c, ok := byNumber[n]; ok {
 		return c
 	}
-	if c, ok := states[string(e.SQLState[:])]; ok {
+	if c, ok := states[state]; ok {
 		return c
 	}
 	switch {
-	case e.Number != 0:
-		return states[string(e.SQLState[:2])] // defaults to Plain
+	case n != 0:
+		return states[state[:2]] // defaults to Plain
 	case errors.Is(err, mysql.ErrPktTooLarge):
 		return driver.Permanent
 	case !muddled(err) && (errors.Is(err, mysql.ErrInvalidConn) || errors.Is(err, mysql.ErrMalformPkt) || sqlstore.Lost(err)):
@@ -115,13 +112,15 @@ func muddled(err error) bool {
 	return errors.Is(err, mysql.ErrBusyBuffer) || errors.Is(err, mysql.ErrPktSync) || errors.Is(err, mysql.ErrPktSyncMul)
 }
 
-// dooms reports whether nothing may be committed after this error. After some of them the
-// server has rolled the transaction back. After the others it has undone only the statement,
+// abortsTx reports whether nothing may be committed after this error. After some of them the
+// server has rolled the transaction back. After the others it has rolled back only the statement,
 // but a handler that ignores the error would commit without that write.
-func dooms(err error) bool {
+func abortsTx(err error) bool {
 	const interrupted = "70"
-	c, n := class(err), number(err)
-	return c == driver.Transient || c == driver.Down || c == driver.Cancelled || muddled(err) || string(server(err).SQLState[:2]) == interrupted || n == 3024 // MySQL: max_execution_time
+	c := class(err)
+	n, state := sqldb.MySQLCode(err)
+	return c == driver.Transient || c == driver.Down || c == driver.Cancelled || muddled(err) ||
+		strings.HasPrefix(state, interrupted) || n == 3024 // MySQL: max_execution_time
 }
 
 // uncommitted reports whether the server said that it did not commit. After any other error of

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -116,7 +115,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 		err = mayUse(ctx, tx, t, c.Logger)
 	}
 	if err == nil && !c.AllowReadOnly {
-		err = in.CheckWritable(ctx, tx, writable.MySQL, c.Logger)
+		err = in.CheckWritable(ctx, tx, sqldb.MySQL, c.Logger)
 	}
 	if err != nil {
 		return nil, err
@@ -136,7 +135,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	if cl.local {
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")
 	}
-	d := cl.dialect()
+	d := cl.backend()
 	d.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)
 	pool := txn.ParseLevel(cmp.Or(v["transaction_isolation"], v["tx_isolation"]))
 	return sqlstore.New(db, d, t, txn.Isolation{Declared: c.Isolation, Pool: pool}), nil
@@ -145,9 +144,9 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 //go:embed schema/*.sql
 var schema embed.FS
 
-func init() { sqlstore.RegisterMigrations(migrate.MySQL, schema, quote) }
+func init() { sqlstore.RegisterMigrations(sqldb.MySQL, schema, quote) }
 
-func migrations(t sqlstore.Table) migrate.Set { return t.Migrations(migrate.MySQL, schema, quote) }
+func migrations(t sqlstore.Table) sqldb.Migrations { return t.Migrations(sqldb.MySQL, schema, quote) }
 
 // Schema returns the statements that create the tables under their default names. Paste
 // them into any migration tool.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -22,28 +22,13 @@ type claimer struct {
 	idle   postgres.Idle
 }
 
-func (c claimer) dialect() *sqlstore.Dialect {
-	return &sqlstore.Dialect{
-		Words: postgres.Words,
-		Bind:  c.bind,
-
-		Claim:     c.claim,
-		ClaimAll:  c.claimAll,
-		Prove:     c.prove,
-		Recovers:  true,
-		Dooms:     func(error) bool { return true },
-		StalePlan: postgres.StalePlan,
-		OneResult: true,
-		State:     postgres.SQLState,
-		WatchesTx: c.pq,
-
-		Lookup:   c.commit.Lookup,
-		Register: postgres.Register,
-		Admin:    postgres.Admin(),
-
-		Class:       postgres.Class,
-		Uncommitted: postgres.Uncommitted,
-	}
+func (c claimer) backend() *sqlstore.Backend {
+	b := c.commit.Backend()
+	b.Words, b.Bind, b.State, b.Uncommitted = postgres.Words, c.bind, sqldb.SQLState, postgres.Uncommitted
+	b.Claim, b.ClaimAll, b.Prove = c.claim, c.claimAll, c.prove
+	b.AbortsTx = func(error) bool { return true }
+	b.Recovers, b.OneResult, b.WatchesTx = true, true, c.pq
+	return b
 }
 
 // bind: on lib/pq a statement with arguments costs a second round trip. Other drivers
@@ -61,7 +46,7 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 	var limit, fence string
 	if c.pq {
 		limits := c.idle.Limits(ctx, wait)
-		limit, fence = limits.Locks+limits.Idle, "; "+failover.PostgresReadOnly
+		limit, fence = limits.Locks+limits.Idle, "; "+sqldb.PostgresFence
 		ctx = sqlstore.Unwatched(ctx, ctx)
 	} else if _, err := tx.ExecContext(ctx, c.idle.LimitWithLocks(ctx, wait)); err != nil {
 		return i, err
@@ -90,9 +75,9 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 
 var errReadOnly = errors.New("the server is read-only (default_transaction_read_only): connect to the primary")
 
-// claimAll implements sqlstore.Dialect.
+// claimAll implements sqlstore.Backend.
 func (c claimer) claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (records []driver.Record, err error) {
-	start := c.commit.StartBatch(t, cs[0].Consumer, wait) + "; " + failover.PostgresReadOnly
+	start := c.commit.StartBatch(t, cs[0].Consumer, wait) + "; " + sqldb.PostgresFence
 	if _, err = tx.ExecContext(ctx, start); err == nil {
 		b := c.bind()
 		text := postgres.ClaimAll(b, t, cs)
@@ -104,7 +89,7 @@ func (c claimer) claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs 
 	return records, postgres.ClaimError(err)
 }
 
-// prove implements sqlstore.Dialect. The answer is in the command tag, so that it costs one
+// prove implements sqlstore.Backend. The answer is in the command tag, so that it costs one
 // round trip on every driver.
 func (c claimer) prove(ctx context.Context, tx *sql.Tx, i sqlstore.Inserted) error {
 	res, err := tx.ExecContext(ctx, postgres.Proof(i.Transaction))

@@ -63,7 +63,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)
 	}
-	store := sqlstore.New(db, claims.dialect(), t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
+	store := sqlstore.New(db, claims.backend(), t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
 	if err == nil {
 		err = store.Ready(ctx, "pginbox")
 	}

@@ -96,7 +96,7 @@ func TestPurgeOfPagesIsBounded(t *testing.T) {
 	exec(t, db, "ALTER TABLE processed_messages SET (fillfactor = 80)") // an updated claim stays in its page
 	fillClaims(t, db, 5000, "true", "n > 2000")
 
-	dialect := &sqlstore.Dialect{Bind: pg.Parameters, Admin: pg.Admin(), Class: pg.Class}
+	dialect := pg.SyncCommit("").Backend()
 	store := sqlstore.New(db, dialect, sqlstore.DefaultNames(sqlstore.QuoteDouble), txn.Isolation{})
 	w := driver.PageWindow{Consumer: "c", Pages: driver.PageRange{Count: 128}, Limit: 500, Cutoff: time.Now().Add(-time.Hour)}
 

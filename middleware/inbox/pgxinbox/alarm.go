@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // alarm interrupts a session: its wait for a connection, and then its calls on the socket. One that has not rung is
@@ -82,8 +82,8 @@ func (s *session) connect() (err error) {
 
 	s.alarm = takeAlarm()
 	s.unbind = context.AfterFunc(s.ctx, s.alarm.ring)
-	s.acquiring = acquiring{s.ctx, s.alarm, time.Now().Add(failover.Answer)}
-	s.alarm.timer.Reset(failover.Answer)
+	s.acquiring = acquiring{s.ctx, s.alarm, time.Now().Add(sqldb.ReplyTimeout)}
+	s.alarm.timer.Reset(sqldb.ReplyTimeout)
 	s.conn, err = s.store.pool.Acquire(&s.acquiring)
 	inTime := s.alarm.timer.Stop()
 	if err == nil && inTime && s.alarm.guard(socketOf(s.conn)) {
@@ -95,7 +95,7 @@ func (s *session) connect() (err error) {
 		if !inTime {
 			s.store.dropIdle()
 		}
-		s.conn, err = failover.Acquire(s.ctx, s.store.pool.Acquire, s.store.dropIdle)
+		s.conn, err = sqldb.Acquire(s.ctx, s.store.pool.Acquire, s.store.dropIdle)
 	}
 	if err != nil {
 		return err

@@ -88,7 +88,7 @@ func newAdmin(pool *pgxpool.Pool, t sqlstore.Table, commit postgres.SyncCommit) 
 	return sqlstore.NewAdmin(func() (*sql.DB, func() error) {
 		db := stdlib.OpenDBFromPool(pool)
 		return db, db.Close
-	}, &sqlstore.Dialect{Bind: postgres.Parameters, Lookup: commit.Lookup, Register: postgres.Register, Admin: postgres.Admin(), Class: postgres.Class}, t)
+	}, commit.Backend(), t)
 }
 
 // Schema returns the statements that create the tables under their default names. Paste

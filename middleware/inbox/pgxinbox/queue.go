@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 )
@@ -58,7 +58,7 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 const maxQueued = 1000
 
 // queueable statements do not change how later ones are prepared, which pgx does before it sends the first.
-var queueable = txn.Words{Dialect: writable.Postgres, Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
+var queueable = txn.Words{Dialect: sqldb.Postgres, Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
 
 // queue adds a write to the queue, unless its effect could differ if it were sent later.
 func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool, err error) {

@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -276,7 +276,7 @@ const cleanUp = 5 * time.Second
 // of the transaction, which may have ended.
 func (s *session) end() {
 	conn := s.conn.Conn()
-	s.broken = !s.unbind() || s.broken || failover.ReadOnly(s.failed) || !s.committed && s.join.Altered()
+	s.broken = !s.unbind() || s.broken || sqldb.IsReadOnly(s.failed) || !s.committed && s.join.Altered()
 	if s.broken || conn.PgConn().TxStatus() != 'I' {
 		ctx, cancel := context.WithTimeout(context.Background(), cleanUp)
 		defer cancel()

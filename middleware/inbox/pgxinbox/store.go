@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -59,7 +59,7 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim],
 		prepares: config.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
 		rules: &txn.Rules{
-			Database: pool, Words: &postgres.Words, Class: postgres.Class, State: postgres.SQLState,
+			Database: pool, Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
 			Isolation: txn.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},
 		},
 	}
@@ -78,13 +78,13 @@ func (s *store) Slots() *txn.Slots { return txn.SlotsOf(s.pool) }
 // each that is idle and once more.
 func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (_ driver.Session, record driver.Record, err error) {
 	session, err := s.begin(ctx, s.rules.LevelFor(ctx, false), wait, func(session *session) (err error) {
-		session.alarm.timer.Reset(max(wait+lockSlack, failover.Answer))
+		session.alarm.timer.Reset(max(wait+lockSlack, sqldb.ReplyTimeout))
 		if record, err = session.begin(c, wait); err == nil && c.Key != "" && !record.New {
 			record, err = session.found(c)
 		}
 		if !session.alarm.timer.Stop() {
 			s.dropIdle()
-			return failover.ErrSilent
+			return sqldb.ErrUnresponsive
 		}
 		return err
 	})
@@ -129,7 +129,7 @@ func (s *store) begin(ctx context.Context, level txn.Level, wait time.Duration, 
 		return session, nil
 	}
 	for idle := s.pool.Stat().IdleConns(); idle >= 0 && ctx.Err() == nil; idle-- {
-		if class := postgres.Class(err); class != driver.Down && class != driver.Config || errors.Is(err, failover.ErrSilent) {
+		if class := postgres.Class(err); class != driver.Down && class != driver.Config || errors.Is(err, sqldb.ErrUnresponsive) {
 			break
 		}
 		if session, err = s.try(ctx, level, wait, claim); err == nil {

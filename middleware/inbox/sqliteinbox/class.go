@@ -61,9 +61,9 @@ func busy(err error) bool {
 	return p == sqlite3.SQLITE_BUSY || p == sqlite3.SQLITE_LOCKED
 }
 
-// dooms reports whether SQLite has undone the whole transaction, or may have. Other errors undo only
+// abortsTx reports whether SQLite has undone the whole transaction, or may have. Other errors undo only
 // their statement.
-func dooms(err error) bool {
+func abortsTx(err error) bool {
 	switch primary(code(err)) {
 	case sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR, sqlite3.SQLITE_NOMEM, sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_CORRUPT:
 		return true

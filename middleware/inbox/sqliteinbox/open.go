@@ -14,9 +14,8 @@ import (
 
 	"modernc.org/sqlite"
 
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -45,10 +44,10 @@ func DSN(path string) string {
 //go:embed schema/*.sql
 var schema embed.FS
 
-func init() { sqlstore.RegisterMigrations(migrate.SQLite, schema, sqlstore.QuoteDouble) }
+func init() { sqlstore.RegisterMigrations(sqldb.SQLite, schema, sqlstore.QuoteDouble) }
 
-func migrations(t sqlstore.Table) migrate.Set {
-	return t.Migrations(migrate.SQLite, schema, sqlstore.QuoteDouble)
+func migrations(t sqlstore.Table) sqldb.Migrations {
+	return t.Migrations(sqldb.SQLite, schema, sqlstore.QuoteDouble)
 }
 
 // Schema returns the statements that create the tables under their default names. Paste
@@ -126,11 +125,11 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 		return nil, err
 	}
 	if !c.AllowReadOnly {
-		if err := t.CheckWritable(ctx, tx, writable.SQLite, c.Logger); err != nil {
+		if err := t.CheckWritable(ctx, tx, sqldb.SQLite, c.Logger); err != nil {
 			return nil, err
 		}
 	}
-	return sqlstore.New(db, dialect(queueOf(s.file), s.file == ""), t, txn.Isolation{}), nil
+	return sqlstore.New(db, backend(queueOf(s.file), s.file == ""), t, txn.Isolation{}), nil
 }
 
 // table reads the name of the claims table.

@@ -7,10 +7,8 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/sekali-mq/sekali/internal/failover"
-	"github.com/sekali-mq/sekali/internal/pooler"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -44,7 +42,7 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	}
 	// In one transaction, for poolers that change the server between statements. It is read-only,
 	// because lib/pq cannot begin another one on a standby.
-	begun, err := failover.Begin(ctx, db, sql.TxOptions{ReadOnly: true})
+	begun, err := sqldb.Postgres.Begin(ctx, db, sql.TxOptions{ReadOnly: true}, sqldb.DefaultTimeout)
 	if err != nil {
 		return Server{}, err
 	}
@@ -71,7 +69,7 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	if o.AllowReadOnly {
 		return found, nil
 	}
-	return found, t.CheckWritable(ctx, tx, writable.Postgres, o.Logger)
+	return found, t.CheckWritable(ctx, tx, sqldb.Postgres, o.Logger)
 }
 
 // minVersion is the first one that says whether a collation is deterministic.
@@ -98,7 +96,7 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 	case readOnly && !o.AllowReadOnly:
 		errs = append(errs, errors.New("default_transaction_read_only is on for this user or database, but an inbox must write: ALTER ROLE ... SET default_transaction_read_only = off"))
 	}
-	if err := pooler.CheckBytea(ctx, tx); errors.Is(err, pooler.ErrBytea) {
+	if err := sqldb.CheckBytea(ctx, tx); errors.Is(err, sqldb.ErrBytea) {
 		errs = append(errs, err)
 	} else if err != nil {
 		return Server{}, err

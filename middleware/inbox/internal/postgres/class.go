@@ -3,10 +3,9 @@ package postgres
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/pooler"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -18,21 +17,6 @@ const (
 
 	insufficientPrivilege = "42501"
 )
-
-// serverError is an error that the server sent. Those of both drivers have the method.
-type serverError interface {
-	error
-	SQLState() string
-}
-
-// SQLState returns the SQLSTATE that the server sent, or "" if the error is not the server's.
-func SQLState(err error) string {
-	e, ok := errors.AsType[serverError](err)
-	if !ok {
-		return ""
-	}
-	return e.SQLState()
-}
 
 // classes by SQLSTATE, then by its first two characters.
 // https://www.postgresql.org/docs/current/errcodes-appendix.html
@@ -78,11 +62,11 @@ func Class(err error) driver.Class {
 	if c, ok := sqlstore.Common(err); ok {
 		return c
 	}
-	state := SQLState(err)
+	state := sqldb.SQLState(err)
 	if c, ok := classes[state]; ok {
 		return c
 	}
-	if StalePlan(err) {
+	if sqldb.IsStalePlan(err) {
 		return driver.Transient
 	}
 	if len(state) == 5 {
@@ -92,17 +76,6 @@ func Class(err error) driver.Class {
 		return driver.Down
 	}
 	return driver.Plain
-}
-
-// StalePlan reports whether a prepared statement failed because a migration changed the columns of its result. The SQLSTATE
-// has other meanings, too. The errors of both drivers have the field.
-func StalePlan(err error) bool {
-	e, ok := errors.AsType[serverError](err)
-	if !ok || e.SQLState() != "0A000" {
-		return false
-	}
-	fields := reflect.Indirect(reflect.ValueOf(e))
-	return fields.Kind() == reflect.Struct && fields.FieldByName("Routine").String() == "RevalidateCachedQuery"
 }
 
 // broken finds pgx's own errors of a connection. Only they say whether the statement was sent.
@@ -117,7 +90,7 @@ func broken(err error) (unsent, ok bool) {
 // Uncommitted reports whether the server did not commit. A server that shuts down at that
 // moment may have committed.
 func Uncommitted(err error) bool {
-	state := SQLState(err)
+	state := sqldb.SQLState(err)
 	switch {
 	case state == "":
 		unsent, _ := broken(err)
@@ -139,11 +112,11 @@ func rolledBack(err error) bool {
 // ClaimError marks errors of the claim's own statement that only this message can have: a key
 // with characters that the database's encoding does not know.
 func ClaimError(err error) error {
-	switch SQLState(err) {
+	switch sqldb.SQLState(err) {
 	case "22021", "22P05":
 		return &driver.Error{Op: "claim", Class: driver.Permanent, Err: err}
 	case lockNotAvailable:
 		return fmt.Errorf("%w: %w", driver.ErrBusy, err)
 	}
-	return pooler.Explain(err)
+	return sqldb.ExplainPooler(err)
 }

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Idle is the idle_in_transaction_session_timeout of a pool's sessions. 0 means none.
@@ -17,7 +17,7 @@ type Idle time.Duration
 
 // CheckFailover reads Idle, and warns about a URL with which the driver cannot leave a frozen server.
 func CheckFailover(ctx context.Context, db *sql.DB, log *slog.Logger) (_ Idle, err error) {
-	tx, err := failover.Begin(ctx, db, sql.TxOptions{ReadOnly: true})
+	tx, err := sqldb.Postgres.Begin(ctx, db, sql.TxOptions{ReadOnly: true}, sqldb.DefaultTimeout)
 	if err != nil {
 		return 0, err
 	}

@@ -3,7 +3,7 @@ package postgres
 import (
 	"embed"
 
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
@@ -11,8 +11,8 @@ import (
 var schema embed.FS
 
 // Migrations make the tables.
-func Migrations(t sqlstore.Table) migrate.Set {
-	return t.Migrations(migrate.Postgres, schema, sqlstore.QuoteDouble)
+func Migrations(t sqlstore.Table) sqldb.Migrations {
+	return t.Migrations(sqldb.Postgres, schema, sqlstore.QuoteDouble)
 }
 
-func init() { sqlstore.RegisterMigrations(migrate.Postgres, schema, sqlstore.QuoteDouble) }
+func init() { sqlstore.RegisterMigrations(sqldb.Postgres, schema, sqlstore.QuoteDouble) }

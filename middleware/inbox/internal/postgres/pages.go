@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -22,7 +23,7 @@ const heapPages = `SELECT coalesce(max(pg_relation_size(c.oid)), 0) / current_se
 // samplePages is about how many pages are read to estimate a consumer's share of the table.
 const samplePages = 256
 
-// Count implements sqlstore.PageDialect. Following the key reads a page for each claim, so it is the shorter way
+// Count implements sqlstore.PageReader. Following the key reads a page for each claim, so it is the shorter way
 // for a consumer that has fewer claims than the table has pages.
 func (heap) Count(ctx context.Context, tx *sql.Tx, t sqlstore.Table, consumer string) (pages int64, err error) {
 	b := Parameters()
@@ -44,7 +45,7 @@ func (heap) Count(ctx context.Context, tx *sql.Tx, t sqlstore.Table, consumer st
 	return pages, nil
 }
 
-// Within implements sqlstore.PageDialect.
+// Within implements sqlstore.PageReader.
 func (heap) Within(b *sqlstore.Binder, consumer string, pages driver.PageRange) string {
 	start := func(page int64) string { return b.Value(fmt.Sprintf("(%d,0)", page)) + "::text::tid" }
 
@@ -52,12 +53,12 @@ func (heap) Within(b *sqlstore.Binder, consumer string, pages driver.PageRange) 
 		" AND (consumer_name = (SELECT " + b.Text(consumer) + ")) IS TRUE"
 }
 
-// Old implements sqlstore.PageDialect.
+// Old implements sqlstore.PageReader.
 func (heap) Old(b *sqlstore.Binder, cutoff time.Time) string {
-	return "(processed_at < (SELECT " + timestamp(b.Int(cutoff.UnixMicro())) + ")) IS TRUE"
+	return "(processed_at < (SELECT " + sqldb.Postgres.TimeOf(b.Int(cutoff.UnixMicro())) + ")) IS TRUE"
 }
 
-// Among implements sqlstore.PageDialect. The server makes a hash table of the keys.
+// Among implements sqlstore.PageReader. The server makes a hash table of the keys.
 func (heap) Among(b *sqlstore.Binder, keys []string) string {
 	return "(message_key IN (" + selectKeys(b, keys) + ")) IS TRUE"
 }

@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/pooler"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // probeWait limits the wait for a connection of a pool that is in use.
@@ -28,7 +28,7 @@ func CheckPooler(ctx context.Context, db *sql.DB) error {
 		}
 		defer func() { _ = conn.Close() }() // held, so that the next one is another
 
-		if err := probe(ctx, conn); pooler.Caused(err) {
+		if err := probe(ctx, conn); sqldb.IsPoolerError(err) {
 			return err
 		}
 	}

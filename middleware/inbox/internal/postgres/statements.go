@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/writable"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -18,7 +17,7 @@ import (
 // Words of PostgreSQL. A statement of Known can call functions, but no function can end the
 // transaction. RESET ALL would remove the mark that Proof looks for.
 var Words = txn.Words{
-	Dialect: writable.Postgres,
+	Dialect: sqldb.Postgres,
 	Refused: append([]string{"ABORT", "PREPARE TRANSACTION", "RESET ALL"}, txn.RefusedEverywhere...),
 	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "MERGE", "VALUES", "COPY", "SET", "LOCK", "SAVEPOINT", "RELEASE", "ROLLBACK"},
 }
@@ -129,7 +128,7 @@ func Micros(expr string) string { return "(date_part('epoch', " + expr + ") * 10
 // them yet: its own COMMIT may have been cancelled while it waited.
 const replicate = "(SELECT count(pg_logical_emit_message(true, 'sekali', '')) WHERE current_setting('synchronous_standby_names') <> '' AND NOT pg_is_in_recovery()) >= 0"
 
-// Lookup is sqlstore.Dialect's. It also makes the settings, because a handler can run although
+// Lookup is sqlstore.Backend's. It also makes the settings, because a handler can run although
 // the claim exists.
 func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	prints := t.Prints("NULL::bytea")
@@ -141,40 +140,30 @@ func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Cla
 		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c WHERE concat(" + c.settings() + ") <> '' AND " + replicate
 }
 
-// Register is sqlstore.Dialect's.
-func Register(b *sqlstore.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
+func register(b *sqlstore.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
 	return "INSERT INTO " + t.Consumers + " (name, service, queue, key_rule, mode, former_names) VALUES (" +
 		b.Text(c.Name) + ", " + b.Text(c.Service) + ", " + b.Text(c.Queue) + ", " + b.Text(c.KeyRule) + ", " +
 		b.Text(c.Mode.String()) + ", " + b.Text(former) + ") ON CONFLICT (name) DO NOTHING"
 }
 
-// Admin is sqlstore.Dialect's.
-func Admin() sqlstore.AdminDialect {
-	return sqlstore.AdminDialect{
-		Now:         Micros("clock_timestamp()"), // not now(), which is the start of the transaction
-		Micros:      Micros,
-		Time:        timestamp,
+// Backend returns what both stores need for their sqlstore.Admin.
+func (c SyncCommit) Backend() *sqlstore.Backend {
+	return &sqlstore.Backend{
+		Dialect:  sqldb.Postgres,
+		Bind:     Parameters,
+		Lookup:   c.Lookup,
+		Register: register,
+		Class:    Class,
+
 		ProcessedAt: Micros,
 		Renewed:     "clock_timestamp()",
-		Text:        func(column string) string { return "convert_to(" + column + "::text, 'UTF8')" },
 		Among:       among,
 		Pages:       heap{},
-
-		FindTable: func(name string) string { return "SELECT 1 WHERE to_regclass('" + name + "') IS NOT NULL" },
-
-		Touch: func(sqlstore.Table) string { return failover.PostgresWrite(failover.Work) },
+		Touch:       func(sqlstore.Table) string { return sqldb.PostgresWrite(sqldb.ServiceTimeout) },
 
 		Await:      insert,
 		AwaitLimit: "SET LOCAL lock_timeout = '4s'", // shorter than the engine waits for the mark
-
-		ForUpdate:    " FOR UPDATE",
-		TryForUpdate: " FOR UPDATE SKIP LOCKED",
 	}
-}
-
-// timestamp is the reverse of Micros.
-func timestamp(micros string) string {
-	return "(timestamptz 'epoch' + (" + micros + ")::bigint * interval '1 microsecond')"
 }
 
 // among makes one text for any number of keys, so that a driver prepares it once. The array

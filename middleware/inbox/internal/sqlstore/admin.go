@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -18,20 +17,19 @@ import (
 // on database/sql, whatever the store itself uses.
 type Admin struct {
 	open func() (db *sql.DB, done func() error)
-	d    *Dialect
+	d    *Backend
 	t    Table
-
-	heldMissed atomic.Pointer[time.Time] // when Held found no table
 }
 
 var (
-	_ driver.Admin        = (*Admin)(nil)
-	_ driver.HistoryStore = (*Admin)(nil)
+	_ driver.Admin            = (*Admin)(nil)
+	_ driver.HistoryStore     = (*Admin)(nil)
+	_ sqldb.ConsumerRefresher = (*Admin)(nil)
 )
 
-// NewAdmin puts a dialect on a pool. open returns the pool for one call, and done is
+// NewAdmin puts a backend on a pool. open returns the pool for one call, and done is
 // called after it. The tables must have been checked.
-func NewAdmin(open func() (db *sql.DB, done func() error), d *Dialect, t Table) *Admin {
+func NewAdmin(open func() (db *sql.DB, done func() error), d *Backend, t Table) *Admin {
 	return &Admin{open: open, d: d, t: t}
 }
 
@@ -41,21 +39,26 @@ const queueWait = time.Minute
 // read calls fn in a read-only transaction of its own. op names it in errors. SQLite does not wait
 // for a writer then, and a standby accepts it.
 func (a *Admin) read(ctx context.Context, op string, fn func(tx *sql.Tx) error) error {
-	return a.run(ctx, op, sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: true}, fn)
+	return a.run(ctx, op, readOnly, sqldb.DefaultTimeout, fn)
 }
 
-func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, fn func(tx *sql.Tx) error) (err error) {
+var (
+	readOnly  = sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: true}
+	readWrite = sql.TxOptions{Isolation: sql.LevelReadCommitted}
+)
+
+func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, timeout time.Duration, fn func(tx *sql.Tx) error) (err error) {
 	db, done := a.open()
 	defer func() { err = errors.Join(err, done()) }()
-	err = a.transaction(ctx, db, o, fn)
+	err = a.transaction(ctx, db, o, timeout, fn)
 	if err != nil {
 		return Because(ctx, fmt.Errorf("%s: %w", op, err))
 	}
 	return nil
 }
 
-func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, fn func(tx *sql.Tx) error) (err error) {
-	tx, err := failover.Begin(ctx, db, o)
+func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, timeout time.Duration, fn func(tx *sql.Tx) error) (err error) {
+	tx, err := a.d.Begin(ctx, db, o, timeout)
 	if err != nil {
 		return err
 	}
@@ -69,6 +72,10 @@ func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, fn
 
 // write does the same for a transaction that changes something.
 func (a *Admin) write(ctx context.Context, op string, fn func(tx *sql.Tx) error) error {
+	return a.writeWithin(ctx, op, sqldb.DefaultTimeout, fn)
+}
+
+func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duration, fn func(tx *sql.Tx) error) error {
 	if a.d.Enter != nil {
 		leave, err := a.d.Enter(ctx, queueWait)
 		if err != nil {
@@ -76,8 +83,8 @@ func (a *Admin) write(ctx context.Context, op string, fn func(tx *sql.Tx) error)
 		}
 		defer leave()
 	}
-	return a.run(ctx, op, sql.TxOptions{Isolation: sql.LevelReadCommitted}, func(tx *sql.Tx) error {
-		if touch := a.d.Admin.Touch; touch != nil {
+	return a.run(ctx, op, readWrite, timeout, func(tx *sql.Tx) error {
+		if touch := a.d.Touch; touch != nil {
 			if _, err := tx.ExecContext(ctx, touch(a.t)); err != nil {
 				return err
 			}
@@ -112,7 +119,7 @@ func (a *Admin) Clock(ctx context.Context) (now time.Time, err error) {
 
 func (a *Admin) clock(ctx context.Context, tx *sql.Tx) (time.Time, error) {
 	var n int64
-	err := tx.QueryRowContext(ctx, "SELECT "+a.d.Admin.Now).Scan(&n)
+	err := tx.QueryRowContext(ctx, "SELECT "+a.d.Now()).Scan(&n)
 	return time.UnixMicro(n), err
 }
 
@@ -122,7 +129,8 @@ const lookupStep = 500
 
 // Lookup implements driver.Admin.
 func (a *Admin) Lookup(ctx context.Context, cs []driver.Claim) (records []driver.Record, err error) {
-	err = a.read(ctx, "look up claims", func(tx *sql.Tx) error {
+	timeout := sqldb.ServiceTimeout * time.Duration(1+len(cs)/lookupStep)
+	err = a.run(ctx, "look up claims", readOnly, timeout, func(tx *sql.Tx) error {
 		records, err = a.lookup(ctx, tx, cs)
 		return err
 	})
@@ -165,7 +173,7 @@ func (a *Admin) Split(ctx context.Context, r driver.Record) (marked bool, err er
 		}
 		n, err := a.exec(ctx, tx, func(b *Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "fingerprint = " + b.Bytes(driver.SplitMark()) + " WHERE " + claimIs(b, r.Claim) +
-				" AND " + a.d.Admin.ProcessedAt("processed_at") + " = " + b.Int(r.ProcessedAt.UnixMicro())
+				" AND " + a.d.ProcessedAt("processed_at") + " = " + b.Int(r.ProcessedAt.UnixMicro())
 		})
 		marked = n > 0
 		return err
@@ -176,15 +184,15 @@ func (a *Admin) Split(ctx context.Context, r driver.Record) (marked bool, err er
 // await returns when no open transaction has inserted the claim. The handler's own COMMIT may still be
 // under way.
 func (a *Admin) await(ctx context.Context, tx *sql.Tx, c driver.Claim) error {
-	if a.d.Admin.Await == nil {
+	if a.d.Await == nil {
 		return nil
 	}
 	b := a.d.Bind()
-	insert := a.d.Admin.Await(b, a.t, c)
+	insert := a.d.Await(b, a.t, c)
 	for _, s := range []struct {
 		text string
 		args []any
-	}{{a.d.Admin.AwaitLimit, nil}, {"SAVEPOINT sekali_await", nil}, {insert, b.Args}, {"ROLLBACK TO SAVEPOINT sekali_await", nil}} {
+	}{{a.d.AwaitLimit, nil}, {"SAVEPOINT sekali_await", nil}, {insert, b.Args}, {"ROLLBACK TO SAVEPOINT sekali_await", nil}} {
 		if _, err := tx.ExecContext(ctx, s.text, s.args...); err != nil {
 			return err
 		}
@@ -237,7 +245,16 @@ func (a *Admin) register(ctx context.Context, c driver.Consumer) (row driver.Con
 
 // Consumer implements driver.Admin.
 func (a *Admin) Consumer(ctx context.Context, name string) (c driver.Consumer, ok bool, err error) {
-	err = a.read(ctx, "read the consumer's row", func(tx *sql.Tx) error {
+	return a.consumerWithin(ctx, name, sqldb.DefaultTimeout)
+}
+
+// RefreshConsumer implements sqldb.ConsumerRefresher.
+func (a *Admin) RefreshConsumer(ctx context.Context, name string) (c driver.Consumer, ok bool, err error) {
+	return a.consumerWithin(ctx, name, sqldb.ReplyTimeout)
+}
+
+func (a *Admin) consumerWithin(ctx context.Context, name string, timeout time.Duration) (c driver.Consumer, ok bool, err error) {
+	err = a.run(ctx, "read the consumer's row", readOnly, timeout, func(tx *sql.Tx) error {
 		c, ok, err = a.consumer(ctx, tx, name)
 		return err
 	})
@@ -254,7 +271,7 @@ func (a *Admin) consumer(ctx context.Context, tx *sql.Tx, name string) (c driver
 
 func (a *Admin) consumers(ctx context.Context, tx *sql.Tx, name ...string) (cs []driver.Consumer, err error) {
 	b := a.d.Bind()
-	statement := a.d.Admin.consumers(b, a.t, name...)
+	statement := a.d.consumers(b, a.t, name...)
 	err = Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
 		c, err := readConsumer(rows, a.t)
 		cs = append(cs, c)
@@ -265,7 +282,7 @@ func (a *Admin) consumers(ctx context.Context, tx *sql.Tx, name ...string) (cs [
 
 // Consumers implements driver.Admin.
 func (a *Admin) Consumers(ctx context.Context) (cs []driver.Consumer, err error) {
-	err = a.read(ctx, "read the registry", func(tx *sql.Tx) error {
+	err = a.run(ctx, "read the registry", readOnly, sqldb.ServiceTimeout, func(tx *sql.Tx) error {
 		cs, err = a.consumers(ctx, tx)
 		return err
 	})
@@ -276,11 +293,11 @@ func (a *Admin) Consumers(ctx context.Context) (cs []driver.Consumer, err error)
 func (a *Admin) Stats(ctx context.Context, consumer string) (s driver.Stats, err error) {
 	err = a.read(ctx, "count the claims", func(tx *sql.Tx) error {
 		b := a.d.Bind()
-		splits, at := "0", a.d.Admin.ProcessedAt("processed_at")
+		splits, at := "0", a.d.ProcessedAt("processed_at")
 		if a.t.Fingerprint {
 			splits = "coalesce(sum(CASE WHEN fingerprint = " + b.Bytes(driver.SplitMark()) + " THEN 1 ELSE 0 END), 0)"
 		}
-		statement := "SELECT count(*), " + splits + ", min(" + at + "), max(" + at + "), " + a.d.Admin.Now + " FROM " + a.t.Claims + " WHERE consumer_name = " + b.Text(consumer)
+		statement := "SELECT count(*), " + splits + ", min(" + at + "), max(" + at + "), " + a.d.Now() + " FROM " + a.t.Claims + " WHERE consumer_name = " + b.Text(consumer)
 		var oldest, newest, now sql.NullInt64
 		err := tx.QueryRowContext(ctx, statement, b.Args...).Scan(&s.Claims, &s.Splits, &oldest, &newest, &now)
 		s.Oldest, s.Newest, s.Now = micros(oldest), micros(newest), micros(now)
@@ -302,8 +319,8 @@ func (a *Admin) History(ctx context.Context, kinds ...string) ([]driver.Action, 
 }
 
 func (a *Admin) actions(ctx context.Context, clauses string, args ...any) (actions []driver.Action, err error) {
-	text := a.d.Admin.text
-	statement := "SELECT " + a.d.Admin.Micros("at") + ", " + text("who") + ", " + text("why") + ", " + text("action") + ", " + text("consumer") + ", " +
+	text := a.d.Text
+	statement := "SELECT " + a.d.Time("at") + ", " + text("who") + ", " + text("why") + ", " + text("action") + ", " + text("consumer") + ", " +
 		text("message_key") + ", " + text("detail") + " FROM " + a.t.Actions + clauses
 	err = a.read(ctx, "read the list of changes", func(tx *sql.Tx) error {
 		return Each(ctx, tx, statement, args, func(rows *sql.Rows) error {

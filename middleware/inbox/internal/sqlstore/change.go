@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -16,7 +16,7 @@ import (
 func (a *Admin) record(ctx context.Context, tx *sql.Tx, actions ...driver.Action) error {
 	for _, act := range actions {
 		_, err := a.exec(ctx, tx, func(b *Binder) string {
-			return "INSERT INTO " + a.t.Actions + " (at, who, why, action, consumer, message_key, detail) VALUES (" + a.d.Admin.Time(a.d.Admin.Now) + ", " +
+			return "INSERT INTO " + a.t.Actions + " (at, who, why, action, consumer, message_key, detail) VALUES (" + a.d.TimeOf(a.d.Now()) + ", " +
 				b.Text(act.Who) + ", " + b.Text(act.Why) + ", " + b.Text(act.Action) + ", " + b.Text(act.Consumer) + ", " + b.Text(act.Key) + ", " + b.Text(act.Detail) + ")"
 		})
 		if err != nil {
@@ -60,8 +60,7 @@ func (a *Admin) Change(ctx context.Context, name string, edit driver.EditConsume
 
 // Rename implements driver.Admin.
 func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsumer) (moved int64, err error) {
-	ctx = failover.WithLimit(ctx, failover.Unlimited)
-	err = a.write(ctx, "move the claims", func(tx *sql.Tx) error {
+	err = a.writeWithin(ctx, "move the claims", sqldb.NoTimeout, func(tx *sql.Tx) error {
 		row, err := a.edit(ctx, tx, name, edit)
 		if err != nil {
 			return err
@@ -79,7 +78,7 @@ func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsume
 
 // edit changes a row that it locks, and records the actions.
 func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.EditConsumer) (row driver.Consumer, err error) {
-	row, ok, err := a.lock(ctx, tx, name, a.d.Admin.ForUpdate)
+	row, ok, err := a.lock(ctx, tx, name, a.d.ForUpdate)
 	if err == nil && !ok {
 		err = driver.ErrNotRegistered
 	}
@@ -102,7 +101,7 @@ func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.E
 		statement := "UPDATE " + a.t.Consumers + " SET name = " + b.Text(row.Name) + ", queue = " + b.Text(row.Queue) + ", key_rule = " + b.Text(row.KeyRule) +
 			", mode = " + b.Text(row.Mode.String()) + ", former_names = " + b.Text(former)
 		if row.Paused() {
-			statement += ", paused_since = " + a.d.Admin.Time(b.Int(row.PausedSince.UnixMicro())) + ", paused_by = " + b.Text(row.PausedBy) + ", paused_why = " + b.Text(row.PausedWhy)
+			statement += ", paused_since = " + a.d.TimeOf(b.Int(row.PausedSince.UnixMicro())) + ", paused_by = " + b.Text(row.PausedBy) + ", paused_why = " + b.Text(row.PausedWhy)
 		} else {
 			statement += ", paused_since = NULL, paused_by = '', paused_why = ''"
 		}
@@ -125,7 +124,7 @@ func (a *Admin) lock(ctx context.Context, tx *sql.Tx, name, how string) (row dri
 		b := a.d.Bind()
 		statement := "SELECT 1 FROM " + a.t.Consumers + " WHERE name = " + b.Text(name) + how
 		locked, err = exists(ctx, tx, statement, b.Args)
-		if err != nil && a.d.Admin.Locked != nil && a.d.Admin.Locked(err) {
+		if how == a.d.TryForUpdate && sqldb.IsLocked(err) {
 			err = errLocked
 		}
 		if err != nil {
@@ -150,8 +149,8 @@ func exists(ctx context.Context, tx *sql.Tx, statement string, args []any) (ok b
 // moveHorizon moves the horizon forward, never back.
 func (a *Admin) moveHorizon(ctx context.Context, tx *sql.Tx, row driver.Consumer, to time.Time) (time.Time, error) {
 	_, err := a.exec(ctx, tx, func(b *Binder) string {
-		return "UPDATE " + a.t.Consumers + " SET horizon = " + a.d.Admin.Time(b.Int(to.UnixMicro())) + " WHERE name = " + b.Text(row.Name) +
-			" AND " + a.d.Admin.Micros("horizon") + " < " + b.Int(to.UnixMicro())
+		return "UPDATE " + a.t.Consumers + " SET horizon = " + a.d.TimeOf(b.Int(to.UnixMicro())) + " WHERE name = " + b.Text(row.Name) +
+			" AND " + a.d.Time("horizon") + " < " + b.Int(to.UnixMicro())
 	})
 	if err != nil {
 		return row.Horizon, fmt.Errorf("move the horizon: %w", err)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -94,7 +95,7 @@ func (h *handle) unread() bool {
 		if _, err := rows.Columns(); err == nil {
 			return false
 		}
-		if err := rows.Err(); err != nil && h.failed == nil && !Cancelled(err) && h.session.store.d.Dooms(err) {
+		if err := rows.Err(); err != nil && h.failed == nil && !Cancelled(err) && h.session.store.d.AbortsTx(err) {
 			h.failed = err
 		}
 		return true
@@ -107,7 +108,7 @@ func (h *handle) sent(v txn.Verdict, err error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	d := h.session.store.d
-	if err != nil && d.StalePlan != nil && d.StalePlan(err) {
+	if err != nil && sqldb.IsStalePlan(err) {
 		h.session.broken = true
 	}
 	switch {
@@ -115,7 +116,7 @@ func (h *handle) sent(v txn.Verdict, err error) error {
 		if v.Undoes && d.Recovers {
 			h.failed = nil
 		}
-	case !d.Dooms(err):
+	case !d.AbortsTx(err):
 	case h.failed == nil:
 		h.failed = err
 	default:

@@ -32,7 +32,7 @@ func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
 	return a.write(ctx, "renew an alias", func(tx *sql.Tx) error {
 		for _, c := range cs {
 			_, err := a.exec(ctx, tx, func(b *Binder) string {
-				return "UPDATE " + a.t.Claims + " SET processed_at = " + a.d.Admin.Renewed + " WHERE " + claimIs(b, c)
+				return "UPDATE " + a.t.Claims + " SET processed_at = " + a.d.Renewed + " WHERE " + claimIs(b, c)
 			})
 			if err != nil {
 				return err

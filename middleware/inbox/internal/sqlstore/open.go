@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/pooler"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -25,8 +25,8 @@ func OpenError(op string, class func(error) driver.Class, err error) error {
 	switch text := err.Error(); {
 	case strings.Contains(text, "SSL is not enabled on the server"), strings.Contains(text, "server refused TLS connection"): // lib/pq, pgx
 		c, err = driver.Config, fmt.Errorf("the server does not use TLS: turn it on there, or add sslmode=disable to the URL: %w", err)
-	case pooler.Caused(err):
-		err = pooler.Explain(err)
+	case sqldb.IsPoolerError(err):
+		err = sqldb.ExplainPooler(err)
 	case Cancelled(err):
 		c, err = driver.Down, fmt.Errorf("no answer from the database in time: is it running, and is the address right? %w", err)
 	case c == driver.Down:
@@ -45,7 +45,7 @@ func (a *Admin) Ready(ctx context.Context, pkg string) error {
 	if err == nil {
 		_, err = a.Actions(ctx, 0)
 	}
-	if err == nil || pooler.Caused(err) {
+	if err == nil || sqldb.IsPoolerError(err) {
 		return err
 	}
 	if c := a.d.Class(err); c == driver.Plain || c == driver.Config { // SQLite has no class for a missing table

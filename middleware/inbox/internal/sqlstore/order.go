@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -15,7 +16,7 @@ const groupsTable = "sekali_order_groups"
 func (a *Admin) OrderRows(ctx context.Context, consumers ...string) (positions bool, held int64, err error) {
 	err = a.read(ctx, "look for ordered groups", func(tx *sql.Tx) error {
 		for _, table := range []string{groupsTable, heldTable} {
-			if found, err := exists(ctx, tx, a.d.Admin.FindTable(table), nil); !found {
+			if presence, err := a.d.Find(ctx, tx, "", table, ""); presence != sqldb.Present {
 				return err
 			}
 		}

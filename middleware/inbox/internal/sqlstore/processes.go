@@ -16,7 +16,7 @@ const wasEnded = "ended"
 
 // Report implements driver.Admin.
 func (a *Admin) Report(ctx context.Context, p driver.Process) error {
-	now := a.d.Admin.Time(a.d.Admin.Now)
+	now := a.d.TimeOf(a.d.Now())
 	return a.write(ctx, "write the state of this process", func(tx *sql.Tx) error {
 		if p.Ended {
 			p.Stopped = wasEnded
@@ -29,7 +29,7 @@ func (a *Admin) Report(ctx context.Context, p driver.Process) error {
 			return err
 		}
 		if _, err := a.exec(ctx, tx, func(b *Binder) string {
-			return "DELETE FROM " + a.t.Processes + " WHERE consumer = " + b.Text(p.Consumer) + " AND " + a.d.Admin.Micros("seen") + " < " + a.d.Admin.Now + " - " + b.Int(processAge.Microseconds())
+			return "DELETE FROM " + a.t.Processes + " WHERE consumer = " + b.Text(p.Consumer) + " AND " + a.d.Time("seen") + " < " + a.d.Now() + " - " + b.Int(processAge.Microseconds())
 		}); err != nil {
 			return err
 		}
@@ -42,8 +42,8 @@ func (a *Admin) Report(ctx context.Context, p driver.Process) error {
 
 // Processes implements driver.Admin.
 func (a *Admin) Processes(ctx context.Context) (all []driver.Process, err error) {
-	text, at := a.d.Admin.text, a.d.Admin.Micros
-	statement := "SELECT " + text("consumer") + ", " + text("process") + ", " + text("stopped") + ", " + at("since") + ", " + at("seen") + ", " + a.d.Admin.Now + " - " + at("seen") +
+	text, at := a.d.Text, a.d.Time
+	statement := "SELECT " + text("consumer") + ", " + text("process") + ", " + text("stopped") + ", " + at("since") + ", " + at("seen") + ", " + a.d.Now() + " - " + at("seen") +
 		" FROM " + a.t.Processes + " ORDER BY consumer, process"
 	err = a.read(ctx, "read the states of the processes", func(tx *sql.Tx) error {
 		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {

@@ -17,7 +17,7 @@ const keyStep = 500
 // the time. It reads young claims, too, so that a step is short if few are old.
 func (a *Admin) PurgeWindow(ctx context.Context, w driver.PurgeWindow) (found []driver.PurgeCandidate, err error) {
 	b := a.d.Bind()
-	statement := "SELECT " + a.d.Admin.text("message_key") + ", CASE WHEN " + a.old(b, w.Cutoff.UnixMicro()) + " THEN 1 ELSE 0 END, " + a.fingerprintOrNull() +
+	statement := "SELECT " + a.d.Text("message_key") + ", CASE WHEN " + a.old(b, w.Cutoff.UnixMicro()) + " THEN 1 ELSE 0 END, " + a.fingerprintOrNull() +
 		" FROM " + a.t.Claims + " WHERE consumer_name = " + b.Text(w.Consumer)
 	if !w.First {
 		statement += " AND message_key > " + b.Text(w.After)
@@ -43,14 +43,18 @@ func (a *Admin) fingerprintOrNull() string {
 
 // old is the condition that a claim is older than the cut-off.
 func (a *Admin) old(b *Binder, cutoff int64) string {
-	return a.d.Admin.latest("processed_at") + " < " + b.Int(cutoff)
+	latest := a.d.Latest
+	if latest == nil {
+		latest = a.d.ProcessedAt
+	}
+	return latest("processed_at") + " < " + b.Int(cutoff)
 }
 
 // PurgeStep implements driver.Admin.
 func (a *Admin) PurgeStep(ctx context.Context, s driver.PurgeStep) (res driver.PurgeResult, err error) {
 	err = a.write(ctx, "delete old claims", func(tx *sql.Tx) error {
 		res = driver.PurgeResult{}
-		row, ok, err := a.lock(ctx, tx, s.Consumer, a.d.Admin.TryForUpdate)
+		row, ok, err := a.lock(ctx, tx, s.Consumer, a.d.TryForUpdate)
 		if err == nil && !ok {
 			err = driver.ErrNotRegistered
 		}
@@ -82,7 +86,7 @@ func (a *Admin) PurgeStep(ctx context.Context, s driver.PurgeStep) (res driver.P
 func (a *Admin) lease(ctx context.Context, tx *sql.Tx, s driver.PurgeStep) (busy bool, err error) {
 	b := a.d.Bind()
 	statement := "SELECT 1 FROM " + a.t.Consumers + " WHERE name = " + b.Text(s.Consumer) + " AND purger <> " + b.Text(s.Purger) +
-		" AND " + a.d.Admin.Micros("purger_until") + " > " + a.d.Admin.Now
+		" AND " + a.d.Time("purger_until") + " > " + a.d.Now()
 	busy, err = exists(ctx, tx, statement, b.Args)
 	if err != nil || busy {
 		return busy, err
@@ -90,7 +94,7 @@ func (a *Admin) lease(ctx context.Context, tx *sql.Tx, s driver.PurgeStep) (busy
 	_, err = a.exec(ctx, tx, func(b *Binder) string {
 		set := "purger = NULL, purger_until = NULL"
 		if !s.Last {
-			set = "purger = " + b.Text(s.Purger) + ", purger_until = " + a.d.Admin.Time(a.d.Admin.Now+" + "+b.Int(s.Lease.Microseconds()))
+			set = "purger = " + b.Text(s.Purger) + ", purger_until = " + a.d.TimeOf(a.d.Now()+" + "+b.Int(s.Lease.Microseconds()))
 		}
 		return "UPDATE " + a.t.Consumers + " SET " + set + " WHERE name = " + b.Text(s.Consumer)
 	})
@@ -99,11 +103,11 @@ func (a *Admin) lease(ctx context.Context, tx *sql.Tx, s driver.PurgeStep) (busy
 
 // stillOld is the condition that a claim has one of the keys, and was not made again since it was read.
 func (a *Admin) stillOld(b *Binder, s driver.PurgeStep, keys []string) string {
-	if d := a.d.Admin.Pages; s.Pages.Count > 0 {
+	if d := a.d.Pages; s.Pages.Count > 0 {
 		return d.Old(b, s.Cutoff) + " AND " + d.Within(b, s.Consumer, s.Pages) + " AND " + d.Among(b, keys)
 	}
 
-	return "consumer_name = " + b.Text(s.Consumer) + " AND " + a.d.Admin.Among(b, "message_key", keys) +
+	return "consumer_name = " + b.Text(s.Consumer) + " AND " + a.d.Among(b, "message_key", keys) +
 		" AND " + a.old(b, s.Cutoff.UnixMicro())
 }
 

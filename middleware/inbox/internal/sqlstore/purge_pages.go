@@ -10,8 +10,8 @@ import (
 
 var _ driver.PageStore = (*Admin)(nil)
 
-// PageDialect says how a database reads claims by their pages. No condition may lead the planner to an index.
-type PageDialect interface {
+// PageReader says how a database reads claims by their pages. No condition may lead the planner to an index.
+type PageReader interface {
 	// Count is driver.PageStore's ClaimPages.
 	Count(ctx context.Context, tx *sql.Tx, t Table, consumer string) (int64, error)
 	// Within is the condition that a claim is the consumer's and is in these pages.
@@ -24,12 +24,12 @@ type PageDialect interface {
 
 // ClaimPages implements driver.PageStore.
 func (a *Admin) ClaimPages(ctx context.Context, consumer string) (pages int64, err error) {
-	if a.d.Admin.Pages == nil {
+	if a.d.Pages == nil {
 		return 0, nil
 	}
 
 	err = a.read(ctx, "read the size of the table", func(tx *sql.Tx) error {
-		pages, err = a.d.Admin.Pages.Count(ctx, tx, a.t, consumer)
+		pages, err = a.d.Pages.Count(ctx, tx, a.t, consumer)
 		return err
 	})
 	return pages, err
@@ -55,7 +55,7 @@ func (a *Admin) PurgePages(ctx context.Context, w driver.PageWindow) (found driv
 }
 
 func (a *Admin) countInPages(ctx context.Context, tx *sql.Tx, w driver.PageWindow) (all, old int64, err error) {
-	b, d := a.d.Bind(), a.d.Admin.Pages
+	b, d := a.d.Bind(), a.d.Pages
 	statement := "SELECT count(*), count(*) FILTER (WHERE " + d.Old(b, w.Cutoff) + ") FROM " + a.t.Claims +
 		" WHERE " + d.Within(b, w.Consumer, w.Pages)
 
@@ -64,8 +64,8 @@ func (a *Admin) countInPages(ctx context.Context, tx *sql.Tx, w driver.PageWindo
 }
 
 func (a *Admin) oldInPages(ctx context.Context, tx *sql.Tx, w driver.PageWindow) (old []driver.Claim, err error) {
-	b, d := a.d.Bind(), a.d.Admin.Pages
-	statement := "SELECT " + a.d.Admin.text("message_key") + ", " + a.fingerprintOrNull() + " FROM " + a.t.Claims +
+	b, d := a.d.Bind(), a.d.Pages
+	statement := "SELECT " + a.d.Text("message_key") + ", " + a.fingerprintOrNull() + " FROM " + a.t.Claims +
 		" WHERE " + d.Old(b, w.Cutoff) + " AND " + d.Within(b, w.Consumer, w.Pages)
 
 	c := driver.Claim{Consumer: w.Consumer}

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"regexp"
 
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // names of tables in the files of a store.
@@ -13,12 +13,12 @@ var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
 // Migrations are a store's files, in its folder schema, for the names of t; quote
 // is that of ParseTable.
-func (t Table) Migrations(d *migrate.Dialect, schema embed.FS, quote func(string) string) migrate.Set {
+func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS, quote func(string) string) sqldb.Migrations {
 	files, err := fs.Sub(schema, "schema")
 	if err != nil {
 		panic(err) // the folder is embedded
 	}
-	s := migrate.Set{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, files), Schema: t.Schema, Table: t.Name}
+	s := sqldb.Migrations{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, files), Schema: t.Schema, Table: t.Name}
 	s.Adoptable = map[string][]string{DefaultTable: {"consumer_name", "message_key", "processed_at", "fingerprint"}}
 	if t.Name == DefaultTable && t.Schema == "" {
 		return s
@@ -38,8 +38,8 @@ func (t Table) Migrations(d *migrate.Dialect, schema embed.FS, quote func(string
 }
 
 // RegisterMigrations lets the CLI find a store's migrations.
-func RegisterMigrations(d *migrate.Dialect, schema embed.FS, quote func(string) string) {
-	migrate.Register("inbox", d, func(table string) (migrate.Set, error) {
+func RegisterMigrations(d *sqldb.Dialect, schema embed.FS, quote func(string) string) {
+	sqldb.RegisterMigrations("inbox", d, func(table string) (sqldb.Migrations, error) {
 		t, err := ParseTable(table, quote)
 		return t.Migrations(d, schema, quote), err
 	})

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -16,7 +16,7 @@ import (
 type session struct {
 	store    *Store
 	ctx      context.Context //nolint:containedctx // ends the transaction, as in database/sql
-	conn     *failover.Conn
+	conn     *sqldb.Conn
 	tx       *sql.Tx
 	inserted Inserted
 	restore  func(broken bool) (usable bool)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/failover"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -24,7 +24,7 @@ type Store struct {
 var _ driver.Store = (*Store)(nil)
 
 // New returns a store. The tables must have been checked.
-func New(db *sql.DB, d *Dialect, t Table, levels txn.Isolation) *Store {
+func New(db *sql.DB, d *Backend, t Table, levels txn.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
 	rules := &txn.Rules{Database: db, Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
 	return &Store{Admin: admin, db: db, rules: rules}
@@ -82,8 +82,8 @@ func (s *Store) begin(ctx context.Context, wait time.Duration, isolation sql.Iso
 			return session, nil
 		}
 		class := s.d.Class(err)
-		silent := errors.Is(err, failover.ErrSilent)
-		if left <= 0 || silent || ctx.Err() != nil || class != driver.Down && class != driver.Config {
+		unresponsive := errors.Is(err, sqldb.ErrUnresponsive)
+		if left <= 0 || unresponsive || ctx.Err() != nil || class != driver.Down && class != driver.Config {
 			return nil, Because(ctx, err)
 		}
 	}
@@ -96,7 +96,7 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 			return nil, err
 		}
 	}
-	conn, err := failover.Connect(ctx, s.db)
+	conn, err := s.d.Connect(ctx, s.db)
 	if err != nil {
 		leave()
 		return nil, fmt.Errorf("connect: %w", err)
@@ -105,7 +105,7 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	j := &session.handle.joined
 	session.handle.session, j.handle = session, &session.handle
 	j.join.Init(ctx, j, &j.mu, s.rules, isolation, wait)
-	if err = conn.Within(failover.Answer, func() error { return session.begin(isolation) }); err == nil {
+	if err = conn.Within(sqldb.ReplyTimeout, func() error { return session.begin(isolation) }); err == nil {
 		err = claim(session)
 	}
 	if err != nil {

@@ -1,12 +1,13 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
 	"errors"
-	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -15,22 +16,27 @@ var _ driver.TopologyStore = (*Admin)(nil)
 // topologyColumn is missing until the tables are migrated, which can happen while a console runs.
 const topologyColumn = "queue_topology"
 
-// markMissing adds errMissing to the error of a statement that failed for lack of the column.
-func (a *Admin) markMissing(ctx context.Context, tx *sql.Tx, err error) error {
-	if a.d.Admin.missing(ctx, tx, err, ConsumerTable, topologyColumn) {
-		return fmt.Errorf("%w: %w", errMissing, err)
-	}
-	return err
+var errNoTopology = errors.New("not migrated: table " + ConsumerTable + " has no column " + topologyColumn +
+	": call Migrate, or run sekali migrate --apply")
+
+// lacksTopology reports whether the registry lacks that column.
+func (a *Admin) lacksTopology(ctx context.Context, tx *sql.Tx) (bool, error) {
+	presence, err := a.d.Find(ctx, tx, a.t.Schema, ConsumerTable, topologyColumn)
+	return presence == sqldb.Missing && err == nil, err
 }
 
 // Topologies implements driver.TopologyStore.
 func (a *Admin) Topologies(ctx context.Context) (map[string]driver.Topology, error) {
 	all := make(map[string]driver.Topology)
-	statement := "SELECT " + a.d.Admin.text("name") + ", " + a.d.Admin.text(topologyColumn) + " FROM " + a.t.Consumers +
+	statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text(topologyColumn) + " FROM " + a.t.Consumers +
 		" WHERE " + topologyColumn + " IS NOT NULL"
 
 	err := a.read(ctx, "read the registry", func(tx *sql.Tx) error {
-		err := Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
+		if lacks, err := a.lacksTopology(ctx, tx); lacks || err != nil {
+			return err
+		}
+
+		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
 			var name, text string
 			if err := rows.Scan(&name, &text); err != nil {
 				return err
@@ -42,12 +48,7 @@ func (a *Admin) Topologies(ctx context.Context) (map[string]driver.Topology, err
 
 			return err
 		})
-		return a.markMissing(ctx, tx, err)
 	})
-	if errors.Is(err, errMissing) {
-		return nil, nil
-	}
-
 	return all, err
 }
 
@@ -58,16 +59,15 @@ func (a *Admin) SetTopology(ctx context.Context, consumer string, t driver.Topol
 		return err
 	}
 
-	err = a.write(ctx, "record the consumer's queues", func(tx *sql.Tx) error {
+	return a.write(ctx, "record the consumer's queues", func(tx *sql.Tx) error {
+		if lacks, err := a.lacksTopology(ctx, tx); lacks || err != nil {
+			return cmp.Or(err, errNoTopology)
+		}
+
 		_, err := a.exec(ctx, tx, func(b *Binder) string {
 			return "UPDATE " + a.t.Consumers + " SET " + topologyColumn + " = " + b.Text(string(text)) +
 				" WHERE name = " + b.Text(consumer)
 		})
-		return a.markMissing(ctx, tx, err)
+		return err
 	})
-	if errors.Is(err, errMissing) {
-		return fmt.Errorf("%w: call Migrate, or run sekali migrate --apply", err)
-	}
-
-	return err
 }

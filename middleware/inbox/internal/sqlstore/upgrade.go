@@ -5,25 +5,25 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/migrate"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // upgrade returns the steps from schema version 1, which kept pauses in sekali_keeping and the audit
 // log in sekali_audit. Claims stay as they are.
-func upgrade(d *migrate.Dialect, files fs.FS) []migrate.Step {
+func upgrade(d *sqldb.Dialect, files fs.FS) []sqldb.Step {
 	consumers := embedded(files, "0002_sekali_consumers.sql")
 
 	// The last step adds purger_until, so its absence also marks an upgrade that was interrupted.
-	old := func(c migrate.Catalog) bool {
+	old := func(c sqldb.Catalog) bool {
 		return c.Column(ConsumerTable, "former_names") && !c.Column(ConsumerTable, "purger_until")
 	}
-	while := func(table, name, text string) migrate.Step {
-		return migrate.Step{Name: name, SQL: text, Due: func(c migrate.Catalog) bool { return old(c) && c.Table(table) }}
+	while := func(table, name, text string) sqldb.Step {
+		return sqldb.Step{Name: name, SQL: text, Due: func(c sqldb.Catalog) bool { return old(c) && c.Table(table) }}
 	}
-	add := func(column string) migrate.Step {
+	add := func(column string) sqldb.Step {
 		definition := regexp.MustCompile(`(?m)^ +` + column + ` .*`).FindString(consumers)
-		step := migrate.Statement("ALTER TABLE sekali_consumers ADD COLUMN " + strings.Trim(definition, " ,\r"))
-		step.Due = func(c migrate.Catalog) bool { return old(c) && !c.Column(ConsumerTable, column) }
+		step := sqldb.StepOf("ALTER TABLE sekali_consumers ADD COLUMN " + strings.Trim(definition, " ,\r"))
+		step.Due = func(c sqldb.Catalog) bool { return old(c) && !c.Column(ConsumerTable, column) }
 		return step
 	}
 	kept := func(value string) string {
@@ -32,14 +32,14 @@ func upgrade(d *migrate.Dialect, files fs.FS) []migrate.Step {
 
 	by, why, now := "held_by", "held_why", "clock_timestamp()"
 	switch d {
-	case migrate.MySQL: // the new columns are shorter; the audit log has the whole texts
+	case sqldb.MySQL: // the new columns are shorter; the audit log has the whole texts
 		by, why, now = "left(held_by, 255)", "left(held_why, 1000)", "UTC_TIMESTAMP(6)"
-	case migrate.SQLite:
+	case sqldb.SQLite:
 		now = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)"
 	}
 
 	const insertAction = "INSERT INTO sekali_actions (at, who, why, action, consumer, message_key, detail)\n"
-	return []migrate.Step{
+	return []sqldb.Step{
 		add("paused_since"), add("paused_by"), add("paused_why"), add("purger"),
 		while("sekali_keeping", "copy the pauses", "UPDATE sekali_consumers SET\n    paused_since = "+kept("held_since")+
 			",\n    paused_by = "+kept("coalesce("+by+", '')")+",\n    paused_why = "+kept("coalesce("+why+", '')")+
@@ -47,7 +47,7 @@ func upgrade(d *migrate.Dialect, files fs.FS) []migrate.Step {
 		while("sekali_keeping", "drop table sekali_keeping", "DROP TABLE sekali_keeping"),
 		{
 			Name: "create table sekali_actions", SQL: embedded(files, "0003_sekali_actions.sql"),
-			Due: func(c migrate.Catalog) bool { return old(c) && !c.Table(ActionTable) },
+			Due: func(c sqldb.Catalog) bool { return old(c) && !c.Table(ActionTable) },
 		},
 		while("sekali_audit", "move the audit log", insertAction+
 			"SELECT at, who, why, CASE act WHEN 'hold' THEN 'pause' ELSE act END, consumer, message_key, detail\n"+

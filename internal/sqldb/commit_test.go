@@ -1,0 +1,29 @@
+package sqldb_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+)
+
+func TestAnInterruptedCommitNamesTheInterruption(t *testing.T) {
+	db, err := sql.Open("sqlite", ":memory:")
+	must(t, err)
+	defer db.Close()
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	tx, err := sqldb.SQLite.Begin(ctx, db, sql.TxOptions{}, time.Minute)
+	must(t, err)
+	defer tx.End(&err)
+
+	cancel()
+	_ = tx.Rollback() // unless database/sql was faster
+	if err = tx.Commit(); !errors.Is(err, context.Canceled) {
+		t.Errorf("commit: %v, want the error of the context", err)
+	}
+}

@@ -1,0 +1,157 @@
+package sqldb
+
+import (
+	"context"
+	"crypto/tls"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"net"
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Conn is a connection whose calls return soon after its context has ended, whatever the server does.
+type Conn struct {
+	*sql.Conn
+
+	dialect *Dialect
+	db      *sql.DB
+	socket  net.Conn // nil on SQLite, and with a driver that we cannot look into
+	unwatch func() bool
+	severed atomic.Bool
+
+	mu       sync.Mutex
+	released bool
+}
+
+// Connect takes a connection of db for as long as ctx lasts. The caller must call Release.
+func (d *Dialect) Connect(ctx context.Context, db *sql.DB) (*Conn, error) {
+	get := func(ctx context.Context) (*sql.Conn, error) { return take(ctx, db) }
+	conn, err := Acquire(ctx, get, func() { d.dropIdle(db) })
+	if err != nil {
+		return nil, err
+	}
+
+	c := d.newConn(db, conn)
+	c.watch(ctx)
+	return c, nil
+}
+
+func (d *Dialect) newConn(db *sql.DB, conn *sql.Conn) *Conn {
+	c := &Conn{Conn: conn, dialect: d, db: db, unwatch: func() bool { return true }}
+	_ = conn.Raw(func(conn any) error {
+		c.socket = layers(conn, func(reflect.Value) {})
+		return nil
+	})
+	if secured, ok := c.socket.(*tls.Conn); ok { // its Close would write first
+		c.socket = secured.NetConn()
+	}
+	return c
+}
+
+// take is db.Conn, but does not wait for a driver that ignores ctx during its handshake, as lib/pq does.
+func take(ctx context.Context, db *sql.DB) (*sql.Conn, error) {
+	type result struct {
+		conn *sql.Conn
+		err  error
+	}
+	taken := make(chan result)
+	go func() {
+		conn, err := db.Conn(ctx)
+		select {
+		case taken <- result{conn, err}:
+		case <-ctx.Done():
+			if err == nil {
+				_ = conn.Close()
+			}
+		}
+	}()
+
+	select {
+	case r := <-taken:
+		return r.conn, r.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (c *Conn) watch(ctx context.Context) {
+	if c.unwatch(); c.socket != nil {
+		c.unwatch = context.AfterFunc(ctx, func() { time.AfterFunc(grace, c.sever) })
+	}
+}
+
+func (c *Conn) sever() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.released {
+		c.severed.Store(true)
+		_ = c.socket.Close()
+	}
+}
+
+// Within calls ask, which uses the connection. If that takes longer than limit, the error is ErrUnresponsive.
+func (c *Conn) Within(limit time.Duration, ask func() error) error {
+	if c.socket == nil {
+		return ask()
+	}
+
+	timer := time.AfterFunc(limit, c.sever)
+	if err := ask(); timer.Stop() {
+		return err
+	}
+	c.sever() // the timer's call may not have run yet
+	return ErrUnresponsive
+}
+
+// Discard closes the connection, so that no pool uses it again. Its transaction must have ended.
+func (c *Conn) Discard() {
+	_ = c.Raw(func(conn any) error {
+		layers(conn, closePgx)
+		return driver.ErrBadConn
+	})
+}
+
+// Release returns the connection, whose transaction must have ended. If cause says that the server is unresponsive or
+// read-only, it closes this connection and the idle ones, which lead to the same server.
+func (c *Conn) Release(cause error) {
+	leave := errors.Is(cause, ErrUnresponsive) || IsReadOnly(cause)
+	if leave || c.severed.Load() {
+		c.Discard()
+	}
+	_ = c.Close() // waits for a ROLLBACK that database/sql has begun, so the socket is still watched
+
+	c.unwatch()
+	c.mu.Lock()
+	c.released = true
+	c.mu.Unlock()
+
+	if leave {
+		c.dialect.dropIdle(c.db)
+	}
+}
+
+// dropIdle closes the idle connections of db. One by one, each would cost a timeout.
+func (d *Dialect) dropIdle(db *sql.DB) {
+	resetPgxPool(db)
+
+	ctx, cancel := context.WithTimeout(context.Background(), grace) // pgx pings first
+	defer cancel()
+	var all sync.WaitGroup
+	for range db.Stats().Idle {
+		all.Go(func() {
+			conn, err := take(ctx, db)
+			if err != nil {
+				return
+			}
+			if c := d.newConn(db, conn); c.socket != nil {
+				c.Discard()
+			}
+			_ = conn.Close()
+		})
+	}
+	all.Wait()
+}

@@ -1,0 +1,84 @@
+package sqldb
+
+import (
+	"cmp"
+	"errors"
+	"reflect"
+	"slices"
+	"strconv"
+)
+
+// ErrUnresponsive means that a limit of this package has passed. It is a net.Error, so stores class it as an outage.
+var ErrUnresponsive error = unresponsiveError{}
+
+type unresponsiveError struct{}
+
+func (unresponsiveError) Error() string {
+	return "the database did not answer in time: it is frozen or unreachable, or its pooler has no free connection"
+}
+func (unresponsiveError) Timeout() bool   { return true }
+func (unresponsiveError) Temporary() bool { return true }
+
+type postgresError interface {
+	error
+	SQLState() string
+}
+
+// SQLState returns the code of an error that PostgreSQL sent, or "".
+func SQLState(err error) string {
+	if e, ok := errors.AsType[postgresError](err); ok {
+		return e.SQLState()
+	}
+	return ""
+}
+
+// MySQLCode returns the number and the SQLSTATE of an error that MySQL or MariaDB sent, or 0 and "".
+func MySQLCode(err error) (number uint16, state string) {
+	switch e := err.(type) { //nolint:errorlint // it walks the tree itself, because the driver's type is not linked
+	case nil:
+	case interface{ Unwrap() error }:
+		return MySQLCode(e.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, one := range e.Unwrap() {
+			if number, state = MySQLCode(one); number != 0 {
+				break
+			}
+		}
+	default:
+		return mysqlFields(err)
+	}
+	return number, state
+}
+
+// HasCode reports whether err has one of these SQLSTATEs of PostgreSQL or numbers of MySQL.
+func HasCode(err error, codes ...string) bool {
+	if err == nil {
+		return false
+	}
+	number, _ := MySQLCode(err)
+	return slices.Contains(codes, cmp.Or(SQLState(err), strconv.Itoa(int(number))))
+}
+
+// IsReadOnly reports whether a server refused a statement because it accepts no writes. 1047 is the error of a Galera
+// node without a quorum.
+func IsReadOnly(err error) bool { return HasCode(err, "25006", "1047", "1290", "1792", "1836") }
+
+// IsDenied reports a missing privilege.
+func IsDenied(err error) bool { return HasCode(err, "42501", "1044", "1142", "1143") }
+
+// IsLocked reports that a statement did not get its lock: it could not wait longer, or lost a deadlock.
+func IsLocked(err error) bool { return HasCode(err, "55P03", "40P01", "1205", "1213", "3572") }
+
+// IsStalePlan reports whether a prepared statement failed because a migration changed the columns of its result. The
+// SQLSTATE has other meanings, too.
+func IsStalePlan(err error) bool {
+	e, ok := errors.AsType[postgresError](err)
+	return ok && e.SQLState() == "0A000" && field(reflect.ValueOf(e), "Routine").String() == "RevalidateCachedQuery"
+}
+
+// Numbers of MySQL.
+const (
+	mysqlNoColumn      = "1054"
+	mysqlNoTable       = "1146"
+	mysqlInTransaction = "1568" // the isolation level cannot be set, because a transaction is open
+)

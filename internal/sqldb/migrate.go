@@ -1,0 +1,170 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+)
+
+// lockWaits limit how long DDL waits for a table in each attempt, because writers queue behind it.
+// They grow, so that a migration also succeeds beside slow handlers.
+var lockWaits = []time.Duration{250 * time.Millisecond, 500 * time.Millisecond, time.Second, 2 * time.Second}
+
+// unlockTimeout limits the return of a lock.
+const unlockTimeout = 5 * time.Second
+
+// Run is Apply for a service that starts: if the tables are usable, it is no error that this user may
+// not extend them, or that a long transaction prevents it. Check then logs what they lack.
+func (s Migrations) Run(ctx context.Context, db *sql.DB) error {
+	err := s.Apply(ctx, db)
+	if IsDenied(err) || IsLocked(err) {
+		if state, failed := s.inspect(ctx, db, true); failed == nil && state.usable() {
+			return nil
+		}
+	}
+	return err
+}
+
+// Apply takes the steps that are due. Without any, it takes no lock. It is safe to call from several
+// processes at once, and again after a crash.
+func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
+	state, err := s.Inspect(ctx, db)
+	if err != nil || len(state.Due) == 0 {
+		return err
+	}
+	if state.Shadowed == 1 { // in front of usable tables, a tenant may create its own
+		return s.ShadowError()
+	}
+	if state.Shadowed > 1 {
+		log := slog.Default()
+		log.WarnContext(ctx, "new tables hide the rows of those further down the search path: "+
+			"unless that is intended, drop the new ones and correct search_path", "component", s.Component)
+	}
+
+	for _, wait := range lockWaits {
+		if err != nil {
+			select { // the writers that waited catch up
+			case <-ctx.Done():
+				return errors.Join(err, ctx.Err())
+			case <-time.After(wait):
+			}
+		}
+
+		if err = s.race(ctx, db, wait); !IsLocked(err) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: long transactions use the table; try again after them, or pause the consumers", err)
+}
+
+// race repeats an attempt if another process took one of its steps first. On Galera, the lock holds on one node only.
+func (s Migrations) race(ctx context.Context, db *sql.DB, wait time.Duration) (err error) {
+	for range len(s.Upgrade) + len(s.steps()) + len(s.recordSteps()) + 1 {
+		// The table, column, index or row exists already.
+		if err = s.attempt(ctx, db, wait); !HasCode(err, "1050", "1060", "1061", "1062") {
+			break
+		}
+	}
+	return err
+}
+
+func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration) error {
+	watched, err := s.Dialect.Connect(ctx, db)
+	if err != nil {
+		return err
+	}
+	defer watched.Release(nil)
+	conn := watched.Conn
+
+	if s.Dialect.lock != nil {
+		defer func() {
+			if cleanUp(ctx, conn, s.Dialect.unlock) != nil {
+				discard(conn)
+			}
+		}()
+		if err := s.Dialect.lock(ctx, conn, wait); err != nil {
+			return err
+		}
+	}
+
+	// The record has its own transaction: its table can belong to another component's user.
+	for _, steps := range [][]Step{slices.Concat(s.Upgrade, s.steps()), s.recordSteps()} {
+		if err := s.take(ctx, conn, steps, wait); err != nil {
+			// SQLite refuses ROLLBACK without a transaction, and its connection may hold the whole database.
+			if cleanUp(ctx, conn, "ROLLBACK") != nil && s.Dialect != SQLite {
+				discard(conn)
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// take runs those steps that are due, in one transaction if DDL is transactional.
+func (s Migrations) take(ctx context.Context, conn *sql.Conn, steps []Step, wait time.Duration) error {
+	begin := s.Dialect.begin(wait)
+	if _, err := conn.ExecContext(ctx, begin); err != nil {
+		return err
+	}
+
+	c, err := s.catalog(ctx, conn, false)
+	if err != nil {
+		return err
+	}
+
+	stale := false
+	for _, step := range steps {
+		if stale {
+			if c, err = s.catalog(ctx, conn, false); err != nil {
+				return err
+			}
+			stale = false
+		}
+		if !step.Due(c) {
+			continue
+		}
+
+		if err := s.execute(ctx, conn, step); err != nil {
+			return fmt.Errorf("%s: %w", step.Name, err)
+		}
+		if s.Dialect == MySQL { // which commits the step
+			if _, err := conn.ExecContext(ctx, begin); err != nil {
+				return err
+			}
+		}
+		stale = step.version == 0 // a statement of a file changes only what it creates
+	}
+
+	_, err = conn.ExecContext(ctx, "COMMIT")
+	return err
+}
+
+func (s Migrations) execute(ctx context.Context, conn *sql.Conn, step Step) error {
+	if step.Run != nil {
+		return step.Run(ctx, conn)
+	}
+
+	for _, text := range statements(step.SQL) {
+		if _, err := conn.ExecContext(ctx, s.rename(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cleanUp runs a statement, also after ctx has ended.
+func cleanUp(ctx context.Context, conn *sql.Conn, text string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), unlockTimeout)
+	defer cancel()
+
+	_, err := conn.ExecContext(ctx, text)
+	return err
+}
+
+// discard closes the connection, which ends its transaction and its locks.
+func discard(conn *sql.Conn) { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }

@@ -1,0 +1,181 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"io/fs"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// BaseVersion is the version of the files without one in their name. It is also the oldest reader of all
+// tables that this release makes.
+const BaseVersion = 2
+
+// Migrations create and upgrade the tables of one component in one dialect.
+//
+// The catalog of the database decides what is due, so it does not matter whether Migrate, a
+// migration tool or a killed process made the tables. The table sekali_schema records each
+// component's version and the oldest reader that it allows: a release refuses tables that are too
+// new for it.
+//
+// To change a table, add a file such as 0007_v3_what.sql for each dialect, with statements of these
+// forms, each ending in a semicolon at the end of a line:
+//
+//	CREATE TABLE IF NOT EXISTS name (...);
+//	CREATE INDEX [IF NOT EXISTS] name ON table (...);
+//	ALTER TABLE name ADD COLUMN column type;
+//
+// Code must work without such an addition (see SchemaState.Catalog), and older releases must work with it.
+type Migrations struct {
+	// Component is its name in sekali_schema.
+	Component string
+	// Dialect of the files.
+	Dialect *Dialect
+	// Files run in the order of their names. The first statement creates the main table.
+	Files fs.FS
+	// Upgrade converts tables of version 1, in order and before Files. While one of its steps is due,
+	// the tables cannot be opened.
+	Upgrade []Step
+	// Adoptable lists the tables that a user may have made, each with the columns of our CREATE TABLE.
+	Adoptable map[string][]string
+
+	// Schema of the tables, not quoted. Defaults to that of the connection.
+	Schema string
+	// Table is the user's name for the main table, not quoted. Defaults to the name in Files.
+	Table string
+	// Rename puts Schema and Table into a statement. Defaults to nil.
+	Rename func(text string) string
+}
+
+// Step is one change. After a crash on MySQL it runs again, as long as it is due.
+type Step struct {
+	// Name says what the step does.
+	Name string
+	// Due reports whether the tables need the step.
+	Due func(c Catalog) bool
+	// SQL has statements that end in a semicolon at the end of a line. They commit together, so on
+	// MySQL a step has either one DDL statement or none.
+	SQL string
+	// Run does what SQL cannot. conn has an open transaction.
+	Run func(ctx context.Context, conn *sql.Conn) error
+
+	version int
+}
+
+var (
+	fileVersion = regexp.MustCompile(`^\d+_v(\d+)_`)
+	createTable = regexp.MustCompile(`^CREATE TABLE IF NOT EXISTS (\w+)`)
+	createIndex = regexp.MustCompile(`^CREATE INDEX (?:IF NOT EXISTS )?(\w+) ON (\w+) (.*)`)
+	addColumn   = regexp.MustCompile(`^ALTER TABLE (\w+) ADD COLUMN ((\w+) .*)`)
+	insertZero  = regexp.MustCompile(`^INSERT [A-Z ]*INTO (\w+) \(id,.* VALUES \(0,`)
+)
+
+type file struct {
+	name, text string
+	version    int
+}
+
+func (s Migrations) files() (files []file) {
+	names, err := fs.Glob(s.Files, "*.sql")
+	if err != nil {
+		panic(err) // the pattern is constant
+	}
+
+	for _, name := range names {
+		text, err := fs.ReadFile(s.Files, name)
+		if err != nil {
+			panic(err) // the files are embedded
+		}
+
+		f := file{name: name, text: strings.ReplaceAll(string(text), "\r\n", "\n"), version: BaseVersion}
+		if m := fileVersion.FindStringSubmatch(name); m != nil {
+			f.version, _ = strconv.Atoi(m[1])
+		}
+		files = append(files, f)
+	}
+	return files
+}
+
+// statements splits a text, and drops its comments and semicolons.
+func statements(text string) (all []string) {
+	var code strings.Builder
+	for line := range strings.Lines(text + "\n") {
+		if !strings.HasPrefix(line, "--") {
+			code.WriteString(line)
+		}
+	}
+
+	for one := range strings.SplitSeq(code.String(), ";\n") {
+		if one = strings.TrimSpace(one); one != "" {
+			all = append(all, one)
+		}
+	}
+	return all
+}
+
+// parsed has the []Step of each file's text. Every Open needs them.
+var parsed sync.Map
+
+func (f file) steps() []Step {
+	found, _ := parsed.Load(f.text)
+	steps, known := found.([]Step)
+	if !known {
+		for _, text := range statements(f.text) {
+			steps = append(steps, StepOf(text))
+		}
+		parsed.Store(f.text, steps)
+	}
+	return steps
+}
+
+// steps returns one step for each statement of the files.
+func (s Migrations) steps() (steps []Step) {
+	for _, f := range s.files() {
+		for _, step := range f.steps() {
+			step = s.spare(step)
+			step.version = f.version
+			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
+// StepOf returns a step that is due while what the statement creates is missing. It panics if the
+// statement has none of the forms that files may use.
+func StepOf(text string) Step {
+	if m := createTable.FindStringSubmatch(text); m != nil {
+		return Step{Name: "create table " + m[1], SQL: text, Due: func(c Catalog) bool { return !c.Table(m[1]) }}
+	}
+	if m := createIndex.FindStringSubmatch(text); m != nil {
+		return Step{Name: "create index " + m[1], SQL: text, Due: func(c Catalog) bool { return !c.Index(m[2], m[1]) }}
+	}
+	if m := addColumn.FindStringSubmatch(text); m != nil {
+		name := "add column " + m[1] + "." + m[3]
+		return Step{Name: name, SQL: text, Due: func(c Catalog) bool { return !c.Column(m[1], m[3]) }}
+	}
+	if m := insertZero.FindStringSubmatch(text); m != nil {
+		return Step{Name: "insert row 0 of " + m[1], SQL: text, Due: func(c Catalog) bool { return !c.rowZero[m[1]] }}
+	}
+	panic("migrate: the catalog cannot show whether this statement is due: " + text)
+}
+
+// Version that the files lead to.
+func (s Migrations) Version() int {
+	files := s.files()
+	return files[len(files)-1].version
+}
+
+// main returns the name that the main table has in the files.
+func (s Migrations) main() string {
+	return createTable.FindStringSubmatch(s.files()[0].steps()[0].SQL)[1]
+}
+
+func (s Migrations) rename(text string) string {
+	if s.Rename == nil {
+		return text
+	}
+	return s.Rename(text)
+}

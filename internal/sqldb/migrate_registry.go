@@ -1,0 +1,25 @@
+package sqldb
+
+import "fmt"
+
+// MigrationSource returns a component's migrations. table is the inbox's Config.Table.
+type MigrationSource func(table string) (Migrations, error)
+
+type sourceName struct{ component, dialect string }
+
+var sources = make(map[sourceName]MigrationSource)
+
+// RegisterMigrations lets the CLI find migrations that their package does not export. Call it only while
+// packages are initialized.
+func RegisterMigrations(component string, d *Dialect, source MigrationSource) {
+	sources[sourceName{component, d.Name}] = source
+}
+
+// FindMigrations returns the migrations of a component that the program links.
+func FindMigrations(component, dialect, table string) (Migrations, error) {
+	source, ok := sources[sourceName{component, dialect}]
+	if !ok {
+		return Migrations{}, fmt.Errorf("there is no component %q for %s", component, dialect)
+	}
+	return source(table)
+}

@@ -1,0 +1,67 @@
+package sqldb
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Text returns the statements that create the tables. Programs run it at every start, so additions
+// that cannot be repeated on every database become part of their CREATE TABLE.
+func (s Migrations) Text() string {
+	var text string
+	for _, f := range s.files() {
+		if f.version == BaseVersion {
+			text += "\n-- " + f.name + "\n" + f.text
+			continue
+		}
+
+		for _, one := range statements(f.text) {
+			if m := addColumn.FindStringSubmatch(one); m != nil {
+				text = define(text, m[1], m[2])
+			} else if m := createIndex.FindStringSubmatch(one); m != nil && s.Dialect == MySQL {
+				text = define(text, m[2], "KEY "+m[1]+" "+m[3])
+			} else {
+				text += "\n-- " + f.name + "\n" + one + ";\n"
+			}
+		}
+	}
+	return s.rename(text[1:])
+}
+
+var endOfColumns = regexp.MustCompile(`,\n +(PRIMARY KEY|UNIQUE|KEY|INDEX|CHECK|CONSTRAINT) |\n\)`)
+
+// define adds a line behind the columns of a CREATE TABLE in text.
+func define(text, table, line string) string {
+	head := "CREATE TABLE IF NOT EXISTS " + table + " ("
+	before, rest, _ := strings.Cut(text, head)
+	at := endOfColumns.FindStringIndex(rest)[0]
+	return before + head + rest[:at] + ",\n    " + line + rest[at:]
+}
+
+// Since returns the steps that tables of a version need. Version 0 has no tables.
+func (s Migrations) Since(version int) []Step {
+	steps := slices.DeleteFunc(s.steps(), func(step Step) bool { return step.version <= version })
+	if version == 1 {
+		steps = slices.Concat(s.Upgrade, steps)
+	}
+	return append(steps, s.recordSteps()...)
+}
+
+// Script returns steps as SQL for a migration tool. It ends before a step that SQL cannot express;
+// complete is false then.
+func (s Migrations) Script(steps []Step) (text string, complete bool) {
+	var b strings.Builder
+	for _, step := range steps {
+		b.WriteString("-- " + s.Component + ": " + step.Name + "\n")
+		if step.Run != nil {
+			b.WriteString("-- SQL cannot do this. For it and the remaining steps, run: sekali migrate --apply\n")
+			return b.String(), false
+		}
+
+		for _, one := range statements(step.SQL) {
+			b.WriteString(s.rename(one) + ";\n")
+		}
+	}
+	return b.String(), true
+}

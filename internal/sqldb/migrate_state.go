@@ -1,0 +1,138 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+)
+
+// SchemaState is that of a component's tables.
+type SchemaState struct {
+	// Catalog shows which additions the tables have.
+	Catalog Catalog
+	// Version is 0 without tables. It is above Migrations.Version if a later release has migrated them.
+	Version int
+	// Due are the steps that Run would take.
+	Due []Step
+	// Shadowed is the version of tables further down PostgreSQL's search path, which new ones would hide.
+	Shadowed int
+}
+
+// VersionError means that this release cannot use the tables.
+type VersionError struct{ text string }
+
+func (e *VersionError) Error() string { return e.text }
+
+// Inspect reads the state of the tables. It changes nothing, and blocks no writer.
+func (s Migrations) Inspect(ctx context.Context, db *sql.DB) (SchemaState, error) {
+	state, err := s.inspect(ctx, db, false)
+	if err != nil || state.Version > 0 || s.Dialect != Postgres {
+		return state, err
+	}
+
+	found, err := s.inspect(ctx, db, true)
+	state.Shadowed = found.Version
+	return state, err
+}
+
+// ShadowError is the refusal to hide tables, see SchemaState.Shadowed.
+func (s Migrations) ShadowError() error {
+	return &VersionError{fmt.Sprintf("the %s tables are not in the first schema of the search path, and new ones "+
+		"would hide their rows: connect with search_path set to only the schema to migrate", s.Component)}
+}
+
+func (s Migrations) inspect(ctx context.Context, db *sql.DB, search bool) (_ SchemaState, err error) {
+	begun, err := s.Dialect.Begin(ctx, db, sql.TxOptions{ReadOnly: true}, DefaultTimeout)
+	if err != nil {
+		return SchemaState{}, err
+	}
+	defer begun.End(&err)
+	tx := begun.Tx
+
+	c, err := s.catalog(ctx, tx, search)
+	if err != nil {
+		return SchemaState{}, err
+	}
+	if c.record.oldestReader > s.Version() {
+		return SchemaState{}, &VersionError{fmt.Sprintf(
+			"the %s tables have schema version %d and need a reader of version %d, but this program has %d: upgrade Sekali",
+			s.Component, c.record.version, c.record.oldestReader, s.Version())}
+	}
+
+	if first := slices.IndexFunc(s.Upgrade, func(step Step) bool { return step.Due(c) }); first >= 0 {
+		return SchemaState{Catalog: c, Version: 1, Due: s.Since(1)[first:]}, nil
+	}
+
+	state := SchemaState{Catalog: c, Version: max(s.Version(), c.record.version)}
+	for _, step := range s.Since(0) {
+		if !step.Due(c) {
+			continue
+		}
+		state.Due = append(state.Due, step)
+		if step.version > BaseVersion {
+			state.Version = min(state.Version, step.version-1)
+		}
+	}
+	if !c.Table(s.main()) {
+		state.Version = 0
+	}
+	return state, nil
+}
+
+// Check is for the Open of package pkg. It refuses tables that are too old or too new, and logs the
+// additions that they lack. Missing tables are left to the caller.
+func (s Migrations) Check(ctx context.Context, db *sql.DB, pkg string, log *slog.Logger) (Catalog, error) {
+	state, err := s.inspect(ctx, db, true)
+	switch {
+	case err != nil:
+		return Catalog{}, err
+	case state.Version == 1:
+		return Catalog{}, &VersionError{fmt.Sprintf(
+			"the %s tables have schema version 1: stop the services that use them, then call %s.Migrate", s.Component, pkg)}
+	case state.Version == 0 || state.Version >= s.Version():
+		return state.Catalog, nil
+	}
+
+	var due []string
+	for _, step := range state.Due {
+		if step.version > BaseVersion {
+			due = append(due, step.Name)
+		}
+	}
+	log.WarnContext(ctx, fmt.Sprintf(`the %s tables have schema version %d, so features of version %d are off: `+
+		`run "sekali migrate --apply" as their owner, or give your migration tool the output of "sekali migrate --print"`,
+		s.Component, state.Version, s.Version()), "due", strings.Join(due, ", "))
+
+	return state.Catalog, nil
+}
+
+// usable reports whether only additions are due.
+func (s SchemaState) usable() bool {
+	return s.Version >= BaseVersion && !slices.ContainsFunc(s.Due, func(step Step) bool { return step.version == BaseVersion })
+}
+
+const recordTable = "sekali_schema"
+
+// record is a component's row in recordTable.
+type record struct{ version, oldestReader int }
+
+// recordSteps write the record. They never lower it, so a rollback leaves that of the later release.
+func (s Migrations) recordSteps() []Step {
+	create := StepOf("CREATE TABLE IF NOT EXISTS " + recordTable + ` (
+    component     VARCHAR(32) NOT NULL PRIMARY KEY,
+    version       INTEGER     NOT NULL,
+    oldest_reader INTEGER     NOT NULL
+)` + s.Dialect.afterRecordTable)
+
+	version := s.Version()
+	return []Step{create, {
+		Name: fmt.Sprintf("record version %d", version),
+		Due:  func(c Catalog) bool { return c.record.version < version },
+		SQL: fmt.Sprintf("DELETE FROM %[1]s WHERE component = '%[2]s';\n"+
+			"INSERT INTO %[1]s (component, version, oldest_reader) VALUES ('%[2]s', %[3]d, %[4]d)",
+			recordTable, s.Component, version, BaseVersion),
+	}}
+}

@@ -1,0 +1,64 @@
+package sqldb
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Postgres is PostgreSQL. A migration runs all steps in one transaction. The number of its lock is "sekali", read as bytes.
+var Postgres = &Dialect{
+	Name: "postgres", ForUpdate: " FOR UPDATE", TryForUpdate: " FOR UPDATE SKIP LOCKED",
+
+	networked: true,
+	words:     strings.NewReplacer("now()", "clock_timestamp()", "instr(", "strpos("),
+	micros:    "(EXTRACT(EPOCH FROM %s) * 1000000)::bigint",
+	at:        "(TIMESTAMPTZ 'epoch' + (%s)::bigint * INTERVAL '1 microsecond')",
+	text:      "convert_to(%s::text, 'UTF8')",
+	settings: `SELECT 'SET LOCAL search_path = ' || s.name || '; SET LOCAL client_encoding = ''UTF8''; SET LOCAL jit = off; SET LOCAL synchronous_commit = ' ||
+			replace(current_setting('synchronous_commit'), 'off', 'on'), s.name || '.', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' ELSE '' END,
+			to_regclass('our_table') IS NOT NULL
+			FROM (SELECT coalesce((SELECT quote_ident(nspname) FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE c.oid = to_regclass('our_table')), 'public') AS name) s`,
+
+	begin: func(wait time.Duration) string {
+		return "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = 0; SET LOCAL statement_timeout = 0; " +
+			fmt.Sprintf("SELECT pg_advisory_xact_lock(126879430437993); SET LOCAL lock_timeout = %d", wait.Milliseconds())
+	},
+	catalog: func(schema, main string, search bool) (string, []any) {
+		return `WITH t AS (
+				SELECT oid, CASE WHEN relname = $2::text::name THEN '' ELSE relname::text END AS name FROM pg_class
+				WHERE (relname = $2::text::name OR relname LIKE 'sekali%') AND relkind NOT IN ('i', 'I', 'S') AND relnamespace = coalesce(
+					(SELECT relnamespace FROM pg_class WHERE $3::boolean AND oid = to_regclass(quote_ident($2::text))),
+					(SELECT oid FROM pg_namespace WHERE nspname = coalesce(nullif($1::text, '')::name, current_schema()))))
+			SELECT name, 'column', attname::text FROM t JOIN pg_attribute ON attrelid = t.oid WHERE attnum > 0 AND NOT attisdropped
+			UNION ALL SELECT name, 'index', i.relname::text FROM t JOIN pg_index ON indrelid = t.oid JOIN pg_class i ON i.oid = indexrelid
+			UNION ALL SELECT name, 'denied', '' FROM t WHERE NOT has_table_privilege(oid, 'SELECT')`,
+			[]any{schema, main, search && schema == ""}
+	},
+	afterRecordTable: ";\nGRANT SELECT ON " + recordTable + " TO PUBLIC",
+}
+
+// The bits 1, 2 and 4 of tgtype mean FOR EACH ROW, BEFORE and INSERT.
+const postgresColumns = `SELECT attname::text,
+	(attnotnull OR typnotnull) AND NOT EXISTS (
+		SELECT 1 FROM pg_trigger WHERE tgrelid = attrelid AND tgtype & 7 = 7 AND tgenabled <> 'D'),
+	atthasdef OR attidentity <> '' OR typdefault IS NOT NULL,
+	attgenerated <> '' OR attidentity = 'a',
+	has_column_privilege(attrelid, attnum, 'INSERT'), has_column_privilege(attrelid, attnum, 'UPDATE'),
+	CASE WHEN atthasdef AND NOT has_sequence_privilege(serial, 'USAGE, UPDATE') THEN serial END
+	FROM pg_attribute JOIN pg_type t ON t.oid = atttypid,
+		pg_get_serial_sequence(attrelid::regclass::text, attname::text) AS serial
+	WHERE attrelid = to_regclass($1::text) AND attnum > 0 AND NOT attisdropped ORDER BY attnum`
+
+// PostgresFence makes a transaction obey default_transaction_read_only, which fences a former primary. lib/pq
+// overrides it with BEGIN READ WRITE.
+const PostgresFence = "SELECT set_config('transaction_read_only', 'on', true) " +
+	"WHERE current_setting('default_transaction_read_only') = 'on'"
+
+// PostgresWrite is PostgresFence, and also makes the server end the transaction if its client is silent for idle.
+// A shorter limit of the session stays.
+func PostgresWrite(idle time.Duration) string {
+	return fmt.Sprintf("%s UNION ALL SELECT set_config('%[2]s', '%[3]d', true) "+
+		"WHERE current_setting('%[2]s')::interval NOT BETWEEN '1ms' AND '%[3]dms'",
+		PostgresFence, "idle_in_transaction_session_timeout", idle.Milliseconds())
+}

@@ -1,0 +1,85 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Tables are the migrations of one package.
+type Tables struct {
+	component string
+	schema    embed.FS
+	upgrade   Upgrade
+}
+
+// Upgrade returns the steps from version 1 for a dialect, see Migrations.
+type Upgrade func(d *Dialect) []Step
+
+// NewTables is for a variable of the package with the name component. schema has a folder "schema"
+// with a folder for each dialect. upgrade may be nil.
+func NewTables(component string, schema embed.FS, upgrade Upgrade) Tables {
+	t := Tables{component: component, schema: schema, upgrade: upgrade}
+	for _, d := range dialects {
+		RegisterMigrations(component, d, func(string) (Migrations, error) { return t.files(d), nil })
+	}
+	return t
+}
+
+func (t Tables) files(d *Dialect) Migrations {
+	files, err := fs.Sub(t.schema, "schema/"+d.Name)
+	if err != nil {
+		panic(err) // the folder is embedded
+	}
+
+	s := Migrations{Component: t.component, Dialect: d, Files: files}
+	if t.upgrade != nil {
+		s.Upgrade = t.upgrade(d)
+	}
+	return s
+}
+
+// Migrate runs the migrations that are due. It is safe to call from several processes at once.
+func (t Tables) Migrate(ctx context.Context, pool *sql.DB) error {
+	d, err := detect(ctx, pool)
+	if err != nil {
+		return err
+	}
+	return t.files(d).Run(ctx, pool)
+}
+
+// Open is the func Open, but it also checks the schema version, and sets DB.Catalog.
+func (t Tables) Open(ctx context.Context, pool *sql.DB, table string, log *slog.Logger) (*DB, error) {
+	if err := checkSession(ctx, pool, t.component); err != nil {
+		return nil, err
+	}
+
+	db, err := Open(ctx, pool, table)
+	if err != nil {
+		return nil, err
+	}
+
+	db.Catalog, err = t.files(db.Dialect).Check(ctx, pool, t.component, log)
+	if _, ok := errors.AsType[*VersionError](err); ok {
+		err = driver.ConfigErrorf("check the schema", "%w", err)
+	}
+	return db, err
+}
+
+// Text returns the statements for a dialect: "postgres", "mysql" (also for MariaDB) or "sqlite".
+func (t Tables) Text(dialect string) (string, error) {
+	d, ok := dialects[dialect]
+	if !ok {
+		return "", fmt.Errorf("dialect %q: use one of %s", dialect, strings.Join(slices.Sorted(maps.Keys(dialects)), ", "))
+	}
+	return t.files(d).Text(), nil
+}
