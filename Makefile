@@ -11,6 +11,8 @@ TESTFLAGS ?=
 BENCHFLAGS ?=
 # Exporting it would expand the $ of a regular expression.
 unexport BENCHFLAGS
+# The folder of MySQL's programs, for test-mysql.
+MYSQL_BIN ?= /var/tmp/mysql84/bin
 GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 ACTIONLINT := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1
@@ -49,8 +51,17 @@ test: cc chromium ## Run all tests with -race on real servers, which it starts a
 .PHONY: test-long
 test-long: ## Run the tests that take long, too
 	$(MAKE) test TESTFLAGS='-tags long -timeout 2h $(TESTFLAGS)'
+	$(MAKE) test-mysql
 	$(MAKE) test-million
 	$(MAKE) test-cluster
+
+.PHONY: test-mysql
+test-mysql: ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
+	@"$(MYSQL_BIN)/mysqld" --version 2>/dev/null | grep -v MariaDB || { echo "no MySQL in $(MYSQL_BIN): set MYSQL_BIN, or run"; \
+		echo "  micromamba create -y -p /var/tmp/mysql84 -c conda-forge mysql-server=8.4"; exit 1; }
+	$(IN_MEMORY) SEKALI_MARIADB_DSN= SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$(MYSQL_BIN) \
+		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/txn -run /mariadb && \
+		go -C internal/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-million
 test-million: ## Count a million dead letters on each database, without -race, which makes SQLite too slow for that

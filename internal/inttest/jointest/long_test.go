@@ -1,0 +1,5 @@
+//go:build long
+
+package jointest
+
+const defaultPrograms = 10_000
