@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
@@ -48,13 +47,23 @@ func (j *Join) lookUp() error {
 	return nil
 }
 
-// mayWrite reports whether one of the functions can do something that a rollback undoes.
-func (j *Join) mayWrite(calls []string) (bool, error) {
+// effectOf returns the most that calls of these functions can do.
+func (j *Join) effectOf(calls []string) (e effect, err error) {
 	if len(calls) == 0 {
-		return false, nil
+		return reads, nil
 	}
-	err := j.lookUp()
-	return slices.ContainsFunc(calls, func(name string) bool { return j.hidden[name+"("] }), err
+
+	err = j.lookUp()
+	for _, name := range calls {
+		switch {
+		case !j.hidden[name+"("]:
+		case name == "set_config", name == "pg_notify", strings.Contains(name, "_advisory_"):
+			e = changesState
+		default:
+			return changesData, err
+		}
+	}
+	return e, err
 }
 
 // mayRead reports whether a statement can see the changes of an open transaction.

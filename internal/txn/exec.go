@@ -28,7 +28,7 @@ type Native interface {
 // Pipeliner is an Executor that can send a statement in one round trip with COMMIT.
 type Pipeliner interface {
 	// WithCommit keeps a statement for the commit. If it fails then, nothing is committed.
-	WithCommit(query string, args ...any) error
+	WithCommit(ctx context.Context, query string, args ...any) error
 }
 
 // SQL returns the Executor of a transaction of database/sql.
@@ -102,15 +102,15 @@ func (tx *Tx) Closing(fn func() error) error {
 func (tx *Tx) WithCommit(ctx context.Context, query string, args ...any) (deferred bool, err error) {
 	e := tx.executor()
 	if p, ok := e.(Pipeliner); ok && tx.closing.Load() {
-		return true, p.WithCommit(query, args...)
+		return true, p.WithCommit(ctx, query, args...)
 	}
 	_, err = e.Exec(ctx, query, args...)
 	return false, err
 }
 
-// Reserve waits for the repository transactions of other goroutines, and lets no new one begin until release. So no
-// Rollback undoes the statements in between. It does not fail: a transaction that lasts too long may be waiting for
-// the caller, and then fails the run only if it rolls back.
+// Reserve waits for the transactions and savepoints of other goroutines, and lets no new one begin until release. So no
+// rollback undoes the statements in between. A transaction that lasts too long may be waiting for the caller, and then
+// fails the run only if it rolls back.
 func (tx *Tx) Reserve(ctx context.Context) (release func()) {
 	if h, ok := tx.Handle.(Native); ok {
 		return h.Join().reserve(ctx)

@@ -154,16 +154,15 @@ func (t *Nested) undo() error {
 
 // count records a statement that a Rollback could undo. t is nil for the pool and the handle.
 func (j *Join) count(t *Nested, s *statement) error {
-	writes, opaque := s.effect > reads, s.opaque
+	var called effect
 	if slices.ContainsFunc(j.stack, func(other *Nested) bool { return other != t }) {
 		err := j.resolveCalls()
-		if err == nil && !opaque {
-			opaque, err = j.mayWrite(s.calls)
+		if err == nil && !s.opaque {
+			called, err = j.effectOf(s.calls)
 		}
 		if err != nil {
 			return err
 		}
-		writes = writes || opaque
 	} else {
 		for _, name := range s.calls { // most transactions never meet another statement, and need no answer
 			if !slices.Contains(t.calls, name) {
@@ -172,12 +171,12 @@ func (j *Join) count(t *Nested, s *statement) error {
 		}
 	}
 
-	if !writes {
+	if max(s.effect, called) == reads {
 		return nil
 	}
 	j.writes++
 	if t != nil {
-		t.writes, t.opaque = t.writes+1, t.opaque || opaque
+		t.writes, t.opaque = t.writes+1, t.opaque || s.opaque || called == changesData
 		for _, name := range s.changed {
 			t.tables[name] = true
 		}
@@ -188,12 +187,12 @@ func (j *Join) count(t *Nested, s *statement) error {
 // resolveCalls finds out whether the functions that open transactions have called can write.
 func (j *Join) resolveCalls() error {
 	for _, t := range j.stack {
-		writes, err := j.mayWrite(t.calls)
+		e, err := j.effectOf(t.calls)
 		if err != nil {
 			return err
 		}
-		if t.calls = nil; writes {
-			t.writes, t.opaque = t.writes+1, true
+		if t.calls = nil; e > reads {
+			t.writes, t.opaque = t.writes+1, t.opaque || e == changesData
 			j.writes++
 		}
 	}

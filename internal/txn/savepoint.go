@@ -29,11 +29,14 @@ func (tx *Tx) Savepoint(ctx context.Context, fatal func(error) bool, fn func(ctx
 		return tx.Abort(err)
 	}
 
-	release := tx.Reserve(ctx)
-	first := tx.innermost.CompareAndSwap(outer, own)
-	release()
-	if !first {
-		return tx.Abort(errSavepointsOverlap)
+	enter := func() error {
+		if !tx.innermost.CompareAndSwap(outer, own) {
+			return errSavepointsOverlap
+		}
+		return nil
+	}
+	if err := tx.inTurn(ctx, outer, enter); err != nil {
+		return tx.Abort(err)
 	}
 	defer close(own.done)
 	defer tx.innermost.Store(outer)
@@ -57,4 +60,19 @@ func (tx *Tx) Savepoint(ctx context.Context, fatal func(error) bool, fn func(ctx
 		return err
 	}
 	return refusal
+}
+
+// inTurn calls enter when no other goroutine is in the way of a savepoint inside of outer.
+func (tx *Tx) inTurn(ctx context.Context, outer *savepoint, enter func() error) error {
+	h, ours := tx.Handle.(Native)
+	if !ours || tx.innermost.Load() != outer {
+		return enter()
+	}
+
+	return h.Join().conn.Locked(func() error {
+		if err := h.Join().awaitTurn(ctx, nil); err != nil {
+			return err
+		}
+		return enter()
+	})
 }

@@ -61,8 +61,7 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 		return obstacle{done: j.freed}, nil
 	}
 
-	part := j.tx.innermost.Load()
-	if part != nil && (s == nil || s.effect > reads) && ScopeOf(ctx).savepoint == nil && part.goroutine != goroutineID() {
+	if part := j.foreignSavepoint(ctx); part != nil && (s == nil || s.effect > reads || len(s.calls) > 0) {
 		return obstacle{done: part.done}, nil
 	}
 
@@ -75,7 +74,7 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 		return obstacle{done: t.done}, nil
 	}
 
-	if writes, err := j.mayWrite(s.calls); writes || err != nil {
+	if e, err := j.effectOf(s.calls); e > reads || err != nil {
 		return obstacle{done: t.done}, err
 	}
 	for _, t := range j.stack {
@@ -90,6 +89,14 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 func (j *Join) foreign() *Nested {
 	if i := slices.IndexFunc(j.stack, (*Nested).open); i >= 0 && j.stack[i].goroutine != goroutineID() {
 		return j.stack[i]
+	}
+	return nil
+}
+
+// foreignSavepoint returns the open Tx.Savepoint if neither the caller nor its context is inside.
+func (j *Join) foreignSavepoint(ctx context.Context) *savepoint {
+	if part := j.tx.innermost.Load(); part != nil && ScopeOf(ctx).savepoint == nil && part.goroutine != goroutineID() {
+		return part
 	}
 	return nil
 }
@@ -122,8 +129,13 @@ func (j *Join) await(ctx context.Context, done <-chan struct{}, limit time.Durat
 // reserve is Tx.Reserve.
 func (j *Join) reserve(ctx context.Context) (release func()) {
 	err := j.conn.Locked(func() error {
-		for t := j.foreign(); t != nil && j.await(ctx, t.done, j.patience()) == nil; {
-			t = j.foreign()
+		for waits := true; waits; {
+			if part := j.foreignSavepoint(ctx); part != nil {
+				waits = j.Refuse(j.await(ctx, part.done, j.wait)) == nil
+			} else {
+				t := j.foreign()
+				waits = t != nil && j.await(ctx, t.done, j.patience()) == nil
+			}
 		}
 		j.reserved++
 		return nil

@@ -106,15 +106,21 @@ func TestAReadOfTheSameGoroutineSeesOpenTransactionsWithAWarning(t *testing.T) {
 	})
 }
 
+func (r *rig) outbox() *outbox.Outbox {
+	r.ok(outbox.Migrate(r.Context(), r.plain))
+	return must(outbox.Open(r.Context(), r.plain, outbox.Config{}))
+}
+
+func publish(ctx context.Context, out *outbox.Outbox) error {
+	return out.Publish("sold", message.NewMessageWithContext(ctx, "", nil))
+}
+
 func TestPublishWaitsForTheRollbackOfAnotherGoroutine(t *testing.T) {
 	on(t, everywhere, options{}, func(r *rig) {
-		r.ok(outbox.Migrate(r.Context(), r.plain))
-		out := must(outbox.Open(r.Context(), r.plain, outbox.Config{}))
-
-		runs := testservices.Size(20, 200)
+		out, runs := r.outbox(), testservices.Size(20, 200)
 		for i := range runs {
 			r.ok(r.do(fmt.Sprint(i), func(ctx context.Context) error {
-				published := elsewhere(func() error { return out.Publish("sold", message.NewMessageWithContext(ctx, "", nil)) })
+				published := elsewhere(func() error { return publish(ctx, out) })
 				tx := must(r.begin(ctx))
 				return errors.Join(tx.exec(ctx, debit), tx.rollback(), <-published)
 			}))
@@ -126,14 +132,17 @@ func TestPublishWaitsForTheRollbackOfAnotherGoroutine(t *testing.T) {
 
 func TestASavepointDoesNotUndoTheWriteOfAnotherGoroutine(t *testing.T) {
 	on(t, everywhere, options{}, func(r *rig) {
+		out := r.outbox()
 		r.ok(r.do("k", func(ctx context.Context) error {
-			var written func() error
+			var written, published func() error
 			_ = inbox.Savepoint(ctx, func(inside context.Context) error {
 				written = beside(ctx, func(ctx context.Context) error { return r.exec(ctx, "INSERT INTO facts VALUES (1)") })
+				published = beside(ctx, func(ctx context.Context) error { return publish(ctx, out) })
 				return errors.Join(<-elsewhere(func() error { return r.exec(inside, debit) }), errHandler)
 			})
-			return written()
+			return errors.Join(written(), published())
 		}))
+		r.want(1, "SELECT count(*) FROM sekali_outbox")
 		r.want(1, "SELECT count(*) FROM facts")
 		r.want(50, "SELECT n FROM accounts WHERE id = 1")
 	})

@@ -64,7 +64,7 @@ func (e executor) Exec(ctx context.Context, query string, args ...any) (sql.Resu
 func (e executor) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
 	return lateRow(func(dest ...any) error {
 		s := e.handle.session
-		if _, err := e.handle.enter(query); err != nil {
+		if _, err := e.handle.enter(ctx, query); err != nil {
 			return err
 		}
 		defer s.mu.Unlock()
@@ -81,8 +81,8 @@ type lateRow func(dest ...any) error
 func (r lateRow) Scan(dest ...any) error { return r(dest...) }
 
 // WithCommit implements txn.Pipeliner.
-func (e executor) WithCommit(query string, args ...any) error {
-	if err := e.handle.lock(query); err != nil {
+func (e executor) WithCommit(ctx context.Context, query string, args ...any) error {
+	if err := e.handle.lock(ctx, query); err != nil {
 		return err
 	}
 

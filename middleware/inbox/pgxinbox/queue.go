@@ -71,7 +71,7 @@ func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool
 	}
 
 	s := h.session
-	if err := h.lock(sql); err != nil {
+	if err := h.lock(ctx, sql); err != nil {
 		return false, err
 	}
 	defer s.mu.Unlock()

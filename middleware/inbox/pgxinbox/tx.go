@@ -59,8 +59,8 @@ var (
 
 // enter admits one call with these statements. If err is nil, the caller must unlock the
 // session. undoes reports a ROLLBACK TO SAVEPOINT.
-func (h *handle) enter(queries ...string) (undoes bool, err error) {
-	if err := h.lock(queries...); err != nil {
+func (h *handle) enter(ctx context.Context, queries ...string) (undoes bool, err error) {
+	if err := h.lock(ctx, queries...); err != nil {
 		return false, err
 	}
 	admitted := false
@@ -75,7 +75,7 @@ func (h *handle) enter(queries ...string) (undoes bool, err error) {
 }
 
 // lock locks the session for these statements, unless it returns an error.
-func (h *handle) lock(queries ...string) error {
+func (h *handle) lock(ctx context.Context, queries ...string) error {
 	s := h.session
 	if !s.mu.TryLock() && (!s.joined.used.Load() || !s.await()) {
 		s.clashed.Store(true)
@@ -90,7 +90,7 @@ func (h *handle) lock(queries ...string) error {
 	if h.isOurs {
 		s.join.Note(queries...)
 	} else {
-		s.join.Admit(s.ctx, queries...)
+		s.join.Admit(ctx, queries...)
 	}
 	return nil
 }
@@ -160,7 +160,7 @@ func (s *session) rewriters(args []any) {
 
 // Exec implements pgx.Tx.
 func (h *handle) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
-	undoes, err := h.enter(sql)
+	undoes, err := h.enter(ctx, sql)
 	if err != nil {
 		return pgconn.CommandTag{}, err
 	}
@@ -181,7 +181,7 @@ func (h *handle) ExecContext(ctx context.Context, query string, args ...any) (sq
 
 // Query implements pgx.Tx.
 func (h *handle) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
-	undoes, err := h.enter(sql)
+	undoes, err := h.enter(ctx, sql)
 	if err != nil {
 		return failedRows(err), err
 	}
@@ -230,7 +230,7 @@ func (h *handle) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 	for i, q := range b.QueuedQueries {
 		queries[i] = q.SQL
 	}
-	undoes, err := h.enter(queries...)
+	undoes, err := h.enter(ctx, queries...)
 	if err != nil {
 		return pgx.FailedBatchResults(b, err)
 	}
@@ -249,7 +249,7 @@ func (h *handle) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 
 // CopyFrom implements pgx.Tx.
 func (h *handle) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error) {
-	if _, err := h.enter("COPY"); err != nil {
+	if _, err := h.enter(ctx, "COPY"); err != nil {
 		return 0, err
 	}
 	defer h.session.mu.Unlock()
@@ -259,7 +259,7 @@ func (h *handle) CopyFrom(ctx context.Context, table pgx.Identifier, columns []s
 
 // Prepare implements pgx.Tx.
 func (h *handle) Prepare(ctx context.Context, name, sql string) (*pgconn.StatementDescription, error) {
-	if _, err := h.enter(sql); err != nil {
+	if _, err := h.enter(ctx, sql); err != nil {
 		return nil, err
 	}
 	defer h.session.mu.Unlock()
@@ -269,7 +269,7 @@ func (h *handle) Prepare(ctx context.Context, name, sql string) (*pgconn.Stateme
 
 // Begin implements pgx.Tx: it makes a savepoint.
 func (h *handle) Begin(ctx context.Context) (pgx.Tx, error) {
-	if _, err := h.enter(); err != nil {
+	if _, err := h.enter(ctx); err != nil {
 		return nil, err
 	}
 	s := h.session
@@ -296,7 +296,7 @@ func (h *handle) finish(ctx context.Context, word, statement string) error {
 	if h.outer != nil {
 		word = statement + h.name
 	}
-	undoes, err := h.enter(word)
+	undoes, err := h.enter(ctx, word)
 	if err != nil {
 		return err
 	}
