@@ -5,14 +5,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// HeaderNames implements content.Lister.
-func (v view) HeaderNames(want string, match content.Match) []string {
-	return content.Names(v.Message.Headers, want, match)
+// HeaderNames implements identity.HeaderLister.
+func (v view) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(v.Message.Headers, want, match)
 }
 
 // aliasJudge corrects the verdict on a letter if its message has two keys, or if its key is the alias of another event.
@@ -29,7 +28,7 @@ func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge)
 	for id, j := range judges {
 		readers[id] = pairReader{j.letter.Size, j.consumer.key}
 	}
-	return l.readPairs(ctx, readers, func(id int64, p *alias.Pair) error { return judges[id].judge(ctx, l, p) })
+	return l.readPairs(ctx, readers, func(id int64, p *identity.Keys) error { return judges[id].judge(ctx, l, p) })
 }
 
 // pairReader is what it takes to read the keys of a letter's message.
@@ -40,7 +39,7 @@ type pairReader struct {
 
 // readPairs reads the messages of letters, by their IDs, and visits those that have a Pair. It loads only the bodies
 // that a key rule asks for, and removes from readers what it has read.
-func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *alias.Pair) error) error {
+func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *identity.Keys) error) error {
 	const pageLetters, pageBytes = 500, 16 << 20
 
 	for _, p := range []part{withHeaders, withBody} {
@@ -64,7 +63,7 @@ func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, v
 				}
 
 				delete(readers, stored.ID)
-				if pair := alias.From(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
+				if pair := identity.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
 					if err := visit(stored.ID, pair); err != nil {
 						return err
 					}
@@ -75,7 +74,7 @@ func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, v
 	return nil
 }
 
-func (j aliasJudge) judge(ctx context.Context, l *Letters, p *alias.Pair) error {
+func (j aliasJudge) judge(ctx context.Context, l *Letters, p *identity.Keys) error {
 	if key, _ := j.letter.claim(); key != p.Key && key != p.Alias { // an operator can give a third one
 		return nil
 	}
@@ -99,7 +98,7 @@ func (j aliasJudge) judge(ctx context.Context, l *Letters, p *alias.Pair) error 
 
 	record, ambiguous := p.Deciding(state)
 	if ambiguous {
-		to.Verdict, to.Compared, to.Why = Conflict, false, alias.ErrAmbiguous.Error()
+		to.Verdict, to.Compared, to.Why = Conflict, false, identity.ErrAmbiguous.Error()
 		return nil
 	}
 

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -35,7 +35,7 @@ func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]
 		}
 		for _, one := range page {
 			custom := !bytes.Equal(one.Fingerprint, one.bodyPrint)
-			contents[one.ID] = fingerprint.Content(view{&death{Letter: *one}}, custom)
+			contents[one.ID] = identity.ContentPrint(view{&death{Letter: *one}}, custom)
 		}
 		letters = letters[n:]
 	}
@@ -63,7 +63,7 @@ func (q *tx) types(envelope []byte) string {
 	if d.Message, q.Err = decodeMessage(envelope); q.Err != nil {
 		return ""
 	}
-	return string(fingerprint.AppendTypes(nil, view{d}))
+	return string(identity.AppendTypes(nil, view{d}))
 }
 
 // envelope returns that of a letter as it is after the changes.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -142,9 +142,9 @@ func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 // verdict judges a letter by its claim and the consumer's horizon, which were read together.
 func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdict, compared bool, why string) {
 	at := stamp(r.ProcessedAt)
-	result := fingerprint.Compare(
-		fingerprint.Pair{Fingerprint: r.Fingerprint, Content: r.Content},
-		fingerprint.Pair{Fingerprint: l.Fingerprint, Content: content})
+	result := identity.Compare(
+		identity.Prints{Fingerprint: r.Fingerprint, Content: r.Content},
+		identity.Prints{Fingerprint: l.Fingerprint, Content: content})
 
 	switch {
 	case !r.Found:
@@ -154,13 +154,13 @@ func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdi
 		return Split, false, "its claim was committed at " + at + " without all of its writes: find out what was written, then forget the claim, or discard the letter"
 	case len(r.Fingerprint) == 0:
 		return Processed, false, "processed at " + at + ", but its claim has no fingerprint to compare the content with"
-	case result == fingerprint.NotCompared:
+	case result == identity.NotCompared:
 		return Processed, false, "processed at " + at + ", but the fingerprint of its claim has another version, so the content was not compared"
-	case result == fingerprint.Same:
+	case result == identity.Same:
 		return Processed, true, "processed at " + at + " with the same content"
-	case result == fingerprint.OtherTopic:
+	case result == identity.OtherTopic:
 		return Conflict, true, "its key was processed at " + at + ", for what may be an event of another topic: give each topic its own IDs"
-	case result == fingerprint.OtherType:
+	case result == identity.OtherType:
 		return Conflict, true, "its key was processed at " + at + " with another message type: the producer used one key for two messages"
 	case l.FingerprintGuessed:
 		return Conflict, true, "its key was processed at " + at + " with another body, unless its consumer compares something else than bodies"

@@ -11,7 +11,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 )
 
@@ -83,12 +83,12 @@ func (n needle) inHeader(value any) bool {
 
 func (n needle) inBody(body []byte) (found, truncated bool) {
 	truncated, body = len(body) > searchedBody, body[:min(len(body), searchedBody)]
-	text, err := content.Text(body)
+	text, err := identity.Text(body)
 	if err != nil {
 		text = body
 	}
 
-	truncated = truncated || len(text) > searchedBody || errors.Is(err, content.ErrTooLarge)
+	truncated = truncated || len(text) > searchedBody || errors.Is(err, identity.ErrTooLarge)
 	text = text[:min(len(text), searchedBody)]
 
 	return n.in(string(text)) || bytes.ContainsRune(text, '\\') && n.in(unescapeJSON(text)), truncated

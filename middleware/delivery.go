@@ -10,8 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/content"
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
@@ -78,13 +77,13 @@ func (d *delivery) Header(name string) (any, bool) {
 	return s, ok
 }
 
-var _ content.Lister = (*delivery)(nil)
+var _ identity.HeaderLister = (*delivery)(nil)
 
-// HeaderNames implements content.Lister.
-func (d *delivery) HeaderNames(want string, match content.Match) []string {
-	names := content.Names(d.msg.Metadata, want, match)
+// HeaderNames implements identity.HeaderLister.
+func (d *delivery) HeaderNames(want string, match identity.HeaderMatch) []string {
+	names := identity.HeaderNames(d.msg.Metadata, want, match)
 	if on, ok := broker.DeliveryOf(d.msg.Context()); ok {
-		names = append(names, content.Names(on.Headers, want, match)...)
+		names = append(names, identity.HeaderNames(on.Headers, want, match)...)
 	}
 	return names
 }
@@ -97,9 +96,9 @@ func (d *delivery) MessageID() string {
 	return cmp.Or(d.msg.Metadata[amqpMessageID], d.msg.Metadata[jmsMessageID], d.msg.UUID)
 }
 
-var _ fingerprint.Subscribed = (*delivery)(nil)
+var _ identity.Subscribed = (*delivery)(nil)
 
-// Subscription implements fingerprint.Subscribed.
+// Subscription implements identity.Subscribed.
 func (d *delivery) Subscription() string { return message.SubscribeTopicFromCtx(d.msg.Context()) }
 
 // Body implements inbox.Message.
@@ -118,7 +117,7 @@ func (d *delivery) Fingerprint() []byte {
 func withoutRoute(msg *message.Message) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
-	delete(out.Metadata, fingerprint.TopicsHeader)
+	delete(out.Metadata, identity.TopicsHeader)
 
 	for _, name := range [...]string{letter.MetadataExchange, letter.MetadataRoutingKey} {
 		delete(out.Metadata, name)

@@ -18,29 +18,29 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/alias", "internal/fingerprint", "internal/content", "middleware/inbox/driver", "internal/ctxkey", "internal/shell", "internal/former"},
+	"middleware/inbox":           {"internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"internal/txn", "internal/sqldb", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
-	"middleware/inbox/internal/sqlstore": {"internal/alias", "internal/sqldb", "middleware/inbox/driver", "internal/ctxkey", "internal/txn"},
+	"middleware/inbox/internal/sqlstore": {"internal/identity", "internal/sqldb", "middleware/inbox/driver", "internal/ctxkey", "internal/txn"},
 	"middleware/inbox/internal/sqltest":  {"internal/txn", "middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"internal/txn", "internal/sqldb", "middleware/inbox/..."},
 	"middleware/inbox/pgxinbox":    {"internal/sqldb", "internal/ctxkey", "middleware/inbox/...", "internal/txn", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/txn", "internal/sqldb", "middleware/inbox/...", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/txn", "internal/sqldb", "middleware/inbox/...", "modernc.org/sqlite/..."},
-	"middleware/inbox/redisinbox":  {"internal/txn", "internal/alias", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
+	"middleware/inbox/redisinbox":  {"internal/txn", "internal/identity", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
 		"middleware/broker", "internal/inbound",
-		"internal/txn", "internal/content", "internal/shell", "internal/fingerprint",
+		"internal/txn", "internal/identity", "internal/shell",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
 		"middleware/broker",
-		"internal/nodes", "internal/stall", "internal/fingerprint",
-		"internal/content", "internal/ctxkey",
+		"internal/nodes", "internal/stall", "internal/identity",
+		"internal/ctxkey",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
@@ -54,13 +54,13 @@ var imports = map[string][]string{
 		"internal/txn", "middleware/order",
 		"internal/drain",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
-		"internal/backoff", "internal/content", "internal/ctxkey", "internal/letter",
+		"internal/backoff", "internal/identity", "internal/ctxkey", "internal/letter",
 		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup",
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
 		"middleware/broker", "internal/inbound",
-		"internal/sqldb", "internal/stall", "internal/fingerprint",
+		"internal/sqldb", "internal/stall", "internal/identity",
 		"internal/txn", "github.com/ThreeDotsLabs/watermill/components/delay",
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
@@ -68,17 +68,17 @@ var imports = map[string][]string{
 	},
 	"middleware/order": {
 		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/sqldb",
-		"internal/former", "internal/letter", "internal/settle", "dlq",
+		"internal/identity", "internal/letter", "internal/settle", "dlq",
 	},
 	"middleware/calls": {
-		"internal/txn", "internal/alias", "internal/fingerprint",
+		"internal/txn", "internal/identity",
 		"golang.org/x/time/rate",
 		"internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
 	"middleware/sekalitest": {
-		"internal/txn", "internal/content",
+		"internal/txn", "internal/identity",
 		"middleware/calls", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "github.com/ThreeDotsLabs/watermill/message",
 		"github.com/rabbitmq/amqp091-go",
 	},
@@ -86,7 +86,7 @@ var imports = map[string][]string{
 	"dlq": {
 		"middleware/broker",
 		"internal/drain",
-		"internal/sqldb", "internal/alias", "internal/fingerprint", "internal/content",
+		"internal/sqldb", "internal/identity",
 		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
@@ -94,25 +94,22 @@ var imports = map[string][]string{
 	"internal/ops":   {"dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
-	"internal/inbound":     {},
-	"middleware/broker":    {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
-	"internal/fingerprint": {"internal/content"},
-	"internal/typed":       {"internal/content"},
+	"internal/inbound":  {},
+	"middleware/broker": {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/typed":    {"internal/identity"},
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
 	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/order", "middleware/outbox"},
 	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
-	"internal/alias":        {"internal/fingerprint", "middleware/inbox/driver"},
-	"internal/former":       {"middleware/inbox/driver"},
-	"internal/content":      {},
 	"internal/txn":          {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/ctxkey":       {},
 	"internal/sqldb":        {"middleware/inbox/driver"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
-	"internal/settle":       {"middleware/broker", "internal/alias", "internal/txn", "internal/fingerprint", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/identity":     {"middleware/inbox/driver"},
+	"internal/settle":       {"middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
 	"internal/nodes":        {"github.com/rabbitmq/amqp091-go"},

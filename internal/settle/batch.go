@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -126,7 +126,7 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 	}
 
 	c = claimOf(consumer, key, m)
-	if p := alias.From(found.Context(ctx), inbox.StoredKey(key)); p != nil {
+	if p := identity.KeysOf(found.Context(ctx), inbox.StoredKey(key)); p != nil {
 		c.Content = p.Origin(p.Key).Stamp(c.Content)
 	}
 	return c, true

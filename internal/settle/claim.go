@@ -1,7 +1,7 @@
 package settle
 
 import (
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -9,7 +9,7 @@ import (
 func claimOf(consumer, key string, m Message) inbox.Claim {
 	c := inbox.Claim{Consumer: consumer, Key: key, Fingerprint: m.Fingerprint()}
 	if len(c.Fingerprint) > 0 {
-		c.Content = fingerprint.Content(m, m.CustomFingerprint())
+		c.Content = identity.ContentPrint(m, m.CustomFingerprint())
 	}
 	return c
 }

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 )
 
 // MaxFile is the size of the largest file. It is RabbitMQ's default limit for a message.
@@ -46,7 +46,7 @@ func Read(r io.Reader) ([]byte, error) {
 // Body returns the message body that a saved file means. JSON becomes UTF-8 without a byte order mark; nothing else
 // changes. It refuses what begins like JSON but is none, and other text with a byte order mark.
 func Body(saved []byte) ([]byte, error) {
-	text, err := content.UTF8(saved)
+	text, err := identity.UTF8(saved)
 	start := bytes.TrimLeftFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 
 	switch {

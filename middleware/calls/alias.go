@@ -7,8 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -25,7 +24,7 @@ const (
 // locate returns the stored key of the message's row in the ledger, or "" if a claim decides.
 func (m *caller) locate(ctx context.Context, b *inbox.Inbox, c inbox.Claim) (string, error) {
 	key := inbox.StoredKey(c.Key)
-	p := alias.From(ctx, key)
+	p := identity.KeysOf(ctx, key)
 	if p == nil {
 		records, err := b.Lookup(ctx, inbox.Claim{Consumer: c.Consumer, Key: key})
 		if err != nil || records[0].Found {
@@ -35,13 +34,13 @@ func (m *caller) locate(ctx context.Context, b *inbox.Inbox, c inbox.Claim) (str
 	}
 
 	home, err := m.locatePair(ctx, b, c, p)
-	if errors.Is(err, alias.ErrAmbiguous) { // the call of another source may have ended after the lookup
+	if errors.Is(err, identity.ErrAmbiguous) { // the call of another source may have ended after the lookup
 		return m.locatePair(ctx, b, c, p)
 	}
 	return home, err
 }
 
-func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, p *alias.Pair) (string, error) {
+func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, p *identity.Keys) (string, error) {
 	state, err := p.Lookup(ctx, b.Lookup, c)
 	if err != nil {
 		return "", err
@@ -77,7 +76,7 @@ func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, 
 
 // peeked is what a row says about its owner.
 type peeked struct {
-	prints             fingerprint.Pair
+	prints             identity.Prints
 	found, unfinished  bool
 	isPointer, pointed bool // pointed: the pointer of a message leads to it
 }
@@ -103,18 +102,18 @@ func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key, lock string) (r peeked)
 }
 
 // apart reports whether the row belongs to another event than the claim c with this origin.
-func (r peeked) apart(c inbox.Claim, origin fingerprint.Origin) bool {
-	return origin.Apart(fingerprint.OriginOf(r.prints.Content), fingerprint.Compare(r.prints, alias.Prints(c)).Conflict())
+func (r peeked) apart(c inbox.Claim, origin identity.Origin) bool {
+	return origin.Apart(identity.OriginOf(r.prints.Content), identity.Compare(r.prints, identity.PrintsOf(c)).Conflict())
 }
 
 // lockPair commits a row for both keys, unless the key has one, or the alias belongs to another event.
-func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (home string, err error) {
+func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *identity.Keys) (home string, err error) {
 	const (
 		lock      = " FOR UPDATE NOWAIT"
 		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
 			"AND first_at IS NULL AND requests > 0"
 	)
-	insert := func(q *sqldb.Tx, key string, prints fingerprint.Pair, callKey, answer string, until time.Duration) {
+	insert := func(q *sqldb.Tx, key string, prints identity.Prints, callKey, answer string, until time.Duration) {
 		q.Insert("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, "+
 			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')",
 			c.Consumer, key, append([]byte{}, prints.Fingerprint...), callKey, append([]byte{}, answer...), false, until)
@@ -133,19 +132,19 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *alias.Pair) (ho
 
 		switch {
 		case !begun.found:
-			insert(q, p.Alias, fingerprint.Pair{Fingerprint: c.Fingerprint, Content: origin.Stamp(c.Content)}, "", "", -time.Hour)
+			insert(q, p.Alias, identity.Prints{Fingerprint: c.Fingerprint, Content: origin.Stamp(c.Content)}, "", "", -time.Hour)
 		case begun.pointed, begun.isPointer, begun.apart(c, origin):
 			return nil
 		case p.Shared && q.Err == nil:
-			return alias.ErrAmbiguous
+			return identity.ErrAmbiguous
 		case !bytes.Equal(begun.prints.Fingerprint, c.Fingerprint) && !q.One([]any{new(int64)}, neverMade, p.Alias, c.Consumer):
 			home = p.Alias // a conflict must not lock the key
 			return nil
 		}
 
 		// A copy in another form learns the source of the alias from the pointer.
-		source := fingerprint.Origin{Source: p.AliasSource}
-		insert(q, p.Key, fingerprint.Pair{Content: source.Stamp(nil)}, pointerKey, p.Alias, pointerLife)
+		source := identity.Origin{Source: p.AliasSource}
+		insert(q, p.Key, identity.Prints{Content: source.Stamp(nil)}, pointerKey, p.Alias, pointerLife)
 		return nil
 	})
 	return home, err
@@ -157,8 +156,8 @@ var errAliasBusy = fmt.Errorf("%w: the unfinished call of another event has this
 
 // follow is take for the row of a stored key, or for the row to which that one points.
 func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitted bool) (step, row, error) {
-	var p alias.Pair
-	if found := alias.From(ctx, inbox.StoredKey(c.Key)); found != nil {
+	var p identity.Keys
+	if found := identity.KeysOf(ctx, inbox.StoredKey(c.Key)); found != nil {
 		p = *found
 	}
 
@@ -175,21 +174,21 @@ func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitte
 		case other.unfinished:
 			return next, r, errAliasBusy
 		default: // its claims were purged
-			return m.follow(ctx, c, alias.Spare(inbox.Claim{Key: home}).Key, admitted)
+			return m.follow(ctx, c, identity.Spare(inbox.Claim{Key: home}).Key, admitted)
 		}
 	}
 	return next, r, err
 }
 
-func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p alias.Pair, from, to string, admitted bool) (step, row, error) {
+func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p identity.Keys, from, to string, admitted bool) (step, row, error) {
 	pointer, err := m.peek(ctx, c, from)
 	if err != nil {
 		return wait, row{}, err
 	}
 
-	origin := fingerprint.Origin{Source: fingerprint.OriginOf(pointer.prints.Content).Source, Owner: p.Source}
+	origin := identity.Origin{Source: identity.OriginOf(pointer.prints.Content).Source, Owner: p.Source}
 	if p.Source == 0 {
-		origin = fingerprint.Origin{}
+		origin = identity.Origin{}
 	}
 	next, r, err := m.takeAs(ctx, c, origin, to, admitted)
 	if r.located = from; err != nil || next != conflict {
@@ -211,7 +210,7 @@ func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p alias.Pair,
 }
 
 // takeAs is take for a key of this origin. The row of another event is a conflict, also if the content is equal.
-func (m *caller) takeAs(ctx context.Context, c inbox.Claim, origin fingerprint.Origin, key string, admitted bool) (step, row, error) {
+func (m *caller) takeAs(ctx context.Context, c inbox.Claim, origin identity.Origin, key string, admitted bool) (step, row, error) {
 	c.Content = origin.Stamp(c.Content)
 	next, r, err := m.take(ctx, c, key, admitted)
 	r.located, r.home = key, key
@@ -237,7 +236,7 @@ func (l *Ledger) pointers(ctx context.Context) (pointers, error) {
 
 // filter extends a condition, so that it chooses the calls of a key.
 func (p pointers) filter(where string, args []any, key string) (string, []any) {
-	where, args = where+" AND (message_key IN (?, ?)", append(args, key, alias.Spare(inbox.Claim{Key: key}).Key)
+	where, args = where+" AND (message_key IN (?, ?)", append(args, key, identity.Spare(inbox.Claim{Key: key}).Key)
 	for id, to := range p {
 		if to == key {
 			where, args = where+" OR message_key = ? AND consumer = ?", append(args, id.alias, id.consumer)

@@ -16,9 +16,9 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/time/rate"
 
-	"github.com/sekali-mq/sekali/internal/alias"
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -153,7 +153,7 @@ func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(
 	turn := &run{caller: m, box: b, claim: c, handler: fn, report: ctxkey.CallOf(ctx, c.Consumer)}
 	turn.report.Conclude = nil
 	next, err := turn.begin(ctx)
-	if errors.Is(err, alias.ErrAmbiguous) {
+	if errors.Is(err, identity.ErrAmbiguous) {
 		return inbox.Conflict, &inbox.Error{Op: "call", Claim: c, Class: driver.Permanent, Err: fmt.Errorf("%w: %w", inbox.ErrConflict, err)}
 	}
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -106,7 +106,7 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 
 // stored has the columns that only decide the next step.
 type stored struct {
-	prints     fingerprint.Pair
+	prints     identity.Prints
 	state      string
 	keyUntil   time.Time
 	searchable bool
@@ -124,7 +124,7 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 	neverMade := r.first && s.state == "open" && r.requests > 0 // so its message may have been edited
 	remembered := m.config.Remembers > 0 && late.Add(m.config.Timeout).Before(r.firstAt.Add(r.journal.Remembers))
 	switch {
-	case !neverMade && fingerprint.Compare(s.prints, fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict():
+	case !neverMade && identity.Compare(s.prints, identity.Prints{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict():
 		return conflict
 	case s.state == "done":
 		return settled

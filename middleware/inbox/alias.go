@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -14,7 +13,7 @@ import (
 var errKeyTaken = errors.New("the key may be the alias of another event")
 
 // beginPair begins the transaction of a message that ReadKey has read, and returns the record that decides.
-func (r *run) beginPair(p *alias.Pair) (_ driver.Session, record driver.Record, err error) {
+func (r *run) beginPair(p *identity.Keys) (_ driver.Session, record driver.Record, err error) {
 	first, second := r.claim, r.claim
 	if p.Alias != "" {
 		first.Key, second.Key = min(p.Key, p.Alias), max(p.Key, p.Alias) // one order, so copies cannot deadlock
@@ -42,7 +41,7 @@ func (r *run) beginPair(p *alias.Pair) (_ driver.Session, record driver.Record, 
 type claimer struct {
 	run     *run
 	session driver.Session
-	pair    *alias.Pair
+	pair    *identity.Keys
 	err     error
 }
 
@@ -66,20 +65,20 @@ func (c *claimer) claim(row Claim) driver.Record {
 	return record
 }
 
-func (c *claimer) link(from driver.Record, kind alias.Kind, to string) driver.Record {
+func (c *claimer) link(from driver.Record, kind identity.LinkKind, to string) driver.Record {
 	if !from.New {
-		kind = alias.Copy
+		kind = identity.CopyLink
 	}
-	return c.insert(alias.Link(from.Claim, kind, to))
+	return c.insert(identity.Link(from.Claim, kind, to))
 }
 
 // spare claims the row that stands in for key.
 func (c *claimer) spare(key driver.Record) driver.Record {
-	spare := c.claim(alias.Spare(key.Claim))
+	spare := c.claim(identity.Spare(key.Claim))
 	if spare.New && c.run.checked == nil && c.err == nil {
 		c.err = errKeyTaken
 	}
-	c.link(spare, alias.Own, c.pair.Alias)
+	c.link(spare, identity.OwnLink, c.pair.Alias)
 	return spare
 }
 
@@ -106,13 +105,13 @@ func (r *run) claimRest(c *claimer, first driver.Record, second Claim) (driver.R
 		return driver.Record{}, c.err // see errContradiction
 	}
 
-	state := &alias.State{Key: key, Alias: old, KeyLink: c.link(key, alias.Own, p.Alias), Message: alias.Prints(r.claim)}
+	state := &identity.KeyState{Key: key, Alias: old, KeyLink: c.link(key, identity.OwnLink, p.Alias), Message: identity.PrintsOf(r.claim)}
 	owner := p.Key
 	if p.Displaced(state) {
-		owner = alias.Spare(key.Claim).Key
+		owner = identity.Spare(key.Claim).Key
 	}
 	if !p.Foreign(state) { // Forget would follow the link
-		state.AliasLink = c.link(old, alias.Mark, owner)
+		state.AliasLink = c.link(old, identity.MarkLink, owner)
 	}
 	if p.Displaced(state) {
 		state.Spare = c.spare(key)
@@ -123,9 +122,9 @@ func (r *run) claimRest(c *claimer, first driver.Record, second Claim) (driver.R
 	return record, c.err
 }
 
-// checkKey reads the link of the key. If the message will take the spare, it renews the alias, see alias.Renewer.
+// checkKey reads the link of the key. If the message will take the spare, it renews the alias, see identity.Renewer.
 // Neither is possible inside the claim's transaction.
-func (r *run) checkKey(p *alias.Pair) (err error) {
+func (r *run) checkKey(p *identity.Keys) (err error) {
 	ctx, cancel := context.WithTimeout(r.caller, r.inbox.config.Deadline)
 	defer cancel()
 
@@ -134,13 +133,13 @@ func (r *run) checkKey(p *alias.Pair) (err error) {
 		return err
 	}
 
-	store, ok := r.inbox.store.(alias.Renewer)
+	store, ok := r.inbox.store.(identity.Renewer)
 	if !ok || !p.Displaced(r.checked) || r.checked.Spare.Found {
 		return nil
 	}
 	rows := []Claim{r.claim}
 	if r.checked.Marked() {
-		rows = append(rows, alias.LinkOf(r.claim))
+		rows = append(rows, identity.LinkOf(r.claim))
 	}
 	return store.Renew(ctx, rows)
 }
@@ -156,7 +155,7 @@ func (r *run) judge() (Outcome, error) {
 	if r.aliased == nil || !r.aliased.ambiguous {
 		return r.compare()
 	}
-	err := fmt.Errorf("%w: %w", ErrConflict, alias.ErrAmbiguous)
+	err := fmt.Errorf("%w: %w", ErrConflict, identity.ErrAmbiguous)
 	return Conflict, &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: err}
 }
 
@@ -181,33 +180,33 @@ func (b *Inbox) forget(ctx context.Context, c Claim, a Action) (found bool, err 
 
 // linked returns the rows of the message that has the claim c.
 func (b *Inbox) linked(ctx context.Context, c Claim) ([]Claim, error) {
-	spare := alias.Spare(c)
-	links, err := b.store.Lookup(ctx, []Claim{alias.LinkOf(c), alias.LinkOf(spare)})
+	spare := identity.Spare(c)
+	links, err := b.store.Lookup(ctx, []Claim{identity.LinkOf(c), identity.LinkOf(spare)})
 	if err != nil {
 		return nil, err
 	}
 
-	other := Claim{Consumer: c.Consumer, Key: alias.Target(links[0])}
+	other := Claim{Consumer: c.Consumer, Key: identity.LinkTarget(links[0])}
 	if links[1].Found {
-		c, other.Key = spare, alias.Target(links[1])
+		c, other.Key = spare, identity.LinkTarget(links[1])
 	}
-	own := []Claim{c, alias.LinkOf(c)}
+	own := []Claim{c, identity.LinkOf(c)}
 	if other.Key == "" {
 		return own, nil
 	}
 
-	rows, err := b.store.Lookup(ctx, []Claim{c, other, alias.LinkOf(other), alias.Spare(other)})
+	rows, err := b.store.Lookup(ctx, []Claim{c, other, identity.LinkOf(other), identity.Spare(other)})
 	if err != nil {
 		return nil, err
 	}
 
-	origin := fingerprint.OriginOf(rows[0].Content)
+	origin := identity.OriginOf(rows[0].Content)
 	switch {
-	case alias.Target(rows[2]) != c.Key: // it belongs to another message
-	case origin.Source != 0 && origin == fingerprint.OriginOf(rows[1].Content): // likewise, although an earlier release linked it
+	case identity.LinkTarget(rows[2]) != c.Key: // it belongs to another message
+	case origin.Source != 0 && origin == identity.OriginOf(rows[1].Content): // likewise, although an earlier release linked it
 	case rows[3].Found: // another message finds its claim through it
 	default:
-		return []Claim{c, other, alias.LinkOf(other), alias.LinkOf(c)}, nil
+		return []Claim{c, other, identity.LinkOf(other), identity.LinkOf(c)}, nil
 	}
 	return own, nil
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -193,7 +193,7 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 			row.FormerNames = slices.DeleteFunc(slices.Clone(row.FormerNames), func(f string) bool { return f == to || f == from })
 			row.FormerNames = append(row.FormerNames, from)
 			row.Name = to
-			return row, []Action{n.action(former.Action, to, former.Detail(from, to))}, nil
+			return row, []Action{n.action(identity.RenameAction, to, identity.RenameDetail(from, to))}, nil
 		})
 		return err
 	})

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -29,10 +29,10 @@ type run struct {
 	turn      *turn  // nil without a key
 	batch     []part // of DoBatch, in the order of keys; nil for one message
 	record    driver.Record
-	aliased   *aliased     // nil for most
-	checked   *alias.State // nil for most, see checkKey
-	wouldBe   Outcome      // of Enforce, in mode Observe
-	unclaimed bool         // a blank key is allowed
+	aliased   *aliased           // nil for most
+	checked   *identity.KeyState // nil for most, see checkKey
+	wouldBe   Outcome            // of Enforce, in mode Observe
+	unclaimed bool               // a blank key is allowed
 	tx        txn.Tx
 	scope     txn.Scope   // has tx
 	open      bool        // the transaction is neither committed nor rolled back
@@ -81,7 +81,7 @@ func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx con
 	defer b.copies.leave(r.claim, r.turn)
 	out, err = r.transaction(fn)
 	if errors.Is(err, errKeyTaken) {
-		if err := r.checkKey(alias.From(ctx, r.claim.Key)); err != nil {
+		if err := r.checkKey(identity.KeysOf(ctx, r.claim.Key)); err != nil {
 			return r.notBegun(err)
 		}
 		r = r.again()
@@ -165,7 +165,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	defer slot.Release()
 	var session driver.Session
 	var record driver.Record
-	if p := alias.From(r.caller, r.claim.Key); p != nil {
+	if p := identity.KeysOf(r.caller, r.claim.Key); p != nil {
 		session, record, err = r.beginPair(p)
 	} else if r.batch == nil {
 		session, record, err = r.inbox.store.Begin(r, r.claim, r.inbox.config.LockWait)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -46,7 +46,7 @@ func (b *Inbox) renamedTo(ctx context.Context, rows []Consumer, c Consumer) (str
 // checkVacated refuses a former name to a new consumer while the ordered groups of its last owner are stored under it.
 func (b *Inbox) checkVacated(ctx context.Context, rows []Consumer, name string) error {
 	store, ok := b.store.(driver.OrderStore)
-	owner, err := former.Owner(ctx, b.store, rows, name)
+	owner, err := identity.NameOwner(ctx, b.store, rows, name)
 	if !ok || err != nil || owner == "" {
 		return err
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -22,7 +22,7 @@ const (
 func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (found []Action, err error) {
 	var all []Action
 	if store, ok := b.store.(driver.HistoryStore); ok {
-		all, err = store.History(ctx, append([]string{former.Action}, kinds...)...)
+		all, err = store.History(ctx, append([]string{identity.RenameAction}, kinds...)...)
 	} else {
 		all, err = b.store.Actions(ctx, searchedActions)
 	}
@@ -32,7 +32,7 @@ func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (
 			found = append(found, a)
 		}
 
-		switch from, renamed := former.Name(a); {
+		switch from, renamed := identity.FormerName(a); {
 		case renamed && a.Consumer == consumer:
 			consumer = from
 		case renamed && from == consumer:

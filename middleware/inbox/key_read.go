@@ -10,8 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/alias"
-	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 )
 
 // ErrUnreadable means that a source of the key is there, but is damaged, ambiguous or too large. The next source is
@@ -28,7 +27,7 @@ type Reading struct {
 	// Warning says that a source was passed over which may have been meant as the key. Log it once.
 	Warning string
 
-	sources alias.Pair // without its keys
+	sources identity.Keys // without its keys
 }
 
 // Context returns the context for [Inbox.Do], which then claims the alias together with the key, and tells the key
@@ -40,7 +39,7 @@ func (r Reading) Context(ctx context.Context) context.Context {
 
 	p := r.sources
 	p.Key, p.Alias = StoredKey(r.Key), StoredKey(r.Alias)
-	return alias.With(ctx, p)
+	return identity.WithKeys(ctx, p)
 }
 
 // ReadKey returns the key of a message as Sekali's consumers read it. Unlike with Key.Of, it does not depend on
@@ -89,7 +88,7 @@ type keyReader struct {
 	json []byte // the body, once it is known to be valid
 
 	converted bool // Key.Of may give another key
-	shared    bool // see alias.Pair
+	shared    bool // see identity.Keys
 	warning   string
 }
 
@@ -150,7 +149,7 @@ func (r *keyReader) header(k headerKey) (string, error) {
 		return text, err
 	}
 
-	if names := content.Similar(r.m, k.name); len(names) > 0 {
+	if names := identity.SimilarHeaders(r.m, k.name); len(names) > 0 {
 		return "", r.passOver(k, fmt.Sprintf("the message has %q instead; if that identifies the event, set the key rule %s",
 			names[0], headerKey{name: names[0]}))
 	}
@@ -161,7 +160,7 @@ func (r *keyReader) header(k headerKey) (string, error) {
 func (r *keyReader) headerText(name string) (text string, err error) {
 	v, exact := r.m.Header(name)
 	if !exact {
-		if v, _, err = content.Header(r.m, name); err != nil {
+		if v, _, err = identity.Header(r.m, name); err != nil {
 			return "", fmt.Errorf("%w: %w", err, ErrUnreadable)
 		}
 	}
@@ -169,7 +168,7 @@ func (r *keyReader) headerText(name string) (text string, err error) {
 		return "", nil
 	}
 
-	text, whole := content.Integer(v)
+	text, whole := identity.Integer(v)
 	r.converted = r.converted || whole || !exact
 	if whole {
 		return text, nil
@@ -188,8 +187,8 @@ func (r *keyReader) headerText(name string) (text string, err error) {
 // value returns the string or number at path in the body.
 func (r *keyReader) value(k Key, path []string) (string, error) {
 	if r.json == nil {
-		text, converted, err := content.ConvertJSON(r.m.Body())
-		if errors.Is(err, content.ErrNotJSON) {
+		text, converted, err := identity.ConvertJSON(r.m.Body())
+		if errors.Is(err, identity.ErrNotJSON) {
 			return "", r.passOver(k, err.Error())
 		}
 		if err != nil {
@@ -235,7 +234,7 @@ func wholeNumber(number string) string {
 }
 
 func (r *keyReader) event(k cloudEventsKey) (string, error) {
-	media := content.MediaType(r.m)
+	media := identity.MediaType(r.m)
 	if !strings.HasPrefix(media, "application/cloudevents") {
 		return r.binaryEvent(k)
 	}
@@ -258,14 +257,14 @@ func (r *keyReader) event(k cloudEventsKey) (string, error) {
 }
 
 func (r *keyReader) binaryEvent(k cloudEventsKey) (string, error) {
-	for _, prefix := range content.EventPrefixes {
+	for _, prefix := range identity.EventPrefixes {
 		if key, err := r.attributes(prefix); key != "" || err != nil {
 			return key, err
 		}
 	}
 
 	// Without specversion, source and id may be business fields.
-	if _, ok, _ := content.Header(r.m, "specversion"); ok {
+	if _, ok, _ := identity.Header(r.m, "specversion"); ok {
 		r.converted = true
 		if key, err := r.attributes(""); key != "" || err != nil {
 			return key, err

@@ -16,11 +16,11 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 )
 
-func (m keyMsg) HeaderNames(want string, match content.Match) []string {
-	return content.Names(m.headers, want, match)
+func (m keyMsg) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(m.headers, want, match)
 }
 
 // compressions returns a body as it is, and as gzip, zlib and raw deflate.
@@ -94,7 +94,7 @@ func TestAnUnreadableSourceIsNotAbsent(t *testing.T) {
 		"broken UTF-8":     {body: "{\"order\":{\"id\":\"\xe9\"}}"},
 		"surrogate":        {body: "\xff\xfe{\x00\x00\xd8"},
 		"decompress":       {body: compressions(`{"order":{"id":1}}`)[1][:20]},
-		"10000 levels":     {body: strings.Repeat("[", content.MaxDepth+1)},
+		"10000 levels":     {body: strings.Repeat("[", identity.MaxDepth+1)},
 		"different values": {headers: map[string]any{"EVENT_ID": 1, "Event_Id": 2}},
 	} {
 		if key, err := readBoth(t, m); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), want) {
@@ -119,7 +119,7 @@ func TestAGzipBombIsRefusedInBoundedMemory(t *testing.T) {
 	_, err := ReadKey(rule, bomb)
 	runtime.ReadMemStats(&after)
 
-	if used := (after.TotalAlloc - before.TotalAlloc) >> 20; !errors.Is(err, content.ErrTooLarge) || used > 128 {
+	if used := (after.TotalAlloc - before.TotalAlloc) >> 20; !errors.Is(err, identity.ErrTooLarge) || used > 128 {
 		t.Errorf("got %v after allocating %d MiB", err, used)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -116,7 +116,7 @@ func (b *Inbox) orderRows(ctx context.Context, consumer string) (positions bool,
 	if err != nil {
 		return false, 0, err
 	}
-	names, err := former.Owned(ctx, b.store, row)
+	names, err := identity.OwnedNames(ctx, b.store, row)
 	if err != nil {
 		return false, 0, err
 	}

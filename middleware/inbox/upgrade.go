@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -41,7 +41,7 @@ func (b *Inbox) adoptVirtualHost(ctx context.Context, row, c Consumer) (Consumer
 
 // untouchedSinceUpgrade reports whether the consumer was migrated, and has not run, moved or been renamed since.
 func (b *Inbox) untouchedSinceUpgrade(ctx context.Context, consumer string) (bool, error) {
-	actions, err := b.history(ctx, consumer, "upgrade", actionQueue, former.Action)
+	actions, err := b.history(ctx, consumer, "upgrade", actionQueue, identity.RenameAction)
 	if err != nil || len(actions) == 0 || actions[0].Action != "upgrade" {
 		return false, err
 	}

@@ -3,7 +3,7 @@ package order
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/former"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -20,7 +20,7 @@ func (s *Store) FollowRename(ctx context.Context, b *inbox.Inbox, name string) e
 	if row.FormerNames, err = s.withRows(ctx, row.FormerNames); err != nil {
 		return wrap(opMove, err)
 	}
-	owned, err := former.Owned(ctx, b, row)
+	owned, err := identity.OwnedNames(ctx, b, row)
 	if err != nil || len(owned) == 0 {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -29,13 +29,13 @@ func Declare(msg *message.Message, headers ...string) {
 	}
 }
 
-// maxTopics limits fingerprint.TopicsHeader.
+// maxTopics limits identity.TopicsHeader.
 const maxTopics = 16
 
 // passedTopics returns the topics that id came through, up to the incoming message of source. It returns nil if they
 // are not known, because an older release has replaced the ID on the way.
 func passedTopics(source context.Context, id string) []string {
-	topics := fingerprint.ParseTopics(id, letter.Incoming(source, fingerprint.TopicsHeader))
+	topics := identity.ParseTopics(id, letter.Incoming(source, identity.TopicsHeader))
 	subscribed := message.SubscribeTopicFromCtx(source)
 
 	names := []string{subscribed}

@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -45,7 +45,7 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 		metadata.Set(letter.HeaderInherited, cmp.Or(letter.Incoming(cause, letter.HeaderInherited), id.given))
 	}
 	if id.topics != nil {
-		metadata.Set(fingerprint.TopicsHeader, fingerprint.FormatTopics(id.given, id.topics))
+		metadata.Set(identity.TopicsHeader, identity.FormatTopics(id.given, id.topics))
 	}
 	if err := p.keepExpiration(cause, hooked, metadata); err != nil {
 		return nil, err
@@ -68,17 +68,17 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 	return r, nil
 }
 
-// identity is what becomes of the event_id that a message has.
-type identity struct {
+// chosenID is what becomes of the event_id that a message has.
+type chosenID struct {
 	given    string
 	replaced bool
-	topics   []string // of fingerprint.TopicsHeader
+	topics   []string // of identity.TopicsHeader
 }
 
 // identify keeps an ID that the incoming message does not have, or that the sender declared for a new topic.
-func (p publication) identify(cause context.Context, msg *message.Message, given string) identity {
+func (p publication) identify(cause context.Context, msg *message.Message, given string) chosenID {
 	declared := letter.Declared(cause, msg.Metadata, eventID)
-	id := identity{given: cmp.Or(declared, given)}
+	id := chosenID{given: cmp.Or(declared, given)}
 
 	source := p.source(cause, id.given)
 	if source == nil {
@@ -247,7 +247,7 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 
 	for name, value := range msg.Metadata {
 		switch name {
-		case eventID, fingerprint.TopicsHeader, letter.HeaderInherited:
+		case eventID, identity.TopicsHeader, letter.HeaderInherited:
 		case letter.HeaderCauseConsumer, letter.HeaderCauseKey, letter.HeaderCausePath:
 		default:
 			if !letter.Ours(name) && !letter.Broker(name) {

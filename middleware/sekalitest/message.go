@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	reader "github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -71,11 +71,11 @@ type watermill struct{ *message.Message }
 // Header implements inbox.Message.
 func (m watermill) Header(name string) (any, bool) { v, ok := m.Metadata[name]; return v, ok }
 
-var _ reader.Lister = (*watermill)(nil)
+var _ identity.HeaderLister = (*watermill)(nil)
 
-// HeaderNames implements reader.Lister.
-func (m watermill) HeaderNames(want string, match reader.Match) []string {
-	return reader.Names(m.Metadata, want, match)
+// HeaderNames implements identity.HeaderLister.
+func (m watermill) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(m.Metadata, want, match)
 }
 
 // MessageID implements inbox.Message.
@@ -89,11 +89,11 @@ type delivery struct{ amqp.Delivery }
 // Header implements inbox.Message.
 func (d delivery) Header(name string) (any, bool) { v, ok := d.Headers[name]; return v, ok }
 
-var _ reader.Lister = (*delivery)(nil)
+var _ identity.HeaderLister = (*delivery)(nil)
 
-// HeaderNames implements reader.Lister.
-func (d delivery) HeaderNames(want string, match reader.Match) []string {
-	return reader.Names(d.Headers, want, match)
+// HeaderNames implements identity.HeaderLister.
+func (d delivery) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(d.Headers, want, match)
 }
 
 // MessageID implements inbox.Message.

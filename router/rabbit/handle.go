@@ -16,9 +16,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/content"
 	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/fingerprint"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -311,19 +310,19 @@ func (p *plain) Header(name string) (any, bool) {
 	return p.message.Delivery.Header(name)
 }
 
-var _ content.Lister = (*plain)(nil)
+var _ identity.HeaderLister = (*plain)(nil)
 
-// HeaderNames implements content.Lister.
-func (p *plain) HeaderNames(want string, match content.Match) []string {
-	return content.Names(p.message.Delivery.Headers, want, match)
+// HeaderNames implements identity.HeaderLister.
+func (p *plain) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(p.message.Delivery.Headers, want, match)
 }
 
 // MessageID implements inbox.Message.
 func (p *plain) MessageID() string { return p.message.Delivery.MessageID() }
 
-var _ fingerprint.Subscribed = (*plain)(nil)
+var _ identity.Subscribed = (*plain)(nil)
 
-// Subscription implements fingerprint.Subscribed. Here, a topic is a queue.
+// Subscription implements identity.Subscribed. Here, a topic is a queue.
 func (p *plain) Subscription() string { return p.message.Delivery.Queue }
 
 // Body implements inbox.Message.

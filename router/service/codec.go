@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/content"
+	"github.com/sekali-mq/sekali/internal/identity"
 )
 
 // Codec converts between values and message bodies, for instance with Protocol Buffers. It must be safe for
@@ -24,7 +24,7 @@ func (jsonCodec[T]) ContentType() string        { return "application/json" }
 func (jsonCodec[T]) Encode(v T) ([]byte, error) { return json.Marshal(v) }
 
 func (jsonCodec[T]) Decode(body []byte) (v T, err error) {
-	text, err := content.JSON(body)
+	text, err := identity.JSON(body)
 	if err != nil {
 		return v, err
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
@@ -108,7 +108,7 @@ func sources(r *rig) {
 
 	r.ran(1, r.sendOld(knative("/north", "18")))
 	for range 2 {
-		r.refused(alias.ErrAmbiguous, r.send(knative("/south", "18")))
+		r.refused(identity.ErrAmbiguous, r.send(knative("/south", "18")))
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
@@ -214,9 +214,9 @@ func aliasOutlivesTheSpare(r *rig, db *sql.DB) {
 		must(r.t, err)
 		r.ran(1, r.send(second))
 
-		rows, err := r.box.Lookup(r.t.Context(), claim, alias.LinkOf(claim))
+		rows, err := r.box.Lookup(r.t.Context(), claim, identity.LinkOf(claim))
 		must(r.t, err)
-		if rows[0].ProcessedAt.Year() == 2020 || !alias.MadeAs(alias.Mark, rows[0], rows[1]) {
+		if rows[0].ProcessedAt.Year() == 2020 || !identity.MadeAs(identity.MarkLink, rows[0], rows[1]) {
 			r.t.Errorf("a purge would delete the alias %s or its link: %+v", key, rows)
 		}
 	}

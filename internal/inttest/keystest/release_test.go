@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inttest/release"
 	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
@@ -50,7 +50,7 @@ func besideRelease(t *testing.T, v release.Version) {
 			r.ran(0, r.send(s))
 		}
 		if v == release.Format2 {
-			r.refused(alias.ErrAmbiguous, r.send(knative("/north", tables)))
+			r.refused(identity.ErrAmbiguous, r.send(knative("/north", tables)))
 		} else { // each build reads the links of the other
 			r.ran(0, r.send(knative("/north", tables)))
 			r.ran(1, r.send(knative("/south", tables)))

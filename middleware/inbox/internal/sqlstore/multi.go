@@ -5,13 +5,13 @@ import (
 	"database/sql"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/alias"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 var (
 	_ driver.MultiSession = (*session)(nil)
-	_ alias.Renewer       = (*Admin)(nil)
+	_ identity.Renewer    = (*Admin)(nil)
 )
 
 // Claim implements driver.MultiSession.
@@ -27,7 +27,7 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 	return record, nil
 }
 
-// Renew implements alias.Renewer.
+// Renew implements identity.Renewer.
 func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
 	return a.write(ctx, "renew an alias", func(tx *sql.Tx) error {
 		for _, c := range cs {

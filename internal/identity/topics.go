@@ -1,4 +1,4 @@
-package fingerprint
+package identity
 
 import (
 	"bytes"
@@ -8,8 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-
-	"github.com/sekali-mq/sekali/internal/content"
 )
 
 // TopicsHeader lists the topics that a declared event_id was published to in one chain of causes, the latest first.
@@ -54,7 +52,7 @@ func ParseTopics(id, header string) (topics []string) {
 func checksum(id string) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(id))) }
 
 // appendTopic appends the topic of a message with a declared event_id. Other messages keep their content prints.
-func appendTopic(out []byte, m content.Headers) []byte {
+func appendTopic(out []byte, m Headers) []byte {
 	header := headerText(m, TopicsHeader)
 	if header == "" {
 		return out

@@ -1,5 +1,11 @@
-// Package fingerprint decides whether two messages with one key have the same content.
-//
+package identity
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"sync"
+)
+
 // A claim has two hashes. The fingerprint covers the bytes of the body, or what the user's func returns. Its version
 // stays 1, because older releases take every other version for a duplicate. The content print is stored beside it:
 //
@@ -10,15 +16,6 @@
 //	origin  1 byte    optional, see Origin
 //
 // A content print with an unknown method counts as absent.
-package fingerprint
-
-import (
-	"bytes"
-	"crypto/sha256"
-	"sync"
-
-	"github.com/sekali-mq/sekali/internal/content"
-)
 
 const (
 	version   = 1
@@ -37,19 +34,19 @@ type Message interface {
 	Body() []byte
 }
 
-// Bytes returns the fingerprint of b.
-func Bytes(b []byte) []byte {
+// Fingerprint returns the fingerprint of b.
+func Fingerprint(b []byte) []byte {
 	sum := sha256.Sum256(b)
 	return append(append(make([]byte, 0, 1+hashBytes), version), sum[:hashBytes]...)
 }
 
-// Content returns the content print of m. custom says that a func of the user makes its fingerprint.
-func Content(m Message, custom bool) []byte {
+// ContentPrint returns the content print of m. custom says that a func of the user makes its fingerprint.
+func ContentPrint(m Message, custom bool) []byte {
 	sum := valueHash(m.Body())
 	out := append(append(make([]byte, 0, 1+hashBytes+typeBytes), methodBody), sum[:hashBytes]...)
 	if custom {
 		out[0] = methodCustom
-		out = append(out, Bytes(m.Body())...)
+		out = append(out, Fingerprint(m.Body())...)
 	}
 	return AppendTypes(out, m)
 }
@@ -57,7 +54,7 @@ func Content(m Message, custom bool) []byte {
 var canonicals = sync.Pool{New: func() any { return new(canonical) }}
 
 func valueHash(body []byte) [sha256.Size]byte {
-	text, err := content.Text(body)
+	text, err := Text(body)
 	if err != nil {
 		return sha256.Sum256(body)
 	}
@@ -80,15 +77,15 @@ func valueHash(body []byte) [sha256.Size]byte {
 	return sha256.Sum256(body) // other encodings are guessed, which could merge binary bodies
 }
 
-// Pair is the two hashes of a message. Each may be absent.
-type Pair struct{ Fingerprint, Content []byte }
+// Prints are the two hashes of a message. Each may be absent.
+type Prints struct{ Fingerprint, Content []byte }
 
-// Result of Compare.
-type Result int
+// Comparison is the result of Compare.
+type Comparison int
 
 // The results.
 const (
-	NotCompared Result = iota // a fingerprint is absent, or the versions differ
+	NotCompared Comparison = iota // a fingerprint is absent, or the versions differ
 	Same
 	OtherContent
 	OtherType
@@ -96,10 +93,10 @@ const (
 )
 
 // Conflict reports whether the messages are known to differ.
-func (r Result) Conflict() bool { return r == OtherContent || r == OtherType || r == OtherTopic }
+func (r Comparison) Conflict() bool { return r == OtherContent || r == OtherType || r == OtherTopic }
 
 // Compare compares two messages with one key. Their order does not matter.
-func Compare(a, b Pair) Result {
+func Compare(a, b Prints) Comparison {
 	x, y := parse(a.Content), parse(b.Content)
 	bothCustom := x.method == methodCustom && y.method == methodCustom // the func may read headers, too
 

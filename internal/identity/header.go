@@ -1,4 +1,4 @@
-package content
+package identity
 
 import (
 	"fmt"
@@ -13,17 +13,17 @@ type Headers interface {
 	Header(name string) (any, bool)
 }
 
-// Lister is implemented by Headers that know their names. Only then can letter case be ignored.
-type Lister interface {
+// HeaderLister is implemented by Headers that know their names. Only then can letter case be ignored.
+type HeaderLister interface {
 	// HeaderNames returns the names for which match(name, want) holds. A name can come twice.
-	HeaderNames(want string, match Match) []string
+	HeaderNames(want string, match HeaderMatch) []string
 }
 
-// Match compares two header names.
-type Match func(name, want string) bool
+// HeaderMatch compares two header names.
+type HeaderMatch func(name, want string) bool
 
-// Names implements Lister for one map.
-func Names[V any](headers map[string]V, want string, match Match) (names []string) {
+// HeaderNames implements HeaderLister for one map.
+func HeaderNames[V any](headers map[string]V, want string, match HeaderMatch) (names []string) {
 	for name := range headers {
 		if match(name, want) {
 			names = append(names, name)
@@ -49,12 +49,12 @@ func Header(m Headers, name string) (value any, ok bool, err error) {
 	return value, ok, nil
 }
 
-// Similar returns the names that differ from name by more than letter case, but only in separators: eventId for
+// SimilarHeaders returns the names that differ from name by more than letter case, but only in separators: eventId for
 // event_id.
-func Similar(m Headers, name string) []string { return find(m, name, respelled) }
+func SimilarHeaders(m Headers, name string) []string { return find(m, name, respelled) }
 
-func find(m Headers, name string, match Match) []string {
-	lister, ok := m.(Lister)
+func find(m Headers, name string, match HeaderMatch) []string {
+	lister, ok := m.(HeaderLister)
 	if !ok {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package fingerprint
+package identity
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package fingerprint
+package identity
 
 import (
 	"bytes"
@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/sekali-mq/sekali/internal/content"
 )
 
 // typeBytes is the length of one type in a content print.
 const typeBytes = 9
 
-// typeProperty is the AMQP property, which a content.Lister need not list.
+// typeProperty is the AMQP property, which a HeaderLister need not list.
 const typeProperty = "amqp-type"
 
 // typeHeaders name the type of a message. Only values of the same place are compared, since each has its own
@@ -41,9 +39,9 @@ func isTypeHeader(name, _ string) bool {
 }
 
 // AppendTypes appends the types of a message, as a content print has them.
-func AppendTypes(out []byte, m content.Headers) []byte {
+func AppendTypes(out []byte, m Headers) []byte {
 	var listed []string
-	lister, lists := m.(content.Lister)
+	lister, lists := m.(HeaderLister)
 	if lists { // one pass is cheaper than a search for each name
 		listed = lister.HeaderNames("", isTypeHeader)
 		slices.Sort(listed)
@@ -66,7 +64,7 @@ func AppendTypes(out []byte, m content.Headers) []byte {
 	return appendTopic(out, m)
 }
 
-func headerText(m content.Headers, name string) string {
+func headerText(m Headers, name string) string {
 	value, ok := m.Header(name)
 	if !ok {
 		return ""
@@ -81,7 +79,7 @@ func headerText(m content.Headers, name string) string {
 		return string(v)
 	}
 
-	if digits, ok := content.Integer(value); ok {
+	if digits, ok := Integer(value); ok {
 		return digits
 	}
 	return fmt.Sprint(value)

@@ -1,12 +1,4 @@
-// Package alias keeps a message recognisable whose key earlier releases read differently.
-//
-// Such a message claims both keys. The claim of the alias is an ordinary one, so that old instances find duplicates
-// and conflicts by it. Two more rows link the keys, one for each direction. They are claims, too, with the other key
-// in place of a fingerprint: so every store keeps, renames and purges them, without a migration.
-//
-// An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
-// claim records the source of its key (fingerprint.Origin). If the alias came first, the other event takes a Spare.
-package alias
+package identity
 
 import (
 	"context"
@@ -14,14 +6,22 @@ import (
 	"encoding/hex"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/fingerprint"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Pair has the keys of one message, in stored form. Most messages have no Alias.
-type Pair struct {
+// A message has an alias if earlier releases read another key from it.
+//
+// Such a message claims both keys. The claim of the alias is an ordinary one, so that old instances find duplicates
+// and conflicts by it. Two more rows link the keys, one for each direction. They are claims, too, with the other key
+// in place of a fingerprint: so every store keeps, renames and purges them, without a migration.
+//
+// An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
+// claim records the source of its key (Origin). If the alias came first, the other event takes a Spare.
+
+// Keys are the keys of one message, in stored form. Most messages have no Alias.
+type Keys struct {
 	Key, Alias string
-	// Source and AliasSource gave them, see fingerprint.Origin.
+	// Source and AliasSource gave them, see Origin.
 	Source, AliasSource int
 	// Last: Source is the last one of the rule.
 	Last bool
@@ -33,39 +33,39 @@ type Pair struct {
 var ErrAmbiguous = errors.New("its ID was claimed without a CloudEvents source, so it may be a copy or another event: " +
 	"discard it if it took effect, or else redrive it with a new key")
 
-type contextKey struct{}
+type keysKey struct{}
 
-// With returns a context for the claim of p.Key.
-func With(ctx context.Context, p Pair) context.Context {
-	return context.WithValue(ctx, contextKey{}, &p)
+// WithKeys returns a context for the claim of p.Key.
+func WithKeys(ctx context.Context, p Keys) context.Context {
+	return context.WithValue(ctx, keysKey{}, &p)
 }
 
-// From returns the pair of a stored key, or nil.
-func From(ctx context.Context, key string) *Pair {
-	if p, ok := ctx.Value(contextKey{}).(*Pair); ok && p.Key == key {
+// KeysOf returns the Keys of WithKeys if they have this stored key, or nil.
+func KeysOf(ctx context.Context, key string) *Keys {
+	if p, ok := ctx.Value(keysKey{}).(*Keys); ok && p.Key == key {
 		return p
 	}
 	return nil
 }
 
 // Origin returns the origin of a claim of this message.
-func (p Pair) Origin(key string) fingerprint.Origin {
+func (p Keys) Origin(key string) Origin {
 	if key == p.Alias {
-		return fingerprint.Origin{Source: p.AliasSource, Owner: p.Source}
+		return Origin{Source: p.AliasSource, Owner: p.Source}
 	}
-	return fingerprint.Origin{Source: p.Source}
+	return Origin{Source: p.Source}
 }
 
 // Stamp adds its origin to a claim of this message.
-func (p Pair) Stamp(c driver.Claim) driver.Claim {
+func (p Keys) Stamp(c driver.Claim) driver.Claim {
 	c.Content = p.Origin(c.Key).Stamp(c.Content)
 	return c
 }
 
 // Yields reports whether the existing claim of p.Key is the alias of another event. content is that of the claim,
-// marked says that a Mark leads from it, and differs that the message has other content.
-func (p Pair) Yields(content []byte, marked, differs bool) bool {
-	origin := fingerprint.OriginOf(content)
+// marked says that a MarkLink leads from it, and differs that the message has other content.
+func (p Keys) Yields(content []byte, marked, differs bool) bool {
+	origin := OriginOf(content)
 	switch {
 	case p.Alias != "" && marked:
 		return true
@@ -76,16 +76,16 @@ func (p Pair) Yields(content []byte, marked, differs bool) bool {
 	return marked && differs && !p.Last
 }
 
-// Kind is the first byte of a link's fingerprint.
-type Kind byte
+// LinkKind is the first byte of a link's fingerprint.
+type LinkKind byte
 
 const (
-	// Mark leads from an alias to the key that claimed it.
-	Mark Kind = 0xa1
-	// Own leads from a key to the alias with which it was claimed.
-	Own Kind = 0xa3
-	// Copy leads from a claim that existed before to the other key of a copy.
-	Copy Kind = 0xa2
+	// MarkLink leads from an alias to the key that claimed it.
+	MarkLink LinkKind = 0xa1
+	// OwnLink leads from a key to the alias with which it was claimed.
+	OwnLink LinkKind = 0xa3
+	// CopyLink leads from a claim that existed before to the other key of a copy.
+	CopyLink LinkKind = 0xa2
 )
 
 // LinkOf returns the row to look up for the link of c.
@@ -95,14 +95,14 @@ func LinkOf(c driver.Claim) driver.Claim {
 }
 
 // Link returns the row that leads from c to another key.
-func Link(c driver.Claim, kind Kind, to string) driver.Claim {
+func Link(c driver.Claim, kind LinkKind, to string) driver.Claim {
 	link := LinkOf(c)
 	link.Fingerprint = append([]byte{byte(kind)}, to...)
 	return link
 }
 
-// Target returns the key to which a link leads, or "".
-func Target(link driver.Record) string {
+// LinkTarget returns the key to which a link leads, or "".
+func LinkTarget(link driver.Record) string {
 	if len(link.Fingerprint) == 0 {
 		return ""
 	}
@@ -110,8 +110,8 @@ func Target(link driver.Record) string {
 }
 
 // MadeAs reports whether the link of a claim has a kind. A link that is older than the claim is of a deleted one.
-func MadeAs(kind Kind, claim, link driver.Record) bool {
-	return claim.Found && Target(link) != "" && Kind(link.Fingerprint[0]) == kind &&
+func MadeAs(kind LinkKind, claim, link driver.Record) bool {
+	return claim.Found && LinkTarget(link) != "" && LinkKind(link.Fingerprint[0]) == kind &&
 		!link.ProcessedAt.Before(claim.ProcessedAt)
 }
 
@@ -128,18 +128,18 @@ type Renewer interface {
 	Renew(ctx context.Context, cs []driver.Claim) error
 }
 
-// State is what a store has of a Pair.
-type State struct {
+// KeyState is what a store has of the Keys of a message.
+type KeyState struct {
 	Key, KeyLink, Spare, Alias, AliasLink driver.Record
 	// Message has the hashes of the message itself.
-	Message fingerprint.Pair
+	Message Prints
 }
 
 // Lookup is Inbox.Lookup.
 type Lookup func(ctx context.Context, cs ...driver.Claim) ([]driver.Record, error)
 
-// Rows returns the claims of a State, in the order of its fields.
-func (p Pair) Rows(consumer string) []driver.Claim {
+// Rows returns the claims of a KeyState, in the order of its fields.
+func (p Keys) Rows(consumer string) []driver.Claim {
 	key, old := driver.Claim{Consumer: consumer, Key: p.Key}, driver.Claim{Consumer: consumer, Key: p.Alias}
 	rows := []driver.Claim{key, LinkOf(key), Spare(key)}
 	if p.Alias == "" {
@@ -149,52 +149,52 @@ func (p Pair) Rows(consumer string) []driver.Claim {
 }
 
 // Lookup reads the committed state for the message that has the claim c.
-func (p Pair) Lookup(ctx context.Context, lookup Lookup, c driver.Claim) (*State, error) {
+func (p Keys) Lookup(ctx context.Context, lookup Lookup, c driver.Claim) (*KeyState, error) {
 	r, err := lookup(ctx, p.Rows(c.Consumer)...)
 	if err != nil {
 		return nil, err
 	}
 
-	s := &State{Key: r[0], KeyLink: r[1], Spare: r[2], Message: Prints(c)}
+	s := &KeyState{Key: r[0], KeyLink: r[1], Spare: r[2], Message: PrintsOf(c)}
 	if p.Alias != "" {
 		s.Alias, s.AliasLink = r[3], r[4]
 	}
 	return s, nil
 }
 
-// Prints returns the hashes of a claim.
-func Prints(c driver.Claim) fingerprint.Pair {
-	return fingerprint.Pair{Fingerprint: c.Fingerprint, Content: c.Content}
+// PrintsOf returns the hashes of a claim.
+func PrintsOf(c driver.Claim) Prints {
+	return Prints{Fingerprint: c.Fingerprint, Content: c.Content}
 }
 
 // Differs reports whether a record was made by a message with other content.
-func (s *State) Differs(r driver.Record) bool {
-	return fingerprint.Compare(s.Message, fingerprint.Pair{Fingerprint: r.Fingerprint, Content: r.Content}).Conflict()
+func (s *KeyState) Differs(r driver.Record) bool {
+	return Compare(s.Message, Prints{Fingerprint: r.Fingerprint, Content: r.Content}).Conflict()
 }
 
 // Marked reports whether the claim of the key is linked as an alias.
-func (s *State) Marked() bool { return MadeAs(Mark, s.Key, s.KeyLink) }
+func (s *KeyState) Marked() bool { return MadeAs(MarkLink, s.Key, s.KeyLink) }
 
 // Displaced reports whether the spare claim counts instead of the key.
-func (p Pair) Displaced(s *State) bool {
+func (p Keys) Displaced(s *KeyState) bool {
 	return s.Key.Found && p.Yields(s.Key.Content, s.Marked(), s.Differs(s.Key)) ||
-		Target(s.AliasLink) == Spare(s.Key.Claim).Key
+		LinkTarget(s.AliasLink) == Spare(s.Key.Claim).Key
 }
 
 // Foreign reports whether the claim of the alias was made by another event, from another source.
-func (p Pair) Foreign(s *State) bool {
-	return s.Alias.Found && fingerprint.OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
+func (p Keys) Foreign(s *KeyState) bool {
+	return s.Alias.Found && OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
 }
 
 // Deciding returns the record that says whether the message was processed. That of the alias does so only if a
 // message with one key has made it: a copy with two keys would have claimed the key, too.
-func (p Pair) Deciding(s *State) (_ driver.Record, ambiguous bool) {
+func (p Keys) Deciding(s *KeyState) (_ driver.Record, ambiguous bool) {
 	key := s.Key
 	if p.Displaced(s) {
 		key = s.Spare
 	}
 
-	linked := MadeAs(Mark, s.Alias, s.AliasLink) || MadeAs(Own, s.Alias, s.AliasLink)
+	linked := MadeAs(MarkLink, s.Alias, s.AliasLink) || MadeAs(OwnLink, s.Alias, s.AliasLink)
 	if key.Found || !s.Alias.Found || linked || p.Foreign(s) {
 		return key, false
 	}

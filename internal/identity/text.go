@@ -1,6 +1,4 @@
-// Package content reads a message for its key and fingerprint, in the encodings and spellings that producers send.
-// Handlers always get the message as it came. Errors never quote a body or a value, because they go to logs.
-package content
+package identity
 
 import (
 	"bytes"

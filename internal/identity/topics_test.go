@@ -1,4 +1,4 @@
-package fingerprint
+package identity
 
 import (
 	"bytes"
@@ -19,19 +19,21 @@ func TestTopics(t *testing.T) {
 		return event{body, map[string]any{"event_id": "7", TopicsHeader: FormatTopics(id, topics)}}
 	}
 	unnamed, paid, caused := event{body: body}.pair(), on("7", "paid").pair(), on("7", "ship", "paid")
-	in := func(queue string) Pair { return Pair{Bytes(body), Content(subscribed{caused, queue}, false)} }
+	in := func(queue string) Prints {
+		return Prints{Fingerprint(body), ContentPrint(subscribed{caused, queue}, false)}
+	}
 
 	for name, c := range map[string]struct {
-		a, b Pair
-		want Result
+		a, b Prints
+		want Comparison
 	}{
 		"two topics":                 {paid, on("7", "ship").pair(), OtherTopic},
-		"two topics and a func":      {paid, Pair{Bytes(body), Content(caused, true)}, OtherTopic},
+		"two topics and a func":      {paid, Prints{Fingerprint(body), ContentPrint(caused, true)}, OtherTopic},
 		"one topic, other causes":    {caused.pair(), on("7", "ship").pair(), Same},
 		"copy by an older release":   {paid, unnamed, Same},
 		"perhaps its cause":          {in("*"), unnamed, OtherTopic},
 		"in the queue of its topic":  {in("ship"), unnamed, Same},
-		"a store without the column": {in("*"), Pair{Fingerprint: Bytes(body)}, Same},
+		"a store without the column": {in("*"), Prints{Fingerprint: Fingerprint(body)}, Same},
 		"header of another event":    {paid, on("8", "ship", "paid").pair(), Same},
 		"names with separators":      {on("7", "a&b").pair(), on("7", "a", "b").pair(), OtherTopic},
 	} {

@@ -1,0 +1,78 @@
+package identity
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// RenameAction is the audit log's word for a rename.
+const RenameAction = "rename"
+
+// RenameDetail describes a rename in the audit log.
+func RenameDetail(from, to string) string { return from + " -> " + to }
+
+// FormerName returns the name that a consumer had before an action. ok is false if the action is no rename.
+func FormerName(a driver.Action) (name string, ok bool) {
+	name, ok = strings.CutSuffix(a.Detail, RenameDetail("", a.Consumer))
+	return name, ok && a.Action == RenameAction
+}
+
+// Registry is an inbox, or its store.
+type Registry interface {
+	Consumers(ctx context.Context) ([]driver.Consumer, error)
+	Actions(ctx context.Context, limit int) ([]driver.Action, error)
+}
+
+// OwnedNames returns those former names of a consumer that no other consumer has had since.
+func OwnedNames(ctx context.Context, r Registry, c driver.Consumer) (names []string, err error) {
+	if len(c.FormerNames) == 0 {
+		return nil, nil
+	}
+
+	all, err := r.Consumers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range c.FormerNames {
+		owner, err := NameOwner(ctx, r, all, name)
+		if err != nil {
+			return nil, err
+		}
+		if owner == c.Name {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// NameOwner returns the present name of the consumer among all that had a name last, or "".
+func NameOwner(ctx context.Context, r Registry, all []driver.Consumer, name string) (string, error) {
+	var owners []string
+	for _, c := range all {
+		if c.Name == name {
+			return name, nil
+		}
+		if slices.Contains(c.FormerNames, name) {
+			owners = append(owners, c.Name)
+		}
+	}
+	if len(owners) == 0 {
+		return "", nil
+	}
+	if len(owners) == 1 {
+		return owners[0], nil
+	}
+
+	actions, err := r.Actions(ctx, math.MaxInt32)
+	owner := ""
+	for _, a := range slices.Backward(actions) {
+		if from, ok := FormerName(a); ok && (from == name || from == owner) {
+			owner = a.Consumer
+		}
+	}
+	return owner, err
+}
