@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -47,8 +48,7 @@ type handler struct {
 	inbox   *inbox.Inbox
 	prepare func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error
 	ready   atomic.Bool
-
-	neighbors neighbors
+	guard   *millguard.Guard
 }
 
 // Register implements settle.Message.
@@ -185,14 +185,10 @@ func (c Config) queue(ctx context.Context, fallback string) string {
 func (d *delivery) handle(ctx context.Context) error {
 	msg := d.forHandler(ctx)
 	ctx = msg.Context() // the handler may change that of msg
-	produced, err := d.handler.neighbors.call(d.handler.fn, msg, d.ran)
+	produced, err := d.handler.guard.Call(d.handler.fn, msg, d.ran)
 	d.copy, d.ran = nil, true
 	if err != nil {
 		return err
-	}
-	handler := message.HandlerNameFromCtx(ctx)
-	if _, poisoned := msg.Metadata[reasonPoisoned]; poisoned {
-		return driver.ConfigErrorf("handle", "a poison queue between the claim and the handler %q turned its error into success: remove it, the stack makes dead letters itself", handler)
 	}
 	if len(produced) > 0 {
 		if err := d.publish(ctx, produced); err != nil {
@@ -209,7 +205,7 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	maps.Copy(msg.Metadata, d.msg.Metadata)
 	msg.SetContext(inbound.WithMetadata(ctx, d.msg.Metadata, msg.Metadata))
 	txn.Handling(msg.Context())
-	delete(msg.Metadata, reasonPoisoned) // of an earlier delivery
+	delete(msg.Metadata, millguard.ReasonPoisoned) // of an earlier delivery
 	return msg
 }
 
@@ -232,8 +228,8 @@ func (d *delivery) finish() {
 	if d.copy == nil {
 		return
 	}
-	if was, ok := d.msg.Metadata[reasonPoisoned]; ok {
-		d.copy.Metadata[reasonPoisoned] = was
+	if was, ok := d.msg.Metadata[millguard.ReasonPoisoned]; ok {
+		d.copy.Metadata[millguard.ReasonPoisoned] = was
 	}
 	d.msg.Metadata = d.copy.Metadata
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -140,9 +141,9 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		}
 		return i.config.register(ctx, i.settler, b, consumer, queue, handler)
 	}}
-	h.neighbors.log = slog.Default()
+	h.guard = millguard.New(slog.Default())
 	return func(msg *message.Message) ([]*message.Message, error) {
-		h.neighbors.arrive(msg)
+		h.guard.Arrive(msg)
 		consumer, err := i.config.consumer(msg.Context())
 		if err != nil {
 			return nil, err
@@ -156,18 +157,14 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	}
 }
 
-// reasonPoisoned is the metadata in which Watermill's PoisonQueue leaves the error that
-// it turned into success (ReasonForPoisonedKey of its package).
-const reasonPoisoned = "reason_poisoned"
-
 // useOutbox says what to write.
 const useOutbox = "open one with outbox.Open, set Config.Outbox, and pass it to AddHandler as the publisher"
 
 // checkPublisher refuses a handler whose messages Watermill's router would publish after the commit: a
 // crash between the two would lose them.
 func (c Config) checkPublisher(ctx context.Context) error {
-	name := message.PublisherNameFromCtx(ctx)
-	if name == "" || name == "message.disabledPublisher" || c.Outbox != nil && name == c.Outbox.String() {
+	name := millguard.Publisher(ctx)
+	if name == "" || c.Outbox != nil && name == c.Outbox.String() {
 		return nil
 	}
 	return driver.ConfigErrorf("handle", "handler %q has the publisher %s, which publishes after the commit, so a crash could lose messages: %s; if it publishes nothing, use AddConsumerHandler", message.HandlerNameFromCtx(ctx), name, useOutbox)

@@ -3,13 +3,12 @@ package middleware
 import (
 	"context"
 	"fmt"
-	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/millguard"
 )
 
 // Confirmed publishes messages and reports for each whether the broker has stored it.
@@ -39,18 +38,9 @@ type Delayer interface {
 // Trust makes a Confirmed of any publisher. By that you promise that its Publish returns
 // nil only if the message is stored. With any other publisher, dead letters can be lost.
 func Trust(p message.Publisher) Confirmed {
-	switch fmt.Sprintf("%T", p) {
-	case "*gochannel.GoChannel":
-		warnGoChannel()
-	case "*middleware.deduplicatingPublisherDecorator":
-		slog.Default().Warn("Watermill's Deduplicator drops a message whose first publish failed: pass the publisher without it")
-	}
+	millguard.WarnLossy(p)
 	return trusted{p}
 }
-
-var warnGoChannel = sync.OnceFunc(func() {
-	slog.Default().Warn("a GoChannel drops messages that have no subscriber: subscribe to the dead letter topics before the first message, or dead letters are lost")
-})
 
 type trusted struct{ message.Publisher }
 

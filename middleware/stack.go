@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -127,12 +128,12 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
-	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, neighbors: neighbors{log: s.config.Logger}}
+	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, guard: millguard.New(s.config.Logger)}
 	return func(msg *message.Message) ([]*message.Message, error) {
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()
 		}
-		h.neighbors.arrive(msg)
+		h.guard.Arrive(msg)
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()
 		consumer, _ := s.config.consumer(ctx) // delivery.Register returns the error

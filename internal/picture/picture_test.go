@@ -32,7 +32,7 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"internal/txn", "internal/identity", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
-		"middleware/broker", "internal/inbound",
+		"internal/millguard", "middleware/broker", "internal/inbound",
 		"internal/txn", "internal/identity", "internal/shell",
 		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
@@ -109,6 +109,7 @@ var imports = map[string][]string{
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":       {"middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
 	"internal/identity":     {"middleware/inbox/driver"},
+	"internal/millguard":    {"internal/inbound", "internal/letter", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/settle":       {"middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},

@@ -1,4 +1,4 @@
-package middleware
+package millguard
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 // maxProbes limits the probed runs of a handler that never asks for its transaction.
 const maxProbes = 100
 
-// probe is a handler's context that notes who uses it. That reveals the middleware inside the claim.
-type probe struct {
+// probeContext is a handler's context that notes who uses it. That reveals the middleware inside the claim.
+type probeContext struct {
 	context.Context
 
 	seen     atomic.Uint32 // a stock
@@ -29,14 +29,14 @@ type probe struct {
 }
 
 // Deadline implements context.Context. The Deduplicator calls it.
-func (p *probe) Deadline() (time.Time, bool) {
+func (p *probeContext) Deadline() (time.Time, bool) {
 	all, _ := callers()
 	p.seen.Or(uint32(all))
 	return p.Context.Deadline()
 }
 
 // Done implements context.Context. Retry calls it before each try.
-func (p *probe) Done() <-chan struct{} {
+func (p *probeContext) Done() <-chan struct{} {
 	all, direct := callers()
 	p.seen.Or(uint32(all))
 	if direct == stockRetry {
@@ -47,7 +47,7 @@ func (p *probe) Done() <-chan struct{} {
 }
 
 // Value implements context.Context.
-func (p *probe) Value(key any) any {
+func (p *probeContext) Value(key any) any {
 	switch key.(type) {
 	case driver.HandleKey, txn.Key:
 		all, _ := callers()
@@ -58,26 +58,26 @@ func (p *probe) Value(key any) any {
 	return p.Context.Value(key)
 }
 
-// call runs the handler, and fails a run that the middleware inside the claim has spoiled. Only the first runs are
-// probed, unless they found such middleware. again says that this delivery has run before.
-func (n *neighbors) call(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
+// probe runs the handler, and fails the run if middleware inside the claim has made its commit unsafe. Only the first
+// runs are probed, unless they found such middleware.
+func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
 	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockRequestReply
-	if n.probes.Load() >= maxProbes && !stock(n.inside.Load()).has(watched) {
+	if g.probes.Load() >= maxProbes && !stock(g.inside.Load()).has(watched) {
 		return fn(msg)
 	}
 
 	ctx := msg.Context()
-	p := &probe{Context: ctx}
+	p := &probeContext{Context: ctx}
 	msg.SetContext(p)
 	produced, err := fn(msg)
 
-	n.inside.Or(p.seen.Load())
-	if n.probes.Add(1) > maxProbes || err == nil && p.used.Load() {
-		n.probes.Store(maxProbes)
+	g.inside.Or(p.seen.Load())
+	if g.probes.Add(1) > maxProbes || err == nil && p.used.Load() {
+		g.probes.Store(maxProbes)
 	}
 
-	inside := stock(n.inside.Load())
-	n.reportInside(ctx, inside, err)
+	inside := stock(g.inside.Load())
+	g.warnInside(ctx, inside, err)
 	again = again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Redelivered
 
 	switch {
@@ -94,22 +94,22 @@ func (n *neighbors) call(fn message.HandlerFunc, msg *message.Message, again boo
 	return produced, nil
 }
 
-func (n *neighbors) reportInside(ctx context.Context, inside stock, err error) {
+func (g *Guard) warnInside(ctx context.Context, inside stock, err error) {
 	if inside.has(stockRetry) {
-		n.report(ctx, "Watermill's Retry repeats writes inside one claim: remove it, or add it before the claim")
+		g.warn(ctx, "Watermill's Retry repeats writes inside one claim: remove it, or add it before the claim")
 	}
 	if inside.has(stockDeduplicator) {
-		n.report(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
+		g.warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
 	}
 	if inside.has(stockIgnoreErrors) {
-		n.report(ctx, "Watermill's IgnoreErrors commits the writes of a failed handler: return inbox.Skip instead")
+		g.warn(ctx, "Watermill's IgnoreErrors commits the writes of a failed handler: return inbox.Skip instead")
 	}
 	if inside.has(stockRequestReply) && !inside.has(stockSavepoint) {
-		n.report(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
+		g.warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
 			"use inbox.Savepoint in the handler, and set AckCommandErrors")
 	}
 	if inside.has(stockRequestReply) && err != nil {
-		n.report(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
+		g.warn(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
 			"to reply with errors, set AckCommandErrors")
 	}
 }

@@ -1,0 +1,56 @@
+package millguard
+
+import (
+	"runtime"
+	"strings"
+)
+
+// stock is a set of Watermill's stock middleware. A router does not tell which middleware it has, so the call stack is
+// the only place to find that out. A frame that is not recognised is ignored, see ADR 19.
+type stock uint32
+
+const (
+	stockRouter stock = 1 << iota
+	stockDeduplicator
+	stockDuplicator
+	stockIgnoreErrors
+	stockInstantAck
+	stockRetry
+	stockRequestReply
+	stockSavepoint
+)
+
+func (s stock) has(other stock) bool { return s&other != 0 }
+
+// stockFiles goes by file, because inlining renames closures.
+var stockFiles = map[string]stock{
+	"/message/router.go":                          stockRouter,
+	"/message/router/middleware/deduplicator.go":  stockDeduplicator,
+	"/message/router/middleware/duplicator.go":    stockDuplicator,
+	"/message/router/middleware/ignore_errors.go": stockIgnoreErrors,
+	"/message/router/middleware/instant_ack.go":   stockInstantAck,
+	"/message/router/middleware/retry.go":         stockRetry,
+	"/components/requestreply/handler.go":         stockRequestReply,
+	"/middleware/inbox/savepoint.go":              stockSavepoint,
+}
+
+// callers returns what led to the function that calls it, and its direct caller. Inside a claim, it stops there.
+func callers() (all, direct stock) {
+	var pcs [128]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
+
+	for first := true; ; first = false {
+		frame, more := frames.Next()
+		for file, s := range stockFiles {
+			if strings.HasSuffix(frame.File, file) {
+				all |= s
+			}
+		}
+		if first {
+			direct = all
+		}
+		if !more || strings.HasSuffix(frame.Function, "millguard.(*Guard).probe") {
+			return all, direct
+		}
+	}
+}
