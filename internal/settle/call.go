@@ -64,52 +64,52 @@ type outage struct {
 
 func (o outage) active() bool { return o.failures >= outageLimit }
 
-// called counts the result of a call. A retry that fails again may be at fault itself, so it begins no outage. Only a
-// probe ends one: other answers may be older than it.
-func (g *gate) called(c *ctxkey.Call, err error, retry, probe bool) {
+// countCall counts the result of a call. A failed retry may be its own fault, so it begins no outage. Only a probe ends
+// an outage: other answers may be older than it.
+func (b *breaker) countCall(c *ctxkey.Call, err error, retry, probe bool) {
 	if !c.Answered && !c.Failed {
 		return
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
+	b.mu.Lock()
+	defer b.mu.Unlock()
 
 	switch {
-	case g.outage.active() && !probe:
+	case b.outage.active() && !probe:
 		return
 	case c.Answered:
-		g.outage = outage{}
+		b.outage = outage{}
 	case !retry:
-		g.outage.failures++
+		b.outage.failures++
 	}
-	if !g.outage.active() {
+	if !b.outage.active() {
 		return
 	}
 
-	if g.opened == nil {
-		g.waits.Reset()
+	if b.resumed == nil {
+		b.waits.Reset()
 	}
 	const cause = "the circuit breaker is open, because its last calls all failed; it resumes when a probe succeeds"
 	why := fmt.Errorf("%s; the last error: %v", cause, err) //nolint:errorlint // the cause is that all of them fail
-	g.close(false, "consumer paused: "+cause, why, "err", err)
+	b.trip(false, "consumer paused: "+cause, why, "err", err)
 
 	asked, _ := inbox.RetryDelay(err)
-	wait := max(g.waits.Next(), min(asked, retryAfterLimit))
+	wait := max(b.waits.Next(), min(asked, retryAfterLimit))
 	if c.Costly {
-		wait = max(wait, min(time.Since(g.since)/2, costlyProbeLimit))
+		wait = max(wait, min(time.Since(b.since)/2, costlyProbeLimit))
 	}
-	g.outage.nextProbe = time.Now().Add(wait)
+	b.outage.nextProbe = time.Now().Add(wait)
 }
 
 // probeWait returns the wait before a probe. During an outage, a probe that did not reach the provider, such as a
 // duplicate, does not delay the next one. The caller holds mu.
-func (g *gate) probeWait() time.Duration {
-	if g.outage.active() {
-		return max(0, time.Until(g.outage.nextProbe))
+func (b *breaker) probeWait() time.Duration {
+	if b.outage.active() {
+		return max(0, time.Until(b.outage.nextProbe))
 	}
 
-	if g.tried != g.good { // only then does a pause begin with a short wait
-		g.tried = g.good
-		g.waits.Reset()
+	if b.successesAtProbe != b.successes { // the backoff restarts only after a success
+		b.successesAtProbe = b.successes
+		b.waits.Reset()
 	}
-	return g.waits.Next()
+	return b.waits.Next()
 }

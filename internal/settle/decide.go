@@ -28,14 +28,14 @@ type Policy struct {
 }
 
 // maxWaits limits the delayed waits in a row that are not attempts: another copy
-// holds the claim, the database undoes the transaction each time, or all messages of the
+// holds the claim, the database rolls back each time, or all messages of the
 // consumer fail. With the default delays this takes about a day.
 const maxWaits = 30
 
 // DefaultPolicy has 12 attempts, 5 s for retries in place, and no delayed retry.
 func DefaultPolicy() Policy { return Policy{MaxAttempts: 12, InPlace: 5 * time.Second} }
 
-// DefaultDelays are 5 s, 30 s, 2 min, 10 min and 1 h. A service that is away for 20 s
+// DefaultDelays are 5 s, 30 s, 2 min, 10 min and 1 h. A service that is unavailable for 20 s
 // delays a message by no more than 40 s, and a message is tried for three hours.
 func DefaultDelays() []time.Duration {
 	return []time.Duration{5 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute, time.Hour}
@@ -60,8 +60,8 @@ type decision struct {
 	reason  error         // of everything but ack
 }
 
-// run is what is known about a delivery after one run.
-type run struct {
+// runResult is what is known about a delivery after one run.
+type runResult struct {
 	outcome  inbox.Outcome
 	err      error
 	attempts int           // this one included, over all deliveries
@@ -73,9 +73,8 @@ type run struct {
 	alone    bool          // other messages succeeded since this one met a configuration error
 }
 
-// decide says what becomes of a message. Delivery.decide asks it, and spares messages of a consumer
-// whose messages all fail.
-func (p Policy) decide(r run) decision {
+// decide says what becomes of a message. It depends on nothing but r.
+func (p Policy) decide(r runResult) decision {
 	switch r.outcome {
 	case inbox.Processed, inbox.Duplicate, inbox.Unclaimed:
 		return decision{action: ack}
@@ -87,7 +86,7 @@ func (p Policy) decide(r run) decision {
 	class, claimed := inbox.ClassOf(r.err), e != nil && e.Claimed
 	switch {
 	case class == driver.Transient:
-		return p.waited(r)
+		return p.afterTransient(r)
 	case class == driver.Cancelled:
 		return decision{action: requeue, reason: r.err}
 	case class == driver.Permanent:
@@ -95,15 +94,15 @@ func (p Policy) decide(r run) decision {
 	case class == driver.Down && !claimed, class == driver.Config && !r.alone:
 		return decision{action: pause, reason: r.err}
 	}
-	return p.failed(r, class)
+	return p.afterFailure(r, class)
 }
 
-// waited repeats a run that was not the handler's fault. Without retry queues, the message
-// stays here: a quorum queue drops one that is returned too often.
-func (p Policy) waited(r run) decision {
+// afterTransient retries a run that was not the handler's fault, so it costs no attempt. Without retry queues, the
+// message is retried in place: a quorum queue drops one that is returned too often.
+func (p Policy) afterTransient(r runResult) decision {
 	limit := p.InPlace
 	if len(p.Delays) == 0 {
-		limit = patience
+		limit = maxPause
 	}
 	switch {
 	case !r.final && r.spent+r.backoff <= limit:
@@ -116,18 +115,17 @@ func (p Policy) waited(r run) decision {
 	return decision{action: delay, wait: p.step(r.waits + 1), reason: r.err}
 }
 
-// spared is what becomes of a message that would be one more dead letter of a consumer that has stopped because all
-// of its messages die. The fault is probably not the message's, so it is tried again later, and this run is no
-// attempt. Without retry queues, it would have to go back to the front of its queue, and no other would be tried.
-func (p Policy) spared(r run, next decision) decision {
+// whileTripped turns a dead letter into a delayed retry that costs no attempt, because the breaker has tripped on
+// earlier dead letters. Without retry queues it stays a dead letter: at the front of its queue, it would block the others.
+func (p Policy) whileTripped(r runResult, next decision) decision {
 	if len(p.Delays) == 0 || r.waits >= maxWaits {
 		return next
 	}
 	return decision{action: delay, wait: p.step(r.waits + 1), reason: r.err}
 }
 
-// failed repeats an attempt, within the limits.
-func (p Policy) failed(r run, class driver.Class) decision {
+// afterFailure retries a failed attempt in place or with a delay, or gives up.
+func (p Policy) afterFailure(r runResult, class driver.Class) decision {
 	next := decision{attempt: true, wait: r.backoff, reason: r.err}
 	limit := p.MaxAttempts
 	if class == driver.Unknown {
@@ -137,7 +135,7 @@ func (p Policy) failed(r run, class driver.Class) decision {
 	if wanted {
 		next.wait = wait
 	}
-	// After a lost connection the next claim shows at once whether the database is away.
+	// After a lost connection the next claim shows at once whether the database is unavailable.
 	// Other errors go to a retry queue, because they would make other messages wait.
 	lost := class == driver.Unknown || class == driver.Down
 	soon := wanted || len(p.Delays) == 0 || lost

@@ -1,8 +1,8 @@
-// Package settle decides what happens to a delivery, and does it: acknowledge it,
-// run it again, put it into a retry queue, make it a dead letter, or return it.
+// Package settle decides what happens to a delivery, and does it: ack, retry in place, delayed retry, dead letter, or
+// requeue. The Watermill stack and the plain AMQP handler both call Delivery.Settle, so they treat a message alike.
 //
-// The Watermill stack and the plain AMQP handler both pass their deliveries to
-// Delivery.Settle, so that they treat a message alike. settle.go has the way of one
-// delivery, decide.go the rules, publish.go the retry queues and dead letters, and
-// gate.go the pause of a consumer.
+//   - settle.go has the loop for one delivery, and decide.go the retry policy.
+//   - publish.go sends delayed retries and dead letters.
+//   - breaker.go has the circuit breaker that pauses a consumer, and call.go its rules for calls to other services.
+//   - batch.go forms batches, and batch_split.go finds the messages that made one fail.
 package settle

@@ -5,11 +5,35 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // maxKeyWarnings limits the memory and the log lines that odd header names can cause.
 const maxKeyWarnings = 1000
+
+// key returns the key of the message. A key that an operator gave it for this
+// consumer comes before the rule.
+func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
+	v, ok := m.Header(letter.HeaderKey)
+	if !ok {
+		return s.readKey(ctx, consumer, m)
+	}
+	value, _ := letter.Text(v)
+	if key, ok := letter.KeyFor(value, consumer); ok {
+		return inbox.Reading{Key: key}, nil
+	}
+	// It was given under a former name of this consumer, or for another one.
+	c, _, err := s.config.Inbox.Consumer(ctx, consumer)
+	if err != nil {
+		return inbox.Reading{}, err
+	}
+	if key, ok := letter.KeyFor(value, c.FormerNames...); ok {
+		return inbox.Reading{Key: key}, nil
+	}
+	return s.readKey(ctx, consumer, m)
+}
 
 // readKey applies the rule of a consumer, and logs each of its warnings once.
 func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
@@ -25,4 +49,13 @@ func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbo
 			"consumer", consumer, "why", found.Warning)
 	}
 	return found, err
+}
+
+// claimOf returns the claim of a message that has a key.
+func claimOf(consumer, key string, m Message) inbox.Claim {
+	c := inbox.Claim{Consumer: consumer, Key: key, Fingerprint: m.Fingerprint()}
+	if len(c.Fingerprint) > 0 {
+		c.Content = identity.ContentPrint(m, m.CustomFingerprint())
+	}
+	return c
 }

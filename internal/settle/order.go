@@ -48,7 +48,7 @@ type Handler = func(ctx context.Context) error
 // Attempt runs a handler inside the claim of a message.
 type Attempt func(handle Handler) (inbox.Claim, inbox.Outcome, error)
 
-// Turn is the place of one message in its group.
+// Turn is the position of one message in the sequence of its group. Its name is released API.
 type Turn interface {
 	// Run lets handle run only if all earlier numbers are done.
 	Run(ctx context.Context, attempt Attempt, handle Handler) (inbox.Outcome, error)
@@ -78,14 +78,14 @@ func (s *Settler) Bind(ctx context.Context, o Ordering, c Ordered) (Sequencer, e
 
 // SettleInTurn is Settle for an ordered consumer. t is nil if the message has no group.
 func (d *Delivery) SettleInTurn(t Turn) {
-	d.place = t
+	d.position = t
 	d.Settle()
 }
 
-// runInTurn runs an ordered message once. Messages that never reach the handler cost no attempt, and neither open nor
+// runOrdered runs an ordered message once. Messages that never reach the handler cost no attempt, and neither open nor
 // close the circuit breaker.
-func (d *Delivery) runInTurn(ctx context.Context, handle Handler) decision {
-	out, err := d.place.Run(ctx, func(handle Handler) (inbox.Claim, inbox.Outcome, error) {
+func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
+	out, err := d.position.Run(ctx, func(handle Handler) (inbox.Claim, inbox.Outcome, error) {
 		out, err := d.once(ctx, &d.claim, d.message, handle)
 		return d.claim, out, err
 	}, handle)
@@ -101,7 +101,7 @@ func (d *Delivery) runInTurn(ctx context.Context, handle Handler) decision {
 		return decision{action: deadLetter, reason: fmt.Errorf("there is no delayed retry, and %w", err)}
 	}
 
-	next := d.config.Policy.waited(run{err: err, waits: d.facts.Waits, final: true})
+	next := d.config.Policy.afterTransient(runResult{err: err, waits: d.facts.Waits, final: true})
 	d.facts.Waits++
 	return next
 }

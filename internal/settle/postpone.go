@@ -57,7 +57,7 @@ func (d *Delivery) waitInPlace(next decision) bool {
 // waitAfterBatch counts a batch that asked for a wait as the first attempt, and reports whether that settled the
 // delivery. Only a run of its own makes a message a dead letter.
 func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
-	first := run{outcome: inbox.Failed, err: asked, attempts: 1, spent: time.Since(d.started), trial: d.facts.Trial}
+	first := runResult{outcome: inbox.Failed, err: asked, attempts: 1, spent: time.Since(d.started), trial: d.facts.Trial}
 	next := d.config.Policy.decide(first)
 	if next.action == deadLetter {
 		return false

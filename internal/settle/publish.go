@@ -38,7 +38,7 @@ func (d *Delivery) delay(next decision) bool {
 			level, text = slog.LevelWarn, "handler failed, message will be tried again"
 		}
 		d.log().Log(ctx, level, text, "attempts", d.facts.Attempts, "waits", d.facts.Waits, "wait", wait, "err", next.reason)
-		d.tell(d.hooks.Delayed, next.reason)
+		d.callHook(d.hooks.Delayed, next.reason)
 		return nil
 	})
 }
@@ -61,15 +61,15 @@ func (d *Delivery) deadLetter(next decision) bool {
 		facts.Key = inbox.StoredKey(d.claim.Key)
 	}
 	facts.ClaimedAt = claimedAt(next.reason)
-	if d.place != nil {
-		facts.Reason = d.place.Describe(facts.Reason)
+	if d.position != nil {
+		facts.Reason = d.position.Describe(facts.Reason)
 	}
 	publish := func(tries int) bool {
 		return d.publish("dead letter", next.reason, tries, func(ctx context.Context) error {
 			err := d.message.DeadLetter(ctx, facts)
 			if err == nil {
 				d.log().Error("message became a dead letter", "attempts", facts.Attempts, "err", facts.Reason)
-				d.tell(d.hooks.DeadLetter, facts.Reason)
+				d.callHook(d.hooks.DeadLetter, facts.Reason)
 			}
 			return err
 		})
@@ -88,8 +88,8 @@ func (d *Delivery) deadLetter(next decision) bool {
 	return publish(0)
 }
 
-// tell calls a hook.
-func (d *Delivery) tell(hook inbox.Hook, reason error) {
+// callHook calls a hook.
+func (d *Delivery) callHook(hook inbox.Hook, reason error) {
 	if hook == nil {
 		return
 	}

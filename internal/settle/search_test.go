@@ -45,7 +45,7 @@ func TestSearchIsolatesFailingMessagesCheaply(t *testing.T) {
 				committed[m]++
 			}
 			return nil
-		}).together(batch)
+		}).runBatch(batch)
 
 		for i, w := range batch {
 			if n := committed[w.message]; len(w.done) != 1 || n > 1 || <-w.done != (n == 1) {

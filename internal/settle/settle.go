@@ -6,96 +6,35 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Config of a Settler. All fields are required, except where they say otherwise.
-type Config struct {
-	// Inbox holds the claims.
-	Inbox *inbox.Inbox
-	// Key is the rule that gives the idempotency key.
-	Key inbox.Key
-	// ProcessUnclaimed runs the handler for messages without a key. Otherwise they
-	// become dead letters.
-	ProcessUnclaimed bool
-	// Ordered says that Bind will be called. Defaults to false.
-	Ordered bool
-	// Policy limits attempts and waits.
-	Policy Policy
-	// FixedDelays says that the delayer is a Stepper, so a retry can come back early.
-	FixedDelays bool
-	// PublishTimeout limits one publish of a retry or dead letter.
-	PublishTimeout time.Duration
-	// Logger for operators.
-	Logger *slog.Logger
-}
-
-// Message is one delivery, as a transport passes it to Settle.
-type Message interface {
-	inbox.Message
-	// Register registers the consumer before its first message. Afterwards it returns nil
-	// at once.
-	Register(ctx context.Context) error
-	// Fingerprint identifies the content. It is called only if there is a key.
-	Fingerprint() []byte
-	// CustomFingerprint reports whether a func of the user makes the fingerprint.
-	CustomFingerprint() bool
-	// Delay publishes a copy that comes back after about wait. It returns the delay that
-	// it chose. Nil means that the broker confirmed the copy.
-	Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error)
-	// DeadLetter publishes the dead letter. Nil means that the broker confirmed it.
-	DeadLetter(ctx context.Context, f letter.Facts) error
-	// Settle acknowledges the delivery, or returns it to the broker.
-	Settle(ack bool)
-}
-
-// Settler settles the deliveries of one process. It is safe for concurrent use.
-type Settler struct {
-	config Config
-	hooks  inbox.Hooks
-	// stopped tells operators why a consumer is paused. It is Inbox.Stopped, but for tests.
-	stopped func(consumer string, why error)
-	once    func(ctx context.Context, claim *inbox.Claim, m Message, handle func(ctx context.Context) error) (inbox.Outcome, error) // Once, but for tests
-
-	onFirstDefault sync.Map // names of consumers, see Register
-	keyWarned      sync.Map // see readKey
-	keyWarnings    atomic.Int32
-
-	mu    sync.Mutex
-	gates map[string]*gate
-}
-
-// New returns a Settler.
-func New(c Config) *Settler {
-	s := &Settler{config: c, hooks: c.Inbox.Hooks(), stopped: c.Inbox.Stopped, gates: make(map[string]*gate)}
-	s.once = s.Once
-	return s
-}
-
-// Delivery is one delivery on its way.
+// Delivery is the state of one delivery until it is settled.
 type Delivery struct {
 	*Settler
 
-	ctx      context.Context //nolint:containedctx // of the consumer: ends when it shuts down
-	message  Message
-	handle   func(ctx context.Context) error
-	gate     *gate
-	claim    inbox.Claim
-	facts    letter.Facts // of the message so far
-	started  time.Time    // of the runs in place
-	retries  *backoff.Backoff
-	patience time.Time     // when a paused delivery is returned; zero if it never waited
-	named    bool          // as a failure, by the handler of a batch whose other messages succeeded
-	turns    chan struct{} // limits how many messages of batches run alone at once; nil for others
-	others   int           // messages that had succeeded when this one met a configuration error; 0 if it met none
+	ctx     context.Context //nolint:containedctx // of the consumer: ends when it shuts down
+	message Message
+	handle  Handler
+	claim   inbox.Claim
+	facts   letter.Facts     // attempts and waits so far, over all deliveries of the message
+	started time.Time        // of the retries in place; moves forward by waits that do not count
+	retries *backoff.Backoff // between retries in place
+
+	breaker         *breaker
+	pauseDeadline   time.Time // ends the wait for the breaker; zero if it never waited
+	successesBefore int       // the breaker's successCount when this message paused the consumer, or 0
+
+	semaphore chan struct{} // limits how many messages of failed batches run at once; nil outside of batches
+	blamed    bool          // a batch handler named it as a failure, and the batch's other messages succeeded
+
 	call     callContext
-	place    Turn // nil unless it is ordered
+	position Turn // in its group; nil unless it is ordered
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.
@@ -104,7 +43,7 @@ type Delivery struct {
 // deliveries that wait go back to the broker.
 func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, handle func(ctx context.Context) error) *Delivery {
 	return &Delivery{
-		Settler: s, ctx: ctx, message: m, handle: handle, gate: s.gate(consumer),
+		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
 		claim: inbox.Claim{Consumer: consumer}, facts: letter.Before(m), started: time.Now(),
 	}
 }
@@ -116,7 +55,7 @@ func (d *Delivery) Settle() {
 	settled := false
 	defer func() {
 		if !settled {
-			d.left(recover())
+			d.settleAborted(recover())
 		}
 	}()
 	if postponed, ack := d.postpone(); postponed {
@@ -126,55 +65,44 @@ func (d *Delivery) Settle() {
 	}
 	for {
 		next, entered := decision{action: requeue}, time.Now()
-		probe, err := d.gate.enter(d.ctx, &d.patience)
+		probe, err := d.breaker.admit(d.ctx, &d.pauseDeadline)
 		d.started = d.started.Add(time.Since(entered)) // a pause is not spent in place
 		if err == nil {
 			next = d.run(probe)
-		} else if errors.Is(err, errPatience) && len(d.config.Policy.Delays) > 0 {
+		} else if errors.Is(err, errMaxPause) && len(d.config.Policy.Delays) > 0 {
 			// Not back to the queue: that counts against the delivery limit of the broker.
 			next = decision{action: delay, wait: d.config.Policy.Delays[0], reason: err}
 		}
 		if next.action == retry && d.waitInPlace(next) || next.action == pause {
 			continue
 		}
-		ack := d.carryOut(next)
+		ack := d.apply(next)
 		settled = true
 		d.message.Settle(ack)
 		return
 	}
 }
 
-// left settles a delivery whose handler called runtime.Goexit, which ends this
-// goroutine, too. A panic can only come from a func of the configuration.
-func (d *Delivery) left(panicked any) {
+// settleAborted settles a delivery while its goroutine unwinds. Either the handler called runtime.Goexit, or a func of
+// the configuration panicked.
+func (d *Delivery) settleAborted(panicked any) {
 	ack := false
 	if panicked != nil {
-		d.log().Error("panic while a delivery was settled, it goes back to the queue", "panic", fmt.Sprint(panicked), "stack", string(debug.Stack()))
+		d.log().Error("panic while a delivery was settled, it goes back to the queue",
+			"panic", fmt.Sprint(panicked), "stack", string(debug.Stack()))
 	} else {
-		ack = d.carryOut(d.decide(inbox.Failed, errLeft, true))
+		ack = d.apply(d.decide(inbox.Failed, errGoexit, true))
 	}
 	d.message.Settle(ack)
 }
 
-var errLeft = errors.New("the handler called runtime.Goexit: it must return")
+var errGoexit = errors.New("the handler called runtime.Goexit: it must return")
 
-func (s *Settler) gate(consumer string) *gate {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	g := s.gates[consumer]
-	if g == nil {
-		g = newGate(s.config.Logger.With("consumer", consumer), func(why error) { s.stopped(consumer, why) })
-		s.gates[consumer] = g
-	}
-	return g
-}
-
-// run runs the handler once and decides what comes next. If the consumer is paused,
-// this run is the probe: the others continue as soon as it has its claim.
+// run runs the handler once and decides what comes next. probe says that the run tests a paused consumer.
 func (d *Delivery) run(probe bool) (next decision) {
-	if d.turns != nil {
-		defer d.turn()()
-		if !probe && d.gate.closed() != nil {
+	if d.semaphore != nil {
+		defer d.acquire()()
+		if !probe && d.breaker.paused() != nil {
 			return decision{action: pause}
 		}
 	}
@@ -184,7 +112,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 			next = d.decide(inbox.Failed, fmt.Errorf("handler panicked: %v", v), false)
 		}
 		if probe {
-			d.gate.probed(next.action != pause && next.action != requeue)
+			d.breaker.endProbe(next.action != pause && next.action != requeue)
 		}
 	}()
 	ctx, handle := d.runContext(), d.handle
@@ -193,107 +121,62 @@ func (d *Delivery) run(probe bool) (next decision) {
 	}
 	if probe {
 		handle = func(ctx context.Context) error {
-			if probe && d.gate.claimed() {
+			if probe && d.breaker.probeClaimed() {
 				probe = false
 			}
 			return d.handle(ctx)
 		}
 	}
-	if d.place != nil {
-		return d.runInTurn(ctx, handle)
+	if d.position != nil {
+		return d.runOrdered(ctx, handle)
 	}
 	out, err := d.once(ctx, &d.claim, d.message, handle)
 	d.started = d.started.Add(d.call.report.Throttled)
-	d.gate.called(&d.call.report, err, d.facts.Attempts > 0, probe)
+	d.breaker.countCall(&d.call.report, err, d.facts.Attempts > 0, probe)
 	return d.decide(out, err, false)
 }
 
-// turn waits for the turn of a message from a batch. Hundreds of them can come at once. If they waited for a
-// connection instead, their transactions would run out of time, as if the database were away.
-func (d *Delivery) turn() (leave func()) {
+// acquire takes the semaphore. A failed batch frees hundreds of messages at once. If they waited for a connection
+// instead, their transactions would time out, as if the database were unavailable.
+func (d *Delivery) acquire() (release func()) {
 	began := time.Now()
 	select {
-	case d.turns <- struct{}{}:
+	case d.semaphore <- struct{}{}:
 		d.started = d.started.Add(time.Since(began))
-		return func() { <-d.turns }
+		return func() { <-d.semaphore }
 	case <-d.ctx.Done(): // nothing begins
 		return func() {}
 	}
 }
 
-// Once runs handle one time: it finds the key of the message and runs handle inside
-// the claim. claim must have the consumer; Once adds the key and the fingerprint.
-func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handle func(ctx context.Context) error) (out inbox.Outcome, err error) {
-	if err := m.Register(ctx); err != nil {
-		return inbox.Failed, err
-	}
-	found, err := s.key(ctx, claim.Consumer, m)
-	key := found.Key
-	noKey := errors.Is(err, inbox.ErrNoKey)
-	switch {
-	case err == nil:
-		*claim = claimOf(claim.Consumer, key, m)
-		return s.config.Inbox.Do(found.Context(ctx), *claim, handle)
-	case errors.Is(err, inbox.Skip):
-		return inbox.Unclaimed, nil
-	case noKey && s.config.ProcessUnclaimed && !errors.Is(err, inbox.ErrUnreadable), s.config.Inbox.Observes(claim.Consumer):
-		return s.config.Inbox.DoUnclaimed(ctx, claim.Consumer, handle)
-	}
-	err = fmt.Errorf("key for consumer %q by rule %q: %w", claim.Consumer, s.rule(claim.Consumer), err)
-	if noKey { // it will have none next time; the error of a func may go away
-		err = inbox.Permanent(err)
-	}
-	return inbox.Failed, err
-}
-
-// key returns the key of the message. A key that an operator gave it for this
-// consumer comes before the rule.
-func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
-	v, ok := m.Header(letter.HeaderKey)
-	if !ok {
-		return s.readKey(ctx, consumer, m)
-	}
-	value, _ := letter.Text(v)
-	if key, ok := letter.KeyFor(value, consumer); ok {
-		return inbox.Reading{Key: key}, nil
-	}
-	// It was given under a former name of this consumer, or for another one.
-	c, _, err := s.config.Inbox.Consumer(ctx, consumer)
-	if err != nil {
-		return inbox.Reading{}, err
-	}
-	if key, ok := letter.KeyFor(value, c.FormerNames...); ok {
-		return inbox.Reading{Key: key}, nil
-	}
-	return s.readKey(ctx, consumer, m)
-}
-
-// decide applies the policy to the result of a run, and counts it.
+// decide applies the policy to the result of a run, and updates the counts of the message and of the breaker. final
+// says that the handler cannot run again on this goroutine.
 func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	if err != nil && d.retries == nil {
 		d.retries = backoff.New(retryFirst, retryLimit)
 	}
-	r := run{outcome: out, err: err, attempts: d.facts.Attempts + 1, waits: d.facts.Waits, spent: time.Since(d.started), final: final}
+	r := runResult{outcome: out, err: err, attempts: d.facts.Attempts + 1, waits: d.facts.Waits, spent: time.Since(d.started), final: final}
 	if err != nil {
 		r.backoff = d.retries.Next()
 	}
 	r.trial = d.facts.Trial
-	r.alone = d.others > 0 && d.failsAlone(err)
+	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	next := d.config.Policy.decide(r)
-	// A message without a key and a conflict are the producer's fault. A message that an
-	// operator sent again is expected to fail. Many of one batch can fail in a row, although others succeed.
-	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.named && d.gate.died(err) {
-		next = d.config.Policy.spared(r, next)
+	// These dead letters do not count for the breaker: a conflict or a missing key, which are the producer's fault;
+	// a redrive, which is expected to fail; and those that a batch blamed while its other messages succeeded.
+	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.blamed &&
+		d.breaker.countDeadLetter(err) {
+		next = d.config.Policy.whileTripped(r, next)
 	}
 	switch {
 	case next.action == ack:
-		d.gate.succeeded(out != inbox.Duplicate)
+		d.breaker.countSuccess(out != inbox.Duplicate)
 		return next
 	case next.action == pause:
-		if d.others == 0 {
-			d.others = d.gate.successes()
+		if d.successesBefore == 0 {
+			d.successesBefore = d.breaker.successCount()
 		}
-		d.gate.pause(err)
+		d.breaker.pause(err)
 		return next
 	case next.attempt:
 		d.facts.Attempts, d.facts.Waits = d.facts.Attempts+1, 0
@@ -309,8 +192,26 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	return next
 }
 
-// carryOut does what was decided, and reports whether to acknowledge the delivery.
-func (d *Delivery) carryOut(next decision) (acknowledge bool) {
+// failsAlone reports whether a configuration error concerns only this message, because others have succeeded since it
+// paused the consumer.
+func (d *Delivery) failsAlone(err error) bool {
+	refusal, refused := errors.AsType[*sqldb.UnwritableError](err)
+	if refused && refusal.Certain { // the others do not write to that table
+		return false
+	}
+
+	successes := d.breaker.successCount()
+	alone := successes > d.successesBefore
+
+	// Messages that were running when one of our tables broke can still succeed. So each attempt needs new evidence.
+	if e, ok := errors.AsType[*inbox.Error](err); refused || ok && !e.Claimed {
+		d.successesBefore = successes
+	}
+	return alone
+}
+
+// apply does what was decided, and reports whether to acknowledge the delivery.
+func (d *Delivery) apply(next decision) (acknowledge bool) {
 	switch next.action {
 	case ack:
 		return true

@@ -76,13 +76,13 @@ func TestDelaysFitShortOutages(t *testing.T) {
 	waited, attempts := time.Duration(0), 0
 	for waited < 20*time.Second {
 		attempts++
-		waited += p.decide(run{outcome: inbox.Failed, err: errBroken, attempts: attempts}).wait
+		waited += p.decide(runResult{outcome: inbox.Failed, err: errBroken, attempts: attempts}).wait
 	}
 	if waited > time.Minute {
 		t.Errorf("waited %s for a service that was away for 20 s", waited)
 	}
 	for ; attempts < p.MaxAttempts-1; attempts++ {
-		waited += p.decide(run{outcome: inbox.Failed, err: errBroken, attempts: attempts + 1}).wait
+		waited += p.decide(runResult{outcome: inbox.Failed, err: errBroken, attempts: attempts + 1}).wait
 	}
 	if waited < 3*time.Hour {
 		t.Errorf("gives up after %s", waited)

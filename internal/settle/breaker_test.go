@@ -55,7 +55,7 @@ func TestPauseDoesNotStopOtherConsumers(t *testing.T) {
 		paused := make(chan *delivered)
 		go func() { paused <- s.one(ctx, &delivered{}) }()
 		synctest.Wait()
-		if s.gate("other").closed() != nil || s.gate("c").closed() == nil {
+		if s.breaker("other").paused() != nil || s.breaker("c").paused() == nil {
 			t.Error("the wrong consumer is paused")
 		}
 		cancel()
@@ -111,7 +111,7 @@ func TestPausedDeliveryIsGivenBackInTime(t *testing.T) {
 		if d := newSettler(DefaultPolicy(), nil, down).one(t.Context(), &delivered{}); d.acked || !d.settled {
 			t.Errorf("%+v", d)
 		}
-		if kept := time.Since(start); kept < patience || kept > patience+time.Minute {
+		if kept := time.Since(start); kept < maxPause || kept > maxPause+time.Minute {
 			t.Errorf("kept for %s", kept)
 		}
 		// With retry queues it goes there: a return counts against the broker's delivery limit.
@@ -142,8 +142,8 @@ func TestConsumerPausesAfterManyDeadLetters(t *testing.T) {
 			}
 			return time.Since(start)
 		}
-		if d := spent(deathLimit); d != 0 {
-			t.Fatalf("paused for %s before %d dead letters in a row", d, deathLimit)
+		if d := spent(deadLetterLimit); d != 0 {
+			t.Fatalf("paused for %s before %d dead letters in a row", d, deadLetterLimit)
 		}
 		if d := spent(5); d < 100*time.Millisecond {
 			t.Error("not paused after a row of dead letters")
@@ -168,7 +168,7 @@ func TestStoppedConsumerMakesNoMoreDeadLetters(t *testing.T) {
 			}
 			return inbox.Failed, inbox.Permanent(errBroken)
 		}
-		for range deathLimit {
+		for range deadLetterLimit {
 			if d := s.one(t.Context(), &delivered{}); d.letter.Reason == nil {
 				t.Fatalf("%+v", d)
 			}
@@ -182,7 +182,7 @@ func TestStoppedConsumerMakesNoMoreDeadLetters(t *testing.T) {
 		if d := s.one(t.Context(), &delivered{before: letter.Facts{Waits: maxWaits}}); d.letter.Reason == nil {
 			t.Errorf("it waits forever: %+v", d)
 		}
-		if s.one(t.Context(), good); s.gate("c").closed() != nil {
+		if s.one(t.Context(), good); s.breaker("c").paused() != nil {
 			t.Error("still stopped after a message succeeded")
 		}
 		if d := s.one(t.Context(), &delivered{before: letter.Facts{Waits: 5}}); d.letter.Reason == nil {
@@ -204,7 +204,7 @@ func TestEverySuccessEndsTheRowOfDeadLetters(t *testing.T) {
 				return inbox.Failed, inbox.Permanent(errBroken)
 			})
 			start := time.Now()
-			for range 5 * deathLimit {
+			for range 5 * deadLetterLimit {
 				s.one(t.Context(), &delivered{})
 			}
 			if time.Since(start) != 0 {
@@ -229,7 +229,7 @@ func TestOnlyFailuresOfTheHandlerPauseTheConsumer(t *testing.T) {
 			"redriven": {inbox.Failed, inbox.Permanent(errBroken), letter.Facts{Redriven: true}},
 		} {
 			s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })
-			for range 2 * deathLimit {
+			for range 2 * deadLetterLimit {
 				if d := s.one(t.Context(), &delivered{before: c.before}); d.letter.Reason == nil {
 					t.Fatalf("%s: %+v", name, d)
 				}
@@ -401,8 +401,8 @@ func TestDuplicatesMakeNoDeadLetterOfAConfigurationError(t *testing.T) {
 			return inbox.Processed, nil
 		})
 		duplicates := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Duplicate, nil })
-		duplicates.gates = s.gates
-		duplicates.gate("c")
+		duplicates.breakers = s.breakers
+		duplicates.breaker("c")
 		var wg sync.WaitGroup
 		wg.Go(func() { s.one(t.Context(), bad) })
 		for range 100 {
