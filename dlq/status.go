@@ -179,9 +179,6 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 	return all, v, nil
 }
 
-// missed reports: a process that misses so many has ended, or cannot reach the database.
-const missed = 3 * inbox.ReportEvery
-
 // judge finds out whether the consumer runs.
 func (s *Status) judge(c inbox.Consumer, all []inbox.Process) {
 	var last inbox.Process // that handled its messages
@@ -195,7 +192,7 @@ func (s *Status) judge(c inbox.Consumer, all []inbox.Process) {
 		if p.Seen.After(last.Seen) {
 			last = p
 		}
-		if p.Ended || p.Silent > missed {
+		if !inbox.Running(p) {
 			continue
 		}
 		s.Processes++

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -45,5 +46,6 @@ func (i *Idempotent) Register(ctx context.Context, queue string) error {
 	if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
 		registered = letter.QueueName(on.Broker, queue)
 	}
-	return i.config.register(ctx, i.settler, i.inbox, cmp.Or(i.config.Consumer, queue), registered, "")
+	row := inbox.Consumer{Name: cmp.Or(i.config.Consumer, queue), Queue: registered, Mode: i.config.Mode}
+	return i.settler.Register(ctx, row, inbox.QueueInfo{})
 }

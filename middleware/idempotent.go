@@ -80,16 +80,7 @@ func (c Config) consumer(ctx context.Context) (string, error) {
 	return handler, driver.ConfigErrorf("claim", "the subscriber of handler %q does not name its queue: set Config.ConsumerIsHandler if each handler has a queue of its own, or Config.Consumer", handler)
 }
 
-// register registers the consumer of a handler. handler is empty if the first message
-// has not come yet.
-func (c Config) register(ctx context.Context, s *settle.Settler, b *inbox.Inbox, consumer, queue, handler string) error {
-	if err := s.Register(ctx, inbox.Consumer{Name: consumer, Queue: queue, Mode: c.Mode}); err != nil {
-		return err
-	}
-	return c.checkOwner(b, consumer, handler)
-}
-
-// checkOwner refuses a second handler with the same consumer name.
+// checkOwner refuses a second handler with the same consumer name. handler is empty before the first message.
 func (c Config) checkOwner(b *inbox.Inbox, consumer, handler string) error {
 	if handler == "" || c.Queue != "" {
 		return nil
@@ -139,7 +130,11 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
 			queue = letter.QueueName(on.Broker, queue)
 		}
-		return i.config.register(ctx, i.settler, b, consumer, queue, handler)
+		row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
+		if err := i.settler.Register(ctx, row, inbox.QueueInfo{}); err != nil {
+			return err
+		}
+		return i.config.checkOwner(b, consumer, handler)
 	}}
 	h.guard = millguard.New(slog.Default())
 	return func(msg *message.Message) ([]*message.Message, error) {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/settle"
@@ -200,10 +199,13 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if d, ok := s.config.Delayer.(settle.Stepper); ok {
 		steps = d.Steps()
 	}
-	ctx = settle.WithTopology(ctx, queue, topic, steps)
+	described := settle.Describe(s.virtualHost(ctx), queue, topic, steps)
 	queue, err := s.registeredQueue(ctx, b, consumer, queue)
 	if err != nil {
 		return err
 	}
-	return s.config.register(ctxkey.WithHost(ctx, s.virtualHost(ctx)), s.settler, b, consumer, queue, handler)
+	if err := s.settler.Register(ctx, inbox.Consumer{Name: consumer, Queue: queue, Mode: s.config.Mode}, described); err != nil {
+		return err
+	}
+	return s.config.checkOwner(b, consumer, handler)
 }

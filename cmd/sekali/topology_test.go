@@ -19,8 +19,8 @@ func TestTopologiesFollowARenameAndNeedNoMigration(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			ctx := settle.WithTopology(t.Context(), "q", "fehlgeschlagen-ä", []time.Duration{time.Minute})
-			registered := box.Register(ctx, inbox.Consumer{Name: "a", Queue: "q"})
+			ctx, described := t.Context(), settle.Describe("", "q", "fehlgeschlagen-ä", []time.Duration{time.Minute})
+			registered := box.RegisterQueue(ctx, inbox.Consumer{Name: "a", Queue: "q"}, described)
 			_, renamed := box.Rename(ctx, "a", "b", inbox.Note{Who: "ada", Why: "x", Stopped: true})
 			all, err := box.Topologies(ctx)
 			if err := errors.Join(registered, renamed, err); err != nil || fmt.Sprint(all) != "map[b:{[fehlgeschlagen-ä] [1m0s]}]" {
@@ -28,7 +28,7 @@ func TestTopologiesFollowARenameAndNeedNoMigration(t *testing.T) {
 			}
 
 			_, dropped := db.Exec("ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
-			registered = box.Register(ctx, inbox.Consumer{Name: "b", Queue: "q"})
+			registered = box.RegisterQueue(ctx, inbox.Consumer{Name: "b", Queue: "q"}, described)
 			all, err = box.Topologies(ctx)
 			if err := errors.Join(dropped, registered, err); err != nil || len(all) > 0 {
 				t.Fatal(all, err)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -14,8 +13,8 @@ import (
 var firstDefaultKey, _ = inbox.ParseKey("header:event_id, message-id")
 
 // Register registers a consumer with the key rule of the configuration. The rule of an ordered one follows in Bind.
-func (s *Settler) Register(ctx context.Context, c inbox.Consumer) error {
-	if err := s.registerKeyRule(ctx, c); err != nil || s.config.Ordered {
+func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inbox.QueueInfo) error {
+	if err := s.registerKeyRule(ctx, c, q); err != nil || s.config.Ordered {
 		return err
 	}
 	return s.config.Inbox.RegisterOrder(ctx, c.Name, "")
@@ -23,11 +22,11 @@ func (s *Settler) Register(ctx context.Context, c inbox.Consumer) error {
 
 // registerKeyRule lets a consumer on the default rule keep the default that it was registered with: under another one,
 // copies would get new keys.
-func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer) error {
+func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer, q inbox.QueueInfo) error {
 	box := s.config.Inbox
 
 	c.KeyRule = s.config.Key.String()
-	refused := box.Register(ctx, c)
+	refused := box.RegisterQueue(ctx, c, q)
 	if refused == nil || inbox.ClassOf(refused) != driver.Config || c.KeyRule != inbox.DefaultKey.String() {
 		return refused
 	}
@@ -38,7 +37,7 @@ func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer) error {
 	}
 
 	c.KeyRule = row.KeyRule
-	if err := box.Register(ctx, c); err != nil {
+	if err := box.RegisterQueue(ctx, c, q); err != nil {
 		return err
 	}
 	s.onFirstDefault.Store(c.Name, true)
@@ -56,10 +55,10 @@ func (s *Settler) rule(consumer string) inbox.Key {
 // Stepper is a delayer that has a retry queue for each of its steps.
 type Stepper interface{ Steps() []time.Duration }
 
-// WithTopology lets Register record where the failed messages of a queue go.
-func WithTopology(ctx context.Context, queue, deadLetterQueue string, steps []time.Duration) context.Context {
-	return ctxkey.WithTopology(ctx, ctxkey.Topology{
-		DeadLetterQueue: deadLetterQueue, RetrySteps: steps,
+// Describe returns what Register records of a queue.
+func Describe(host, queue, deadLetterQueue string, steps []time.Duration) inbox.QueueInfo {
+	return inbox.QueueInfo{
+		VirtualHost: host, DeadLetterQueue: deadLetterQueue, RetrySteps: steps,
 		Default: deadLetterQueue == queue+".dlq" && (len(steps) == 0 || slices.Equal(steps, DefaultDelays())),
-	})
+	}
 }

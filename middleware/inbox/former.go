@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -82,7 +81,7 @@ func (b *Inbox) checkOwnRow(ctx context.Context, registered, row Consumer) error
 // brokers, Queue can be a topic that has a consumer group for each name.
 func (b *Inbox) warnSecondName(ctx context.Context, rows []Consumer, c Consumer) {
 	i := slices.IndexFunc(rows, func(row Consumer) bool { return row.Queue == c.Queue && row.Service == c.Service })
-	if i >= 0 && ctxkey.HostOf(ctx) != "" {
+	if i >= 0 {
 		b.config.Logger.WarnContext(ctx, "the queue has another consumer, whose claims this one does not see: if only "+
 			"the name has changed, deploy the other name again, and use sekali inbox rename with an unused name",
 			"consumer", c.Name, "other", rows[i].Name, "queue", c.Queue)

@@ -13,7 +13,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -116,7 +115,7 @@ func TestAnInstanceThatOutlivesARenameDoesNotJoinTheNextOwnerOfItsName(t *testin
 func TestTheVirtualHostFollowsARename(t *testing.T) {
 	r := newRegistryRig(t)
 	register := func(host, name, queue string) error {
-		return r.Register(ctxkey.WithHost(t.Context(), host), inbox.Consumer{Name: name, Queue: queue})
+		return r.RegisterQueue(t.Context(), inbox.Consumer{Name: name, Queue: queue}, inbox.QueueInfo{VirtualHost: host})
 	}
 	r.want(errors.Join(register("/", "a", "q"), r.rename("a", "b")), "")
 
@@ -149,12 +148,12 @@ func TestARenameDoesNotBelieveStoppedWhileHeartbeatsArrive(t *testing.T) {
 }
 
 func TestASecondNameForAQueueIsWarnedAbout(t *testing.T) {
-	r, ctx := newRegistryRig(t), ctxkey.WithHost(t.Context(), "/")
-	r.want(r.Register(ctx, inbox.Consumer{Name: "a", Queue: "q"}), "")
+	r, rabbit := newRegistryRig(t), inbox.QueueInfo{VirtualHost: "/"}
+	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "a", Queue: "q"}, rabbit), "")
 	r.want(r.Register(t.Context(), inbox.Consumer{Name: "of a topic", Queue: "q"}), "")
 	r.warned()
 
-	r.want(r.Register(ctx, inbox.Consumer{Name: "b", Queue: "q"}), "")
+	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "")
 	r.warned("sekali inbox rename", "other=a")
 }
 

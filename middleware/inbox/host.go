@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -14,8 +13,7 @@ import (
 const actionHost = "host"
 
 // checkHost records a consumer of the virtual host "/", and from then on refuses its name to other hosts.
-func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer) error {
-	host := ctxkey.HostOf(ctx)
+func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer, host string) error {
 	if host == "" || strings.HasPrefix(row.Queue, "/") {
 		return nil
 	}

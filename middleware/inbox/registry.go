@@ -48,6 +48,11 @@ type entry struct {
 // Call it before the first message of the consumer. Do refuses a consumer that this
 // process did not register.
 func (b *Inbox) Register(ctx context.Context, c Consumer) error {
+	return b.RegisterQueue(ctx, c, QueueInfo{})
+}
+
+// RegisterQueue is Register for a transport that can describe the consumer's queue.
+func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) error {
 	if c.Service == "" {
 		c.Service = b.config.Service
 	}
@@ -61,7 +66,7 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	if c.Service == "" {
 		return driver.ConfigErrorf(op, "Service is empty: set it in the inbox.Config, for instance to \"shop\", and keep it the same in all releases")
 	}
-	row, err := b.registered(ctx, c)
+	row, err := b.registered(ctx, c, q.VirtualHost)
 	if err != nil {
 		return b.registerError(op, err)
 	}
@@ -75,10 +80,10 @@ func (b *Inbox) Register(ctx context.Context, c Consumer) error {
 	case c.KeyRule != "" && row.KeyRule != c.KeyRule:
 		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: keys of one rule do not recognise messages of the other; rename the consumer, or accept the new rule when no copy of an old message can come any more: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	}
-	if err := b.checkHost(ctx, op, row); err != nil {
+	if err := b.checkHost(ctx, op, row, q.VirtualHost); err != nil {
 		return err
 	}
-	b.recordTopology(ctx, c.Name)
+	b.recordTopology(ctx, c.Name, q)
 	b.registry.set(row)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
@@ -106,7 +111,7 @@ func (b *Inbox) registerError(op string, err error) error {
 // registered returns the row of a consumer, and inserts it if there is none. It does
 // not insert over an existing row, which would wait for a rename or purge that has
 // the row locked.
-func (b *Inbox) registered(ctx context.Context, c Consumer) (Consumer, error) {
+func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consumer, error) {
 	rows, err := b.store.Consumers(ctx)
 	if err != nil {
 		return Consumer{}, err
@@ -125,7 +130,9 @@ func (b *Inbox) registered(ctx context.Context, c Consumer) (Consumer, error) {
 	if err := b.checkLeftBehind(ctx, rows, c); err != nil {
 		return Consumer{}, err
 	}
-	b.warnSecondName(ctx, rows, c)
+	if host != "" {
+		b.warnSecondName(ctx, rows, c)
+	}
 	return b.store.Register(ctx, c)
 }
 

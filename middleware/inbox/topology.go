@@ -3,10 +3,22 @@ package inbox
 import (
 	"context"
 	"slices"
+	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
+
+// QueueInfo describes a consumer's queue, see Inbox.RegisterQueue.
+type QueueInfo struct {
+	// VirtualHost of RabbitMQ. The consumer's name is then refused to queues of other hosts. Defaults to none.
+	VirtualHost string
+	// DeadLetterQueue is where the operators' tools count its dead letters. Defaults to none: nothing is recorded.
+	DeadLetterQueue string
+	// RetrySteps are the delays that have a retry queue. Defaults to none.
+	RetrySteps []time.Duration
+	// Default says that both are the stack's defaults, which the tools find without a record.
+	Default bool
+}
 
 // Topologies returns the dead letter queues and retry steps of consumers, by name. Those that have always used the
 // defaults are left out.
@@ -26,37 +38,36 @@ func (b *Inbox) Topologies(ctx context.Context) (all map[string]driver.Topology,
 
 // recordTopology tells the operators' tools where failed messages go. The consumer works without it, so it does not
 // wait long for a row that a rename has locked.
-func (b *Inbox) recordTopology(ctx context.Context, consumer string) {
-	t, given := ctxkey.TopologyOf(ctx)
+func (b *Inbox) recordTopology(ctx context.Context, consumer string, q QueueInfo) {
 	store, ok := b.store.(driver.TopologyStore)
-	if !given || !ok {
+	if q.DeadLetterQueue == "" || !ok {
 		return
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, ReportEvery)
 	defer cancel()
-	if err := updateTopology(ctx, store, consumer, t); err != nil && !t.Default {
+	if err := updateTopology(ctx, store, consumer, q); err != nil && !q.Default {
 		b.config.Logger.WarnContext(ctx, "sekali status cannot count this consumer's dead letter and retry queues: "+
 			"fix the cause, then restart", "consumer", consumer, "err", err)
 	}
 }
 
-func updateTopology(ctx context.Context, store driver.TopologyStore, consumer string, t ctxkey.Topology) error {
+func updateTopology(ctx context.Context, store driver.TopologyStore, consumer string, q QueueInfo) error {
 	all, err := store.Topologies(ctx)
 	before, recorded := all[consumer]
-	if err != nil || !recorded && t.Default {
+	if err != nil || !recorded && q.Default {
 		return err
 	}
 
-	queues := []string{t.DeadLetterQueue}
+	queues := []string{q.DeadLetterQueue}
 	for _, former := range before.DeadLetterQueues {
-		if former != t.DeadLetterQueue {
+		if former != q.DeadLetterQueue {
 			queues = append(queues, former)
 		}
 	}
-	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(t.RetrySteps, before.RetrySteps) {
+	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) {
 		return nil
 	}
 
-	return store.SetTopology(ctx, consumer, driver.Topology{DeadLetterQueues: queues, RetrySteps: t.RetrySteps})
+	return store.SetTopology(ctx, consumer, driver.Topology{DeadLetterQueues: queues, RetrySteps: q.RetrySteps})
 }

@@ -16,7 +16,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
@@ -201,8 +200,8 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	if c.Delayer != nil {
 		steps = c.Delayer.steps
 	}
-	described := settle.WithTopology(ctx, c.Queue, deadLetters, steps)
-	if err := l.settler.Register(ctxkey.WithHost(described, c.Letters.VirtualHost()), consumer); err != nil {
+	described := settle.Describe(c.Letters.VirtualHost(), c.Queue, deadLetters, steps)
+	if err := l.settler.Register(ctx, consumer, described); err != nil {
 		return nil, err
 	}
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/redisinbox"
 )
@@ -12,8 +11,8 @@ import (
 func TestTopologiesKeepFormerDeadLetterQueues(t *testing.T) {
 	_, _, box := rig(t, redisinbox.Config{})
 	for _, queue := range []string{"old", "new"} {
-		ctx := ctxkey.WithTopology(t.Context(), ctxkey.Topology{DeadLetterQueue: queue})
-		if err := box.Register(ctx, inbox.Consumer{Name: "a"}); err != nil {
+		described := inbox.QueueInfo{DeadLetterQueue: queue}
+		if err := box.RegisterQueue(t.Context(), inbox.Consumer{Name: "a"}, described); err != nil {
 			t.Fatal(err)
 		}
 	}
