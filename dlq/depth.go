@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -76,11 +78,11 @@ func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) (err erro
 	}
 	s.Broker = &d
 
-	if err := v.countRetries(letter.Alone(ctx), &d, queue, t.RetrySteps); err != nil {
+	if err := v.countRetries(ctx, &d, queue, t.RetrySteps); err != nil {
 		return err
 	}
 
-	return v.countDead(letter.Alone(ctx), &d, t.DeadLetterQueues, sources)
+	return v.countDead(ctx, &d, t.DeadLetterQueues, sources)
 }
 
 func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps []time.Duration) error {
@@ -90,7 +92,7 @@ func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps 
 			continue
 		}
 
-		own, err := v.broker.Depth(ctx, name)
+		own, err := port.Count(ctx, v.broker, name)
 		if err != nil {
 			return err
 		}
@@ -104,13 +106,13 @@ func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps 
 
 // countDead adds other dead letter queues to the one that the broker has counted, and their unstorable letters.
 func (v survey) countDead(ctx context.Context, d *Depth, recorded, sources []string) error {
-	counted := map[string]Depth{d.DeadLetterQueue: {Waiting: d.Dead, Missing: d.NoDeadLetterQueue}}
+	counted := map[string]broker.Count{d.DeadLetterQueue: {Waiting: d.Dead, Missing: d.NoDeadLetterQueue}}
 	for _, name := range slices.Concat(recorded, sources) {
 		if _, ok := counted[name]; ok || name == "" {
 			continue
 		}
 
-		own, err := v.broker.Depth(ctx, name)
+		own, err := port.Count(ctx, v.broker, name)
 		if err != nil {
 			return err
 		}
@@ -133,7 +135,7 @@ func (v survey) countDead(ctx context.Context, d *Depth, recorded, sources []str
 			continue
 		}
 
-		aside, err := v.broker.Depth(ctx, name+letter.Unstorable)
+		aside, err := port.Count(ctx, v.broker, name+letter.Unstorable)
 		if err != nil {
 			return err
 		}

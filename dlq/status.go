@@ -16,7 +16,8 @@ import (
 // are the names of its other queues. Consumers are those that are connected. Missing reports that there is no such queue.
 type Depth = letter.Depth
 
-// Broker says what is in the queues. A rabbit.Connection is one.
+// Broker says what is in the queues. A rabbit.Connection is one. If it is a broker.Counter, too, single queues
+// are counted with that.
 type Broker interface {
 	// VirtualHost of the queues.
 	VirtualHost() string

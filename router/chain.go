@@ -9,7 +9,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -27,28 +26,32 @@ func (o *others) outermost(h message.HandlerFunc) message.HandlerFunc {
 	return func(msg *message.Message) ([]*message.Message, error) {
 		ctx := msg.Context()
 		find.Do(func() { // a handler has one queue
-			other = stackOf(ctx) != nil
+			other = bindingOf(ctx).stack != nil
 			ours = other || slices.ContainsFunc(o.router.running, func(c consumer) bool {
 				return c.queue == message.HandlerNameFromCtx(ctx)
 			})
 		})
-		passage := letter.PassageOf(ctx)
-		if !ours || passage == nil {
+		if !ours {
 			return h(msg)
 		}
 
-		passage.Chain.Claims.Store(true)
+		passage := letter.PassageOf(ctx) // only RabbitMQ's subscriber checks acks
+		if passage != nil {
+			passage.Chain.Claims.Store(true)
+		}
 		if other {
 			o.arrivals.Store(msg, arrival{ctx, msg.UUID})
 			defer o.arrivals.Delete(msg)
 		}
 
 		produced, err := h(msg)
-		if errors.Is(err, inbox.Skip) {
-			passage.Accounted.Store(true)
-			return nil, nil
+		if !errors.Is(err, inbox.Skip) {
+			return produced, err
 		}
-		return produced, err
+		if passage != nil {
+			passage.Accounted.Store(true)
+		}
+		return nil, nil
 	}
 }
 
@@ -62,7 +65,7 @@ func (o *others) middleware(h message.HandlerFunc) message.HandlerFunc {
 			return nil, err
 		}
 
-		stack := stackOf(msg.Context())
+		stack := bindingOf(msg.Context()).stack
 		if stack == nil {
 			return h(msg)
 		}
@@ -70,15 +73,6 @@ func (o *others) middleware(h message.HandlerFunc) message.HandlerFunc {
 		return claimed(msg)
 	}
 }
-
-// stackOf returns the stack for a message of a Subscriber, or nil.
-func stackOf(ctx context.Context) *middleware.Stack {
-	stack, _ := ctx.Value(stackKey{}).(*middleware.Stack)
-	return stack
-}
-
-// stackKey is in the context of a Subscriber's messages.
-type stackKey struct{}
 
 // restoreContext brings back the values that middleware dropped when it replaced the context.
 func (o *others) restoreContext(msg *message.Message) error {

@@ -1,5 +1,6 @@
-// Package router runs a service that consumes from RabbitMQ, and whose messages take effect once. It puts together
-// Watermill's router, a claim for each message, retries and dead letters.
+// Package router runs a service that consumes from a broker, and whose messages take effect once. It puts together
+// Watermill's router, a claim for each message, retries and dead letters. [New] runs on RabbitMQ, and [NewOn] on any
+// broker.Broker.
 //
 // # Guarantee
 //

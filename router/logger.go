@@ -15,8 +15,9 @@ type leveled struct {
 	log *slog.Logger
 }
 
-func newLogger(l *slog.Logger) watermill.LoggerAdapter {
-	return leveled{watermill.NewSlogLogger(l), l}
+// newLogger logs the lines of level Info at info.
+func newLogger(l *slog.Logger, info slog.Level) watermill.LoggerAdapter {
+	return leveled{watermill.NewSlogLoggerWithLevelMapping(l, map[slog.Level]slog.Level{slog.LevelInfo: info}), l}
 }
 
 func (l leveled) Trace(msg string, fields watermill.LogFields) {

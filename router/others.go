@@ -27,35 +27,28 @@ func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 	if r.ran.Load() {
 		return nil, errors.New("subscriber: Run was called already: add all handlers before")
 	}
-	sub, err := r.another(t, r.config.Concurrency, r.config.Prefetch, r.config.OrderBy)
+	if r.rabbit == nil {
+		return nil, errors.New("subscriber: Topics are RabbitMQ's: make the router with New, or use Handle")
+	}
+
+	c := r.config
+	sub, err := rabbit.NewSubscriber(r.rabbit.Connection, rabbit.SubscriberConfig{
+		Topics: t, Topology: c.Topology, Concurrency: c.Concurrency, Prefetch: c.Prefetch, OrderBy: c.OrderBy,
+		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout,
+	})
 	if err != nil {
 		return nil, err
 	}
+	r.subscribers, r.others.expected = append(r.subscribers, sub), true
+
 	return &subscriber{Subscriber: sub, topics: t, others: r.others}, nil
 }
 
-// another returns a subscriber beside that of Handle. Run closes it.
-func (r *Router) another(t rabbit.Topics, concurrency, prefetch int, orderBy func(*message.Message) string) (*rabbit.Subscriber, error) {
-	sub, err := r.subscriber(t, concurrency, prefetch, orderBy)
-	if err == nil {
-		r.others.subscribers = append(r.others.subscribers, sub)
-	}
-	return sub, err
-}
-
-func (r *Router) subscriber(t rabbit.Topics, concurrency, prefetch int, orderBy func(*message.Message) string) (*rabbit.Subscriber, error) {
-	c := r.config
-	return rabbit.NewSubscriber(r.conn, rabbit.SubscriberConfig{
-		Topics: t, Topology: c.Topology, Concurrency: concurrency, Prefetch: prefetch, OrderBy: orderBy,
-		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout,
-	})
-}
-
-// others are the handlers that were not added with Handle, and all subscribers but that of Handle.
+// others are the handlers that were not added with Handle.
 type others struct {
-	router      *Router
-	subscribers []*rabbit.Subscriber
-	arrivals    sync.Map // an arrival for each *message.Message at work
+	router   *Router
+	expected bool     // Subscriber was called
+	arrivals sync.Map // an arrival for each *message.Message at work
 
 	mu     sync.Mutex
 	stacks map[string]*middleware.Stack // by queue
@@ -78,13 +71,24 @@ type subscriber struct {
 	others *others
 }
 
-// runKey is in the context that Run gives Watermill's router.
-type runKey struct{}
+// binding is in the context that Run gives Watermill's router, which passes nothing else to Subscribe and to
+// middleware. In the messages of a Subscriber, it also has the stack of their queue.
+type binding struct {
+	router *Router
+	stack  *middleware.Stack
+}
+
+type bindingKey struct{}
+
+func bindingOf(ctx context.Context) binding {
+	b, _ := ctx.Value(bindingKey{}).(binding)
+	return b
+}
 
 // Subscribe implements message.Subscriber. If Run cannot start, it returns no error: Watermill's router
 // would then wait for handlers that it has not started. Instead, it ends Run.
 func (s *subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
-	if ctx.Value(runKey{}) != s.others.router {
+	if bindingOf(ctx).router != s.others.router {
 		return nil, fmt.Errorf("subscribe to %q: the handler would run without a claim: add it to the router that Watermill() returns, before Run", topic)
 	}
 	if s.others.err() == nil { // all handlers before this one could start
@@ -110,16 +114,29 @@ func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.M
 	}
 
 	s.others.mu.Lock()
-	ctx = context.WithValue(ctx, stackKey{}, s.others.stacks[s.topics.Queue(topic)])
+	ctx = context.WithValue(ctx, bindingKey{}, binding{s.others.router, s.others.stacks[s.topics.Queue(topic)]})
 	s.others.mu.Unlock()
 	return s.Subscriber.Subscribe(ctx, topic)
+}
+
+// initialize looks for the queue of a topic, or declares it. Watermill's method takes no
+// context. If ctx ends first, Run closes the subscriber, which ends it.
+func initialize(ctx context.Context, sub *rabbit.Subscriber, topic string) error {
+	done := make(chan error, 1)
+	go func() { done <- sub.SubscribeInitialize(topic) }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 func (o *others) prepare(ctx context.Context, queue string) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, h := range o.router.handlers {
-		if o.router.config.Topics.Queue(h.topic) == queue {
+		if o.router.broker.Queue(h.topic) == queue {
 			return errShared(queue)
 		}
 	}
@@ -139,24 +156,9 @@ func errShared(queue string) error {
 	return fmt.Errorf("queue %q already has a handler, so each would get only a part of the messages: give each handler a queue of its own, for instance with Subscriber(rabbit.PubSub(handlerName))", queue)
 }
 
-func (o *others) close() error {
-	errs := make([]error, len(o.subscribers))
-	for i, s := range o.subscribers {
-		errs[i] = s.Close()
-	}
-	return errors.Join(errs...)
-}
-
 // err returns why Run must end.
 func (o *others) err() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.failed
-}
-
-func (o *others) abandoned() (n int64) {
-	for _, s := range o.subscribers {
-		n += s.Stats().Abandoned
-	}
-	return n
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/port"
 )
 
 // readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.
@@ -35,7 +36,7 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 			return
 		}
 
-		err := r.config.Outbox.Relay(ctxkey.WithService(relaying, r.inbox.Service()), r.pub)
+		err := r.config.Outbox.Relay(ctxkey.WithService(relaying, r.inbox.Service()), port.Topics(r.broker))
 		if err != nil {
 			err = fmt.Errorf("run: outbox: %w", err)
 			go func() { _ = closeRouter() }() // Run waits for it, too

@@ -3,118 +3,41 @@ package router
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
-	"maps"
-	"slices"
-	"strings"
-	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// Config of a service. The zero value works if the queues and their dead letter queues exist.
-type Config struct {
-	// Topics maps the topics of Handle to queues. Defaults to rabbit.Queues(): the topic is the
-	// queue.
-	Topics rabbit.Topics
-	// Topology declares queues, dead letter queues and retry queues that are missing. Defaults
-	// to nil: nothing is declared.
-	Topology *rabbit.Topology
-	// Concurrency is the number of messages of one queue that are handled at once. With more
-	// than one, messages overtake each other. It is lowered to the number of connections that
-	// the inbox's pool allows. Defaults to 32.
-	Concurrency int
-	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
-	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
-	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency.
-	Prefetch int
-	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
-	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox sets them
-	// aside, and Publisher returns an error.
-	AllowUnroutable bool
-	// OrderBy names the lane of a message. Messages of one lane are handled one after the
-	// other. Defaults to nil: no lanes.
-	OrderBy func(msg *message.Message) string
-	// StartTimeout limits what Run does before the first message: connecting, declaring,
-	// registering. Defaults to 30 s.
-	StartTimeout time.Duration
-	// CloseTimeout limits how long running handlers can take at the end. Run returns about a
-	// second later at the latest, if the broker answers. Defaults to 25 s, because Kubernetes
-	// kills a process after 30 s.
-	CloseTimeout time.Duration
-	// Outbox keeps the messages that handlers return or publish, and Run sends them to the same
-	// Topics, see package outbox. Defaults to nil: handlers cannot return messages.
-	Outbox middleware.Outbox
-	// Calls remembers the calls of HandleCall, see package calls. Defaults to nil: there are none.
-	Calls *calls.Ledger
-	// CallConcurrency is the number of calls that HandleCall makes at once for one queue. They use no
-	// connection to the database. Defaults to 100.
-	CallConcurrency int
-	// Stack has the key rule, attempts and limits. By default, its Delayer, Delays and
-	// DeadLetterTopic follow the Topology.
-	Stack middleware.StackConfig
-	// Connection has the name, TLS and timeouts of the connection.
-	Connection rabbit.ConnectionConfig
-	// Logger defaults to slog.Default().
-	Logger *slog.Logger
-}
-
-func (c Config) withDefaults() (Config, error) {
-	var err error
-	if c.Concurrency < 0 || c.CallConcurrency < 0 || c.StartTimeout < 0 || c.CloseTimeout < 0 {
-		err = fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: must not be negative", c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout)
-	}
-	if _, ok := c.Stack.Delayer.(middleware.Outbox); ok && c.AllowUnroutable {
-		err = errors.Join(err, errors.New("AllowUnroutable could drop retries that wait in the outbox: unset Stack.Delayer"))
-	}
-	c.Concurrency = cmp.Or(c.Concurrency, 32)
-	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
-	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
-	c.CloseTimeout = cmp.Or(c.CloseTimeout, 25*time.Second)
-	if c.Topics.Queue == nil {
-		c.Topics = rabbit.Queues()
-	}
-	c.Logger = cmp.Or(c.Logger, slog.Default())
-	c.Stack.Logger = cmp.Or(c.Stack.Logger, c.Logger)
-	if c.Outbox == nil {
-		c.Outbox = c.Stack.Outbox
-	}
-	c.Stack.Outbox = c.Outbox
-	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
-	return c, err
-}
-
 // Router is one service: its consumers, its connection to the broker, and a publisher.
 type Router struct {
 	config   Config
 	inbox    *inbox.Inbox
-	conn     *rabbit.Connection
-	pub      *rabbit.Publisher
-	sub      *rabbit.Subscriber
+	broker   broker.Broker
+	rabbit   *rabbit.Broker // the broker, if New made it
 	router   *message.Router
 	handlers []handler
 	running  []consumer
-	batches  *rabbit.Subscriber // of HandleBatch; nil without one
-	calls    *rabbit.Subscriber // of HandleCall; likewise
 	others   *others
 	ran      atomic.Bool
 	lifetime context.Context // ends when Run returns
+
+	subscribers []message.Subscriber // all of them
+	sub         message.Subscriber   // of Handle
+	batches     message.Subscriber   // of HandleBatch; nil without one
+	calls       message.Subscriber   // of HandleCall; likewise
 }
 
 // handler has one of the three funcs.
 type handler struct {
 	topic     string
-	sub       *rabbit.Subscriber
+	sub       message.Subscriber
 	fn        message.NoPublishHandlerFunc
 	publishTo string
 	publish   message.HandlerFunc
@@ -127,38 +50,6 @@ type handler struct {
 type consumer struct {
 	queue   string
 	handler *message.Handler
-}
-
-// New checks the configuration. Its errors name the fields. It does not connect yet.
-func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
-	c, err := c.withDefaults()
-	if b == nil {
-		err = errors.Join(err, errors.New("inbox is nil: open one first, for instance with pginbox.Open"))
-	} else if n := b.MaxConnections(); n > 0 && n < c.Concurrency {
-		c.Logger.Warn("concurrency lowered to the connections of the pool: raise db.SetMaxOpenConns and db.SetMaxIdleConns, or MaxConns of a pgxpool",
-			"concurrency", c.Concurrency, "connections", n)
-		c.Concurrency = n
-	}
-	r := &Router{config: c, inbox: b}
-	r.others = &others{router: r, stacks: make(map[string]*middleware.Stack)}
-	var connErr error
-	r.conn, connErr = rabbit.NewConnection(url, c.Connection)
-	if err := errors.Join(err, connErr); err != nil {
-		return nil, fmt.Errorf("new router: %w", err)
-	}
-	var pubErr, subErr, millErr error
-	r.pub, pubErr = rabbit.NewPublisher(r.conn, rabbit.PublisherConfig{
-		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
-		Window: 1000, // for the outbox
-	})
-	r.sub, subErr = r.subscriber(c.Topics, c.Concurrency, c.Prefetch, c.OrderBy)
-	// Watermill's router waits a little longer than the subscriber, which returns messages.
-	r.router, millErr = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))
-	if err := errors.Join(pubErr, subErr, millErr); err != nil {
-		return nil, fmt.Errorf("new router: %w", errors.Join(err, r.conn.Close()))
-	}
-	r.router.AddMiddleware(r.others.outermost)
-	return r, nil
 }
 
 // Handle sets the handler for the queue of a topic. The consumer has the name of the queue,
@@ -185,7 +76,7 @@ func (r *Router) HandleAndPublish(topic, publishTo string, h message.HandlerFunc
 // a queue run one after the other.
 func (r *Router) HandleBatch(topic string, h middleware.BatchHandler) (err error) {
 	if r.batches == nil {
-		if r.batches, err = r.another(r.config.Topics, rabbit.BatchPrefetch, 0, nil); err != nil {
+		if r.batches, err = r.subscriber(rabbit.BatchPrefetch, 0, nil); err != nil {
 			return err
 		}
 	}
@@ -211,7 +102,7 @@ func (r *Router) HandleCall(topic, publishTo string, c calls.Config, h message.H
 		return fmt.Errorf("handle %q: %w", topic, err)
 	}
 	if r.calls == nil {
-		if r.calls, err = r.another(r.config.Topics, r.config.CallConcurrency, 0, r.config.OrderBy); err != nil {
+		if r.calls, err = r.subscriber(r.config.CallConcurrency, 0, r.config.OrderBy); err != nil {
 			return err
 		}
 	}
@@ -232,9 +123,9 @@ func (r *Router) add(h handler, isNil bool) error {
 	if isNil {
 		return fmt.Errorf("handle %q: the handler is nil", topic)
 	}
-	queue := r.config.Topics.Queue(topic)
+	queue := r.broker.Queue(topic)
 	for _, other := range r.handlers {
-		if queue != "" && r.config.Topics.Queue(other.topic) == queue {
+		if queue != "" && r.broker.Queue(other.topic) == queue {
 			return fmt.Errorf("handle %q: queue %q already has a handler, so each would get only a part of the messages: use one handler for each queue", topic, queue)
 		}
 	}
@@ -242,220 +133,17 @@ func (r *Router) add(h handler, isNil bool) error {
 	return nil
 }
 
-// Publisher publishes confirmed messages to the same topics. It works until Run returns.
-func (r *Router) Publisher() *rabbit.Publisher { return r.pub.Shared() }
+// Publisher publishes confirmed messages to the same topics. It works until Run returns. After NewOn it is nil: use
+// the broker's.
+func (r *Router) Publisher() *rabbit.Publisher {
+	if r.rabbit == nil {
+		return nil
+	}
+	p, _ := r.rabbit.ToTopics().(*rabbit.Publisher)
+	return p
+}
 
 // Watermill returns Watermill's router. Use it to add middleware around ours (metrics,
 // tracing), and handlers of other transports. Do not add middleware that retries or has a
 // poison queue, because our middleware settles every message.
 func (r *Router) Watermill() *message.Router { return r.router }
-
-// Run checks the queues, registers the consumers, and handles messages until ctx ends. Then
-// running handlers can finish within CloseTimeout, and all other messages return to their
-// queues.
-//
-// It returns nil when ctx has ended, even if that was before the first message. It returns an
-// error if it could not start, if all consumers have ended before ctx (the queue is a stream,
-// for instance), or if handlers were still running after CloseTimeout. Their
-// messages are delivered again, and skipped if the handler has committed by then. A Router
-// runs once.
-func (r *Router) Run(ctx context.Context) error {
-	if r.ran.Swap(true) {
-		return errors.New("run: this router has been started before: build a new one with New")
-	}
-	lifetime, end := context.WithCancel(ctx)
-	defer end()
-	r.lifetime = lifetime
-	closeRouter := sync.OnceValue(r.router.Close)
-	r.others.end = closeRouter
-	err := r.start(ctx)
-	stopRelay := func() error { return nil }
-	switch {
-	case err == nil:
-		stopRelay = r.relay(ctx, closeRouter)
-		// Watermill's router must not wait for the subscriber before it waits for handlers.
-		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()
-		if err = cmp.Or(r.router.Run(context.WithValue(ctx, runKey{}, r)), r.others.err()); err == nil && ctx.Err() == nil {
-			err = fmt.Errorf("run: the consumers of all queues have ended (%s), the log has the cause", r.queues())
-		}
-	case ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())):
-		r.config.Logger.Info("stopped before it was ready", "err", err)
-		err = nil
-	}
-	closing := errors.Join(closeRouter(), r.sub.Close(), r.others.close())
-	r.ended()
-	if relay := stopRelay(); relay != nil { // after the last commit
-		err = relay
-	}
-	if n := r.sub.Stats().Abandoned + r.others.abandoned(); n > 0 {
-		closing = fmt.Errorf("run: %d handlers did not return within the CloseTimeout of %s, so their messages are delivered again: make them faster, or raise CloseTimeout and the time after which the process is killed", n, r.config.CloseTimeout)
-	}
-	return errors.Join(err, closing, r.pub.Close(), r.conn.Close())
-}
-
-// Ready returns nil while the service handles messages, and otherwise what is wrong. Use it for a readiness
-// probe: a rollout then stops if the new version has a configuration error. Do not use it for a liveness
-// probe, because a restart does not bring a database back. It reports handlers, queues and a relay that have made no
-// progress for 12 s, see the Ready methods of the inbox, the outbox and the connection.
-func (r *Router) Ready() error {
-	if !r.router.IsRunning() || r.router.IsClosed() {
-		return errors.New("the service is starting or stopping")
-	}
-	errs := []error{r.conn.Ready()}
-	if o, ok := r.config.Outbox.(readyReporter); ok {
-		errs = append(errs, o.Ready())
-	}
-	for _, b := range r.inboxes() {
-		errs = append(errs, b.Ready())
-	}
-	for _, c := range r.running {
-		select {
-		case <-c.handler.Stopped():
-			errs = append(errs, fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue))
-		default:
-		}
-	}
-	return errors.Join(errs...)
-}
-
-// inboxes returns that of the service, and one for each HandleCall.
-func (r *Router) inboxes() []*inbox.Inbox {
-	all := []*inbox.Inbox{r.inbox}
-	for _, h := range r.handlers {
-		if h.inbox != r.inbox {
-			all = append(all, h.inbox)
-		}
-	}
-	return all
-}
-
-// ended tells operators that the consumers have ended. It does not wait long for a database that is away.
-func (r *Router) ended() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	consumers := append(slices.Collect(maps.Keys(r.others.stacks)), r.config.Stack.Consumer)
-	for _, h := range r.handlers {
-		consumers = append(consumers, r.config.Topics.Queue(h.topic))
-	}
-	for _, b := range r.inboxes() {
-		b.Ended(ctx, consumers...)
-	}
-}
-
-// queues names the queues of the handlers.
-func (r *Router) queues() string {
-	names := slices.Sorted(maps.Keys(r.others.stacks))
-	for _, h := range r.handlers {
-		names = append(names, r.config.Topics.Queue(h.topic))
-	}
-	return strings.Join(names, ", ")
-}
-
-func (r *Router) start(ctx context.Context) error {
-	if len(r.handlers) == 0 && len(r.others.subscribers) == 0 {
-		return errors.New("run: there is no handler: call Handle first")
-	}
-	if err := context.Cause(ctx); err != nil {
-		return fmt.Errorf("run: %w", err)
-	}
-	if len(r.others.subscribers) > 0 {
-		r.router.AddMiddleware(r.others.middleware) // the last one is the innermost
-	}
-	limited, cancel := context.WithTimeoutCause(ctx, r.config.StartTimeout, fmt.Errorf("not ready within the StartTimeout of %s", r.config.StartTimeout))
-	defer cancel()
-	for _, h := range r.handlers {
-		err := initialize(ctx, h.sub, h.topic)
-		if err == nil {
-			err = r.prepare(limited, h)
-		}
-		if err != nil {
-			return fmt.Errorf("run: handler of %q: %w", h.topic, err)
-		}
-	}
-	return nil
-}
-
-// initialize looks for the queue of a topic, or declares it. Watermill's method takes no
-// context. If ctx ends first, Run closes the subscriber, which ends it.
-func initialize(ctx context.Context, sub *rabbit.Subscriber, topic string) error {
-	done := make(chan error, 1)
-	go func() { done <- sub.SubscribeInitialize(topic) }()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}
-
-// prepare finds everything that a message may need, and adds the handler.
-func (r *Router) prepare(ctx context.Context, h handler) error {
-	queue := r.config.Topics.Queue(h.topic)
-	if h.batch != nil && r.stackConfig(queue).Order != nil {
-		return settle.ErrOrderedBatch
-	}
-	stack, err := r.stack(ctx, h.inbox, queue)
-	if err != nil {
-		return err
-	}
-	var added *message.Handler
-	switch {
-	case h.batch != nil:
-		added = r.router.AddConsumerHandler(queue, h.topic, h.sub, stack.Batch(h.batch))
-	case h.publish == nil:
-		added = r.router.AddConsumerHandler(queue, h.topic, h.sub, h.fn)
-		added.AddMiddleware(stack.Middleware)
-	default:
-		added = r.router.AddHandler(queue, h.topic, h.sub, h.publishTo, r.config.Outbox, h.publish)
-		added.AddMiddleware(stack.Middleware)
-	}
-	r.running = append(r.running, consumer{queue, added})
-	return nil
-}
-
-// stack makes the middleware for a queue, and registers its consumer.
-func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*middleware.Stack, error) {
-	c := r.stackConfig(queue)
-	if t := r.config.Topology; t != nil && c.DeadLetterTopic == nil {
-		c.DeadLetterTopic = t.DeadLetterQueue
-	}
-	if err := r.delay(ctx, queue, &c); err != nil {
-		return nil, err
-	}
-	stack, err := middleware.NewStack(box, r.pub.ToQueues(), c)
-	if err != nil {
-		return nil, err
-	}
-	if err := stack.Register(ctx, queue); err != nil {
-		return nil, err
-	}
-	return stack, stack.StartOrder(r.lifetime, queue)
-}
-
-// delay turns delayed retry on if the retry queues exist.
-func (r *Router) delay(ctx context.Context, queue string, c *middleware.StackConfig) error {
-	if c.Delayer != nil {
-		return nil
-	}
-	if t := r.config.Topology; t != nil && c.Delays == nil {
-		c.Delays = t.RetrySteps
-	}
-	if c.Delays == nil {
-		c.Delays = rabbit.DefaultRetrySteps()
-	}
-	if len(c.Delays) == 0 {
-		return nil
-	}
-	delayer, err := rabbit.NewDelayer(r.pub, c.Delays)
-	if err != nil {
-		return err
-	}
-	err = delayer.Check(ctx, queue)
-	if errors.Is(err, rabbit.ErrNoQueue) {
-		r.config.Logger.Warn("there are no retry queues for delayed retry: create them, or set Topology to have them declared", "queue", queue, "err", err)
-		c.Delays = nil
-		return nil
-	}
-	c.Delayer = delayer
-	return err
-}

@@ -55,7 +55,7 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 		prefetch = 0
 	}
 
-	sub, err := r.another(r.config.Topics, c.Concurrency, prefetch, r.config.OrderBy)
+	sub, err := r.subscriber(c.Concurrency, prefetch, r.config.OrderBy)
 	if err != nil {
 		return fmt.Errorf("configure %q: %w", topic, err)
 	}
@@ -68,7 +68,7 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 func (r *Router) stackConfig(queue string) middleware.StackConfig {
 	c := r.config.Stack
 	for _, h := range r.handlers {
-		if r.config.Topics.Queue(h.topic) != queue {
+		if r.broker.Queue(h.topic) != queue {
 			continue
 		}
 

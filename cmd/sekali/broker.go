@@ -21,8 +21,9 @@ type broker struct {
 	from    string
 	host    string // virtual host
 	timeout time.Duration
-	conn    *rabbit.Connection
-	workers int // of a collector; 0 means the default
+	conn    *rabbit.Connection // for RabbitMQ's own checks and messages
+	port    *rabbit.Broker     // for letters and depths, through package port
+	workers int                // of a collector; 0 means the default
 }
 
 func (a *app) brokerURL() (url, from string) {
@@ -47,6 +48,9 @@ func (a *app) broker(ctx context.Context) (*broker, error) {
 	}
 	a.opened = append(a.opened, conn)
 	b := &broker{url: url, from: from, host: conn.VirtualHost(), timeout: a.flags.timeout, conn: conn}
+	if b.port, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{}); err != nil {
+		return nil, err
+	}
 	// The connection would try again and again, so this finds faults first.
 	return b, b.look(ctx, nil)
 }

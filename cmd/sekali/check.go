@@ -12,7 +12,6 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -139,10 +138,8 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 			checked.Management = ""
 			findings, err = rabbit.Check(limited, b.conn, queue, checked)
 		}
-		depth := dlq.Depth{}
-		if err == nil {
-			depth, err = b.conn.Depth(letter.Alone(limited), dead)
-		}
+		depth, uncounted := b.conn.Count(limited, dead)
+		err = cmp.Or(err, uncounted)
 		cancel()
 		if err != nil {
 			return b.explain(err)

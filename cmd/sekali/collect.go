@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -72,10 +73,7 @@ It never sends a letter back, and never runs a handler.`,
 				return err
 			}
 		}
-		pub, err := b.publisher()
-		if err != nil {
-			return err
-		}
+		pub := port.Queues(b.port)
 		a.stderr.Linef("sekali: collecting from %s into %s", strings.Join(queues, ", "), l.source)
 		if !untilEmpty {
 			a.stderr.Linef("sekali: running until it is interrupted (Ctrl-C)")

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/port"
 )
 
 func (a *app) consoleCommand() *cobra.Command {
@@ -54,10 +55,7 @@ loses or doubles a letter.`,
 				return err
 			}
 			defer func() { _ = sub.Close() }()
-			if config.Publisher, err = b.publisher(); err != nil {
-				return err
-			}
-			config.Broker, config.DeadLetters = b.conn, sub
+			config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
 		}
 		system := a.system(c.Context(), l)
 		a.warnUnknown(system.Unknown)

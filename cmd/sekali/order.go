@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -119,7 +120,7 @@ func (a *app) addBroker(ctx context.Context, s *ops.System) error {
 
 	b, err := a.broker(ctx)
 	if err == nil {
-		s.Broker = b.conn
+		s.Broker = port.DepthsOf(b.port)
 	}
 
 	return err

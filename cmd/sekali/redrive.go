@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/internal/port"
 )
 
 // redriveFlags are the flags of dlq redrive.
@@ -181,10 +181,7 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 		}
 		return err
 	}
-	pub, err := b.publisher()
-	if err != nil {
-		return err
-	}
+	pub := port.Queues(b.port)
 	show, end = a.stderr.Progress("letters")
 	f.config.Progress = a.results(dlq.Run{}, func(r dlq.Run) { show(r.Looked, plan.Looked) })
 	if f.config.Ramp {
@@ -231,18 +228,9 @@ func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq
 	return context.Cause(ctx)
 }
 
-// publisher returns a publisher whose topics are queues.
-func (b *broker) publisher() (middleware.Confirmed, error) {
-	pub, err := rabbit.NewPublisher(b.conn, rabbit.PublisherConfig{})
-	if err != nil {
-		return nil, b.explain(err)
-	}
-	return pub.ToQueues(), nil
-}
-
 // letters returns a subscriber for dead letter queues.
-func (b *broker) letters() (*rabbit.Subscriber, error) {
-	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{Concurrency: b.concurrency()})
+func (b *broker) letters() (message.Subscriber, error) {
+	sub, err := port.DeadLetters(b.port, b.concurrency())
 	return sub, b.explain(err)
 }
 
@@ -290,10 +278,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	for _, warning := range warnings {
 		a.stderr.Linef("sekali: warning: %s", warning)
 	}
-	pub, err := b.publisher()
-	if err != nil {
-		return err
-	}
+	pub := port.Queues(b.port)
 	sub, err := b.letters() // if it is a ramp
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/shell"
 )
 
@@ -172,7 +173,7 @@ func (a *app) queues(ctx context.Context) (dlq.Broker, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.conn, nil
+	return port.DepthsOf(b.port), nil
 }
 
 // outboxStatus prints what a service did not send.

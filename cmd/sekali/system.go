@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -32,7 +33,7 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
 	s := &ops.System{Letters: l.Letters, Timeout: a.flags.timeout, Unknown: slices.Clone(a.unreachable)}
 	if b != nil {
-		s.Broker = b.conn
+		s.Broker = port.DepthsOf(b.port)
 	}
 
 	return s

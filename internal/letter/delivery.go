@@ -211,13 +211,13 @@ func UntilStopping(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // waiting ends with one context and has the values of another one.
 type waiting struct {
-	context.Context //nolint:containedctx // has no values
+	context.Context //nolint:containedctx // only its end counts
 
 	values context.Context //nolint:containedctx // of the message
 }
 
 func (w waiting) Value(key any) any {
-	if v := w.Context.Value(key); v != nil {
+	if v, ok := w.Context.Value(key).(context.Context); ok {
 		return v // package context asks here how to cancel
 	}
 	return w.values.Value(key)

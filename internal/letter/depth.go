@@ -1,7 +1,6 @@
 package letter
 
 import (
-	"context"
 	"strings"
 	"time"
 )
@@ -44,11 +43,3 @@ func RetryQueue(queue string, step time.Duration) string {
 	}
 	return queue + ".retry." + s
 }
-
-type aloneKey struct{}
-
-// Alone tells a broker's Depth that it need not look for retry and dead letter queues.
-func Alone(ctx context.Context) context.Context { return context.WithValue(ctx, aloneKey{}, true) }
-
-// IsAlone reports whether ctx comes from Alone.
-func IsAlone(ctx context.Context) bool { return ctx.Value(aloneKey{}) != nil }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // limitedBroker gives up in time, because a connection reconnects forever. Its errors are of type Unknown.
@@ -29,6 +31,18 @@ func (b limitedBroker) Depth(ctx context.Context, queue string) (dlq.Depth, erro
 	}
 
 	return depth, nil
+}
+
+func (b limitedBroker) Count(ctx context.Context, queue string) (broker.Count, error) {
+	ctx, cancel := context.WithTimeout(ctx, b.timeout)
+	defer cancel()
+
+	count, err := port.Count(ctx, b.Broker, queue)
+	if err != nil {
+		return count, Unknown{TheBroker, err}
+	}
+
+	return count, nil
 }
 
 func (s *System) broker() dlq.Broker {
@@ -137,7 +151,7 @@ func (s *System) named(all []dlq.Status) (queues []Queue) {
 // Empty returns the test by which a collector knows that it is done with a queue.
 func (s *System) Empty(queue string) func(context.Context) (bool, error) {
 	return func(ctx context.Context) (bool, error) {
-		depth, err := s.broker().Depth(letter.Alone(ctx), queue)
-		return depth.Waiting == 0, err
+		count, err := port.Count(ctx, s.broker(), queue)
+		return count.Waiting == 0, err
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
 )
 
 // Preflight says what a redrive would do, and what is in its way.
@@ -131,8 +131,8 @@ func (s *System) checkQueues(ctx context.Context, p *Preflight, queues []string,
 		if i := slices.IndexFunc(states, func(q dlq.Status) bool { return q.Queue == s.registryName(queue) }); i >= 0 {
 			t.status, t.Depth = states[i], states[i].Broker
 		} else if broker != nil {
-			if depth, err := broker.Depth(letter.Alone(ctx), queue); err == nil { // publishing needs no permission on the queue
-				t.Depth = &depth
+			if n, err := port.Count(ctx, broker, queue); err == nil { // publishing needs no permission on the queue
+				t.Depth = &dlq.Depth{Waiting: n.Waiting, Consumers: n.Consumers, Missing: n.Missing}
 			}
 		}
 

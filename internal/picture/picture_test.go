@@ -45,11 +45,14 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
 	"router": {
+		"middleware/broker", "internal/port",
 		"internal/ctxkey",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
+		"internal/inprocess",
+		"internal/port",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order",
 		"internal/drain",
@@ -59,6 +62,7 @@ var imports = map[string][]string{
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
+		"internal/port",
 		"middleware/broker", "internal/inbound",
 		"internal/sqldb", "internal/stall", "internal/identity",
 		"internal/txn", "github.com/ThreeDotsLabs/watermill/components/delay",
@@ -84,6 +88,7 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
+		"internal/port",
 		"middleware/broker",
 		"internal/drain",
 		"internal/sqldb", "internal/identity",
@@ -91,12 +96,15 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
+	"internal/ops":   {"middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
-	"internal/inbound":  {},
-	"middleware/broker": {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
-	"internal/typed":    {"internal/identity"},
+	"internal/inbound":             {},
+	"middleware/broker":            {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/port":                {"middleware", "middleware/broker", "internal/letter", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/inprocess":           {"middleware/broker", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
+	"middleware/broker/brokertest": {"middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/typed":               {"internal/identity"},
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
@@ -160,10 +168,11 @@ var linked = map[string][]string{
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),
-	"middleware/broker":     watermill,
-	"middleware/calls":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
-	"middleware/order":      and(watermill, "github.com/cenkalti/backoff/v5"),
-	"middleware/sekalitest": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
+	"middleware/broker":            watermill,
+	"middleware/broker/brokertest": watermill,
+	"middleware/calls":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
+	"middleware/order":             and(watermill, "github.com/cenkalti/backoff/v5"),
+	"middleware/sekalitest":        and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 
 	"dlq":         and(watermill, "github.com/cenkalti/backoff/v5"),
 	"dlq/console": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),

@@ -15,7 +15,7 @@ import (
 var configurations = []struct{ file, name string }{
 	{"router/service/config.go", "Config"},
 	{"router/service/handle.go", "Options"},
-	{"router/router.go", "Config"},
+	{"router/config.go", "Config"},
 	{"router/settings.go", "HandlerConfig"},
 	{"middleware/stack.go", "StackConfig"},
 	{"middleware/idempotent.go", "Config"},

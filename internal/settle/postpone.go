@@ -82,3 +82,14 @@ func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
 	d.message.Settle(false)
 	return true
 }
+
+// Step returns the longest of the steps that is not longer than want, or the first one.
+func Step(steps []time.Duration, want time.Duration) time.Duration {
+	step := steps[0]
+	for _, s := range steps {
+		if s <= want {
+			step = s
+		}
+	}
+	return step
+}

@@ -22,7 +22,7 @@ type Delivery struct {
 	// Redelivered reports that the broker may have delivered this copy before.
 	Redelivered bool
 	// Stopping ends when the subscriber stops, or can no longer settle the message. A running handler may finish,
-	// but nothing waits with the message any longer. Nil means the context of the message.
+	// but nothing waits with the message any longer. Required.
 	Stopping context.Context
 }
 

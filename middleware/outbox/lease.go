@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -93,6 +94,9 @@ const unnamedTarget = "another publisher"
 
 // nameOf tells brokers apart, as far as their publisher does.
 func nameOf(target middleware.Confirmed) string {
+	if t, ok := target.(port.Named); ok {
+		return fmt.Sprintf("broker %q", t.Name)
+	}
 	if t, ok := middleware.PublisherAs[middleware.VirtualHoster](target); ok {
 		return fmt.Sprintf("RabbitMQ, virtual host %q", t.VirtualHost())
 	}

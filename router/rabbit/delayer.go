@@ -72,12 +72,7 @@ func (d *Delayer) Delay(ctx context.Context, msg *message.Message, want time.Dur
 	if !ok {
 		return 0, fmt.Errorf("delay message %q: %w", msg.UUID, errForeign)
 	}
-	step := d.steps[0]
-	for _, s := range d.steps {
-		if s <= want {
-			step = s
-		}
-	}
+	step := settle.Step(d.steps, want)
 	if err := d.queues.PublishEach(ctx, RetryQueue(del.Queue, step), msg)[0]; err != nil {
 		return 0, fmt.Errorf("delay by %s: %w", step, err)
 	}

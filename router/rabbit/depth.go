@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Depth says how many messages the broker has for one queue: Waiting, Retrying and Dead. RetryQueues and
@@ -23,32 +24,39 @@ func (c *Connection) VirtualHost() string { return c.vhost }
 // knows the names that Topology gives them by default; the Status of package dlq adds the others.
 func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err error) {
 	d.DeadLetterQueue = DeadLetterQueue(queue)
-	count := func(name string) (q amqp.Queue) {
+	count := func(name string) (n broker.Count) {
 		if err == nil {
-			q, err = c.consume.declared(ctx, name)
+			n, err = c.count(ctx, name)
 		}
-		if errors.Is(err, ErrNoQueue) {
-			d.NoDeadLetterQueue = d.NoDeadLetterQueue || name == d.DeadLetterQueue
-			d.Missing, err = d.Missing || name == queue, nil
-		}
-		return q
-	}
-	own := count(queue)
-	d.Waiting, d.Consumers = own.Messages, own.Consumers
-	if letter.IsAlone(ctx) {
-		if errors.Is(err, errHidden) && strings.HasSuffix(queue, letter.Unstorable) { // this queue is optional
-			return d, nil
-		}
-		return d, err
+		return n
 	}
 
-	d.Dead = count(d.DeadLetterQueue).Messages
+	own, dead := count(queue), count(d.DeadLetterQueue)
+	d.Waiting, d.Consumers, d.Missing = own.Waiting, own.Consumers, own.Missing
+	d.Dead, d.NoDeadLetterQueue = dead.Waiting, dead.Missing
 	for _, step := range DefaultRetrySteps() {
-		if n := count(RetryQueue(queue, step)).Messages; n > 0 {
+		if n := count(RetryQueue(queue, step)).Waiting; n > 0 {
 			d.Retrying, d.RetryQueues = d.Retrying+n, append(d.RetryQueues, RetryQueue(queue, step))
 		}
 	}
 	return d, err
+}
+
+// Count counts the messages in one queue. It implements broker.Counter.
+func (c *Connection) Count(ctx context.Context, queue string) (broker.Count, error) {
+	n, err := c.count(ctx, queue)
+	if errors.Is(err, errHidden) && strings.HasSuffix(queue, letter.Unstorable) { // this queue is optional
+		return n, nil
+	}
+	return n, err
+}
+
+func (c *Connection) count(ctx context.Context, queue string) (broker.Count, error) {
+	q, err := c.consume.declared(ctx, queue)
+	if errors.Is(err, ErrNoQueue) {
+		return broker.Count{Missing: true}, nil
+	}
+	return broker.Count{Waiting: q.Messages, Consumers: q.Consumers}, err
 }
 
 // errHidden means that the broker does not say whether a queue exists.

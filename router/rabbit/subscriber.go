@@ -216,13 +216,23 @@ func (s *Subscriber) prepare(ctx context.Context, topic string) (queue string, e
 	if ok && other != topic {
 		return "", fmt.Errorf("topics %q and %q share the queue %q, so the handler of each would get messages of the other: change Topics.Queue", other, topic, queue)
 	}
-	if s.config.Topology != nil {
-		return queue, s.config.Topology.declare(ctx, s.conn.consume, s.config.Topics, topic, true)
+	return queue, s.conn.ensure(ctx, s.config.Topics, s.config.Topology, topic)
+}
+
+// ensure declares the queue of a topic, or looks for it if there is no topology.
+func (c *Connection) ensure(ctx context.Context, topics Topics, topology *Topology, topic string) error {
+	if topology != nil {
+		return topology.declare(ctx, c.consume, topics, topic, true)
 	}
-	if err = s.conn.FindQueue(ctx, queue); errors.Is(err, ErrNoQueue) {
+
+	queue, err := topics.queue(topic)
+	if err == nil {
+		err = c.FindQueue(ctx, queue)
+	}
+	if errors.Is(err, ErrNoQueue) {
 		err = fmt.Errorf("%w: %s", err, orDeclared)
 	}
-	return queue, err
+	return err
 }
 
 // Stats returns the present counts.

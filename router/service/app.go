@@ -9,15 +9,16 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router"
 )
 
 // App is one instance of a service.
@@ -30,30 +31,37 @@ type App struct {
 	ledger    *calls.Ledger
 	ledgerErr error // why there is no ledger
 	order     *order.Store
-	orderErr  error // why there is no store
-	transport transport
+	orderErr  error         // why there is no store
+	broker    broker.Broker // of collectors, the console, and a relay without handlers
 	console   *console.Handler
 	closers   []io.Closer
 
 	routes  []route
 	refused []error // of handlers, for Run
 	ran     atomic.Bool
-}
 
-// transport is RabbitMQ, or its replacement in the process.
-type transport interface {
-	// run consumes, relays and collects dead letters until ctx ends. It calls started once the consumers run.
-	run(ctx context.Context, started func()) error
-	ready() error
-	// uncollected counts the dead letters of a queue that are still in the broker.
-	uncollected(ctx context.Context, queue string) (int64, error)
-	// consoleConfig has the console's access to the broker.
-	consoleConfig() console.Config
+	newRouter func() (*router.Router, error)
+	router    atomic.Pointer[router.Router] // nil before Run, and without handlers
+	relaying  atomic.Bool                   // without handlers
 }
 
 // Open opens the inbox, the outbox, the calls and the dead letters in db. broker is an AMQP URL, or [InProcess].
 // Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
+	if broker == InProcess {
+		return open(ctx, db, c, (*App).inProcess)
+	}
+
+	return open(ctx, db, c, func(a *App) error { return a.onRabbitMQ(broker) })
+}
+
+// OpenOn is Open on any transport. Close the broker after the App. NoDeclare and RabbitMQ's settings in Config.Router
+// are refused: configure the broker itself.
+func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (*App, error) {
+	return open(ctx, db, c, func(a *App) error { return a.onBroker(b) })
+}
+
+func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) error) (*App, error) {
 	a := &App{config: c.withDefaults()}
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)
@@ -67,7 +75,11 @@ func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App
 		err = a.openTables(ctx, db)
 	}
 	if err == nil {
-		err = a.openTransport(broker)
+		a.config.Router.Outbox, a.config.Router.Calls = a.outbox, a.ledger
+		err = connect(a)
+	}
+	if err == nil {
+		err = a.openConsole()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open service: %w", errors.Join(err, a.Close()))
@@ -120,38 +132,6 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	return err
 }
 
-func (a *App) openTransport(broker string) (err error) {
-	if broker == InProcess {
-		a.transport, err = newLocal(a)
-	} else {
-		a.transport, err = newRabbitMQ(a, broker)
-	}
-	if err != nil {
-		return err
-	}
-
-	return a.openConsole()
-}
-
-// Run handles messages until ctx ends, and lets running handlers finish. It also relays the outbox, moves dead letters
-// to their table, and purges old claims. It returns the errors of [Handle] and its siblings before it starts anything.
-// An App runs once.
-func (a *App) Run(ctx context.Context) error {
-	if a.ran.Swap(true) {
-		return errors.New("run: this service has been started before: open a new one")
-	}
-	if err := errors.Join(a.refused...); err != nil {
-		return err
-	}
-
-	var purging sync.WaitGroup
-	defer purging.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	return a.transport.run(ctx, func() { purging.Go(func() { a.retain(ctx) }) })
-}
-
 // Close releases what Open made. Call it after Run has returned. Your own pool stays open.
 func (a *App) Close() error {
 	var errs []error
@@ -177,9 +157,6 @@ func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) erro
 func (a *App) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
 	return a.inbox.InTxAt(ctx, level, fn)
 }
-
-// Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
-func (a *App) Ready() error { return a.transport.ready() }
 
 // Inbox returns the inbox, for lookups and changes of consumers.
 func (a *App) Inbox() *inbox.Inbox { return a.inbox }

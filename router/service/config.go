@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Day is the unit for Config.Keep.
@@ -79,19 +78,6 @@ func (c Config) withDefaults() Config {
 	r := &c.Router
 	r.Logger = cmp.Or(r.Logger, c.Logger)
 	r.Stack.Logger = cmp.Or(r.Stack.Logger, r.Logger)
-	r.Connection.Logger = cmp.Or(r.Connection.Logger, r.Logger)
-	if r.Topics.Queue == nil && r.Topics.Exchange == nil && r.Topics.RoutingKey == nil && r.Topics.BindingKey == nil {
-		r.Topics = rabbit.Queues()
-	}
-	if !c.NoDeclare {
-		r.Topology = cmp.Or(r.Topology, &rabbit.Topology{})
-	}
-	if r.Stack.DeadLetterTopic == nil && r.Topology != nil {
-		r.Stack.DeadLetterTopic = r.Topology.DeadLetterQueue
-	}
-	if r.Stack.DeadLetterTopic == nil {
-		r.Stack.DeadLetterTopic = rabbit.DeadLetterQueue
-	}
 
 	return c
 }

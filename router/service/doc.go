@@ -1,8 +1,9 @@
-// Package service is a whole service on RabbitMQ and one SQL database: idempotent consumers with typed handlers,
+// Package service is a whole service on one broker and one SQL database: idempotent consumers with typed handlers,
 // a transactional outbox, calls to other services, dead letters and retention.
 //
 // Call [Open], give [App.DB] to your repositories, add handlers with [Handle], and call [App.Run]. What a handler
 // writes and publishes commits together with the key of its message, or not at all. Any number of instances can run.
+// Open runs on RabbitMQ, and [OpenOn] on any other transport.
 //
 // The package composes router, inbox, outbox, calls and dlq, and has their guarantees. See docs/service.md.
 package service

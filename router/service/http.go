@@ -7,6 +7,7 @@ import (
 	"path"
 
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
@@ -48,7 +49,7 @@ func (a *App) serveReady(w http.ResponseWriter) {
 }
 
 func (a *App) openConsole() (err error) {
-	c := a.transport.consoleConfig()
+	c := console.Config{Broker: port.DepthsOf(a.broker), Publisher: port.Queues(a.broker)}
 	c.Outboxes, c.Logger = []console.Outbox{a.outbox}, a.config.Logger
 	if a.ledger != nil {
 		c.Calls = []*calls.Ledger{a.ledger}

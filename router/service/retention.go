@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -21,9 +22,6 @@ const (
 
 // retain purges now and from time to time, until ctx ends. The inbox's lease lets one instance at a time purge a consumer.
 func (a *App) retain(ctx context.Context) {
-	if len(a.routes) == 0 {
-		return
-	}
 	if a.config.Keep == 0 {
 		a.config.Logger.WarnContext(ctx, "there is no retention, so the table of claims grows with every message: "+
 			"set Config.Keep, for instance to 30 * service.Day")
@@ -44,7 +42,7 @@ func (a *App) retain(ctx context.Context) {
 func (a *App) purge(ctx context.Context) error {
 	queues := map[string]string{} // by consumer
 	for _, r := range a.routes {
-		queue := a.config.Router.Topics.Queue(r.topic)
+		queue := a.broker.Queue(r.topic)
 		queues[cmp.Or(a.config.Router.Stack.Consumer, queue)] = queue
 	}
 
@@ -53,7 +51,7 @@ func (a *App) purge(ctx context.Context) error {
 		Claims: a.config.Keep, Letters: history,
 		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" },
 		Uncollected: func(ctx context.Context, c inbox.Consumer) (int64, error) {
-			return a.transport.uncollected(ctx, queues[c.Name])
+			return a.uncollected(ctx, queues[c.Name])
 		},
 	})
 	if a.ledger != nil {
@@ -66,4 +64,22 @@ func (a *App) purge(ctx context.Context) error {
 	}
 
 	return err
+}
+
+// uncollected counts the dead letters of a queue that are still in the broker. A broker that cannot count has none.
+func (a *App) uncollected(ctx context.Context, queue string) (n int64, err error) {
+	counter, ok := a.broker.(broker.Counter)
+	if !ok {
+		return 0, nil
+	}
+
+	for _, name := range a.deadLetterQueues(queue) {
+		count, err := counter.Count(ctx, name)
+		if err != nil {
+			return 0, err
+		}
+		n += int64(count.Waiting)
+	}
+
+	return n, nil
 }

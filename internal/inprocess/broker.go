@@ -1,0 +1,149 @@
+// Package inprocess is the broker of service.InProcess.
+package inprocess
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// local stores nothing, so it confirms only what a handler has acknowledged. It has
+// no name, and a topic is its queue.
+type local struct {
+	mu     sync.Mutex
+	queues map[string]*localQueue
+	closed bool
+}
+
+type localQueue struct {
+	offers  chan offer
+	readers int
+	left    chan struct{} // closed when the last reader has left; open before the first one comes
+}
+
+// offer is a message whose publisher waits for the result.
+type offer struct {
+	msg    *message.Message
+	result chan error
+}
+
+// New returns a broker without queues.
+func New() broker.Broker { return &local{queues: make(map[string]*localQueue)} }
+
+func (l *local) Name() string                           { return "" }
+func (l *local) Queue(topic string) string              { return topic }
+func (l *local) DeadLetterQueues(queue string) []string { return []string{queue + ".dlq"} }
+func (l *local) ToTopics() broker.Publisher             { return l }
+func (l *local) ToQueues() broker.Publisher             { return l }
+func (l *local) Ready() error                           { return nil }
+
+func (l *local) Close() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.closed = true
+
+	return nil
+}
+
+// Declare makes publishers wait for the first readers, instead of refusing their messages.
+func (l *local) Declare(_ context.Context, topic, queue string) error {
+	if topic == "" {
+		return errNoHandler(queue)
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, name := range append(l.DeadLetterQueues(queue), queue) {
+		l.queue(name)
+	}
+
+	return nil
+}
+
+func errNoHandler(topic string) error {
+	return broker.Refused.Errorf("topic %q has no handler in this process", topic)
+}
+
+// queue creates a queue if it is missing. The caller holds l.mu.
+func (l *local) queue(name string) *localQueue {
+	if l.queues[name] == nil {
+		l.queues[name] = &localQueue{offers: make(chan offer), left: make(chan struct{})}
+	}
+
+	return l.queues[name]
+}
+
+// join adds a reader to a queue.
+func (l *local) join(name string) (offers <-chan offer, leave func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	q := l.queue(name)
+	select {
+	case <-q.left:
+		q.left = make(chan struct{})
+	default:
+	}
+	q.readers++
+
+	return q.offers, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if q.readers--; q.readers == 0 {
+			close(q.left)
+		}
+	}
+}
+
+func (l *local) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+	errs := make([]error, len(msgs))
+	for i, msg := range msgs {
+		errs[i] = l.publish(ctx, topic, msg)
+	}
+
+	return errs
+}
+
+func (l *local) publish(ctx context.Context, topic string, msg *message.Message) error {
+	var q localQueue
+	l.mu.Lock()
+	found, closed := l.queues[topic], l.closed
+	if found != nil {
+		q = *found
+	}
+	l.mu.Unlock()
+
+	switch {
+	case closed:
+		return broker.NotSent.Errorf("the service was %w", broker.ErrClosed)
+	case found == nil:
+		return errNoHandler(topic)
+	case ctx.Err() != nil:
+		return fmt.Errorf("%w: %w", letter.ErrNotBegun, context.Cause(ctx))
+	}
+
+	o := offer{msg.Copy(), make(chan error, 1)}
+	select {
+	case q.offers <- o:
+	case <-q.left:
+		return errStopped(topic)
+	case <-ctx.Done():
+		return broker.NotSent.Errorf("the handler of %q is busy: %w", topic, context.Cause(ctx))
+	}
+
+	select {
+	case err := <-o.result:
+		return err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func errStopped(topic string) error {
+	return broker.NotSent.Errorf("the handler of %q has stopped", topic)
+}

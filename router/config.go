@@ -1,0 +1,93 @@
+package router
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Config of a service. The zero value works if the queues and their dead letter queues exist. Topics, Topology,
+// AllowUnroutable and Connection are RabbitMQ's: NewOn refuses them.
+type Config struct {
+	// Topics maps the topics of Handle to queues. Defaults to rabbit.Queues(): the topic is the
+	// queue.
+	Topics rabbit.Topics
+	// Topology declares queues, dead letter queues and retry queues that are missing. Defaults
+	// to nil: nothing is declared.
+	Topology *rabbit.Topology
+	// Concurrency is the number of messages of one queue that are handled at once. With more
+	// than one, messages overtake each other. It is lowered to the number of connections that
+	// the inbox's pool allows. Defaults to 32.
+	Concurrency int
+	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
+	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
+	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency.
+	Prefetch int
+	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
+	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox sets them
+	// aside, and Publisher returns an error.
+	AllowUnroutable bool
+	// OrderBy names the lane of a message. Messages of one lane are handled one after the
+	// other. Defaults to nil: no lanes.
+	OrderBy func(msg *message.Message) string
+	// StartTimeout limits what Run does before the first message: connecting, declaring,
+	// registering. Defaults to 30 s.
+	StartTimeout time.Duration
+	// CloseTimeout limits how long running handlers can take at the end. Run returns about a
+	// second later at the latest, if the broker answers. Defaults to 25 s, because Kubernetes
+	// kills a process after 30 s.
+	CloseTimeout time.Duration
+	// Outbox keeps the messages that handlers return or publish, and Run sends them to the same
+	// Topics, see package outbox. Defaults to nil: handlers cannot return messages.
+	Outbox middleware.Outbox
+	// Calls remembers the calls of HandleCall, see package calls. Defaults to nil: there are none.
+	Calls *calls.Ledger
+	// CallConcurrency is the number of calls that HandleCall makes at once for one queue. They use no
+	// connection to the database. Defaults to 100.
+	CallConcurrency int
+	// Stack has the key rule, attempts and limits. By default, its Delayer, Delays and
+	// DeadLetterTopic follow the Topology.
+	Stack middleware.StackConfig
+	// Connection has the name, TLS and timeouts of the connection.
+	Connection rabbit.ConnectionConfig
+	// Logger defaults to slog.Default().
+	Logger *slog.Logger
+}
+
+func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
+	var err error
+	if c.Concurrency < 0 || c.CallConcurrency < 0 || c.StartTimeout < 0 || c.CloseTimeout < 0 {
+		err = fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: must not be negative", c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout)
+	}
+	if _, ok := c.Stack.Delayer.(middleware.Outbox); ok && c.AllowUnroutable {
+		err = errors.Join(err, errors.New("AllowUnroutable could drop retries that wait in the outbox: unset Stack.Delayer"))
+	}
+	c.Concurrency = cmp.Or(c.Concurrency, 32)
+	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
+	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
+	c.CloseTimeout = cmp.Or(c.CloseTimeout, 25*time.Second)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Stack.Logger = cmp.Or(c.Stack.Logger, c.Logger)
+	if c.Outbox == nil {
+		c.Outbox = c.Stack.Outbox
+	}
+	c.Stack.Outbox = c.Outbox
+
+	if b == nil {
+		err = errors.Join(err, errors.New("inbox is nil: open one first, for instance with pginbox.Open"))
+	} else if n := b.MaxConnections(); n > 0 && n < c.Concurrency {
+		c.Logger.Warn("concurrency lowered to the connections of the pool: raise db.SetMaxOpenConns and db.SetMaxIdleConns, or MaxConns of a pgxpool",
+			"concurrency", c.Concurrency, "connections", n)
+		c.Concurrency = n
+	}
+	return c, err
+}

@@ -1,0 +1,99 @@
+package router
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"reflect"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// New returns a router on RabbitMQ. It checks the configuration, and its errors name the fields. It does not connect
+// yet.
+func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
+	c, err := c.withDefaults(b)
+	if c.Topics.Queue == nil {
+		c.Topics = rabbit.Queues()
+	}
+	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
+
+	conn, connErr := rabbit.NewConnection(url, c.Connection)
+	if err := errors.Join(err, connErr); err != nil {
+		return nil, fmt.Errorf("new router: %w", err)
+	}
+
+	r := &Router{config: c, inbox: b}
+	r.rabbit, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{
+		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
+		Window: 1000, // for the outbox
+	})
+	if err == nil {
+		err = r.init(r.rabbit, slog.LevelInfo)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("new router: %w", errors.Join(err, conn.Close()))
+	}
+
+	return r, nil
+}
+
+// NewOn is New for any broker. Close the broker after Run has returned. Unless it is a broker.Delayer, retries wait in
+// Config.Outbox.
+func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
+	c, err := c.withDefaults(b)
+	if c.Topology != nil || c.AllowUnroutable || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
+		err = errors.Join(err, errors.New("Topics, Topology, AllowUnroutable and Connection apply only to an AMQP URL: "+
+			"remove them, and configure the broker itself"))
+	}
+	if on == nil {
+		err = errors.Join(err, errors.New("broker is nil: pass that of a transport"))
+	}
+
+	r := &Router{config: c, inbox: b}
+	if err == nil {
+		err = r.init(on, slog.LevelDebug)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("new router: %w", err)
+	}
+
+	return r, nil
+}
+
+// init puts the router on a broker. progress is the level of Watermill's lines about starting and stopping.
+func (r *Router) init(on broker.Broker, progress slog.Level) (err error) {
+	c := r.config
+	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
+
+	// Watermill's router waits a little longer than the subscriber, which returns messages.
+	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger, progress))
+	if err != nil {
+		return err
+	}
+	r.router.AddMiddleware(r.others.outermost)
+
+	r.sub, err = r.subscriber(c.Concurrency, c.Prefetch, c.OrderBy)
+
+	return err
+}
+
+// subscriber returns a new subscriber. Run closes it.
+func (r *Router) subscriber(concurrency, prefetch int, orderBy func(*message.Message) string) (message.Subscriber, error) {
+	sub, err := r.broker.Subscriber(broker.SubscriberConfig{
+		Concurrency: concurrency, Prefetch: prefetch, OrderBy: orderBy,
+		StartTimeout: r.config.StartTimeout, CloseTimeout: r.config.CloseTimeout,
+	})
+	if err == nil {
+		r.subscribers = append(r.subscribers, sub)
+	}
+
+	return sub, err
+}

@@ -1,0 +1,122 @@
+package rabbit
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Broker is RabbitMQ as a broker.Broker, with all optional abilities. router.New and service.Open make their own.
+type Broker struct {
+	*Connection
+
+	publisher *Publisher
+}
+
+var (
+	_ broker.Broker   = (*Broker)(nil)
+	_ broker.Declarer = (*Broker)(nil)
+	_ broker.Delayer  = (*Broker)(nil)
+	_ broker.Counter  = (*Broker)(nil)
+)
+
+// NewBroker takes over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
+func NewBroker(conn *Connection, c PublisherConfig) (*Broker, error) {
+	publisher, err := NewPublisher(conn, c)
+	if err != nil {
+		return nil, err
+	}
+
+	return &Broker{Connection: conn, publisher: publisher}, nil
+}
+
+// Name returns the virtual host.
+func (b *Broker) Name() string { return b.vhost }
+
+// Queue returns that of Topics.
+func (b *Broker) Queue(topic string) string { return b.publisher.config.Topics.Queue(topic) }
+
+// DeadLetterQueues returns that of the Topology, or the default one.
+func (b *Broker) DeadLetterQueues(queue string) []string {
+	if t := b.publisher.config.Topology; t != nil {
+		return []string{t.DeadLetterQueue(queue)}
+	}
+
+	return []string{DeadLetterQueue(queue)}
+}
+
+// Subscriber returns a *Subscriber.
+func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	config := SubscriberConfig{
+		Concurrency: c.Concurrency, Prefetch: c.Prefetch, OrderBy: c.OrderBy,
+		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout, Marshaler: b.publisher.config.Marshaler,
+	}
+	if !c.Queues {
+		config.Topics, config.Topology = b.publisher.config.Topics, b.publisher.config.Topology
+	}
+
+	sub, err := NewSubscriber(b.Connection, config)
+	if err != nil {
+		return nil, err
+	}
+
+	return sub, nil
+}
+
+// ToTopics returns a *Publisher.
+func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
+
+// ToQueues returns a *Publisher, see [Publisher.ToQueues].
+func (b *Broker) ToQueues() broker.Publisher { return b.publisher.ToQueues() }
+
+// Declare declares by the Topology. Without one, it only looks for the queue of a topic.
+func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
+	c := b.publisher.config
+	switch {
+	case topic != "":
+		return b.ensure(ctx, c.Topics, c.Topology, topic)
+	case c.Topology == nil:
+		return nil
+	}
+
+	bare := Topology{QueueType: c.Topology.QueueType, DeliveryLimit: -1, DeadLetterQueue: none}
+
+	return bare.declareQueues(ctx, b.publish, queue)
+}
+
+// Delays returns the wanted steps, or else those of the Topology or the default ones. If one has no retry queue, it
+// logs that and returns none.
+func (b *Broker) Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error) {
+	if t := b.publisher.config.Topology; t != nil && wanted == nil {
+		wanted = t.RetrySteps
+	}
+	if wanted != nil && len(wanted) == 0 {
+		return nil, nil
+	}
+
+	delayer, err := NewDelayer(b.publisher, wanted)
+	if err != nil {
+		return nil, err
+	}
+
+	err = delayer.Check(ctx, queue)
+	if errors.Is(err, ErrNoQueue) {
+		b.config.Logger.Warn("there are no retry queues for delayed retry: create them, or set Topology to have them declared",
+			"queue", queue, "err", err)
+		return nil, nil
+	}
+
+	return delayer.steps, err
+}
+
+// Delay publishes to the retry queue of a step.
+func (b *Broker) Delay(ctx context.Context, queue string, msg *message.Message, step time.Duration) error {
+	return b.ToQueues().PublishEach(ctx, RetryQueue(queue, step), msg)[0]
+}
+
+// Close waits for the messages that are on their way, and closes the connection.
+func (b *Broker) Close() error { return errors.Join(b.publisher.Close(), b.Connection.Close()) }

@@ -1,0 +1,138 @@
+package router
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Run checks the queues, registers the consumers, and handles messages until ctx ends. Then
+// running handlers can finish within CloseTimeout, and all other messages return to their
+// queues.
+//
+// It returns nil when ctx has ended, even if that was before the first message. It returns an
+// error if it could not start, if all consumers have ended before ctx (the queue is a stream,
+// for instance), or if handlers were still running after CloseTimeout. Their
+// messages are delivered again, and skipped if the handler has committed by then. A Router
+// runs once.
+func (r *Router) Run(ctx context.Context) error {
+	if r.ran.Swap(true) {
+		return errors.New("run: this router has been started before: build a new one with New")
+	}
+	lifetime, end := context.WithCancel(ctx)
+	defer end()
+	r.lifetime = lifetime
+	closeRouter := sync.OnceValue(r.router.Close)
+	r.others.end = closeRouter
+	err := r.start(ctx)
+	stopRelay := func() error { return nil }
+	switch {
+	case err == nil:
+		stopRelay = r.relay(ctx, closeRouter)
+		// Watermill's router must not wait for the subscriber before it waits for handlers.
+		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()
+		if err = cmp.Or(r.router.Run(context.WithValue(ctx, bindingKey{}, binding{router: r})), r.others.err()); err == nil && ctx.Err() == nil {
+			err = fmt.Errorf("run: the consumers of all queues have ended (%s), the log has the cause", r.queues())
+		}
+	case ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())):
+		r.config.Logger.Info("stopped before it was ready", "err", err)
+		err = nil
+	}
+	closing := errors.Join(closeRouter(), r.closeSubscribers())
+	r.ended()
+	if relay := stopRelay(); relay != nil { // after the last commit
+		err = relay
+	}
+	if n := r.abandoned(); n > 0 {
+		closing = fmt.Errorf("run: %d handlers did not return within the CloseTimeout of %s, so their messages are delivered again: make them faster, or raise CloseTimeout and the time after which the process is killed", n, r.config.CloseTimeout)
+	}
+	if r.rabbit != nil {
+		closing = errors.Join(closing, r.rabbit.Close())
+	}
+	return errors.Join(err, closing)
+}
+
+func (r *Router) closeSubscribers() error {
+	errs := make([]error, len(r.subscribers))
+	for i, s := range r.subscribers {
+		errs[i] = s.Close()
+	}
+	return errors.Join(errs...)
+}
+
+// abandoned counts the handlers that outlasted CloseTimeout on RabbitMQ. Elsewhere, Watermill's router reports them.
+func (r *Router) abandoned() (n int64) {
+	for _, s := range r.subscribers {
+		if s, ok := s.(*rabbit.Subscriber); ok {
+			n += s.Stats().Abandoned
+		}
+	}
+	return n
+}
+
+// Ready returns nil while the service handles messages, and otherwise what is wrong. Use it for a readiness
+// probe: a rollout then stops if the new version has a configuration error. Do not use it for a liveness
+// probe, because a restart does not bring a database back. It reports handlers, queues and a relay that have made no
+// progress for 12 s, see the Ready methods of the inbox, the outbox and the connection.
+func (r *Router) Ready() error {
+	if !r.router.IsRunning() || r.router.IsClosed() {
+		return errors.New("the service is starting or stopping")
+	}
+	errs := []error{r.broker.Ready()}
+	if o, ok := r.config.Outbox.(readyReporter); ok {
+		errs = append(errs, o.Ready())
+	}
+	for _, b := range r.inboxes() {
+		errs = append(errs, b.Ready())
+	}
+	for _, c := range r.running {
+		select {
+		case <-c.handler.Stopped():
+			errs = append(errs, fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue))
+		default:
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// inboxes returns that of the service, and one for each HandleCall.
+func (r *Router) inboxes() []*inbox.Inbox {
+	all := []*inbox.Inbox{r.inbox}
+	for _, h := range r.handlers {
+		if h.inbox != r.inbox {
+			all = append(all, h.inbox)
+		}
+	}
+	return all
+}
+
+// ended tells operators that the consumers have ended. It does not wait long for a database that is away.
+func (r *Router) ended() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	consumers := append(slices.Collect(maps.Keys(r.others.stacks)), r.config.Stack.Consumer)
+	for _, h := range r.handlers {
+		consumers = append(consumers, r.broker.Queue(h.topic))
+	}
+	for _, b := range r.inboxes() {
+		b.Ended(ctx, consumers...)
+	}
+}
+
+// queues names the queues of the handlers.
+func (r *Router) queues() string {
+	names := slices.Sorted(maps.Keys(r.others.stacks))
+	for _, h := range r.handlers {
+		names = append(names, r.broker.Queue(h.topic))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,117 @@
+package router
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func (r *Router) start(ctx context.Context) error {
+	if len(r.handlers) == 0 && !r.others.expected {
+		return errors.New("run: there is no handler: call Handle first")
+	}
+	if err := context.Cause(ctx); err != nil {
+		return fmt.Errorf("run: %w", err)
+	}
+	if r.others.expected {
+		r.router.AddMiddleware(r.others.middleware) // the last one is the innermost
+	}
+	limited, cancel := context.WithTimeoutCause(ctx, r.config.StartTimeout, fmt.Errorf("not ready within the StartTimeout of %s", r.config.StartTimeout))
+	defer cancel()
+	for _, h := range r.handlers {
+		err := r.declare(ctx, h.topic)
+		if err == nil {
+			err = r.prepare(limited, h)
+		}
+		if err != nil {
+			return fmt.Errorf("run: handler of %q: %w", h.topic, err)
+		}
+	}
+	return nil
+}
+
+// declare creates the queue of a topic, or looks for it, if the broker can.
+func (r *Router) declare(ctx context.Context, topic string) error {
+	d, ok := r.broker.(broker.Declarer)
+	if !ok {
+		return nil
+	}
+
+	limited, cancel := context.WithTimeout(ctx, r.config.StartTimeout)
+	defer cancel()
+	if err := d.Declare(limited, topic, r.broker.Queue(topic)); err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	return nil
+}
+
+// prepare finds everything that a message may need, and adds the handler.
+func (r *Router) prepare(ctx context.Context, h handler) error {
+	queue := r.broker.Queue(h.topic)
+	if h.batch != nil && r.stackConfig(queue).Order != nil {
+		return settle.ErrOrderedBatch
+	}
+	stack, err := r.stack(ctx, h.inbox, queue)
+	if err != nil {
+		return err
+	}
+	var added *message.Handler
+	switch {
+	case h.batch != nil:
+		added = r.router.AddConsumerHandler(queue, h.topic, h.sub, stack.Batch(h.batch))
+	case h.publish == nil:
+		added = r.router.AddConsumerHandler(queue, h.topic, h.sub, h.fn)
+		added.AddMiddleware(stack.Middleware)
+	default:
+		added = r.router.AddHandler(queue, h.topic, h.sub, h.publishTo, r.config.Outbox, h.publish)
+		added.AddMiddleware(stack.Middleware)
+	}
+	r.running = append(r.running, consumer{queue, added})
+	return nil
+}
+
+// stack makes the middleware for a queue, and registers its consumer.
+func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*middleware.Stack, error) {
+	c := r.stackConfig(queue)
+	if c.DeadLetterTopic == nil {
+		c.DeadLetterTopic = func(queue string) string { return cmp.Or(r.broker.DeadLetterQueues(queue)...) }
+	}
+	if err := r.delay(ctx, queue, &c); err != nil {
+		return nil, err
+	}
+	stack, err := middleware.NewStack(box, port.Queues(r.broker), c)
+	if err != nil {
+		return nil, err
+	}
+	if err := stack.Register(ctx, queue); err != nil {
+		return nil, err
+	}
+	return stack, stack.StartOrder(r.lifetime, queue)
+}
+
+// delay chooses where retries wait, unless the user has: in the broker if it can delay, or else in the outbox.
+func (r *Router) delay(ctx context.Context, queue string, c *middleware.StackConfig) (err error) {
+	if c.Delayer != nil {
+		return nil
+	}
+
+	d, ok := r.broker.(broker.Delayer)
+	if !ok {
+		c.Delayer, _ = r.config.Outbox.(middleware.Delayer)
+		return nil
+	}
+
+	if c.Delays, err = d.Delays(ctx, queue, c.Delays); len(c.Delays) > 0 {
+		c.Delayer = port.Delayer{Broker: d, Queue: queue, Delays: c.Delays}
+	}
+	return err
+}
