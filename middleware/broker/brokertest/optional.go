@@ -1,0 +1,66 @@
+package brokertest
+
+import (
+	"slices"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+func delayedMessageWaits(h *harness) {
+	delayer, ok := h.broker.(broker.Delayer)
+	if !ok {
+		h.Skip("the transport is no broker.Delayer")
+	}
+	sub := h.subscribe(broker.SubscriberConfig{})
+
+	delays, err := delayer.Delays(h.Context(), h.queue, nil)
+	h.must("delays", err)
+	if len(delays) == 0 || delays[0] <= 0 || !slices.IsSorted(delays) {
+		h.Fatalf("the delays are %v: want positive ones in rising order", delays)
+	}
+
+	sent := message.NewMessage("1", []byte("body"))
+	sent.Metadata["sekali-attempt"] = "1"
+	began := time.Now()
+	h.must("delay", delayer.Delay(h.Context(), h.queue, sent, delays[0]))
+
+	got := sub.expect("1", "the delayed message")
+	if took := time.Since(began); took < delays[0]*9/10 { // the broker has a clock of its own
+		h.Fatalf("a message that was delayed by %s came after %s", delays[0], took)
+	}
+	h.sameAs(sent, got)
+	got.Ack()
+}
+
+func countsAreTrue(h *harness) {
+	counter, ok := h.broker.(broker.Counter)
+	if !ok {
+		h.Skip("the transport is no broker.Counter")
+	}
+	expect := func(want broker.Count) {
+		h.Helper()
+		for deadline := time.Now().Add(h.config.timeout()); ; time.Sleep(pause) {
+			got, err := counter.Count(h.Context(), h.queue)
+			if err == nil && got == want {
+				return
+			}
+			if time.Now().After(deadline) {
+				h.Fatalf("the count is %+v (%v), want %+v", got, err, want)
+			}
+		}
+	}
+
+	expect(broker.Count{Missing: true})
+	expect(broker.Count{Missing: true}) // counting has not created it
+
+	sub := h.subscribe(broker.SubscriberConfig{})
+	expect(broker.Count{Consumers: 1})
+	sub.close()
+
+	h.event("1")()
+	h.event("2")()
+	expect(broker.Count{Waiting: 2})
+}
