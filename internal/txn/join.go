@@ -54,6 +54,7 @@ type Join struct {
 	begun  int
 	writes int     // statements that a Rollback would undo, counted while stack is not empty
 	last   *Nested // sent the last statement while the transaction was healthy; nil is the pool or the handle
+	setter *Nested // see withSettings
 	failed error   // why the run must not commit; no savepoint undoes it
 
 	reserved int           // see Tx.Reserve
@@ -127,36 +128,69 @@ type Statement struct {
 
 // Send calls send, which runs the statements in one go. t is nil for statements of the pool itself.
 func (j *Join) Send(ctx context.Context, pool *Pool, t *Nested, batch []Statement, send func() error) error {
+	j.Expire()
+	if t != nil && t.ended {
+		return context.Cause(t.lifetime)
+	}
+
 	s := j.rules.Words.read(batch...)
 	if err := j.admit(ctx, t, &s); err != nil {
 		return j.Refuse(err)
+	}
+	if failure := j.conn.Failure(); t != nil && failure != nil && !s.undoes {
+		return abortedError{failure.Error()}
 	}
 	for i := 0; s.locks != 0 && i < len(batch); i++ {
 		batch[i].SQL = j.rules.Rewrite(batch[i].SQL)
 	}
 
-	if t != nil && s.undoes && len(batch) == 1 && j.conn.Failure() == nil && t.onlyOthersWrote(&s) {
-		batch[0].SQL, s = "SELECT 1", statement{} // there is nothing of t to undo
+	if t != nil && s.effect == movesSavepoint && len(s.parts) == 1 && len(batch) == 1 {
+		batch[0].SQL = t.qualify(batch[0].SQL, &s)
+		if s.undoes && j.conn.Failure() == nil && t.onlyOthersWrote(&s) {
+			batch[0].SQL, s = "SELECT 1", statement{} // there is nothing of t to undo
+		}
 	}
 	if err := j.prepare(t, &s); err != nil {
 		return j.Refuse(err)
 	}
 
-	guarded := j.postgres() && (s.effect > reads || len(s.calls) > 0) && s.effect != movesSavepoint
-	var err error
-	switch {
-	case guarded && t != nil && t.options.ReadOnly:
-		err = j.guard(send, nil, "SET TRANSACTION READ ONLY") // it ends with the savepoint
-	case guarded && t == nil && pool.StatementSavepoints:
-		err = j.guard(send, func(err error) bool { return !j.isFatal(nil, &s, err) })
-	default:
-		err = send()
-	}
-
+	err := j.withSettings(t, func() error { return j.run(pool, t, &s, send) })
 	if err != nil && j.isFatal(t, &s, err) {
 		return j.Refuse(err)
 	}
 	return err
+}
+
+// abortedError is what PostgreSQL would answer in a failed transaction. It does not wrap the failure, or a repository
+// could take a statement that was not sent for a duplicate.
+type abortedError struct{ failure string }
+
+func (e abortedError) Error() string {
+	return "not sent, because the transaction failed before: " + e.failure
+}
+
+// SQLState is that of the drivers' errors.
+func (abortedError) SQLState() string { return "25P02" }
+
+// run calls send. PostgreSQL needs statements of ours around it for SET LOCAL, ReadOnly and StatementSavepoints.
+func (j *Join) run(pool *Pool, t *Nested, s *statement, send func() error) error {
+	if !j.postgres() || s.effect == reads && len(s.calls) == 0 {
+		return send()
+	}
+	if t != nil {
+		if err := t.saveSettings(s); err != nil {
+			return j.Refuse(err)
+		}
+	}
+
+	switch {
+	case s.effect == movesSavepoint:
+	case t == nil && pool.StatementSavepoints:
+		return j.guard(send, func(err error) bool { return !j.isFatal(nil, s, err) })
+	case t != nil && t.options.ReadOnly:
+		return j.guard(send, nil, "SET TRANSACTION READ ONLY") // it ends with the savepoint
+	}
+	return send()
 }
 
 // admit waits for the turn of a statement, and checks that a plain pool would run it in the same surroundings.
@@ -198,11 +232,6 @@ func (j *Join) checkUsable(t *Nested) error {
 		return fmt.Errorf("not sent, because an earlier statement failed and its error was ignored: %w", failure)
 	}
 
-	for _, other := range j.stack {
-		if other != t && other.open() && len(other.settings) > 0 {
-			return errForeignSettings
-		}
-	}
 	return nil
 }
 
@@ -232,7 +261,8 @@ func (j *Join) prepare(t *Nested, s *statement) error {
 		return err
 	}
 	t.markSavepoint(s)
-	return t.saveSettings(s)
+	t.noteCursors(s)
+	return nil
 }
 
 // isFatal reports whether no savepoint may undo an error: after a deadlock or a serialization failure, the transaction
@@ -273,6 +303,7 @@ func (j *Join) guard(send func() error, forgives func(error) bool, setup ...stri
 // Admit is for the statements of inbox.Tx and pgxinbox.Tx, which the caller sends as they are. If they cannot have
 // their turn, the run fails.
 func (j *Join) Admit(ctx context.Context, queries ...string) {
+	j.Expire()
 	if len(j.stack) > 0 || j.tx.innermost.Load() != nil {
 		s := j.rules.Words.readTexts(queries)
 		_ = j.Refuse(j.awaitTurn(ctx, &s))
@@ -282,6 +313,7 @@ func (j *Join) Admit(ctx context.Context, queries ...string) {
 
 // Note is Admit without the wait, for an Executor.
 func (j *Join) Note(queries ...string) {
+	j.Expire()
 	if len(j.stack) == 0 {
 		j.last = nil
 		return

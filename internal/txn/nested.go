@@ -19,6 +19,8 @@ type Nested struct {
 	savepoint string // the statement that creates it
 	options   sql.TxOptions
 	ended     bool
+	lifetime  context.Context // see Expire
+	prefix    string          // see qualify
 
 	before int             // Join.writes at its beginning
 	writes int             // its own
@@ -35,9 +37,10 @@ type Nested struct {
 // mark has the numbers of writes at a savepoint of the repository.
 type mark struct{ own, others int }
 
-// Begin begins the transaction of a repository.
-func (j *Join) Begin(ctx context.Context, o sql.TxOptions) (*Nested, error) {
-	t := &Nested{holder: newHolder(), join: j, options: o, tables: map[string]bool{}}
+// Begin begins the transaction of a repository. It is rolled back when lifetime ends.
+func (j *Join) Begin(ctx, lifetime context.Context, o sql.TxOptions) (*Nested, error) {
+	j.Expire()
+	t := &Nested{holder: newHolder(), join: j, options: o, lifetime: lifetime, tables: map[string]bool{}}
 	err := j.checkLevel(o.Isolation)
 	if err == nil {
 		err = j.awaitTurn(ctx, nil)
@@ -57,14 +60,24 @@ func (j *Join) Begin(ctx context.Context, o sql.TxOptions) (*Nested, error) {
 	if err := j.conn.Control(t.savepoint); err != nil {
 		return nil, err
 	}
+	if len(j.stack) > 0 {
+		t.prefix = "sekali_" + strconv.Itoa(j.begun) + "_"
+	}
 	j.stack = append(j.stack, t)
 	return t, nil
 }
 
-func (t *Nested) open() bool { return !t.ended }
+// Expire rolls back the transactions whose lifetime has ended. Package sql does that in a goroutine, which can come
+// after the repository's next statement.
+func (j *Join) Expire() {
+	for i := len(j.stack) - 1; i >= 0; i = min(i, len(j.stack)) - 1 {
+		if t := j.stack[i]; t.lifetime.Err() != nil {
+			_ = t.Rollback() // it fails the run
+		}
+	}
+}
 
-// Ended reports whether Commit or Rollback was called.
-func (t *Nested) Ended() bool { return t.ended }
+func (t *Nested) open() bool { return !t.ended }
 
 // Unseen notes that t may write through the connection itself.
 func (t *Nested) Unseen() {
@@ -83,11 +96,10 @@ func (t *Nested) Commit(rolledBack error) error {
 			return j.Fail(t.removeLeftovers())
 		}
 
-		err := fmt.Errorf("%w: %w", rolledBack, failure)
 		if j.last != t || !j.abortsOnPool(failure) { // on a plain pool, it would have been committed
-			return j.Refuse(err)
+			return j.Refuse(fmt.Errorf("%w: %w", rolledBack, failure))
 		}
-		return errors.Join(err, t.undo())
+		return errors.Join(fmt.Errorf("%w: %s", rolledBack, failure.Error()), t.undo())
 	})
 }
 
@@ -97,6 +109,10 @@ func (t *Nested) Rollback() error { return t.end(t.undo) }
 // end closes t with fn. Then it releases the savepoints that have no open one after them.
 func (t *Nested) end(fn func() error) (err error) {
 	j := t.join
+	if t.ended { // by Expire
+		return context.Cause(t.lifetime)
+	}
+
 	if j.conn.Streaming() {
 		err = j.Refuse(ErrTooLarge)
 	} else {
@@ -104,6 +120,9 @@ func (t *Nested) end(fn func() error) (err error) {
 	}
 	t.ended = true
 	close(t.done)
+	if j.setter == t {
+		j.setter = nil
+	}
 
 	var oldest *Nested
 	for n := len(j.stack); n > 0 && j.stack[n-1].ended; n-- {
@@ -207,6 +226,15 @@ func (t *Nested) markSavepoint(s *statement) {
 		}
 		t.marks[s.savepoint()] = mark{t.writes, t.others()}
 	}
+}
+
+// qualify keeps the names of savepoints apart from those of older transactions, which MySQL would replace.
+func (t *Nested) qualify(query string, s *statement) string {
+	name := s.tokens.at(len(s.tokens) - 1)
+	if name.kind == quoted {
+		name.at++
+	}
+	return query[:name.at] + t.prefix + query[name.at:]
 }
 
 // wouldUndoOthers reports whether others have written since the savepoint of a ROLLBACK TO.

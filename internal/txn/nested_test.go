@@ -3,6 +3,7 @@ package txn_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 )
 
@@ -79,5 +80,52 @@ func TestNoWaitIsAnErrorThatARepositoryCanHandle(t *testing.T) {
 			return r.exec(ctx, credit)
 		}))
 		r.want(80, "SELECT n FROM accounts WHERE id = 2")
+	})
+}
+
+func TestATransactionEndsWithItsContext(t *testing.T) {
+	on(t, []string{"lib/pq", "mariadb", "sqlite"}, options{}, func(r *rig) {
+		for i := range 10 { // package sql rolls back a moment later
+			r.ok(r.do(fmt.Sprint(i), func(ctx context.Context) error {
+				short, end := context.WithCancel(ctx)
+				tx := must(r.begin(short))
+				r.ok(tx.exec(ctx, debit))
+				end()
+				if i%2 == 0 {
+					return nil
+				}
+				return r.exec(ctx, "INSERT INTO facts SELECT sum(n) FROM accounts")
+			}))
+		}
+		r.want(5, "SELECT count(*) FROM facts WHERE n = 100")
+		r.want(100, "SELECT sum(n) FROM accounts")
+	})
+}
+
+func TestTwoTransactionsCanUseOneNameForSavepoints(t *testing.T) {
+	on(t, everywhere, options{}, func(r *rig) {
+		r.ok(r.do("k", func(ctx context.Context) error {
+			return r.inTx(ctx, func(older sender) error {
+				r.ok(older.exec(ctx, "SAVEPOINT a"))
+				r.ok(r.inTx(ctx, func(newer sender) error { return newer.all(ctx, "SAVEPOINT a", debit, "ROLLBACK TO a", credit) }))
+				return older.exec(ctx, "RELEASE SAVEPOINT a")
+			})
+		}))
+		r.want(130, "SELECT sum(n) FROM accounts")
+	})
+}
+
+func TestAStatementAfterADuplicateIsNoDuplicate(t *testing.T) {
+	on(t, onPostgres, options{}, func(r *rig) {
+		r.ok(r.do("k", func(ctx context.Context) error {
+			tx := must(r.begin(ctx))
+			for _, want := range []string{"23505", "25P02"} {
+				var e interface{ SQLState() string }
+				if err := tx.exec(ctx, "INSERT INTO accounts VALUES (1, 0)"); !errors.As(err, &e) || e.SQLState() != want {
+					r.Errorf("error %v, want SQLSTATE %s", err, want)
+				}
+			}
+			return tx.rollback()
+		}))
 	})
 }

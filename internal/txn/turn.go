@@ -69,8 +69,7 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 	if t == nil {
 		return obstacle{}, nil
 	}
-	if s == nil || s.effect > reads || j.conn.Failure() != nil || j.conn.Streaming() ||
-		slices.ContainsFunc(j.stack, func(t *Nested) bool { return t.open() && len(t.settings) > 0 }) {
+	if s == nil || s.effect > reads || j.conn.Failure() != nil || j.conn.Streaming() {
 		return obstacle{done: t.done}, nil
 	}
 
@@ -106,6 +105,7 @@ func (j *Join) readDirty() {
 	for _, t := range j.stack {
 		t.seen = t.seen || t.open() && t.changes()
 	}
+	j.tx.Owner.Warn(seesUncommitted)
 }
 
 // changes reports whether t may have changed rows.
@@ -155,6 +155,9 @@ func (j *Join) unreserve() {
 	}
 }
 
+const seesUncommitted = "a statement outside of an open transaction sees that transaction's changes to its table, " +
+	"which it would not on a plain pool: send it through the transaction, before Begin, or after Commit"
+
 // warnOfUncommitted warns of a statement that names a table which another open transaction of its goroutine has
 // changed. It cannot wait for that one, and is right if it reads other rows.
 func (j *Join) warnOfUncommitted(by *Nested, s *statement) {
@@ -164,8 +167,7 @@ func (j *Join) warnOfUncommitted(by *Nested, s *statement) {
 
 	for _, t := range j.stack {
 		if t != by && t.open() && !t.seen && s.names(t.tables) {
-			j.tx.Owner.Warn("a statement outside of an open transaction sees that transaction's changes to its table, " +
-				"which it would not on a plain pool: send it through the transaction, before Begin, or after Commit")
+			j.tx.Owner.Warn(seesUncommitted)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (m member) begin(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
 		case !known:
 			return s.join.Refuse(fmt.Errorf("begin: IsoLevel is %q: use a constant of package pgx", o.IsoLevel))
 		}
-		t.nested, err = s.join.Begin(ctx, sql.TxOptions{Isolation: level, ReadOnly: o.AccessMode == pgx.ReadOnly})
+		t.nested, err = s.join.Begin(ctx, s.own, sql.TxOptions{Isolation: level, ReadOnly: o.AccessMode == pgx.ReadOnly})
 		return err
 	})
 	if err != nil {

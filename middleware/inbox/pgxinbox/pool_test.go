@@ -139,6 +139,21 @@ var asOnAPool = map[string]struct {
 		db.Exec(ctx, insert("b"))
 		tx.Commit(ctx)
 	}},
+	"SET LOCAL beside others": {"1:x,2:,3:y,4:x,5:y,6:", func(ctx context.Context, db *pgxinbox.Pool) {
+		const show = "INSERT INTO effects SELECT concat($1::text, ':', current_setting('app.a', true)), 1"
+		older, _ := db.Begin(ctx)
+		older.Exec(ctx, "SET LOCAL app.a = 'x'")
+		older.Exec(ctx, show, "1")
+		db.Exec(ctx, show, "2")
+		newer, _ := db.Begin(ctx)
+		newer.Exec(ctx, "SET LOCAL app.a = 'y'")
+		newer.Exec(ctx, show, "3")
+		older.Exec(ctx, show, "4")
+		older.Commit(ctx)
+		newer.Exec(ctx, show, "5")
+		newer.Commit(ctx)
+		db.Exec(ctx, show, "6")
+	}},
 	"SET LOCAL": {":,x:y", func(ctx context.Context, db *pgxinbox.Pool) {
 		const show = "INSERT INTO effects SELECT concat(current_setting('app.a', true), ':', current_setting('app.b', true)), 1"
 		tx, _ := db.Begin(ctx)
@@ -206,7 +221,6 @@ func TestPoolFailsTheRunThatItCannotServe(t *testing.T) {
 			tx, _ := pgxinbox.Tx(ctx)
 			tx.Exec(ctx, insert("audit"))
 		})},
-		{"after its Commit", rolledBack("SET LOCAL app.a = 'x'", sending("SELECT 1"))},
 		{"as a literal", rolledBack("SELECT set_config('app.' || 'a', 'x', true)", sending("SELECT 1"))},
 		{"ignored an error", sending(bad)},
 		{"COMMIT refused", sending("COMMIT")},

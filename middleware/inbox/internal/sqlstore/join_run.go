@@ -116,7 +116,9 @@ func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
 // send runs a request of c in the transaction.
 func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
 	return j.sendAs(ctx, c, txn.Statement{SQL: r.query, Args: r.args}, func(query string) error {
-		r.query = query
+		if query != r.query {
+			r.query, r.prepared = query, nil
+		}
 		return j.run(ctx, r, c.pool.MaxBuffer)
 	})
 }
@@ -170,7 +172,7 @@ type innerTx struct {
 func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (*innerTx, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	nested, err := j.join.Begin(ctx, o)
+	nested, err := j.join.Begin(ctx, ctx, o)
 	if err != nil {
 		return nil, err
 	}

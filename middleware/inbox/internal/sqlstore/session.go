@@ -46,6 +46,7 @@ func (s *session) Check(ctx context.Context) error {
 
 // Commit implements driver.Session.
 func (s *session) Commit(ctx context.Context) error {
+	_ = s.handle.joined.Locked(func() error { s.handle.Join().Expire(); return nil })
 	s.handle.close()
 	defer s.end()
 	failed := s.handle.failed
