@@ -142,7 +142,7 @@ linters:
           - noctx # a test ends by its own timeout
           - unparam # helpers say what they can do
           - usetesting # the test's context is cancelled before cleanup runs
-      - path: internal/picture/|examples/(orders|pipeline|internal/fleet)/
+      - path: internal/picture/
         linters: [musttag] # JSON between Go programs has Go's names
       - path: examples/|cmd/
         linters: [noctx]

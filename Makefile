@@ -20,7 +20,7 @@ GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1
 LICENCES := MIT,BSD-2-Clause,BSD-3-Clause,Apache-2.0,ISC,MPL-2.0
 # The published modules, and all modules: also those for tests, tools and examples with other dependencies.
 PUBLISHED := . middleware/sekaliprom middleware/sekaliotel
-MODULES := $(PUBLISHED) examples/more examples/pipeline internal/apicheck internal/inttest internal/sdktest tools
+MODULES := $(PUBLISHED) examples/more internal/apicheck internal/inttest internal/sdktest tools
 
 .PHONY: help
 help: ## List the targets
@@ -35,7 +35,7 @@ QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off -gcflags=
 
 # The packages that take longest start first, so that none of them runs alone at the end.
 LONGEST := cmd/sekali middleware/sekalitest router dlq middleware/outbox internal/inttest/consoletest \
-	internal/inttest/combinationstest router/rabbit examples/pipeline examples/orders middleware/inbox/mysqlinbox \
+	internal/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
 	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash
 
 # The tests create and drop a database each, so the servers keep their files in memory if 8 GB of it are free. Tests kill
@@ -116,7 +116,7 @@ sync: ## Give all modules the same versions of their dependencies: then they sha
 
 .PHONY: bench
 bench: ## Measure Sekali beside its peers; BENCHFLAGS='-h' lists the choices
-	scripts/services run --instance bench postgres rabbitmq -- bash -c 'cd tools && go run . bench $(value BENCHFLAGS)'
+	scripts/services run --instance bench postgres rabbitmq -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
 
 .PHONY: services-up
 services-up: ## Start PostgreSQL, PgBouncer, MariaDB and RabbitMQ for tests: then eval "$(scripts/services env)"

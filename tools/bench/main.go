@@ -1,7 +1,7 @@
-// Command tools measures Sekali and attacks it, on real servers:
+// Command bench measures Sekali and attacks it, on real servers:
 //
 //	scripts/services up && eval "$(scripts/services env)"
-//	cd tools && go run . storm -store pgxinbox -for 1m
+//	go run -C tools/bench . storm -store pgxinbox -for 1m
 //
 // Without arguments, it lists its commands. Each one makes its own databases and queues
 // and drops them at the end. It ends with 1 if a message was lost or doubled.
@@ -47,7 +47,7 @@ func main() {
 	}
 	c, ok := commands[name]
 	if !ok {
-		fmt.Fprintln(os.Stderr, "usage: go run . COMMAND [-json] [flags]; -h after a command lists its flags")
+		fmt.Fprintln(os.Stderr, "usage: go run -C tools/bench . COMMAND [-json] [flags]; -h after a command lists its flags")
 		for _, name := range order {
 			fmt.Fprintf(os.Stderr, "  %-8s %s\n", name, commands[name].about)
 		}

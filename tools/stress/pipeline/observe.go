@@ -12,12 +12,12 @@ import (
 	"go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // Words of a process that is observed.

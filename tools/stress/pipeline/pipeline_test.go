@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // TestMain lets the test binary be its own services.

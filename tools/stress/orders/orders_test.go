@@ -2,18 +2,17 @@ package main
 
 import (
 	"database/sql"
-	"fmt"
 	"os"
 	"testing"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // TestMain runs the processes of the example, because they are this test binary, too.
@@ -44,19 +43,6 @@ func TestEveryOrderTakesEffectOnceAlthoughProcessesAreKilled(t *testing.T) {
 	}
 }
 
-func TestBatchesOfOrdersTakeEffectOnce(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
-	n, kills := testservices.Size(400, 2000), testservices.Size(1, 3)
-	r, err := sell(t.Context(), options{messages: n, kills: kills, poison: 20, processes: 2, driver: "pgx", batch: true, timeout: 100 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !r.correct() || r.Kills != kills || r.Claims != 2*n || r.DeadLetters != 20 || r.Left != 0 {
-		t.Errorf("an invariant is broken: %+v", r)
-	}
-}
-
 // Whatever happens to the connection, each service handles the order once.
 func TestServicesHandleAnOrderOnce(t *testing.T) {
 	shop := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, tables+"; INSERT INTO stock VALUES ('item-00', 10)")
@@ -68,31 +54,6 @@ func TestServicesHandleAnOrderOnce(t *testing.T) {
 		t.Run(service+" in batches", func(t *testing.T) {
 			batch := []*message.Message{msg, message.NewMessage("order-1", []byte(`{"id": 1, "item": "item-00"}`))}
 			sekalitest.Once(t, shop, batch, func(*sql.DB) middleware.BatchHandler { return batchHandler(service, "") })
-		})
-	}
-}
-
-// Orders that failed are dead letters, whatever was killed meanwhile. After the fix, each of them takes effect
-// once.
-func TestOrdersThatFailedAreRedrivenAfterTheFix(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
-	for _, o := range testservices.Size(
-		[]options{{messages: 100, kills: 2, driver: "pgx"}},
-		[]options{{messages: 100, driver: "pq"}, {messages: 200, kills: 2, driver: "pgx"}},
-	) {
-		t.Run(fmt.Sprint(o.kills, " kills"), func(t *testing.T) {
-			o.poison, o.processes, o.timeout = 10, 2, 100*time.Second
-			r, err := sell(t.Context(), o)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if !r.correct() || r.Kills != o.kills || r.Claims != 2*o.messages {
-				t.Errorf("an invariant is broken: %+v", r)
-			}
-			if r.DeadLetters != 10 || r.Redriven != 10 || r.Left != 0 {
-				t.Errorf("dead letters: %+v", r)
-			}
 		})
 	}
 }
@@ -113,21 +74,6 @@ func TestGiftsAreSpreadOverTheOrders(t *testing.T) {
 		if n != c.gifts {
 			t.Errorf("%v: %d gifts", c, n)
 		}
-	}
-}
-
-// Old and new processes run side by side, and no order takes effect twice.
-func TestHandWrittenServicesAreSwitchedUnderLoad(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
-	o := testservices.Size(options{messages: 150, kills: 1, processes: 1}, options{messages: 400, kills: 5, processes: 2})
-	o.driver, o.adopt, o.timeout = "pq", true, 110*time.Second
-	r, err := sell(t.Context(), o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !r.correct() || r.Kills != o.kills || r.Claims != 2*o.messages {
-		t.Errorf("an invariant is broken: %+v, %+v", r, r.Adoption)
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // finish waits until every order is handled. Then it ends the consumers, and checks that the queues are empty.

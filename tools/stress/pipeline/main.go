@@ -9,13 +9,13 @@
 // while they work, and count: each order must have one reservation, one label, one shipment and one mail.
 //
 //	scripts/services up && eval "$(scripts/services env)"
-//	go run -C examples/pipeline . -messages 5000 -kill 40 -restart-broker
+//	go run -C tools/stress/pipeline . -messages 5000 -kill 40 -restart-broker
 //
 // The courier can promise less, or there can be less in stock:
 //
-//	go run -C examples/pipeline . -messages 2000 -kill 40 -courier search
-//	go run -C examples/pipeline . -messages 2000 -kill 40 -courier nothing
-//	go run -C examples/pipeline . -messages 5 -kill 0 -stock 1 -courier nothing
+//	go run -C tools/stress/pipeline . -messages 2000 -kill 40 -courier search
+//	go run -C tools/stress/pipeline . -messages 2000 -kill 40 -courier nothing
+//	go run -C tools/stress/pipeline . -messages 5 -kill 0 -stock 1 -courier nothing
 //
 // If it promises nothing, a call that was interrupted needs an operator. The example counts these calls, and the
 // requests that were open. There are a few more calls than requests: a process can also die right before a
@@ -23,11 +23,11 @@
 //
 // The services can share PgBouncer with another busy client:
 //
-//	go run -C examples/pipeline . -messages 1000 -kill 20 -pgbouncer -body 9000 -driver pgx
+//	go run -C tools/stress/pipeline . -messages 1000 -kill 20 -pgbouncer -body 9000 -driver pgx
 //
 // To see its metrics as the dashboard shows them, and one order as a trace over all services:
 //
-//	go run -C examples/pipeline . -observe /tmp/dashboard.svg
+//	go run -C tools/stress/pipeline . -observe /tmp/dashboard.svg
 //
 // It ends with 1 if an order was lost, took effect twice, or arrived with another body.
 package main
@@ -45,7 +45,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 type options struct {

@@ -14,8 +14,8 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/internal/dashboard"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // watch is the parent's side of -observe: a Prometheus that scrapes all processes, and the trace of one order.
@@ -33,7 +33,7 @@ func newWatch(ctx context.Context, file string) (w *watch, err error) {
 	if w.folder, err = os.MkdirTemp("", "pipeline"); err != nil {
 		return nil, err
 	}
-	if w.prometheus, err = dashboard.Start(ctx, w.folder, "../../docs/dashboards/alerts.yml"); err != nil {
+	if w.prometheus, err = dashboard.Start(ctx, w.folder, "../../../docs/dashboards/alerts.yml"); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(w.folder))
 	}
 	fmt.Fprintln(os.Stderr, "Prometheus:", w.prometheus.URL)
@@ -83,7 +83,7 @@ func (w *watch) draw(ctx context.Context) error {
 		scraped = len(answer) > 0
 		time.Sleep(100 * time.Millisecond)
 	}
-	panels, err := dashboard.Panels("../../docs/dashboards/sekali.json", "5s")
+	panels, err := dashboard.Panels("../../../docs/dashboards/sekali.json", "5s")
 	if err != nil {
 		return err
 	}

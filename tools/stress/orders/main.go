@@ -4,7 +4,7 @@
 // piece out of the stock, and have one mail and one claim for each service. No dead letter may be left.
 //
 //	scripts/services up && eval "$(scripts/services env)"
-//	go run ./examples/orders -messages 5000 -kill 10
+//	go run -C tools/stress/orders . -messages 5000 -kill 10
 //
 // With -poison, the stock service has a bug at first, so that some orders become dead letters. After the fix, they
 // are sent again (letters.go).
@@ -28,7 +28,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 func main() {

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // disturb sells the orders in parts, and lets one thing go wrong in each part, at a random moment. So processes

@@ -1,3 +1,5 @@
+//go:build long
+
 package main
 
 import (
@@ -6,8 +8,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testservices"
 )
-
-func TestOrdersGoThroughPgBouncer(t *testing.T) { sellBehindPgBouncer(t, "postgres", 40, 0) }
 
 func sellBehindPgBouncer(t *testing.T, driver string, orders, kills int) {
 	testservices.Postgres(t)
@@ -24,5 +24,13 @@ func sellBehindPgBouncer(t *testing.T, driver string, orders, kills int) {
 	}
 	if !r.holds(kills) || r.Labels != orders || r.Uncertain != 0 {
 		t.Error("not every order took effect once, with its own body")
+	}
+}
+
+func TestOrdersGoThroughPgBouncer(t *testing.T) { sellBehindPgBouncer(t, "postgres", 40, 0) }
+
+func TestTwentyKillsBehindPgBouncer(t *testing.T) {
+	for _, driver := range []string{"postgres", "pgx"} {
+		t.Run(driver, func(t *testing.T) { sellBehindPgBouncer(t, driver, 1000, 20) })
 	}
 }

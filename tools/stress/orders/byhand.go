@@ -10,8 +10,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // firstTime inserts an event into the table of handled events, and reports whether it is new. If another

@@ -9,13 +9,13 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/internal/courier"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // settings of a process. Promise is what the courier promises, see couriers.

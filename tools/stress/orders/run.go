@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // run is the parent. It starts the processes, kills some, and waits. One goroutine uses it.

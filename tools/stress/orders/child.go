@@ -6,7 +6,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/examples/internal/fleet"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // Roles of processes that are not services.
