@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -33,6 +34,7 @@ type app struct {
 	canAsk  func() bool // someone sits at a terminal
 	// onTerminal: results are printed on a terminal.
 	onTerminal func() bool
+	patience   time.Duration // replaces the default of --timeout, for tests on a busy machine
 	opened     []io.Closer
 	args       []string
 	deprecated deprecatedFlags
@@ -119,6 +121,9 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 	}
 	if a.flags.timeout <= 0 {
 		return usagef("--timeout is %s: must be positive", a.flags.timeout)
+	}
+	if a.patience > 0 && !c.Flags().Changed("timeout") {
+		a.flags.timeout = a.patience
 	}
 	a.out, a.started = report.New(a.stdout, a.flags.json), true
 	a.out.Edit = a.commands

@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"hash/crc32"
 	"io"
 	"log/slog"
 	"net/url"
@@ -77,6 +78,7 @@ func (c caller) callContext(ctx context.Context, args ...string) result {
 		a.canAsk = func() bool { return true }
 	}
 	a.onTerminal = func() bool { return c.terminal }
+	a.patience = patience
 	r := result{t: c.t, args: args, exit: a.run(ctx, args)}
 	r.out, r.errText, r.both = out.String(), errOut.String(), both.String()
 	for _, secret := range c.secrets(args) {
@@ -167,9 +169,12 @@ func everywhere(t *testing.T, test func(t *testing.T, s *shop)) {
 	atEvery(t, func(t *testing.T, p place) { test(t, newShop(t, p)) })
 }
 
+// atEvery uses all places with the tag "long". Otherwise the test's name chooses one: the packages below the command
+// have tests on all databases.
 func atEvery(t *testing.T, test func(t *testing.T, p place)) {
 	t.Helper()
-	for _, p := range places[:many] {
+	one := int(crc32.ChecksumIEEE([]byte(t.Name())) % uint32(len(places)))
+	for _, p := range testservices.Size(places[one:one+1], places) {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel() // these tests wait most of the time
 			test(t, p)

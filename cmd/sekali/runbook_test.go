@@ -130,7 +130,10 @@ var situations = map[string]func(d *desk){
 		o.applied("order-7", 1)
 		o.holds(1, 2)
 	},
-	"Turn ordering on or off": func(d *desk) { d.register(orderedConsumer) },
+	"Turn ordering on or off": func(d *desk) {
+		d.register(orderedConsumer)
+		d.box.Ended(d.t.Context(), orderedConsumer) // or it reports itself after two seconds
+	},
 	"Change a key rule":       func(d *desk) { d.stop() },
 	"Replace or move a queue": func(*desk) {},
 	"Rename a consumer":       func(*desk) {},
