@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -88,6 +89,9 @@ func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
 
 	msg := message.NewMessageWithContext(ctx, held.UUID, held.Payload)
 	msg.Metadata = held.Metadata
+	if on, ok := broker.DeliveryOf(ctx); ok && !typed { // its headers and its route are the carrier's
+		broker.SetDelivery(msg, broker.Delivery{Broker: on.Broker, Queue: on.Queue, Stopping: on.Stopping})
+	}
 	return holdable{&delivery{config: h.config, msg: msg, handler: h.handler, stack: h.stack}, h.consumer}, nil
 }
 
