@@ -19,5 +19,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/transports.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/service.md#other-brokers
 package broker
