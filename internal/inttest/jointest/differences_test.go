@@ -12,6 +12,8 @@ type difference struct {
 	// allow rewrites the program that the plain pool runs, so that it has this difference and no other. seen is what
 	// the program saw on the joining pool; the plain run checks all of it.
 	allow func(p *program, d dialect, seen map[int]string)
+	// promised means that programs may rely on it: the plain pool's result is then wrong.
+	promised bool
 	// example writes a program for PostgreSQL that shows the difference.
 	example func(g *generator)
 }
@@ -43,7 +45,8 @@ var differences = []difference{{
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.makeLasting(func(s *step) bool { return s.lasting != "" && !s.inFunction })
 	},
-	example: func(g *generator) { g.localOutside(pool()) },
+	promised: true,
+	example:  func(g *generator) { g.localOutside(pool()) },
 }, {
 	name: "One goroutine, two transactions",
 	sentence: "A statement or a second transaction of the same goroutine sees the uncommitted writes of its open transaction, " +
@@ -230,7 +233,7 @@ func (s step) takesSnapshot() bool {
 
 // snapshotAtClaim moves the beginning of each message's transaction, and its snapshot, before its first step.
 func snapshotAtClaim(p program, d dialect, allowed []difference) (early program, ok bool) {
-	if d != postgresDialect || p.level == readCommitted ||
+	if !p.messages || d != postgresDialect || p.level == readCommitted ||
 		!slices.ContainsFunc(allowed, func(d difference) bool { return d.name == snapshotDifference }) {
 		return p, false
 	}

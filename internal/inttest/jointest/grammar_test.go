@@ -59,7 +59,7 @@ func draw(t *tape, d dialect) program {
 		g.level = repeatableRead // or the plain pool would wait for its own read locks
 	}
 	if g.level != readCommitted && d != sqliteDialect {
-		g.uses("stronger default isolation")
+		g.uses(strongerDefault)
 	}
 	if tag := t.pick(8); tag >= 5 {
 		g.tag = []string{"/*tag*/ %s", "-- name: Step :exec\n%s", "%s /*route='commit'*/"}[tag-5]
@@ -127,6 +127,7 @@ func (g *generator) unit(on *scope) {
 		option{1, true, func() { g.endedStatement(on) }},
 		option{1, db && !lasting, g.endedTransaction},
 		option{1, true, g.peek},
+		option{1, true, func() { g.many(3, func() { g.transaction(on, g.page) }) }},
 		option{1, g.family == sequential && g.dialect != mysqlDialect, func() { g.deferredConstraint(on) }},
 		option{4, lasting && db && g.server(), g.sessionSetting},
 		option{3, lasting && g.postgres(), func() { g.localOutside(on) }},
@@ -134,6 +135,15 @@ func (g *generator) unit(on *scope) {
 		option{1, lasting, func() { g.savepointOutside(on) }},
 		option{1, lasting && db, g.transactionAsText},
 	)
+}
+
+// page is one of several transactions of an import.
+func (g *generator) page(tx *scope) {
+	if tx.readOnly {
+		g.read(tx)
+	} else {
+		g.staging(tx)
+	}
 }
 
 func (g *generator) lockedUnits(conn *scope) {
@@ -294,6 +304,12 @@ func (g *generator) goroutineUnit() {
 		option{4, true, func() { g.transaction(pool(), g.body) }},
 		option{2, true, func() { g.transaction(pool(), func(tx *scope) { g.contend(tx) }) }},
 		option{2, g.server(), func() { g.sessionLock(g.lockedContention) }},
+		option{3, true, func() { g.many(3, func() { g.read(pool()) }) }},
+		option{3, true, func() {
+			tx, began := g.begin(pool(), false)
+			g.transfer(tx)
+			g.end(tx, began, g.chance(25))
+		}},
 	)
 }
 
@@ -324,7 +340,7 @@ func (g *generator) contend(tx *scope) {
 			option{1, true, func() { g.read(tx) }},
 			option{4, !tx.readOnly, func() { g.withdraw(tx) }},
 			option{3, !tx.readOnly, func() { g.book(tx) }},
-			option{1, !tx.readOnly, func() { g.add(tx); g.add(tx) }},
+			option{1, !tx.readOnly, func() { g.transfer(tx) }},
 			option{1, g.postgres(), func() {
 				g.uses("transaction lock")
 				g.emit(step{verb: exec, on: tx.name, sql: "SELECT pg_advisory_xact_lock(8)", locks: "key"})

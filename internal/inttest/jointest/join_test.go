@@ -14,6 +14,7 @@ import (
 var (
 	programs  = flag.Int("programs", defaultPrograms, "number of programs for each pool")
 	firstSeed = flag.Uint64("seed", 1, "seed of the first program; the others count up")
+	with      = flag.String("with", "", "skip programs that lack one of these constructs, separated by +")
 	shrinks   = flag.Int("shrinks", 5, "number of failures to shrink for each pool")
 )
 
@@ -25,6 +26,9 @@ func TestDrawnProgramsGiveAPlainResultOrFailCleanly(t *testing.T) {
 			counts := tally{drawn: map[construct]int{}, refused: map[construct]int{}, causes: map[string]int{}}
 			var findings []finding
 			for seed := *firstSeed; seed < *firstSeed+uint64(*programs); seed++ {
+				if !draw(seeded(seed), tg.dialect).has(strings.FieldsFunc(*with, func(r rune) bool { return r == '+' })) {
+					continue
+				}
 				f := tg.check(seeded(seed))
 				counts.add(f)
 				if f.fault == "" {
@@ -73,8 +77,9 @@ func (tg *target) shrink(f finding) finding {
 
 // resembles reports whether f has the fault and all the constructs of a shrunk finding.
 func (f finding) resembles(shrunk finding) bool {
-	return f.fault == shrunk.fault &&
-		!slices.ContainsFunc(shrunk.program.names(), func(c construct) bool { return !f.program.constructs[c] })
+	return f.fault == shrunk.fault && !slices.ContainsFunc(shrunk.program.names(), func(c construct) bool {
+		return !f.program.constructs[c] && c != strongerDefault
+	})
 }
 
 func (f finding) String() string {

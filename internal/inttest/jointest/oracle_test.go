@@ -72,21 +72,21 @@ func (tg *target) judge(p program, got result, allowed []difference) (v verdict)
 		}
 	}
 
-	// Each difference is allowed, not required.
-	reference := committed.clone()
+	widest, strictest := committed.clone(), committed.clone()
 	for _, d := range allowed {
-		d.allow(&reference, tg.dialect, got.seen)
-	}
-	mismatch := tg.search(reference, got)
-	if mismatch != "" && (reflect.DeepEqual(reference, committed) || tg.search(committed, got) != "") {
-		if p.messages && len(allowed) > 0 {
-			if early, ok := snapshotAtClaim(committed, tg.dialect, allowed); ok && tg.search(early, got) == "" {
-				return v
-			}
+		d.allow(&widest, tg.dialect, got.seen)
+		if d.promised {
+			d.allow(&strictest, tg.dialect, got.seen)
 		}
-		return fault("no plain pool gives this result", "%s", mismatch)
 	}
-	return v
+	mismatch := tg.search(widest, got)
+	if mismatch == "" || !reflect.DeepEqual(widest, strictest) && tg.search(strictest, got) == "" {
+		return v
+	}
+	if early, ok := snapshotAtClaim(committed, tg.dialect, allowed); ok && tg.search(early, got) == "" {
+		return v
+	}
+	return fault("no plain pool gives this result", "%s", mismatch)
 }
 
 // namesFirstFailure reports whether an error also has the failure that aborted the transaction.

@@ -83,9 +83,15 @@ const (
 // A construct is a feature of programs. Those that begin with "*" are not ordinary: a run with one may be refused.
 type construct string
 
+const strongerDefault construct = "stronger default isolation"
+
 func (c construct) ordinary() bool { return c[0] != '*' }
 
 func (p program) names() []construct { return slices.Sorted(maps.Keys(p.constructs)) }
+
+func (p program) has(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return !p.constructs[construct(name)] })
+}
 
 func (p program) ordinary() bool {
 	return !slices.ContainsFunc(p.names(), func(c construct) bool { return !c.ordinary() })

@@ -60,6 +60,12 @@ func (g *generator) add(on *scope) {
 	g.emit(step{verb: write, on: on.name, sql: sql, amount: n, locks: fmt.Sprint("row ", row)})
 }
 
+// transfer makes two writes, of which no one may see only the first.
+func (g *generator) transfer(tx *scope) {
+	g.add(tx)
+	g.add(tx)
+}
+
 func (g *generator) insert(on *scope) {
 	n := g.amount(on)
 	sql := fmt.Sprintf("INSERT INTO ledger VALUES (%d, %d)", 10+g.writes, n)
