@@ -22,7 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
-	"github.com/sekali-mq/sekali/middleware/broker"
+	port "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -407,8 +407,8 @@ func (r *rig) again(m *message.Message, key string) *message.Message {
 }
 
 var (
-	errUnsent  = broker.NotSent.Errorf("not sent")
-	errRefused = broker.Refused.Errorf("unroutable")
+	errUnsent  = port.NotSent.Errorf("not sent")
+	errRefused = port.Refused.Errorf("unroutable")
 	errLost    = errors.New("the answer was lost")
 )
 
