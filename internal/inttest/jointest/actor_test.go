@@ -67,6 +67,9 @@ func (a *actor) call(s step) (result string, err error) {
 	if own, ok := a.contexts[s.on]; ok {
 		ctx = own
 	}
+	if s.ended && s.on == "session" {
+		return "", context.Canceled // as the pool that this connection stands for; a sql.Conn asks the driver
+	}
 	if s.ended {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithCancel(ctx)

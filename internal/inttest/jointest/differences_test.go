@@ -50,7 +50,8 @@ var differences = []difference{{
 }, {
 	name: "One goroutine, two transactions",
 	sentence: "A statement or a second transaction of the same goroutine sees the uncommitted writes of its open transaction, " +
-		"and shares its locks. A warning is logged.",
+		"and shares its locks. That transaction sees their writes at any isolation level. A goroutine that it waits for " +
+		"can read its uncommitted writes, too, and it may then only commit. A warning is logged.",
 	allow: shareWithinGoroutine,
 	example: func(g *generator) {
 		g.transaction(pool(), func(tx *scope) { g.add(tx); g.read(pool()); g.add(pool()) })
@@ -149,7 +150,7 @@ func (p *program) makeLasting(chosen func(s *step) bool) {
 
 // shareWithinGoroutine lets a sum include the uncommitted amounts of the goroutine's other transactions. A write to
 // the ledger beside an open transaction is made when none is open any more, if it was committed, so it waits for no
-// lock. Nothing else is shared: no setting, no rollback, and nothing with another goroutine.
+// lock. An awaited goroutine may see only amounts that are committed later. No setting and no rollback is shared.
 func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 	if len(p.actors) != 1 {
 		return
@@ -158,7 +159,6 @@ func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 		second     bool   // began beside another
 		writes     []step // not committed
 		savepoints []int
-		snapshot   *int64 // what was postponed when it took its snapshot
 	}
 	sum := func(writes []step) (n int64) {
 		for _, s := range writes {
@@ -169,18 +169,18 @@ func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 
 	open := map[string]*transaction{}
 	var steps, postponed []step
+	var committed int64
 	for _, s := range p.actors[0] {
 		tx, failed := open[s.on], strings.HasPrefix(seen[s.id], "error")
-		if tx != nil && tx.snapshot == nil && p.level != readCommitted && (s.sums || d != mysqlDialect && s.takesSnapshot()) {
-			tx.snapshot = new(sum(postponed))
-		}
-
 		switch {
 		case s.verb == begin:
 			open[s.opens] = &transaction{second: len(open) > 0}
 		case s.verb == commit || s.verb == rollback:
-			if tx.second && s.verb == commit && !failed {
-				postponed = append(postponed, tx.writes...)
+			if s.verb == commit && !failed {
+				committed |= sum(tx.writes)
+				if tx.second {
+					postponed = append(postponed, tx.writes...)
+				}
 			}
 			delete(open, s.on)
 		case s.savepoint == +1 && !failed:
@@ -191,13 +191,13 @@ func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 			tx.savepoints = tx.savepoints[:len(tx.savepoints)-1]
 		case s.sums && s.verb == query:
 			s.must = sum(postponed)
-			if tx != nil && tx.snapshot != nil {
-				s.must = *tx.snapshot
+			if tx != nil && tx.second { // an older transaction may have committed since its snapshot
+				s.must |= committed
 			}
 			for _, other := range open {
 				if other == tx && tx.second {
 					s.must |= sum(tx.writes)
-				} else if other != tx && (!s.spawned || tx != nil) {
+				} else if other != tx {
 					s.may |= sum(other.writes)
 				}
 			}
@@ -222,6 +222,11 @@ func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 				steps = append(steps, step{verb: exec, on: "db", sql: w.sql})
 			}
 			postponed = nil
+		}
+	}
+	for i, s := range steps {
+		if s.spawned && s.on == "db" {
+			steps[i].may &= committed
 		}
 	}
 	p.actors[0] = steps

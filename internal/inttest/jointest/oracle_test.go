@@ -57,7 +57,7 @@ func (tg *target) judge(p program, got result, allowed []difference) (v verdict)
 		return fault("a failed run changed tables", "%s", got.tables)
 	case v.refusal != nil && p.ordinary():
 		return fault("an ordinary program is refused", "%v", v.refusal)
-	case v.refusal != nil && vague.MatchString(v.refusal.Error()) && !namesFirstFailure(v.refusal):
+	case v.refusal != nil && vague.MatchString(strings.Split(v.refusal.Error(), "\n")[0]):
 		return fault("the error does not name the cause", "%v", v.refusal)
 	case v.refusal != nil && strings.Contains(v.refusal.Error(), "left a transaction open"): // no program does
 		return fault("the error names a wrong cause", "%v", v.refusal)
@@ -65,9 +65,9 @@ func (tg *target) judge(p program, got result, allowed []difference) (v verdict)
 		return v
 	}
 
-	// A plain pool loses such a write, too. But here the claim would say that the message had its effect.
+	// A plain pool loses such a write, too, but pgxinbox promises more. database/sql does not show it to a driver.
 	for _, s := range slices.Concat(committed.actors...) {
-		if s.verb == write && s.ended && !strings.HasPrefix(s.on, "tx") {
+		if tg.driver == "" && s.verb == write && s.ended && !strings.HasPrefix(s.on, "tx") {
 			return fault("the claim commits without a write on an ended context", "step %d", s.id)
 		}
 	}
@@ -87,11 +87,6 @@ func (tg *target) judge(p program, got result, allowed []difference) (v verdict)
 		return v
 	}
 	return fault("no plain pool gives this result", "%s", mismatch)
-}
-
-// namesFirstFailure reports whether an error also has the failure that aborted the transaction.
-func namesFirstFailure(err error) bool {
-	return strings.Contains(err.Error(), "duplicate key") || strings.Contains(err.Error(), "division by zero")
 }
 
 // mostSchedules bounds the search. Nearly every result is found with one of the first three.
