@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,6 +21,7 @@ import (
 
 func (a *app) inboxCheck() *cobra.Command {
 	var management string
+	var allowLoss bool
 	c := &cobra.Command{
 		Use:   "check",
 		Short: "Check databases and tables, and with --amqp the queues",
@@ -35,6 +37,7 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 		Args: cobra.NoArgs,
 	}
 	c.Flags().StringVar(&management, "management", "", "`URL` of RabbitMQ's management API ($SEKALI_MANAGEMENT_URL)")
+	c.Flags().BoolVar(&allowLoss, "allow-loss-on-crash", false, "accept a database that reports that it can lose commits in a crash")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		all, err := a.sources()
 		if err != nil {
@@ -42,7 +45,7 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 		}
 		management, from := a.either("--management", management, "SEKALI_MANAGEMENT_URL")
 		a.secrets.Add(management)
-		k := &checker{app: a, unchecked: make(map[string]int)}
+		k := &checker{app: a, allowLoss: allowLoss, unchecked: make(map[string]int)}
 		queues := make(map[string]driver.Topology)
 		for i := range all {
 			if err := k.inbox(c.Context(), &all[i], queues); err != nil {
@@ -69,6 +72,7 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 type checker struct {
 	*app
 
+	allowLoss bool
 	faults    int
 	unchecked map[string]int // queues, by what was not checked
 }
@@ -88,11 +92,14 @@ func (k *checker) found(severity, what, name, text string) {
 	})
 }
 
+// lossOption is the advice of a store for a database that can lose commits.
+var lossOption = regexp.MustCompile(`set AllowLossOn\w+`)
+
 // inbox checks one inbox, and adds the queues of its consumers.
 func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]driver.Topology) error {
 	var remarks remarks
-	if err := k.open(ctx, o, source.Options{Strict: true, Logger: slog.New(&remarks)}); err != nil {
-		k.found("fault", "inbox", o.name, source.Sentence(err))
+	if err := k.open(ctx, o, source.Options{Strict: true, AllowLoss: k.allowLoss, Logger: slog.New(&remarks)}); err != nil {
+		k.found("fault", "inbox", o.name, lossOption.ReplaceAllString(source.Sentence(err), "$0 and pass --allow-loss-on-crash"))
 		return nil
 	}
 	for _, text := range remarks {

@@ -14,6 +14,9 @@ type Database struct {
 	OwnsPool bool
 	// Config is what the user has set. The receiver completes it, and passes it to Open.
 	Config Config
+	// AllowLossOnCrash reports that the store accepts a database that can lose commits. The receiver then accepts it
+	// for its other tables, too.
+	AllowLossOnCrash bool
 	// Migrate creates or upgrades the tables of the inbox.
 	Migrate func(ctx context.Context) error
 	// Open opens the inbox.

@@ -109,6 +109,7 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	}
 	a.closers = append(a.closers, a.db)
 
+	a.config.Outbox.AllowLossOnCrash = a.config.Outbox.AllowLossOnCrash || db.AllowLossOnCrash
 	if a.outbox, err = outbox.Open(ctx, db.Pool, a.config.Outbox); err != nil {
 		return err
 	}

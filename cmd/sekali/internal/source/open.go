@@ -90,6 +90,8 @@ type Options struct {
 	// Strict refuses a server that can lose commits in a crash, and a user that may only read.
 	// Services need both, but the command must work without. Defaults to false.
 	Strict bool
+	// AllowLoss accepts such a server despite Strict. Defaults to false.
+	AllowLoss bool
 	// Deadline and LockWait of the services, for which a rename waits. Default to those of inbox.Config.
 	Deadline, LockWait time.Duration
 	// Logger for operators.
@@ -100,13 +102,14 @@ type Options struct {
 func (s Source) Inbox(ctx context.Context, db *sql.DB, o Options) (b *inbox.Inbox, err error) {
 	c := inbox.Config{Service: "sekali", Logger: o.Logger, AllowReadOnly: !o.Strict}
 	c.Deadline, c.LockWait = o.Deadline, o.LockWait
+	allowLoss := o.AllowLoss || !o.Strict
 	switch s.Kind {
 	case Postgres:
-		b, err = pginbox.Open(ctx, db, pginbox.Config{Config: c, Table: o.Table, AllowLossOnCrash: !o.Strict})
+		b, err = pginbox.Open(ctx, db, pginbox.Config{Config: c, Table: o.Table, AllowLossOnCrash: allowLoss})
 	case MySQL:
-		b, err = mysqlinbox.Open(ctx, db, mysqlinbox.Config{Config: c, Table: o.Table, AllowLossOnCrash: !o.Strict})
+		b, err = mysqlinbox.Open(ctx, db, mysqlinbox.Config{Config: c, Table: o.Table, AllowLossOnCrash: allowLoss})
 	default:
-		b, err = sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: c, Table: o.Table, AllowLossOnPowerFailure: !o.Strict})
+		b, err = sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: c, Table: o.Table, AllowLossOnPowerFailure: allowLoss})
 	}
 	err = s.Explain(err)
 	if _, ok := errors.AsType[*ExplainedError](err); err != nil && !ok {

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testservices"
+)
+
+func TestCheckCanAcceptAServerWithoutFsync(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, place{dsn: func(t *testing.T) string {
+		return testservices.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"
+	}})
+
+	// This function comes before the server's own, and answers as Neon does.
+	s.exec(`CREATE FUNCTION current_setting(text) RETURNS text LANGUAGE sql
+		AS $$ SELECT CASE $1 WHEN 'fsync' THEN 'off' ELSE pg_catalog.current_setting($1) END $$`)
+
+	s.call("inbox", "check").wants(exitLeft, "fsync is off", "--allow-loss-on-crash")
+	s.call("inbox", "check", "--allow-loss-on-crash").wants(exitDone, "ok")
+}
