@@ -57,7 +57,8 @@ const mysqlColumns = `SELECT LOWER(COLUMN_NAME),
 // mysqlLock contains the database, because such locks have one name on the whole server.
 const mysqlLock = "CONCAT('sekali ', LEFT(SHA2(COALESCE(DATABASE(), ''), 256), 32))"
 
-// lockMySQL takes a lock of the connection, since DDL ends every transaction.
+// lockMySQL takes a lock of the connection, since DDL ends every transaction. Some clusters refuse such locks, because
+// they hold on one node only. Migrations.race then keeps migrations apart, as it does between nodes.
 func lockMySQL(ctx context.Context, conn *sql.Conn, wait time.Duration) error {
 	limit := fmt.Sprintf("SET @sekali_lock_wait = @@SESSION.lock_wait_timeout, SESSION lock_wait_timeout = %d",
 		max(1, int(wait.Seconds())))
@@ -66,10 +67,12 @@ func lockMySQL(ctx context.Context, conn *sql.Conn, wait time.Duration) error {
 	}
 
 	var got sql.NullBool
-	if err := conn.QueryRowContext(ctx, "SELECT GET_LOCK("+mysqlLock+", 60)").Scan(&got); err != nil {
+	switch err := conn.QueryRowContext(ctx, "SELECT GET_LOCK("+mysqlLock+", 60)").Scan(&got); {
+	case HasCode(err, "1105", "1235"): // forbidden in Percona's strict mode, or unsupported with Galera
+		return nil
+	case err != nil:
 		return err
-	}
-	if !got.Bool {
+	case !got.Bool:
 		return errors.New("another process has been migrating for a minute: try again when it is done")
 	}
 	return nil
