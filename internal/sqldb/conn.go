@@ -6,6 +6,8 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
+	"fmt"
+	"log/slog"
 	"net"
 	"reflect"
 	"sync"
@@ -78,16 +80,21 @@ func take(ctx context.Context, db *sql.DB) (*sql.Conn, error) {
 	}
 }
 
+// limited reports whether timeouts apply. Without a socket, they rely on the driver's handling of contexts.
+func (c *Conn) limited() bool { return c.socket != nil || c.dialect.networked }
+
 func (c *Conn) watch(ctx context.Context) {
 	if c.unwatch(); c.socket != nil {
-		c.unwatch = context.AfterFunc(ctx, func() { time.AfterFunc(grace, c.sever) })
+		c.unwatch = context.AfterFunc(ctx, func() { time.AfterFunc(grace, c.Sever) })
 	}
 }
 
-func (c *Conn) sever() {
+// Sever closes the socket, if it is known. If a transaction is open, a pooler then closes its connection to the
+// server, too.
+func (c *Conn) Sever() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.released {
+	if !c.released && c.socket != nil {
 		c.severed.Store(true)
 		_ = c.socket.Close()
 	}
@@ -99,11 +106,11 @@ func (c *Conn) Within(limit time.Duration, ask func() error) error {
 		return ask()
 	}
 
-	timer := time.AfterFunc(limit, c.sever)
+	timer := time.AfterFunc(limit, c.Sever)
 	if err := ask(); timer.Stop() {
 		return err
 	}
-	c.sever() // the timer's call may not have run yet
+	c.Sever() // the timer's call may not have run yet
 	return ErrUnresponsive
 }
 
@@ -134,6 +141,22 @@ func (c *Conn) Release(cause error) {
 	}
 }
 
+// CheckDriver warns if the socket of db's connections cannot be found.
+func (d *Dialect) CheckDriver(ctx context.Context, db *sql.DB, log *slog.Logger) error {
+	c, err := d.Connect(ctx, db)
+	if err != nil {
+		return err
+	}
+	defer c.Release(nil)
+
+	if c.socket == nil && d.networked {
+		log.WarnContext(ctx, "the database driver or its wrapper hides its socket, so a frozen server can block "+
+			"this process beyond all timeouts: use pgx, which obeys contexts, or set the driver's read timeout",
+			"driver", fmt.Sprintf("%T", db.Driver()))
+	}
+	return nil
+}
+
 // dropIdle closes the idle connections of db. One by one, each would cost a timeout.
 func (d *Dialect) dropIdle(db *sql.DB) {
 	resetPgxPool(db)
@@ -147,7 +170,7 @@ func (d *Dialect) dropIdle(db *sql.DB) {
 			if err != nil {
 				return
 			}
-			if c := d.newConn(db, conn); c.socket != nil {
+			if c := d.newConn(db, conn); c.limited() {
 				c.Discard()
 			}
 			_ = conn.Close()

@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 )
 
@@ -15,6 +16,11 @@ func (db *DB) Autocommit(ctx context.Context, text string) error {
 		return err
 	}
 
+	if conn.limited() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, db.timeout, ErrUnresponsive)
+		defer cancel()
+	}
 	err = conn.Within(db.timeout, func() error {
 		_, err := conn.ExecContext(ctx, text)
 		if err == nil && db.MySQL() { // without autocommit, any statement begins a transaction
@@ -22,6 +28,9 @@ func (db *DB) Autocommit(ctx context.Context, text string) error {
 		}
 		return err
 	})
+	if err != nil && errors.Is(context.Cause(ctx), ErrUnresponsive) {
+		err = ErrUnresponsive
+	}
 	if err != nil && db.MySQL() { // the transaction may be open
 		conn.Discard()
 	}
@@ -55,5 +64,5 @@ func (d *Dialect) ask(ctx context.Context, pool *sql.DB, text string, into ...an
 	}
 	defer tx.End(&err)
 
-	return ExplainPooler(tx.QueryRowContext(ctx, text).Scan(into...))
+	return ExplainPooler(tx.QueryRowContext(tx.ctx, text).Scan(into...))
 }

@@ -1,15 +1,13 @@
 package sqldb
 
 import (
-	"context"
-	"database/sql"
 	"database/sql/driver"
 	"net"
 	"reflect"
 	"sync"
 )
 
-// This file reads unexported fields: lib/pq and the MySQL driver do not expose their sockets, and no driver may be
+// This file and drivers_pgx.go read unexported fields: lib/pq and the MySQL driver do not expose their sockets, and no driver may be
 // linked. If a field is missing, the driver's own handling of contexts applies.
 
 // field returns a field of the struct behind v, or the zero Value.
@@ -59,88 +57,69 @@ func mysqlFields(err error) (number uint16, state string) {
 var (
 	socketType = reflect.TypeFor[net.Conn]()
 	connType   = reflect.TypeFor[driver.Conn]()
-	inward     sync.Map // by type of struct: the index of the field that leads to the socket, or -1
+	inward     sync.Map // by type of struct: the result of inwardFields
 )
 
-// inner returns the next layer of a connection: that of a wrapped driver, one of pgx, or the socket.
-func inner(v reflect.Value) reflect.Value {
-	if v = behind(v); v.Kind() != reflect.Struct {
-		return reflect.Value{}
+// inwardFields returns the fields that may lead to the socket. A wrapper can keep the connection in any interface that
+// it implements.
+func inwardFields(t reflect.Type) (fields []reflect.StructField) {
+	if known, ok := inward.Load(t); ok {
+		fields, _ = known.([]reflect.StructField)
+		return fields
 	}
 
-	index, known := inward.Load(v.Type())
-	if !known {
-		index = -1
-		for f := range v.Type().Fields() {
-			if f.Type == socketType || f.Type.Implements(connType) || f.Name == "conn" || f.Name == "pgConn" {
-				index = f.Index[0]
-				break
-			}
+	for f := range t.Fields() {
+		if f.Type.Kind() == reflect.Interface || f.Type.Implements(connType) || isPgxLayer(f) {
+			fields = append(fields, f)
 		}
-		inward.Store(v.Type(), index)
 	}
-
-	if i, _ := index.(int); i >= 0 {
-		return v.Field(i)
-	}
-	return reflect.Value{}
+	inward.Store(t, fields)
+	return fields
 }
+
+func isPgxLayer(f reflect.StructField) bool { return f.Name == "conn" || f.Name == "pgConn" }
 
 // maxLayers ends the search in connections that refer to each other.
 const maxLayers = 8
 
-// layers calls visit for a driver's connection and each of its layers, and returns its socket or nil.
-func layers(conn any, visit func(reflect.Value)) (socket net.Conn) {
-	v := reflect.ValueOf(conn)
-	for range maxLayers {
-		visit(v)
-		if v = inner(v); !v.IsValid() {
-			break
+// layers calls visit for a driver's connection and each of its layers: those of wrappers, and those of pgx. It returns
+// the socket, or nil.
+func layers(conn any, visit func(reflect.Value)) net.Conn {
+	return descend(reflect.ValueOf(conn), visit, maxLayers)
+}
+
+func descend(v reflect.Value, visit func(reflect.Value), depth int) net.Conn {
+	if v = behind(v); v.Kind() != reflect.Struct || depth == 0 {
+		return nil
+	}
+	visit(v)
+
+	for _, f := range inwardFields(v.Type()) {
+		next := v.Field(f.Index[0])
+		if f.Type == socketType && next.CanAddr() {
+			return *(*net.Conn)(next.Addr().UnsafePointer())
 		}
-		if v.Type() == socketType && v.CanAddr() {
-			return *(*net.Conn)(v.Addr().UnsafePointer())
+
+		if next.Kind() == reflect.Interface {
+			next = next.Elem()
+		}
+		if next.IsValid() && (isPgxLayer(f) || next.Type().Implements(connType)) {
+			if socket := descend(next, visit, depth-1); socket != nil {
+				return socket
+			}
 		}
 	}
 	return nil
 }
 
-type pgxConn interface {
-	Close(ctx context.Context) error
-	IsClosed() bool
-}
-
-// closePgx closes the pgx connection in a layer. Otherwise it would return to its pgxpool.Pool.
-func closePgx(layer reflect.Value) {
-	if layer = exported(layer); !layer.IsValid() {
-		return
-	}
-	if conn, ok := reflect.TypeAssert[pgxConn](layer); ok {
-		ctx, cancel := context.WithTimeout(context.Background(), grace)
-		defer cancel()
-		_ = conn.Close(ctx)
-	}
-}
-
-type (
-	pgxPool interface{ Reset() }
-	pgxStat interface{ IdleConns() int32 }
-)
-
-// resetPgxPool renews the pgxpool.Pool below db, if there is one and it has idle connections.
-func resetPgxPool(db *sql.DB) {
-	v := exported(field(field(reflect.ValueOf(db), "connector"), "pool"))
-	if !v.IsValid() {
-		return
-	}
-	pool, ok := reflect.TypeAssert[pgxPool](v)
-	read := v.MethodByName("Stat")
-	if !ok || !read.IsValid() || read.Type().NumIn() != 0 || read.Type().NumOut() != 1 {
-		return
-	}
-
-	if stat, ok := reflect.TypeAssert[pgxStat](read.Call(nil)[0]); ok && stat.IdleConns() > 0 {
-		pool.Reset()
-	}
+// ReportsRollback reports whether a connection is that of lib/pq or pgx, also behind a wrapper. These return an error if
+// PostgreSQL answers COMMIT with ROLLBACK.
+func ReportsRollback(conn any) (known bool) {
+	layers(conn, func(v reflect.Value) {
+		path := v.Type().PkgPath()
+		known = known || path == "github.com/lib/pq" || path == "github.com/jackc/pgx/v5"
+	})
+	return known
 }
 
 // StaysOnFirstHost reports whether the driver has several PostgreSQL hosts and no connect_timeout. It then never gets

@@ -19,15 +19,37 @@ func (unresponsiveError) Error() string {
 func (unresponsiveError) Timeout() bool   { return true }
 func (unresponsiveError) Temporary() bool { return true }
 
-type postgresError interface {
-	error
-	SQLState() string
-}
+// These are errors that PostgreSQL sent: that of lib/pq and pgx, and that of bun's pgdriver, which has the fields of the
+// protocol.
+type (
+	stateError interface {
+		error
+		SQLState() string
+	}
+	fieldsError interface {
+		error
+		Field(code byte) string
+	}
+)
 
 // SQLState returns the code of an error that PostgreSQL sent, or "".
 func SQLState(err error) string {
-	if e, ok := errors.AsType[postgresError](err); ok {
+	if e, ok := errors.AsType[stateError](err); ok {
 		return e.SQLState()
+	}
+	if e, ok := errors.AsType[fieldsError](err); ok {
+		return e.Field('C')
+	}
+	return ""
+}
+
+// routine returns the function of PostgreSQL that raised an error. Unlike the message, it is never translated.
+func routine(err error) string {
+	if e, ok := errors.AsType[stateError](err); ok {
+		return field(reflect.ValueOf(e), "Routine").String()
+	}
+	if e, ok := errors.AsType[fieldsError](err); ok {
+		return e.Field('R')
 	}
 	return ""
 }
@@ -69,11 +91,19 @@ func IsDenied(err error) bool { return HasCode(err, "42501", "1044", "1142", "11
 // IsLocked reports that a statement did not get its lock: it could not wait longer, or lost a deadlock.
 func IsLocked(err error) bool { return HasCode(err, "55P03", "40P01", "1205", "1213", "3572") }
 
-// IsStalePlan reports whether a prepared statement failed because a migration changed the columns of its result. The
-// SQLSTATE has other meanings, too.
+// IsAborted reports that PostgreSQL refused a statement because an earlier one of its transaction had failed.
+func IsAborted(err error) bool { return SQLState(err) == "25P02" }
+
+// IsStalePlan reports whether a prepared statement failed because a migration changed the columns of its result. Both
+// SQLSTATEs have other meanings, too.
 func IsStalePlan(err error) bool {
-	e, ok := errors.AsType[postgresError](err)
-	return ok && e.SQLState() == "0A000" && field(reflect.ValueOf(e), "Routine").String() == "RevalidateCachedQuery"
+	switch SQLState(err) {
+	case "0A000": // the server's plan is old
+		return routine(err) == "RevalidateCachedQuery"
+	case "08P01": // the driver's description of the result is old
+		return routine(err) == "PortalSetResultFormat"
+	}
+	return false
 }
 
 // Numbers of MySQL.

@@ -50,15 +50,14 @@ const postgresColumns = `SELECT attname::text,
 		pg_get_serial_sequence(attrelid::regclass::text, attname::text) AS serial
 	WHERE attrelid = to_regclass($1::text) AND attnum > 0 AND NOT attisdropped ORDER BY attnum`
 
-// PostgresFence makes a transaction obey default_transaction_read_only, which fences a former primary. lib/pq
-// overrides it with BEGIN READ WRITE.
-const PostgresFence = "SELECT set_config('transaction_read_only', 'on', true) " +
-	"WHERE current_setting('default_transaction_read_only') = 'on'"
+// PostgresFence is an expression that makes a transaction obey default_transaction_read_only, which fences a former
+// primary. lib/pq overrides that setting with BEGIN READ WRITE.
+const PostgresFence = "CASE current_setting('default_transaction_read_only') " +
+	"WHEN 'on' THEN set_config('transaction_read_only', 'on', true) END"
 
-// PostgresWrite is PostgresFence, and also makes the server end the transaction if its client is silent for idle.
+// PostgresWrite selects PostgresFence, and also makes the server end the transaction if its client sends nothing for idle.
 // A shorter limit of the session stays.
 func PostgresWrite(idle time.Duration) string {
-	return fmt.Sprintf("%s UNION ALL SELECT set_config('%[2]s', '%[3]d', true) "+
-		"WHERE current_setting('%[2]s')::interval NOT BETWEEN '1ms' AND '%[3]dms'",
-		PostgresFence, "idle_in_transaction_session_timeout", idle.Milliseconds())
+	return fmt.Sprintf("SELECT %s, CASE WHEN current_setting('%[2]s')::interval NOT BETWEEN '1ms' AND '%[3]dms' "+
+		"THEN set_config('%[2]s', '%[3]d', true) END", PostgresFence, "idle_in_transaction_session_timeout", idle.Milliseconds())
 }

@@ -32,7 +32,7 @@ func (d *Dialect) Begin(ctx context.Context, db *sql.DB, o sql.TxOptions, timeou
 		}
 
 		t := &TimedTx{Conn: conn, ctx: ctx, cancel: func() {}}
-		if conn.socket != nil {
+		if conn.limited() {
 			t.ctx, t.cancel = context.WithTimeoutCause(ctx, timeout, ErrUnresponsive) //nolint:fatcontext // each one is made from ctx
 			conn.watch(t.ctx)
 		}
@@ -41,7 +41,7 @@ func (d *Dialect) Begin(ctx context.Context, db *sql.DB, o sql.TxOptions, timeou
 			return t, nil
 		}
 
-		useless := conn.socket != nil || errors.Is(err, driver.ErrBadConn)
+		useless := conn.limited() || errors.Is(err, driver.ErrBadConn)
 		if useless && t.Tx == nil {
 			conn.Discard()
 		}
@@ -53,6 +53,9 @@ func (d *Dialect) Begin(ctx context.Context, db *sql.DB, o sql.TxOptions, timeou
 		}
 	}
 }
+
+// Context is for the statements of the transaction. It ends with the timeout.
+func (t *TimedTx) Context() context.Context { return t.ctx }
 
 func (t *TimedTx) begin(o sql.TxOptions) (err error) {
 	if t.Tx, err = t.Conn.BeginTx(t.ctx, &o); !HasCode(err, mysqlInTransaction) {
@@ -73,7 +76,7 @@ func (t *TimedTx) Commit() error {
 	if errors.Is(err, sql.ErrTxDone) && t.ctx.Err() != nil {
 		return t.ctx.Err() // database/sql has rolled back because of it
 	}
-	if err != nil || t.Conn.socket == nil {
+	if err != nil || !t.Conn.limited() {
 		return err
 	}
 	return t.ctx.Err()

@@ -69,7 +69,7 @@ func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) (err error) {
 	}
 	defer t.End(&err)
 
-	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t.Tx}
+	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
 	if fn(q); q.Err != nil {
 		return ExplainPooler(q.Err)
 	}
@@ -91,11 +91,11 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 		if first == "" {
 			continue
 		}
-		if _, err := t.ExecContext(ctx, first); err != nil {
+		if _, err := t.ExecContext(t.ctx, first); err != nil {
 			return true, err
 		}
 	}
-	q := &Tx{Dialect: db.Dialect, ctx: ctx, sql: t.Tx}
+	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
 	err = fn(q)
 	switch {
 	case q.Err != nil:

@@ -63,7 +63,7 @@ func (r rig) badMessageFails(out *outbox.Outbox) {
 	}
 }
 
-func (r rig) publishingsWait(out *outbox.Outbox) {
+func (r rig) publishersWait(out *outbox.Outbox) {
 	publish := publishing(out, "paid")
 	handlers := map[string]handler{
 		"returns the error": publish,

@@ -104,6 +104,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	case found.Loss != "" && !c.AllowLossOnCrash:
 		return nil, driver.ConfigErrorf(op, "%s, so a crash can lose messages: change it, or set AllowLossOnCrash", found.Loss)
 	}
+	if err := found.CheckDriver(ctx, db, c.Logger); err != nil {
+		return nil, fmt.Errorf("%s: %w", op, err)
+	}
 	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1), maxPacket: math.MaxInt}
 	if err := o.checkWritable(ctx, op); err != nil {
 		return nil, err

@@ -66,6 +66,9 @@ func openStore(ctx context.Context, db *sql.DB, c Config, plain bool) (driver.St
 	if err == nil {
 		err = sqlstore.CheckPool(ctx, db, c.Logger, func(any) {})
 	}
+	if err == nil {
+		err = sqldb.MySQL.CheckDriver(ctx, db, c.Logger)
+	}
 	if err != nil {
 		return nil, sqlstore.OpenError(opOpen, class, err)
 	}

@@ -17,9 +17,10 @@ import (
 
 // claimer inserts claims.
 type claimer struct {
-	pq     bool // the driver is lib/pq
-	commit postgres.SyncCommit
-	idle   postgres.Idle
+	pq              bool // the driver is lib/pq
+	reportsRollback bool // see sqldb.ReportsRollback
+	commit          postgres.SyncCommit
+	idle            postgres.Idle
 }
 
 func (c claimer) backend() *sqlstore.Backend {
@@ -28,6 +29,7 @@ func (c claimer) backend() *sqlstore.Backend {
 	b.Claim, b.ClaimAll, b.Prove = c.claim, c.claimAll, c.prove
 	b.AbortsTx = func(error) bool { return true }
 	b.Recovers, b.OneResult, b.WatchesTx = true, true, c.pq
+	b.ProvesAlways = !c.reportsRollback
 	return b
 }
 
@@ -43,16 +45,16 @@ func (c claimer) bind() *sqlstore.Binder {
 // claim sends the limits and the claim. lib/pq sends them in one round trip: SET has no
 // result, so the only result is the claim's.
 func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim driver.Claim, wait time.Duration) (i sqlstore.Inserted, err error) {
-	var limit, fence string
+	var limit string
 	if c.pq {
 		limits := c.idle.Limits(ctx, wait)
-		limit, fence = limits.Locks+limits.Idle, "; "+sqldb.PostgresFence
+		limit = limits.Locks + limits.Idle
 		ctx = sqlstore.Unwatched(ctx, ctx)
 	} else if _, err := tx.ExecContext(ctx, c.idle.LimitWithLocks(ctx, wait)); err != nil {
 		return i, err
 	}
 	if claim.Key == "" {
-		_, err := tx.ExecContext(ctx, limit+c.commit.Unclaimed()+fence)
+		_, err := tx.ExecContext(ctx, limit+c.commit.Unclaimed())
 		return i, err
 	}
 	b := c.bind()
@@ -77,8 +79,7 @@ var errReadOnly = errors.New("the server is read-only (default_transaction_read_
 
 // claimAll implements sqlstore.Backend.
 func (c claimer) claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (records []driver.Record, err error) {
-	start := c.commit.StartBatch(t, cs[0].Consumer, wait) + "; " + sqldb.PostgresFence
-	if _, err = tx.ExecContext(ctx, start); err == nil {
+	if _, err = tx.ExecContext(ctx, c.commit.StartBatch(t, cs[0].Consumer, wait)); err == nil {
 		b := c.bind()
 		text := postgres.ClaimAll(b, t, cs)
 		records, err = sqlstore.ReadInserted(tx.QueryContext(ctx, text, b.Args...))

@@ -1,6 +1,6 @@
 // Package pginbox keeps the inbox's claims in PostgreSQL, through database/sql with lib/pq or
-// with pgx's adapter. It links neither: you link the driver that you choose. With pgx, package
-// pgxinbox is faster.
+// with pgx's adapter. It links neither: you link the driver that you choose. Other drivers cost one
+// more round trip, which checks the transaction before COMMIT. With pgx, package pgxinbox is faster.
 //
 // # Guarantee
 //

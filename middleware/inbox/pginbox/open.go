@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -55,7 +56,12 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pginbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
 	claims := claimer{commit: server.Commit}
 	if err == nil {
-		err = sqlstore.CheckPool(ctx, db, c.Logger, func(conn any) { claims.pq = isPQ(conn) })
+		err = sqlstore.CheckPool(ctx, db, c.Logger, func(conn any) {
+			claims.pq, claims.reportsRollback = isPQ(conn), sqldb.ReportsRollback(conn)
+		})
+	}
+	if err == nil {
+		err = sqldb.Postgres.CheckDriver(ctx, db, c.Logger)
 	}
 	if err == nil {
 		claims.idle, err = postgres.CheckFailover(ctx, db, c.Logger)

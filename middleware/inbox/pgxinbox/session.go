@@ -235,6 +235,7 @@ func (s *session) Commit(ctx context.Context) error {
 	if err == nil {
 		err = fmt.Errorf("a statement failed and its error was not returned: %w", pgx.ErrTxCommitRollback)
 	}
+	s.dropStalePlan(err)
 	if s.uncommitted(err) {
 		return sqlstore.Because(s.ctx, fmt.Errorf("not committed: %w", err))
 	}
@@ -269,6 +270,12 @@ func (s *session) prove(ctx context.Context) error {
 	return sqlstore.Because(s.ctx, err)
 }
 
+// dropStalePlan makes end close the connection without ROLLBACK if err is that of a stale plan. A pooler then closes its
+// connection to the server, where it would keep the plan for all clients.
+func (s *session) dropStalePlan(err error) {
+	s.broken = s.broken || err != nil && sqldb.IsStalePlan(err)
+}
+
 // cleanUp limits a ROLLBACK, and the goodbye to a connection.
 const cleanUp = 5 * time.Second
 
@@ -276,6 +283,7 @@ const cleanUp = 5 * time.Second
 // of the transaction, which may have ended.
 func (s *session) end() {
 	conn := s.conn.Conn()
+	s.dropStalePlan(s.failed)
 	s.broken = !s.unbind() || s.broken || sqldb.IsReadOnly(s.failed) || !s.committed && s.join.Altered()
 	if s.broken || conn.PgConn().TxStatus() != 'I' {
 		ctx, cancel := context.WithTimeout(context.Background(), cleanUp)

@@ -1,6 +1,7 @@
 package pgxinbox
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	sqldriver "database/sql/driver"
@@ -132,6 +133,9 @@ func (s *session) allow(queries ...string) (undoes bool, err error) {
 
 // sent notes the result of a statement. The caller holds mu.
 func (s *session) sent(undoes bool, err error) error {
+	if !s.closed {
+		s.dropStalePlan(cmp.Or(err, s.failed))
+	}
 	switch {
 	case err == nil && undoes:
 		s.failed, s.rows, s.results = nil, nil, nil

@@ -59,9 +59,9 @@ func Literals() *sqlstore.Binder {
 // SyncCommit is the synchronous_commit of a claim's transaction. Empty leaves that of the session.
 type SyncCommit string
 
-// settings of a transaction that made no claim: the mark for Proof, and synchronous_commit.
+// settings of a transaction that made no claim: the mark for Proof, the fence, and synchronous_commit.
 func (c SyncCommit) settings() string {
-	text := "set_config('sekali.claim', 'open', true)"
+	text := "set_config('sekali.claim', 'open', true), " + sqldb.PostgresFence
 	if c != "" {
 		text += ", set_config('synchronous_commit', '" + string(c) + "', true)"
 	}

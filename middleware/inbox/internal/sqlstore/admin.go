@@ -36,9 +36,12 @@ func NewAdmin(open func() (db *sql.DB, done func() error), d *Backend, t Table) 
 // queueWait limits the wait for other transactions of this process.
 const queueWait = time.Minute
 
+// txFunc sends the statements of a transaction. ctx ends with its timeout.
+type txFunc func(ctx context.Context, tx *sql.Tx) error
+
 // read calls fn in a read-only transaction of its own. op names it in errors. SQLite does not wait
 // for a writer then, and a standby accepts it.
-func (a *Admin) read(ctx context.Context, op string, fn func(tx *sql.Tx) error) error {
+func (a *Admin) read(ctx context.Context, op string, fn txFunc) error {
 	return a.run(ctx, op, readOnly, sqldb.DefaultTimeout, fn)
 }
 
@@ -47,7 +50,7 @@ var (
 	readWrite = sql.TxOptions{Isolation: sql.LevelReadCommitted}
 )
 
-func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, timeout time.Duration, fn func(tx *sql.Tx) error) (err error) {
+func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, timeout time.Duration, fn txFunc) (err error) {
 	db, done := a.open()
 	defer func() { err = errors.Join(err, done()) }()
 	err = a.transaction(ctx, db, o, timeout, fn)
@@ -57,25 +60,25 @@ func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, timeout tim
 	return nil
 }
 
-func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, timeout time.Duration, fn func(tx *sql.Tx) error) (err error) {
+func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, timeout time.Duration, fn txFunc) (err error) {
 	tx, err := a.d.Begin(ctx, db, o, timeout)
 	if err != nil {
 		return err
 	}
 	defer tx.End(&err)
 
-	if err := fn(tx.Tx); err != nil {
+	if err := fn(tx.Context(), tx.Tx); err != nil {
 		return err
 	}
 	return tx.Commit()
 }
 
 // write does the same for a transaction that changes something.
-func (a *Admin) write(ctx context.Context, op string, fn func(tx *sql.Tx) error) error {
+func (a *Admin) write(ctx context.Context, op string, fn txFunc) error {
 	return a.writeWithin(ctx, op, sqldb.DefaultTimeout, fn)
 }
 
-func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duration, fn func(tx *sql.Tx) error) error {
+func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duration, fn txFunc) error {
 	if a.d.Enter != nil {
 		leave, err := a.d.Enter(ctx, queueWait)
 		if err != nil {
@@ -83,13 +86,13 @@ func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duratio
 		}
 		defer leave()
 	}
-	return a.run(ctx, op, readWrite, timeout, func(tx *sql.Tx) error {
+	return a.run(ctx, op, readWrite, timeout, func(ctx context.Context, tx *sql.Tx) error {
 		if touch := a.d.Touch; touch != nil {
 			if _, err := tx.ExecContext(ctx, touch(a.t)); err != nil {
 				return err
 			}
 		}
-		return fn(tx)
+		return fn(ctx, tx)
 	})
 }
 
@@ -110,7 +113,7 @@ func (a *Admin) Class(err error) driver.Class { return a.d.Class(err) }
 
 // Clock implements driver.Admin.
 func (a *Admin) Clock(ctx context.Context) (now time.Time, err error) {
-	err = a.read(ctx, "read the database's clock", func(tx *sql.Tx) error {
+	err = a.read(ctx, "read the database's clock", func(ctx context.Context, tx *sql.Tx) error {
 		now, err = a.clock(ctx, tx)
 		return err
 	})
@@ -130,7 +133,7 @@ const lookupStep = 500
 // Lookup implements driver.Admin.
 func (a *Admin) Lookup(ctx context.Context, cs []driver.Claim) (records []driver.Record, err error) {
 	timeout := sqldb.ServiceTimeout * time.Duration(1+len(cs)/lookupStep)
-	err = a.run(ctx, "look up claims", readOnly, timeout, func(tx *sql.Tx) error {
+	err = a.run(ctx, "look up claims", readOnly, timeout, func(ctx context.Context, tx *sql.Tx) error {
 		records, err = a.lookup(ctx, tx, cs)
 		return err
 	})
@@ -167,7 +170,7 @@ func (a *Admin) Split(ctx context.Context, r driver.Record) (marked bool, err er
 		}
 		return true, driver.ConfigErrorf("mark claim as split", "table %s has no column fingerprint for the mark: add it, see the Schema func of this store", a.t.Claims)
 	}
-	err = a.write(ctx, "mark claim as split", func(tx *sql.Tx) error {
+	err = a.write(ctx, "mark claim as split", func(ctx context.Context, tx *sql.Tx) error {
 		if err := a.await(ctx, tx, r.Claim); err != nil {
 			return err
 		}
@@ -225,7 +228,7 @@ const registerTime, registerPause = 5 * time.Second, 50 * time.Millisecond
 var errRowMissing = errors.New("the consumer's row disappeared right after it was written")
 
 func (a *Admin) register(ctx context.Context, c driver.Consumer) (row driver.Consumer, err error) {
-	err = a.write(ctx, "insert the consumer's row", func(tx *sql.Tx) error {
+	err = a.write(ctx, "insert the consumer's row", func(ctx context.Context, tx *sql.Tx) error {
 		former, err := formerNames(c)
 		if err != nil {
 			return err
@@ -254,7 +257,7 @@ func (a *Admin) RefreshConsumer(ctx context.Context, name string) (c driver.Cons
 }
 
 func (a *Admin) consumerWithin(ctx context.Context, name string, timeout time.Duration) (c driver.Consumer, ok bool, err error) {
-	err = a.run(ctx, "read the consumer's row", readOnly, timeout, func(tx *sql.Tx) error {
+	err = a.run(ctx, "read the consumer's row", readOnly, timeout, func(ctx context.Context, tx *sql.Tx) error {
 		c, ok, err = a.consumer(ctx, tx, name)
 		return err
 	})
@@ -282,7 +285,7 @@ func (a *Admin) consumers(ctx context.Context, tx *sql.Tx, name ...string) (cs [
 
 // Consumers implements driver.Admin.
 func (a *Admin) Consumers(ctx context.Context) (cs []driver.Consumer, err error) {
-	err = a.run(ctx, "read the registry", readOnly, sqldb.ServiceTimeout, func(tx *sql.Tx) error {
+	err = a.run(ctx, "read the registry", readOnly, sqldb.ServiceTimeout, func(ctx context.Context, tx *sql.Tx) error {
 		cs, err = a.consumers(ctx, tx)
 		return err
 	})
@@ -291,7 +294,7 @@ func (a *Admin) Consumers(ctx context.Context) (cs []driver.Consumer, err error)
 
 // Stats implements driver.Admin.
 func (a *Admin) Stats(ctx context.Context, consumer string) (s driver.Stats, err error) {
-	err = a.read(ctx, "count the claims", func(tx *sql.Tx) error {
+	err = a.read(ctx, "count the claims", func(ctx context.Context, tx *sql.Tx) error {
 		b := a.d.Bind()
 		splits, at := "0", a.d.ProcessedAt("processed_at")
 		if a.t.Fingerprint {
@@ -322,7 +325,7 @@ func (a *Admin) actions(ctx context.Context, clauses string, args ...any) (actio
 	text := a.d.Text
 	statement := "SELECT " + a.d.Time("at") + ", " + text("who") + ", " + text("why") + ", " + text("action") + ", " + text("consumer") + ", " +
 		text("message_key") + ", " + text("detail") + " FROM " + a.t.Actions + clauses
-	err = a.read(ctx, "read the list of changes", func(tx *sql.Tx) error {
+	err = a.read(ctx, "read the list of changes", func(ctx context.Context, tx *sql.Tx) error {
 		return Each(ctx, tx, statement, args, func(rows *sql.Rows) error {
 			var act driver.Action
 			var at sql.NullInt64

@@ -28,7 +28,7 @@ type Backend struct {
 	// Prove returns nil if tx is healthy and still the transaction of Claim, and an error
 	// that wraps driver.ErrEnded if it is another one.
 	Prove func(ctx context.Context, tx *sql.Tx, i Inserted) error
-	// ProvesAlways: some errors end the transaction, and a handler can miss them. So every
+	// ProvesAlways: a handler can miss an error that ends the transaction, and COMMIT would not report it. So every
 	// commit needs the proof, not only after statements that Words does not know.
 	ProvesAlways bool
 	// Recovers: ROLLBACK TO SAVEPOINT makes the transaction healthy again after any error.

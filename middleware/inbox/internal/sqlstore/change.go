@@ -28,7 +28,7 @@ func (a *Admin) record(ctx context.Context, tx *sql.Tx, actions ...driver.Action
 
 // Forget implements driver.Admin.
 func (a *Admin) Forget(ctx context.Context, c driver.Claim, act driver.Action) (ok bool, err error) {
-	err = a.write(ctx, "delete the claim", func(tx *sql.Tx) error {
+	err = a.write(ctx, "delete the claim", func(ctx context.Context, tx *sql.Tx) error {
 		records, err := a.lookup(ctx, tx, []driver.Claim{c})
 		if err != nil {
 			return err
@@ -51,7 +51,7 @@ func (a *Admin) Forget(ctx context.Context, c driver.Claim, act driver.Action) (
 
 // Change implements driver.Admin.
 func (a *Admin) Change(ctx context.Context, name string, edit driver.EditConsumer) (row driver.Consumer, err error) {
-	err = a.write(ctx, "change the consumer's row", func(tx *sql.Tx) error {
+	err = a.write(ctx, "change the consumer's row", func(ctx context.Context, tx *sql.Tx) error {
 		row, err = a.edit(ctx, tx, name, edit)
 		return err
 	})
@@ -60,7 +60,7 @@ func (a *Admin) Change(ctx context.Context, name string, edit driver.EditConsume
 
 // Rename implements driver.Admin.
 func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsumer) (moved int64, err error) {
-	err = a.writeWithin(ctx, "move the claims", sqldb.NoTimeout, func(tx *sql.Tx) error {
+	err = a.writeWithin(ctx, "move the claims", sqldb.NoTimeout, func(ctx context.Context, tx *sql.Tx) error {
 		row, err := a.edit(ctx, tx, name, edit)
 		if err != nil {
 			return err

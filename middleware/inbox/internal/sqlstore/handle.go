@@ -109,7 +109,7 @@ func (h *handle) sent(v txn.Verdict, err error) error {
 	defer h.mu.Unlock()
 	d := h.session.store.d
 	if err != nil && sqldb.IsStalePlan(err) {
-		h.session.broken = true
+		h.session.broken, h.session.stalePlan = true, true
 	}
 	switch {
 	case err == nil:

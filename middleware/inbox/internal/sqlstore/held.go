@@ -21,7 +21,7 @@ func (a *Admin) Held(ctx context.Context, consumer string, keys []string) (held 
 		" WHERE consumer = " + b.Text(consumer) +
 		" AND message_key IN (" + Join(keys, ", ", func(_ int, key string) string { return b.Text(key) }) + ")"
 
-	err = a.run(ctx, "read held messages", readOnly, sqldb.ServiceTimeout, func(tx *sql.Tx) error {
+	err = a.run(ctx, "read held messages", readOnly, sqldb.ServiceTimeout, func(ctx context.Context, tx *sql.Tx) error {
 		presence, err := a.d.Find(ctx, tx, "", heldTable, "")
 		if presence == sqldb.Missing {
 			return err

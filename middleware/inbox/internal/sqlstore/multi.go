@@ -29,7 +29,7 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 
 // Renew implements identity.Renewer.
 func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
-	return a.write(ctx, "renew an alias", func(tx *sql.Tx) error {
+	return a.write(ctx, "renew an alias", func(ctx context.Context, tx *sql.Tx) error {
 		for _, c := range cs {
 			_, err := a.exec(ctx, tx, func(b *Binder) string {
 				return "UPDATE " + a.t.Claims + " SET processed_at = " + a.d.Renewed + " WHERE " + claimIs(b, c)

@@ -14,7 +14,7 @@ const groupsTable = "sekali_order_groups"
 
 // OrderRows implements driver.OrderStore.
 func (a *Admin) OrderRows(ctx context.Context, consumers ...string) (positions bool, held int64, err error) {
-	err = a.read(ctx, "look for ordered groups", func(tx *sql.Tx) error {
+	err = a.read(ctx, "look for ordered groups", func(ctx context.Context, tx *sql.Tx) error {
 		for _, table := range []string{groupsTable, heldTable} {
 			if presence, err := a.d.Find(ctx, tx, "", table, ""); presence != sqldb.Present {
 				return err

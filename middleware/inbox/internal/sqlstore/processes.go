@@ -17,7 +17,7 @@ const wasEnded = "ended"
 // Report implements driver.Admin.
 func (a *Admin) Report(ctx context.Context, p driver.Process) error {
 	now := a.d.TimeOf(a.d.Now())
-	return a.write(ctx, "write the state of this process", func(tx *sql.Tx) error {
+	return a.write(ctx, "write the state of this process", func(ctx context.Context, tx *sql.Tx) error {
 		if p.Ended {
 			p.Stopped = wasEnded
 		}
@@ -45,7 +45,7 @@ func (a *Admin) Processes(ctx context.Context) (all []driver.Process, err error)
 	text, at := a.d.Text, a.d.Time
 	statement := "SELECT " + text("consumer") + ", " + text("process") + ", " + text("stopped") + ", " + at("since") + ", " + at("seen") + ", " + a.d.Now() + " - " + at("seen") +
 		" FROM " + a.t.Processes + " ORDER BY consumer, process"
-	err = a.read(ctx, "read the states of the processes", func(tx *sql.Tx) error {
+	err = a.read(ctx, "read the states of the processes", func(ctx context.Context, tx *sql.Tx) error {
 		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
 			var p driver.Process
 			var since, seen sql.NullInt64

@@ -23,7 +23,7 @@ func (a *Admin) PurgeWindow(ctx context.Context, w driver.PurgeWindow) (found []
 		statement += " AND message_key > " + b.Text(w.After)
 	}
 	statement += " ORDER BY message_key LIMIT " + strconv.Itoa(w.Limit)
-	err = a.read(ctx, "read the next claims", func(tx *sql.Tx) error {
+	err = a.read(ctx, "read the next claims", func(ctx context.Context, tx *sql.Tx) error {
 		return Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
 			f := driver.PurgeCandidate{Claim: driver.Claim{Consumer: w.Consumer}}
 			err := rows.Scan(&f.Claim.Key, &f.Old, &f.Claim.Fingerprint)
@@ -52,7 +52,7 @@ func (a *Admin) old(b *Binder, cutoff int64) string {
 
 // PurgeStep implements driver.Admin.
 func (a *Admin) PurgeStep(ctx context.Context, s driver.PurgeStep) (res driver.PurgeResult, err error) {
-	err = a.write(ctx, "delete old claims", func(tx *sql.Tx) error {
+	err = a.write(ctx, "delete old claims", func(ctx context.Context, tx *sql.Tx) error {
 		res = driver.PurgeResult{}
 		row, ok, err := a.lock(ctx, tx, s.Consumer, a.d.TryForUpdate)
 		if err == nil && !ok {

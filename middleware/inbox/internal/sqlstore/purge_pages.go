@@ -28,7 +28,7 @@ func (a *Admin) ClaimPages(ctx context.Context, consumer string) (pages int64, e
 		return 0, nil
 	}
 
-	err = a.read(ctx, "read the size of the table", func(tx *sql.Tx) error {
+	err = a.read(ctx, "read the size of the table", func(ctx context.Context, tx *sql.Tx) error {
 		pages, err = a.d.Pages.Count(ctx, tx, a.t, consumer)
 		return err
 	})
@@ -37,7 +37,7 @@ func (a *Admin) ClaimPages(ctx context.Context, consumer string) (pages int64, e
 
 // PurgePages implements driver.PageStore. It counts first: most ranges have no old claim, and some have too many.
 func (a *Admin) PurgePages(ctx context.Context, w driver.PageWindow) (found driver.PageClaims, err error) {
-	err = a.read(ctx, "read the next claims", func(tx *sql.Tx) error {
+	err = a.read(ctx, "read the next claims", func(ctx context.Context, tx *sql.Tx) error {
 		for ; ; w.Pages.Count /= 2 {
 			all, old, err := a.countInPages(ctx, tx, w)
 			found = driver.PageClaims{Pages: w.Pages, Looked: all}

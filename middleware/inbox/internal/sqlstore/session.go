@@ -25,6 +25,7 @@ type session struct {
 	cause    error // why it could not begin
 	proved   bool  // the proof of some databases works only once
 
+	stalePlan bool // a prepared statement may be older than its table
 	committed bool
 	handle    handle
 }
@@ -86,7 +87,7 @@ func (s *session) Commit(ctx context.Context) error {
 		if s.store.d.Class(err) != driver.Plain { // the connection was lost before
 			return Because(s.ctx, fmt.Errorf("not committed: %w", err))
 		}
-		return Because(s.ctx, fmt.Errorf("not committed, a statement failed and its error was not returned: %w", err))
+		return Because(s.ctx, fmt.Errorf("%w: %w", errNotReturned, err))
 	}
 	s.broken = true
 	return Because(s.ctx, fmt.Errorf("%w: %w", driver.ErrUnknownCommit, err))
@@ -119,16 +120,20 @@ func (s *session) prove(ctx context.Context) error {
 		return errUndone
 	case errors.Is(err, driver.ErrEnded):
 		s.broken = true
-		if s.store.d.ProvesAlways {
+		if !s.store.d.Recovers { // the database may have rolled it back by itself
 			return fmt.Errorf("%w: %w", driver.ErrNotKnown, errUndone)
 		}
 		return err
 	case s.handle.mayHaveEnded: // a failed transaction may be another one, too
-		s.broken = true // by a statement with an old plan?
+		s.broken, s.stalePlan = true, s.stalePlan || sqldb.IsAborted(err) // the store has not seen its statements
 		return fmt.Errorf("%w: %w", driver.ErrNotKnown, err)
+	case sqldb.IsAborted(err):
+		return Because(s.ctx, fmt.Errorf("%w: %w", errNotReturned, err))
 	}
 	return Because(s.ctx, err)
 }
+
+var errNotReturned = errors.New("not committed, a statement failed and its error was not returned")
 
 var errUndone = errors.New("the transaction is over, perhaps because the database undid it after an error (a deadlock?) that the handler ignored")
 
@@ -146,6 +151,9 @@ func (s *session) done(err error) error {
 
 // end rolls back what is open, and returns the connection.
 func (s *session) end() {
+	if s.stalePlan && !s.committed { // a pooler would keep the plan on its connection to the server, for all clients
+		s.conn.Sever()
+	}
 	if s.tx != nil {
 		err := s.tx.Rollback()
 		s.broken = s.broken || err != nil && !errors.Is(err, sql.ErrTxDone) || s.ctx.Err() != nil

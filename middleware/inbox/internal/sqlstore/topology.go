@@ -31,7 +31,7 @@ func (a *Admin) Topologies(ctx context.Context) (map[string]driver.Topology, err
 	statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text(topologyColumn) + " FROM " + a.t.Consumers +
 		" WHERE " + topologyColumn + " IS NOT NULL"
 
-	err := a.read(ctx, "read the registry", func(tx *sql.Tx) error {
+	err := a.read(ctx, "read the registry", func(ctx context.Context, tx *sql.Tx) error {
 		if lacks, err := a.lacksTopology(ctx, tx); lacks || err != nil {
 			return err
 		}
@@ -59,7 +59,7 @@ func (a *Admin) SetTopology(ctx context.Context, consumer string, t driver.Topol
 		return err
 	}
 
-	return a.write(ctx, "record the consumer's queues", func(tx *sql.Tx) error {
+	return a.write(ctx, "record the consumer's queues", func(ctx context.Context, tx *sql.Tx) error {
 		if lacks, err := a.lacksTopology(ctx, tx); lacks || err != nil {
 			return cmp.Or(err, errNoTopology)
 		}

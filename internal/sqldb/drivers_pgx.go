@@ -1,0 +1,101 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+type pgxConn interface {
+	Close(ctx context.Context) error
+	IsClosed() bool
+}
+
+// closePgx closes the pgx connection in a layer. Otherwise it would return to its pgxpool.Pool.
+func closePgx(layer reflect.Value) {
+	if layer = exported(layer); !layer.IsValid() {
+		return
+	}
+	if conn, ok := reflect.TypeAssert[pgxConn](layer); ok {
+		ctx, cancel := context.WithTimeout(context.Background(), grace)
+		defer cancel()
+		_ = conn.Close(ctx)
+	}
+}
+
+type (
+	pgxPool interface{ Reset() }
+	pgxStat interface{ IdleConns() int32 }
+)
+
+// resetPgxPool renews the pgxpool.Pool below db, if there is one and it has idle connections.
+func resetPgxPool(db *sql.DB) {
+	v := exported(field(field(reflect.ValueOf(db), "connector"), "pool"))
+	if !v.IsValid() {
+		return
+	}
+	pool, ok := reflect.TypeAssert[pgxPool](v)
+	read := v.MethodByName("Stat")
+	if !ok || !read.IsValid() || read.Type().NumIn() != 0 || read.Type().NumOut() != 1 {
+		return
+	}
+
+	if stat, ok := reflect.TypeAssert[pgxStat](read.Call(nil)[0]); ok && stat.IdleConns() > 0 {
+		pool.Reset()
+	}
+}
+
+// pgxTypes is a *pgtype.Map.
+type pgxTypes interface {
+	Encode(oid uint32, format int16, value any, buf []byte) ([]byte, error)
+	Scan(oid uint32, format int16, src []byte, dest any) error
+}
+
+// ScanWithPgx converts a value that package sql has read into a destination that only pgx knows, such as a slice.
+// conn is the argument of sql.Conn.Raw, and typeName that of sql.ColumnType. ok is false for other drivers.
+func ScanWithPgx(conn any, typeName string, value, dest any) (ok bool, err error) {
+	var found reflect.Value
+	layers(conn, func(v reflect.Value) {
+		if m := exported(field(v, "typeMap")); m.IsValid() {
+			found = m
+		}
+	})
+	if !found.IsValid() {
+		return false, nil
+	}
+	types, ok := reflect.TypeAssert[pgxTypes](found)
+	if !ok {
+		return false, nil
+	}
+
+	const text, binary = 0, 1
+	oid := pgxOID(found, typeName)
+	if s, isText := value.(string); isText { // as the server sent it
+		return true, types.Scan(oid, text, []byte(s), dest)
+	}
+	src, err := types.Encode(oid, binary, value, []byte{})
+	if err != nil {
+		return true, err
+	}
+	return true, types.Scan(oid, binary, src, dest)
+}
+
+// pgxOID returns the OID of a type, or 0. pgx names a type that it does not know by that number.
+func pgxOID(types reflect.Value, typeName string) uint32 {
+	if n, err := strconv.ParseUint(typeName, 10, 32); err == nil {
+		return uint32(n)
+	}
+
+	find := types.MethodByName("TypeForName")
+	if !find.IsValid() || find.Type().NumIn() != 1 || find.Type().NumOut() == 0 {
+		return 0
+	}
+	found := field(find.Call([]reflect.Value{reflect.ValueOf(strings.ToLower(typeName))})[0], "OID")
+	if !found.IsValid() {
+		return 0
+	}
+	oid, _ := reflect.TypeAssert[uint32](found)
+	return oid
+}
