@@ -12,8 +12,10 @@ import (
 type joinRows struct {
 	columns []*sql.ColumnType // of the result set that the user reads
 	ahead   []fetched
-	source  *sql.Rows // nil after its end
-	targets []any     // for source.Scan, one for each column
+	current []driversql.Value // the row that the user reads
+	conn    *sql.Conn         // that source came from
+	source  *sql.Rows         // nil after its end
+	targets []any             // for source.Scan, one for each column
 }
 
 // fetched is a row, or the beginning of another result set.
@@ -86,8 +88,8 @@ func (r *joinRows) Next(dest []driversql.Value) error {
 		return io.EOF
 	}
 
-	copy(dest, r.ahead[0].values)
-	r.ahead = r.ahead[1:]
+	r.current, r.ahead = r.ahead[0].values, r.ahead[1:]
+	copy(dest, r.current)
 	return nil
 }
 

@@ -149,6 +149,7 @@ func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
 		return err
 	}
 
+	r.rows.conn = h.session.conn.Conn
 	if err := r.rows.open(h.query(ctx, r.prepared, r.query, r.args)); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	driversql "database/sql/driver"
@@ -110,6 +111,7 @@ func (s *joinStmt) QueryContext(ctx context.Context, args []driversql.NamedValue
 		_ = r.rows.Close()
 		return nil, err
 	}
+	r.rows.conn = cmp.Or(r.rows.conn, s.conn.borrowed)
 	return r.rows, nil
 }
 
