@@ -115,7 +115,8 @@ func (c tally) String() string {
 	var b strings.Builder
 	b.WriteString("refused programs, of those with a construct (* is not ordinary):\n")
 	for _, name := range slices.Sorted(maps.Keys(c.drawn)) {
-		fmt.Fprintf(&b, "%5.1f%% %5d of %5d  %s\n", 100*float64(c.refused[name])/float64(c.drawn[name]), c.refused[name], c.drawn[name], name)
+		refused, drawn := c.refused[name], c.drawn[name]
+		fmt.Fprintf(&b, "%5.1f%% %5d of %5d  %s\n", 100*float64(refused)/float64(drawn), refused, drawn, name)
 	}
 	b.WriteString("causes:\n")
 	for _, cause := range slices.Sorted(maps.Keys(c.causes)) {

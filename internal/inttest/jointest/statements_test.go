@@ -296,7 +296,8 @@ func (g *generator) localOutside(on *scope) {
 	switch g.pick(4) {
 	case 2:
 		const rest = " FOR SELECT id FROM ledger ORDER BY id"
-		g.emit(step{verb: exec, on: on.name, sql: "DECLARE " + name + " CURSOR" + rest, lasting: "DECLARE " + name + " CURSOR WITH HOLD" + rest})
+		declare := "DECLARE " + name + " CURSOR"
+		g.emit(step{verb: exec, on: on.name, sql: declare + rest, lasting: declare + " WITH HOLD" + rest})
 		g.emit(step{verb: query, on: on.name, sql: "FETCH 2 FROM " + name})
 	case 3:
 		create := "CREATE TEMP TABLE " + name + " (n bigint)"
