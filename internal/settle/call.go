@@ -1,12 +1,12 @@
 package settle
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -18,38 +18,29 @@ const (
 	retryAfterLimit  = 5 * time.Minute
 )
 
-// callContext is a part of its Delivery, so that handlers without calls pay no allocation.
-type callContext struct {
-	context.Context //nolint:containedctx // it is a context
-
-	report ctxkey.Call
-}
-
-// Value implements context.Context.
-func (c *callContext) Value(key any) any {
-	if key == (ctxkey.Calling{}) {
-		return &c.report
-	}
-	return c.Context.Value(key)
-}
-
 // runContext returns the context for one more run.
 func (d *Delivery) runContext() context.Context {
-	if d.call.Context == nil {
-		d.call.Context = d.ctx //nolint:fatcontext // restores the context
-		if d.facts.Attempts+d.facts.Waits > 0 {
-			last, _ := d.message.Header(letter.HeaderLastError)
-			d.call.report.LastError, _ = last.(string)
-		}
+	if d.facts.Attempts == 0 && d.lastError == "" {
+		return d.ctx
 	}
-	d.call.report = ctxkey.Call{Consumer: d.claim.Consumer, LastError: d.call.report.LastError}
-	return &d.call
+	return txn.WithAttempt(d.ctx, txn.Attempt{Number: d.facts.Attempts + 1, Consumer: d.claim.Consumer, LastError: d.lastError})
+}
+
+// countCall takes the result of a run that was about a call to another service.
+func (d *Delivery) countCall(err error, probe bool) {
+	if d.call = cmp.Or(d.call, txn.CallOf(err)); d.call == nil {
+		return
+	}
+
+	result := d.call.Result()
+	d.lastError, d.started = result.LastError, d.started.Add(result.Throttled)
+	d.breaker.countCall(result, err, d.facts.Attempts > 0, probe)
 }
 
 // conclude makes sure that a dead letter leaves no open call behind.
 func (d *Delivery) conclude(next decision) (acknowledge bool) {
-	if end := d.call.report.Conclude; end != nil {
-		if next.reason = end(next.reason); next.reason == nil {
+	if d.call != nil {
+		if next.reason = d.call.Conclude(next.reason); next.reason == nil {
 			return true
 		}
 	}
@@ -66,7 +57,7 @@ func (o outage) active() bool { return o.failures >= outageLimit }
 
 // countCall counts the result of a call. A failed retry may be its own fault, so it begins no outage. Only a probe ends
 // an outage: other answers may be older than it.
-func (b *breaker) countCall(c *ctxkey.Call, err error, retry, probe bool) {
+func (b *breaker) countCall(c txn.CallResult, err error, retry, probe bool) {
 	if !c.Answered && !c.Failed {
 		return
 	}

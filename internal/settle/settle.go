@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -33,8 +34,9 @@ type Delivery struct {
 	semaphore chan struct{} // limits how many messages of failed batches run at once; nil outside of batches
 	blamed    bool          // a batch handler named it as a failure, and the batch's other messages succeeded
 
-	call     callContext
-	position Turn // in its group; nil unless it is ordered
+	call      txn.Call // of the last run; nil unless the handler makes calls
+	lastError string   // of the last failed run, see txn.Attempt
+	position  Turn     // in its group; nil unless it is ordered
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.
@@ -42,10 +44,15 @@ type Delivery struct {
 // ctx ends when the consumer shuts down. Handlers that are running can finish then;
 // deliveries that wait go back to the broker.
 func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, handle func(ctx context.Context) error) *Delivery {
-	return &Delivery{
+	d := &Delivery{
 		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
 		claim: inbox.Claim{Consumer: consumer}, facts: letter.Before(m), started: time.Now(),
 	}
+	if d.facts.Attempts+d.facts.Waits > 0 {
+		last, _ := m.Header(letter.HeaderLastError)
+		d.lastError, _ = last.(string)
+	}
+	return d
 }
 
 // Settle runs the handler inside a claim, as often as necessary, and settles the delivery.
@@ -115,24 +122,20 @@ func (d *Delivery) run(probe bool) (next decision) {
 			d.breaker.endProbe(next.action != pause && next.action != requeue)
 		}
 	}()
-	ctx, handle := d.runContext(), d.handle
-	if d.facts.Attempts > 0 {
-		ctx = inbox.WithAttempt(ctx, d.facts.Attempts+1)
-	}
-	if probe {
-		handle = func(ctx context.Context) error {
-			if probe && d.breaker.probeClaimed() {
-				probe = false
-			}
-			return d.handle(ctx)
+
+	d.call = nil
+	ctx, handle := d.runContext(), func(ctx context.Context) error {
+		d.call = txn.ScopeOf(ctx).Call
+		if probe && d.breaker.probeClaimed() {
+			probe = false
 		}
+		return d.handle(ctx)
 	}
 	if d.position != nil {
 		return d.runOrdered(ctx, handle)
 	}
 	out, err := d.once(ctx, &d.claim, d.message, handle)
-	d.started = d.started.Add(d.call.report.Throttled)
-	d.breaker.countCall(&d.call.report, err, d.facts.Attempts > 0, probe)
+	d.countCall(err, probe)
 	return d.decide(out, err, false)
 }
 

@@ -21,6 +21,8 @@ type Scope struct {
 	OnPool bool
 	// Later is set in the handler of a call, whose messages are written with its answer.
 	Later Later
+	// Call is set together with Later.
+	Call Call
 
 	savepoint *savepoint // the innermost one, or nil
 }
@@ -47,10 +49,10 @@ func WithOnPool(ctx context.Context) context.Context {
 	return context.WithValue(ctx, Key{}, &s)
 }
 
-// WithLater sets Scope.Later.
-func WithLater(ctx context.Context, later Later) context.Context {
+// WithCall sets Scope.Call and Scope.Later.
+func WithCall(ctx context.Context, call Call, later Later) context.Context {
 	s := ScopeOf(ctx)
-	s.Later = later
+	s.Call, s.Later = call, later
 	return context.WithValue(ctx, Key{}, &s)
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/courier"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -68,16 +67,14 @@ func TestAFullPoolIsNoFailureOfTheProvider(t *testing.T) {
 			b := newBank(t, nil, calls.Config{Remembers: time.Hour, Timeout: 3 * time.Second})
 			b.db.SetMaxOpenConns(1)
 
-			report := &ctxkey.Call{Consumer: consumer}
-			ctx := context.WithValue(t.Context(), ctxkey.Calling{}, report)
-			_, err := b.service.Do(ctx, inbox.Claim{Consumer: consumer, Key: t.Name()}, func(ctx context.Context) error {
+			_, err := b.service.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: t.Name()}, func(ctx context.Context) error {
 				conn, err := b.db.Conn(t.Context())
 				must(t, err)
 				defer conn.Close()
 				return pay(ctx, b)
 			})
-			if report.Failed || inbox.ClassOf(err) != driver.Transient {
-				t.Errorf("%v: counts for the circuit breaker (%t), or as an attempt", err, report.Failed)
+			if failed := txn.CallOf(err).Result().Failed; failed || inbox.ClassOf(err) != driver.Transient {
+				t.Errorf("%v: counts for the circuit breaker (%t), or as an attempt", err, failed)
 			}
 
 			b.ends(func(ctx context.Context) error { return pay(ctx, b) }, nil, 1)

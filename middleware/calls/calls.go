@@ -6,19 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"math"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/google/uuid"
 	"golang.org/x/time/rate"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -150,46 +147,18 @@ func NotMade(err error) error {
 
 // do makes the call of one message and writes its answer, see inbox.Around.
 func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(ctx context.Context) error) (inbox.Outcome, error) {
-	turn := &run{caller: m, box: b, claim: c, handler: fn, report: ctxkey.CallOf(ctx, c.Consumer)}
-	turn.report.Conclude = nil
-	next, err := turn.begin(ctx)
-	if errors.Is(err, identity.ErrAmbiguous) {
-		return inbox.Conflict, &inbox.Error{Op: "call", Claim: c, Class: driver.Permanent, Err: fmt.Errorf("%w: %w", inbox.ErrConflict, err)}
-	}
-	if err != nil {
-		return inbox.Failed, notBegun(ctx, b, c, err)
+	r := &run{caller: m, ctx: ctx, box: b, claim: c, handler: fn}
+	if before := txn.AttemptOf(ctx); before.Consumer == c.Consumer {
+		r.result.LastError = before.LastError
 	}
 
-	r := turn.row
-	if next == request || next == search || (next == wait || next == throttled) && !r.first {
-		turn.report.Conclude = func(reason error) error { return turn.conclude(ctx, reason) }
+	out, err := r.advance(ctx)
+	if e, ok := errors.AsType[*inbox.Error](err); ok {
+		described := *e
+		described.Err = &txn.CallError{Call: r, Err: e.Err}
+		return out, &described
 	}
-
-	switch next {
-	case settled:
-		return b.Do(ctx, c, func(ctx context.Context) error { return m.done(ctx, b, c, r) })
-	case answered:
-		var answer *message.Message
-		if len(r.answer) > 0 {
-			answer = message.NewMessage(uuid.NewString(), r.answer)
-			maps.Copy(answer.Metadata, r.metadata)
-		}
-		return m.write(ctx, b, c, r, m.publish(answer))
-	case wait:
-		turn.row.journal.Searchable = false // another copy may still add to the journal
-		waits := fmt.Errorf("%w until %s", errWaits, r.until.Format(time.RFC3339))
-		return inbox.Later, turn.failure(driver.Transient, turn.withCause(waits))
-	case throttled:
-		return inbox.Later, turn.failure(driver.Transient, errThrottled)
-	case conflict:
-		return inbox.Conflict, turn.failure(driver.Permanent, inbox.ErrConflict)
-	case lost: // the outcome is that of a split claim: nothing failed now
-		return inbox.Conflict, turn.failure(driver.Permanent, turn.withCause(uncertain(r)))
-	case search:
-		return turn.search(ctx)
-	case request:
-	}
-	return turn.request(ctx)
+	return out, err
 }
 
 // answer is what a handler publishes. It is written when the handler has returned.

@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -21,15 +22,28 @@ const holdLimit = 5 * time.Minute
 
 var errLeft = errors.New("the handler did not return")
 
-// run is one delivery's turn at a call.
+// run is what one delivery does about a call. It is a txn.Call.
 type run struct {
 	*caller
 
+	ctx     context.Context //nolint:containedctx // of Do, for Conclude
 	box     *inbox.Inbox
 	claim   inbox.Claim
 	handler func(ctx context.Context) error
 	row     row
-	report  *ctxkey.Call
+	result  txn.CallResult
+	open    bool // the row must be concluded before the message becomes a dead letter
+}
+
+// Result implements txn.Call.
+func (r *run) Result() txn.CallResult { return r.result }
+
+// Conclude implements txn.Call.
+func (r *run) Conclude(reason error) error {
+	if !r.open {
+		return reason
+	}
+	return r.conclude(r.ctx, reason)
 }
 
 func (r *run) failure(class driver.Class, err error) *inbox.Error {
@@ -40,7 +54,7 @@ func (r *run) failure(class driver.Class, err error) *inbox.Error {
 // ledger need not store a text that can have personal data.
 func (r *run) withCause(err error) error {
 	const mark = "; earlier error: "
-	cause := r.report.LastError
+	cause := r.result.LastError
 	if _, after, ok := strings.Cut(cause, mark); ok {
 		cause = after
 	}
@@ -49,6 +63,49 @@ func (r *run) withCause(err error) error {
 		return err
 	}
 	return fmt.Errorf("%w%s%s", err, mark, cause)
+}
+
+// advance does what the ledger's row asks for next.
+func (r *run) advance(ctx context.Context) (inbox.Outcome, error) {
+	r.open = false
+	next, err := r.begin(ctx)
+	if errors.Is(err, identity.ErrAmbiguous) {
+		return inbox.Conflict, &inbox.Error{
+			Op: "call", Claim: r.claim, Class: driver.Permanent, Err: fmt.Errorf("%w: %w", inbox.ErrConflict, err),
+		}
+	}
+	if err != nil {
+		return inbox.Failed, notBegun(ctx, r.box, r.claim, err)
+	}
+
+	found := r.row
+	r.open = next == request || next == search || (next == wait || next == throttled) && !found.first
+
+	switch next {
+	case settled:
+		return r.box.Do(ctx, r.claim, func(ctx context.Context) error { return r.done(ctx, r.box, r.claim, found) })
+	case answered:
+		var answer *message.Message
+		if len(found.answer) > 0 {
+			answer = message.NewMessage(uuid.NewString(), found.answer)
+			maps.Copy(answer.Metadata, found.metadata)
+		}
+		return r.write(ctx, r.box, r.claim, found, r.publish(answer))
+	case wait:
+		r.row.journal.Searchable = false // another copy may still add to the journal
+		waits := fmt.Errorf("%w until %s", errWaits, found.until.Format(time.RFC3339))
+		return inbox.Later, r.failure(driver.Transient, r.withCause(waits))
+	case throttled:
+		return inbox.Later, r.failure(driver.Transient, errThrottled)
+	case conflict:
+		return inbox.Conflict, r.failure(driver.Permanent, inbox.ErrConflict)
+	case lost: // the outcome is that of a split claim: nothing failed now
+		return inbox.Conflict, r.failure(driver.Permanent, r.withCause(uncertain(found)))
+	case search:
+		return r.search(ctx)
+	case request:
+	}
+	return r.request(ctx)
 }
 
 // begin takes the call. It waits for the rate limit before that, and only if the provider will be asked.
@@ -64,7 +121,7 @@ func (r *run) begin(ctx context.Context) (next step, err error) {
 	if r.limiter.Wait(limited) != nil {
 		return throttled, context.Cause(ctx)
 	}
-	r.report.Throttled += time.Since(began)
+	r.result.Throttled += time.Since(began)
 
 	next, r.row, err = r.next(ctx, r.box, r.claim, true)
 	return next, err
@@ -78,7 +135,7 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 
 	switch {
 	case res.err == nil:
-		r.report.Answered, r.row.journal.Partial = true, true
+		r.result.Answered, r.row.journal.Partial = true, true
 		return r.write(ctx, r.box, r.claim, r.row, parts...)
 	case errors.Is(res.err, inbox.Skip):
 		return r.write(ctx, r.box, r.claim, r.row)
@@ -87,20 +144,20 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 			r.config.Logger.WarnContext(ctx, "a call is not repeated, because its request has changed: "+changedAdvice,
 				"consumer", r.claim.Consumer, "key", r.claim.Key)
 		}
-		return r.do(ctx, r.box, r.claim, r.handler) // Find, or else uncertain
+		return r.advance(ctx) // Find, or else uncertain
 	case inbox.ClassOf(res.err) == driver.Permanent:
-		if r.report.Conclude != nil { // a loop of the user's own does not conclude
+		if r.open { // a loop of the user's own does not conclude
 			r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
 		}
 		return inbox.Failed, r.failure(driver.Permanent, res.err)
 	}
 
-	r.report.Costly = !res.notMade && !r.findable(r.row) && (r.config.Remembers == 0 || r.row.journal.Unkeyed)
-	if res.heldUp && !r.report.Costly { // if the database is down, the next run pauses the consumer
+	r.result.Costly = !res.notMade && !r.findable(r.row) && (r.config.Remembers == 0 || r.row.journal.Unkeyed)
+	if res.heldUp && !r.result.Costly { // if the database is down, the next run pauses the consumer
 		return inbox.Later, r.failure(driver.Transient, res.err)
 	}
 
-	r.report.Failed, r.report.LastError = true, res.err.Error()
+	r.result.Failed, r.result.LastError = true, res.err.Error()
 	return inbox.Failed, r.failure(driver.Plain, res.err)
 }
 
@@ -120,12 +177,12 @@ func (r *run) attempt(ctx context.Context, published *answer) (res result) {
 			r.recordFailure(ctx, res.notMade || errors.Is(res.err, errUnknownKey) && !a.connected.Load() && !r.row.first)
 		}
 	}()
-	return result{err: r.handler(txn.WithLater(a.handlerContext(limited), published.add))}
+	return result{err: r.handler(txn.WithCall(a.handlerContext(limited), r, published.add))}
 }
 
 func (r *run) recordFailure(ctx context.Context, notMade bool) {
 	if notMade && r.row.first {
-		r.report.Conclude = nil
+		r.open = false
 	} else {
 		r.repeat(ctx, r.claim, func(ctx context.Context) error {
 			if err := r.save(ctx, r.ledger.busy, r.row); !errors.Is(err, errSuperseded) {
@@ -138,81 +195,4 @@ func (r *run) recordFailure(ctx context.Context, notMade bool) {
 	if notMade {
 		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, !r.row.first) })
 	}
-}
-
-// find calls Config.Find. A panic is an error, so that the call can still be concluded.
-func (r *run) find(ctx context.Context, began time.Time) (found *message.Message, err error) {
-	limited, cancel := r.callContext(ctx, r.claim, began)
-	defer cancel()
-	defer func() {
-		if v := recover(); v != nil {
-			err = fmt.Errorf("panic: %v", v)
-		}
-	}()
-
-	found, err = r.config.Find(scope{key: r.row.key, harmless: true}.in(limited), r.row.providerKey())
-	if j := r.row.journal; found != nil && max(len(j.Sent), len(j.Steps)) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
-		r.config.Logger.WarnContext(ctx, "Find ended a call of several requests, and was given the key of only one: "+
-			"send calls.Key as the reference of all, and return an error if one is missing", "consumer", r.claim.Consumer)
-	}
-	return found, err
-}
-
-// search asks the provider what became of the call, and makes it again if nothing did.
-func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
-	found, err := r.find(ctx, r.row.began)
-	switch {
-	case err != nil:
-		r.report.Failed = true
-		return inbox.Failed, r.failure(driver.Plain, fmt.Errorf("find out whether the call took effect: %w", err))
-	case found != nil:
-		return r.write(ctx, r.box, r.claim, r.row, r.publish(found))
-	case !r.findable(r.row):
-		r.report.Conclude = nil
-		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, true) })
-		return inbox.Conflict, r.failure(driver.Permanent, r.withCause(uncertain(r.row)))
-	}
-
-	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, false) })
-	return r.do(ctx, r.box, r.claim, r.handler)
-}
-
-// conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain.
-func (r *run) conclude(ctx context.Context, reason error) error {
-	if r.config.Find != nil {
-		wait := time.Until(r.row.quiet) + r.config.FindAfter
-		settled := wait <= holdLimit && backoff.Sleep(ctx, max(0, wait)) == nil
-
-		switch found, err := r.find(ctx, time.Now()); {
-		case err != nil:
-		case found != nil:
-			if _, err := r.write(ctx, r.box, r.claim, r.row, r.publish(found)); err == nil {
-				return nil
-			}
-		case settled && r.findable(r.row):
-			r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, false) })
-			return fmt.Errorf("the call was not made: %w", reason)
-		}
-	}
-
-	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
-	return fmt.Errorf("%w; %w", uncertain(r.row), reason)
-}
-
-// uncertain is the error of a call that needs an operator.
-func uncertain(r row) error {
-	const advice = "%w: ask the other service for %s, then run: sekali calls resolve %d"
-	j, what := r.journal, r.providerKey()
-	if others := j.otherKeys(what); others != "" {
-		what += " and " + others
-	}
-	if j.Unkeyed || j.Unrecorded || !j.Read && len(j.keys()) == 0 {
-		what += " (it may not have got this key: also search by the content of the message)"
-	}
-
-	err := fmt.Errorf(advice, ErrUncertain, what, r.id)
-	if j.Changed {
-		return fmt.Errorf("%w (its request has changed: %s, then redrive)", err, changedAdvice)
-	}
-	return err
 }

@@ -9,8 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-type attemptKey struct{}
-
 // describeTx fills in what our packages know of the transaction before it begins.
 func (r *run) describeTx() {
 	b, tx := r.inbox, &r.tx
@@ -113,14 +111,9 @@ func Current(ctx context.Context) (Claim, bool) {
 // WithAttempt is for code that calls Do again after a failure: n is the number of
 // this attempt, counted from 1 over all deliveries of the message.
 func WithAttempt(ctx context.Context, n int) context.Context {
-	return context.WithValue(ctx, attemptKey{}, n)
+	return txn.WithAttempt(ctx, txn.Attempt{Number: n})
 }
 
 // Attempt returns the number of this attempt, counted from 1 over all deliveries of
 // the message.
-func Attempt(ctx context.Context) int {
-	if n, ok := ctx.Value(attemptKey{}).(int); ok {
-		return n
-	}
-	return 1
-}
+func Attempt(ctx context.Context) int { return txn.AttemptOf(ctx).Number }

@@ -1,0 +1,90 @@
+package calls
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// find calls Config.Find. A panic is an error, so that the call can still be concluded.
+func (r *run) find(ctx context.Context, began time.Time) (found *message.Message, err error) {
+	limited, cancel := r.callContext(ctx, r.claim, began)
+	defer cancel()
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("panic: %v", v)
+		}
+	}()
+
+	found, err = r.config.Find(scope{key: r.row.key, harmless: true}.in(limited), r.row.providerKey())
+	if j := r.row.journal; found != nil && max(len(j.Sent), len(j.Steps)) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
+		r.config.Logger.WarnContext(ctx, "Find ended a call of several requests, and was given the key of only one: "+
+			"send calls.Key as the reference of all, and return an error if one is missing", "consumer", r.claim.Consumer)
+	}
+	return found, err
+}
+
+// search asks the provider what became of the call, and makes it again if nothing did.
+func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
+	found, err := r.find(ctx, r.row.began)
+	switch {
+	case err != nil:
+		r.result.Failed = true
+		return inbox.Failed, r.failure(driver.Plain, fmt.Errorf("find out whether the call took effect: %w", err))
+	case found != nil:
+		return r.write(ctx, r.box, r.claim, r.row, r.publish(found))
+	case !r.findable(r.row):
+		r.open = false
+		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, true) })
+		return inbox.Conflict, r.failure(driver.Permanent, r.withCause(uncertain(r.row)))
+	}
+
+	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, false) })
+	return r.advance(ctx)
+}
+
+// conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain.
+func (r *run) conclude(ctx context.Context, reason error) error {
+	if r.config.Find != nil {
+		wait := time.Until(r.row.quiet) + r.config.FindAfter
+		settled := wait <= holdLimit && backoff.Sleep(ctx, max(0, wait)) == nil
+
+		switch found, err := r.find(ctx, time.Now()); {
+		case err != nil:
+		case found != nil:
+			if _, err := r.write(ctx, r.box, r.claim, r.row, r.publish(found)); err == nil {
+				return nil
+			}
+		case settled && r.findable(r.row):
+			r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, false) })
+			return fmt.Errorf("the call was not made: %w", reason)
+		}
+	}
+
+	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
+	return fmt.Errorf("%w; %w", uncertain(r.row), reason)
+}
+
+// uncertain is the error of a call that needs an operator.
+func uncertain(r row) error {
+	const advice = "%w: ask the other service for %s, then run: sekali calls resolve %d"
+	j, what := r.journal, r.providerKey()
+	if others := j.otherKeys(what); others != "" {
+		what += " and " + others
+	}
+	if j.Unkeyed || j.Unrecorded || !j.Read && len(j.keys()) == 0 {
+		what += " (it may not have got this key: also search by the content of the message)"
+	}
+
+	err := fmt.Errorf(advice, ErrUncertain, what, r.id)
+	if j.Changed {
+		return fmt.Errorf("%w (its request has changed: %s, then redrive)", err, changedAdvice)
+	}
+	return err
+}
