@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ops"
 )
@@ -74,7 +75,7 @@ func (a *app) reopen(ctx context.Context, current *atomic.Pointer[ops.System]) {
 }
 
 // serveSystem serves the console, and reconnects meanwhile.
-func (a *app) serveSystem(ctx context.Context, address string, page http.Handler, system *ops.System) error {
+func (a *app) serveSystem(ctx context.Context, address string, page *console.Handler, system *ops.System) error {
 	var current atomic.Pointer[ops.System]
 	current.Store(system)
 
@@ -85,6 +86,6 @@ func (a *app) serveSystem(ctx context.Context, address string, page http.Handler
 	reopening.Go(func() { a.reopen(ctx, &current) })
 
 	return a.serve(ctx, address, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		page.ServeHTTP(w, r.WithContext(ops.WithSystem(r.Context(), current.Load())))
+		page.For(ops.Visit{System: current.Load()}).ServeHTTP(w, r)
 	}))
 }

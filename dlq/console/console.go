@@ -78,7 +78,7 @@ type Handler struct { // each request works on a copy, see forRequest
 	letters *dlq.Letters
 	system  *ops.System
 	config  Config
-	guard   http.Handler
+	guard   *http.CrossOriginProtection
 	readers chan struct{}
 	live    *live
 
@@ -97,7 +97,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
 	h.mu, h.runs = new(sync.Mutex), new(sync.WaitGroup)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
-	h.guard = http.NewCrossOriginProtection().Handler(http.HandlerFunc(h.serve))
+	h.guard = http.NewCrossOriginProtection()
 	return h, nil
 }
 
@@ -124,7 +124,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	h.guard.ServeHTTP(w, r)
+	h.guard.Handler(http.HandlerFunc(h.serve)).ServeHTTP(w, r)
 }
 
 // All links are relative and have no folder, so the handler does not need to know its own path.

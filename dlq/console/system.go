@@ -56,12 +56,22 @@ func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Prefl
 	return h.system.Preflight(ctx, c)
 }
 
+// For returns the console for one request of the CLI or of package service. Other programs do not need it.
+func (h *Handler) For(v ops.Visit) http.Handler {
+	own := *h
+	own.system = cmp.Or(v.System, h.system)
+	if v.Operator != "" {
+		own.config.Authorize = func(*http.Request) (string, error) { return v.Operator, nil }
+	}
+	return &own
+}
+
 // withoutVerdicts are the changes that are safe while a database is unreachable.
 var withoutVerdicts = []string{"consumer", "cancel", "refused", "release"}
 
 // forRequest returns a copy of the handler that leaves out the databases that do not answer now.
 func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {
-	own, system := *h, *cmp.Or(ops.SystemOf(r.Context()), h.system)
+	own, system := *h, *h.system
 	system.Timeout = brokerPatience
 	own.system, own.letters = &system, system.Letters
 	if pages[route] == nil && changes[route] == nil && route != "events" {

@@ -62,16 +62,3 @@ func (s *System) Partial() error {
 
 	return nil
 }
-
-type systemKey struct{}
-
-// WithSystem gives a request to the console the system that the CLI has opened.
-func WithSystem(ctx context.Context, s *System) context.Context {
-	return context.WithValue(ctx, systemKey{}, s)
-}
-
-// SystemOf returns the system of WithSystem, or nil.
-func SystemOf(ctx context.Context) *System {
-	s, _ := ctx.Value(systemKey{}).(*System)
-	return s
-}

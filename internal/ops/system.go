@@ -27,6 +27,12 @@ type System struct {
 	Timeout time.Duration
 }
 
+// Visit is what the program around the console knows of one request. An empty field leaves it to the console's Config.
+type Visit struct {
+	System   *System
+	Operator string // has logged in already
+}
+
 // Database of a service. Each part can be nil.
 type Database struct {
 	Name   string

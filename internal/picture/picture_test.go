@@ -51,7 +51,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
-		"internal/inprocess",
+		"internal/ops", "internal/inprocess",
 		"internal/port",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order",

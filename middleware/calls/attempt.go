@@ -3,73 +3,13 @@ package calls
 import (
 	"context"
 	"errors"
-	"net/http"
-	"net/http/httptrace"
 	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
-	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-type contextKey struct{}
-
-// scope is what a context says about the requests that are made with it.
-type scope struct {
-	attempt  *attempt // nil outside a call
-	key      string   // of the call, or of a step
-	harmless bool
-	nested   bool // a Transport has seen the request already
-}
-
-func scopeOf(ctx context.Context) scope {
-	s, _ := ctx.Value(contextKey{}).(scope)
-	return s
-}
-
-func (s scope) in(ctx context.Context) context.Context {
-	return context.WithValue(ctx, contextKey{}, s)
-}
-
-// Key returns the key of the call that the handler with this context makes. Send it to the other service, as its
-// idempotency key or as your reference: the ledger takes a key that was read for one that was sent. Transport sends
-// it in Config.Header.
-func Key(ctx context.Context) string {
-	s := scopeOf(ctx)
-	if s.attempt != nil {
-		s.attempt.readKey(s.key)
-	}
-	return s.key
-}
-
-// Step returns the context for one request of a handler, which has a key of its own. The name must be the same in
-// every attempt. The request keeps that key even if its body or its place among the others changes.
-func Step(ctx context.Context, name string) context.Context {
-	s := scopeOf(ctx)
-	if s.key == "" {
-		return ctx
-	}
-	s.key = uuid.NewSHA1(uuid.NameSpaceOID, []byte(s.key+"/"+name)).String()
-	return s.in(ctx)
-}
-
-// Harmless returns the context for a request that changes nothing, such as a login or a search by POST. Transport
-// gives it no key, and does not count it. OAuth token requests do not need it. GET, HEAD and OPTIONS need it only
-// to be retried without a key after a lost answer, because some providers act on them.
-func Harmless(ctx context.Context) context.Context {
-	s := scopeOf(ctx)
-	if a := s.attempt; a != nil && !s.harmless && !s.nested {
-		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.announced.Add(1) }})
-	}
-
-	s.harmless = true
-	return s.in(ctx)
-}
 
 // attempt is one run of a handler.
 type attempt struct {
@@ -95,21 +35,6 @@ type attempt struct {
 	retryAt      time.Time
 }
 
-// callContext returns the context for a handler or for Find. Both can finish during a shutdown.
-func (m *caller) callContext(ctx context.Context, c inbox.Claim, began time.Time) (context.Context, func()) {
-	c.Key = inbox.StoredKey(c.Key)
-	ctx = context.WithValue(context.WithoutCancel(ctx), txn.ClaimKey{}, c)
-	return context.WithDeadline(ctx, began.Add(m.config.Timeout))
-}
-
-// handlerContext adds the call to a context, and counts the requests that net/http makes with it.
-func (a *attempt) handlerContext(ctx context.Context) context.Context {
-	return httptrace.WithClientTrace(scope{attempt: a, key: a.current().key}.in(ctx), &httptrace.ClientTrace{
-		GotConn:              a.noteConnection,
-		GotFirstResponseByte: func() { a.unanswered.Add(-1) },
-	})
-}
-
 func (a *attempt) readKey(key string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -131,27 +56,6 @@ func (a *attempt) readKey(key string) {
 		_ = a.caller.save(a.ctx, a.caller.ledger.urgent, a.row) // without it, a crash makes the call uncertain
 		a.unstored = a.unstored || inTime && a.ctx.Err() != nil
 	}
-}
-
-// maxRetryAfter limits what a provider can ask for.
-const maxRetryAfter = 24 * time.Hour
-
-// retryAfter returns the wait that a response asks for, or 0.
-func retryAfter(h http.Header) time.Duration {
-	value := h.Get("Retry-After")
-	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
-		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
-	}
-
-	at, err := http.ParseTime(value)
-	if err != nil {
-		return 0
-	}
-	now, err := http.ParseTime(h.Get("Date")) // the provider's clock
-	if err != nil {
-		now = time.Now()
-	}
-	return min(at.Sub(now), maxRetryAfter)
 }
 
 // result is how an attempt ended.

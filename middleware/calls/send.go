@@ -61,6 +61,11 @@ func (s *send) mayRetry(earlier *send) bool {
 	return s.step == earlier.step && s.route == earlier.route && earlier.failed()
 }
 
+// isDeclared reports whether a request's own key is the same in every attempt. The caller holds mu.
+func (a *attempt) isDeclared(key string) bool {
+	return key != "" && (a.caller.config.StableKey || slices.Contains(a.handed, key))
+}
+
 // admit gives a request its key and commits that, or refuses the request.
 func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 	config := a.caller.config
@@ -72,7 +77,7 @@ func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 		return err
 	}
 
-	s.declared = s.own != "" && (config.StableKey || slices.Contains(a.handed, s.own))
+	s.declared = a.isDeclared(s.own)
 	if config.Remembers > 0 {
 		s.key, a.refusal = a.chooseKey(s)
 	} else if !isIdempotent(req) && slices.ContainsFunc(a.sends, func(e *send) bool { return s.mayRetry(e) && e.inDoubt() }) {
@@ -117,7 +122,7 @@ func (a *attempt) admitRead(req *http.Request, s *send) error {
 		}
 	}
 
-	foreign := s.own != "" && !config.StableKey && !slices.Contains(a.handed, s.own)
+	foreign := s.own != "" && !a.isDeclared(s.own)
 	if j := a.row.journal; j.Idle {
 		j.Idle, j.Keyed = false, j.Keyed || config.Remembers > 0 && !foreign
 		if err := cmp.Or(a.ctx.Err(), a.store(j)); err != nil {

@@ -1,17 +1,15 @@
 package service
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"path"
 
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
-
-type operatorKey struct{}
 
 // Handler serves the web console below any path that ends with a slash, and a readiness probe at "ready" below it.
 //
@@ -34,7 +32,7 @@ func (a *App) Handler(authorize func(r *http.Request) (operator string, err erro
 			return
 		}
 
-		a.console.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), operatorKey{}, operator)))
+		a.console.For(ops.Visit{Operator: operator}).ServeHTTP(w, r)
 	})
 }
 
@@ -56,10 +54,6 @@ func (a *App) openConsole() (err error) {
 	}
 	if a.order != nil {
 		c.Order = append(c.Order, a.order)
-	}
-	c.Authorize = func(r *http.Request) (string, error) {
-		operator, _ := r.Context().Value(operatorKey{}).(string)
-		return operator, nil
 	}
 
 	if a.console, err = console.New(a.letters, c); err == nil {
