@@ -11,7 +11,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/typed"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -167,7 +166,7 @@ func (a *app) resolutions(f resolveFlags, chosen []calls.Call) ([]ops.Resolution
 		switch size += len(all[i].Answer); {
 		case size > 0 && len(chosen) > 1 && name == f.made:
 			return nil, usagef("%s: give each its own file, as in --made 'answers/%s.json'", ops.ErrSharedAnswer, idMark)
-		case size > typed.MaxFile:
+		case size > ops.MaxFile:
 			return nil, failf("together, the answers are larger than 16 MiB: resolve fewer calls at once")
 		}
 	}
@@ -176,12 +175,12 @@ func (a *app) resolutions(f resolveFlags, chosen []calls.Call) ([]ops.Resolution
 }
 
 func (a *app) answer(file string, raw bool) ([]byte, error) {
-	saved, err := typed.File(file, a.stdin)
+	saved, err := ops.ReadFile(file, a.stdin)
 	if err != nil || raw {
 		return saved, err
 	}
 
-	body, err := typed.Body(saved)
+	body, err := ops.ParseBody(saved)
 	if err != nil {
 		return nil, fmt.Errorf("%w; correct the file, or give --raw to publish it as it is", err)
 	}

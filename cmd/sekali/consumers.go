@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
-	"github.com/sekali-mq/sekali/internal/typed"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -356,7 +355,7 @@ horizon never moves back. Running services are not affected.`,
 			if strings.EqualFold(strings.TrimSpace(arg), "now") { // by the clock of the database
 				return inbox.Change{Horizon: new(time.Time)}, nil
 			}
-			at, err := typed.Time(arg, time.Now(), nil)
+			at, err := ops.ParseTime(arg, time.Now(), nil)
 			return inbox.Change{Horizon: &at}, err
 		},
 		check: func(before inbox.Consumer, ch inbox.Change) (string, error) {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/internal/typed"
+	"github.com/sekali-mq/sekali/internal/ops"
 )
 
 // duration is the value of a flag. It also has days and weeks, which time.ParseDuration does not know.
@@ -12,7 +12,7 @@ type duration time.Duration
 
 // Set implements pflag.Value.
 func (d *duration) Set(text string) error {
-	parsed, err := typed.Duration(text)
+	parsed, err := ops.ParseDuration(text)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
-	"github.com/sekali-mq/sekali/internal/typed"
 )
 
 func (a *app) dlqEdit() *cobra.Command {
@@ -63,7 +63,7 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 			return err
 		}
 		if body != "" {
-			if e.Body, err = typed.File(body, a.stdin); err != nil {
+			if e.Body, err = ops.ReadFile(body, a.stdin); err != nil {
 				return failf("--body: %w", err)
 			}
 		}
@@ -144,7 +144,7 @@ func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved [
 		return nil, l.explain(err)
 	}
 
-	body, doubt := typed.Body(saved)
+	body, doubt := ops.ParseBody(saved)
 	if doubt != nil {
 		body = saved
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/typed"
+	"github.com/sekali-mq/sekali/internal/ops"
 )
 
 // search is the flags that only a list has.
@@ -31,7 +31,7 @@ func (s *search) given() bool { return *s != search{} }
 func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
 	var errs []error
 	read := func(flag, text string) time.Time {
-		at, err := typed.Time(text, time.Now(), time.UTC)
+		at, err := ops.ParseTime(text, time.Now(), time.UTC)
 		if text != "" && err != nil {
 			errs = append(errs, usagef("%s: %s", flag, err))
 		}

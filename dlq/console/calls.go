@@ -11,7 +11,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/typed"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
@@ -157,7 +156,7 @@ func readDecision(form url.Values) (d ops.Resolution, err error) {
 	case outcome != "answered" && hasAnswer:
 		return d, errors.New("the answer would be ignored: remove it, or choose to publish it")
 	case hasAnswer:
-		if d.Answer, err = typed.Body([]byte(answer)); err != nil {
+		if d.Answer, err = ops.ParseBody([]byte(answer)); err != nil {
 			return d, fmt.Errorf("the answer: %w", err)
 		}
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/typed"
 )
 
 // pageSize is the number of rows of a list.
@@ -80,7 +79,7 @@ func readQuery(form url.Values) (q dlq.Query, err error) {
 
 	for name, at := range map[string]*time.Time{"since": &q.Since, "until": &q.Until} {
 		if text := strings.TrimSpace(form.Get(name)); text != "" {
-			if *at, err = typed.Time(text, time.Now(), time.UTC); err != nil {
+			if *at, err = ops.ParseTime(text, time.Now(), time.UTC); err != nil {
 				return q, err
 			}
 		}

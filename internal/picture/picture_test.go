@@ -96,7 +96,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
+	"internal/ops":   {"internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},
@@ -104,12 +104,11 @@ var imports = map[string][]string{
 	"internal/port":                {"middleware", "middleware/broker", "internal/letter", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/inprocess":           {"middleware/broker", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 	"middleware/broker/brokertest": {"middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
-	"internal/typed":               {"internal/identity"},
 
 	"internal/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
 	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/order", "middleware/outbox"},
-	"dlq/console": {"internal/typed", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/console": {"internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":          {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/ctxkey":       {},

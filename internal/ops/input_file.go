@@ -1,4 +1,4 @@
-package typed
+package ops
 
 import (
 	"bytes"
@@ -16,13 +16,13 @@ import (
 // MaxFile is the size of the largest file. It is RabbitMQ's default limit for a message.
 const MaxFile = 16 << 20
 
-// ErrTooLarge means that the input has more than MaxFile bytes.
-var ErrTooLarge = errors.New("it is larger than 16 MiB, the limit for a body: check that it is the right file")
+// errFileTooLarge means that the input has more than MaxFile bytes.
+var errFileTooLarge = errors.New("it is larger than 16 MiB, the limit for a body: check that it is the right file")
 
-// File returns the bytes of a file, or those of stdin if the name is "-".
-func File(name string, stdin io.Reader) ([]byte, error) {
+// ReadFile returns the bytes of a file, or those of stdin if the name is "-".
+func ReadFile(name string, stdin io.Reader) ([]byte, error) {
 	if name == "-" {
-		return Read(stdin)
+		return readLimited(stdin)
 	}
 
 	file, err := os.Open(name)
@@ -31,33 +31,33 @@ func File(name string, stdin io.Reader) ([]byte, error) {
 	}
 	defer func() { _ = file.Close() }()
 
-	return Read(file)
+	return readLimited(file)
 }
 
-// Read returns the bytes of r. It stops at the limit.
-func Read(r io.Reader) ([]byte, error) {
+// readLimited returns the bytes of r. It stops at the limit.
+func readLimited(r io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
 	if len(b) > MaxFile {
-		return nil, ErrTooLarge
+		return nil, errFileTooLarge
 	}
 	return b, err
 }
 
-// Body returns the message body that a saved file means. JSON becomes UTF-8 without a byte order mark; nothing else
+// ParseBody returns the message body that a saved file means. JSON becomes UTF-8 without a byte order mark; nothing else
 // changes. It refuses what begins like JSON but is none, and other text with a byte order mark.
-func Body(saved []byte) ([]byte, error) {
+func ParseBody(saved []byte) ([]byte, error) {
 	text, err := identity.UTF8(saved)
 	start := bytes.TrimLeftFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 
 	switch {
 	case err == nil && hasPrefix(start, "{", "[", "'{", "```", "// ", "/*"): // also quoted, fenced or commented
-		if err := CheckJSON(text); err != nil {
+		if err := checkJSON(text); err != nil {
 			return nil, fmt.Errorf("it is not valid JSON: %w", err)
 		}
 		return text, nil
 	case !hasPrefix(saved, "\xef\xbb\xbf", "\xff\xfe", "\xfe\xff", "\x00\x00\xfe\xff"):
 		return saved, nil
-	case err == nil && (len(text) == 0 || CheckJSON(text) == nil):
+	case err == nil && (len(text) == 0 || checkJSON(text) == nil):
 		return text, nil
 	}
 	return nil, errors.New("it begins with a byte order mark: save it as UTF-8 without one")
@@ -72,9 +72,9 @@ func hasPrefix(b []byte, prefixes ...string) bool {
 	return false
 }
 
-// CheckJSON says in which line a text stops being JSON in UTF-8. It builds no values, so it needs little memory. More
+// checkJSON says in which line a text stops being JSON in UTF-8. It builds no values, so it needs little memory. More
 // than 10,000 levels of nesting are an error.
-func CheckJSON(text []byte) error {
+func checkJSON(text []byte) error {
 	line := func(offset int) int { return 1 + bytes.Count(text[:offset], []byte("\n")) }
 
 	for i := 0; i < len(text); {

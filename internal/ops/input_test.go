@@ -1,4 +1,4 @@
-package typed
+package ops
 
 import (
 	"errors"
@@ -22,7 +22,7 @@ func TestDurationsAsPeopleTypeThem(t *testing.T) {
 		"0": 0, "3m": 3 * time.Minute, "90d": 90 * day, " 90\u00a0Days\r\n": 90 * day, "2 weeks": 14 * day,
 		".5d": day / 2, "1d00h": day, "1 day, 12 hours": 36 * time.Hour, "-1d12h": -36 * time.Hour, "24H": day,
 	} {
-		if got, err := Duration(text); got != want || err != nil {
+		if got, err := ParseDuration(text); got != want || err != nil {
 			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}
@@ -31,7 +31,7 @@ func TestDurationsAsPeopleTypeThem(t *testing.T) {
 		"": "30d", "30": "30d", "1,5d": "30d", "1 000d": "30d", "1h30": "30d", "3 hari": "not a unit",
 		"3M": "minutes or months", "3 months": "90d", "1y": "365d", "106752d": "longest", "106751d1d": "longest",
 	} {
-		_, err := Duration(text)
+		_, err := ParseDuration(text)
 		refused(t, text, err, words)
 	}
 }
@@ -42,16 +42,16 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 	for _, text := range []string{
 		"2026-12-24", "2026-12-24T00:00", "2026/12/24 0:00 utc", "2026-12-24 07:00:00,000+07", "2 hours ago",
 	} {
-		if got, err := Time(text, now, time.UTC); !got.Equal(want) || err != nil {
+		if got, err := ParseTime(text, now, time.UTC); !got.Equal(want) || err != nil {
 			t.Errorf("%q: got %s, %v", text, got, err)
 		}
 	}
 
 	for _, text := range []string{"", "01/02/2026", "2026-02-30Z", "2026-12-24 07:00 CST", "2026-12-24-03:00", "3M ago"} {
-		_, err := Time(text, now, time.UTC)
+		_, err := ParseTime(text, now, time.UTC)
 		refused(t, text, err, "is not a time")
 	}
-	_, err := Time("2026-12-24 03:00", now, nil)
+	_, err := ParseTime("2026-12-24 03:00", now, nil)
 	refused(t, "no zone", err, "add Z")
 }
 
@@ -60,14 +60,14 @@ func TestPrintedValuesAreReadBack(t *testing.T) {
 	for range 300 {
 		at := time.Unix(random.Int64N(1<<32), 0).In(time.FixedZone("WIB", (random.IntN(96)-48)*900))
 		for _, text := range []string{at.String(), at.Format(time.RFC3339), at.UTC().Format(time.DateTime + "Z")} {
-			if got, err := Time(text, time.Time{}, nil); !got.Equal(at) || err != nil {
+			if got, err := ParseTime(text, time.Time{}, nil); !got.Equal(at) || err != nil {
 				t.Fatalf("%q: got %s, %v", text, got, err)
 			}
 		}
 
 		d := time.Duration(random.Int64())
 		text := fmt.Sprintf("%dd%s", d/(24*time.Hour), d%(24*time.Hour))
-		if got, err := Duration(text); got != d || err != nil {
+		if got, err := ParseDuration(text); got != d || err != nil {
 			t.Fatalf("%q: got %s, %v", text, got, err)
 		}
 	}
@@ -78,7 +78,7 @@ func TestBodiesAsPeopleSaveThem(t *testing.T) {
 		"\ufeff{\"a\": 1.0}\r\n": "{\"a\": 1.0}\r\n", "\xff\xfe{\x00}\x00": "{}", "\x00{\x00}": "{}", "\ufeff": "",
 		"label\n": "label\n", "\x08\x00\x10\x00": "\x08\x00\x10\x00", "\x1f\x8b\x08\x00": "\x1f\x8b\x08\x00",
 	} {
-		if got, err := Body([]byte(saved)); string(got) != want || got == nil || err != nil {
+		if got, err := ParseBody([]byte(saved)); string(got) != want || got == nil || err != nil {
 			t.Errorf("%q: got %q, %v", saved, got, err)
 		}
 	}
@@ -88,13 +88,13 @@ func TestBodiesAsPeopleSaveThem(t *testing.T) {
 		"// exported\n{}": "line 1",
 		"\ufefflabel":     "byte order mark", "\xff\xfe{": "byte order mark", strings.Repeat("[", 10_001): "depth",
 	} {
-		_, err := Body([]byte(saved))
+		_, err := ParseBody([]byte(saved))
 		refused(t, saved, err, words)
 	}
 }
 
 func TestEndlessInputIsRefused(t *testing.T) {
-	if _, err := File("-", rand.NewChaCha8([32]byte{})); !errors.Is(err, ErrTooLarge) {
+	if _, err := ReadFile("-", rand.NewChaCha8([32]byte{})); !errors.Is(err, errFileTooLarge) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-package typed
+package ops
 
 import (
 	"cmp"
@@ -13,11 +13,11 @@ import (
 var timestamp = regexp.MustCompile(`^(\d{4}[-/]\d\d?[-/]\d\d?)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?)?` +
 	` ?(Z|UTC|GMT)?(?:([+-]\d\d)(?::?(\d\d))?(?: [A-Z]{3,5}| [+-]\d+)?)?$`)
 
-// Time reads "now", "2h ago", and a time that begins with its year: RFC 3339, and what Sekali, Go, databases and
+// ParseTime reads "now", "2h ago", and a time that begins with its year: RFC 3339, and what Sekali, Go, databases and
 // browsers print. A time without an offset is in zone. If zone is nil, it is refused.
-func Time(text string, now time.Time, zone *time.Location) (time.Time, error) {
+func ParseTime(text string, now time.Time, zone *time.Location) (time.Time, error) {
 	unreadable := fmt.Errorf(`%.100q is not a time: write it as 2026-12-24T03:00:00Z, "2h ago", or now`, text)
-	if len(text) > maxText {
+	if len(text) > maxInput {
 		return time.Time{}, unreadable
 	}
 
@@ -26,7 +26,7 @@ func Time(text string, now time.Time, zone *time.Location) (time.Time, error) {
 		return now, nil
 	}
 	if before, ok := strings.CutSuffix(text, " ago"); ok && !strings.HasPrefix(before, "-") {
-		d, err := Duration(before)
+		d, err := ParseDuration(before)
 		if err != nil {
 			return time.Time{}, fmt.Errorf("%q is not a time: %w", text, err)
 		}

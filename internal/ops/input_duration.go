@@ -1,4 +1,4 @@
-package typed
+package ops
 
 import (
 	"errors"
@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// maxText is the longest duration or time, in bytes.
-const maxText = 100
+// maxInput is the longest duration or time, in bytes.
+const maxInput = 100
 
 var (
 	durationPart = regexp.MustCompile(`^(\d+\.?\d*|\.\d+) ?(\pL+)(?:, | )?`)
@@ -22,9 +22,9 @@ var (
 // tidy reduces all white space, also that of web pages, to single blanks between words.
 func tidy(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// Duration reads what time.ParseDuration does, and also "90d", "2 weeks" or "1 day, 12 hours".
-func Duration(text string) (time.Duration, error) {
-	if len(text) > maxText {
+// ParseDuration reads what time.ParseDuration does, and also "90d", "2 weeks" or "1 day, 12 hours".
+func ParseDuration(text string) (time.Duration, error) {
+	if len(text) > maxInput {
 		return 0, errDuration
 	}
 	text = tidy(text)
@@ -39,7 +39,7 @@ func Duration(text string) (time.Duration, error) {
 		if part == nil {
 			return 0, errDuration
 		}
-		base, factor, err := unit(part[2])
+		base, factor, err := durationUnit(part[2])
 		if err != nil {
 			return 0, err
 		}
@@ -57,8 +57,8 @@ func Duration(text string) (time.Duration, error) {
 	return sum, nil
 }
 
-// unit returns a unit as a multiple of one that time.ParseDuration knows.
-func unit(name string) (base string, factor int64, err error) {
+// durationUnit returns a unit as a multiple of one that time.ParseDuration knows.
+func durationUnit(name string) (base string, factor int64, err error) {
 	if name == "M" {
 		return "", 0, errors.New("M can mean minutes or months: write 3m for 3 minutes, or 90d for 3 months")
 	}

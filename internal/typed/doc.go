@@ -1,3 +1,0 @@
-// Package typed reads durations, times and files as operators type and save them. What is ambiguous or too large is
-// refused, with the fix in the error.
-package typed
