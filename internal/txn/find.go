@@ -2,7 +2,6 @@ package txn
 
 import (
 	"context"
-	"database/sql"
 	"database/sql/driver"
 	"reflect"
 	"runtime"
@@ -93,22 +92,6 @@ func load(all *sync.Map, key any) *Tx {
 	v, _ := all.Load(key)
 	tx, _ := v.(*Tx)
 	return tx
-}
-
-// ofInner returns the Tx that BindInner gave to v, or nil. Package sql has no accessor for the driver's transaction.
-func ofInner(v reflect.Value) *Tx {
-	if v.Type() != reflect.TypeFor[*sql.Tx]() {
-		return nil
-	}
-
-	field := v.Elem().FieldByName("txi")
-	if field.Kind() != reflect.Interface {
-		return nil
-	}
-	if inner := field.Elem(); inner.Kind() == reflect.Pointer {
-		return load(&handlers, (*byte)(inner.UnsafePointer()))
-	}
-	return nil
 }
 
 // pointers returns v if it is a pointer, and the pointers that it embeds.

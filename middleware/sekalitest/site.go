@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
-	"runtime"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -52,43 +50,6 @@ const (
 	module = "github.com/sekali-mq/sekali/"
 	kit    = module + "middleware/sekalitest."
 )
-
-// here finds the user's line on the stack of this goroutine.
-func here() site {
-	var pcs [128]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
-	var t trace
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		switch {
-		case strings.HasPrefix(f.Function, kit+"call"): // the handler was called here
-			return t.inHandler()
-		case strings.HasPrefix(f.Function, kit+"Once"):
-			return site{} // the inbox
-		case t.user.file == "" && strings.HasPrefix(f.Function, module+"middleware/calls."):
-			return site{} // the ledger, which records a request of the handler
-		}
-		t.add(f.Function, f.File+":"+strconv.Itoa(f.Line))
-	}
-	if t.user.file == "" { // as in: go db.Exec(...)
-		t.add(creator())
-	}
-	return t.onGoroutine()
-}
-
-// creator returns the func that started this goroutine, and its line.
-func creator() (function, at string) {
-	stack := make([]byte, 64<<10)
-	_, last, ok := strings.Cut(string(stack[:runtime.Stack(stack, false)]), "\ncreated by ")
-	if !ok {
-		return "", ""
-	}
-	function, at, _ = strings.Cut(last, "\n\t")
-	function, _, _ = strings.Cut(function, " in goroutine")
-	at, _, _ = strings.Cut(at, " +0x")
-	return function, strings.TrimSpace(at)
-}
 
 // trace finds the site in the frames of one stack.
 type trace struct {

@@ -1,9 +1,7 @@
 package sekalitest
 
 import (
-	"reflect"
 	"regexp"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -59,12 +57,6 @@ func isStandard(file string) bool {
 func inMainModule(file string) bool {
 	return strings.HasPrefix(file, mainModule+"/") && !strings.HasPrefix(file, "database/sql/")
 }
-
-// standardFolder holds the standard library. It is empty in a binary that was built with -trimpath.
-var standardFolder = func() string {
-	f, _ := runtime.CallersFrames([]uintptr{reflect.ValueOf(strings.ToLower).Pointer() + 1}).Next()
-	return strings.TrimSuffix(f.File, "strings/strings.go")
-}()
 
 // standardRoots are the top folders of the standard library. Code in one that is missing here counts as the user's.
 var standardRoots = strings.Fields(`archive bufio bytes cmp compress container context crypto database debug embed

@@ -296,15 +296,6 @@ func (s *statement) QueryRowContext(ctx context.Context, args ...any) *sql.Row {
 	return s.handle.queryRow(ctx, s.stmt, s.query, args)
 }
 
-// text returns the text of a prepared statement. Package sql does not tell it. Should it rename the field, the text is
-// empty, and the proof before COMMIT decides.
-func text(stmt *sql.Stmt) string {
-	if query := reflect.ValueOf(stmt).Elem().FieldByName("query"); query.Kind() == reflect.String {
-		return query.String()
-	}
-	return ""
-}
-
 // SQLTx is for inbox.SQLTx.
 func (h *handle) SQLTx() (*sql.Tx, error) {
 	h.calls.RLock()

@@ -1,18 +1,9 @@
 package txn
 
 import (
-	"runtime"
-	"strings"
 	"sync"
 	"sync/atomic"
 )
-
-// goroutineID returns the beginning of a stack trace, such as "goroutine 7".
-func goroutineID() string {
-	var trace [32]byte
-	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
-	return id
-}
 
 // remembered bounds memory: a refusal is kept until at least this many other goroutines had one.
 const remembered = 1 << 14

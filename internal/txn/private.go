@@ -1,0 +1,33 @@
+package txn
+
+import (
+	"database/sql"
+	"reflect"
+	"runtime"
+	"strings"
+)
+
+// This file reads what the standard library keeps private, see ADR 19.
+
+// goroutineID returns the beginning of a stack trace, such as "goroutine 7".
+func goroutineID() string {
+	var trace [32]byte
+	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
+	return id
+}
+
+// ofInner returns the Tx that BindInner gave to v, or nil. Package sql has no accessor for the driver's transaction.
+func ofInner(v reflect.Value) *Tx {
+	if v.Type() != reflect.TypeFor[*sql.Tx]() {
+		return nil
+	}
+
+	field := v.Elem().FieldByName("txi")
+	if field.Kind() != reflect.Interface {
+		return nil
+	}
+	if inner := field.Elem(); inner.Kind() == reflect.Pointer {
+		return load(&handlers, (*byte)(inner.UnsafePointer()))
+	}
+	return nil
+}
