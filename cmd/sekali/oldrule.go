@@ -15,11 +15,11 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 	processes, err := o.box.Processes(ctx)
 	running := int64(0)
 	for _, p := range processes {
-		if p.Consumer == c.Name && !p.Ended && p.Silent < 3*inbox.ReportEvery {
+		if p.Consumer == c.Name && inbox.Running(p) {
 			running++
 		}
 	}
-	if running > 0 {
+	if running > 0 && a.canAsk() && !a.flags.yes { // in time for the question; Inbox.Change warns in any case
 		a.stderr.Linef("sekali: warning: %s running with the old rule, so a message can run under both rules: "+
 			"stop the old version before the new one starts", ops.Plural(running, "process"))
 	}

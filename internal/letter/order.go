@@ -41,11 +41,11 @@ func (h Held) Header(name string) string {
 // ErrOtherTransport means that a held message must go through the queue to get the form that the handler needs.
 var ErrOtherTransport = errors.New("the message was held by another transport")
 
-type releasedKey struct{}
-
 // Release returns the context and the metadata with which the message goes back to its queue.
 func (h Held) Release(ctx context.Context, queue string) (context.Context, map[string]string) {
-	ctx = context.WithValue(ToQueue(ctx, queue), releasedKey{}, true)
+	r := ResendOf(ctx)
+	r.Queue, r.Released = queue, true
+	ctx = r.In(ctx)
 	if h.Delivery == nil {
 		return ctx, h.Metadata
 	}
@@ -59,6 +59,3 @@ func (h Held) Release(ctx context.Context, queue string) (context.Context, map[s
 	}
 	return WithDelivery(ctx, h.Delivery), texts
 }
-
-// IsReleased reports whether ctx comes from Release.
-func IsReleased(ctx context.Context) bool { return ctx.Value(releasedKey{}) != nil }

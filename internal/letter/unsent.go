@@ -1,22 +1,6 @@
 package letter
 
-import (
-	"context"
-	"time"
-)
-
-type retryKey struct{}
-
-// WithRetryKey tells a Delayer the key of the message, so that operators can find it while it waits.
-func WithRetryKey(ctx context.Context, key string) context.Context {
-	return context.WithValue(ctx, retryKey{}, key)
-}
-
-// RetryKey returns what WithRetryKey was given.
-func RetryKey(ctx context.Context) string {
-	key, _ := ctx.Value(retryKey{}).(string)
-	return key
-}
+import "time"
 
 // Unsent is a message of an outbox that is not sent yet.
 type Unsent struct {

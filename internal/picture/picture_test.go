@@ -18,15 +18,15 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/ctxkey", "internal/shell"},
+	"middleware/inbox":           {"internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"internal/txn", "internal/sqldb", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
-	"middleware/inbox/internal/sqlstore": {"internal/identity", "internal/sqldb", "middleware/inbox/driver", "internal/ctxkey", "internal/txn"},
+	"middleware/inbox/internal/sqlstore": {"internal/identity", "internal/sqldb", "middleware/inbox/driver", "internal/txn"},
 	"middleware/inbox/internal/sqltest":  {"internal/txn", "middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"internal/txn", "internal/sqldb", "middleware/inbox/..."},
-	"middleware/inbox/pgxinbox":    {"internal/sqldb", "internal/ctxkey", "middleware/inbox/...", "internal/txn", "github.com/jackc/pgx/v5/..."},
+	"middleware/inbox/pgxinbox":    {"internal/sqldb", "middleware/inbox/...", "internal/txn", "github.com/jackc/pgx/v5/..."},
 	"middleware/inbox/mysqlinbox":  {"internal/txn", "internal/sqldb", "middleware/inbox/...", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/sqliteinbox": {"internal/txn", "internal/sqldb", "middleware/inbox/...", "modernc.org/sqlite/..."},
 	"middleware/inbox/redisinbox":  {"internal/txn", "internal/identity", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
@@ -34,19 +34,17 @@ var imports = map[string][]string{
 	"middleware": {
 		"internal/millguard", "middleware/broker", "internal/inbound",
 		"internal/txn", "internal/identity", "internal/shell",
-		"middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/settle",
+		"middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
 		"middleware/broker",
 		"internal/nodes", "internal/stall", "internal/identity",
-		"internal/ctxkey",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
 	"router": {
 		"middleware/broker", "internal/port",
-		"internal/ctxkey",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
@@ -57,7 +55,7 @@ var imports = map[string][]string{
 		"internal/txn", "middleware/order",
 		"internal/drain",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
-		"internal/backoff", "internal/identity", "internal/ctxkey", "internal/letter",
+		"internal/backoff", "internal/identity", "internal/letter",
 		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup",
 	},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
@@ -66,24 +64,24 @@ var imports = map[string][]string{
 		"middleware/broker", "internal/inbound",
 		"internal/sqldb", "internal/stall", "internal/identity",
 		"internal/txn", "github.com/ThreeDotsLabs/watermill/components/delay",
-		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff",
+		"middleware", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
 	},
 	"middleware/order": {
-		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/ctxkey", "internal/sqldb",
+		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/sqldb",
 		"internal/identity", "internal/letter", "internal/settle", "dlq",
 	},
 	"middleware/calls": {
 		"internal/txn", "internal/identity",
 		"golang.org/x/time/rate",
-		"internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/backoff",
+		"internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
 	"middleware/sekalitest": {
 		"internal/txn", "internal/identity",
-		"middleware/calls", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "github.com/ThreeDotsLabs/watermill/message",
+		"middleware/calls", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message",
 		"github.com/rabbitmq/amqp091-go",
 	},
 	// Dead letters know no transport.
@@ -111,13 +109,12 @@ var imports = map[string][]string{
 	"dlq/console": {"internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":          {"internal/sqldb", "middleware/inbox/driver"},
-	"internal/ctxkey":       {},
 	"internal/sqldb":        {"middleware/inbox/driver"},
 	"internal/backoff":      {"github.com/cenkalti/backoff/v5"},
-	"internal/letter":       {"middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey"},
+	"internal/letter":       {"middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver"},
 	"internal/identity":     {"middleware/inbox/driver"},
 	"internal/millguard":    {"internal/inbound", "internal/letter", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
-	"internal/settle":       {"middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/ctxkey", "internal/letter", "internal/backoff"},
+	"internal/settle":       {"middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/backoff"},
 	"internal/shell":        {},
 	"internal/stall":        {},
 	"internal/nodes":        {"github.com/rabbitmq/amqp091-go"},

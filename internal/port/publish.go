@@ -11,6 +11,17 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
+// Target is what the router gives a relay. The relay takes the publisher out of it.
+type Target struct {
+	middleware.Confirmed
+
+	// Service runs the relay.
+	Service string
+}
+
+// Unwrap implements middleware.Wrapper.
+func (t Target) Unwrap() middleware.Confirmed { return t.Confirmed }
+
 // Topics returns the target of a relay.
 func Topics(b broker.Broker) middleware.Confirmed {
 	topics := b.ToTopics()

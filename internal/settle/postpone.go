@@ -31,7 +31,7 @@ func (d *Delivery) postpone() (postponed, acknowledge bool) {
 	}
 
 	confirmed := d.publish("delayed retry", facts.LastError, publishTries, func(ctx context.Context) error {
-		_, err := d.message.Delay(letter.WithRetryKey(ctx, d.claim.Key), facts, time.Until(facts.NotBefore))
+		_, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
 		return err
 	})
 	return confirmed || d.ctx.Err() != nil, confirmed

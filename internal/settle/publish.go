@@ -29,7 +29,7 @@ func (d *Delivery) delay(next decision) bool {
 	facts.LastError, facts.ClaimedAt = next.reason, claimedAt(next.reason)
 	facts.NotBefore = d.notBefore(next)
 	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
-		wait, err := d.message.Delay(letter.WithRetryKey(ctx, d.claim.Key), facts, next.wait)
+		wait, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, next.wait)
 		if err != nil {
 			return err
 		}

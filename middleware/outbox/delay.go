@@ -40,7 +40,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 			metadata.Set(name, value)
 		}
 	}
-	if key := letter.RetryKey(ctx); key != "" {
+	if key := letter.ResendOf(ctx).Key; key != "" {
 		metadata.Set(retryKey, inbox.StoredKey(key))
 	}
 	r := newRow(topic, msg.Metadata.Get(eventID), msg, metadata)

@@ -53,7 +53,7 @@ func TestRetriesAreErasedByKeyOrCause(t *testing.T) {
 			"shared": {letter.HeaderCorrelation: key},
 		} {
 			metadata.Set(letter.HeaderQueue, "stock")
-			_, err := r.outbox.Delay(letter.WithRetryKey(r.Context(), own), &message.Message{Metadata: metadata}, time.Hour)
+			_, err := r.outbox.Delay(letter.Resend{Key: own}.In(r.Context()), &message.Message{Metadata: metadata}, time.Hour)
 			must(r, err)
 		}
 

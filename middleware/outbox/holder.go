@@ -2,14 +2,12 @@ package outbox
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/url"
 
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -28,9 +26,9 @@ type routed interface {
 
 var errOtherRouting = errors.New("another relay of this outbox has other Topics")
 
-func (o *Outbox) newLease(ctx context.Context, target middleware.Confirmed) lease {
+func (o *Outbox) newLease(service string, target middleware.Confirmed) lease {
 	holder := url.Values{"id": {uuid.NewString()}}
-	holder.Set(serviceName, cmp.Or(o.config.Service, o.owner.name, ctxkey.ServiceOf(ctx)))
+	holder.Set(serviceName, cmp.Or(o.config.Service, o.owner.name, service))
 	if o.owner.column {
 		holder.Set(knowsOwners, "1")
 	}

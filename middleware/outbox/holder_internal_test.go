@@ -3,7 +3,6 @@ package outbox
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -28,8 +27,8 @@ func TestOneServiceCanChangeItsTopics(t *testing.T) {
 		"two routers": {&Outbox{}, "shop", "mail", true},
 		"unnamed":     {&Outbox{}, "", "", true},
 	} {
-		leader := tt.outbox.newLease(ctxkey.WithService(t.Context(), tt.leader), toExchange{name: "old"})
-		standby := tt.outbox.newLease(ctxkey.WithService(t.Context(), tt.standby), toExchange{name: "new"})
+		leader := tt.outbox.newLease(tt.leader, toExchange{name: "old"})
+		standby := tt.outbox.newLease(tt.standby, toExchange{name: "new"})
 		if err := standby.checkRouting(leader.holder); (err != nil) != tt.refused {
 			t.Errorf("%s: got %v, want refused: %t", name, err, tt.refused)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/ctxkey"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -45,8 +45,13 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
-	r := &relay{outbox: o, lease: o.newLease(ctx, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
-	r.sender = o.newSender(ctxkey.ServiceOf(ctx), target)
+	from, _ := middleware.PublisherAs[port.Target](target)
+	if t, ok := target.(port.Target); ok {
+		target = t.Confirmed
+	}
+
+	r := &relay{outbox: o, lease: o.newLease(from.Service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
+	r.sender = o.newSender(from.Service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)

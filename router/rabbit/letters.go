@@ -20,7 +20,7 @@ func (p *Publisher) isLetter(ctx context.Context, topic string, msg *message.Mes
 // another queue could take it.
 func isRedrive(msg *message.Message) bool {
 	return msg.Metadata[letter.HeaderRedrive] != "" && msg.Metadata[letter.HeaderAttempt] == "" ||
-		letter.IsReleased(msg.Context())
+		letter.ResendOf(msg.Context()).Released
 }
 
 // noRoute reports whether it is certain that no queue has the message.
