@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // errAlive means that a message stays in its queue, because a consumer may still want it.
@@ -20,7 +21,7 @@ var deadLetterName = regexp.MustCompile(
 
 // failureHeaders are set on a message that was given up: by us, Watermill, Spring, MassTransit and NServiceBus.
 var failureHeaders = []string{
-	letter.HeaderReason, poisonReason, "x-exception-message", "MT-Reason", "NServiceBus.FailedQ",
+	wire.HeaderReason, poisonReason, "x-exception-message", "MT-Reason", "NServiceBus.FailedQ",
 }
 
 // evident reports whether the message, the name of its queue or the configured origin says that it is dead.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // lastDelivery returns a message of a subscription that is stopping, so that a refusal does not pause.
@@ -35,12 +36,12 @@ func TestOnlyMessagesWithASignOfDeathNeedNoConfirmation(t *testing.T) {
 		{"billing", nil, false},
 		{"deadlines", nil, false},
 		{"billing", map[string]any{"x-death": []any{waited, rejected}}, false},
-		{"billing", map[string]any{letter.HeaderQueue: "billing", letter.HeaderLastError: "timeout"}, false},
+		{"billing", map[string]any{wire.HeaderQueue: "billing", wire.HeaderLastError: "timeout"}, false},
 		{"billing", map[string]any{"topic_poisoned": "billing", "reason_poisoned": "bad"}, false},
 		{"billing.dead", nil, true},
 		{"errors", map[string]any{"x-death": []any{rejected}}, true},
 		{"errors", map[string]any{"x-exception-message": "null"}, true},
-		{"errors", map[string]any{letter.HeaderQueue: "billing", letter.HeaderReason: "bad"}, true},
+		{"errors", map[string]any{wire.HeaderQueue: "billing", wire.HeaderReason: "bad"}, true},
 	} {
 		if err := collect(lastDelivery(c.from, c.headers)); (err == nil) != c.dead {
 			t.Errorf("%+v: %v", c, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -146,10 +147,10 @@ func race(t *testing.T, d database, letters int) {
 	for range 4 {
 		consumers.Go(func() {
 			for m := range back {
-				_, h := wire(m)
-				h[letter.HeaderReason], h[letter.HeaderConsumer], h[letter.HeaderQueue] = "again", queue, queue
-				h[letter.HeaderFingerprint] = fmt.Sprintf("%x", inbox.Fingerprint(m.Payload))
-				h[letter.HeaderClaimedAt], h[letter.HeaderLetterKey] = claimed, m.Metadata["event_id"]
+				_, h := toWire(m)
+				h[wire.HeaderReason], h[wire.HeaderConsumer], h[wire.HeaderQueue] = "again", queue, queue
+				h[wire.HeaderFingerprint] = fmt.Sprintf("%x", inbox.Fingerprint(m.Payload))
+				h[wire.HeaderClaimedAt], h[wire.HeaderLetterKey] = claimed, m.Metadata["event_id"]
 				if err := r.collect(delivered(queue+".dlq", &letter.Delivery{Headers: h, Body: m.Payload})); err != nil {
 					t.Error(err)
 				}
@@ -176,7 +177,7 @@ func TestTheFirstFailureStays(t *testing.T) {
 	each(t, func(r *rig) {
 		first := r.clock().Add(-time.Hour).Truncate(time.Millisecond)
 		failedAt := func(at time.Time) map[string]any {
-			return map[string]any{letter.HeaderFirstFailure: at.Format(time.RFC3339Nano)}
+			return map[string]any{wire.HeaderFirstFailure: at.Format(time.RFC3339Nano)}
 		}
 		l := r.store(r.died("k", "x", failedAt(first)))
 		for i := range 3 {
@@ -189,7 +190,7 @@ func TestTheFirstFailureStays(t *testing.T) {
 			r.redrive(c)
 			m := r.again(r.pub.take()[0], "k")
 			d, _ := letter.FromContext(m.Context())
-			d.Headers[letter.HeaderFirstFailure] = r.clock().Format(time.RFC3339Nano)
+			d.Headers[wire.HeaderFirstFailure] = r.clock().Format(time.RFC3339Nano)
 			r.must(r.collect(m))
 			if l = r.get(l.ID); l.State != dlq.Waiting || !l.FirstFailure.Equal(first) {
 				r.Errorf("redrive %d: %s, first failure %s, want %s", i+1, l.State, l.FirstFailure, first)
@@ -214,7 +215,7 @@ func TestALetterOfARenamedConsumerComesBack(t *testing.T) {
 		r.redrive(all())
 		m := r.again(r.pub.take()[0], "key-0")
 		d, _ := letter.FromContext(m.Context())
-		d.Headers[letter.HeaderConsumer] = "stock"
+		d.Headers[wire.HeaderConsumer] = "stock"
 		if back := r.store(m); back.ID != id {
 			r.Errorf("it is letter %d now, and letter %d is %s", back.ID, id, r.get(id).State)
 		}

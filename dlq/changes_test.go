@@ -14,13 +14,14 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Neither fingerprint nor verdict matters to a key that was made for a redrive.
 func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		done, unproven, bare := r.store(r.died("done", "x")), r.store(r.died("unproven", "x", map[string]any{letter.HeaderClaimedAt: nil})), r.store(r.died("", "x"))
+		done, unproven, bare := r.store(r.died("done", "x")), r.store(r.died("unproven", "x", map[string]any{wire.HeaderClaimedAt: nil})), r.store(r.died("", "x"))
 		r.process("done", "x")
 		c := all()
 		c.AcceptUnknown = true
@@ -33,12 +34,12 @@ func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
 			r.Errorf("%+v", run.Counts)
 		}
 		sent := r.pub.take()
-		_, h := wire(sent[0])
-		if _, given := h[letter.HeaderKey]; given || sent[0].Metadata[letter.HeaderRedrive] != strconv.FormatInt(unproven.ID, 10) {
+		_, h := toWire(sent[0])
+		if _, given := h[wire.HeaderKey]; given || sent[0].Metadata[wire.HeaderRedrive] != strconv.FormatInt(unproven.ID, 10) {
 			r.Errorf("a letter with a key got another: %v", h)
 		}
-		_, h = wire(sent[1])
-		given, _ := h[letter.HeaderKey].(string)
+		_, h = toWire(sent[1])
+		given, _ := h[wire.HeaderKey].(string)
 		if !strings.HasPrefix(given, fmt.Sprintf("orders/sekali-letter:%d.", bare.ID)) {
 			r.Errorf("given %q", given)
 		}
@@ -52,9 +53,9 @@ func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
 		if run := r.redrive(all()); run.Sent != 1 {
 			r.Errorf("%+v", run.Counts)
 		}
-		_, h = wire(r.pub.take()[0])
-		if h[letter.HeaderKey] != given {
-			r.Errorf("the second redrive has key %v, the first %v", h[letter.HeaderKey], given)
+		_, h = toWire(r.pub.take()[0])
+		if h[wire.HeaderKey] != given {
+			r.Errorf("the second redrive has key %v, the first %v", h[wire.HeaderKey], given)
 		}
 		r.process(key, "x")
 		f, err := r.letters.Fates(r.Context(), r.get(bare.ID).Run)
@@ -66,9 +67,9 @@ func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
 		r.must(err)
 		c = dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{done.ID}}, AsNew: true, Note: note, Lease: time.Second}
 		run = r.redrive(c)
-		_, h = wire(r.pub.take()[0])
-		if h[letter.HeaderKey] != fmt.Sprintf("orders/done#redrive-%s-%d", run.ID, done.ID) {
-			r.Errorf("as new: %v", h[letter.HeaderKey])
+		_, h = toWire(r.pub.take()[0])
+		if h[wire.HeaderKey] != fmt.Sprintf("orders/done#redrive-%s-%d", run.ID, done.ID) {
+			r.Errorf("as new: %v", h[wire.HeaderKey])
 		}
 		r.verdict(done.ID, dlq.New, "") // the new key has no claim yet
 		r.process(fmt.Sprintf("done#redrive-%s-%d", run.ID, done.ID), "x")
@@ -103,11 +104,11 @@ func TestALetterIsSentOnceIfNoConsumerRecognisesCopies(t *testing.T) {
 			r.Errorf("reopened: %+v", run.Counts)
 		}
 		sent := r.pub.take()[0]
-		if _, h := wire(sent); h[letter.HeaderKey] != nil {
-			r.Errorf("given %v", h[letter.HeaderKey])
+		if _, h := toWire(sent); h[wire.HeaderKey] != nil {
+			r.Errorf("given %v", h[wire.HeaderKey])
 		}
 		d, _ := letter.FromContext(sent.Context())
-		_, h := wire(sent)
+		_, h := toWire(sent)
 		r.store(delivered("legacy.dlq", &letter.Delivery{Body: d.Body, Headers: h}))
 		r.want(l.ID, dlq.Waiting)
 	})
@@ -127,8 +128,8 @@ func TestALetterWithANewKeyKeepsItIfTheRunCrashes(t *testing.T) {
 		if run.Sent != 1 || run.Resolved != 0 {
 			r.Errorf("a plain run: %+v", run.Counts)
 		}
-		if _, h := wire(r.pub.take()[0]); h[letter.HeaderKey] != fmt.Sprintf("orders/k#redrive-%s-%d", first.ID, l.ID) {
-			r.Errorf("sent under %v", h[letter.HeaderKey])
+		if _, h := toWire(r.pub.take()[0]); h[wire.HeaderKey] != fmt.Sprintf("orders/k#redrive-%s-%d", first.ID, l.ID) {
+			r.Errorf("sent under %v", h[wire.HeaderKey])
 		}
 	})
 }
@@ -183,8 +184,8 @@ func TestLettersOfOneKeyThatAreSentAsNewGetDifferentKeys(t *testing.T) {
 	r.redrive(c)
 	keys := make(map[any]bool)
 	for _, m := range r.pub.take() {
-		_, h := wire(m)
-		keys[h[letter.HeaderKey]] = true
+		_, h := toWire(m)
+		keys[h[wire.HeaderKey]] = true
 	}
 	if len(keys) != 2 {
 		t.Errorf("two messages were sent under the keys %v, so only one of them is processed", keys)

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -69,7 +70,7 @@ func TestALetterWithoutAKeyThatComesTwiceIsOnlySentByItsID(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
 		first := r.store(r.died("", "body"))
-		copied := r.store(r.died("", "body", map[string]any{letter.HeaderClaimedAt: first.Message.Headers[letter.HeaderClaimedAt], "x-delivery-count": int64(1)}))
+		copied := r.store(r.died("", "body", map[string]any{wire.HeaderClaimedAt: first.Message.Headers[wire.HeaderClaimedAt], "x-delivery-count": int64(1)}))
 		if copied.ID == first.ID || copied.CopyOf != first.ID || first.CopyOf != 0 {
 			r.Fatalf("first %+v\nsecond %+v", first, copied)
 		}
@@ -85,12 +86,12 @@ func TestALetterWithoutAKeyThatComesTwiceIsOnlySentByItsID(t *testing.T) {
 			r.Errorf("by id: %+v", run.Counts)
 		}
 		sent := r.pub.take()
-		_, h1 := wire(sent[0])
-		_, h2 := wire(sent[1])
-		if h1[letter.HeaderKey] == h2[letter.HeaderKey] {
-			r.Errorf("two letters that may be distinct were sent under one key %v", h1[letter.HeaderKey])
+		_, h1 := toWire(sent[0])
+		_, h2 := toWire(sent[1])
+		if h1[wire.HeaderKey] == h2[wire.HeaderKey] {
+			r.Errorf("two letters that may be distinct were sent under one key %v", h1[wire.HeaderKey])
 		}
-		third := r.store(r.died("", "body", map[string]any{letter.HeaderClaimedAt: first.Message.Headers[letter.HeaderClaimedAt]}))
+		third := r.store(r.died("", "body", map[string]any{wire.HeaderClaimedAt: first.Message.Headers[wire.HeaderClaimedAt]}))
 		if third.CopyOf != first.ID {
 			r.Errorf("redelivered after it was sent: %+v", third)
 		}
@@ -132,11 +133,11 @@ func TestARedriveHeaderCountsOnlyForTheLetterThatWasSent(t *testing.T) {
 		r.redrive(all())
 		sent := r.pub.take()[0]
 		for name, change := range map[string]map[string]any{
-			"other key":     {letter.HeaderLetterKey: "k2", "event_id": "k2"},
-			"other content": {letter.HeaderFingerprint: "01ff"},
-			"other queue":   {letter.HeaderQueue: "payments"},
-			"no such row":   {letter.HeaderRedrive: "999999"},
-			"not a number":  {letter.HeaderRedrive: "x"},
+			"other key":     {wire.HeaderLetterKey: "k2", "event_id": "k2"},
+			"other content": {wire.HeaderFingerprint: "01ff"},
+			"other queue":   {wire.HeaderQueue: "payments"},
+			"no such row":   {wire.HeaderRedrive: "999999"},
+			"not a number":  {wire.HeaderRedrive: "x"},
 		} {
 			m := r.again(sent, "k")
 			d, _ := letter.FromContext(m.Context())
@@ -173,13 +174,13 @@ func TestWhereALetterDied(t *testing.T) {
 		queue   string
 		reason  dlq.Reason
 	}{
-		"own header wins":        {map[string]any{letter.HeaderQueue: "a", letter.HeaderReason: "why", "x-death": []any{death("b", "rejected")}}, "a", dlq.Failed},
+		"own header wins":        {map[string]any{wire.HeaderQueue: "a", wire.HeaderReason: "why", "x-death": []any{death("b", "rejected")}}, "a", dlq.Failed},
 		"newest death":           {map[string]any{"x-death": []any{death("a", "delivery_limit"), death("b", "rejected")}, "x-first-death-queue": "b"}, "a", dlq.DeliveryLimit},
 		"not a retry queue":      {map[string]any{"x-death": []any{death("a.retry.5s", "expired"), death("a", "rejected")}, "x-first-death-queue": "a.retry.5s"}, "a", dlq.Rejected},
 		"not the DLQ itself":     {map[string]any{"x-death": []any{death("orders.dlq", "expired"), death("a", "maxlen")}}, "a", dlq.MaxLen},
 		"PoisonQueue":            {map[string]any{"topic_poisoned": "topic", "reason_poisoned": "bad", "handler_poisoned": "h"}, "topic", dlq.Poisoned},
 		"by the name of the DLQ": {map[string]any{"colour": "red"}, "orders", dlq.Unexplained},
-		"a retry":                {map[string]any{letter.HeaderQueue: "a", letter.HeaderLastError: "away", "x-death": []any{death("a.retry.5s", "expired")}}, "a", dlq.Failed},
+		"a retry":                {map[string]any{wire.HeaderQueue: "a", wire.HeaderLastError: "away", "x-death": []any{death("a.retry.5s", "expired")}}, "a", dlq.Failed},
 		"broken x-death":         {map[string]any{"x-death": []any{"x", map[string]any{"queue": int64(7)}, nil}}, "7", dlq.Unexplained},
 	} {
 		l := r.store(delivered("orders.dlq", &letter.Delivery{Headers: c.headers, Body: []byte(name)}))
@@ -212,7 +213,7 @@ func TestErrorsOfOneKindAreOneKind(t *testing.T) {
 		`claim orders/"k-1": item 4711 of 01J8ZQ7V5C is gone`, `claim orders/"k-22": item 9 of 01J8ZQ7V5D is gone`,
 		"another thing: 7d444840-9dc0-11d1-b245-5ffdce74fad2", "another thing: 1d444840-0dc0-11d1-b245-5ffdce74fad9",
 	} {
-		r.store(r.died([]string{"k-1", "k-22", "k-3", "k-4"}[i], "x", map[string]any{letter.HeaderReason: reason}))
+		r.store(r.died([]string{"k-1", "k-22", "k-3", "k-4"}[i], "x", map[string]any{wire.HeaderReason: reason}))
 	}
 	kinds, err := r.letters.Kinds(t.Context(), dlq.Filter{})
 	r.must(err)
@@ -234,7 +235,7 @@ func TestIdsAreNoPartOfAKind(t *testing.T) {
 		ids = append(ids, uuid.NewString(), strings.ReplaceAll(uuid.NewString(), "-", ""))
 	}
 	for i, id := range ids {
-		r.store(r.died(fmt.Sprint("order ", i), "x", map[string]any{letter.HeaderReason: "uncertain: ask the other service for " + id + " again"}))
+		r.store(r.died(fmt.Sprint("order ", i), "x", map[string]any{wire.HeaderReason: "uncertain: ask the other service for " + id + " again"}))
 	}
 	kinds, err := r.letters.Kinds(t.Context(), dlq.Filter{})
 	if r.must(err); len(kinds) != 1 || kinds[0].Shape != "uncertain: ask the other service for # again" {
@@ -245,7 +246,7 @@ func TestIdsAreNoPartOfAKind(t *testing.T) {
 func TestFiltersChoose(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
-		a := r.store(r.died("a", "x", map[string]any{"tenant": int64(7), letter.HeaderReason: "no stock of 'it'"}))
+		a := r.store(r.died("a", "x", map[string]any{"tenant": int64(7), wire.HeaderReason: "no stock of 'it'"}))
 		b := r.store(r.died("b", "x", map[string]any{"tenant": "8"}))
 		r.process("b", "x")
 		if kinds, err := r.letters.Kinds(r.Context(), dlq.Filter{Kind: a.Kind, States: []dlq.State{dlq.Waiting}}); err != nil || len(kinds) != 1 || kinds[0].Example != a.ID {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -39,7 +40,7 @@ func TestLettersAreComparedByValueAndType(t *testing.T) {
 		r.verdict(r.store(typed("paid", `{"a":1,"b":3}`)).ID, dlq.Conflict, "other content")
 
 		r.process("old", body)
-		custom := map[string]any{letter.HeaderFingerprint: fmt.Sprintf("%x", inbox.Fingerprint([]byte("custom")))}
+		custom := map[string]any{wire.HeaderFingerprint: fmt.Sprintf("%x", inbox.Fingerprint([]byte("custom")))}
 		r.verdict(r.store(r.died("old", body, custom)).ID, dlq.Processed, "same content")
 	})
 }

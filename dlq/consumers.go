@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -121,7 +122,7 @@ const metadataMessageID = "amqp-message-id"
 func (m *Message) metadata() map[string]string {
 	p, all := m.Properties, make(map[string]string)
 	if exchange, key, ok := m.route(); ok {
-		all[letter.MetadataExchange], all[letter.MetadataRoutingKey] = exchange, key
+		all[wire.MetadataExchange], all[wire.MetadataRoutingKey] = exchange, key
 	}
 	for name, text := range map[string]string{
 		"amqp-content-type": p.ContentType, "amqp-content-encoding": p.ContentEncoding, "amqp-correlation-id": p.CorrelationID,

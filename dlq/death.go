@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -36,7 +37,7 @@ const (
 	// maxName is the longest name of a queue in AMQP, in bytes.
 	maxName = 255
 	// maxText limits the texts of letters and events, in bytes.
-	maxText = letter.MaxReason
+	maxText = wire.MaxReason
 	// maxCount limits numbers from headers, which anyone can write.
 	maxCount = 1 << 20
 
@@ -72,11 +73,11 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 	}
 	m := d.Message
 	d.bodyPrint, d.Size = inbox.Fingerprint(m.Body), int64(len(m.Body))
-	d.Attempts = int(max(0, min(number(m.header(letter.HeaderAttempt)), maxCount)))
-	d.FirstFailure, d.ClaimedAt = textTime(m.header(letter.HeaderFirstFailure)), textTime(m.header(letter.HeaderClaimedAt))
-	d.redriven = redrivenID(m.header(letter.HeaderRedrive))
+	d.Attempts = int(max(0, min(number(m.header(wire.HeaderAttempt)), maxCount)))
+	d.FirstFailure, d.ClaimedAt = textTime(m.header(wire.HeaderFirstFailure)), textTime(m.header(wire.HeaderClaimedAt))
+	d.redriven = redrivenID(m.header(wire.HeaderRedrive))
 	d.Fingerprint, d.FingerprintGuessed = d.bodyPrint, true
-	if f, err := hex.DecodeString(m.header(letter.HeaderFingerprint)); err == nil && len(f) > 0 && len(f) <= maxName {
+	if f, err := hex.DecodeString(m.header(wire.HeaderFingerprint)); err == nil && len(f) > 0 && len(f) <= maxName {
 		d.Fingerprint, d.FingerprintGuessed = f, false
 	}
 	var err error
@@ -115,13 +116,13 @@ func (d *death) origin(queue string) {
 	if before, ok := strings.CutSuffix(d.Source, ".dlq"); ok {
 		queue = cmp.Or(queue, before)
 	}
-	d.Queue = cmp.Or(m.header(letter.HeaderQueue), died, m.header(poisonTopic), queue, m.foreignQueue(d.Source))
+	d.Queue = cmp.Or(m.header(wire.HeaderQueue), died, m.header(poisonTopic), queue, m.foreignQueue(d.Source))
 	switch {
-	case m.header(letter.HeaderReason) != "":
-		d.Reason, d.Error = Failed, clean(m.header(letter.HeaderReason), maxText)
-		d.DiedAt = textTime(m.header(letter.HeaderDiedAt))
-	case m.header(letter.HeaderLastError) != "": // it was taken from a retry queue, or the broker gave it up
-		d.Error = clean(m.header(letter.HeaderLastError), maxText)
+	case m.header(wire.HeaderReason) != "":
+		d.Reason, d.Error = Failed, clean(m.header(wire.HeaderReason), maxText)
+		d.DiedAt = textTime(m.header(wire.HeaderDiedAt))
+	case m.header(wire.HeaderLastError) != "": // it was taken from a retry queue, or the broker gave it up
+		d.Error = clean(m.header(wire.HeaderLastError), maxText)
 		if d.Reason == Unexplained {
 			d.Reason = Failed
 		}
@@ -135,8 +136,8 @@ func (d *death) origin(queue string) {
 // assign finds the consumer and the key.
 func (d *death) assign(all []registered) {
 	m, name := d.Message, ""
-	if m.header(letter.HeaderReason) != "" { // the consumer wrote its name together with the reason
-		name = m.header(letter.HeaderConsumer)
+	if m.header(wire.HeaderReason) != "" { // the consumer wrote its name together with the reason
+		name = m.header(wire.HeaderConsumer)
 	}
 	c, err := consumerOf(all, name, d.registeredQueue(), m.header(poisonHandler), d.amqp)
 	if err == nil {
@@ -144,7 +145,7 @@ func (d *death) assign(all []registered) {
 	} else if storedText(name, driver.MaxConsumerBytes) {
 		d.Consumer = name
 	}
-	switch key := m.header(letter.HeaderLetterKey); {
+	switch key := m.header(wire.HeaderLetterKey); {
 	case d.Consumer == "":
 		d.NoKey = clean(err.Error(), maxText)
 	case name != "" && storedText(key, driver.MaxKeyBytes):
@@ -170,7 +171,7 @@ func (l *Letter) kind() string {
 // keyOf returns the key in stored form that the consumer would find.
 func (c *registered) keyOf(d *death) (string, error) {
 	for _, name := range append([]string{c.Name}, c.FormerNames...) {
-		if given, ok := letter.KeyFor(d.Message.header(letter.HeaderKey), name); ok {
+		if given, ok := wire.KeyFor(d.Message.header(wire.HeaderKey), name); ok {
 			return inbox.StoredKey(given), nil
 		}
 	}

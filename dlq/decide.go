@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // What a redrive can do with a letter.
@@ -79,6 +79,6 @@ func (l *Letter) ownKey() string {
 }
 
 // redriveMark stands between the key of a letter and the run that sent it as new.
-const redriveMark = letter.RedriveMark
+const redriveMark = wire.RedriveMark
 
 var redriveSuffix = regexp.MustCompile(redriveMark + `[0-9A-Za-z-]+$`)

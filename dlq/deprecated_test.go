@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestDeprecatedListPagesInBothOrders(t *testing.T) {
@@ -54,7 +54,7 @@ func TestDeprecatedFieldsTakeEffect(t *testing.T) {
 		UnstorableTopic: func(source string) string { return "aside." + source },
 	})
 
-	stored := r.store(r.died("k", "x"), r.died("bad", "x", map[string]any{letter.HeaderQueue: strings.Repeat("q", 999)}))
+	stored := r.store(r.died("k", "x"), r.died("bad", "x", map[string]any{wire.HeaderQueue: strings.Repeat("q", 999)}))
 	if stored.Source != "dead" || !slices.Equal(r.pub.to, []string{"aside.dead"}) {
 		t.Errorf("source %q, put aside to %q", stored.Source, r.pub.to)
 	}

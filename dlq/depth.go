@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -48,10 +48,10 @@ func (l *Letters) survey(ctx context.Context, b Broker, consumers []registered) 
 
 // fromDeadLetterQueue is false if someone collected it from a retry queue, or by mistake from a work queue.
 func (l *Letter) fromDeadLetterQueue(consumers []registered) bool {
-	source := letter.QueueName(l.VirtualHost, l.Source)
+	source := wire.QueueName(l.VirtualHost, l.Source)
 	switch {
 	case l.Source == "", l.Source == l.Queue, strings.Contains(l.Source, retryQueue),
-		strings.HasSuffix(l.Source, letter.Unstorable),
+		strings.HasSuffix(l.Source, wire.Unstorable),
 		slices.ContainsFunc(consumers, func(c registered) bool { return c.Queue == source }):
 		return false
 	}
@@ -65,8 +65,8 @@ func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) (err erro
 		return nil
 	}
 	host, sources := v.broker.VirtualHost(), v.sources[s.Queue]
-	queue, here := strings.CutPrefix(s.Queue, letter.QueueName(host, ""))
-	if !here || letter.QueueName(host, queue) != s.Queue || queue == "" && (s.Consumer != "" || len(sources) == 0) {
+	queue, here := strings.CutPrefix(s.Queue, wire.QueueName(host, ""))
+	if !here || wire.QueueName(host, queue) != s.Queue || queue == "" && (s.Consumer != "" || len(sources) == 0) {
 		return nil
 	}
 
@@ -87,7 +87,7 @@ func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) (err erro
 
 func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps []time.Duration) error {
 	for _, step := range steps {
-		name := letter.RetryQueue(queue, step)
+		name := wire.RetryQueue(queue, step)
 		if slices.Contains(d.RetryQueues, name) {
 			continue
 		}
@@ -135,12 +135,12 @@ func (v survey) countDead(ctx context.Context, d *Depth, recorded, sources []str
 			continue
 		}
 
-		aside, err := port.Count(ctx, v.broker, name+letter.Unstorable)
+		aside, err := port.Count(ctx, v.broker, name+wire.Unstorable)
 		if err != nil {
 			return err
 		}
 		if aside.Waiting > 0 {
-			d.UnstorableIn[name+letter.Unstorable] = aside.Waiting
+			d.UnstorableIn[name+wire.Unstorable] = aside.Waiting
 		}
 	}
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -176,7 +176,7 @@ func (l *Letter) edited(e Edit, all []registered) (*death, error) {
 		} else if inbox.StoredKey(d.Key) != d.Key {
 			d.Key = ""
 		} else if d.Key != "" { // only the consumer knows its rule, so it is told the old key
-			m.Headers[letter.HeaderKey] = letter.GivenKey(c.Name, d.Key)
+			m.Headers[wire.HeaderKey] = wire.GivenKey(c.Name, d.Key)
 		}
 	}
 	if err != nil && d.Key == "" {

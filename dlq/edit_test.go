@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -26,7 +26,7 @@ func TestAnEditedLetterIsSentAndItsOriginalIsKept(t *testing.T) {
 			r.Fatalf("%+v", run.Counts)
 		}
 		m := r.pub.take()[0]
-		_, h := wire(m)
+		_, h := toWire(m)
 		if string(m.Payload) != `{"price":5}` || h["count"] != int64(8) || h["new"] != "é" || h["wrong"] != nil {
 			r.Errorf("sent %s with %v", m.Payload, h)
 		}
@@ -134,12 +134,12 @@ func TestAnEditedLetterKeepsItsKeyIfOnlyTheConsumerKnowsTheRule(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[0], dlq.Config{})
 	r.register(inbox.Consumer{Name: "custom", Queue: "custom", KeyRule: "func:mine"})
-	l := r.store(r.died("order-7", "7", map[string]any{letter.HeaderConsumer: "custom", letter.HeaderQueue: "custom"}))
+	l := r.store(r.died("order-7", "7", map[string]any{wire.HeaderConsumer: "custom", wire.HeaderQueue: "custom"}))
 	only := dlq.Filter{IDs: []int64{l.ID}}
 	_, err := r.letters.Edit(r.Context(), only, dlq.Edit{Body: []byte("8")}, note)
 	r.must(err)
 	r.redrive(dlq.RedriveConfig{Filter: only})
-	if _, h := wire(r.pub.take()[0]); h[letter.HeaderKey] != letter.GivenKey("custom", "order-7") {
+	if _, h := toWire(r.pub.take()[0]); h[wire.HeaderKey] != wire.GivenKey("custom", "order-7") {
 		r.Errorf("sent with %v", h)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Filter chooses letters. All conditions must be true; an empty one does not count.
@@ -109,7 +109,7 @@ func (f Filter) where(states ...State) (text string, args []any) {
 	and(f.Reason != "", "reason = ?", f.Reason)
 	and(f.Run != "", "run_id = ?", f.Run)
 	if f.Key != "" {
-		forms := letter.StoredForms(f.Key)
+		forms := wire.StoredForms(f.Key)
 		text += " AND (message_key IN ? OR instr(message_key, ?) = 1 OR id IN (SELECT letter_id FROM sekali_letter_originals o WHERE o.message_key IN ?))"
 		args = append(args, forms, f.Key+redriveMark, forms)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
@@ -48,7 +48,7 @@ func (p *paper) PublishEach(_ context.Context, _ string, msgs ...*message.Messag
 	for i, m := range msgs {
 		p.n++
 		p.die("before", p.n)
-		_, werr := fmt.Fprintln(f, m.Metadata[letter.HeaderRedrive])
+		_, werr := fmt.Fprintln(f, m.Metadata[wire.HeaderRedrive])
 		errs[i] = errors.Join(err, werr)
 		p.die("after", p.n)
 	}

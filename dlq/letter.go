@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // State of a letter.
@@ -147,7 +148,7 @@ func (l *Letter) registeredQueue() string {
 	if l.VirtualHost == "" {
 		return l.Queue
 	}
-	return letter.QueueName(l.VirtualHost, l.Queue)
+	return wire.QueueName(l.VirtualHost, l.Queue)
 }
 
 // Message is the message of a letter, as it came from the broker.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 var linksTable = sqldb.TableSpec{Name: "sekali_letter_links", Inserted: "link, letter_id", Defaulted: "id"}
@@ -37,7 +37,7 @@ func (l *Letters) insertLinked(q *tx, m *Message, row []field) int64 {
 
 	id := q.insert(append(row, field{"linked", true}))
 	texts := m.correlations()
-	for _, c := range letter.LineageOf(m.header) {
+	for _, c := range wire.LineageOf(m.header) {
 		texts = append(texts, c.Key)
 	}
 
@@ -57,7 +57,7 @@ func (l *Letters) insertLinked(q *tx, m *Message, row []field) int64 {
 func linksOf(texts []string) (links []int64) {
 	for _, text := range texts {
 		if text != "" {
-			sum := sha256.Sum256([]byte(letter.BaseKey(text)))
+			sum := sha256.Sum256([]byte(wire.BaseKey(text)))
 			links = append(links, int64(binary.BigEndian.Uint64(sum[:]))) //nolint:gosec // the same bits
 		}
 	}
@@ -67,7 +67,7 @@ func linksOf(texts []string) (links []int64) {
 }
 
 func (m *Message) correlations() []string {
-	return []string{m.header(letter.HeaderCorrelation), m.Properties.CorrelationID}
+	return []string{m.header(wire.HeaderCorrelation), m.Properties.CorrelationID}
 }
 
 func (q *tx) selectIDs(text string, args ...any) (all []int64) {

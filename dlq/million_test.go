@@ -17,8 +17,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
@@ -35,7 +35,7 @@ func TestAMillionLettersAreCountedAtOnce(t *testing.T) {
 	const kinds, doubled, letters = millionKinds, millionDoubled, million
 	eachMetered(t, func(r *rig, measure meter) {
 		for i := range kinds {
-			r.must(r.collect(r.died(fmt.Sprint("order-", i), "body", map[string]any{letter.HeaderReason: "cause " + string(rune('a'+i))})))
+			r.must(r.collect(r.died(fmt.Sprint("order-", i), "body", map[string]any{wire.HeaderReason: "cause " + string(rune('a'+i))})))
 		}
 		columns := "state, queue, virtual_host, source, consumer_name, message_key, no_key, fingerprint, guessed, body_print, reason, error_text, kind, shape, attempts, " +
 			"first_failure, died_at, claimed_at, collected_at, changed_at, seen, redrives, run_id, sent_key, copy_of, merged_into, size, amqp, envelope, body"

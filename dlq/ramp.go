@@ -12,7 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/drain"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 const (
@@ -87,7 +87,7 @@ func (r *runner) collectFrom(ctx context.Context, source string, running *sync.W
 
 	wait, err := drain.Start(ctx, r.config.DeadLetters, source, drain.Config{Store: func(msg *message.Message) error {
 		// Other subscribers than ours do not say where a message is from, so its queue's name is checked here.
-		if msg.Metadata[letter.HeaderTrial] != "" || deadLetterName.MatchString(source) {
+		if msg.Metadata[wire.HeaderTrial] != "" || deadLetterName.MatchString(source) {
 			return takeAll(msg)
 		}
 		return takeDead(msg)

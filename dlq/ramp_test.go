@@ -9,8 +9,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -23,7 +23,7 @@ func ramp() dlq.RedriveConfig {
 
 // fixed lets the consumer process each message as soon as it is sent.
 func (r *rig) fixed(_ string, m *message.Message) {
-	if r.settled("", m); m.Metadata[letter.HeaderTrial] == "" {
+	if r.settled("", m); m.Metadata[wire.HeaderTrial] == "" {
 		r.Error("the message of a ramp is not marked")
 	}
 }

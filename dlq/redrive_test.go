@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // fill collects n new letters and returns their ids.
@@ -37,9 +38,9 @@ func TestARedrivenMessageIsTheOneThatDied(t *testing.T) {
 			"event_id": int64(7), "list": []any{int32(1), nil}, "dec": letter.Decimal{Scale: 1, Value: 5}, "x-own": "kept", "nil": nil,
 			"CC": []any{"copies"}, "BCC": []any{"blind"}, "x-death": []any{map[string]any{"queue": queue, "reason": "rejected", "count": int64(1), "time": at}},
 			"x-first-death-queue": "elsewhere", "x-delivery-count": int64(3), "reason_poisoned": "old",
-			letter.HeaderReason: "no stock", letter.HeaderQueue: queue, letter.HeaderConsumer: queue, letter.HeaderLetterKey: "7", letter.HeaderAttempt: "10",
-			letter.HeaderClaimedAt: r.clock().Format(time.RFC3339Nano), letter.HeaderFirstFailure: "2026-07-01T10:00:00Z", letter.HeaderWaits: "2",
-			letter.HeaderFingerprint: "01ff", letter.HeaderHistory: "2026-06-01T10:00:00Z failed \"orders\" 10\n", letter.HeaderExchange: "ex",
+			wire.HeaderReason: "no stock", wire.HeaderQueue: queue, wire.HeaderConsumer: queue, wire.HeaderLetterKey: "7", wire.HeaderAttempt: "10",
+			wire.HeaderClaimedAt: r.clock().Format(time.RFC3339Nano), wire.HeaderFirstFailure: "2026-07-01T10:00:00Z", wire.HeaderWaits: "2",
+			wire.HeaderFingerprint: "01ff", wire.HeaderHistory: "2026-06-01T10:00:00Z failed \"orders\" 10\n", wire.HeaderExchange: "ex",
 		},
 	}))
 	r.redrive(all())
@@ -47,19 +48,19 @@ func TestARedrivenMessageIsTheOneThatDied(t *testing.T) {
 	if len(sent) != 1 || string(sent[0].Payload) != "\x00\x01\x02" {
 		t.Fatalf("%d sent", len(sent))
 	}
-	props, headers := wire(sent[0])
+	props, headers := toWire(sent[0])
 	want := letter.Properties{MessageID: "m1", CorrelationID: "c", Timestamp: at, Priority: 4, Type: "t"}
 	if props != want {
 		t.Errorf("properties %+v", props)
 	}
-	history, _ := headers[letter.HeaderHistory].(string)
+	history, _ := headers[wire.HeaderHistory].(string)
 	if strings.Count(history, "\n") != 3 || !strings.Contains(history, "2026-06-01T10:00:00Z") || !strings.Contains(history, "rejected") {
 		t.Errorf("history %q", history)
 	}
-	delete(headers, letter.HeaderHistory)
+	delete(headers, wire.HeaderHistory)
 	wantHeaders := map[string]any{
 		"event_id": int64(7), "list": []any{int32(1), nil}, "dec": letter.Decimal{Scale: 1, Value: 5}, "x-own": "kept", "nil": nil,
-		letter.HeaderUserID: "alice", letter.HeaderExpiration: "60000", letter.HeaderRedrive: strconv.FormatInt(l.ID, 10),
+		wire.HeaderUserID: "alice", wire.HeaderExpiration: "60000", wire.HeaderRedrive: strconv.FormatInt(l.ID, 10),
 	}
 	if !reflect.DeepEqual(headers, wantHeaders) {
 		t.Errorf("headers\n got %v\nwant %v", headers, wantHeaders)

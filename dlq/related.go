@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Relative is a letter that Related found. If it is neither Own nor Caused, only its correlation id matches.
@@ -32,7 +32,7 @@ func (l *Letters) Related(ctx context.Context, key string) iter.Seq2[Relative, e
 			return
 		}
 
-		s := relativeSearch{letters: l, key: key, forms: append(letter.StoredForms(key), key), seen: map[int64]bool{}}
+		s := relativeSearch{letters: l, key: key, forms: append(wire.StoredForms(key), key), seen: map[int64]bool{}}
 		more := s.emit(ctx, s.own, true, yield)
 		for more && l.links && !s.linksDone {
 			more = s.emit(ctx, s.nextLinked, false, yield)
@@ -74,7 +74,7 @@ func (s *relativeSearch) emit(ctx context.Context, find func(*tx) []int64, own b
 		}
 
 		for _, l := range page {
-			causes := letter.LineageOf(l.Message.header)
+			causes := wire.LineageOf(l.Message.header)
 			r := Relative{Letter: l, Own: own, Caused: len(causes.From(s.key)) > 0, Causes: causes.String()}
 			if s.seen[l.ID] || !r.Own && !r.Caused && !slices.ContainsFunc(l.Message.correlations(), s.isKey) {
 				continue
@@ -90,7 +90,7 @@ func (s *relativeSearch) emit(ctx context.Context, find func(*tx) []int64, own b
 	return true
 }
 
-func (s *relativeSearch) isKey(text string) bool { return text == s.key || letter.IsKey(text, s.key) }
+func (s *relativeSearch) isKey(text string) bool { return text == s.key || wire.IsKey(text, s.key) }
 
 // withReadableHeaders reads letters. One with a damaged envelope has no headers, and can still be erased.
 func (q *tx) withReadableHeaders(ids []int64) []*Letter {
@@ -114,7 +114,7 @@ func (q *tx) withReadableHeaders(ids []int64) []*Letter {
 
 // own has one SELECT for each condition, so that they use the index.
 func (s *relativeSearch) own(q *tx) []int64 {
-	forms := letter.StoredForms(s.key)
+	forms := wire.StoredForms(s.key)
 	redriven := forms[0] + redriveMark // ASCII letters and digits follow
 
 	return q.selectIDs("SELECT id FROM sekali_dead_letters WHERE message_key IN ? "+
@@ -141,7 +141,7 @@ func (s *relativeSearch) unlinked(q *tx) (all []int64) {
 	}
 
 	texts := slices.Clone(s.forms)
-	for _, form := range letter.StoredForms(s.key) {
+	for _, form := range wire.StoredForms(s.key) {
 		texts = append(texts, url.QueryEscape(form))
 	}
 	slices.Sort(texts)

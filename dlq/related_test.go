@@ -9,7 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -64,15 +64,15 @@ func (r *rig) eraseFamily(key string, stored func()) {
 	form := inbox.StoredKey(key)
 	want := map[int64][2]bool{} // own, caused
 	add := func(suffix string, headers map[string]any) int64 { return r.store(r.died(key+suffix, "x", headers)).ID }
-	path := letter.Lineage{{Consumer: "cart", Key: "first"}, {Consumer: "stock", Key: form}}.String()
+	path := wire.Lineage{{Consumer: "cart", Key: "first"}, {Consumer: "stock", Key: form}}.String()
 
 	want[add("", nil)] = [2]bool{true, false}
-	want[add("1", map[string]any{letter.HeaderLetterKey: form + "#redrive-a-1"})] = [2]bool{true, false}
-	want[add("2", map[string]any{letter.HeaderCauseKey: form})] = [2]bool{false, true}
-	want[add("3", map[string]any{letter.HeaderCausePath: path, letter.HeaderCauseKey: "last"})] = [2]bool{false, true}
-	shared := add("4", map[string]any{letter.HeaderCorrelation: key, letter.HeaderCauseKey: "other"})
+	want[add("1", map[string]any{wire.HeaderLetterKey: form + "#redrive-a-1"})] = [2]bool{true, false}
+	want[add("2", map[string]any{wire.HeaderCauseKey: form})] = [2]bool{false, true}
+	want[add("3", map[string]any{wire.HeaderCausePath: path, wire.HeaderCauseKey: "last"})] = [2]bool{false, true}
+	shared := add("4", map[string]any{wire.HeaderCorrelation: key, wire.HeaderCauseKey: "other"})
 	want[shared] = [2]bool{}
-	similar := add("5", map[string]any{letter.HeaderCauseKey: form + "0"})
+	similar := add("5", map[string]any{wire.HeaderCauseKey: form + "0"})
 	stored()
 
 	got := map[int64][2]bool{}

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -154,7 +155,7 @@ func TestALetterLeftInSendingIsNotSentAgainWhenItsClaimMayBePurged(t *testing.T)
 		key := ""
 		r.pub.answer = func(_ string, m *message.Message) error {
 			if key == "" {
-				key, _ = letter.KeyFor(m.Metadata[letter.HeaderKey], queue)
+				key, _ = wire.KeyFor(m.Metadata[wire.HeaderKey], queue)
 				r.process(key, "x")
 			}
 			return errLost
@@ -188,7 +189,7 @@ func TestAKeyThatNoDatabaseCanStoreStopsNoRun(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
 		for _, key := range []string{"nul\x00in it", "bad \xff utf-8"} {
-			r.store(delivered(queue+".dlq", &letter.Delivery{Body: []byte(key), Headers: map[string]any{letter.HeaderKey: queue + "/" + key}}))
+			r.store(delivered(queue+".dlq", &letter.Delivery{Body: []byte(key), Headers: map[string]any{wire.HeaderKey: queue + "/" + key}}))
 		}
 		c := all()
 		c.AsNew, c.Note = true, note
@@ -201,7 +202,7 @@ func TestAKeyThatNoDatabaseCanStoreStopsNoRun(t *testing.T) {
 func TestAnAttemptInTheFutureProvesNothing(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		l := r.store(r.died("k", "x", map[string]any{letter.HeaderClaimedAt: r.clock().Add(time.Hour).Format(time.RFC3339Nano)}))
+		l := r.store(r.died("k", "x", map[string]any{wire.HeaderClaimedAt: r.clock().Add(time.Hour).Format(time.RFC3339Nano)}))
 		r.verdict(l.ID, dlq.Unknown, "in the future")
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -15,7 +16,7 @@ import (
 func (r *rig) diedWithAlias(key, alias string) *dlq.Letter {
 	r.Helper()
 	return r.store(delivered(queue+".dlq", &letter.Delivery{
-		Headers:    map[string]any{"Event_Id": key, letter.HeaderConsumer: queue, letter.HeaderQueue: queue},
+		Headers:    map[string]any{"Event_Id": key, wire.HeaderConsumer: queue, wire.HeaderQueue: queue},
 		Properties: letter.Properties{MessageID: alias},
 		Body:       []byte("x"),
 	}))

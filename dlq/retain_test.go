@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -134,7 +135,7 @@ func TestWhatCannotBeStoredIsPutAside(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "set CollectorConfig.Unstorable") {
 		t.Errorf("without a place: %v", err)
 	}
-	r.must(collect(r.died("k", "x", map[string]any{letter.HeaderQueue: "no\x00queue"})))
+	r.must(collect(r.died("k", "x", map[string]any{wire.HeaderQueue: "no\x00queue"})))
 	if len(aside.sent) != 2 {
 		t.Errorf("a letter with a broken name was not put aside: %d", len(aside.sent))
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	port "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -204,12 +205,12 @@ func (r *rig) must(err error) {
 func (r *rig) died(key, body string, headers ...map[string]any) *message.Message {
 	r.Helper()
 	h := map[string]any{
-		"event_id": key, letter.HeaderReason: "no stock", letter.HeaderConsumer: queue, letter.HeaderQueue: queue,
-		letter.HeaderFingerprint: fmt.Sprintf("%x", inbox.Fingerprint([]byte(body))), letter.HeaderClaimedAt: r.clock().Format(time.RFC3339Nano),
-		letter.HeaderAttempt: "10",
+		"event_id": key, wire.HeaderReason: "no stock", wire.HeaderConsumer: queue, wire.HeaderQueue: queue,
+		wire.HeaderFingerprint: fmt.Sprintf("%x", inbox.Fingerprint([]byte(body))), wire.HeaderClaimedAt: r.clock().Format(time.RFC3339Nano),
+		wire.HeaderAttempt: "10",
 	}
 	if key != "" {
-		h[letter.HeaderLetterKey] = inbox.StoredKey(key)
+		h[wire.HeaderLetterKey] = inbox.StoredKey(key)
 	} else {
 		delete(h, "event_id")
 	}
@@ -383,8 +384,8 @@ func (p *publisher) take() []*message.Message {
 	return out
 }
 
-// wire returns the message as rabbit's publisher sends it.
-func wire(m *message.Message) (letter.Properties, map[string]any) {
+// toWire returns the message as rabbit's publisher sends it.
+func toWire(m *message.Message) (letter.Properties, map[string]any) {
 	d, ok := letter.FromContext(m.Context())
 	if !ok {
 		panic("the message has no delivery")
@@ -395,13 +396,13 @@ func wire(m *message.Message) (letter.Properties, map[string]any) {
 // again returns a redriven message that died once more.
 func (r *rig) again(m *message.Message, key string) *message.Message {
 	r.Helper()
-	_, h := wire(m)
+	_, h := toWire(m)
 	body := string(m.Payload)
-	h[letter.HeaderReason], h[letter.HeaderConsumer], h[letter.HeaderQueue] = "again", queue, queue
-	h[letter.HeaderFingerprint] = fmt.Sprintf("%x", inbox.Fingerprint([]byte(body)))
-	h[letter.HeaderClaimedAt] = r.clock().Format(time.RFC3339Nano)
+	h[wire.HeaderReason], h[wire.HeaderConsumer], h[wire.HeaderQueue] = "again", queue, queue
+	h[wire.HeaderFingerprint] = fmt.Sprintf("%x", inbox.Fingerprint([]byte(body)))
+	h[wire.HeaderClaimedAt] = r.clock().Format(time.RFC3339Nano)
 	if key != "" {
-		h[letter.HeaderLetterKey] = inbox.StoredKey(key)
+		h[wire.HeaderLetterKey] = inbox.StoredKey(key)
 	}
 	return delivered(queue+".dlq", &letter.Delivery{Headers: h, Body: m.Payload})
 }

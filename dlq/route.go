@@ -3,14 +3,14 @@ package dlq
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // route returns the exchange and routing key with which the consumer first got the message. They were recorded by
 // the consumer, by Spring AMQP's RepublishMessageRecoverer, or by the broker.
 func (m *Message) route() (exchange, routingKey string, ok bool) {
-	if key, ok := m.Headers[letter.HeaderRoutingKey].(string); ok {
-		return m.header(letter.HeaderExchange), key, true
+	if key, ok := m.Headers[wire.HeaderRoutingKey].(string); ok {
+		return m.header(wire.HeaderExchange), key, true
 	}
 	if key, ok := m.Headers["x-original-routingKey"].(string); ok {
 		return m.header("x-original-exchange"), key, true

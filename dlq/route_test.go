@@ -5,6 +5,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestRedriveKeepsTheFirstRoute(t *testing.T) {
@@ -14,7 +15,7 @@ func TestRedriveKeepsTheFirstRoute(t *testing.T) {
 		return map[string]any{"queue": queue, "reason": "rejected", "exchange": exchange, "routing-keys": []any{key}}
 	}
 	for by, recorded := range map[string]map[string]any{
-		"consumer": {letter.HeaderExchange: "shop", letter.HeaderRoutingKey: "order.paid"},
+		"consumer": {wire.HeaderExchange: "shop", wire.HeaderRoutingKey: "order.paid"},
 		"spring":   {"x-original-exchange": "shop", "x-original-routingKey": "order.paid"},
 		"broker":   {"x-death": []any{death(queue, "shop", "order.paid"), death("later", "", "later")}},
 	} {
@@ -25,7 +26,7 @@ func TestRedriveKeepsTheFirstRoute(t *testing.T) {
 			t.Fatalf("%s: %d sent", by, len(sent))
 		}
 
-		_, headers := wire(sent[0])
+		_, headers := toWire(sent[0])
 		back := letter.Delivery{Queue: queue, RoutingKey: queue, Headers: headers}
 		if _, exchange, key := back.Origin(); exchange != "shop" || key != "order.paid" {
 			t.Errorf("%s: exchange %q, routing key %q", by, exchange, key)

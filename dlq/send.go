@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -192,7 +193,7 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 
 // carried are the headers of ours that a letter takes along. The facts of its death are not
 // among them: it begins anew.
-var carried = []string{letter.HeaderHistory, letter.HeaderUserID, letter.HeaderExpiration, letter.HeaderDropped, letter.HeaderKey}
+var carried = []string{wire.HeaderHistory, wire.HeaderUserID, wire.HeaderExpiration, wire.HeaderDropped, wire.HeaderKey}
 
 // message makes the message of a redrive: the body, the properties and the headers of the
 // letter with their types. letter.Outgoing says what is left out.
@@ -203,7 +204,7 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		delete(headers, name)
 	}
 	for name, v := range headers {
-		if text, ok := letter.Text(v); ok && !letter.Ours(name) && !letter.Broker(name) && name != "_watermill_message_uuid" {
+		if text, ok := letter.Text(v); ok && !wire.Ours(name) && !wire.Broker(name) && name != "_watermill_message_uuid" {
 			out.Metadata[name] = text
 		}
 	}
@@ -216,23 +217,23 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 	if it.Reason == Failed || it.Reason == Poisoned { // other deaths are in x-death, which letter.Outgoing reads
 		died = stamp(it.died()) + " " + string(it.Reason) + " " + strconv.Quote(it.Queue) + " " + strconv.Itoa(max(1, it.Attempts)) + "\n"
 	}
-	out.Metadata[letter.HeaderHistory] = letter.CutHistory(died + out.Metadata[letter.HeaderHistory])
-	out.Metadata[letter.HeaderRedrive] = strconv.FormatInt(it.ID, 10)
+	out.Metadata[wire.HeaderHistory] = letter.CutHistory(died + out.Metadata[wire.HeaderHistory])
+	out.Metadata[wire.HeaderRedrive] = strconv.FormatInt(it.ID, 10)
 	if trial {
-		out.Metadata[letter.HeaderTrial] = "1"
+		out.Metadata[wire.HeaderTrial] = "1"
 	}
 	if it.given != "" {
-		out.Metadata[letter.HeaderKey] = letter.GivenKey(it.Consumer, it.given)
+		out.Metadata[wire.HeaderKey] = wire.GivenKey(it.Consumer, it.given)
 	}
 	if it.amqp {
 		maps.Copy(out.Metadata, m.metadata())
 		if exchange, key, ok := m.route(); ok {
-			out.Metadata[letter.HeaderQueue] = it.Queue
-			out.Metadata[letter.HeaderExchange], out.Metadata[letter.HeaderRoutingKey] = exchange, key
+			out.Metadata[wire.HeaderQueue] = it.Queue
+			out.Metadata[wire.HeaderExchange], out.Metadata[wire.HeaderRoutingKey] = exchange, key
 		}
 		ctx = letter.WithDelivery(ctx, &letter.Delivery{Queue: it.Queue, RoutingKey: it.Queue, Properties: m.Properties, Headers: headers, Body: m.Body})
-	} else if route := m.header(letter.HeaderRoutingKey); route != "" { // see broker.SetDelivery
-		out.Metadata[letter.HeaderQueue], out.Metadata[letter.HeaderRoutingKey] = it.Queue, route
+	} else if route := m.header(wire.HeaderRoutingKey); route != "" { // see broker.SetDelivery
+		out.Metadata[wire.HeaderQueue], out.Metadata[wire.HeaderRoutingKey] = it.Queue, route
 	}
 	out.SetContext(letter.ToQueue(ctx, it.Queue))
 	return out

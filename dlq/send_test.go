@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestALetterThatCannotBePublishedWaitsAgainAndTheRunContinues(t *testing.T) {
@@ -64,7 +64,7 @@ func TestAnUnknownConfirmIsSentAgainAndNeverMarkedAsSent(t *testing.T) {
 		r.pub.take()
 		r.redrive(all())
 		r.want(id, dlq.Sent)
-		if sent := r.pub.take(); len(sent) != 1 || sent[0].Metadata[letter.HeaderRedrive] != strconv.FormatInt(id, 10) {
+		if sent := r.pub.take(); len(sent) != 1 || sent[0].Metadata[wire.HeaderRedrive] != strconv.FormatInt(id, 10) {
 			r.Errorf("%d sent", len(sent))
 		}
 	})

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestDataIsNoPartOfAKindButCausesAre(t *testing.T) {
@@ -21,7 +21,7 @@ func TestDataIsNoPartOfAKindButCausesAre(t *testing.T) {
 	}
 	for i, format := range formats {
 		for _, name := range []string{"ada", "Dewi", "josé7"} {
-			r.store(r.died(fmt.Sprint("order-", i, name), "x", map[string]any{letter.HeaderReason: fmt.Sprintf(format, name)}))
+			r.store(r.died(fmt.Sprint("order-", i, name), "x", map[string]any{wire.HeaderReason: fmt.Sprintf(format, name)}))
 		}
 	}
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // upgradeRuns fills the details of a page of runs from their columns of format 1. It reports whether it found any.
@@ -76,7 +76,7 @@ func (r *runner) pinLetters(q *tx) {
 	f.Key, f.MinAge, f.MaxAge = "", 0, 0
 	where, args := f.where(Waiting, Sending)
 	if old.Key != "" {
-		where, args = where+" AND message_key IN ?", append(args, letter.StoredForms(old.Key))
+		where, args = where+" AND message_key IN ?", append(args, wire.StoredForms(old.Key))
 	}
 	if old.MinAge > 0 {
 		where, args = where+" AND collected_at <= ?", append(args, -old.MinAge)

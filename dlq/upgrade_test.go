@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -73,13 +74,13 @@ func resumeOld(r *rig, id string) (sent []string) {
 	r.must(err)
 
 	for _, m := range r.pub.take() {
-		sent = append(sent, strings.TrimSpace(m.Metadata[letter.HeaderRedrive]+" "+m.Metadata[letter.HeaderKey]))
+		sent = append(sent, strings.TrimSpace(m.Metadata[wire.HeaderRedrive]+" "+m.Metadata[wire.HeaderKey]))
 	}
 	return sent
 }
 
 func checkOldMessagesInFlight(r *rig) {
-	r.store(onHost("shop", r.died("sent", "body", map[string]any{letter.HeaderRedrive: "1/2"})))
+	r.store(onHost("shop", r.died("sent", "body", map[string]any{wire.HeaderRedrive: "1/2"})))
 	if l := r.get(1); l.State != dlq.Waiting || l.VirtualHost != "shop" {
 		r.Errorf("it did not come back: %+v", l)
 	}
@@ -95,7 +96,7 @@ func checkOldMessagesInFlight(r *rig) {
 	_, err := r.letters.Reopen(r.Context(), c.Filter, note)
 	r.must(err)
 	r.redrive(c)
-	if key := r.pub.take()[0].Metadata[letter.HeaderKey]; key != "orders/sekali-letter:5.c0ffee" {
+	if key := r.pub.take()[0].Metadata[wire.HeaderKey]; key != "orders/sekali-letter:5.c0ffee" {
 		r.Errorf("its consumer would not recognise the copy under key %q", key)
 	}
 }

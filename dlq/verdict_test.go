@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -48,11 +49,11 @@ func TestEveryVerdictHasItsProof(t *testing.T) {
 		r.exec("UPDATE processed_messages SET fingerprint = "+r.of.mark+" WHERE message_key = 'split'", driver.SplitMark())
 		r.verdict(split.ID, dlq.Split, "without all of its writes")
 
-		unproven := r.store(r.died("unproven", "x", map[string]any{letter.HeaderClaimedAt: nil}))
+		unproven := r.store(r.died("unproven", "x", map[string]any{wire.HeaderClaimedAt: nil}))
 		r.verdict(unproven.ID, dlq.Unknown, "no proof")
 		keyless := r.store(r.died("", "x"))
 		r.verdict(keyless.ID, dlq.Unknown, "no key")
-		stranger := r.store(r.died("k", "x", map[string]any{letter.HeaderConsumer: "stranger"}))
+		stranger := r.store(r.died("k", "x", map[string]any{wire.HeaderConsumer: "stranger"}))
 		r.verdict(stranger.ID, dlq.Unknown, "no consumer")
 
 		plan, err := r.letters.Plan(r.Context(), all())
@@ -87,7 +88,7 @@ func TestEveryVerdictHasItsProof(t *testing.T) {
 func TestAnAbsentClaimFromBeforeTheHorizonProvesNothing(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		before := r.store(r.died("early", "x", map[string]any{letter.HeaderClaimedAt: "2020-01-01T00:00:00.5Z"}))
+		before := r.store(r.died("early", "x", map[string]any{wire.HeaderClaimedAt: "2020-01-01T00:00:00.5Z"}))
 		r.verdict(before.ID, dlq.Unknown, "before the horizon")
 
 		l := r.store(r.died("purged", "x"))
@@ -110,7 +111,7 @@ func TestAConsumerOfTheSameNameIsNotTakenForAnother(t *testing.T) {
 	other.register(inbox.Consumer{Name: "stock", Queue: "b.stock", KeyRule: "message-id"})
 	main := newRig(t, sqlite, dlq.Config{Inboxes: map[string]*inbox.Inbox{"other": other.box}})
 
-	of := map[string]any{letter.HeaderConsumer: "stock", letter.HeaderQueue: "a.stock"}
+	of := map[string]any{wire.HeaderConsumer: "stock", wire.HeaderQueue: "a.stock"}
 	l := main.store(main.died("k", "x", of))
 	main.verdict(l.ID, dlq.Unknown, "another consumer of that name")
 
@@ -122,7 +123,7 @@ func TestAConsumerOfTheSameNameIsNotTakenForAnother(t *testing.T) {
 	if j := r.judge(l.ID); j.Inbox != "main" || j.Verdict != dlq.New {
 		t.Errorf("the queue says which one: %+v", j)
 	}
-	l = r.store(r.died("k", "x", map[string]any{letter.HeaderConsumer: "stock", letter.HeaderQueue: "c.stock"}))
+	l = r.store(r.died("k", "x", map[string]any{wire.HeaderConsumer: "stock", wire.HeaderQueue: "c.stock"}))
 	r.verdict(l.ID, dlq.Unknown, "no consumer \"stock\" of queue \"c.stock\"")
 }
 

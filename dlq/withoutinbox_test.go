@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestACollectorKeepsAllInboxes(t *testing.T) {
@@ -14,7 +14,7 @@ func TestACollectorKeepsAllInboxes(t *testing.T) {
 			rest = rest.WithoutInbox(name)
 		}
 
-		keyless := r.died("a", "{}", map[string]any{letter.HeaderReason: nil, letter.HeaderLetterKey: nil})
+		keyless := r.died("a", "{}", map[string]any{wire.HeaderReason: nil, wire.HeaderLetterKey: nil})
 		r.must(rest.Collector(dlq.CollectorConfig{})(keyless))
 		if got := r.get(1); got.Key != "a" {
 			r.Errorf("the letter has the key %q: %s", got.Key, got.NoKey)

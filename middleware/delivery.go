@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -119,7 +120,7 @@ func withoutRoute(msg *message.Message) *message.Message {
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
 
-	for _, name := range [...]string{letter.MetadataExchange, letter.MetadataRoutingKey} {
+	for _, name := range [...]string{wire.MetadataExchange, wire.MetadataRoutingKey} {
 		delete(out.Metadata, name)
 		if on, ok := letter.FromContext(msg.Context()); ok {
 			if text, sent := letter.Text(on.Headers[name]); sent {
@@ -134,12 +135,12 @@ func withoutRoute(msg *message.Message) *message.Message {
 func (d *delivery) CustomFingerprint() bool { return d.config.Fingerprint != nil }
 
 // Delay implements settle.Message.
-func (d *delivery) Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error) {
+func (d *delivery) Delay(ctx context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
 	return d.stack.config.Delayer.Delay(ctx, d.with(ctx, f), wait)
 }
 
 // DeadLetter implements settle.Message.
-func (d *delivery) DeadLetter(ctx context.Context, f letter.Facts) error {
+func (d *delivery) DeadLetter(ctx context.Context, f wire.Facts) error {
 	queue := d.config.queue(d.msg.Context(), "")
 	topic := d.stack.config.DeadLetterTopic(queue)
 	ctx = letter.ToQueue(ctx, topic)
@@ -147,7 +148,7 @@ func (d *delivery) DeadLetter(ctx context.Context, f letter.Facts) error {
 }
 
 // with returns the message as it came, with the facts in its metadata.
-func (d *delivery) with(ctx context.Context, f letter.Facts) *message.Message {
+func (d *delivery) with(ctx context.Context, f wire.Facts) *message.Message {
 	f.Queue = d.config.queue(d.msg.Context(), "")
 	if on, ok := letter.FromContext(d.msg.Context()); ok {
 		f.Queue, f.Exchange, f.RoutingKey = on.Origin()

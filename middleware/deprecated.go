@@ -6,7 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -44,7 +44,7 @@ func (c Config) checkNamed() error {
 func (i *Idempotent) Register(ctx context.Context, queue string) error {
 	registered := cmp.Or(i.config.Queue, queue)
 	if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
-		registered = letter.QueueName(on.Broker, queue)
+		registered = wire.QueueName(on.Broker, queue)
 	}
 	row := inbox.Consumer{Name: cmp.Or(i.config.Consumer, queue), Queue: registered, Mode: i.config.Mode}
 	return i.settler.Register(ctx, row, inbox.QueueInfo{})

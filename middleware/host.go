@@ -5,6 +5,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -12,11 +13,11 @@ import (
 // registeredQueue returns the name of a queue in the registry, which includes the virtual host if it is known.
 func (s *Stack) registeredQueue(ctx context.Context, b *inbox.Inbox, consumer, queue string) (string, error) {
 	if p, ok := s.letters.(VirtualHoster); ok {
-		return letter.QueueName(p.VirtualHost(), queue), nil
+		return wire.QueueName(p.VirtualHost(), queue), nil
 	}
 
 	host := s.virtualHost(ctx)
-	name := letter.QueueName(host, queue)
+	name := wire.QueueName(host, queue)
 	if host == "" || name == queue {
 		return queue, nil
 	}

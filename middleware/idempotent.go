@@ -8,9 +8,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -128,7 +128,7 @@ var errNoInbox = errors.New("inbox is nil: open one first, for instance with pgi
 func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	h := &handler{fn: fn, inbox: i.inbox, prepare: func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
 		if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
-			queue = letter.QueueName(on.Broker, queue)
+			queue = wire.QueueName(on.Broker, queue)
 		}
 		row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
 		if err := i.settler.Register(ctx, row, inbox.QueueInfo{}); err != nil {

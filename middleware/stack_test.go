@@ -14,7 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	wmiddleware "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -40,7 +40,7 @@ func TestOneAttemptIsNotCalledAttempts(t *testing.T) {
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) > 0 })
-	if reason := w.letters[0].Metadata[letter.HeaderReason]; !strings.HasPrefix(reason, "gave up after 1 attempt:") {
+	if reason := w.letters[0].Metadata[wire.HeaderReason]; !strings.HasPrefix(reason, "gave up after 1 attempt:") {
 		t.Errorf("reason %q", reason)
 	}
 }
@@ -90,18 +90,18 @@ func TestFailingHandlersBecomeLetters(t *testing.T) {
 			w.publish("k")
 			w.until("a dead letter", func() bool { return len(w.letters) > 0 })
 			l := w.letters[0].Metadata
-			if !strings.Contains(l[letter.HeaderReason], c.reason) {
-				t.Errorf("reason %q, want %q", l[letter.HeaderReason], c.reason)
+			if !strings.Contains(l[wire.HeaderReason], c.reason) {
+				t.Errorf("reason %q, want %q", l[wire.HeaderReason], c.reason)
 			}
 			if attempts.Load() != c.attempts || w.effects("e") != 0 || w.claims() != 0 {
 				t.Errorf("%d attempts, %d effects, %d claims", attempts.Load(), w.effects("e"), w.claims())
 			}
-			for _, h := range []string{letter.HeaderFirstFailure, letter.HeaderFingerprint} {
+			for _, h := range []string{wire.HeaderFirstFailure, wire.HeaderFingerprint} {
 				if l[h] == "" {
 					t.Errorf("letter without %s", h)
 				}
 			}
-			if l[letter.HeaderConsumer] != consumer || l[letter.HeaderLetterKey] != "k" || l[letter.HeaderQueue] != topic || l["event_id"] != "k" {
+			if l[wire.HeaderConsumer] != consumer || l[wire.HeaderLetterKey] != "k" || l[wire.HeaderQueue] != topic || l["event_id"] != "k" {
 				t.Errorf("letter %v", l)
 			}
 		})
@@ -141,7 +141,7 @@ func TestDeadLetterSentAgainGetsAllAttempts(t *testing.T) {
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
 	must(t, w.broker.Publish(topic, w.letters[0].Copy()))
 	w.until("another letter", func() bool { return len(w.letters) == 2 })
-	if calls.Load() != 6 || w.letters[1].Metadata[letter.HeaderAttempt] != "3" {
+	if calls.Load() != 6 || w.letters[1].Metadata[wire.HeaderAttempt] != "3" {
 		t.Errorf("%d calls, letter %v", calls.Load(), w.letters[1].Metadata)
 	}
 }
@@ -157,7 +157,7 @@ func TestConflictIsADeadLetter(t *testing.T) {
 	other.Metadata.Set("event_id", "k")
 	must(t, w.broker.Publish(topic, other))
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
-	if r := w.letters[0].Metadata[letter.HeaderReason]; !strings.Contains(r, inbox.ErrConflict.Error()) {
+	if r := w.letters[0].Metadata[wire.HeaderReason]; !strings.Contains(r, inbox.ErrConflict.Error()) {
 		t.Errorf("reason %q", r)
 	}
 	if w.effects("e") != 1 || w.count(inbox.Conflict) != 1 {
@@ -178,7 +178,7 @@ func TestMessageWithoutKey(t *testing.T) {
 		w.run()
 		must(t, w.broker.Publish(topic, keyless()))
 		w.until("a dead letter", func() bool { return len(w.letters) == 1 })
-		if r := w.letters[0].Metadata[letter.HeaderReason]; !strings.Contains(r, inbox.ErrNoKey.Error()) || w.effects("e") != 0 {
+		if r := w.letters[0].Metadata[wire.HeaderReason]; !strings.Contains(r, inbox.ErrNoKey.Error()) || w.effects("e") != 0 {
 			t.Errorf("reason %q, %d effects", r, w.effects("e"))
 		}
 	})
@@ -524,7 +524,7 @@ func TestDelayedRetryCarriesAttempts(t *testing.T) {
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
-	if calls.Load() != 4 || w.letters[0].Metadata[letter.HeaderAttempt] != "4" {
+	if calls.Load() != 4 || w.letters[0].Metadata[wire.HeaderAttempt] != "4" {
 		t.Errorf("%d calls, letter %v", calls.Load(), w.letters[0].Metadata)
 	}
 	if want := []time.Duration{5 * time.Second, 5 * time.Second, 30 * time.Second}[:3]; len(d.waits) != 3 || d.waits[0] != want[0] || d.waits[1] != want[1] || d.waits[2] != want[2] {

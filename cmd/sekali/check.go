@@ -13,8 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -131,8 +131,8 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 	delete(queues, "")
 	checked := rabbit.CheckConfig{Management: management}
 	for _, name := range sorted(queues) {
-		queue, here := strings.CutPrefix(name, letter.QueueName(b.host, ""))
-		if !here || letter.QueueName(b.host, queue) != name {
+		queue, here := strings.CutPrefix(name, wire.QueueName(b.host, ""))
+		if !here || wire.QueueName(b.host, queue) != name {
 			k.found(rabbit.NotChecked.String(), "queue", name, "it is in another virtual host: give the URL of that one")
 			continue
 		}

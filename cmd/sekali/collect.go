@@ -15,8 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/drain"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -120,7 +120,7 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 	}
 	for _, s := range registered {
 		for _, queue := range queues {
-			if s.Queue == letter.QueueName(b.host, queue) {
+			if s.Queue == wire.QueueName(b.host, queue) {
 				return "", failf("queue %q is the work queue of consumer %q, not a dead letter queue: did you mean %s?", queue, s.Consumer, l.deadLetterQueue(ctx, s, queue))
 			}
 		}
@@ -153,7 +153,7 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 }
 
 // unstorable ends the name of the queue for letters that the database refuses.
-const unstorable = letter.Unstorable
+const unstorable = wire.Unstorable
 
 // aside counts the letters that the database refused.
 type aside struct {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestAnOperatorEditsALetterAndSendsIt(t *testing.T) {
@@ -51,7 +51,7 @@ func TestDeadLettersMoveToTheNewQueueOfTheirConsumer(t *testing.T) {
 	d.fix()
 	d.declare("orders.v2")
 	host := d.url[strings.LastIndex(d.url, "/")+1:]
-	d.call("inbox", "accept-queue", d.queue, letter.QueueName(host, "orders.v2"), "--why", "now a quorum queue").wants(exitDone)
+	d.call("inbox", "accept-queue", d.queue, wire.QueueName(host, "orders.v2"), "--why", "now a quorum queue").wants(exitDone)
 	if _, err := d.start("orders.v2"); err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -40,7 +40,7 @@ nothing from the broker.`,
 			}
 			key := args[0]
 			a.out.Linef("Key %s", report.Printable(a.secrets.Hide(key)))
-			if form := letter.StoredForms(key)[0]; form != key {
+			if form := wire.StoredForms(key)[0]; form != key {
 				a.out.Linef("stored as %s", form)
 			}
 

@@ -15,7 +15,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -216,7 +216,7 @@ func (o *orderedDesk) erasesWhatAKeyCaused() {
 	o.must(o.channel.PublishWithContext(o.t.Context(), "", orderedConsumer, true, false, amqp.Publishing{
 		Headers: amqp.Table{
 			"event_id": "child", "sekali_group": "family", "sekali_number": 2,
-			letter.HeaderCauseConsumer: "checkout", letter.HeaderCauseKey: "cart/17",
+			wire.HeaderCauseConsumer: "checkout", wire.HeaderCauseKey: "cart/17",
 		},
 	}))
 	o.holds(1, 1)

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -84,7 +84,7 @@ func TestARampCollectsOnlyWhatItCanSend(t *testing.T) {
 	d := newDesk(t, places[0])
 	d.letters(1)
 	kind, _ := d.call("dlq", "kinds", "--json").wants(exitDone).line()["kind"].(string)
-	if err := d.box.Register(t.Context(), inbox.Consumer{Name: "mail", Service: "shop", Queue: letter.QueueName(d.url[strings.LastIndex(d.url, "/")+1:], "mail"), KeyRule: "header:event_id"}); err != nil {
+	if err := d.box.Register(t.Context(), inbox.Consumer{Name: "mail", Service: "shop", Queue: wire.QueueName(d.url[strings.LastIndex(d.url, "/")+1:], "mail"), KeyRule: "header:event_id"}); err != nil {
 		t.Fatal(err)
 	}
 	d.declare("mail")

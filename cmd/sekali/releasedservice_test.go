@@ -12,9 +12,9 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/pinned"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestReleasedOutputOfOrderCommands(t *testing.T) {
@@ -31,7 +31,7 @@ func TestReleasedOutputOfOrderCommands(t *testing.T) {
 	o.must(o.channel.PublishWithContext(t.Context(), "", orderedConsumer, true, false, amqp.Publishing{
 		Headers: amqp.Table{
 			"event_id": "child", "sekali_group": "family", "sekali_number": 2,
-			letter.HeaderCauseConsumer: "checkout", letter.HeaderCauseKey: "cart",
+			wire.HeaderCauseConsumer: "checkout", wire.HeaderCauseKey: "cart",
 		},
 	}))
 	o.applied("lost", 1)

@@ -16,8 +16,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -58,7 +58,7 @@ func situationMaker(t *testing.T) func(*testing.T) *situation {
 		s.consume("$Q")
 		s.fill("$Q.dlq", 0)
 		s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode) VALUES ('$Q', 'sekali', '" +
-			letter.QueueName(conn.VirtualHost(), s.queue) + "', '" + inbox.DefaultKey.String() + "', 'enforce')")
+			wire.QueueName(conn.VirtualHost(), s.queue) + "', '" + inbox.DefaultKey.String() + "', 'enforce')")
 
 		return s
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // edits are the states in which a letter can be edited.
@@ -39,7 +40,7 @@ func (h *Handler) editForm(ctx context.Context, l *dlq.Letter) (*editForm, error
 	all, err := h.letters.Queues(ctx, nil)
 	for _, s := range all {
 		// Without a virtual host, a name is as the consumer registered it.
-		if name, ok := strings.CutPrefix(s.Queue, letter.QueueName(l.VirtualHost, "")); name != "" && (ok || l.VirtualHost == "") {
+		if name, ok := strings.CutPrefix(s.Queue, wire.QueueName(l.VirtualHost, "")); name != "" && (ok || l.VirtualHost == "") {
 			f.Queues = append(f.Queues, name)
 		}
 	}
@@ -63,7 +64,7 @@ func lines(l *dlq.Letter) map[string]string {
 		if len(text) > shownText {
 			continue
 		}
-		if line := name + text; letter.Ours(name) || letter.Broker(name) || strings.ContainsAny(line, "\r\n") || strings.Contains(name, "=") || !isText([]byte(line)) {
+		if line := name + text; wire.Ours(name) || wire.Broker(name) || strings.ContainsAny(line, "\r\n") || strings.Contains(name, "=") || !isText([]byte(line)) {
 			continue
 		}
 		all[name] = text

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 type letterPage struct {
@@ -43,9 +44,9 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 		return view{}, err
 	}
 	p.Headers = maps.Clone(l.Message.Headers)
-	maps.DeleteFunc(p.Headers, func(name string, _ any) bool { return letter.Ours(name) }) // the page shows their facts
+	maps.DeleteFunc(p.Headers, func(name string, _ any) bool { return wire.Ours(name) }) // the page shows their facts
 	p.Edited = slices.ContainsFunc(p.History, func(e dlq.Event) bool { return e.What == "edited" })
-	chain, _ := letter.Text(l.Message.Headers[letter.HeaderCorrelation])
+	chain, _ := letter.Text(l.Message.Headers[wire.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
 	p.Trace = h.system.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
 	if l.State != dlq.Resolved {

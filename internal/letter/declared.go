@@ -4,11 +4,13 @@ import (
 	"context"
 	"crypto/rand"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // prefixDeclared and the name of a header make the metadata that has its declared value. As all names with Prefix, it
 // is neither stored by the outbox nor sent by our publishers.
-const prefixDeclared = Prefix + "declared-"
+const prefixDeclared = wire.Prefix + "declared-"
 
 // stamp begins each declared value. So metadata from another process declares nothing.
 var stamp = rand.Text()

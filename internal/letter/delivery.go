@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"math/big"
-	"net/url"
 	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -112,16 +112,16 @@ func (d *Delivery) Origin() (queue, exchange, routingKey string) {
 	if !d.CameBack() {
 		return d.Queue, d.Exchange, d.RoutingKey
 	}
-	queue, _ = d.Headers[HeaderQueue].(string)
-	exchange, _ = d.Headers[HeaderExchange].(string)
-	routingKey, _ = d.Headers[HeaderRoutingKey].(string)
+	queue, _ = d.Headers[wire.HeaderQueue].(string)
+	exchange, _ = d.Headers[wire.HeaderExchange].(string)
+	routingKey, _ = d.Headers[wire.HeaderRoutingKey].(string)
 	return queue, exchange, routingKey
 }
 
 // CameBack reports whether this is a retry or redrive whose headers name its origin. A new message has such headers,
 // too, if its producer copied them from one that it consumed. But it is routed like any other.
 func (d *Delivery) CameBack() bool {
-	queue, ok := d.Headers[HeaderQueue].(string)
+	queue, ok := d.Headers[wire.HeaderQueue].(string)
 	if !ok {
 		return false
 	}
@@ -130,17 +130,7 @@ func (d *Delivery) CameBack() bool {
 	}
 
 	// An operator's retry queue may lead back through an exchange of its own.
-	return queue == d.Queue && d.Headers[HeaderExchange] != d.Exchange && d.Headers[headerDeath] != nil
-}
-
-// QueueName names a queue for the registry of consumers: "orders" in the virtual host
-// "/", and "/tenant2/orders" in the virtual host "tenant2". Two queues never have the
-// same name.
-func QueueName(virtualHost, queue string) string {
-	if virtualHost == "/" && !strings.HasPrefix(queue, "/") {
-		return queue
-	}
-	return "/" + url.PathEscape(virtualHost) + "/" + queue
+	return queue == d.Queue && d.Headers[wire.HeaderExchange] != d.Exchange && d.Headers[wire.HeaderDeath] != nil
 }
 
 // Context is the context of one message of package rabbit. It is a part of the delivery, which saves allocations.

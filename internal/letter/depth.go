@@ -1,10 +1,5 @@
 package letter
 
-import (
-	"strings"
-	"time"
-)
-
 // Depth says how many messages a broker has for one queue.
 type Depth struct {
 	// Waiting in the queue. Those that are being handled do not count.
@@ -27,19 +22,4 @@ type Depth struct {
 	Consumers int `json:"consumers"`
 	// Missing: there is no such queue.
 	Missing bool `json:"missing,omitempty"`
-}
-
-// Unstorable follows the name of a dead letter queue in that of the queue for letters that the database refuses.
-const Unstorable = ".unstorable"
-
-// RetryQueue names the retry queue of one step.
-func RetryQueue(queue string, step time.Duration) string {
-	s := step.String()
-	if strings.HasSuffix(s, "m0s") {
-		s = strings.TrimSuffix(s, "0s")
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = strings.TrimSuffix(s, "0m")
-	}
-	return queue + ".retry." + s
 }

@@ -2,9 +2,8 @@
 // published again: to a retry queue, as a dead letter to a dead letter queue, or by a
 // redrive to the queue that it came from.
 //
-// It has the names of our headers, a form of an AMQP delivery that loses nothing and
-// needs no AMQP client, and the rule which headers may be sent again (Outgoing).
-// Breaking that rule loses messages:
+// It has a form of an AMQP delivery that loses nothing and needs no AMQP client, and the rule which headers may be
+// sent again (Outgoing). Their names are in package wire. Breaking that rule loses messages:
 //
 //   - With an old x-death, RabbitMQ sees a cycle of dead letters and drops the message.
 //   - CC routes copies to other queues once more.

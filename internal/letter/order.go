@@ -3,18 +3,8 @@ package letter
 import (
 	"context"
 	"errors"
-)
 
-// Headers of ordered messages. Producers write them, so they do not have the Prefix.
-const (
-	HeaderGroup  = "sekali_group"
-	HeaderNumber = "sekali_number"
-	HeaderStream = "sekali_stream"
-	// HeaderCounter names the counter that gave the number.
-	HeaderCounter = "sekali_counter"
-	// HeaderCounted is the event_id that the outbox numbered. With another one, HeaderCounter does not count: the outbox
-	// of an older release has given a forwarded copy a number of its own, and left both headers.
-	HeaderCounted = "sekali_counted"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Held is a message that waits for its turn outside of the broker.
@@ -51,9 +41,9 @@ func (h Held) Release(ctx context.Context, queue string) (context.Context, map[s
 	}
 
 	texts := h.Delivery.Texts()
-	texts[HeaderQueue], texts[HeaderExchange], texts[HeaderRoutingKey] = h.Delivery.Origin()
+	texts[wire.HeaderQueue], texts[wire.HeaderExchange], texts[wire.HeaderRoutingKey] = h.Delivery.Origin()
 	for name, text := range h.Metadata {
-		if !Ours(name) {
+		if !wire.Ours(name) {
 			texts[name] = text
 		}
 	}

@@ -5,31 +5,15 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/wire"
 )
-
-// MaxHistory is the longest HeaderHistory, in bytes. Older lines are dropped.
-const MaxHistory = 4 << 10
-
-// Broker reports whether a header belongs to one delivery and must not be sent again:
-// x-death, x-first-death-*, x-last-death-*, x-delivery-count, x-acquired-count, CC, BCC, the route, and the mark with
-// which watermill-amqp says that a message was redelivered.
-func Broker(name string) bool {
-	switch name {
-	case headerDeath, headerDeliveryCount, headerAcquiredCount, headerCC, headerBCC, headerRedelivered,
-		MetadataExchange, MetadataRoutingKey:
-		return true
-	}
-	return strings.HasPrefix(name, prefixFirstDeath) || strings.HasPrefix(name, prefixLastDeath)
-}
-
-// Ours reports whether a header is one of Sekali's.
-func Ours(name string) bool { return strings.HasPrefix(name, Prefix) }
 
 // Texts returns our own text headers of a delivery. Change them, and pass them to Outgoing.
 func (d *Delivery) Texts() map[string]string {
 	texts := make(map[string]string)
 	for name, v := range d.Headers {
-		if text, ok := Text(v); ok && Ours(name) {
+		if text, ok := Text(v); ok && wire.Ours(name) {
 			texts[name] = text
 		}
 	}
@@ -47,23 +31,23 @@ func Outgoing(d *Delivery, set map[string]string) (Properties, map[string]any) {
 	props, headers := d.Properties, make(map[string]any, len(d.Headers)+len(set))
 	maps.Copy(headers, d.Headers)
 	maps.DeleteFunc(headers, func(name string, v any) bool {
-		if Broker(name) {
+		if wire.Broker(name) {
 			return true
 		}
 		text, hasText := Text(v)
 		now, kept := set[name]
-		return Ours(name) && hasText && (!kept || now != text)
+		return wire.Ours(name) && hasText && (!kept || now != text)
 	})
 	for name, v := range set {
-		if _, kept := headers[name]; Ours(name) && !kept {
+		if _, kept := headers[name]; wire.Ours(name) && !kept {
 			headers[name] = v
 		}
 	}
-	move(headers, HeaderUserID, &props.UserID)
-	move(headers, HeaderExpiration, &props.Expiration)
-	if lines := history(d.Headers[headerDeath]); lines != "" {
-		old, _ := Text(headers[HeaderHistory])
-		headers[HeaderHistory] = CutHistory(lines + old)
+	move(headers, wire.HeaderUserID, &props.UserID)
+	move(headers, wire.HeaderExpiration, &props.Expiration)
+	if lines := history(d.Headers[wire.HeaderDeath]); lines != "" {
+		old, _ := Text(headers[wire.HeaderHistory])
+		headers[wire.HeaderHistory] = CutHistory(lines + old)
 	}
 	return props, headers
 }
@@ -95,8 +79,8 @@ func history(death any) string {
 
 // CutHistory returns the first whole lines, at most MaxHistory bytes.
 func CutHistory(s string) string {
-	if len(s) <= MaxHistory {
+	if len(s) <= wire.MaxHistory {
 		return s
 	}
-	return s[:strings.LastIndexByte(s[:MaxHistory], '\n')+1]
+	return s[:strings.LastIndexByte(s[:wire.MaxHistory], '\n')+1]
 }

@@ -3,10 +3,9 @@ package letter
 import (
 	"context"
 	"maps"
-)
 
-// HeaderReply marks a reply in the outbox. Its value is the reply address.
-const HeaderReply = Prefix + "reply"
+	"github.com/sekali-mq/sekali/internal/wire"
+)
 
 // IsReply reports whether topic is the reply address of the message that ctx handles.
 func IsReply(ctx context.Context, topic string) bool {
@@ -25,7 +24,7 @@ func MarkReply(ctx context.Context, topic string, metadata map[string]string) ma
 		return metadata
 	}
 
-	marked := map[string]string{HeaderReply: topic}
+	marked := map[string]string{wire.HeaderReply: topic}
 	maps.Copy(marked, metadata)
 	return marked
 }

@@ -4,13 +4,9 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-// MaxReason is the longest reason that Reason returns, in bytes.
-const MaxReason = 4 << 10
 
 // Text returns the text form of a header value: decimals in plain notation, other values
 // as keys read them, see inbox.HeaderText. ok is false for nil, arrays and tables.
@@ -42,33 +38,6 @@ func Int(v any) (int64, bool) {
 		return int64(v), true
 	}
 	return 0, false
-}
-
-// Reason returns the text of an error for the header of a dead letter: valid UTF-8 without
-// NUL, at most MaxReason bytes. All headers together must fit one frame of the broker.
-func Reason(err error) string {
-	if err == nil {
-		return ""
-	}
-	s := err.Error()
-	if len(s) > 2*MaxReason {
-		s = s[:2*MaxReason]
-	}
-	s = strings.ToValidUTF8(s, "\uFFFD")
-	return cut(strings.ReplaceAll(s, "\x00", "\uFFFD"), MaxReason)
-}
-
-// cut shortens valid UTF-8 to at most n bytes, and shows that something is missing.
-func cut(s string, n int) string {
-	const mark = " ..."
-	if len(s) <= n {
-		return s
-	}
-	end := n - len(mark)
-	for end > 0 && !utf8.RuneStart(s[end]) {
-		end--
-	}
-	return s[:end] + mark
 }
 
 // Printable replaces control characters, so that a header or a key cannot hide or reorder text, or

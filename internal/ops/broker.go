@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -59,7 +59,7 @@ func (s *System) registryName(queue string) string {
 		return queue
 	}
 
-	return letter.QueueName(s.Broker.VirtualHost(), queue)
+	return wire.QueueName(s.Broker.VirtualHost(), queue)
 }
 
 // Backlog is the dead letters that are still in the broker. A queue that consumers share counts once.

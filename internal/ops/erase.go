@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -87,8 +87,8 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 
 // follow notes the keys from the erased message to one that it caused.
 func (e *Erased) follow(causes, key string) {
-	for _, c := range append(letter.ParseLineage(causes).From(e.Key), letter.Cause{Key: key}) {
-		if c.Key != "" && !slices.Contains(letter.StoredForms(e.Key), c.Key) {
+	for _, c := range append(wire.ParseLineage(causes).From(e.Key), wire.Cause{Key: key}) {
+		if c.Key != "" && !slices.Contains(wire.StoredForms(e.Key), c.Key) {
 			e.Caused = append(e.Caused, c.Key)
 		}
 	}
@@ -115,7 +115,7 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 				e.keep(key, "sekali outbox list")
 			} else {
 				e.Unsent++
-				e.follow(u.Causes, letter.StoredForms(key)[0])
+				e.follow(u.Causes, wire.StoredForms(key)[0])
 			}
 		}
 	}
@@ -123,7 +123,7 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 		return nil
 	}
 
-	for _, form := range letter.StoredForms(e.Key) {
+	for _, form := range wire.StoredForms(e.Key) {
 		claims, err := d.Inbox.Claims(ctx, form)
 		if err != nil {
 			return err
@@ -155,7 +155,7 @@ func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done 
 
 func (e *Erased) erase(ctx context.Context, d Database, note inbox.Note) error {
 	if d.Calls != nil {
-		for _, key := range slices.Concat(letter.StoredForms(e.Key), e.Caused) {
+		for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
 			n, err := d.Calls.Erase(ctx, key, note)
 			if e.Answers += n; err != nil {
 				return err

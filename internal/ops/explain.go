@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -84,7 +85,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 	}
 	e.Journey.Cut = e.Journey.Cut || len(e.Unsent) > journeyLimit
 	e.addHeld(ctx, s, key)
-	for _, form := range letter.StoredForms(key) {
+	for _, form := range wire.StoredForms(key) {
 		e.Journey.reach("", form)
 	}
 
@@ -146,7 +147,7 @@ func (e *Explanation) readInbox(ctx context.Context, d Database, key string) err
 		return err
 	}
 
-	forms := letter.StoredForms(key)
+	forms := wire.StoredForms(key)
 	actions, err := d.Inbox.Actions(ctx, searchedActions)
 	for _, action := range actions {
 		if slices.Contains(forms, action.Key) {
@@ -210,7 +211,7 @@ func (s *System) Trace(ctx context.Context, key, chain string) Trace {
 }
 
 func (t *Trace) readCalls(ctx context.Context, d Database, key string) {
-	for _, form := range letter.StoredForms(key) {
+	for _, form := range wire.StoredForms(key) {
 		found, err := d.Calls.List(ctx, calls.Filter{Key: form})
 		if err != nil {
 			t.Unknown = append(t.Unknown, d.unknown("call ledger", err))

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -52,13 +52,13 @@ type Fact struct {
 
 // Beyond reports whether the journey has other messages than that of the key.
 func (j *Journey) Beyond(key string) bool {
-	return slices.ContainsFunc(j.Roots, func(s *Step) bool { return len(s.Next) > 0 || !letter.IsKey(s.Key, key) })
+	return slices.ContainsFunc(j.Roots, func(s *Step) bool { return len(s.Next) > 0 || !wire.IsKey(s.Key, key) })
 }
 
 // reach returns the step of a message, after adding it and its causes. Messages with the same key are one step.
 func (j *Journey) reach(causes, key string) (step *Step) {
 	by, gap := "", false
-	for _, c := range letter.ParseLineage(causes) {
+	for _, c := range wire.ParseLineage(causes) {
 		if c.Key == "" {
 			gap = true
 			continue
@@ -110,7 +110,7 @@ func (j *Journey) addUnsent(u Unsent) {
 		f.What, f.Text, f.At = "timer", "scheduled", u.SendAt
 	}
 
-	step := j.reach(u.Causes, letter.StoredForms(cmp.Or(u.Key, u.EventID))[0])
+	step := j.reach(u.Causes, wire.StoredForms(cmp.Or(u.Key, u.EventID))[0])
 	step.Facts = append(step.Facts, f)
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
@@ -110,7 +110,7 @@ func (s *System) findMissing(ctx context.Context, gaps []Gap) (last inBroker, er
 
 // explain sets Letter or Doubt by what the databases know. It reports whether all missing messages are accounted for.
 func (g *Gap) explain(letters []order.Missing, p order.Progress) (accounted bool) {
-	group, discarded := letter.StoredForms(g.Group)[0], make(map[int64]bool)
+	group, discarded := wire.StoredForms(g.Group)[0], make(map[int64]bool)
 	for _, m := range letters {
 		switch {
 		case m.Group != group || m.Number < g.Next || m.Number >= g.FirstHeld:

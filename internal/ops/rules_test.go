@@ -13,8 +13,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -72,7 +72,7 @@ func (s *shop) die(key, body string, headers ...string) {
 	for i := 0; i < len(headers); i += 2 {
 		msg.Metadata.Set(headers[i], headers[i+1])
 	}
-	letter.Facts{
+	wire.Facts{
 		Attempts: 1, Queue: "stock", Consumer: "stock", Key: key, Fingerprint: inbox.Fingerprint(msg.Payload),
 		Reason: errors.New("broken"), ClaimedAt: time.Now(),
 	}.Write(msg.Metadata)
@@ -133,8 +133,8 @@ func TestEraseTakesWhatAKeyCausedAndKeepsWhatOnlySharesIt(t *testing.T) {
 	s := newShop(t)
 	s.process("order-1", "1")
 	s.die("order-1", "2")
-	s.die("mail-1", "3", letter.HeaderCauseConsumer, "stock", letter.HeaderCauseKey, "order-1")
-	s.die("other", "4", letter.HeaderCorrelation, "order-1")
+	s.die("mail-1", "3", wire.HeaderCauseConsumer, "stock", wire.HeaderCauseKey, "order-1")
+	s.die("other", "4", wire.HeaderCorrelation, "order-1")
 
 	plan, err := s.PlanErase(t.Context(), "order-1")
 	must(t, err)

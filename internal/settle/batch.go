@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -89,7 +89,7 @@ func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 // become a dead letter, is not put into one.
 func (b *Batcher[M]) process(ctx context.Context, consumer string, m M) (done bool, w *member[M]) {
 	w = new(member[M])
-	if b.settler.breaker(consumer).paused() != nil || letter.Before(m).Attempts > 0 || m.Register(ctx) != nil {
+	if b.settler.breaker(consumer).paused() != nil || wire.Before(m).Attempts > 0 || m.Register(ctx) != nil {
 		return false, w // Delivery.Settle meets the error again
 	}
 	claim, ok := b.claim(ctx, consumer, m)

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -115,7 +115,7 @@ func TestPausedDeliveryIsGivenBackInTime(t *testing.T) {
 			t.Errorf("kept for %s", kept)
 		}
 		// With retry queues it goes there: a return counts against the broker's delivery limit.
-		d := newSettler(delays(), nil, down).one(t.Context(), &delivered{before: letter.Facts{Attempts: 3}})
+		d := newSettler(delays(), nil, down).one(t.Context(), &delivered{before: wire.Facts{Attempts: 3}})
 		if !d.acked || d.wait != 5*time.Second || d.facts.Attempts != 3 {
 			t.Errorf("%+v", d)
 		}
@@ -174,18 +174,18 @@ func TestStoppedConsumerMakesNoMoreDeadLetters(t *testing.T) {
 			}
 		}
 		for range 10 {
-			d := s.one(t.Context(), &delivered{before: letter.Facts{Attempts: 3, Waits: 4}})
+			d := s.one(t.Context(), &delivered{before: wire.Facts{Attempts: 3, Waits: 4}})
 			if !d.acked || d.letter.Reason != nil || d.wait != 2*time.Minute || d.facts.Attempts != 3 || d.facts.Waits != 5 {
 				t.Fatalf("%+v", d)
 			}
 		}
-		if d := s.one(t.Context(), &delivered{before: letter.Facts{Waits: maxWaits}}); d.letter.Reason == nil {
+		if d := s.one(t.Context(), &delivered{before: wire.Facts{Waits: maxWaits}}); d.letter.Reason == nil {
 			t.Errorf("it waits forever: %+v", d)
 		}
 		if s.one(t.Context(), good); s.breaker("c").paused() != nil {
 			t.Error("still stopped after a message succeeded")
 		}
-		if d := s.one(t.Context(), &delivered{before: letter.Facts{Waits: 5}}); d.letter.Reason == nil {
+		if d := s.one(t.Context(), &delivered{before: wire.Facts{Waits: 5}}); d.letter.Reason == nil {
 			t.Errorf("a bad message among good ones is no dead letter: %+v", d)
 		}
 	})
@@ -222,11 +222,11 @@ func TestOnlyFailuresOfTheHandlerPauseTheConsumer(t *testing.T) {
 		for name, c := range map[string]struct {
 			out    inbox.Outcome
 			err    error
-			before letter.Facts
+			before wire.Facts
 		}{
-			"no key":   {inbox.Failed, inbox.Permanent(inbox.ErrNoKey), letter.Facts{}},
-			"conflict": {inbox.Conflict, inbox.ErrConflict, letter.Facts{}},
-			"redriven": {inbox.Failed, inbox.Permanent(errBroken), letter.Facts{Redriven: true}},
+			"no key":   {inbox.Failed, inbox.Permanent(inbox.ErrNoKey), wire.Facts{}},
+			"conflict": {inbox.Conflict, inbox.ErrConflict, wire.Facts{}},
+			"redriven": {inbox.Failed, inbox.Permanent(errBroken), wire.Facts{Redriven: true}},
 		} {
 			s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })
 			for range 2 * deadLetterLimit {
@@ -324,7 +324,7 @@ func TestConfigurationErrorInsideTheHandler(t *testing.T) {
 func TestPausedByAnOperator(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		resumed := time.Now().Add(10 * time.Minute)
-		lines := logged(t, delays(), &delivered{before: letter.Facts{Attempts: 9}}, func(attempt int) (inbox.Outcome, error) {
+		lines := logged(t, delays(), &delivered{before: wire.Facts{Attempts: 9}}, func(attempt int) (inbox.Outcome, error) {
 			if attempt != 10 {
 				t.Errorf("attempt %d", attempt)
 			}

@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -25,14 +25,14 @@ var (
 type delivered struct {
 	inbox.Message // only Header is called: the tests replace Settler.once
 
-	before letter.Facts
+	before wire.Facts
 	delay  func(wait time.Duration) error // nil accepts
 	dead   func() error                   // nil accepts
 
 	settled, acked bool
 	wait           time.Duration // of a delayed retry
-	letter         letter.Facts  // of a dead letter
-	facts          letter.Facts  // of a delayed retry
+	letter         wire.Facts    // of a dead letter
+	facts          wire.Facts    // of a delayed retry
 }
 
 func (d *delivered) Register(context.Context) error { return nil }
@@ -45,16 +45,16 @@ func (d *delivered) Header(name string) (any, bool) {
 	headers := map[string]string{}
 	d.before.Write(headers)
 	if d.before.Redriven {
-		headers[letter.HeaderRedrive] = "1"
+		headers[wire.HeaderRedrive] = "1"
 	}
 	if d.before.Trial {
-		headers[letter.HeaderTrial] = "1"
+		headers[wire.HeaderTrial] = "1"
 	}
 	v, ok := headers[name]
 	return v, ok
 }
 
-func (d *delivered) Delay(_ context.Context, f letter.Facts, wait time.Duration) (time.Duration, error) {
+func (d *delivered) Delay(_ context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
 	if d.delay != nil {
 		if err := d.delay(wait); err != nil {
 			return 0, err
@@ -64,7 +64,7 @@ func (d *delivered) Delay(_ context.Context, f letter.Facts, wait time.Duration)
 	return wait, nil
 }
 
-func (d *delivered) DeadLetter(_ context.Context, f letter.Facts) error {
+func (d *delivered) DeadLetter(_ context.Context, f wire.Facts) error {
 	if d.dead != nil {
 		if err := d.dead(); err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -16,12 +17,12 @@ const maxKeyWarnings = 1000
 // key returns the key of the message. A key that an operator gave it for this
 // consumer comes before the rule.
 func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
-	v, ok := m.Header(letter.HeaderKey)
+	v, ok := m.Header(wire.HeaderKey)
 	if !ok {
 		return s.readKey(ctx, consumer, m)
 	}
 	value, _ := letter.Text(v)
-	if key, ok := letter.KeyFor(value, consumer); ok {
+	if key, ok := wire.KeyFor(value, consumer); ok {
 		return inbox.Reading{Key: key}, nil
 	}
 	// It was given under a former name of this consumer, or for another one.
@@ -29,7 +30,7 @@ func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Re
 	if err != nil {
 		return inbox.Reading{}, err
 	}
-	if key, ok := letter.KeyFor(value, c.FormerNames...); ok {
+	if key, ok := wire.KeyFor(value, c.FormerNames...); ok {
 		return inbox.Reading{Key: key}, nil
 	}
 	return s.readKey(ctx, consumer, m)

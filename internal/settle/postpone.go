@@ -6,6 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -25,7 +26,7 @@ func (d *Delivery) postpone() (postponed, acknowledge bool) {
 	if d.facts.Attempts == 0 || len(d.config.Policy.Delays) == 0 {
 		return false, false
 	}
-	facts, early := letter.Early(d.message)
+	facts, early := wire.Early(d.message)
 	if !early {
 		return false, false
 	}

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -23,7 +23,7 @@ type Delivery struct {
 	message Message
 	handle  Handler
 	claim   inbox.Claim
-	facts   letter.Facts     // attempts and waits so far, over all deliveries of the message
+	facts   wire.Facts       // attempts and waits so far, over all deliveries of the message
 	started time.Time        // of the retries in place; moves forward by waits that do not count
 	retries *backoff.Backoff // between retries in place
 
@@ -46,10 +46,10 @@ type Delivery struct {
 func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, handle func(ctx context.Context) error) *Delivery {
 	d := &Delivery{
 		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
-		claim: inbox.Claim{Consumer: consumer}, facts: letter.Before(m), started: time.Now(),
+		claim: inbox.Claim{Consumer: consumer}, facts: wire.Before(m), started: time.Now(),
 	}
 	if d.facts.Attempts+d.facts.Waits > 0 {
-		last, _ := m.Header(letter.HeaderLastError)
+		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)
 	}
 	return d

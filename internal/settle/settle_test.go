@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -44,7 +44,7 @@ func TestAttemptsCountOverDeliveries(t *testing.T) {
 			t.Errorf("attempt %d", attempt)
 		}
 		return inbox.Failed, errBroken
-	}).one(t.Context(), &delivered{before: letter.Facts{Attempts: p.MaxAttempts - 1}})
+	}).one(t.Context(), &delivered{before: wire.Facts{Attempts: p.MaxAttempts - 1}})
 	if d.letter.Attempts != p.MaxAttempts {
 		t.Fatalf("%+v", d)
 	}
@@ -62,7 +62,7 @@ func TestATrialEndsWithTheFirstFailureOfItsHandler(t *testing.T) {
 					return inbox.Processed, nil
 				}
 				return inbox.Failed, trial.err
-			}).one(t.Context(), &delivered{before: letter.Facts{Redriven: true, Trial: true}})
+			}).one(t.Context(), &delivered{before: wire.Facts{Redriven: true, Trial: true}})
 			if dead := d.letter.Reason != nil; dead != trial.dead || !d.acked || dead != (calls == 1) {
 				t.Errorf("%s: dead %v after %d calls", name, dead, calls)
 			}
@@ -113,7 +113,7 @@ func TestWhatTheDatabaseUndidIsNoAttempt(t *testing.T) {
 func TestUnknownCommitsAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, err := range map[string]error{"unknown": errUnknown, "lost": &inbox.Error{Class: driver.Down, Claimed: true, Err: errBroken}} {
-			p, calls, facts := delays(), 0, letter.Facts{}
+			p, calls, facts := delays(), 0, wire.Facts{}
 			s := newSettler(p, nil, func(int) (inbox.Outcome, error) { calls++; return inbox.Failed, err })
 			for range 100 {
 				d := s.one(t.Context(), &delivered{before: facts})
@@ -138,7 +138,7 @@ func TestUnknownCommitOfTheLastAttemptIsNoDeadLetter(t *testing.T) {
 				return inbox.Duplicate, nil
 			}
 			return inbox.Failed, errUnknown
-		}).one(t.Context(), &delivered{before: letter.Facts{Attempts: p.MaxAttempts - 1}})
+		}).one(t.Context(), &delivered{before: wire.Facts{Attempts: p.MaxAttempts - 1}})
 		if !d.acked || d.letter.Reason != nil {
 			t.Fatalf("%+v", d)
 		}
@@ -278,14 +278,14 @@ func TestLog(t *testing.T) {
 	three.MaxAttempts = 3
 	for name, c := range map[string]struct {
 		policy Policy
-		before letter.Facts
+		before wire.Facts
 		run    func(int) (inbox.Outcome, error)
 		lines  []string // words of each line, with a comma between them
 	}{
-		"in place": {three, letter.Facts{}, fail, []string{"WARN,attempt=1,wait=,err=broken", "WARN,attempt=2", "ERROR,became a dead letter,attempts=3"}},
-		"delayed":  {delays(), letter.Facts{Attempts: 2}, fail, []string{"WARN,handler failed,attempts=3,wait=30s,err=broken"}},
-		"panic":    {Policy{MaxAttempts: 1}, letter.Facts{}, func(int) (inbox.Outcome, error) { panic("boom") }, []string{"ERROR,handler panicked,stack=", "ERROR,became a dead letter,boom"}},
-		"undone":   {delays(), letter.Facts{Waits: 2}, func(int) (inbox.Outcome, error) { return inbox.Later, errUndone }, []string{"INFO,message will be tried again,waits=3"}},
+		"in place": {three, wire.Facts{}, fail, []string{"WARN,attempt=1,wait=,err=broken", "WARN,attempt=2", "ERROR,became a dead letter,attempts=3"}},
+		"delayed":  {delays(), wire.Facts{Attempts: 2}, fail, []string{"WARN,handler failed,attempts=3,wait=30s,err=broken"}},
+		"panic":    {Policy{MaxAttempts: 1}, wire.Facts{}, func(int) (inbox.Outcome, error) { panic("boom") }, []string{"ERROR,handler panicked,stack=", "ERROR,became a dead letter,boom"}},
+		"undone":   {delays(), wire.Facts{Waits: 2}, func(int) (inbox.Outcome, error) { return inbox.Later, errUndone }, []string{"INFO,message will be tried again,waits=3"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

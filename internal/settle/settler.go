@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -46,9 +46,9 @@ type Message interface {
 	CustomFingerprint() bool
 	// Delay publishes a copy that comes back after about wait. It returns the delay that
 	// it chose. Nil means that the broker confirmed the copy.
-	Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error)
+	Delay(ctx context.Context, f wire.Facts, wait time.Duration) (time.Duration, error)
 	// DeadLetter publishes the dead letter. Nil means that the broker confirmed it.
-	DeadLetter(ctx context.Context, f letter.Facts) error
+	DeadLetter(ctx context.Context, f wire.Facts) error
 	// Settle acknowledges the delivery, or returns it to the broker.
 	Settle(ack bool)
 }

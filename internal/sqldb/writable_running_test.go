@@ -12,9 +12,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -109,7 +109,7 @@ func (r rig) timersWait(out *outbox.Outbox) {
 	}), "sekali_outbox_later refuses a sample row")
 
 	retry := event(r.Context())
-	retry.Metadata.Set(letter.HeaderQueue, "orders")
+	retry.Metadata.Set(wire.HeaderQueue, "orders")
 	if _, err := out.Delay(r.Context(), retry, time.Second); err == nil || !strings.Contains(err.Error(), "accepts no write") {
 		r.Errorf("a delayed retry would not wait: %v", err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -44,7 +44,7 @@ func TestResultOfAPublish(t *testing.T) {
 func TestOnlyARetryGetsItsFirstRouteBack(t *testing.T) {
 	for queue, want := range map[string]string{"stock": "orders.placed", "mail": "this one"} {
 		msg := message.NewMessage("1", nil)
-		letter.Facts{Queue: "stock", RoutingKey: "orders.placed"}.Write(msg.Metadata)
+		wire.Facts{Queue: "stock", RoutingKey: "orders.placed"}.Write(msg.Metadata)
 		broker.SetDelivery(msg, broker.Delivery{Queue: queue, Route: "this one"})
 
 		if d, ok := broker.DeliveryOf(msg.Context()); !ok || d.Route != want {

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -36,7 +36,7 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 	if strings.Trim(group, " \t") == "" || last < -1 || last == maxNumber {
 		return refuse("give a group, and the number of a message")
 	}
-	group = letter.StoredForms(group)[0]
+	group = wire.StoredForms(group)[0]
 	if err := s.checkLetters(ctx, consumer, group, last); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 		return 0, refuse("give the key to erase")
 	}
 
-	forms := letter.StoredForms(key)
+	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = affected(q, "DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
 			q.Action(registry, n.Who, n.Why, "order-erase", "", forms[0], fmt.Sprintf("held messages: %d", erased))

@@ -7,23 +7,23 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
 	// GroupHeader, "sekali_group", names the group of a message, such as the ID of an order.
-	GroupHeader = letter.HeaderGroup
+	GroupHeader = wire.HeaderGroup
 	// NumberHeader, "sekali_number", is its place in the group, from 1. The outbox sets it if it is missing.
-	NumberHeader = letter.HeaderNumber
+	NumberHeader = wire.HeaderNumber
 	// StreamHeader, "sekali_stream", makes the outbox count several topics together. Without it, each topic has its own
 	// numbers. It is not sent.
-	StreamHeader = letter.HeaderStream
+	StreamHeader = wire.HeaderStream
 	// CounterHeader, "sekali_counter", names the counter that gave NumberHeader. The outbox sets it with the number, and
 	// other producers may. A group stops if it gets numbers of two counters.
-	CounterHeader = letter.HeaderCounter
+	CounterHeader = wire.HeaderCounter
 )
 
 // Config of an ordered consumer. The zero value reads what the outbox writes.

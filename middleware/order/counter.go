@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // counter says where numbers come from. Numbers of two counters cannot be compared, so a group has only one.
@@ -27,7 +27,7 @@ const (
 
 // counterOf returns the counter of a message.
 func (c *consumer) counterOf(header func(name string) string) counter {
-	name, counted := header(CounterHeader), header(letter.HeaderCounted)
+	name, counted := header(CounterHeader), header(wire.HeaderCounted)
 	if name == "" || counted != "" && counted != header("event_id") ||
 		!strings.Contains(strings.ToLower(c.number.String()), NumberHeader) { // it says nothing about other numbers
 		return unnamed

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Filter selects held messages, or the groups that have them. The zero value selects all.
@@ -55,10 +55,10 @@ func (f Filter) where(byKey string) (text string, args []any) {
 		text, args = text+" AND consumer = ?", append(args, f.Consumer)
 	}
 	if f.Group != "" {
-		text, args = text+" AND group_key IN ?", append(args, letter.StoredForms(f.Group))
+		text, args = text+" AND group_key IN ?", append(args, wire.StoredForms(f.Group))
 	}
 	if f.Key != "" {
-		text, args = text+" AND "+byKey, append(args, letter.StoredForms(f.Key))
+		text, args = text+" AND "+byKey, append(args, wire.StoredForms(f.Key))
 	}
 	return text, append(args, cmp.Or(max(f.Limit, 0), math.MaxInt32))
 }
@@ -87,7 +87,7 @@ type Progress struct {
 
 // Progress returns where a group stands, also if it holds no message.
 func (s *Store) Progress(ctx context.Context, consumer, group string) (p Progress, err error) {
-	err = s.db.Read(ctx, func(q *sqldb.Tx) { p, _ = s.progress(q, consumer, letter.StoredForms(group)[0]) })
+	err = s.db.Read(ctx, func(q *sqldb.Tx) { p, _ = s.progress(q, consumer, wire.StoredForms(group)[0]) })
 	return p, wrap("read the progress of a group", err)
 }
 

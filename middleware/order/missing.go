@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -122,7 +122,7 @@ func (o *owner) owns(l *dlq.Letter) bool {
 	case l.Consumer != "":
 		return slices.Contains(o.names, l.Consumer)
 	case l.VirtualHost != "":
-		return letter.QueueName(l.VirtualHost, l.Queue) == o.queue
+		return wire.QueueName(l.VirtualHost, l.Queue) == o.queue
 	}
 	return l.Queue != "" && l.Queue == o.queue
 }

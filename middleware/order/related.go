@@ -6,15 +6,15 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Caused returns the keys of the held messages that the message with this key led to, in any service. Each has its
 // path of causes, as consumer=key&consumer=key. The database reads all held messages for it.
 func (s *Store) Caused(ctx context.Context, key string) (causes map[string]string, err error) {
 	var texts []string
-	for _, form := range letter.StoredForms(key) {
+	for _, form := range wire.StoredForms(key) {
 		texts = append(texts, form, url.QueryEscape(form))
 	}
 
@@ -28,7 +28,7 @@ func (s *Store) Caused(ctx context.Context, key string) (causes map[string]strin
 
 				held, err := decode(raw)
 				q.Err = cmp.Or(q.Err, err)
-				if lineage := letter.LineageOf(held.Header); len(lineage.From(key)) > 0 {
+				if lineage := wire.LineageOf(held.Header); len(lineage.From(key)) > 0 {
 					causes[own] = lineage.String()
 				}
 			}, "SELECT message_key, message FROM "+s.held+" WHERE "+q.HasBytes("message"), []byte(text))

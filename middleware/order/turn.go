@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -284,8 +284,8 @@ type placedError struct {
 func (e placedError) Unwrap() error { return e.cause }
 
 func (e placedError) Error() string {
-	text := letter.Reason(e.cause)
-	room := max(0, letter.MaxReason-len(e.place))
+	text := wire.Reason(e.cause)
+	room := max(0, wire.MaxReason-len(e.place))
 	return strings.ToValidUTF8(text[:min(len(text), room)], "") + e.place
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -40,7 +41,7 @@ func passedTopics(source context.Context, id string) []string {
 
 	names := []string{subscribed}
 	if topics == nil {
-		if id == letter.Incoming(source, letter.HeaderInherited) {
+		if id == letter.Incoming(source, wire.HeaderInherited) {
 			return nil
 		}
 
@@ -67,7 +68,7 @@ func passedTopics(source context.Context, id string) []string {
 // warnOfRound logs once if an ID goes to a consumer that has claimed it earlier in the same chain of causes. The names
 // of consumers only suggest their topics, and the duplicate may be meant, so the ID stays.
 func (p publication) warnOfRound(cause context.Context, id string) {
-	for _, c := range letter.LineageOf(func(name string) string { return letter.Incoming(cause, name) }) {
+	for _, c := range wire.LineageOf(func(name string) string { return letter.Incoming(cause, name) }) {
 		queue, _, _ := strings.Cut(path.Base(c.Consumer), "@")
 		if c.Key == inbox.StoredKey(id) && (queue == p.topic || strings.HasSuffix(queue, "."+p.topic)) {
 			p.warn(cause, eventID, "outbox: an event_id returns to a consumer that has handled it, so the message is a "+
@@ -82,7 +83,7 @@ func (p publication) warnOfGuess(cause context.Context, msg *message.Message, he
 	copied := letter.HasIncoming(cause)
 	check := func(name string) {
 		_, has := msg.Metadata[name]
-		copied = copied && (has || letter.Ours(name) || letter.Broker(name))
+		copied = copied && (has || wire.Ours(name) || wire.Broker(name))
 	}
 
 	if metadata := inbound.From(cause).Metadata; metadata != nil {

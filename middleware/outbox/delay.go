@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,7 +23,7 @@ var _ middleware.Delayer = (*Outbox)(nil)
 const retryName = "sekali retry"
 
 // retryKey is the key of a delayed retry. It stays in the row.
-const retryKey = letter.Prefix + "retry-key"
+const retryKey = wire.Prefix + "retry-key"
 
 // Delay makes the outbox a middleware.Delayer, for brokers that cannot delay messages, such as Kafka
 // and Redis Streams. A message whose handler failed becomes a row, and the relay sends it again after d.
@@ -30,13 +31,13 @@ const retryKey = letter.Prefix + "retry-key"
 // It goes to the topic that middleware.Config names in Queue, or to the one that it came from. If other
 // services read that topic, too, name one in Queue that only this consumer reads.
 func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duration) (time.Duration, error) {
-	topic := msg.Metadata.Get(letter.HeaderQueue)
+	topic := msg.Metadata.Get(wire.HeaderQueue)
 	if topic == "" {
 		return 0, errors.New("delay a message: it does not say which queue it came from: set Queue in middleware.Config")
 	}
 	metadata := make(url.Values, len(msg.Metadata))
 	for name, value := range msg.Metadata {
-		if name != eventID && name != letter.HeaderSendExpiration {
+		if name != eventID && name != wire.HeaderSendExpiration {
 			metadata.Set(name, value)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -93,7 +93,7 @@ func TestDelayWhileTheDatabaseIsAway(t *testing.T) {
 	r := newRig(t, "lib/pq")
 	delay := func() broker.Result {
 		msg := message.NewMessage("a", nil)
-		msg.Metadata.Set(letter.HeaderQueue, "stock")
+		msg.Metadata.Set(wire.HeaderQueue, "stock")
 		_, err := r.outbox.Delay(t.Context(), msg, time.Hour)
 		if err == nil {
 			t.Error("no error")

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -49,10 +50,10 @@ func TestRetriesAreErasedByKeyOrCause(t *testing.T) {
 		const key = "ada & co"
 		for own, metadata := range map[string]message.Metadata{
 			key:      {},
-			"caused": {letter.HeaderCausePath: letter.Lineage{{Consumer: "stock", Key: key}}.String()},
-			"shared": {letter.HeaderCorrelation: key},
+			"caused": {wire.HeaderCausePath: wire.Lineage{{Consumer: "stock", Key: key}}.String()},
+			"shared": {wire.HeaderCorrelation: key},
 		} {
-			metadata.Set(letter.HeaderQueue, "stock")
+			metadata.Set(wire.HeaderQueue, "stock")
 			_, err := r.outbox.Delay(letter.Resend{Key: own}.In(r.Context()), &message.Message{Metadata: metadata}, time.Hour)
 			must(r, err)
 		}

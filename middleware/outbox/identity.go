@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -42,7 +43,7 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 	hooked := p.hooked(msg)
 	metadata := outgoingMetadata(cause, claim, p.topic, hooked)
 	if id.replaced {
-		metadata.Set(letter.HeaderInherited, cmp.Or(letter.Incoming(cause, letter.HeaderInherited), id.given))
+		metadata.Set(wire.HeaderInherited, cmp.Or(letter.Incoming(cause, wire.HeaderInherited), id.given))
 	}
 	if id.topics != nil {
 		metadata.Set(identity.TopicsHeader, identity.FormatTopics(id.given, id.topics))
@@ -166,7 +167,7 @@ func (p publication) incoming(id string) context.Context {
 		published.Incoming = make(map[string]context.Context)
 		for _, ctx := range p.tx.Messages() {
 			published.Incoming[letter.IncomingAnyCase(ctx, eventID)] = ctx //nolint:fatcontext // stored, not nested
-			published.Incoming[letter.Incoming(ctx, letter.HeaderInherited)] = ctx
+			published.Incoming[letter.Incoming(ctx, wire.HeaderInherited)] = ctx
 		}
 	}
 	return published.Incoming[id]
@@ -178,7 +179,7 @@ func (p publication) source(cause context.Context, id string) context.Context {
 	switch {
 	case id == "":
 		return nil
-	case id == letter.IncomingAnyCase(cause, eventID), id == letter.Incoming(cause, letter.HeaderInherited):
+	case id == letter.IncomingAnyCase(cause, eventID), id == letter.Incoming(cause, wire.HeaderInherited):
 		return cause
 	case letter.HasIncoming(cause) || len(p.tx.Messages()) > 0:
 		return p.incoming(id)
@@ -247,23 +248,23 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 
 	for name, value := range msg.Metadata {
 		switch name {
-		case eventID, identity.TopicsHeader, letter.HeaderInherited:
-		case letter.HeaderCauseConsumer, letter.HeaderCauseKey, letter.HeaderCausePath:
+		case eventID, identity.TopicsHeader, wire.HeaderInherited:
+		case wire.HeaderCauseConsumer, wire.HeaderCauseKey, wire.HeaderCausePath:
 		default:
-			if !letter.Ours(name) && !letter.Broker(name) {
+			if !wire.Ours(name) && !wire.Broker(name) {
 				metadata.Set(name, value)
 			}
 		}
 	}
 
 	if claim.Consumer != "" {
-		metadata.Set(letter.HeaderCauseConsumer, claim.Consumer)
+		metadata.Set(wire.HeaderCauseConsumer, claim.Consumer)
 	}
 	if claim.Key != "" {
-		metadata.Set(letter.HeaderCauseKey, claim.Key)
+		metadata.Set(wire.HeaderCauseKey, claim.Key)
 	}
-	if earlier := letter.LineageOf(func(name string) string { return letter.Incoming(cause, name) }); len(earlier) > 0 {
-		metadata.Set(letter.HeaderCausePath, earlier.String())
+	if earlier := wire.LineageOf(func(name string) string { return letter.Incoming(cause, name) }); len(earlier) > 0 {
+		metadata.Set(wire.HeaderCausePath, earlier.String())
 	}
 	return metadata
 }

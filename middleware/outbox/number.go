@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -26,18 +27,18 @@ const numbersTable = "sekali_outbox_numbers"
 func (p publication) counter(
 	cause context.Context, given message.Metadata, metadata url.Values, event string, scheduled bool,
 ) (string, error) {
-	group := metadata.Get(letter.HeaderGroup)
-	stream := cmp.Or(metadata.Get(letter.HeaderStream), p.topic)
-	metadata.Del(letter.HeaderStream)
+	group := metadata.Get(wire.HeaderGroup)
+	stream := cmp.Or(metadata.Get(wire.HeaderStream), p.topic)
+	metadata.Del(wire.HeaderStream)
 
-	number := metadata.Get(letter.HeaderNumber)
-	copied := number != "" && number == letter.Incoming(cause, letter.HeaderNumber) &&
-		letter.Declared(cause, given, letter.HeaderNumber) != number &&
-		(metadata.Has(letter.HeaderInherited) || copiesHeaders(cause, given))
+	number := metadata.Get(wire.HeaderNumber)
+	copied := number != "" && number == letter.Incoming(cause, wire.HeaderNumber) &&
+		letter.Declared(cause, given, wire.HeaderNumber) != number &&
+		(metadata.Has(wire.HeaderInherited) || copiesHeaders(cause, given))
 	if copied {
-		metadata.Del(letter.HeaderNumber)
-		metadata.Del(letter.HeaderCounter)
-		metadata.Del(letter.HeaderCounted)
+		metadata.Del(wire.HeaderNumber)
+		metadata.Del(wire.HeaderCounter)
+		metadata.Del(wire.HeaderCounted)
 	}
 	if strings.Trim(group, " \t") == "" {
 		return "", nil
@@ -45,12 +46,12 @@ func (p publication) counter(
 
 	migrated := p.outbox.db.Catalog.Table(numbersTable)
 	switch {
-	case copied && group == letter.Incoming(cause, letter.HeaderGroup) && (scheduled || !migrated):
-		metadata.Del(letter.HeaderGroup)
+	case copied && group == letter.Incoming(cause, wire.HeaderGroup) && (scheduled || !migrated):
+		metadata.Del(wire.HeaderGroup)
 		return "", nil
 	case scheduled:
 		return "", inbox.Permanent(fmt.Errorf("publish: a scheduled message to %q would hold up its group: "+
-			"remove its header %s, or publish it at once", p.topic, letter.HeaderGroup))
+			"remove its header %s, or publish it at once", p.topic, wire.HeaderGroup))
 	case number != "" && !copied:
 		return "", nil
 	case !migrated:
@@ -58,9 +59,9 @@ func (p publication) counter(
 			"call outbox.Migrate before outbox.Open", numbersTable)
 	}
 
-	metadata.Del(letter.HeaderNumber)
-	metadata.Set(letter.HeaderCounter, fmt.Sprintf("%s@%.16s", stream, p.outbox.name)) // each database counts by itself
-	metadata.Set(letter.HeaderCounted, event)
+	metadata.Del(wire.HeaderNumber)
+	metadata.Set(wire.HeaderCounter, fmt.Sprintf("%s@%.16s", stream, p.outbox.name)) // each database counts by itself
+	metadata.Set(wire.HeaderCounted, event)
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%x %x", stream, group))), nil
 }
 
@@ -68,7 +69,7 @@ func (p publication) counter(
 // a broker writes, or it has them all. Otherwise its sender has chosen its number, even if the two are equal.
 func copiesHeaders(cause context.Context, given message.Metadata) bool {
 	for name := range given {
-		if name == letter.HeaderCounted || letter.Broker(name) {
+		if name == wire.HeaderCounted || wire.Broker(name) {
 			return true
 		}
 	}
@@ -97,7 +98,7 @@ func (p publication) number(rows []*row) error {
 		if err != nil {
 			return fmt.Errorf("number a message to %q: %w", p.topic, err)
 		}
-		r.metadata += "&" + letter.HeaderNumber + "=" + strconv.FormatInt(n, 10)
+		r.metadata += "&" + wire.HeaderNumber + "=" + strconv.FormatInt(n, 10)
 	}
 	return nil
 }

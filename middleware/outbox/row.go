@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // eventID is the metadata that identifies an event, however often it is sent.
@@ -41,7 +42,7 @@ func (r *row) table() string {
 }
 
 // nilPayload marks a row whose payload is nil, not empty. On Kafka, that is a tombstone.
-const nilPayload = letter.Prefix + "nil-payload"
+const nilPayload = wire.Prefix + "nil-payload"
 
 func newRow(topic, event string, msg *message.Message, metadata url.Values) *row {
 	if msg.Payload == nil {
@@ -74,7 +75,7 @@ func (r *row) message() (topic string, msg *message.Message) {
 	if r.eventID != "" { // a delayed retry may have none
 		msg.Metadata.Set(eventID, decode(r.eventID))
 	}
-	if queue := msg.Metadata[letter.HeaderQueue]; queue != "" { // only a delayed retry has it
+	if queue := msg.Metadata[wire.HeaderQueue]; queue != "" { // only a delayed retry has it
 		msg.SetContext(letter.ToQueue(msg.Context(), queue))
 	}
 	return decode(r.topic), msg

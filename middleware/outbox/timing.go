@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -61,7 +62,7 @@ func (p publication) keepExpiration(cause context.Context, msg *message.Message,
 	if _, err := strconv.ParseUint(text, 10, 64); err != nil {
 		return inbox.Permanent(fmt.Errorf("publish: %s is %q: set it to a number of milliseconds", expiration, text))
 	}
-	metadata.Set(letter.HeaderSendExpiration, text)
+	metadata.Set(wire.HeaderSendExpiration, text)
 	return nil
 }
 
@@ -74,5 +75,5 @@ func inheritsExpiration(cause context.Context, metadata url.Values) bool {
 	if d, ok := letter.FromContext(cause); ok && d.Properties.Expiration == text {
 		return true
 	}
-	return text == letter.Incoming(cause, expiration) || text == letter.Incoming(cause, letter.HeaderExpiration)
+	return text == letter.Incoming(cause, expiration) || text == letter.Incoming(cause, wire.HeaderExpiration)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Unsent is a message that is not sent yet, with its Topic and EventID. WrittenAt is when it was written, and SendAt
@@ -42,7 +43,7 @@ func mentions(key string) (where string, args []any) {
 	where, args = " WHERE event_id = ?", []any{url.QueryEscape(key)}
 
 	texts := []string{key}
-	for _, form := range letter.StoredForms(key) {
+	for _, form := range wire.StoredForms(key) {
 		texts = append(texts, form, url.QueryEscape(form)) // a path of causes is encoded twice
 	}
 	for _, text := range slices.Compact(texts) {
@@ -56,15 +57,15 @@ func mentions(key string) (where string, args []any) {
 func (r *row) relate(key string, u *Unsent) bool {
 	metadata, _ := url.ParseQuery(r.metadata)
 	header := metadata.Get
-	causes := letter.LineageOf(header)
+	causes := wire.LineageOf(header)
 	u.Topic, u.EventID, u.Key, u.Causes = decode(r.topic), decode(r.eventID), header(retryKey), causes.String()
-	if u.EventID == key || letter.IsKey(u.Key, key) || len(causes.From(key)) > 0 {
+	if u.EventID == key || wire.IsKey(u.Key, key) || len(causes.From(key)) > 0 {
 		return true
 	}
 
 	// An older release wrote no cause but the correlation id. A retry has the one that its producer chose.
-	u.Correlated = len(causes) > 0 || header(letter.HeaderQueue) != ""
-	chain := header(letter.HeaderCorrelation)
+	u.Correlated = len(causes) > 0 || header(wire.HeaderQueue) != ""
+	chain := header(wire.HeaderCorrelation)
 
-	return chain == key || letter.IsKey(chain, key)
+	return chain == key || wire.IsKey(chain, key)
 }

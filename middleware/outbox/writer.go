@@ -11,17 +11,17 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
 // Services without an Owner share one relay. So the metadata of a row says who wrote it, and with which settings.
 // The relay removes these names. An older relay leaves that to the marshaler.
 const (
-	writerService = letter.Prefix + "service"
-	writerRoute   = letter.Prefix + "route"      // see sender.route
-	writerDrops   = letter.Prefix + "unroutable" // "drop" or "keep"; absent if that is not known
+	writerService = wire.Prefix + "service"
+	writerRoute   = wire.Prefix + "route"      // see sender.route
+	writerDrops   = wire.Prefix + "unroutable" // "drop" or "keep"; absent if that is not known
 )
 
 // dropper is a target that can drop messages, as *rabbit.Publisher.
@@ -119,7 +119,7 @@ func (r *relay) respect(ctx context.Context, w writer, topic string, msg *messag
 
 	other := w.service != "" && s.service != ""
 	if s.drops && (w.drops == "keep" || w.drops == "" && other) {
-		msg.Metadata.Set(letter.HeaderMandatory, "1")
+		msg.Metadata.Set(wire.HeaderMandatory, "1")
 	}
 	if !other {
 		return nil

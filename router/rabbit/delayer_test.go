@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -44,16 +45,16 @@ func TestMessageIsDelayedSeveralTimes(t *testing.T) {
 		if deaths, _ := d.Headers["x-death"].([]any); round == 0 {
 			stays += len(deaths) // RabbitMQ 3.13 empties that of a producer
 		}
-		if f := letter.Before(plainMessage{d}); f.Attempts != round {
+		if f := wire.Before(plainMessage{d}); f.Attempts != round {
 			t.Errorf("%d attempts, want %d", f.Attempts, round)
 		}
 		if round == rounds-1 {
-			history, _ := d.Headers[letter.HeaderHistory].(string)
+			history, _ := d.Headers[wire.HeaderHistory].(string)
 			if n := strings.Count(history, "expired"); n < stays || d.Headers["int64"] != int64(1)<<40 {
 				t.Errorf("history has %d stays: %q; headers %v", n, history, d.Headers)
 			}
 		} else {
-			letter.Facts{Attempts: round + 1, Queue: queue}.Write(msg.Metadata)
+			wire.Facts{Attempts: round + 1, Queue: queue}.Write(msg.Metadata)
 			if _, err := delayer.Delay(context.Background(), msg, time.Second); err != nil {
 				t.Fatal(err)
 			}

@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -45,7 +46,7 @@ func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err erro
 // Count counts the messages in one queue. It implements broker.Counter.
 func (c *Connection) Count(ctx context.Context, queue string) (broker.Count, error) {
 	n, err := c.count(ctx, queue)
-	if errors.Is(err, errHidden) && strings.HasSuffix(queue, letter.Unstorable) { // this queue is optional
+	if errors.Is(err, errHidden) && strings.HasSuffix(queue, wire.Unstorable) { // this queue is optional
 		return n, nil
 	}
 	return n, err

@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -195,7 +196,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil,
 		Policy: policy, PublishTimeout: c.PublishTimeout, Logger: c.Logger,
 	})
-	consumer := inbox.Consumer{Name: c.Consumer, Queue: letter.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}
+	consumer := inbox.Consumer{Name: c.Consumer, Queue: wire.QueueName(c.Letters.VirtualHost(), c.Queue), Mode: c.Mode}
 	var steps []time.Duration
 	if c.Delayer != nil {
 		steps = c.Delayer.steps
@@ -339,17 +340,17 @@ func (p *plain) Fingerprint() []byte {
 func (p *plain) CustomFingerprint() bool { return p.config.Fingerprint != nil }
 
 // Delay implements settle.Message.
-func (p *plain) Delay(ctx context.Context, f letter.Facts, wait time.Duration) (time.Duration, error) {
+func (p *plain) Delay(ctx context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
 	return p.config.Delayer.Delay(ctx, p.with(ctx, f), wait)
 }
 
 // DeadLetter implements settle.Message.
-func (p *plain) DeadLetter(ctx context.Context, f letter.Facts) error {
+func (p *plain) DeadLetter(ctx context.Context, f wire.Facts) error {
 	return p.letters.PublishEach(ctx, p.config.DeadLetterQueue(p.config.Queue), p.with(ctx, f))[0]
 }
 
 // with returns the message that stands for the delivery, with the facts in its metadata.
-func (p *plain) with(ctx context.Context, f letter.Facts) *message.Message {
+func (p *plain) with(ctx context.Context, f wire.Facts) *message.Message {
 	f.Queue, f.Exchange, f.RoutingKey = p.message.Delivery.Origin()
 	m := message.NewMessageWithContext(ctx, p.d.MessageId, p.d.Body)
 	m.Metadata = p.message.Delivery.Texts()

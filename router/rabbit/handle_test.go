@@ -19,6 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -193,14 +194,14 @@ func TestLoopHandlesEachMessageOnce(t *testing.T) {
 			t.Fatal("a dead letter is missing")
 		}
 		name := string(d.Body)
-		reason, _ := d.Headers[letter.HeaderReason].(string)
+		reason, _ := d.Headers[wire.HeaderReason].(string)
 		if want[name] == "" || !strings.Contains(reason, want[name]) {
 			t.Errorf("dead letter %q has the reason %q", name, reason)
 		}
-		if d.Headers[letter.HeaderConsumer] != q || d.Headers[letter.HeaderQueue] != q {
+		if d.Headers[wire.HeaderConsumer] != q || d.Headers[wire.HeaderQueue] != q {
 			t.Errorf("dead letter %q does not name its consumer and queue: %v", name, d.Headers)
 		}
-		if name == "failing" && (d.Headers["n"] != int32(7) || d.Headers[letter.HeaderAttempt] != "2" || d.Headers[letter.HeaderLetterKey] != "failing") {
+		if name == "failing" && (d.Headers["n"] != int32(7) || d.Headers[wire.HeaderAttempt] != "2" || d.Headers[wire.HeaderLetterKey] != "failing") {
 			t.Errorf("dead letter %q: %v", name, d.Headers)
 		}
 	}

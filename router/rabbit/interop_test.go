@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -161,7 +161,7 @@ func TestMessagesOfOtherClientsAreHandledOnce(t *testing.T) {
 				r.must(err)
 				if !records[0].Found {
 					d, _ := r.get(rabbit.DeadLetterQueue(queue))
-					t.Errorf("%s: no claim under %q; dead letter: %v", route, p.key, d.Headers[letter.HeaderReason])
+					t.Errorf("%s: no claim under %q; dead letter: %v", route, p.key, d.Headers[wire.HeaderReason])
 				}
 			}
 		})
@@ -248,8 +248,8 @@ func TestDeadLetterKeepsLargeHeadersOfSpring(t *testing.T) {
 	})
 	handle(d)
 	got, ok := r.get(dlq)
-	if !ok || got.Headers["x-exception-stacktrace"] != trace || got.Headers[letter.HeaderReason] == nil {
-		t.Errorf("dead letter: %v, reason of %d bytes", ok, len(fmt.Sprint(got.Headers[letter.HeaderReason])))
+	if !ok || got.Headers["x-exception-stacktrace"] != trace || got.Headers[wire.HeaderReason] == nil {
+		t.Errorf("dead letter: %v, reason of %d bytes", ok, len(fmt.Sprint(got.Headers[wire.HeaderReason])))
 	}
 }
 

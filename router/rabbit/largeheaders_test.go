@@ -8,7 +8,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -33,7 +33,7 @@ func TestDeadLetterOfAMessageWithLargeHeaders(t *testing.T) {
 			pub := r.publisher(rabbit.PublisherConfig{})
 			msg := r.receive(r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), q))
 			out := msg.CopyWithContext()
-			letter.Facts{Attempts: 10, Reason: errors.New(strings.Repeat("why ", 1_000)), Queue: q, Consumer: q}.Write(out.Metadata)
+			wire.Facts{Attempts: 10, Reason: errors.New(strings.Repeat("why ", 1_000)), Queue: q, Consumer: q}.Write(out.Metadata)
 			if err := pub.ToQueues().PublishEach(context.Background(), dlq, out)[0]; err != nil {
 				t.Fatal(err)
 			}
@@ -42,11 +42,11 @@ func TestDeadLetterOfAMessageWithLargeHeaders(t *testing.T) {
 			if !ok {
 				t.Fatal("no dead letter")
 			}
-			reason, _ := got.Headers[letter.HeaderReason].(string)
+			reason, _ := got.Headers[wire.HeaderReason].(string)
 			if !strings.HasPrefix(reason, "why ") || got.Headers["event_id"] != "e1" || got.Headers["n"] != int32(7) || got.MessageId != "m" || string(got.Body) != "body" {
 				t.Errorf("dead letter with reason %.20q, event_id %v", reason, got.Headers["event_id"])
 			}
-			dropped, _ := got.Headers[letter.HeaderDropped].(string)
+			dropped, _ := got.Headers[wire.HeaderDropped].(string)
 			if _, kept := got.Headers["large"]; dropped != c.dropped || kept == (c.dropped != "") {
 				t.Errorf("dropped %q, kept %v", dropped, kept)
 			}

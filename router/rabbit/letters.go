@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // isLetter reports whether a message is a retry, dead letter or redrive. A wrapper may have replaced one context.
@@ -19,7 +20,7 @@ func (p *Publisher) isLetter(ctx context.Context, topic string, msg *message.Mes
 // isRedrive reports whether a letter is redriven or was held. It tries its queue before Topics, where a wildcard binding of
 // another queue could take it.
 func isRedrive(msg *message.Message) bool {
-	return msg.Metadata[letter.HeaderRedrive] != "" && msg.Metadata[letter.HeaderAttempt] == "" ||
+	return msg.Metadata[wire.HeaderRedrive] != "" && msg.Metadata[wire.HeaderAttempt] == "" ||
 		letter.ResendOf(msg.Context()).Released
 }
 
@@ -64,7 +65,7 @@ func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Messag
 	headers := make(amqp.Table)
 	maps.Copy(headers, out.Headers)
 	for name, value := range msg.Metadata {
-		if letter.Ours(name) {
+		if wire.Ours(name) {
 			headers[name] = value
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // UUIDHeader is the header in which Watermill's AMQP packages send the UUID of a message.
@@ -124,13 +125,13 @@ func marshal(msg *message.Message, ours bool) amqp.Publishing {
 		MessageId: cmp.Or(msg.UUID, m[MetadataMessageID]), Headers: make(amqp.Table, len(m)+1),
 	}
 	if !ours {
-		p.Expiration = m[letter.HeaderSendExpiration]
+		p.Expiration = m[wire.HeaderSendExpiration]
 	}
 	if n, err := strconv.ParseUint(m[MetadataPriority], 10, 8); err == nil {
 		p.Priority = uint8(n)
 	}
 	for name, v := range m {
-		if !property(name) && !letter.Broker(name) && (ours || !letter.Ours(name)) {
+		if !property(name) && !wire.Broker(name) && (ours || !wire.Ours(name)) {
 			p.Headers[name] = v
 		}
 	}
@@ -176,7 +177,7 @@ func restore(d *amqp.Delivery, received *letter.Delivery) {
 
 	_, d.Exchange, d.RoutingKey = received.Origin()
 	if d.Expiration == "" {
-		d.Expiration, _ = d.Headers[letter.HeaderExpiration].(string)
+		d.Expiration, _ = d.Headers[wire.HeaderExpiration].(string)
 	}
 }
 

@@ -55,7 +55,7 @@ func (h *holdable) Revive(held letter.Held) (settle.Holdable, error) {
 	if on == nil {
 		return nil, letter.ErrOtherTransport
 	}
-	headers, _, err := wire(on.Headers)
+	headers, _, err := toWire(on.Headers)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 const (
@@ -30,7 +30,7 @@ type outgoing struct {
 // prepareMessage converts the headers, and checks that the client can write the message
 // without loss. The size of a frame depends on the connection, see fits.
 func prepareMessage(exchange, key string, p amqp.Publishing) (outgoing, error) {
-	table, n, err := wire(p.Headers)
+	table, n, err := toWire(p.Headers)
 	if err != nil {
 		return outgoing{}, err
 	}
@@ -54,7 +54,7 @@ func prepareMessage(exchange, key string, p amqp.Publishing) (outgoing, error) {
 // even beyond the size of a frame, and then no consumer can read the message or those behind it. There is room for
 // two deaths (expiry and delivery limit), which name a queue six times.
 func brokerRoom(queue string, headers amqp.Table) int {
-	if headers[letter.HeaderQueue] == nil && headers[letter.HeaderRedrive] == nil {
+	if headers[wire.HeaderQueue] == nil && headers[wire.HeaderRedrive] == nil {
 		return 0
 	}
 	return 768 + 6*len(queue)
@@ -89,11 +89,11 @@ func (o *outgoing) lighter(step int) (lighter outgoing, ok bool) {
 	p := o.Publishing
 	p.Headers = maps.Clone(p.Headers)
 	if step == 0 {
-		if reason, ok := p.Headers[letter.HeaderReason].(string); ok && len(reason) > shortReason {
-			p.Headers[letter.HeaderReason] = strings.ToValidUTF8(reason[:shortReason], "")
+		if reason, ok := p.Headers[wire.HeaderReason].(string); ok && len(reason) > shortReason {
+			p.Headers[wire.HeaderReason] = strings.ToValidUTF8(reason[:shortReason], "")
 		}
-		delete(p.Headers, letter.HeaderHistory)
-		delete(p.Headers, letter.HeaderLastError)
+		delete(p.Headers, wire.HeaderHistory)
+		delete(p.Headers, wire.HeaderLastError)
 	} else if !dropLargest(p.Headers) {
 		return *o, false
 	}
@@ -105,7 +105,7 @@ func (o *outgoing) lighter(step int) (lighter outgoing, ok bool) {
 func dropLargest(headers amqp.Table) bool {
 	name, most := "", -1
 	for h, v := range headers {
-		if _, n, err := wire(amqp.Table{h: v}); err == nil && n > most && !letter.Ours(h) {
+		if _, n, err := toWire(amqp.Table{h: v}); err == nil && n > most && !wire.Ours(h) {
 			name, most = h, n
 		}
 	}
@@ -113,7 +113,7 @@ func dropLargest(headers amqp.Table) bool {
 		return false
 	}
 	delete(headers, name)
-	dropped, _ := headers[letter.HeaderDropped].(string)
-	headers[letter.HeaderDropped] = strings.TrimPrefix(dropped+" "+name, " ")
+	dropped, _ := headers[wire.HeaderDropped].(string)
+	headers[wire.HeaderDropped] = strings.TrimPrefix(dropped+" "+name, " ")
 	return true
 }

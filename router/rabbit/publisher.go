@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -178,7 +179,7 @@ func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (ou
 	if err != nil {
 		return outgoing{}, fmt.Errorf("marshal: %w: %w", ErrNotSent, err)
 	}
-	optional := p.config.AllowUnroutable && msg.Metadata.Get(letter.HeaderMandatory) == ""
+	optional := p.config.AllowUnroutable && msg.Metadata.Get(wire.HeaderMandatory) == ""
 	if direct {
 		// A server-named address ends with its client, and RabbitMQ 3 returns even a direct reply that it delivered.
 		out, err := prepareMessage("", topic, publishing)

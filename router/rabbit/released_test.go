@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -36,8 +37,8 @@ func TestLettersKeepTheirRouteAndMarshaler(t *testing.T) {
 	} {
 		pub := r.publisher(c)
 		for _, tt := range []struct{ header, topic, queue string }{
-			{letter.HeaderAttempt, "dead", "bound"}, {letter.HeaderAttempt, "unbound", "unbound"},
-			{letter.HeaderRedrive, "dead", "dead"},
+			{wire.HeaderAttempt, "dead", "bound"}, {wire.HeaderAttempt, "unbound", "unbound"},
+			{wire.HeaderRedrive, "dead", "dead"},
 		} {
 			ctx, msg := letter.ToQueue(t.Context(), tt.topic), message.NewMessage("1", []byte("body"))
 			msg.Metadata.Set(tt.header, "1")

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // recipient is what a sender names: a topic, which may be the reply address of a request.
@@ -19,7 +20,7 @@ type recipient struct {
 }
 
 func recipientOf(topic string, msg *message.Message) recipient {
-	marked := topic != "" && msg.Metadata.Get(letter.HeaderReply) == topic
+	marked := topic != "" && msg.Metadata.Get(wire.HeaderReply) == topic
 	return recipient{topic, marked || letter.IsReply(msg.Context(), topic)}
 }
 

@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -49,7 +50,7 @@ func TestToQueuesKeepsEveryTypeAndProperty(t *testing.T) {
 	pub := r.publisher(rabbit.PublisherConfig{})
 	msg := r.receive(r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), q))
 	copied := msg.CopyWithContext()
-	copied.Metadata[letter.HeaderAttempt] = "2"
+	copied.Metadata[wire.HeaderAttempt] = "2"
 	copied.Metadata["not ours"] = "left out"
 	if err := pub.ToQueues().PublishEach(context.Background(), target, copied)[0]; err != nil {
 		t.Fatal(err)
@@ -61,12 +62,12 @@ func TestToQueuesKeepsEveryTypeAndProperty(t *testing.T) {
 	for _, name := range []string{"x-death", "CC", "x-delivery-count"} {
 		delete(want, name)
 	}
-	want[letter.HeaderAttempt] = "2"
-	want[letter.HeaderUserID] = u.Username
-	want[letter.HeaderExpiration] = "60000"
+	want[wire.HeaderAttempt] = "2"
+	want[wire.HeaderUserID] = u.Username
+	want[wire.HeaderExpiration] = "60000"
 	d, _ := letter.FromContext(msg.Context())
 	if deaths, _ := d.Headers["x-death"].([]any); len(deaths) > 0 { // RabbitMQ 3.13 empties that of a producer
-		want[letter.HeaderHistory] = "2026-07-01T10:00:00Z expired \"other\" 1\n"
+		want[wire.HeaderHistory] = "2026-07-01T10:00:00Z expired \"other\" 1\n"
 	}
 	if !reflect.DeepEqual(got.Headers, want) {
 		t.Errorf("headers:\n got %#v\nwant %#v", got.Headers, want)
@@ -88,7 +89,7 @@ func TestOrdinaryPublishesCarryNoneOfOurHeaders(t *testing.T) {
 	pub := r.publisher(rabbit.PublisherConfig{})
 	msg := message.NewMessage("u", []byte("x"))
 	maps.Copy(msg.Metadata, map[string]string{
-		letter.HeaderAttempt: "3", "x-first-death-queue": "q", "x-delivery-count": "2", "colour": "red",
+		wire.HeaderAttempt: "3", "x-first-death-queue": "q", "x-delivery-count": "2", "colour": "red",
 		rabbit.MetadataContentType: "text/plain", rabbit.MetadataPriority: "4", rabbit.MetadataMessageID: "of another",
 		rabbit.MetadataUserID: "somebody", rabbit.MetadataExpiration: "1", rabbit.MetadataTimestamp: "2020-01-01T00:00:00Z",
 	})

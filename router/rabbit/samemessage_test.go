@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -100,7 +100,7 @@ func TestRetryIsTheSameMessageAndNeverEarly(t *testing.T) {
 		})
 
 		// Its producer copied the headers of another message that had been retried.
-		copied := amqp.Table{letter.HeaderQueue: style, letter.HeaderExchange: "amq.topic", letter.HeaderRoutingKey: "old"}
+		copied := amqp.Table{wire.HeaderQueue: style, wire.HeaderExchange: "amq.topic", wire.HeaderRoutingKey: "old"}
 		sent := amqp.Publishing{MessageId: "m", Expiration: "600000", Headers: copied}
 		r.must(r.raw.QueueBind(style, style+".*", "amq.topic", false, nil))
 		r.must(r.raw.PublishWithContext(t.Context(), "amq.topic", style+".paid", false, false, sent))
@@ -123,13 +123,13 @@ func TestRetryLeavesRoomForTheHeadersOfTheBroker(t *testing.T) {
 	for size := 129_400; size <= 130_900; size += 100 {
 		r.send(queue, amqp.Publishing{Headers: amqp.Table{"large": strings.Repeat("x", size)}})
 		msg := r.receive(msgs)
-		letter.Facts{Attempts: 1, Queue: queue}.Write(msg.Metadata)
+		wire.Facts{Attempts: 1, Queue: queue}.Write(msg.Metadata)
 		_, err := delayer.Delay(t.Context(), msg, 0)
 		r.must(err)
 		msg.Ack()
 
 		msg = r.receive(msgs)
-		if len(msg.Metadata["large"]) != size && msg.Metadata[letter.HeaderDropped] != "large" {
+		if len(msg.Metadata["large"]) != size && msg.Metadata[wire.HeaderDropped] != "large" {
 			t.Errorf("a header of %d bytes is neither kept nor named as dropped", size)
 		}
 		msg.Ack()

@@ -37,9 +37,9 @@ func deepClone(v any) any {
 	return v
 }
 
-// wire returns headers as the client writes them, and their size on the wire. If a value
+// toWire returns headers as the client writes them, and their size on the wire. If a value
 // cannot be sent without loss, the error names its header.
-func wire(headers map[string]any) (amqp.Table, int, error) {
+func toWire(headers map[string]any) (amqp.Table, int, error) {
 	if len(headers) == 0 {
 		return nil, 0, nil
 	}

@@ -13,8 +13,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Topology declares queues and exchanges that are missing. Set it if the service owns its
@@ -55,7 +55,7 @@ func DeadLetterQueue(queue string) string { return queue + ".dlq" }
 
 // RetryQueue returns "<queue>.retry.<step>", as in orders.retry.5s or orders.retry.2m.
 func RetryQueue(queue string, step time.Duration) string {
-	return letter.RetryQueue(queue, step)
+	return wire.RetryQueue(queue, step)
 }
 
 func (t *Topology) withDefaults() (*Topology, error) {

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func init() {
@@ -33,14 +33,14 @@ type stormConfig struct {
 // delivery is one message on its way to a process.
 type delivery struct {
 	Tag, N int
-	Facts  letter.Facts // attempts and waits
+	Facts  wire.Facts // attempts and waits
 }
 
 // verdict is what a process says about a delivery.
 type verdict struct {
 	Tag    int
 	What   string // ack, requeue, delay, dead, taint
-	Facts  letter.Facts
+	Facts  wire.Facts
 	Wait   time.Duration
 	Reason string
 }

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -143,15 +143,15 @@ func (m *stormMessage) Register(ctx context.Context) error {
 }
 
 // Before implements settle.Message.
-func (m *stormMessage) Before() letter.Facts { return m.Facts }
+func (m *stormMessage) Before() wire.Facts { return m.Facts }
 
 // Delay implements settle.Message.
-func (m *stormMessage) Delay(_ context.Context, f letter.Facts, wait time.Duration) (time.Duration, error) {
+func (m *stormMessage) Delay(_ context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
 	return wait, m.publish(verdict{What: "delay", Facts: f, Wait: wait})
 }
 
 // DeadLetter implements settle.Message.
-func (m *stormMessage) DeadLetter(_ context.Context, f letter.Facts) error {
+func (m *stormMessage) DeadLetter(_ context.Context, f wire.Facts) error {
 	return m.publish(verdict{What: "dead", Reason: f.Reason.Error()})
 }
 

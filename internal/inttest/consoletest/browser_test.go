@@ -10,7 +10,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -41,7 +41,7 @@ func TestPictures(t *testing.T) {
 	_, err = s.db.Exec("UPDATE sekali_dead_letters SET died_at = died_at - (mod(id * 7, 5) * 31 + 300) * interval '1 minute', first_failure = first_failure - (mod(id * 7, 5) * 31 + 300) * interval '1 minute' WHERE id > 60 and id < 80")
 	s.must(err)
 	for name, stopped := range map[string]string{"orders.mail": "", "orders.invoices": "", "payments.refunds": "table invoices has no column vat: run the migrations; it resumes when the column exists"} {
-		s.must(s.box.Register(t.Context(), inbox.Consumer{Name: name, Queue: letter.QueueName(s.conn.VirtualHost(), name), Service: "shop", KeyRule: inbox.DefaultKey.String()}))
+		s.must(s.box.Register(t.Context(), inbox.Consumer{Name: name, Queue: wire.QueueName(s.conn.VirtualHost(), name), Service: "shop", KeyRule: inbox.DefaultKey.String()}))
 		_, err = s.db.Exec("INSERT INTO sekali_processes VALUES ($1, 'shop-1', $2, now() - interval '40 minutes', now())", name, stopped)
 		s.must(err)
 	}

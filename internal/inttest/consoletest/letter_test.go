@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -41,7 +41,7 @@ var versions = regexp.MustCompile(`name="version" value="(\d+)"`)
 
 func TestAnOperatorCorrectsHeadersAndQueue(t *testing.T) {
 	s := newShop(t)
-	s.must(s.box.Register(t.Context(), inbox.Consumer{Name: "orders.v2", Queue: letter.QueueName(s.conn.VirtualHost(), "orders.v2"), KeyRule: inbox.DefaultKey.String()}))
+	s.must(s.box.Register(t.Context(), inbox.Consumer{Name: "orders.v2", Queue: wire.QueueName(s.conn.VirtualHost(), "orders.v2"), KeyRule: inbox.DefaultKey.String()}))
 	s.die(1, "broken", "{\n}", map[string]string{"shop": "berlin", "tax": "19", "odd": "two\nlines"})
 	page := s.page("ada").URL
 	_, text := s.get(page + "letter?id=1")

@@ -20,8 +20,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -148,7 +148,7 @@ func (s *shop) die(n int, text, body string, metadata map[string]string) {
 	})
 	page := s.page("ada")
 	for s.count() < before+int64(n) {
-		if status, text := s.post(page.URL+"collect", url.Values{"queue": {letter.QueueName(s.conn.VirtualHost(), queue)}}.Encode()); status != http.StatusOK {
+		if status, text := s.post(page.URL+"collect", url.Values{"queue": {wire.QueueName(s.conn.VirtualHost(), queue)}}.Encode()); status != http.StatusOK {
 			s.Fatal(status, text)
 		}
 	}

@@ -13,9 +13,9 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/redisinbox"
@@ -212,9 +212,9 @@ func verdicts(r *rig, db *sql.DB) {
 		{upper("e", "2"), "2", dlq.Processed},
 	} {
 		msg := c.dead.message()
-		msg.Metadata.Set(letter.HeaderReason, "failed")
-		msg.Metadata.Set(letter.HeaderConsumer, r.name)
-		msg.Metadata.Set(letter.HeaderLetterKey, c.key)
+		msg.Metadata.Set(wire.HeaderReason, "failed")
+		msg.Metadata.Set(wire.HeaderConsumer, r.name)
+		msg.Metadata.Set(wire.HeaderLetterKey, c.key)
 		must(r.t, letters.Collector(dlq.CollectorConfig{Queue: r.name})(msg))
 
 		stored, err := letters.Get(ctx, int64(i+1))

@@ -13,8 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -194,9 +194,9 @@ func callOnce(t *testing.T, s *shop.Shop, name string) {
 
 func redriveOnce(t *testing.T, s *shop.Shop, name string) {
 	dead := message.NewMessage(name, body)
-	facts := letter.Facts{Queue: name}
+	facts := wire.Facts{Queue: name}
 	facts.Write(dead.Metadata)
-	dead.Metadata.Set(letter.HeaderReason, key)
+	dead.Metadata.Set(wire.HeaderReason, key)
 	must(t, s.Letters.Collector(dlq.CollectorConfig{})(dead))
 
 	var sent []byte

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -110,7 +111,7 @@ func redriveAsNew(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name str
 
 	_, err = s.Letters.Redrive(t.Context(), pub, c)
 	must(t, err)
-	wantHeaders(t, s, letter.HeaderKey, letter.HeaderRedrive)
+	wantHeaders(t, s, wire.HeaderKey, wire.HeaderRedrive)
 }
 
 type otherHost struct{ middleware.Confirmed }
@@ -122,7 +123,7 @@ func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target st
 	out, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
 	must(t, err)
 	retry := message.NewMessage("1", body)
-	retry.Metadata.Set(letter.HeaderQueue, shop.Orders)
+	retry.Metadata.Set(wire.HeaderQueue, shop.Orders)
 	_, err = out.Delay(t.Context(), retry, 0)
 	must(t, err)
 
@@ -138,7 +139,7 @@ func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target st
 		targets <- name
 	}()
 	must(t, out.Relay(ctx, pub))
-	wantHeaders(t, s, letter.HeaderQueue)
+	wantHeaders(t, s, wire.HeaderQueue)
 	return <-targets
 }
 

@@ -1,4 +1,6 @@
-package letter
+package wire
+
+import "strings"
 
 // Prefix begins the name of every header that Sekali writes. Ordinary messages have none
 // of them. Retries, dead letters and redrives do.
@@ -61,7 +63,8 @@ const (
 
 // Headers that belong to one delivery, see Broker.
 const (
-	headerDeath         = "x-death"
+	// HeaderDeath lists the queues from which RabbitMQ has dead-lettered the message.
+	HeaderDeath         = "x-death"
 	headerDeliveryCount = "x-delivery-count"
 	headerAcquiredCount = "x-acquired-count"
 	prefixFirstDeath    = "x-first-death-"
@@ -77,3 +80,21 @@ const (
 	MetadataExchange   = "amqp-exchange"
 	MetadataRoutingKey = "amqp-routing-key"
 )
+
+// MaxHistory is the longest HeaderHistory, in bytes. Older lines are dropped.
+const MaxHistory = 4 << 10
+
+// Broker reports whether a header belongs to one delivery and must not be sent again:
+// x-death, x-first-death-*, x-last-death-*, x-delivery-count, x-acquired-count, CC, BCC, the route, and the mark with
+// which watermill-amqp says that a message was redelivered.
+func Broker(name string) bool {
+	switch name {
+	case HeaderDeath, headerDeliveryCount, headerAcquiredCount, headerCC, headerBCC, headerRedelivered,
+		MetadataExchange, MetadataRoutingKey:
+		return true
+	}
+	return strings.HasPrefix(name, prefixFirstDeath) || strings.HasPrefix(name, prefixLastDeath)
+}
+
+// Ours reports whether a header is one of Sekali's.
+func Ours(name string) bool { return strings.HasPrefix(name, Prefix) }

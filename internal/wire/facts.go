@@ -1,4 +1,4 @@
-package letter
+package wire
 
 import (
 	"encoding/hex"

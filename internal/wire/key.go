@@ -1,9 +1,7 @@
-package letter
+package wire
 
 import (
-	"context"
 	"encoding/hex"
-	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -38,21 +36,4 @@ func StoredForms(key string) []string {
 		return []string{key, inbox.StoredKey(key)}
 	}
 	return []string{inbox.StoredKey(key)}
-}
-
-// Lookup returns the claims of a key that an operator typed, at least one. If two were found, the key is the printed
-// form of one claim and the key of another.
-func Lookup(ctx context.Context, b *inbox.Inbox, consumer, key string) ([]inbox.Record, error) {
-	var claims []inbox.Claim
-	for _, form := range StoredForms(key) {
-		claims = append(claims, inbox.Claim{Consumer: consumer, Key: form})
-	}
-	all, err := b.Lookup(ctx, claims...)
-	if err != nil {
-		return nil, err
-	}
-	if found := slices.DeleteFunc(slices.Clone(all), func(r inbox.Record) bool { return !r.Found }); len(found) > 0 {
-		return found, nil
-	}
-	return all[:1], nil
 }

@@ -1,0 +1,38 @@
+package wire
+
+// Headers that the outbox gives the messages of a handler. They lack Prefix, because they belong to the event: every
+// marshaler, retry and redrive keeps them.
+const (
+	// HeaderCauseConsumer and HeaderCauseKey name the claim whose handler published the message. The key is in
+	// stored form.
+	HeaderCauseConsumer = "sekali_cause_consumer"
+	HeaderCauseKey      = "sekali_cause_key"
+	// HeaderCausePath has the causes before that one, see Lineage.
+	HeaderCausePath = "sekali_cause_path"
+	// HeaderInherited is the event_id that was replaced because the incoming message had it.
+	HeaderInherited = "sekali_inherited_id"
+)
+
+// HeaderSendExpiration tells the marshaler that the sender chose this expiration, in milliseconds.
+const HeaderSendExpiration = Prefix + "send-expiration"
+
+// HeaderMandatory tells the publisher that AllowUnroutable does not apply to this message.
+const HeaderMandatory = Prefix + "mandatory"
+
+// Headers of ordered messages. Producers write them, so they do not have the Prefix.
+const (
+	HeaderGroup  = "sekali_group"
+	HeaderNumber = "sekali_number"
+	HeaderStream = "sekali_stream"
+	// HeaderCounter names the counter that gave the number.
+	HeaderCounter = "sekali_counter"
+	// HeaderCounted is the event_id that the outbox numbered. With another one, HeaderCounter does not count: the outbox
+	// of an older release has given a forwarded copy a number of its own, and left both headers.
+	HeaderCounted = "sekali_counted"
+)
+
+// HeaderReply marks a reply in the outbox. Its value is the reply address.
+const HeaderReply = Prefix + "reply"
+
+// HeaderCorrelation is the metadata in which Watermill keeps the correlation id.
+const HeaderCorrelation = "correlation_id"

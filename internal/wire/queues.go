@@ -1,0 +1,32 @@
+package wire
+
+import (
+	"net/url"
+	"strings"
+	"time"
+)
+
+// QueueName names a queue for the registry of consumers: "orders" in the virtual host
+// "/", and "/tenant2/orders" in the virtual host "tenant2". Two queues never have the
+// same name.
+func QueueName(virtualHost, queue string) string {
+	if virtualHost == "/" && !strings.HasPrefix(queue, "/") {
+		return queue
+	}
+	return "/" + url.PathEscape(virtualHost) + "/" + queue
+}
+
+// Unstorable follows the name of a dead letter queue in that of the queue for letters that the database refuses.
+const Unstorable = ".unstorable"
+
+// RetryQueue names the retry queue of one step.
+func RetryQueue(queue string, step time.Duration) string {
+	s := step.String()
+	if strings.HasSuffix(s, "m0s") {
+		s = strings.TrimSuffix(s, "0s")
+	}
+	if strings.HasSuffix(s, "h0m") {
+		s = strings.TrimSuffix(s, "0m")
+	}
+	return queue + ".retry." + s
+}
