@@ -95,16 +95,32 @@ func inWord(c byte) bool {
 
 var dollarQuote = regexp.MustCompile(`^\$([a-zA-Z_\x{80}-\x{10FFFF}][\w\x{80}-\x{10FFFF}]*)?\$`)
 
+// manyTokens is the number from which on values are left out: a bulk INSERT has millions.
+const manyTokens = 4096
+
 // tokens splits a text, and drops blanks and comments.
 func (w *Words) tokens(query string) tokens {
-	all, low := make(tokens, 0, min(len(query)/4, 1024)), lower(query)
+	all, low := make(tokens, 0, min(len(query)/4, manyTokens)), lower(query)
+	var before token
 	for rest := w.skip(query); rest != ""; rest = w.skip(rest) {
 		at := len(query) - len(rest)
-		n, k, margin := w.measure(rest, all.is(len(all)-1, "e") && inWord(query[at-1]))
-		all = append(all, token{text: low[at+margin : max(at+margin, at+n-margin)], spelling: rest[:n], at: at, kind: k})
-		rest = rest[n:]
+		n, k, margin := w.measure(rest, before.kind == word && before.text == "e" && inWord(query[at-1]))
+		t := token{text: low[at+margin : max(at+margin, at+n-margin)], spelling: rest[:n], at: at, kind: k}
+
+		if len(all) < manyTokens || t.isKeywordOrName() || t.text == ";" || t.text == "(" && before.isKeywordOrName() {
+			all = append(all, t)
+		}
+		before, rest = t, rest[n:]
 	}
 	return all
+}
+
+func (t token) isKeywordOrName() bool {
+	switch t.text {
+	case "", "null", "default", "true", "false":
+		return false
+	}
+	return t.kind == quoted || t.kind == word && t.text[0] > '9'
 }
 
 // measure returns the length of the token at the beginning of text, and that of its quotes. afterE: it follows the
