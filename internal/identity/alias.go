@@ -16,7 +16,7 @@ import (
 // in place of a fingerprint: so every store keeps, renames and purges them, without a migration.
 //
 // An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
-// claim records the source of its key (wire.Origin). If the alias came first, the other event takes a Spare.
+// claim records the source of its key (Origin). If the alias came first, the other event takes a Spare.
 
 // Keys are the keys of one message, in stored form. Most messages have no Alias.
 type Keys struct {
