@@ -19,7 +19,7 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 			running++
 		}
 	}
-	if running > 0 && a.canAsk() && !a.flags.yes { // in time for the question; Inbox.Change warns in any case
+	if running > 0 { // Inbox.Change warns, too, but only after the change
 		a.stderr.Linef("sekali: warning: %s running with the old rule, so a message can run under both rules: "+
 			"stop the old version before the new one starts", ops.Plural(running, "process"))
 	}
