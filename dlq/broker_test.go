@@ -42,11 +42,8 @@ type broker struct {
 func newBroker(t *testing.T, c dlq.Config) *broker {
 	t.Helper()
 	b := &broker{rig: newRig(t, databases[3], c), url: testservices.NewVirtualHost(t), effects: map[string]int{}}
-	conn, err := amqp.Dial(b.url)
-	b.must(err)
-	t.Cleanup(func() { _ = conn.Close() })
-	b.raw, err = conn.Channel()
-	b.must(err)
+	b.raw = testservices.Channel(t, b.url)
+	var err error
 	b.conn, err = rabbit.NewConnection(b.url, rabbit.ConnectionConfig{})
 	b.must(err)
 	t.Cleanup(func() { _ = b.conn.Close() })

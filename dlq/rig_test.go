@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -21,12 +20,11 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/internal/wire"
 	port "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
@@ -46,75 +44,43 @@ type database struct {
 	aged string
 }
 
+const postgresAged = "UPDATE processed_messages SET processed_at = processed_at - INTERVAL '100 days'"
+
 var databases = []database{
-	{
-		name: "postgres", mark: "$1",
-		open: func(t testing.TB) *sql.DB { return pool(t, "postgres", testservices.NewPostgresDatabase(t)) },
-		box:  postgresBox, aged: "UPDATE processed_messages SET processed_at = processed_at - INTERVAL '100 days'",
-	},
-	{
-		name: "pgx", mark: "$1",
-		open: func(t testing.TB) *sql.DB { return pool(t, "pgx", testservices.NewPostgresDatabase(t)) },
-		box:  postgresBox, aged: "UPDATE processed_messages SET processed_at = processed_at - INTERVAL '100 days'",
-	},
-	{
-		name: "mariadb", mark: "?",
-		open: func(t testing.TB) *sql.DB { return pool(t, "mysql", testservices.NewMariaDBDatabase(t)) },
+	onDriver("postgres", "postgres", "$1", postgresAged),
+	onDriver("pgx", "pgx", "$1", postgresAged),
+	onDriver("mariadb", "mysql", "?", "UPDATE processed_messages SET processed_at = processed_at - INTERVAL 100 DAY"),
+	onDriver("sqlite", "sqlite", "?", "UPDATE processed_messages SET processed_at = processed_at - 8640000000"),
+}
+
+func onDriver(name, driver, mark, aged string) database {
+	return database{
+		name: name, mark: mark, aged: aged,
+		open: func(t testing.TB) *sql.DB { return pool(t, driver, testinbox.NewSource(t, driver)) },
 		box: func(t testing.TB, db *sql.DB) (*inbox.Inbox, error) {
-			if err := mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}); err != nil {
+			if err := testinbox.Migrate(t, driver, db); err != nil {
 				return nil, err
 			}
-			return mysqlinbox.Open(t.Context(), db, mysqlinbox.Config{Config: boxConfig})
+			return testinbox.Inbox(t, driver, db, boxConfig)
 		},
-		aged: "UPDATE processed_messages SET processed_at = processed_at - INTERVAL 100 DAY",
-	},
-	{
-		name: "sqlite", mark: "?",
-		open: func(t testing.TB) *sql.DB {
-			return pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "letters.db")))
-		},
-		box: func(t testing.TB, db *sql.DB) (*inbox.Inbox, error) {
-			if err := sqliteinbox.Migrate(t.Context(), db, sqliteinbox.Config{}); err != nil {
-				return nil, err
-			}
-			return sqliteinbox.Open(t.Context(), db, sqliteinbox.Config{Config: boxConfig})
-		},
-		aged: "UPDATE processed_messages SET processed_at = processed_at - 8640000000",
-	},
+	}
 }
 
 // unsafeSQLite does not wait for the disk, so it is fast.
 var unsafeSQLite = database{
 	name: "sqlite, not synchronous", mark: "?",
 	open: func(t testing.TB) *sql.DB {
-		return pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "letters.db"))+"&_pragma=synchronous(OFF)")
+		return pool(t, "sqlite", testinbox.NewSource(t, "sqlite")+"&_pragma=synchronous(OFF)")
 	},
 	box: func(t testing.TB, db *sql.DB) (*inbox.Inbox, error) {
-		if err := sqliteinbox.Migrate(t.Context(), db, sqliteinbox.Config{}); err != nil {
+		if err := testinbox.Migrate(t, "sqlite", db); err != nil {
 			return nil, err
 		}
 		return sqliteinbox.Open(t.Context(), db, sqliteinbox.Config{Config: boxConfig, AllowLossOnPowerFailure: true})
 	},
 }
 
-func postgresBox(t testing.TB, db *sql.DB) (*inbox.Inbox, error) {
-	if err := pginbox.Migrate(t.Context(), db, pginbox.Config{}); err != nil {
-		return nil, err
-	}
-	return pginbox.Open(t.Context(), db, pginbox.Config{Config: boxConfig})
-}
-
-func pool(t testing.TB, driver, dsn string) *sql.DB {
-	t.Helper()
-	db, err := sql.Open(driver, dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = db.Close() })
-	db.SetMaxOpenConns(8)
-	db.SetMaxIdleConns(8)
-	return db
-}
+func pool(t testing.TB, driver, dsn string) *sql.DB { return testservices.PoolOf(t, 8, driver, dsn) }
 
 // each runs a test on every database, with one driver each.
 func each(t *testing.T, f func(r *rig)) {
@@ -150,7 +116,7 @@ type rig struct {
 	box     *inbox.Inbox
 	config  dlq.Config
 	letters *dlq.Letters
-	log     *recorder
+	log     *testservices.Log
 	collect message.NoPublishHandlerFunc
 	pub     *publisher
 }
@@ -159,7 +125,7 @@ const queue = "orders"
 
 func newRig(t testing.TB, d database, c dlq.Config) *rig {
 	t.Helper()
-	r := &rig{TB: t, of: d, db: d.open(t), log: &recorder{}, pub: &publisher{}}
+	r := &rig{TB: t, of: d, db: d.open(t), log: &testservices.Log{}, pub: &publisher{}}
 	var err error
 	r.box, err = d.box(t, r.db)
 	r.must(err)
@@ -167,7 +133,7 @@ func newRig(t testing.TB, d database, c dlq.Config) *rig {
 	if c.Inboxes == nil {
 		c.Inboxes = map[string]*inbox.Inbox{"main": r.box}
 	}
-	c.Logger = slog.New(slog.NewTextHandler(r.log, nil))
+	c.Logger = r.log.Logger()
 	r.config = c
 	r.reopen()
 	r.register(inbox.Consumer{Name: queue, Queue: queue, KeyRule: inbox.DefaultKey.String()})
@@ -194,12 +160,7 @@ func (r *rig) reopen() {
 	r.collect = r.letters.Collector(dlq.CollectorConfig{})
 }
 
-func (r *rig) must(err error) {
-	r.Helper()
-	if err != nil {
-		r.Fatal(err)
-	}
-}
+func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
 
 // died returns a message as a stack puts it into the dead letter queue, right after a failed attempt.
 func (r *rig) died(key, body string, headers ...map[string]any) *message.Message {
@@ -412,21 +373,3 @@ var (
 	errRefused = port.Refused.Errorf("unroutable")
 	errLost    = errors.New("the answer was lost")
 )
-
-// recorder keeps the log.
-type recorder struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (l *recorder) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *recorder) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}

@@ -4,11 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"io"
 	"log/slog"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -18,6 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -30,7 +28,7 @@ type world struct {
 	box    *inbox.Inbox
 	broker *gochannel.GoChannel
 	router *message.Router
-	log    *lines
+	log    *testservices.Log
 	runErr chan error
 
 	mu      sync.Mutex
@@ -48,13 +46,11 @@ const (
 func newWorld(t testing.TB) *world {
 	t.Helper()
 	ctx := t.Context()
-	db, err := sql.Open("sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))
-	must(t, err)
-	t.Cleanup(func() { must(t, db.Close()) })
+	db := testservices.StrictPool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))
 	must(t, sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{}))
-	_, err = db.ExecContext(ctx, "CREATE TABLE effects (name TEXT NOT NULL)")
+	_, err := db.ExecContext(ctx, "CREATE TABLE effects (name TEXT NOT NULL)")
 	must(t, err)
-	w := &world{t: t, db: db, log: &lines{}, changed: make(chan struct{}), runErr: make(chan error, 1)}
+	w := &world{t: t, db: db, log: &testservices.Log{}, changed: make(chan struct{}), runErr: make(chan error, 1)}
 	w.box, err = sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: inbox.Config{
 		Service: "test",
 		Hooks:   inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { w.note(func() { w.events = append(w.events, e) }) }},
@@ -147,12 +143,9 @@ func (w *world) until(what string, cond func() bool) {
 // untilLogged waits until the log has all words.
 func (w *world) untilLogged(words ...string) {
 	w.t.Helper()
-	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if log := w.log.String(); !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(log, word) }) {
-			return
-		}
+	for _, word := range words {
+		w.log.Line(w.t, word)
 	}
-	w.t.Fatalf("the log does not have %q:\n%s", words, w.log)
 }
 
 func (w *world) outcomes() map[inbox.Outcome]int {
@@ -176,10 +169,9 @@ func (w *world) count(o inbox.Outcome) int {
 	return n
 }
 
-func (w *world) rows(query string, args ...any) (n int) {
+func (w *world) rows(query string, args ...any) int {
 	w.t.Helper()
-	must(w.t, w.db.QueryRowContext(context.Background(), query, args...).Scan(&n))
-	return n
+	return testservices.Count(w.t, w.db, query, args...)
 }
 
 func (w *world) effects(name string) int {
@@ -202,32 +194,7 @@ func effect(ctx context.Context, name string) error {
 	return err
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// lines keeps a log.
-type lines struct {
-	mu sync.Mutex
-	b  strings.Builder
-}
-
-var _ io.Writer = (*lines)(nil)
-
-func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lines) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
+var must = testservices.Must
 
 // counter names calls.
 type counter struct{ atomic.Int64 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -89,7 +90,7 @@ func replyBackend(t *testing.T, out *outbox.Outbox) requestreply.Backend[struct{
 
 // refuseRequest uses a row of the outbox as the handler's write, which is the same on each store.
 func refuseRequest(t *testing.T, db *sql.DB, box *inbox.Inbox) {
-	out, log := openOutbox(t, db), new(lines)
+	out, log := openOutbox(t, db), new(testservices.Log)
 	stack, err := middleware.NewStack(box, middleware.Trust(discard{}), middleware.StackConfig{
 		Config: middleware.Config{Consumer: consumer}, InPlace: time.Minute, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})

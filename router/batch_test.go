@@ -48,7 +48,7 @@ func joined(names []string) (s string) {
 // batches runs a service with a batch handler.
 func (r *rig) batches(b *inbox.Inbox, h middleware.BatchHandler) (stop func()) {
 	r.Helper()
-	svc, err := router.New(r.broker, b, router.Config{Topology: quick(), Logger: r.log.logger(), CloseTimeout: patience})
+	svc, err := router.New(r.broker, b, router.Config{Topology: quick(), Logger: r.log.Logger(), CloseTimeout: patience})
 	r.must(err)
 	r.must(svc.HandleBatch(queue, h))
 	return r.run(svc)
@@ -177,7 +177,7 @@ func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 	r := newRig(t)
 	var e events
 	b, err := pginbox.Open(r.Context(), r.pool(2), pginbox.Config{Config: inbox.Config{
-		Service: "test", Hooks: e.hooks(), Logger: r.log.logger(), Deadline: 3 * time.Second, LockWait: time.Second,
+		Service: "test", Hooks: e.hooks(), Logger: r.log.Logger(), Deadline: 3 * time.Second, LockWait: time.Second,
 		Already: func(context.Context, inbox.Claim) (bool, error) { return false, nil }, // so they run alone
 	}})
 	r.must(err)
@@ -201,7 +201,7 @@ func TestBatchWhoseHandlerHangs(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	var e events
-	b, err := pginbox.Open(r.Context(), r.pool(2), pginbox.Config{Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.logger(), Deadline: time.Second, LockWait: 500 * time.Millisecond}})
+	b, err := pginbox.Open(r.Context(), r.pool(2), pginbox.Config{Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.Logger(), Deadline: time.Second, LockWait: 500 * time.Millisecond}})
 	r.must(err)
 	release := make(chan struct{})
 	stop := r.batches(b, func(ctx context.Context, msgs []*message.Message) error {

@@ -51,13 +51,13 @@ func (r *rig) shipping(c courier.Config) *shipping {
 func (s *shipping) process(connections int) (stop func()) {
 	s.Helper()
 	db := s.pool(connections)
-	box, err := pginbox.Open(s.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shipping", Logger: s.log.logger()}})
+	box, err := pginbox.Open(s.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shipping", Logger: s.log.Logger()}})
 	s.must(err)
-	out, err := outbox.Open(s.Context(), db, outbox.Config{Logger: s.log.logger()})
+	out, err := outbox.Open(s.Context(), db, outbox.Config{Logger: s.log.Logger()})
 	s.must(err)
 	ledger, err := calls.Open(s.Context(), db)
 	s.must(err)
-	svc, err := router.New(s.broker, box, router.Config{Topology: quick(), Outbox: out, Calls: ledger, CallConcurrency: 200, CloseTimeout: s.call.Timeout + time.Second, Logger: s.log.logger()})
+	svc, err := router.New(s.broker, box, router.Config{Topology: quick(), Outbox: out, Calls: ledger, CallConcurrency: 200, CloseTimeout: s.call.Timeout + time.Second, Logger: s.log.Logger()})
 	s.must(err)
 	s.must(svc.HandleCall(queue, answered, s.call, func(msg *message.Message) ([]*message.Message, error) {
 		if s.beforeCall != nil {

@@ -21,7 +21,7 @@ func TestChainOfOwnMiddleware(t *testing.T) {
 	t.Parallel()
 	r, seen := newRig(t), new(events)
 	svc, err := router.New(r.broker, r.box("test", 2, seen), router.Config{
-		Topology: quick(), Concurrency: 1, Logger: r.log.logger(),
+		Topology: quick(), Concurrency: 1, Logger: r.log.Logger(),
 	})
 	r.must(err)
 	sub, err := svc.Subscriber(rabbit.Queues())
@@ -89,7 +89,7 @@ func TestChainWithDeduplicatorLosesNoRetry(t *testing.T) {
 func TestOwnDeclarationBeforeHandleSurvivesRestarts(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	conn, err := rabbit.NewConnection(r.broker, rabbit.ConnectionConfig{Logger: r.log.logger()})
+	conn, err := rabbit.NewConnection(r.broker, rabbit.ConnectionConfig{Logger: r.log.Logger()})
 	r.must(err)
 	defer conn.Close()
 	letters, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: quick()})

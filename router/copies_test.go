@@ -32,12 +32,12 @@ func TestFourHandlersOnOneQueueShareTheirClaims(t *testing.T) {
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
 	r.must(err)
 	defer pub.Close()
-	stack, err := middleware.NewStack(box, pub.ToQueues(), middleware.StackConfig{Config: middleware.Config{Consumer: queue, Queue: queue}, Logger: r.log.logger()})
+	stack, err := middleware.NewStack(box, pub.ToQueues(), middleware.StackConfig{Config: middleware.Config{Consumer: queue, Queue: queue}, Logger: r.log.Logger()})
 	r.must(err)
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: quick(), Concurrency: 4})
 	r.must(err)
 	defer sub.Close()
-	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NewSlogLogger(r.log.logger()))
+	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NewSlogLogger(r.log.Logger()))
 	r.must(err)
 	mill.AddMiddleware(stack.Middleware)
 	var mu sync.Mutex
@@ -77,7 +77,7 @@ func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
 			r := newRig(t)
 			fiftyCopies(r, copies, consumers, func(e *events) *inbox.Inbox {
 				b, err := pginbox.Open(t.Context(), r.pool(8), pginbox.Config{
-					Isolation: isolation, Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.logger()},
+					Isolation: isolation, Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.Logger()},
 				})
 				r.must(err)
 				return b
@@ -89,16 +89,14 @@ func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
 		r := newRig(t)
 		path := filepath.Join(t.TempDir(), "test.db")
 		open := func() *sql.DB {
-			db, err := sql.Open("sqlite", sqliteinbox.DSN(path))
-			r.must(err)
-			t.Cleanup(func() { _ = db.Close() })
+			db := testservices.Pool(t, "sqlite", sqliteinbox.DSN(path))
 			return db
 		}
 		r.db = open() // where effects counts
 		r.must(sqliteinbox.Migrate(t.Context(), r.db, sqliteinbox.Config{}))
 		r.exec("CREATE TABLE effects (name TEXT NOT NULL)")
 		fiftyCopies(r, copies, consumers, func(e *events) *inbox.Inbox {
-			b, err := sqliteinbox.Open(t.Context(), open(), sqliteinbox.Config{Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.logger()}})
+			b, err := sqliteinbox.Open(t.Context(), open(), sqliteinbox.Config{Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.Logger()}})
 			r.must(err)
 			return b
 		})

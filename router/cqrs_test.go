@@ -41,7 +41,7 @@ func (r *rig) shop() *shop {
 	s := &shop{rig: r}
 	s.outbox, err = outbox.Open(r.Context(), db, outbox.Config{})
 	r.must(err)
-	s.svc, err = router.New(r.broker, box, router.Config{Topics: rabbit.PubSub("shop"), Topology: &rabbit.Topology{}, Outbox: s.outbox, Logger: r.log.logger()})
+	s.svc, err = router.New(r.broker, box, router.Config{Topics: rabbit.PubSub("shop"), Topology: &rabbit.Topology{}, Outbox: s.outbox, Logger: r.log.Logger()})
 	r.must(err)
 	s.events, err = cqrs.NewEventBusWithConfig(s.outbox, cqrs.EventBusConfig{
 		GeneratePublishTopic: func(p cqrs.GenerateEventPublishTopicParams) (string, error) { return p.EventName, nil }, Marshaler: names,

@@ -6,6 +6,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"log/slog"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -34,7 +35,7 @@ func TestDatabaseAwayForAWhile(t *testing.T) {
 			var e events
 			db := awayDatabase(t, server, service)
 			box := awayBox(t, db, service, e.hooks())
-			log := &recorder{changed: make(chan struct{})}
+			log := &testservices.Log{Level: slog.LevelDebug}
 			r := &rig{TB: t, broker: testservices.NewVirtualHost(t), db: db, log: log}
 			t.Cleanup(func() {
 				if t.Failed() {
@@ -87,26 +88,14 @@ func TestDatabaseAwayForAWhile(t *testing.T) {
 func awayDatabase(t *testing.T, server *testservices.Server, service string) *sql.DB {
 	t.Helper()
 	driver := map[string]string{"postgres": "postgres", "mariadb": "mysql"}[service]
-	db, err := sql.Open(driver, server.NewDatabase())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = db.Close() })
-	const size = 12
-	db.SetMaxOpenConns(size)
-	db.SetMaxIdleConns(size)
+	db := testservices.PoolOf(t, 12, driver, server.NewDatabase())
 	if service == "mariadb" {
-		err = mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{})
+		testservices.Must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
 	} else {
-		err = pginbox.Migrate(t.Context(), db, pginbox.Config{})
-	}
-	if err != nil {
-		t.Fatal(err)
+		testservices.Must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
 	}
 	// Without a unique key, so that a second effect is seen.
-	if _, err := db.ExecContext(t.Context(), "CREATE TABLE effects (name VARCHAR(100) NOT NULL)"); err != nil {
-		t.Fatal(err)
-	}
+	testservices.Exec(t, db, "CREATE TABLE effects (name VARCHAR(100) NOT NULL)")
 	return db
 }
 

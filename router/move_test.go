@@ -97,7 +97,7 @@ func TestTwoTransportsShareTheirClaims(t *testing.T) {
 	other := gochannel.NewGoChannel(gochannel.Config{}, watermill.NopLogger{})
 	defer other.Close()
 	stack, err := middleware.NewStack(r.box("shop", 4, &e), pub.ToQueues(), middleware.StackConfig{
-		Config: middleware.Config{Consumer: "shop.stock", Queue: queue}, Logger: r.log.logger(),
+		Config: middleware.Config{Consumer: "shop.stock", Queue: queue}, Logger: r.log.Logger(),
 	})
 	r.must(err)
 	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -41,7 +40,7 @@ type rig struct {
 	db               *sql.DB
 	conn             *amqp.Connection
 	raw              *amqp.Channel
-	log              *recorder
+	log              *testservices.Log
 }
 
 func newRig(t testing.TB) *rig {
@@ -51,7 +50,7 @@ func newRig(t testing.TB) *rig {
 
 func newRigAt(t testing.TB, database string) *rig {
 	t.Helper()
-	r := &rig{TB: t, broker: testservices.NewVirtualHost(t), database: database, log: &recorder{changed: make(chan struct{})}}
+	r := &rig{TB: t, broker: testservices.NewVirtualHost(t), database: database, log: &testservices.Log{Level: slog.LevelDebug}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("log:\n%s", r.log)
@@ -69,43 +68,20 @@ func newRigAt(t testing.TB, database string) *rig {
 func (r *rig) dial() {
 	r.Helper()
 	var err error
-	r.conn, err = amqp.Dial(r.broker)
-	r.must(err)
-	r.Cleanup(func() { _ = r.conn.Close() })
+	r.conn = testservices.Dial(r, r.broker)
 	r.raw, err = r.conn.Channel()
 	r.must(err)
 	r.must(r.raw.Confirm(false))
 }
 
-func (r *rig) must(err error) {
-	r.Helper()
-	if err != nil {
-		r.Fatal(err)
-	}
-}
+func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
 
 // pool of connections to the database.
-func (r *rig) pool(size int) *sql.DB {
-	r.Helper()
-	db, err := sql.Open("postgres", r.database)
-	r.must(err)
-	r.Cleanup(func() { _ = db.Close() })
-	db.SetMaxOpenConns(size)
-	db.SetMaxIdleConns(size)
-	return db
-}
+func (r *rig) pool(size int) *sql.DB { return testservices.PoolOf(r, size, "postgres", r.database) }
 
-func (r *rig) exec(statement string) {
-	r.Helper()
-	_, err := r.db.ExecContext(r.Context(), statement)
-	r.must(err)
-}
+func (r *rig) exec(statement string) { r.Helper(); testservices.Exec(r, r.db, statement) }
 
-func (r *rig) count(query string) (n int) {
-	r.Helper()
-	r.must(r.db.QueryRowContext(r.Context(), query).Scan(&n))
-	return n
-}
+func (r *rig) count(query string) int { r.Helper(); return testservices.Count(r, r.db, query) }
 
 // effects checks the number of effects and of claims.
 func (r *rig) effects(want int) {
@@ -159,7 +135,7 @@ func (e *events) total() int {
 // box opens an inbox of a service on a pool of its own.
 func (r *rig) box(service string, size int, e *events) *inbox.Inbox {
 	r.Helper()
-	b, err := pginbox.Open(r.Context(), r.pool(size), pginbox.Config{Config: inbox.Config{Service: service, Hooks: e.hooks(), Logger: r.log.logger()}})
+	b, err := pginbox.Open(r.Context(), r.pool(size), pginbox.Config{Config: inbox.Config{Service: service, Hooks: e.hooks(), Logger: r.log.Logger()}})
 	r.must(err)
 	return b
 }
@@ -179,36 +155,13 @@ func (r *rig) start(b *inbox.Inbox, c router.Config, h message.NoPublishHandlerF
 // consumes.
 func (r *rig) run(svc *router.Router) (stop func()) {
 	r.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- svc.Run(ctx) }()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		select {
-		case err := <-done:
-			if err != nil {
-				r.Errorf("run: %v", err)
-			}
-		case <-time.After(patience):
-			r.Errorf("the service does not stop")
-		}
-	})
-	r.Cleanup(stop)
-	select {
-	case <-svc.Watermill().Running():
-	case err := <-done:
-		done <- err
-		r.Fatalf("run: %v", err)
-	case <-time.After(patience):
-		r.Fatal("the service does not start")
-	}
-	return stop
+	return testservices.Run(r, svc.Run, svc.Watermill().Running())
 }
 
 func (r *rig) service(b *inbox.Inbox, c router.Config, h message.NoPublishHandlerFunc) *router.Router {
 	r.Helper()
 	if c.Logger == nil {
-		c.Logger = r.log.logger()
+		c.Logger = r.log.Logger()
 	}
 	if c.CloseTimeout == 0 {
 		c.CloseTimeout = 30 * time.Second
@@ -234,11 +187,7 @@ func (r *rig) refused(svc *router.Router) error {
 // says checks that a text for an operator contains all words.
 func (r *rig) says(text string, words ...string) {
 	r.Helper()
-	for _, w := range words {
-		if !strings.Contains(text, w) {
-			r.Errorf("%q does not contain %q", text, w)
-		}
-	}
+	testservices.Says(r, text, words...)
 }
 
 // effect is a handler that writes one row, named by the payload.
@@ -254,10 +203,7 @@ func effect(msg *message.Message) error {
 // declare declares quorum queues.
 func (r *rig) declare(names ...string) {
 	r.Helper()
-	for _, name := range names {
-		_, err := r.raw.QueueDeclare(name, true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
-		r.must(err)
-	}
+	testservices.Declare(r, r.raw, amqp.Table{"x-queue-type": "quorum"}, names...)
 }
 
 // send publishes with the plain client and waits for the confirm.
@@ -304,25 +250,12 @@ func (r *rig) sendEvents(n, copies int) {
 func (r *rig) channel() (*amqp.Channel, error) { return r.conn.Channel() }
 
 // ready counts the messages that no consumer has.
-func (r *rig) ready(name string) int {
-	r.Helper()
-	q, err := r.raw.QueueDeclarePassive(name, true, false, false, false, nil)
-	r.must(err)
-	return q.Messages
-}
+func (r *rig) ready(name string) int { r.Helper(); return testservices.Depth(r, r.raw, name) }
 
 // letter takes one dead letter.
 func (r *rig) letter() amqp.Delivery {
 	r.Helper()
-	var d amqp.Delivery
-	r.eventually("a dead letter comes", func() bool {
-		var ok bool
-		var err error
-		d, ok, err = r.raw.Get(rabbit.DeadLetterQueue(queue), true)
-		r.must(err)
-		return ok
-	})
-	return d
+	return testservices.Take(r, r.raw, rabbit.DeadLetterQueue(queue))
 }
 
 // nothingLeft checks that the queue and its dead letter queue are empty. Call it when the
@@ -336,10 +269,7 @@ func (r *rig) nothingLeft() {
 	}
 }
 
-func (r *rig) eventually(what string, f func() bool) {
-	r.Helper()
-	testservices.Until(r, what, f)
-}
+func (r *rig) eventually(what string, f func() bool) { r.Helper(); testservices.Until(r, what, f) }
 
 // reaches waits until a count is n, for as long as it grows.
 func (r *rig) reaches(what string, n int, count func() int) {
@@ -352,55 +282,8 @@ func (r *rig) reaches(what string, n int, count func() int) {
 	}
 }
 
-// recorder keeps what was logged.
-type recorder struct {
-	mu      sync.Mutex
-	text    strings.Builder
-	changed chan struct{}
-}
-
-func (l *recorder) logger() *slog.Logger {
-	return slog.New(slog.NewTextHandler(l, &slog.HandlerOptions{Level: slog.LevelDebug}))
-}
-
-func (l *recorder) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	close(l.changed)
-	l.changed = make(chan struct{})
-	return l.text.Write(p)
-}
-
-func (l *recorder) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}
-
 // logged waits for a line with all words and returns it.
-func (r *rig) logged(words ...string) string {
-	r.Helper()
-	limit := time.After(patience)
-	for {
-		r.log.mu.Lock()
-		text, changed := r.log.text.String(), r.log.changed
-		r.log.mu.Unlock()
-	lines:
-		for line := range strings.Lines(text) {
-			for _, w := range words {
-				if !strings.Contains(line, w) {
-					continue lines
-				}
-			}
-			return line
-		}
-		select {
-		case <-changed:
-		case <-limit:
-			r.Fatalf("no line of the log contains all of %q", words)
-		}
-	}
-}
+func (r *rig) logged(words ...string) string { r.Helper(); return r.log.Line(r, words...) }
 
 // config checks that an error has class Config.
 func (r *rig) config(err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"log/slog"
 	"net/url"
 	"strings"
 	"testing"
@@ -102,7 +103,7 @@ func TestSameQueueOfAnotherVirtualHostIsRefused(t *testing.T) {
 	broker := testservices.NewVirtualHost(t)
 	box := r.box("shop", 2, new(events))
 	service := func() *router.Router {
-		svc, err := router.New(broker, box, router.Config{Topology: quick(), Logger: r.log.logger()})
+		svc, err := router.New(broker, box, router.Config{Topology: quick(), Logger: r.log.Logger()})
 		r.must(err)
 		r.must(svc.Handle(queue, effect))
 		return svc
@@ -172,8 +173,8 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			u := *u
 			c.change(&u)
-			log := &recorder{changed: make(chan struct{})}
-			svc, err := router.New(u.String(), r.box("test", 2, new(events)), router.Config{StartTimeout: c.timeout, Logger: log.logger()})
+			log := &testservices.Log{Level: slog.LevelDebug}
+			svc, err := router.New(u.String(), r.box("test", 2, new(events)), router.Config{StartTimeout: c.timeout, Logger: log.Logger()})
 			r.must(err)
 			r.must(svc.Handle(queue, effect))
 			err = r.refused(svc)
@@ -194,7 +195,7 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.logger()})
+	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.Logger()})
 	r.must(err)
 	r.must(svc.Handle(queue, effect))
 	ctx, cancel := context.WithCancel(t.Context())

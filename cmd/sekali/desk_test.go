@@ -50,14 +50,8 @@ func newDesk(t *testing.T, p place) *desk {
 	t.Helper()
 	d := &desk{shop: newShop(t, p), url: testservices.NewVirtualHost(t), queue: "orders.stock", bad: true, runs: make(map[string]int)}
 	d.env = append(d.env, "SEKALI_AMQP_URL="+d.url)
-	conn, err := amqp.Dial(d.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { conn.Close() })
-	if d.channel, err = conn.Channel(); err != nil {
-		t.Fatal(err)
-	}
+	d.channel = testservices.Channel(t, d.url)
+	var err error
 	if d.stop, err = d.start(d.queue); err != nil {
 		t.Fatal(err)
 	}
@@ -164,18 +158,12 @@ func (d *desk) publish(queue, key, body string) {
 
 func (d *desk) declare(queue string) {
 	d.t.Helper()
-	if _, err := d.channel.QueueDeclare(queue, true, false, false, false, amqp.Table{"x-queue-type": "quorum"}); err != nil {
-		d.t.Fatal(err)
-	}
+	testservices.Declare(d.t, d.channel, amqp.Table{"x-queue-type": "quorum"}, queue)
 }
 
 func (d *desk) depth(queue string) int {
 	d.t.Helper()
-	q, err := d.channel.QueueDeclarePassive(queue, true, false, false, false, nil)
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	return q.Messages
+	return testservices.Depth(d.t, d.channel, queue)
 }
 
 // until waits for a condition.

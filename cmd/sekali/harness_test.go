@@ -243,12 +243,7 @@ func (s *shop) process(consumer string, keys ...string) {
 	}
 }
 
-func (s *shop) exec(statement string) {
-	s.t.Helper()
-	if _, err := s.db.ExecContext(context.Background(), statement); err != nil {
-		s.t.Fatal(err)
-	}
-}
+func (s *shop) exec(statement string) { s.t.Helper(); testservices.Exec(s.t, s.db, statement) }
 
 func (s *shop) claimed(consumer, key string) bool {
 	s.t.Helper()

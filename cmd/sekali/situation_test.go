@@ -36,11 +36,7 @@ type situation struct {
 // situationMaker returns a function that makes situations in one virtual host.
 func situationMaker(t *testing.T) func(*testing.T) *situation {
 	address, n := testservices.NewVirtualHost(t), 0
-	raw, err := amqp.Dial(address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { raw.Close() })
+	raw := testservices.Dial(t, address)
 	conn, err := rabbit.NewConnection(address, rabbit.ConnectionConfig{Logger: silent.Logger})
 	if err != nil {
 		t.Fatal(err)
@@ -64,12 +60,7 @@ func situationMaker(t *testing.T) func(*testing.T) *situation {
 	}
 }
 
-func (s *situation) must(err error) {
-	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-}
+func (s *situation) must(err error) { s.t.Helper(); testservices.Must(s.t, err) }
 
 func (s *situation) name(text string) string { return strings.ReplaceAll(text, "$Q", s.queue) }
 func (s *situation) sql(statement string)    { s.exec(s.name(statement)) }

@@ -122,7 +122,7 @@ var imports = map[string][]string{
 	"internal/picture":      {},
 	"internal/pinned":       {},
 	"internal/dashboard":    {},
-	"internal/testservices": {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5"},
+	"internal/testservices": {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5", "github.com/rabbitmq/amqp091-go"},
 	"internal/testinbox": {
 		"internal/testservices", "middleware/inbox", "middleware/inbox/mysqlinbox", "middleware/inbox/pginbox", "middleware/inbox/pgxinbox",
 		"middleware/inbox/sqliteinbox", "github.com/jackc/pgx/v5/pgxpool", "github.com/jackc/pgx/v5/stdlib", "github.com/lib/pq",

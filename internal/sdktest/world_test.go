@@ -41,15 +41,11 @@ func newWorld(t *testing.T, sdk string) *world {
 	dsn, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
 
 	var err error
-	w.db, err = sql.Open("postgres", dsn)
-	w.must(err)
-	t.Cleanup(func() { w.db.Close() })
+	w.db = testservices.Pool(t, "postgres", dsn)
 	_, err = w.db.Exec("CREATE TABLE payments (id TEXT)")
 	w.must(err)
 
-	w.conn, err = amqp.Dial(broker)
-	w.must(err)
-	t.Cleanup(func() { w.conn.Close() })
+	w.conn = testservices.Dial(t, broker)
 	w.channel, err = w.conn.Channel()
 	w.must(err)
 
@@ -187,9 +183,4 @@ func (w *world) count(from string) (n int) {
 	return n
 }
 
-func (w *world) must(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-}
+func (w *world) must(err error) { w.t.Helper(); testservices.Must(w.t, err) }

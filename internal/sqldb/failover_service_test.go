@@ -22,12 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must
 
 // service reaches its database through a proxy. Its name is that of its consumer and its outbox.
 type service struct {

@@ -34,11 +34,7 @@ func withReleases(t *testing.T, test func(r releases)) {
 	} {
 		t.Run(d.Name, func(t *testing.T) {
 			t.Parallel()
-			db, err := sql.Open(d.Name, dsn(t))
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(func() { db.Close() })
+			db := testservices.Pool(t, d.Name, dsn(t))
 
 			index := "CREATE INDEX IF NOT EXISTS"
 			if d == sqldb.MySQL {
@@ -58,12 +54,7 @@ func withReleases(t *testing.T, test func(r releases)) {
 	}
 }
 
-func (r releases) must(err error) {
-	r.Helper()
-	if err != nil {
-		r.Fatal(err)
-	}
-}
+func (r releases) must(err error) { r.Helper(); testservices.Must(r, err) }
 
 // exec does what a migration tool does.
 func (r releases) exec(script string) {

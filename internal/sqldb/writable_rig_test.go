@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -28,34 +29,18 @@ type rig struct {
 }
 
 func onEachDatabase(t *testing.T, test func(r rig)) {
-	for kind, create := range testinbox.Databases {
-		t.Run(kind, func(t *testing.T) {
-			t.Parallel()
-			db, box, err := create(t)
-			r, ctx := rig{t, kind, db, box}, t.Context()
-			r.must(err)
-			r.must(errors.Join(outbox.Migrate(ctx, db), calls.Migrate(ctx, db), dlq.Migrate(ctx, db)))
-			r.must(box.Register(ctx, inbox.Consumer{Name: "stock", Service: "shop"}))
-			test(r)
-		})
-	}
+	testinbox.Each(t, func(t *testing.T, kind string) {
+		db, box := testinbox.New(t, kind)
+		r, ctx := rig{t, kind, db, box}, t.Context()
+		r.must(errors.Join(outbox.Migrate(ctx, db), calls.Migrate(ctx, db), dlq.Migrate(ctx, db)))
+		r.must(box.Register(ctx, inbox.Consumer{Name: "stock", Service: "shop"}))
+		test(r)
+	})
 }
 
-func (r rig) must(err error) {
-	r.Helper()
-	if err != nil {
-		r.Fatal(err)
-	}
-}
+func (r rig) must(err error) { r.Helper(); testservices.Must(r, err) }
 
-func (r rig) exec(statements ...string) {
-	r.Helper()
-	for _, statement := range statements {
-		if _, err := r.db.Exec(statement); err != nil {
-			r.Fatalf("%s: %v", statement, err)
-		}
-	}
-}
+func (r rig) exec(statements ...string) { r.Helper(); testservices.Exec(r, r.db, statements...) }
 
 func (r rig) text(query string) (text string) {
 	r.Helper()

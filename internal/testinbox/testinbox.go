@@ -18,51 +18,90 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
+var shop = inbox.Config{Service: "shop"}
+
 // Databases make an empty database, and return it with its inbox.
 var Databases = map[string]func(t testing.TB) (*sql.DB, *inbox.Inbox, error){
-	"lib/pq": func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
-		db := Open(t, "postgres", testservices.NewPostgresDatabase(t))
-		must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
-		box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-		return db, box, err
-	},
+	"lib/pq":  onDriver("postgres"),
+	"mariadb": onDriver("mysql"),
+	"sqlite":  onDriver("sqlite"),
 	"pgx": func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
-		pool, err := pgxpool.New(t.Context(), testservices.NewPostgresDatabase(t))
-		must(t, err)
+		pool, err := pgxpool.New(t.Context(), NewSource(t, "pgx"))
+		testservices.Must(t, err)
 		t.Cleanup(pool.Close)
 		db := stdlib.OpenDBFromPool(pool)
-		t.Cleanup(func() { must(t, db.Close()) })
-		must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
-		box, err := pgxinbox.Open(t.Context(), pool, pgxinbox.Config{Config: inbox.Config{Service: "shop"}})
-		return db, box, err
-	},
-	"mariadb": func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
-		db := Open(t, "mysql", testservices.NewMariaDBDatabase(t))
-		must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
-		box, err := mysqlinbox.Open(t.Context(), db, mysqlinbox.Config{Config: inbox.Config{Service: "shop"}})
-		return db, box, err
-	},
-	"sqlite": func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
-		db := Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))
-		must(t, sqliteinbox.Migrate(t.Context(), db, sqliteinbox.Config{}))
-		box, err := sqliteinbox.Open(t.Context(), db, sqliteinbox.Config{Config: inbox.Config{Service: "shop"}})
+		t.Cleanup(func() { testservices.Must(t, db.Close()) })
+		testservices.Must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
+		box, err := pgxinbox.Open(t.Context(), pool, pgxinbox.Config{Config: shop})
 		return db, box, err
 	},
 }
 
-// Open returns a pool that is closed at the end of the test.
+func onDriver(driver string) func(testing.TB) (*sql.DB, *inbox.Inbox, error) {
+	return func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
+		db := Open(t, driver, NewSource(t, driver))
+		testservices.Must(t, Migrate(t, driver, db))
+		box, err := Inbox(t, driver, db, shop)
+		return db, box, err
+	}
+}
+
+// Each runs a test for each name in Databases, side by side.
+func Each(t *testing.T, test func(t *testing.T, database string)) {
+	for database := range Databases {
+		t.Run(database, func(t *testing.T) {
+			t.Parallel()
+			test(t, database)
+		})
+	}
+}
+
+// New makes one of Databases.
+func New(t testing.TB, database string) (*sql.DB, *inbox.Inbox) {
+	t.Helper()
+	db, box, err := Databases[database](t)
+	testservices.Must(t, err)
+	return db, box
+}
+
+// NewSource makes an empty database for a driver of database/sql, and returns its URL or data source name.
+func NewSource(t testing.TB, driver string) string {
+	t.Helper()
+	switch driver {
+	case "mysql":
+		return testservices.NewMariaDBDatabase(t)
+	case "sqlite":
+		return sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db"))
+	}
+	return testservices.NewPostgresDatabase(t)
+}
+
+// Open returns a pool that keeps enough connections for many workers, and is closed at the end of the test.
 func Open(t testing.TB, driver, dsn string) *sql.DB {
 	t.Helper()
-	db, err := sql.Open(driver, dsn)
-	must(t, err)
+	db := testservices.StrictPool(t, driver, dsn)
 	db.SetMaxIdleConns(32)
-	t.Cleanup(func() { must(t, db.Close()) })
 	return db
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
+// Migrate creates the inbox's tables through a pool of that driver.
+func Migrate(t testing.TB, driver string, db *sql.DB) error {
+	switch driver {
+	case "mysql":
+		return mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{})
+	case "sqlite":
+		return sqliteinbox.Migrate(t.Context(), db, sqliteinbox.Config{})
 	}
+	return pginbox.Migrate(t.Context(), db, pginbox.Config{})
+}
+
+// Inbox opens the inbox on a pool of that driver.
+func Inbox(t testing.TB, driver string, db *sql.DB, c inbox.Config) (*inbox.Inbox, error) {
+	switch driver {
+	case "mysql":
+		return mysqlinbox.Open(t.Context(), db, mysqlinbox.Config{Config: c})
+	case "sqlite":
+		return sqliteinbox.Open(t.Context(), db, sqliteinbox.Config{Config: c})
+	}
+	return pginbox.Open(t.Context(), db, pginbox.Config{Config: c})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -667,11 +668,7 @@ func (r *rig) once(box *inbox.Inbox, key string) error {
 	return err
 }
 
-func (r *rig) exec(statement string) {
-	r.Helper()
-	_, err := r.db.ExecContext(r.Context(), statement)
-	must(r, err)
-}
+func (r *rig) exec(statement string) { r.Helper(); testservices.Exec(r, r.db, statement) }
 
 // TestBatchOfCalls checks that no call is made in the transaction of a batch: it would be made again if that fails.
 func TestBatchOfCalls(t *testing.T) {

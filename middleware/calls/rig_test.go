@@ -44,21 +44,15 @@ type rig struct {
 
 // everywhere runs a test on each database.
 func everywhere(t *testing.T, c courier.Config, test func(r *rig)) {
-	for name := range testinbox.Databases {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test(newRig(t, name, c))
-		})
-	}
+	testinbox.Each(t, func(t *testing.T, database string) { test(newRig(t, database, c)) })
 }
 
 func newRig(t testing.TB, database string, c courier.Config) *rig {
 	t.Helper()
 	r := &rig{TB: t, courier: courier.New(c)}
-	var err error
-	r.db, r.box, err = testinbox.Databases[database](t)
-	must(t, err)
+	r.db, r.box = testinbox.New(t, database)
 	must(t, outbox.Migrate(t.Context(), r.db))
+	var err error
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
 	must(t, err)
 	must(t, calls.Migrate(t.Context(), r.db))
@@ -133,9 +127,4 @@ func (r *rig) call() calls.Call {
 	return all[0]
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must

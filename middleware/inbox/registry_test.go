@@ -14,6 +14,7 @@ import (
 
 	_ "modernc.org/sqlite"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -100,11 +101,7 @@ func openWith(t *testing.T, dsn string, c inbox.Config) *inbox.Inbox {
 
 func openPool(t *testing.T, dsn string, c inbox.Config) (*sql.DB, *inbox.Inbox) {
 	t.Helper()
-	db, err := sql.Open("sqlite", dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = db.Close() })
+	db := testservices.Pool(t, "sqlite", dsn)
 	if err := sqliteinbox.Migrate(t.Context(), db, sqliteinbox.Config{}); err != nil {
 		t.Fatal(err)
 	}

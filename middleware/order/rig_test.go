@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -24,12 +25,7 @@ var (
 	note  = inbox.Note{Who: "ana", Why: "lost by the producer"}
 )
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must
 
 func says(t testing.TB, got any, want string) {
 	t.Helper()
@@ -58,14 +54,12 @@ type shop struct {
 const createTrails = "CREATE TABLE trails (name VARCHAR(40) PRIMARY KEY, trail BIGINT NOT NULL)"
 
 func newShop(t testing.TB, database string) (s shop) {
-	var err error
-	s.db, s.box, err = testinbox.Databases[database](t)
-	must(t, err)
+	s.db, s.box = testinbox.New(t, database)
 	must(t, order.Migrate(t.Context(), s.db))
+	var err error
 	s.store, err = order.Open(t.Context(), s.db)
 	must(t, err)
-	_, err = s.db.Exec(createTrails)
-	must(t, err)
+	testservices.Exec(t, s.db, createTrails)
 	return s
 }
 

@@ -2,7 +2,6 @@ package outbox_test
 
 import (
 	"context"
-	"database/sql"
 	"log/slog"
 	"path/filepath"
 	"sync"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -21,9 +21,7 @@ import (
 // relayed runs relays of one outbox on SQLite until the end of the test. publish commits messages.
 func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish func(bodies ...string)) {
 	t.Helper()
-	db, err := sql.Open("sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
-	must(t, err)
-	t.Cleanup(func() { _ = db.Close() })
+	db := testservices.Pool(t, "sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
 	must(t, outbox.Migrate(t.Context(), db))
 	out, err := outbox.Open(t.Context(), db, outbox.Config{AllowLossOnCrash: true, Logger: slog.New(slog.DiscardHandler)})
 	must(t, err)

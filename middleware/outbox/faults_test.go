@@ -315,7 +315,7 @@ func TestBrokerAway(t *testing.T) {
 	server.Kill()
 	write(batch)
 	server.Start()
-	r.dial(server.URL())
+	r.broker = testservices.Channel(r, server.URL())
 	write(batch)
 	r.empty()
 	server.Ctl("set_vm_memory_high_watermark", "0.0000001")

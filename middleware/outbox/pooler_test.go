@@ -27,7 +27,7 @@ func outboxOnly(t *testing.T, db *sql.DB) *rig {
 	must(t, err)
 
 	r := &rig{TB: t, db: db, outbox: out, url: testservices.NewVirtualHost(t)}
-	r.dial(r.url)
+	r.broker = testservices.Channel(r, r.url)
 	r.queue("events")
 	r.target = r.publisher(rabbit.PublisherConfig{})
 	return r

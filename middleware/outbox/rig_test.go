@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -42,12 +41,7 @@ type rig struct {
 
 // everywhere runs a test on each database.
 func everywhere(t *testing.T, test func(r *rig)) {
-	for name := range testinbox.Databases {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test(newRig(t, name))
-		})
-	}
+	testinbox.Each(t, func(t *testing.T, database string) { test(newRig(t, database)) })
 }
 
 func newRig(t testing.TB, database string) *rig {
@@ -58,15 +52,14 @@ func newRig(t testing.TB, database string) *rig {
 func newRigAt(t testing.TB, database, broker string) *rig {
 	t.Helper()
 	r := &rig{TB: t, url: broker}
-	var err error
-	r.db, r.box, err = testinbox.Databases[database](t)
-	must(t, err)
+	r.db, r.box = testinbox.New(t, database)
 	must(t, outbox.Migrate(t.Context(), r.db))
+	var err error
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
 	must(t, err)
 	must(t, r.box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 
-	r.dial(broker)
+	r.broker = testservices.Channel(r, broker)
 	r.target = r.publisher(rabbit.PublisherConfig{Timeout: time.Minute}) // a late confirm would make a copy
 	return r
 }
@@ -83,53 +76,20 @@ func (r *rig) publisher(c rabbit.PublisherConfig) *rabbit.Publisher {
 	return target
 }
 
-// dial connects the plain client.
-func (r *rig) dial(broker string) {
-	r.Helper()
-	conn, err := amqp.Dial(broker)
-	must(r, err)
-	r.Cleanup(func() { _ = conn.Close() })
-	r.broker, err = conn.Channel()
-	must(r, err)
-}
-
 // relay runs a relay until the test or stop ends it.
 func (r *rig) relay(target middleware.Confirmed) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- r.outbox.Relay(ctx, target) }()
-	ended := false
-	stop = func() {
-		if cancel(); !ended {
-			ended = true
-			must(r, <-done)
-		}
-	}
-	r.Cleanup(stop)
-	return stop
+	return testservices.Run(r, func(ctx context.Context) error { return r.outbox.Relay(ctx, target) }, nil)
 }
 
 // queue declares a queue with this name.
-func (r *rig) queue(name string) {
-	r.Helper()
-	_, err := r.broker.QueueDeclare(name, true, false, false, false, nil)
-	must(r, err)
-}
+func (r *rig) queue(name string) { r.Helper(); testservices.Declare(r, r.broker, nil, name) }
 
 // receive returns the next messages of a queue.
 func (r *rig) receive(queue string, n int) (got []amqp.Delivery) {
 	r.Helper()
-	r.eventually(fmt.Sprintf("%d messages in %s", n, queue), func() bool {
-		for len(got) < n {
-			d, ok, err := r.broker.Get(queue, true)
-			must(r, err)
-			if !ok {
-				return false
-			}
-			got = append(got, d)
-		}
-		return true
-	})
+	for range n {
+		got = append(got, testservices.Take(r, r.broker, queue))
+	}
 	return got
 }
 
@@ -207,11 +167,6 @@ func same(t testing.TB, what string, got, want []string) {
 	}
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must
 
 var errFailed = errors.New("failed")

@@ -84,7 +84,7 @@ func TestPanicOfAKeyInABatch(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	key := inbox.KeyFunc("second", func(m inbox.Message) (string, error) { return strings.Split(string(m.Body()), ":")[1], nil })
-	consume, err := rabbit.HandleBatch(ctx, box, rabbit.HandleConfig{Queue: q, Key: key, MaxAttempts: 1, Letters: r.publisher(rabbit.PublisherConfig{}), Logger: r.log.logger()},
+	consume, err := rabbit.HandleBatch(ctx, box, rabbit.HandleConfig{Queue: q, Key: key, MaxAttempts: 1, Letters: r.publisher(rabbit.PublisherConfig{}), Logger: r.log.Logger()},
 		func(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
 			return write(each[0], ds[0])
 		})

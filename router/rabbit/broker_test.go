@@ -109,7 +109,7 @@ func testPermission(t *testing.T, server *testservices.Server) {
 	r := newRigAt(t, server.URL())
 	q := r.queue(nil)
 	_, address, _ := strings.Cut(server.URL(), "@")
-	conn, err := rabbit.NewConnection("amqp://reader:secret@"+address, rabbit.ConnectionConfig{Logger: r.log.logger()})
+	conn, err := rabbit.NewConnection("amqp://reader:secret@"+address, rabbit.ConnectionConfig{Logger: r.log.Logger()})
 	r.must(err)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})

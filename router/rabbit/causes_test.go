@@ -33,8 +33,8 @@ func TestConsumerTimeoutIsNamed(t *testing.T) {
 	sub := r.subscriber(rabbit.SubscriberConfig{CloseTimeout: time.Second})
 	defer r.receive(r.subscribe(sub, q)).Ack()
 
-	r.eventually("the consumer is cancelled", func() bool { return r.log.count("consumer lost") > 0 })
-	r.says(r.log.text(), "consumer timeout")
+	r.eventually("the consumer is cancelled", func() bool { return r.log.Count("consumer lost") > 0 })
+	r.says(r.log.String(), "consumer timeout")
 }
 
 func TestBadNodeListsAreRefusedWithoutTheirPasswords(t *testing.T) {

@@ -57,9 +57,9 @@ func TestMessageWaitsForItsDeadLetterQueue(t *testing.T) {
 			_, stop := r.loop(q, handle)
 			r.send(q, amqp.Publishing{MessageId: "m", Body: []byte("m")})
 			const refused = "dead letter could not be published"
-			r.eventually("five refusals", func() bool { return r.log.count(refused) >= 5 })
+			r.eventually("five refusals", func() bool { return r.log.Count(refused) >= 5 })
 			var times []time.Time // of the log, because this goroutine may see it late
-			for _, found := range regexp.MustCompile(`(?m)^time=(\S+) .*`+refused).FindAllStringSubmatch(r.log.text(), 5) {
+			for _, found := range regexp.MustCompile(`(?m)^time=(\S+) .*`+refused).FindAllStringSubmatch(r.log.String(), 5) {
 				at, err := time.Parse(time.RFC3339, found[1])
 				r.must(err)
 				times = append(times, at)
@@ -70,7 +70,7 @@ func TestMessageWaitsForItsDeadLetterQueue(t *testing.T) {
 			if n := calls.Load(); n != 2 {
 				t.Errorf("%d calls of the handler, want the two attempts", n)
 			}
-			for line := range strings.Lines(r.log.text()) {
+			for line := range strings.Lines(r.log.String()) {
 				if strings.Contains(line, refused) {
 					r.says(line, "no stock") // the reason for which it is a dead letter
 				}
@@ -103,7 +103,7 @@ func TestFullDeadLetterQueueStopsNoGoodMessage(t *testing.T) {
 	r.must(err)
 	dlq := rabbit.DeadLetterQueue(q)
 	r.fill(dlq)
-	handle, err := rabbit.Handle(context.Background(), box, rabbit.HandleConfig{Queue: q, Letters: pub, Delayer: delayer, MaxAttempts: 1, Logger: r.log.logger()},
+	handle, err := rabbit.Handle(context.Background(), box, rabbit.HandleConfig{Queue: q, Letters: pub, Delayer: delayer, MaxAttempts: 1, Logger: r.log.Logger()},
 		func(ctx context.Context, d amqp.Delivery) error {
 			if strings.HasPrefix(d.MessageId, "bad") {
 				return errors.New("no stock")
@@ -132,7 +132,7 @@ func TestFullDeadLetterQueueStopsNoGoodMessage(t *testing.T) {
 	}
 	r.eventually("the good messages are processed", func() bool { return effects(r, db) == 10 })
 	r.eventually("the bad ones wait in the retry queue", func() bool { return r.ready(rabbit.RetryQueue(q, time.Hour)) == places })
-	r.says(r.log.text(), "the dead letter queue accepts no message", "no stock")
+	r.says(r.log.String(), "the dead letter queue accepts no message", "no stock")
 	r.must(ch.Close())
 	for range places {
 		<-ended
@@ -152,13 +152,13 @@ func TestMessageReturnsIfItsDeadLetterIsRefusedUntilTheEnd(t *testing.T) {
 	r.declare(dlq, nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: q, Letters: r.publisher(rabbit.PublisherConfig{}), MaxAttempts: 1, Logger: r.log.logger()},
+	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: q, Letters: r.publisher(rabbit.PublisherConfig{}), MaxAttempts: 1, Logger: r.log.Logger()},
 		func(context.Context, amqp.Delivery) error { return errors.New("no stock") })
 	r.must(err)
 	r.remove(dlq)
 	ch, stop := r.loop(q, handle)
 	r.send(q, amqp.Publishing{MessageId: "m", Body: []byte("m")})
-	r.eventually("the dead letter is refused", func() bool { return r.log.count("dead letter could not be published") > 0 })
+	r.eventually("the dead letter is refused", func() bool { return r.log.Count("dead letter could not be published") > 0 })
 	r.must(ch.Cancel("loop", false))
 	cancel()
 	stop()

@@ -32,13 +32,11 @@ func (r *rig) shop() (*inbox.Inbox, *sql.DB) {
 	ctx := context.Background()
 	// No test cuts the power, so commits need not wait for the disk.
 	dsn := strings.Replace(sqliteinbox.DSN(filepath.Join(r.TempDir(), "shop.db")), "synchronous%28FULL%29", "synchronous%28OFF%29", 1)
-	db, err := sql.Open("sqlite", dsn)
-	r.must(err)
-	r.Cleanup(func() { _ = db.Close() })
+	db := testservices.Pool(r, "sqlite", dsn)
 	r.must(sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{}))
-	_, err = db.Exec("CREATE TABLE effects (name TEXT NOT NULL)")
+	_, err := db.Exec("CREATE TABLE effects (name TEXT NOT NULL)")
 	r.must(err)
-	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{AllowLossOnPowerFailure: true, Config: inbox.Config{Service: "shop", Logger: r.log.logger()}})
+	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{AllowLossOnPowerFailure: true, Config: inbox.Config{Service: "shop", Logger: r.log.Logger()}})
 	r.must(err)
 	return box, db
 }
@@ -93,7 +91,7 @@ func (r *rig) handle(box *inbox.Inbox, c rabbit.HandleConfig, fn func(context.Co
 		c.Letters = r.publisher(rabbit.PublisherConfig{})
 	}
 	if c.Logger == nil {
-		c.Logger = r.log.logger()
+		c.Logger = r.log.Logger()
 	}
 	handle, err := rabbit.Handle(context.Background(), box, c, fn)
 	r.must(err)
@@ -121,7 +119,7 @@ func TestLoopWithTopology(t *testing.T) {
 	q := testservices.Name(t)
 	letters := r.publisher(rabbit.PublisherConfig{Topology: &rabbit.Topology{RetrySteps: []time.Duration{10 * time.Millisecond}}})
 	runs := 0
-	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: q, Letters: letters, InPlace: time.Millisecond, Logger: r.log.logger()}, func(ctx context.Context, d amqp.Delivery) error {
+	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: q, Letters: letters, InPlace: time.Millisecond, Logger: r.log.Logger()}, func(ctx context.Context, d amqp.Delivery) error {
 		if runs++; runs == 1 {
 			return errors.New("no stock")
 		}
@@ -135,7 +133,7 @@ func TestLoopWithTopology(t *testing.T) {
 	if n := r.ready(rabbit.DeadLetterQueue(q)); n != 0 {
 		t.Errorf("%d dead letters", n)
 	}
-	if text := r.log.text(); strings.Contains(text, "direction=consume") {
+	if text := r.log.String(); strings.Contains(text, "direction=consume") {
 		t.Errorf("the log:\n%s", text)
 	}
 }
@@ -314,8 +312,8 @@ func TestLoopWithAutoAckIsNamedAsTheCause(t *testing.T) {
 	for d := range deliveries { // until the broker closes the channel
 		handle(d)
 	}
-	r.eventually("the cause is logged", func() bool { return r.log.count("the broker closed the channel") > 0 })
-	r.says(r.log.text(), "consume with autoAck off", "lost", q)
+	r.eventually("the cause is logged", func() bool { return r.log.Count("the broker closed the channel") > 0 })
+	r.says(r.log.String(), "consume with autoAck off", "lost", q)
 }
 
 // A loop that still receives after the end of its context keeps the deliveries. Otherwise
@@ -340,7 +338,7 @@ func TestHandleReturnsNothingToTheQueueAfterItsEnd(t *testing.T) {
 		r.send(q, amqp.Publishing{MessageId: "m", Body: []byte("m")})
 	}
 	r.eventually("the loop gets all messages", func() bool { return received.Load() >= n })
-	if r.poll(500*time.Millisecond, func() bool { return received.Load() > n }) {
+	if testservices.Poll(500*time.Millisecond, func() bool { return received.Load() > n }) {
 		t.Errorf("%d deliveries of %d messages", received.Load(), n)
 	}
 	stop()
@@ -443,7 +441,7 @@ func TestWaitsOfALoopEndWithTheChannel(t *testing.T) {
 	r.remove(dlq)
 	ch, stop := r.loop(q, handle)
 	r.send(q, amqp.Publishing{MessageId: "m"})
-	r.eventually("the dead letter is refused", func() bool { return r.log.count("could not be published") > 1 })
+	r.eventually("the dead letter is refused", func() bool { return r.log.Count("could not be published") > 1 })
 	r.must(ch.Close())
 	stop()
 	r.eventually("the message is in the queue again", func() bool { return r.ready(q) == 1 })

@@ -4,11 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -32,7 +30,7 @@ type rig struct {
 	url  string
 	conn *rabbit.Connection
 	raw  *amqp.Channel
-	log  *lines
+	log  *testservices.Log
 }
 
 func newRig(t testing.TB) *rig {
@@ -42,7 +40,7 @@ func newRig(t testing.TB) *rig {
 
 func newRigAt(t testing.TB, url string) *rig {
 	t.Helper()
-	r := &rig{TB: t, url: url, log: &lines{}}
+	r := &rig{TB: t, url: url, log: &testservices.Log{}}
 	r.conn = r.connection(rabbit.ConnectionConfig{})
 	r.raw = r.channel()
 	return r
@@ -51,7 +49,7 @@ func newRigAt(t testing.TB, url string) *rig {
 func (r *rig) connection(c rabbit.ConnectionConfig) *rabbit.Connection {
 	r.Helper()
 	if c.Logger == nil {
-		c.Logger = r.log.logger()
+		c.Logger = r.log.Logger()
 	}
 	conn, err := rabbit.NewConnection(r.url, c)
 	r.must(err)
@@ -60,22 +58,9 @@ func (r *rig) connection(c rabbit.ConnectionConfig) *rabbit.Connection {
 }
 
 // channel of a plain client.
-func (r *rig) channel() *amqp.Channel {
-	r.Helper()
-	conn, err := amqp.Dial(r.url)
-	r.must(err)
-	r.Cleanup(func() { _ = conn.Close() })
-	ch, err := conn.Channel()
-	r.must(err)
-	return ch
-}
+func (r *rig) channel() *amqp.Channel { r.Helper(); return testservices.Channel(r, r.url) }
 
-func (r *rig) must(err error) {
-	r.Helper()
-	if err != nil {
-		r.Fatal(err)
-	}
-}
+func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
 
 func (r *rig) queue(args amqp.Table) string {
 	r.Helper()
@@ -86,8 +71,7 @@ func (r *rig) queue(args amqp.Table) string {
 
 func (r *rig) declare(name string, args amqp.Table) {
 	r.Helper()
-	_, err := r.raw.QueueDeclare(name, true, false, false, false, args)
-	r.must(err)
+	testservices.Declare(r, r.raw, args, name)
 }
 
 // remove deletes a queue with all that is in it.
@@ -107,7 +91,7 @@ func (r *rig) send(queue string, p amqp.Publishing) {
 func (r *rig) get(queue string) (amqp.Delivery, bool) {
 	r.Helper()
 	var d amqp.Delivery
-	ok := r.poll(5*time.Second, func() bool {
+	ok := testservices.Poll(5*time.Second, func() bool {
 		var ok bool
 		var err error
 		d, ok, err = r.raw.Get(queue, true)
@@ -118,30 +102,16 @@ func (r *rig) get(queue string) (amqp.Delivery, bool) {
 }
 
 // ready counts the messages that no consumer has.
-func (r *rig) ready(queue string) int {
-	r.Helper()
-	q, err := r.raw.QueueDeclarePassive(queue, true, false, false, false, nil)
-	r.must(err)
-	return q.Messages
-}
-
-func (r *rig) poll(limit time.Duration, f func() bool) bool {
-	return testservices.Poll(limit, f)
-}
+func (r *rig) ready(queue string) int { r.Helper(); return testservices.Depth(r, r.raw, queue) }
 
 // back waits until the queue has that many messages again, and returns how many it has.
 func (r *rig) back(queue string, want int) int {
 	r.Helper()
-	r.poll(patience, func() bool { return r.ready(queue) == want })
+	testservices.Poll(patience, func() bool { return r.ready(queue) == want })
 	return r.ready(queue)
 }
 
-func (r *rig) eventually(what string, f func() bool) {
-	r.Helper()
-	if !r.poll(patience, f) {
-		r.Fatalf("did not happen in %s: %s", patience, what)
-	}
-}
+func (r *rig) eventually(what string, f func() bool) { r.Helper(); testservices.Until(r, what, f) }
 
 func (r *rig) subscriber(c rabbit.SubscriberConfig) *rabbit.Subscriber {
 	r.Helper()
@@ -246,34 +216,8 @@ func (r *rig) cut(d rabbit.Direction) {
 	})
 }
 
-// lines keeps a log.
-type lines struct {
-	mu sync.Mutex
-	b  strings.Builder
-}
-
-func (l *lines) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
-
-func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lines) text() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
-
-func (l *lines) count(part string) int { return strings.Count(l.text(), part) }
-
 // says checks that a text for an operator contains all parts.
 func (r *rig) says(text string, parts ...string) {
 	r.Helper()
-	for _, part := range parts {
-		if !strings.Contains(text, part) {
-			r.Errorf("%q does not contain %q", text, part)
-		}
-	}
+	testservices.Says(r, text, parts...)
 }

@@ -49,8 +49,8 @@ func TestAHandlerCannotSettleBeforeTheCommit(t *testing.T) {
 			t.Errorf("%s: the broker got %v, want one ack", id, channel.answers)
 		}
 	}
-	if n, dead := effects(r, db), r.ready(dlq); n != 2 || dead != 1 || r.log.count("remove its calls of Ack") != 1 {
-		t.Errorf("%d effects and %d dead letters, want 2 and 1, and one warning: %s", n, dead, r.log.text())
+	if n, dead := effects(r, db), r.ready(dlq); n != 2 || dead != 1 || r.log.Count("remove its calls of Ack") != 1 {
+		t.Errorf("%d effects and %d dead letters, want 2 and 1, and one warning: %s", n, dead, r.log.String())
 	}
 }
 
@@ -62,7 +62,7 @@ func TestABatchHandlerCannotSettleBeforeTheCommit(t *testing.T) {
 	r.declare(rabbit.DeadLetterQueue(q), nil)
 
 	ctx, cancel := context.WithCancel(t.Context())
-	config := rabbit.HandleConfig{Queue: q, Letters: r.publisher(rabbit.PublisherConfig{}), Logger: r.log.logger()}
+	config := rabbit.HandleConfig{Queue: q, Letters: r.publisher(rabbit.PublisherConfig{}), Logger: r.log.Logger()}
 	consume, err := rabbit.HandleBatch(ctx, box, config, func(ctx context.Context, ds []amqp.Delivery, _ []context.Context) (err error) {
 		for _, d := range ds {
 			if err = errors.Join(err, write(ctx, d)); d.MessageId == "reject" {
@@ -107,7 +107,7 @@ func TestARecoveredChannelGetsNoOldAck(t *testing.T) {
 		inbox.NoWrites(ctx)
 		r.must(ch.Ack(99, false)) // the broker closes the channel
 		<-deliveries              // and delivers again after the recovery, with the same tag
-		r.eventually("a warning", func() bool { return r.log.count("Config.Recovery") == 1 })
+		r.eventually("a warning", func() bool { return r.log.Count("Config.Recovery") == 1 })
 		return nil
 	})
 	handle(<-deliveries)

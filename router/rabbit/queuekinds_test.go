@@ -23,7 +23,7 @@ func TestStreamOffsetEndsOnlyTheConsumerOfAStream(t *testing.T) {
 		r.send(q, amqp.Publishing{Headers: amqp.Table{"x-stream-offset": int64(7)}})
 
 		if kind == "stream" {
-			r.eventually("it is refused", func() bool { return r.log.count("the queue is a stream") == 1 })
+			r.eventually("it is refused", func() bool { return r.log.Count("the queue is a stream") == 1 })
 		} else {
 			r.receive(msgs).Ack()
 		}

@@ -30,7 +30,7 @@ func (r *rig) consumeAs(style string, fn func(sight) error) {
 	box, _ := r.shop()
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{50 * time.Millisecond}}
 	pub := r.publisher(rabbit.PublisherConfig{Topology: topology})
-	c := rabbit.HandleConfig{Queue: style, Letters: pub, InPlace: time.Millisecond, Logger: r.log.logger()}
+	c := rabbit.HandleConfig{Queue: style, Letters: pub, InPlace: time.Millisecond, Logger: r.log.Logger()}
 	plain := func(ctx context.Context, d amqp.Delivery) error {
 		return fn(sight{d.Exchange, d.RoutingKey, d.Expiration, !d.Timestamp.IsZero(), inbox.Attempt(ctx)})
 	}

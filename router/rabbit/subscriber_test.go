@@ -219,8 +219,8 @@ func TestDeletedQueueGivesNoEmptyMessageAndNoHotLoop(t *testing.T) {
 	began := time.Now()
 	_, err := r.raw.QueueDelete(q, false, false, false)
 	r.must(err)
-	r.eventually("the missing queue is named in the log", func() bool { return r.log.count("cannot consume, trying again") > 0 })
-	if text := r.log.text(); !strings.Contains(text, q) || !strings.Contains(text, rabbit.ErrNoQueue.Error()) {
+	r.eventually("the missing queue is named in the log", func() bool { return r.log.Count("cannot consume, trying again") > 0 })
+	if text := r.log.String(); !strings.Contains(text, q) || !strings.Contains(text, rabbit.ErrNoQueue.Error()) {
 		t.Errorf("the log does not say what to do:\n%s", text)
 	}
 	select {
@@ -228,7 +228,7 @@ func TestDeletedQueueGivesNoEmptyMessageAndNoHotLoop(t *testing.T) {
 		t.Fatalf("an empty message was delivered: %+v", m)
 	case <-time.After(2 * time.Second):
 	}
-	if n := r.log.count("cannot consume"); float64(n) > 7.5*time.Since(began).Seconds() {
+	if n := r.log.Count("cannot consume"); float64(n) > 7.5*time.Since(began).Seconds() {
 		t.Errorf("%d tries in %s", n, time.Since(began))
 	}
 	r.declare(q, nil)
@@ -264,7 +264,7 @@ func TestLateAcksAfterALostConnectionDoNothing(t *testing.T) {
 		old = append(old, r.receive(msgs))
 	}
 	r.cut(rabbit.Consume)
-	r.eventually("the loss is noticed", func() bool { return r.log.count("consumer lost") > 0 })
+	r.eventually("the loss is noticed", func() bool { return r.log.Count("consumer lost") > 0 })
 	for i := range 3 {
 		r.send(q, amqp.Publishing{MessageId: fmt.Sprint(3 + i)})
 	}

@@ -32,11 +32,11 @@ func testTLS(t *testing.T, server *testservices.Server) {
 	withTLS(t, server, ca, false)
 	address := server.URL()[strings.LastIndex(server.URL(), "@")+1:]
 	login := "amqps://" + strings.TrimPrefix(server.URL(), "amqp://")
-	logs := &lines{}
+	logs := &testservices.Log{}
 
 	try := func(url string, c rabbit.ConnectionConfig) error {
 		t.Helper()
-		c.Logger, c.ReconnectMax = logs.logger(), 200*time.Millisecond
+		c.Logger, c.ReconnectMax = logs.Logger(), 200*time.Millisecond
 		conn, err := rabbit.NewConnection(url, c)
 		if err != nil {
 			return err
@@ -77,8 +77,8 @@ func testTLS(t *testing.T, server *testservices.Server) {
 	if err == nil || !strings.Contains(err.Error(), "login refused") {
 		t.Errorf("login by a certificate of no user: %v", err)
 	}
-	if u, _ := amqp.ParseURI(server.URL()); strings.Contains(logs.text(), u.Password) {
-		t.Errorf("the password was logged:\n%s", logs.text())
+	if u, _ := amqp.ParseURI(server.URL()); strings.Contains(logs.String(), u.Password) {
+		t.Errorf("the password was logged:\n%s", logs.String())
 	}
 }
 

@@ -74,7 +74,7 @@ func TestExistingQueuesAreUsedAsTheyAre(t *testing.T) {
 	r.send(q, amqp.Publishing{MessageId: "m"})
 	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{}})
 	r.receive(r.subscribe(sub, q)).Ack()
-	if text := r.log.text(); !strings.Contains(text, "argument=x-") || !strings.Contains(text, q) {
+	if text := r.log.String(); !strings.Contains(text, "argument=x-") || !strings.Contains(text, q) {
 		t.Errorf("the difference is not logged:\n%s", text)
 	}
 	for _, name := range []string{rabbit.DeadLetterQueue(q), rabbit.RetryQueue(q, 5*time.Second), rabbit.RetryQueue(q, 2*time.Minute), rabbit.RetryQueue(q, time.Hour)} {
@@ -93,9 +93,9 @@ func TestLostConnectionWithoutSubscribersIsNoError(t *testing.T) {
 	r.must(sub.SubscribeInitialize(testservices.Name(t)))
 	r.must(sub.Close())
 	r.cut(rabbit.Consume)
-	r.eventually("the loss is logged", func() bool { return strings.Contains(r.log.text(), "no subscriber is open") })
-	if strings.Contains(r.log.text(), "level=ERROR") {
-		t.Errorf("the log:\n%s", r.log.text())
+	r.eventually("the loss is logged", func() bool { return strings.Contains(r.log.String(), "no subscriber is open") })
+	if strings.Contains(r.log.String(), "level=ERROR") {
+		t.Errorf("the log:\n%s", r.log.String())
 	}
 }
 
@@ -110,12 +110,12 @@ func TestQueueWithOtherArgumentsIsLoggedOnce(t *testing.T) {
 	r.subscribe(sub, q)
 	r.must(r.publisher(rabbit.PublisherConfig{Topology: topology}).Publish(q, message.NewMessage("m", nil)))
 	const said = "the queue exists with other arguments"
-	if n := r.log.count(said); n != 1 {
-		t.Errorf("logged %d times:\n%s", n, r.log.text())
+	if n := r.log.Count(said); n != 1 {
+		t.Errorf("logged %d times:\n%s", n, r.log.String())
 	}
 	for _, word := range []string{"level=WARN", "argument=x-", "sekali inbox check --management URL", q} {
-		if !strings.Contains(r.log.text(), word) {
-			t.Errorf("the log does not say %q:\n%s", word, r.log.text())
+		if !strings.Contains(r.log.String(), word) {
+			t.Errorf("the log does not say %q:\n%s", word, r.log.String())
 		}
 	}
 }

@@ -148,15 +148,7 @@ func TestACycleWithOneEventIDGoesOn(t *testing.T) {
 	}
 }
 
-// plainChannel is a producer that is not ours.
-func plainChannel(t *testing.T, broker string) *amqp.Channel {
-	conn, err := amqp.Dial(broker)
-	must(t, err)
-	t.Cleanup(func() { _ = conn.Close() })
-	ch, err := conn.Channel()
-	must(t, err)
-	return ch
-}
+var plainChannel = testservices.Channel
 
 func TestEqualIDsOfTwoTopicsInOneQueueAreAConflict(t *testing.T) {
 	t.Parallel()

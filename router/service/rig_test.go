@@ -3,7 +3,6 @@ package service_test
 import (
 	"context"
 	"database/sql"
-	"path/filepath"
 	"sync"
 	"testing"
 
@@ -14,15 +13,10 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must
 
 func sqlite(t *testing.T) inbox.Database {
-	db := testinbox.Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")))
+	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 	return sqliteinbox.Database(db, sqliteinbox.Config{})
 }
 
@@ -61,10 +55,9 @@ func until(t *testing.T, what string, condition func() bool) {
 	})
 }
 
-func count(t *testing.T, db *sql.DB, from string) (n int) {
+func count(t *testing.T, db *sql.DB, from string) int {
 	t.Helper()
-	must(t, db.QueryRow("SELECT count(*) FROM "+from).Scan(&n))
-	return n
+	return testservices.Count(t, db, "SELECT count(*) FROM "+from)
 }
 
 func send(t *testing.T, app *service.App, topic string, bodies ...string) {

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -27,9 +28,7 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 
 	open := func(parameters string) (pools []*sql.DB) {
 		for _, n := range nodes {
-			db, err := sql.Open("mysql", galeraDSN(n.client)+parameters)
-			must(t, err)
-			t.Cleanup(func() { db.Close() })
+			db := testservices.Pool(t, "mysql", galeraDSN(n.client)+parameters)
 			pools = append(pools, db)
 		}
 		return pools

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testservices"
 )
 
 // The plain client uses nothing of Sekali. After an error or a timeout, it tries the next node.
@@ -86,9 +88,7 @@ func (w *world) createTables() {
 		driver = "pgx"
 	}
 	for _, url := range w.Databases {
-		db, err := sql.Open(driver, url)
-		must(w.t, err)
-		w.t.Cleanup(func() { db.Close() })
+		db := testservices.Pool(w.t, driver, url)
 		w.pools = append(w.pools, db)
 	}
 

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/testservices"
 )
 
 // process is a server or an instance, with its process group.
@@ -76,12 +78,7 @@ func (p *process) thaw()   { p.signal(syscall.SIGCONT) }
 func (p *process) kill()   { p.signal(syscall.SIGKILL); <-p.exited }
 func (p *process) stop()   { p.signal(syscall.SIGTERM); <-p.exited }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must
 
 // eventually waits until check returns nil.
 func eventually(t *testing.T, what string, check func() error) {

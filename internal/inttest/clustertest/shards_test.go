@@ -70,20 +70,16 @@ func newShardedShop(t *testing.T, east string) *shardedShop {
 	}
 
 	open := func(url string) *sql.DB {
-		db, err := sql.Open("pgx", url)
-		must(t, err)
-		t.Cleanup(func() { db.Close() })
-		return db
+		return testservices.Pool(t, "pgx", url)
 	}
 	s.east, s.west = open(s.eastURL), open(s.westURL)
 
-	conn, err := amqp.Dial(s.broker)
-	must(t, err)
-	t.Cleanup(func() { conn.Close() })
+	conn := testservices.Dial(t, s.broker)
 
 	s.deploy("acme="+s.eastURL, "globex="+s.westURL)
 	for _, topic := range []string{"acme.paid", "acme.packed", "globex.paid", "globex.packed"} {
 		eventually(t, "the consumers of "+topic, func() error {
+			var err error
 			s.channel, err = conn.Channel()
 			must(t, err)
 			queue, err := s.channel.QueueDeclarePassive("shop."+topic+"@orders", true, false, false, false, nil)

@@ -1,9 +1,9 @@
 package combinationstest
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -14,6 +14,7 @@ import (
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testinbox"
 	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -33,22 +34,10 @@ type database struct {
 }
 
 func newDatabase(t *testing.T, store string) *database {
-	d, ctx := &database{}, t.Context()
-	switch store {
-	case "mariadb":
-		d.source = testservices.NewMariaDBDatabase(t)
-		d.pool = openPool(t, "mysql", d.source)
-		check(t, mysqlinbox.Migrate(ctx, d.pool, mysqlinbox.Config{}))
-	case "sqlite":
-		d.source = sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db"))
-		d.pool = openPool(t, "sqlite", d.source)
-		check(t, sqliteinbox.Migrate(ctx, d.pool, sqliteinbox.Config{}))
-	default:
-		d.source = testservices.NewPostgresDatabase(t)
-		d.pool = openPool(t, "postgres", d.source)
-		check(t, pginbox.Migrate(ctx, d.pool, pginbox.Config{}))
-	}
-
+	driver := cmp.Or(map[string]string{"mariadb": "mysql", "sqlite": "sqlite"}[store], "postgres")
+	d, ctx := &database{source: testinbox.NewSource(t, driver)}, t.Context()
+	d.pool = openPool(t, driver, d.source)
+	check(t, testinbox.Migrate(t, driver, d.pool))
 	check(t, outbox.Migrate(ctx, d.pool))
 	check(t, order.Migrate(ctx, d.pool))
 	check(t, dlq.Migrate(ctx, d.pool))
@@ -58,12 +47,7 @@ func newDatabase(t *testing.T, store string) *database {
 }
 
 func openPool(t *testing.T, driver, source string) *sql.DB {
-	db, err := sql.Open(driver, source)
-	check(t, err)
-	db.SetMaxOpenConns(poolSize)
-	db.SetMaxIdleConns(poolSize)
-	t.Cleanup(func() { db.Close() })
-	return db
+	return testservices.PoolOf(t, poolSize, driver, source)
 }
 
 // empty removes what the last combination left. Claims and letters stay, because each has consumers of its own.

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -57,12 +58,7 @@ func newWorld(t *testing.T, seed uint64, db *database, broker string) *world {
 	return w
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var check = testservices.Must
 
 // background runs a part of a service until the end of the test.
 func (w *world) background(run func(context.Context) error) {

@@ -1,7 +1,6 @@
 package consoletest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -105,19 +105,12 @@ func (s *shop) courier(n int) (requests *atomic.Int64) {
 	}
 	s.must(svc.HandleCall("courier.book", "courier.booked", calls.Config{Timeout: time.Second}, book))
 
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- svc.Run(ctx) }()
-	s.Cleanup(func() {
-		cancel()
-		s.must(<-ended)
-	})
-	<-svc.Watermill().Running()
+	testservices.Run(s, svc.Run, svc.Watermill().Running())
 
 	for i := range n {
 		s.must(s.pub.Publish("courier.book", message.NewMessage(fmt.Sprint("parcel-", i), []byte(`{"to":"Oslo"}`))))
 	}
-	s.until("the calls are uncertain", func() bool {
+	testservices.Until(s, "the calls are uncertain", func() bool {
 		d, err := s.conn.Depth(s.Context(), "courier.book")
 		s.must(err)
 		uncertain, err := s.ledger.CountUncertain(s.Context())
@@ -162,7 +155,7 @@ func (b *tab) resolveCalls() {
 
 func (s *shop) untilAnswers(want int) {
 	s.Helper()
-	s.until("the answers have arrived", func() bool {
+	testservices.Until(s, "the answers have arrived", func() bool {
 		d, err := s.conn.Depth(s.Context(), "courier.booked")
 		return err == nil && d.Waiting == want
 	})

@@ -1,7 +1,6 @@
 package consoletest
 
 import (
-	"context"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -59,9 +58,7 @@ func newShop(t *testing.T) *shop {
 	s := &shop{T: t, ran: make(chan struct{}, 1)}
 	var err error
 	s.dsn = testservices.NewPostgresDatabase(t)
-	s.db, err = sql.Open("postgres", s.dsn)
-	s.must(err)
-	t.Cleanup(func() { s.db.Close() })
+	s.db = testservices.Pool(t, "postgres", s.dsn)
 	s.must(pginbox.Migrate(t.Context(), s.db, pginbox.Config{}))
 	s.must(dlq.Migrate(t.Context(), s.db))
 	s.must(calls.Migrate(t.Context(), s.db))
@@ -102,29 +99,11 @@ func newShop(t *testing.T) *shop {
 		}
 		return nil
 	}))
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- svc.Run(ctx) }()
-	t.Cleanup(func() {
-		cancel()
-		s.must(<-ended)
-	})
-	<-svc.Watermill().Running()
+	testservices.Run(t, svc.Run, svc.Watermill().Running())
 	return s
 }
 
-func (s *shop) must(err error) {
-	s.Helper()
-	if err != nil {
-		s.Fatal(err)
-	}
-}
-
-// until waits for a condition.
-func (s *shop) until(what string, condition func() bool) {
-	s.Helper()
-	testservices.Until(s, what, condition)
-}
+func (s *shop) must(err error) { s.Helper(); testservices.Must(s, err) }
 
 // die makes n dead letters with this error, and collects them. Each has the metadata.
 func (s *shop) die(n int, text, body string, metadata map[string]string) {
@@ -141,7 +120,7 @@ func (s *shop) die(n int, text, body string, metadata map[string]string) {
 		}
 		s.must(s.pub.ToQueues().PublishEach(s.Context(), queue, msg)[0])
 	}
-	s.until("all are dead", func() bool {
+	testservices.Until(s, "all are dead", func() bool {
 		d, err := s.conn.Depth(s.Context(), queue)
 		s.must(err)
 		return d.Dead == n

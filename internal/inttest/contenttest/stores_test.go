@@ -74,12 +74,7 @@ func everyStore(t *testing.T, test func(s *store)) {
 	}
 }
 
-func (s *store) must(err error) {
-	s.Helper()
-	if err != nil {
-		s.Fatal(err)
-	}
-}
+func (s *store) must(err error) { s.Helper(); testservices.Must(s, err) }
 
 func (s *store) open(migrate bool) {
 	c := inbox.Config{Service: "shop", Logger: slog.New(slog.DiscardHandler)}

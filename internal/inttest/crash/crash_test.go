@@ -96,7 +96,7 @@ func TestNextConsumerWaitsForTheTransactionOfADeadOne(t *testing.T) {
 
 			next := start(t, w.settings)
 			next.says(ready)
-			w.eventually("the claim of the next consumer waits for a lock", func() bool {
+			testservices.Until(w.t, "the claim of the next consumer waits for a lock", func() bool {
 				var n int
 				must(t, w.db.QueryRowContext(t.Context(), `SELECT count(*) FROM pg_stat_activity
 					WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%processed_messages%' AND pid <> pg_backend_pid()`).Scan(&n))
@@ -125,18 +125,12 @@ func newWorld(t *testing.T, store string) *world {
 		Store: store, Database: testservices.NewPostgresDatabase(t), Broker: testservices.NewVirtualHost(t), Queue: "orders.stock",
 	}}
 	var err error
-	w.db, err = sql.Open("postgres", w.settings.Database)
-	must(t, err)
-	t.Cleanup(func() { must(t, w.db.Close()) })
+	w.db = testservices.StrictPool(t, "postgres", w.settings.Database)
 	must(t, pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
 	// No key, so that a second effect is seen.
 	_, err = w.db.ExecContext(t.Context(), "CREATE TABLE effects (payload TEXT NOT NULL)")
 	must(t, err)
-	conn, err := amqp.Dial(w.settings.Broker)
-	must(t, err)
-	t.Cleanup(func() { _ = conn.Close() })
-	w.raw, err = conn.Channel()
-	must(t, err)
+	w.raw = testservices.Channel(t, w.settings.Broker)
 	return w
 }
 
@@ -168,7 +162,7 @@ func (w *world) left(n int) {
 // queued waits until n messages are ready in the queue, and checks that there is no dead letter.
 func (w *world) queued(n int) {
 	w.t.Helper()
-	w.eventually("messages in the queue are as many as they must be", func() bool { return w.ready(w.settings.Queue) == n })
+	testservices.Until(w.t, "messages in the queue are as many as they must be", func() bool { return w.ready(w.settings.Queue) == n })
 	if letters := w.ready(rabbit.DeadLetterQueue(w.settings.Queue)); letters != 0 {
 		w.t.Errorf("%d dead letters, want none", letters)
 	}
@@ -192,14 +186,4 @@ func (w *world) await(what string, c <-chan struct{}) {
 	}
 }
 
-func (w *world) eventually(what string, f func() bool) {
-	w.t.Helper()
-	testservices.Until(w.t, what, f)
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must

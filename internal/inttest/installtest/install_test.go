@@ -107,7 +107,7 @@ func runReadme(t *testing.T, r *release) {
 	must(t, service.Start())
 	t.Cleanup(func() { service.Wait() })
 
-	until(t, "the service consumes", func() bool {
+	testservices.Until(t, "the service consumes", func() bool {
 		channel, err := conn.Channel()
 		must(t, err)
 		defer channel.Close()
@@ -122,16 +122,11 @@ func runReadme(t *testing.T, r *release) {
 		order := amqp.Publishing{Body: []byte(`{"id": "` + event + `", "item": "apple"}`)}
 		must(t, channel.PublishWithContext(t.Context(), "", "orders.stock", false, false, order))
 	}
-	until(t, "both orders are processed", func() bool { return stock() <= want })
+	testservices.Until(t, "both orders are processed", func() bool { return stock() <= want })
 
 	must(t, service.Process.Signal(syscall.SIGTERM))
 	must(t, service.Wait())
 	if got := stock(); got != want {
 		t.Errorf("the stock is %d, want %d", got, want)
 	}
-}
-
-func until(t *testing.T, what string, condition func() bool) {
-	t.Helper()
-	testservices.Until(t, what, condition)
 }

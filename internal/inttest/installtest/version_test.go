@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testservices"
 )
 
 const (
@@ -34,10 +36,4 @@ func read(t *testing.T, path ...string) string {
 	return string(text)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must

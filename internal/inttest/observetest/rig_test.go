@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"log/slog"
-	"sync"
 	"testing"
 	"time"
 
@@ -93,12 +92,7 @@ func newRig(t *testing.T) *rig {
 	return r
 }
 
-func (r *rig) must(err error) {
-	r.Helper()
-	if err != nil {
-		r.Fatal(err)
-	}
-}
+func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
 
 func (r *rig) exec(statement string, args ...any) {
 	r.Helper()
@@ -109,20 +103,7 @@ func (r *rig) exec(statement string, args ...any) {
 // run runs the service until the test or stop ends it.
 func (r *rig) run() (stop func()) {
 	r.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- r.svc.Run(ctx) }()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		r.must(<-done)
-	})
-	r.Cleanup(stop)
-	select {
-	case <-r.svc.Watermill().Running():
-	case err := <-done:
-		r.Fatal(err)
-	}
-	return stop
+	return testservices.Run(r, r.svc.Run, r.svc.Watermill().Running())
 }
 
 // sell writes a message in a transaction of its own, as a producer does.
@@ -135,9 +116,4 @@ func (r *rig) sell(ctx context.Context, topic, event, body string) {
 	r.must(r.outbox.In(tx).Publish(topic, msg))
 	r.must(tx.Commit())
 	r.outbox.Wake()
-}
-
-func (r *rig) eventually(what string, done func() bool) {
-	r.Helper()
-	testservices.Until(r, what, done)
 }

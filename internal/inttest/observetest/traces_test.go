@@ -18,6 +18,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -219,7 +220,7 @@ func (r *rig) trace(id trace.TraceID, want string) {
 			r.Logf("the trace is:\n%s", got)
 		}
 	})
-	r.eventually("the trace", func() bool { got = r.tree(id); return got == want })
+	testservices.Until(r, "the trace", func() bool { got = r.tree(id); return got == want })
 }
 
 // follow sells an order whose handler takes batches. The span of the batch has a link to the trace, and its own
@@ -228,7 +229,7 @@ func (r *rig) follow(want string) {
 	r.Helper()
 	id := r.start()
 	r.trace(id, want)
-	r.eventually("the span of the batch", func() bool {
+	testservices.Until(r, "the span of the batch", func() bool {
 		for _, s := range r.spans.Ended() {
 			for _, link := range s.Links() {
 				if link.SpanContext.TraceID() == id {

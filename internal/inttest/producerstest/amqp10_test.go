@@ -77,11 +77,7 @@ func TestAMQP10(t *testing.T) {
 // An event of the Go SDK in structured mode.
 func TestCloudEventsSDK(t *testing.T) {
 	w := newWorld(t, testservices.NewVirtualHost(t))
-	conn, err := amqp.Dial(w.broker)
-	w.must(err)
-	t.Cleanup(func() { _ = conn.Close() })
-	ch, err := conn.Channel()
-	w.must(err)
+	ch := testservices.Channel(t, w.broker)
 	body, err := json.Marshal(lampEvent(w))
 	w.must(err)
 	w.twice("/shop|order-1", string(body), func() {

@@ -37,9 +37,7 @@ func newWorld(t testing.TB, broker string) *world {
 	t.Helper()
 	w := &world{TB: t, broker: broker, events: make(chan inbox.Event, 100)}
 	var err error
-	w.db, err = sql.Open("postgres", testservices.NewPostgresDatabase(t))
-	w.must(err)
-	t.Cleanup(func() { _ = w.db.Close() })
+	w.db = testservices.Pool(t, "postgres", testservices.NewPostgresDatabase(t))
 	w.must(pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
 	// Without a unique key, so that a second effect is seen.
 	_, err = w.db.ExecContext(t.Context(), "CREATE TABLE effects (body TEXT NOT NULL)")
@@ -59,28 +57,11 @@ func newWorld(t testing.TB, broker string) *world {
 		_, err = tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ($1)", string(msg.Payload))
 		return err
 	}))
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- svc.Run(ctx) }()
-	t.Cleanup(func() {
-		cancel()
-		w.must(<-done)
-	})
-	select {
-	case <-svc.Watermill().Running():
-	case err := <-done:
-		done <- nil
-		w.Fatal(err)
-	}
+	testservices.Run(t, svc.Run, svc.Watermill().Running())
 	return w
 }
 
-func (w *world) must(err error) {
-	w.Helper()
-	if err != nil {
-		w.Fatal(err)
-	}
-}
+func (w *world) must(err error) { w.Helper(); testservices.Must(w, err) }
 
 // twice sends a message two times. The first one must take effect under this key, and the second
 // one must be its duplicate.

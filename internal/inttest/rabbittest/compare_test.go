@@ -70,11 +70,11 @@ type contest struct {
 func onChannel(b *testing.B, url string, f func(ch *amqp091.Channel) error) {
 	b.Helper()
 	conn, err := amqp091.Dial(url)
-	mustB(b, err)
+	must(b, err)
 	defer conn.Close()
 	ch, err := conn.Channel()
-	mustB(b, err)
-	mustB(b, f(ch))
+	must(b, err)
+	must(b, f(ch))
 }
 
 func declare(b *testing.B, url, queue string) {
@@ -96,7 +96,7 @@ func remove(b *testing.B, url, queue string) {
 func ours(b *testing.B, url string) *rabbit.Connection {
 	b.Helper()
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
-	mustB(b, err)
+	must(b, err)
 	return conn
 }
 
@@ -112,13 +112,13 @@ func consumeBare(b *testing.B, url, queue string, n int) (took time.Duration) {
 	b.Helper()
 	fillN(b, url, queue, n)
 	onChannel(b, url, func(ch *amqp091.Channel) error {
-		mustB(b, ch.Qos(40, 0, false)) // as Concurrency 32 has it
+		must(b, ch.Qos(40, 0, false)) // as Concurrency 32 has it
 		start := time.Now()
 		deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
-		mustB(b, err)
+		must(b, err)
 		for range n {
 			d := <-deliveries
-			mustB(b, d.Ack(false))
+			must(b, d.Ack(false))
 		}
 		took = time.Since(start)
 		return nil
@@ -132,7 +132,7 @@ func consumeOurs(b *testing.B, url, queue string, n int) time.Duration {
 	conn := ours(b, url)
 	defer conn.Close()
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 32})
-	mustB(b, err)
+	must(b, err)
 	defer sub.Close()
 	return drainN(b, sub, queue, n)
 }
@@ -141,7 +141,7 @@ func consumeTheirs(b *testing.B, url, queue string, n int) time.Duration {
 	b.Helper()
 	fillN(b, url, queue, n)
 	sub, err := wamqp.NewSubscriber(wamqp.NewDurableQueueConfig(url), watermill.NopLogger{})
-	mustB(b, err)
+	must(b, err)
 	defer sub.Close()
 	return drainN(b, sub, queue, n)
 }
@@ -150,7 +150,7 @@ func drainN(b *testing.B, sub message.Subscriber, queue string, n int) time.Dura
 	b.Helper()
 	start := time.Now()
 	msgs, err := sub.Subscribe(context.Background(), queue)
-	mustB(b, err)
+	must(b, err)
 	for range n {
 		(<-msgs).Ack()
 	}
@@ -161,11 +161,11 @@ func publishBare(b *testing.B, url, queue string, n int) (took time.Duration) {
 	b.Helper()
 	declare(b, url, queue)
 	onChannel(b, url, func(ch *amqp091.Channel) error {
-		mustB(b, ch.Confirm(false))
+		must(b, ch.Confirm(false))
 		start := time.Now()
 		for range n {
 			c, err := ch.PublishWithDeferredConfirm("", queue, true, false, amqp091.Publishing{DeliveryMode: amqp091.Persistent, Body: make([]byte, 200)})
-			mustB(b, err)
+			must(b, err)
 			c.Wait()
 		}
 		took = time.Since(start)
@@ -190,13 +190,13 @@ func publishOurs(b *testing.B, url, queue string, n, size int) time.Duration {
 	conn := ours(b, url)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	mustB(b, err)
+	must(b, err)
 	defer pub.Close()
-	mustB(b, pub.Publish(queue, batch(1)...)) // watermill-amqp is connected already, too
+	must(b, pub.Publish(queue, batch(1)...)) // watermill-amqp is connected already, too
 	msgs := batch(n)
 	start := time.Now()
 	for chunk := range slices.Chunk(msgs, size) {
-		mustB(b, pub.Publish(queue, chunk...))
+		must(b, pub.Publish(queue, chunk...))
 	}
 	return time.Since(start)
 }
@@ -208,12 +208,12 @@ func publishTheirs(b *testing.B, url, queue string, n int) time.Duration {
 	config.Publish.ConfirmDelivery = true
 	config.Publish.ChannelPoolSize = 1 // otherwise each message gets a new channel
 	pub, err := wamqp.NewPublisher(config, watermill.NopLogger{})
-	mustB(b, err)
+	must(b, err)
 	defer pub.Close()
 	msgs := batch(n)
 	start := time.Now()
 	for chunk := range slices.Chunk(msgs, 100) {
-		mustB(b, pub.Publish(queue, chunk...))
+		must(b, pub.Publish(queue, chunk...))
 	}
 	return time.Since(start)
 }
@@ -225,7 +225,7 @@ func fillN(b *testing.B, url, queue string, n int) {
 	conn := ours(b, url)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	mustB(b, err)
+	must(b, err)
 	defer pub.Close()
-	mustB(b, pub.Publish(queue, batch(n)...))
+	must(b, pub.Publish(queue, batch(n)...))
 }

@@ -35,12 +35,7 @@ func throughProxy(t *testing.T, options string, c rabbit.ConnectionConfig) (*rab
 	return conn, proxy
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must
 
 // The network cuts connections again and again. Every confirmed message arrives.
 func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
@@ -140,12 +135,12 @@ func TestNetworkDropsEverything(t *testing.T) {
 			must(t, err)
 			_, err = sub.Subscribe(context.Background(), q)
 			must(t, err)
-			until(t, "an open channel", func() bool { return pub.Publish(q, message.NewMessage("1", nil)) == nil })
+			testservices.Until(t, "an open channel", func() bool { return pub.Publish(q, message.NewMessage("1", nil)) == nil })
 
 			before := lost.Load()
 			proxy.BlackHole()
 			if heartbeat == "2" {
-				until(t, "heartbeats that end the connection", func() bool { return lost.Load() > before })
+				testservices.Until(t, "heartbeats that end the connection", func() bool { return lost.Load() > before })
 			} else if err := pub.Publish(q, message.NewMessage("2", nil)); !errors.Is(err, rabbit.ErrUnknown) {
 				t.Errorf("publish without a network: %v", err)
 			}

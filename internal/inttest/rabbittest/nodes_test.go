@@ -18,11 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-func until(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	testservices.Until(t, what, done)
-}
-
 // echo subscribes to a new queue. Its func returns when a new message has passed through that queue.
 func echo(t *testing.T, url string, c rabbit.ConnectionConfig) (*rabbit.Connection, func()) {
 	t.Helper()
@@ -42,8 +37,8 @@ func echo(t *testing.T, url string, c rabbit.ConnectionConfig) (*rabbit.Connecti
 	return conn, func() {
 		t.Helper()
 		id := testservices.Name(t)
-		until(t, "a confirm", func() bool { return pub.Publish(queue, message.NewMessage(id, nil)) == nil })
-		until(t, "a delivery", func() bool { msg := receive(t, msgs); msg.Ack(); return msg.UUID == id })
+		testservices.Until(t, "a confirm", func() bool { return pub.Publish(queue, message.NewMessage(id, nil)) == nil })
+		testservices.Until(t, "a delivery", func() bool { msg := receive(t, msgs); msg.Ack(); return msg.UUID == id })
 	}
 }
 
@@ -61,12 +56,12 @@ func TestFailover(t *testing.T) {
 		pass()
 
 		proxy.BlackHole()
-		until(t, "an error of Ready", func() bool { return conn.Ready() != nil })
+		testservices.Until(t, "an error of Ready", func() bool { return conn.Ready() != nil })
 		must(t, idle.Ready())
 
 		proxy.Heal()
 		pass()
-		until(t, "Ready", func() bool { return conn.Ready() == nil })
+		testservices.Until(t, "Ready", func() bool { return conn.Ready() == nil })
 	})
 
 	t.Run("FrozenAndDeadNodesAreLeft", func(t *testing.T) {
@@ -148,6 +143,6 @@ func TestFailover(t *testing.T) {
 
 		password, _ := u.User.Password()
 		must(t, os.WriteFile(file, []byte(password+"\n"), 0o600))
-		until(t, "a login", func() bool { return errors.Is(conn.FindQueue(t.Context(), "none"), rabbit.ErrNoQueue) })
+		testservices.Until(t, "a login", func() bool { return errors.Is(conn.FindQueue(t.Context(), "none"), rabbit.ErrNoQueue) })
 	})
 }

@@ -169,10 +169,3 @@ func TestOldAndNewInstancesSideBySide(t *testing.T) {
 		t.Errorf("old instance %d, new instance %d", byOld, byNew)
 	}
 }
-
-func mustB(b *testing.B, err error) {
-	b.Helper()
-	if err != nil {
-		b.Fatal(err)
-	}
-}

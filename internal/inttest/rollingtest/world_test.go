@@ -63,11 +63,7 @@ func newWorld(t *testing.T, from release.Version, wiring string, d database) *wo
 	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
 
 	broker := testservices.NewVirtualHost(t)
-	conn, err := amqp.Dial(broker)
-	w.must(err)
-	t.Cleanup(func() { conn.Close() })
-	w.channel, err = conn.Channel()
-	w.must(err)
+	w.channel = testservices.Channel(t, broker)
 
 	w.provider.keys = map[string]map[string]bool{}
 	server := httptest.NewServer(&w.provider)
@@ -169,15 +165,9 @@ func (w *world) exec(statement string) {
 	})
 }
 
-func (w *world) count(query string) (n int) {
+func (w *world) count(query string) int {
 	w.t.Helper()
-	w.must(w.db.QueryRow(query).Scan(&n))
-	return n
+	return testservices.Count(w.t, w.db, query)
 }
 
-func (w *world) must(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-}
+func (w *world) must(err error) { w.t.Helper(); testservices.Must(w.t, err) }

@@ -16,13 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
-func exec(t *testing.T, db *sql.DB, statements ...string) {
-	t.Helper()
-	for _, statement := range statements {
-		_, err := db.Exec(statement)
-		must(t, err)
-	}
-}
+var exec = testservices.Exec
 
 // readers return the owner's pool, and the inbox of a user who may read only the inbox's own tables.
 var readers = map[string]func(t *testing.T) (*sql.DB, func() *inbox.Inbox){

@@ -162,18 +162,9 @@ func (i instance) serves(path, text string) bool {
 
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-
-	tick := time.Tick(20 * time.Millisecond)
-	for deadline := time.Now().Add(4 * time.Minute); !condition(); <-tick {
-		if time.Now().After(deadline) {
-			t.Fatalf("gave up waiting until %s", what)
-		}
+	if !testservices.Poll(4*time.Minute, condition) {
+		t.Fatalf("gave up waiting until %s", what)
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = testservices.Must

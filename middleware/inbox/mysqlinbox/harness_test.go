@@ -108,19 +108,7 @@ func changed(t *testing.T, dsn string, change func(*mysql.Config)) string {
 	return c.FormatDSN()
 }
 
-func openDB(t *testing.T, dsn string) *sql.DB {
-	t.Helper()
-	db, err := sql.Open("mysql", dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := db.Close(); err != nil {
-			t.Errorf("close: %v", err)
-		}
-	})
-	return db
-}
+func openDB(t *testing.T, dsn string) *sql.DB { return testservices.StrictPool(t, "mysql", dsn) }
 
 // stock opens an inbox on a new database, with a table that handlers write to.
 func stock(t *testing.T, v variant, c mysqlinbox.Config) (box *inbox.Inbox, db *sql.DB, dsn string) {
@@ -196,25 +184,9 @@ func never(t *testing.T) func(context.Context) error {
 	}
 }
 
-func exec(t *testing.T, db *sql.DB, statements ...string) {
-	t.Helper()
-	for _, s := range statements {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
-		_, err := db.ExecContext(ctx, s)
-		cancel()
-		if err != nil {
-			t.Fatalf("%s: %v", s, err)
-		}
-	}
-}
+var exec = testservices.Exec
 
-func count(t *testing.T, db *sql.DB, query string) (n int) {
-	t.Helper()
-	if err := db.QueryRowContext(t.Context(), query).Scan(&n); err != nil {
-		t.Fatalf("%s: %v", query, err)
-	}
-	return n
-}
+var count = testservices.Count
 
 // isWaiting reports whether a session of the database waits for a lock.
 func isWaiting(ctx context.Context, db *sql.DB) (bool, error) {

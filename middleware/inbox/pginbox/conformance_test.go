@@ -86,30 +86,12 @@ func database(db *sql.DB, driver, url string, c pginbox.Config) inboxtest.Databa
 
 func open(t testing.TB, driver, url string) *sql.DB {
 	t.Helper()
-	db, err := sql.Open(driver, url)
-	if err != nil {
-		t.Fatal(err)
-	}
+	db := testservices.StrictPool(t, driver, url)
 	db.SetMaxIdleConns(10)
-	t.Cleanup(func() {
-		if err := db.Close(); err != nil {
-			t.Errorf("close: %v", err)
-		}
-	})
 	return db
 }
 
 // patience limits what the tests themselves ask.
 const patience = 2 * time.Minute
 
-func exec(t *testing.T, db *sql.DB, statements ...string) {
-	t.Helper()
-	for _, s := range statements {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
-		_, err := db.ExecContext(ctx, s)
-		cancel()
-		if err != nil {
-			t.Fatalf("%s: %v", s, err)
-		}
-	}
-}
+var exec = testservices.Exec

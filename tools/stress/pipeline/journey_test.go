@@ -72,12 +72,7 @@ type brokenShop struct {
 	letters   *dlq.Letters
 }
 
-func (s *brokenShop) must(err error) {
-	s.Helper()
-	if err != nil {
-		s.Fatal(err)
-	}
-}
+func (s *brokenShop) must(err error) { s.Helper(); testservices.Must(s, err) }
 
 func startShop(t *testing.T) *brokenShop {
 	s := &brokenShop{T: t, broker: testservices.NewVirtualHost(t)}
@@ -98,10 +93,8 @@ func startShop(t *testing.T) *brokenShop {
 }
 
 func (s *brokenShop) start(name string, client courier.Client) *inbox.Inbox {
-	db, err := sql.Open("postgres", testservices.NewPostgresDatabase(s.T))
-	s.must(err)
-	s.Cleanup(func() { db.Close() })
-	_, err = db.Exec("CREATE TABLE stock AS SELECT 9 AS n; CREATE TABLE reservations (id INT); CREATE TABLE shipments (id INT)")
+	db := testservices.Pool(s, "postgres", testservices.NewPostgresDatabase(s.T))
+	_, err := db.Exec("CREATE TABLE stock AS SELECT 9 AS n; CREATE TABLE reservations (id INT); CREATE TABLE shipments (id INT)")
 	s.must(err)
 
 	log := slog.New(slog.DiscardHandler)
