@@ -14,6 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -65,15 +66,8 @@ func TestLettersGoFromTheQueueToTheTableAndBackWithoutServers(t *testing.T) {
 			}
 			wait := func(what string, f func() bool) {
 				t.Helper()
-				tick := time.NewTicker(10 * time.Millisecond)
-				defer tick.Stop()
-				limit := time.After(patience)
-				for !f() {
-					select {
-					case <-tick.C:
-					case <-limit:
-						t.Fatalf("%s: %v", what, r.states())
-					}
+				if !testservices.Poll(patience, f) {
+					t.Fatalf("%s: %v", what, r.states())
 				}
 			}
 			wait("collected", func() bool { return r.count(dlq.Filter{Queue: "topic", Consumer: "stock"}) == n })

@@ -4,9 +4,9 @@ import (
 	"database/sql"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testservices"
 )
 
 // between runs f until it waits for a row that another transaction has locked. Then it commits that
@@ -19,19 +19,13 @@ func (r *rig) between(lock func(tx *sql.Tx) error, then func(), f func() error) 
 	r.must(lock(tx))
 	done := make(chan error, 1)
 	go func() { done <- f() }()
-	limit := time.After(patience)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for waiting := 0; waiting == 0; {
-		select {
-		case err := <-done:
-			r.Fatalf("it did not wait: %v", err)
-		case <-limit:
-			r.Fatal("it does not come to the row")
-		case <-tick.C:
+	testservices.Until(r, "it comes to the row", func() bool {
+		if len(done) > 0 {
+			r.Fatalf("it did not wait: %v", <-done)
 		}
-		r.must(r.db.QueryRowContext(r.Context(), "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'").Scan(&waiting))
-	}
+		return testservices.Count(r, r.db,
+			"SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'") > 0
+	})
 	if then != nil {
 		then()
 	}

@@ -89,8 +89,7 @@ func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
 		r := newRig(t)
 		path := filepath.Join(t.TempDir(), "test.db")
 		open := func() *sql.DB {
-			db := testservices.Pool(t, "sqlite", sqliteinbox.DSN(path))
-			return db
+			return testservices.Pool(t, "sqlite", sqliteinbox.DSN(path))
 		}
 		r.db = open() // where effects counts
 		r.must(sqliteinbox.Migrate(t.Context(), r.db, sqliteinbox.Config{}))

@@ -64,9 +64,7 @@ func (d *desk) start(queue string) (stop func(), err error) {
 	d.t.Helper()
 	src := d.connect()
 	box, err := src.Inbox(context.Background(), d.db, source.Options{Strict: true, Logger: silent.Logger})
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	testservices.Must(d.t, err)
 	svc, err := router.New(d.url, box, router.Config{
 		Topology: &rabbit.Topology{RetrySteps: append([]time.Duration{}, d.retries...)}, Concurrency: 4, CloseTimeout: 30 * time.Second, Logger: silent.Logger,
 		Stack: middleware.StackConfig{Config: middleware.Config{Consumer: d.queue}},
@@ -74,9 +72,7 @@ func (d *desk) start(queue string) (stop func(), err error) {
 	if err == nil {
 		err = svc.Handle(queue, d.handle)
 	}
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	testservices.Must(d.t, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- svc.Run(ctx) }()
@@ -106,9 +102,7 @@ func (d *desk) retried() (retry string, stop func()) {
 	d.stop()
 	d.retries = []time.Duration{time.Hour}
 	stop, err := d.start(d.queue)
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	testservices.Must(d.t, err)
 	retry = d.queue + ".retry.1h"
 	d.publish(d.queue, "retry-1", "x")
 	d.until("it waits for its retry", func() bool { return d.depth(retry) == 1 })
@@ -151,9 +145,7 @@ func (d *desk) publish(queue, key, body string) {
 	}
 	err := d.channel.PublishWithContext(d.t.Context(), "", queue, true, false,
 		amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: key, ContentType: "application/json", Timestamp: d.stamp, Headers: headers, Body: []byte(body)})
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	testservices.Must(d.t, err)
 }
 
 func (d *desk) declare(queue string) {

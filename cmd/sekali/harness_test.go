@@ -213,9 +213,7 @@ func newShop(t *testing.T, p place) *shop {
 func (s *shop) connect() source.Source {
 	s.t.Helper()
 	src, err := source.Parse("test", s.dsn)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	testservices.Must(s.t, err)
 	if s.db, err = src.Open(context.Background(), false); err != nil {
 		s.t.Fatal(err)
 	}
@@ -248,9 +246,7 @@ func (s *shop) exec(statement string) { s.t.Helper(); testservices.Exec(s.t, s.d
 func (s *shop) claimed(consumer, key string) bool {
 	s.t.Helper()
 	records, err := s.box.Lookup(s.t.Context(), inbox.Claim{Consumer: consumer, Key: inbox.StoredKey(key)})
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	testservices.Must(s.t, err)
 	return records[0].Found
 }
 

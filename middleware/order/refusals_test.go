@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -41,9 +42,7 @@ func TestWhatCannotBeOrderedIsRefused(t *testing.T) {
 	msg := event("a", 1)
 	msg.SetContext(waiting)
 	go s.stack(t, "unstarted", by).Middleware(func(*message.Message) ([]*message.Message, error) { return nil, nil })(msg)
-	for tick := time.Tick(10 * time.Millisecond); s.box.Ready() == nil && waiting.Err() == nil; {
-		<-tick
-	}
+	testservices.Until(t, "the inbox is not ready", func() bool { return s.box.Ready() != nil })
 	says(t, s.box.Ready(), "call Stack.StartOrder")
 	stop()
 	receive(t, msg.Nacked())

@@ -28,8 +28,7 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 
 	open := func(parameters string) (pools []*sql.DB) {
 		for _, n := range nodes {
-			db := testservices.Pool(t, "mysql", galeraDSN(n.client)+parameters)
-			pools = append(pools, db)
+			pools = append(pools, testservices.Pool(t, "mysql", galeraDSN(n.client)+parameters))
 		}
 		return pools
 	}

@@ -88,8 +88,7 @@ func (w *world) createTables() {
 		driver = "pgx"
 	}
 	for _, url := range w.Databases {
-		db := testservices.Pool(w.t, driver, url)
-		w.pools = append(w.pools, db)
+		w.pools = append(w.pools, testservices.Pool(w.t, driver, url))
 	}
 
 	for _, statement := range []string{

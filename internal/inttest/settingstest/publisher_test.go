@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testservices"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -132,9 +133,7 @@ func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target st
 	targets := make(chan string, 1)
 	go func() {
 		defer stop()
-		for tick := time.Tick(10 * time.Millisecond); out.Sent() == 0 && ctx.Err() == nil; {
-			<-tick
-		}
+		testservices.Poll(time.Minute, func() bool { return out.Sent() > 0 || ctx.Err() != nil })
 		name, _ := out.Target(ctx) // empty after an error
 		targets <- name
 	}()

@@ -75,9 +75,7 @@ func (v variant) open(t *testing.T, dsn string, c mysqlinbox.Config) (*inbox.Inb
 		open = mysqlinbox.OpenPlain
 	}
 	box, err := open(t.Context(), db, c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	testservices.Must(t, err)
 	return box, db
 }
 
@@ -115,9 +113,7 @@ func stock(t *testing.T, v variant, c mysqlinbox.Config) (box *inbox.Inbox, db *
 	t.Helper()
 	dsn = testservices.NewMariaDBDatabase(t)
 	db = openDB(t, dsn)
-	if err := mysqlinbox.Migrate(t.Context(), db, c); err != nil {
-		t.Fatal(err)
-	}
+	testservices.Must(t, mysqlinbox.Migrate(t.Context(), db, c))
 	exec(t, db, "CREATE TABLE stock (item INT NOT NULL PRIMARY KEY, n INT NOT NULL)", "INSERT INTO stock VALUES (1, 0), (2, 0), (3, 0)",
 		"CREATE TABLE scratch (a INT)")
 	box, _ = v.open(t, dsn, c)
@@ -127,9 +123,7 @@ func stock(t *testing.T, v variant, c mysqlinbox.Config) (box *inbox.Inbox, db *
 
 func register(t *testing.T, box *inbox.Inbox) {
 	t.Helper()
-	if err := box.Register(t.Context(), inbox.Consumer{Name: "stock", Service: "shop"}); err != nil {
-		t.Fatal(err)
-	}
+	testservices.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock", Service: "shop"}))
 }
 
 func claim(key string) inbox.Claim { return inbox.Claim{Consumer: "stock", Key: key} }
@@ -213,9 +207,7 @@ func waitFor(t *testing.T, db *sql.DB, n int) {
 	t.Helper()
 	for {
 		waiting, err := waiters(t.Context(), db)
-		if err != nil {
-			t.Fatal(err)
-		}
+		testservices.Must(t, err)
 		if waiting >= n {
 			return
 		}

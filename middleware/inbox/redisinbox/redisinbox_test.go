@@ -161,12 +161,11 @@ func TestClaimsExpire(t *testing.T) {
 	if out, err := box.Do(t.Context(), claim, none); out != inbox.Processed {
 		t.Fatalf("%s, %v", out, err)
 	}
-	for n, tick := int64(1), time.Tick(10*time.Millisecond); n > 0; <-tick {
-		var err error
-		if n, err = client.Exists(t.Context(), "sekali:claim:mails:k").Result(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	testservices.Until(t, "the claim expires", func() bool {
+		n, err := client.Exists(t.Context(), "sekali:claim:mails:k").Result()
+		testservices.Must(t, err)
+		return n == 0
+	})
 	now, err := box.Clock(t.Context())
 	if err != nil {
 		t.Fatal(err)

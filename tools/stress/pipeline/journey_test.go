@@ -169,11 +169,10 @@ func (s *brokenShop) orderAndCollect(ids ...int) {
 		died.Ack()
 	}
 
-	tick := time.Tick(20 * time.Millisecond)
 	for _, db := range s.databases { // a relay deletes a row after sending it
-		for waiting := 1; waiting > 0; <-tick {
-			s.must(db.QueryRowContext(ctx, "SELECT count(*) FROM sekali_outbox").Scan(&waiting))
-		}
+		testservices.Until(s, "an empty outbox", func() bool {
+			return testservices.Count(s, db, "SELECT count(*) FROM sekali_outbox") == 0
+		})
 	}
 }
 
