@@ -16,7 +16,7 @@ type Log struct {
 
 	mu      sync.Mutex
 	text    strings.Builder
-	changed chan struct{} // nil while nobody waits
+	changed chan struct{} // nil while no one waits
 }
 
 // Logger returns a logger that writes here.
