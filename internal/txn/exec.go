@@ -98,7 +98,7 @@ func (tx *Tx) Closing(fn func() error) error {
 	return fn()
 }
 
-// WithCommit is Exec for a write whose result nobody needs. During Closing, a store that can sends it with COMMIT.
+// WithCommit is Exec for a write whose result is not needed. During Closing, a store that can sends it with COMMIT.
 func (tx *Tx) WithCommit(ctx context.Context, query string, args ...any) (deferred bool, err error) {
 	e := tx.executor()
 	if p, ok := e.(Pipeliner); ok && tx.closing.Load() {

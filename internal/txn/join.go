@@ -58,8 +58,11 @@ type Join struct {
 	failed error   // why the run must not commit; no savepoint undoes it
 
 	reserved int           // see Tx.Reserve
-	freed    chan struct{} // closed when reserved is 0 again; nil if nobody waits
+	freed    chan struct{} // closed when reserved is 0 again; nil if no one waits
 	locks    sessionLocks
+	owners   map[state]*Sender
+	inserter *Sender         // of the last row; nil if that is the handle or the outbox
+	wakes    chan struct{}   // closed by Fail; nil if no one has waited
 	altered  bool            // a statement changed the session in a way that no rollback undoes
 	hidden   map[string]bool // see lookUp; nil until needed
 }
@@ -91,7 +94,12 @@ var (
 
 // Fail keeps the run from committing, and returns err. An error of the handler comes first.
 func (j *Join) Fail(err error) error {
-	j.failed = cmp.Or(j.failed, err)
+	if err != nil && j.failed == nil {
+		j.failed = err
+		if j.wakes != nil {
+			close(j.wakes)
+		}
+	}
 	return err
 }
 
@@ -126,15 +134,16 @@ type Statement struct {
 	Args []any
 }
 
-// Send calls send, which runs the statements in one go. t is nil for statements of the pool itself.
-func (j *Join) Send(ctx context.Context, pool *Pool, t *Nested, batch []Statement, send func() error) error {
+// Send calls send, which runs the statements in one go.
+func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send func() error) error {
+	t := by.Tx
 	j.Expire()
 	if t != nil && t.ended {
 		return context.Cause(t.lifetime)
 	}
 
 	s := j.rules.Words.read(batch...)
-	if err := j.admit(ctx, t, &s); err != nil {
+	if err := j.admit(ctx, by, &s); err != nil {
 		return j.Refuse(err)
 	}
 	if failure := j.conn.Failure(); t != nil && failure != nil && !s.undoes {
@@ -154,8 +163,13 @@ func (j *Join) Send(ctx context.Context, pool *Pool, t *Nested, batch []Statemen
 		return j.Refuse(err)
 	}
 
-	err := j.withSettings(t, func() error { return j.run(pool, t, &s, send) })
-	if err != nil && j.isFatal(t, &s, err) {
+	err := j.withSettings(t, func() error { return j.run(by.Pool, t, &s, send) })
+	switch {
+	case err == nil:
+		return nil
+	case s.setsTransaction:
+		return j.Refuse(fmt.Errorf("SET TRANSACTION cannot change the claim's transaction: set Config.Isolation of the inbox: %w", err))
+	case j.isFatal(t, &s, err):
 		return j.Refuse(err)
 	}
 	return err
@@ -194,7 +208,8 @@ func (j *Join) run(pool *Pool, t *Nested, s *statement, send func() error) error
 }
 
 // admit waits for the turn of a statement, and checks that a plain pool would run it in the same surroundings.
-func (j *Join) admit(ctx context.Context, t *Nested, s *statement) error {
+func (j *Join) admit(ctx context.Context, by *Sender, s *statement) error {
+	t := by.Tx
 	if t == nil {
 		if err := j.awaitTurn(ctx, s); err != nil {
 			return err
@@ -204,8 +219,12 @@ func (j *Join) admit(ctx context.Context, t *Nested, s *statement) error {
 		return err
 	}
 
-	if s.refused != nil {
-		return s.refused
+	if err := j.awaitState(ctx, by, s); err != nil {
+		return err
+	}
+
+	if err := cmp.Or(s.refused, j.checkLastID(by, s)); err != nil {
+		return err
 	}
 	if err := j.checkUsable(t); err != nil {
 		return err
@@ -278,7 +297,11 @@ func (j *Join) isFatal(t *Nested, s *statement, err error) bool {
 			return true
 		}
 	}
-	return s.setsTransaction || j.rules.Class(err) == driver.Transient
+	if t != nil && s.effect == movesSavepoint { // the end of an older savepoint has dropped this one
+		_, marked := t.marks[s.savepoint()]
+		return marked
+	}
+	return j.rules.Class(err) == driver.Transient
 }
 
 // guard gives a statement a savepoint of its own, and rolls back to that after an error that forgives accepts.
@@ -314,6 +337,9 @@ func (j *Join) Admit(ctx context.Context, queries ...string) {
 // Note is Admit without the wait, for an Executor.
 func (j *Join) Note(queries ...string) {
 	j.Expire()
+	if j.inserter != nil && slices.ContainsFunc(queries, j.rules.Words.isInsert) {
+		j.inserter = nil
+	}
 	if len(j.stack) == 0 {
 		j.last = nil
 		return

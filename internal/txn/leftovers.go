@@ -31,19 +31,27 @@ func (t token) onServer() string {
 	return t.text
 }
 
+// temporaryTable returns the name of the one that p creates.
+func (p part) temporaryTable() (name token, ok bool) {
+	if !p.is(0, "create") || !p.has("temp", "table") && !p.has("temporary", "table") {
+		return token{}, false
+	}
+
+	i := slices.IndexFunc(p.tokens, func(t token) bool { return t.text == "table" }) + 1
+	if p.is(i, "if", "not", "exists") {
+		i += 3
+	}
+	return p.at(p.lastOfPath(i)), true
+}
+
 // noteTemporaryTables remembers the ON COMMIT of new tables. The catalog does not show it, and a table with DELETE ROWS
 // outlasts the run. t may be nil.
 func (r *Rules) noteTemporaryTables(t *Nested, s *statement) {
 	for _, p := range s.parts {
-		if r.Words.Dialect != sqldb.Postgres || !p.is(0, "create") || !p.has("temp", "table") && !p.has("temporary", "table") {
+		name, ok := p.temporaryTable()
+		if !ok || r.Words.Dialect != sqldb.Postgres {
 			continue
 		}
-
-		i := slices.IndexFunc(p.tokens, func(t token) bool { return t.text == "table" }) + 1
-		if p.is(i, "if", "not", "exists") {
-			i += 3
-		}
-		name := p.at(p.lastOfPath(i))
 
 		if p.has("on", "commit", "delete") {
 			r.emptied.Store(name.text, name.spelling)
@@ -56,40 +64,45 @@ func (r *Rules) noteTemporaryTables(t *Nested, s *statement) {
 	}
 }
 
-// removeLeftovers does what COMMIT would. The server says what still exists, and quotes the names.
+// removeLeftovers does what COMMIT would. The server writes the statements: it knows what still exists, how to
+// quote it, and which role owns it.
 func (t *Nested) removeLeftovers() (err error) {
 	const (
-		findCursor = "SELECT quote_ident(name) FROM pg_catalog.pg_cursors WHERE name = $1"
-		findTable  = "SELECT t::text FROM to_regclass('pg_temp.' || $1::text) t WHERE t IS NOT NULL"
+		ofCursor = "SELECT $2 || quote_ident(name) FROM pg_catalog.pg_cursors WHERE name = $1"
+		ofTable  = `SELECT s FROM pg_catalog.pg_class c, unnest(CASE pg_get_userbyid(relowner)
+			WHEN current_user THEN ARRAY[$2::text || c.oid::regclass::text]
+			ELSE ARRAY['SET LOCAL ROLE ' || relowner::regrole::text, $2::text || c.oid::regclass::text,
+				format('SELECT set_config(''role'', %L, true)', current_setting('role'))] END) s
+			WHERE c.oid = to_regclass('pg_temp.' || $1::text)`
 	)
 	j, conn, sent := t.join, t.join.conn, false
-	remove := func(verb, find, name string) {
-		var found []string
+	remove := func(verb, query, name string) {
+		var statements []string
 		if err == nil {
-			found, err = conn.Strings(find, name)
+			statements, err = conn.Strings(query, name, verb)
 		}
-		if err == nil && len(found) > 0 {
-			err, sent = conn.Control(verb+found[0]), true
+		if err == nil && len(statements) > 0 {
+			err, sent = conn.Control(statements...), true
 		}
 	}
 
 	for _, name := range t.cursors {
-		remove("CLOSE ", findCursor, name)
+		remove("CLOSE ", ofCursor, name)
 	}
 	for _, name := range t.dropped {
-		remove("DROP TABLE ", findTable, name)
+		remove("DROP TABLE ", ofTable, name)
 	}
 	for name, spelling := range j.rules.emptied.Range {
 		name, _ := name.(string)
 		if spelling, ok := spelling.(string); ok && (t.tables[name] || t.opaque || len(t.calls) > 0) {
-			remove("DELETE FROM ", findTable, spelling)
+			remove("DELETE FROM ", ofTable, spelling)
 		}
 	}
 
 	if t == j.setter && err == nil {
 		err, sent = j.suspend(t), true
 	}
-	if sent { // the rollback of a newer transaction would bring them back
+	if sent && j.stack[len(j.stack)-1] != t { // the rollback of a newer transaction would bring them back
 		t.writes, j.writes = t.writes+1, j.writes+1
 	}
 	return err

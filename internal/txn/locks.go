@@ -95,11 +95,7 @@ func (j *Join) awaitLocks(ctx context.Context, t *Nested, s *statement) error {
 	}
 
 	for l.held > 0 && l.goroutine != goroutineID() {
-		err := j.await(ctx, l.done, j.wait)
-		if err == nil && t == nil {
-			err = j.awaitTurn(ctx, s)
-		}
-		if err != nil {
+		if err := j.awaitHolder(ctx, l.done, t, s); err != nil {
 			return err
 		}
 	}

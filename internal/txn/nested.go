@@ -24,6 +24,7 @@ type Nested struct {
 
 	before int             // Join.writes at its beginning
 	writes int             // its own
+	brief  int             // those of its writes that a COMMIT would end, such as row locks
 	calls  []string        // functions that it has called, and that may have written: see resolveCalls
 	tables map[string]bool // that it has changed
 	opaque bool            // it may have changed other tables, too
@@ -93,6 +94,9 @@ func (t *Nested) Commit(rolledBack error) error {
 		failure := j.conn.Failure()
 		if failure == nil {
 			j.last = t
+			if j.stack[len(j.stack)-1] == t { // the rollback of an older one may undo them now
+				t.writes, j.writes = t.writes-t.brief, j.writes-t.brief
+			}
 			return j.Fail(t.removeLeftovers())
 		}
 
@@ -196,6 +200,9 @@ func (j *Join) count(t *Nested, s *statement) error {
 	j.writes++
 	if t != nil {
 		t.writes, t.opaque = t.writes+1, t.opaque || s.opaque || called == changesData
+		if called != changesData && len(t.calls) == 0 && s.endsWithTransaction() {
+			t.brief++
+		}
 		for _, name := range s.changed {
 			t.tables[name] = true
 		}

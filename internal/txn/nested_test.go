@@ -129,3 +129,17 @@ func TestAStatementAfterADuplicateIsNoDuplicate(t *testing.T) {
 		}))
 	})
 }
+
+func TestARollbackMayUndoWhatACommitHasEnded(t *testing.T) {
+	on(t, onPostgres, options{}, func(r *rig) {
+		r.ok(r.do("k", func(ctx context.Context) error {
+			tx := must(r.begin(ctx))
+			r.ok(tx.exec(ctx, debit))
+			r.ok(r.inTx(ctx, func(tx sender) error {
+				return tx.all(ctx, "SET LOCAL app.tenant = 1", "SELECT n FROM facts FOR UPDATE")
+			}))
+			return tx.rollback()
+		}))
+		r.want(100, "SELECT sum(n) FROM accounts")
+	})
+}

@@ -160,3 +160,79 @@ func TestRawReachesTheConnectionOfTheRun(t *testing.T) {
 		r.want(2, "SELECT count(*) FROM facts")
 	})
 }
+
+func TestCommitEmptiesATableOfAnotherRole(t *testing.T) {
+	on(t, onPostgres, options{}, func(r *rig) {
+		r.ok(r.do("k", func(ctx context.Context) error {
+			r.ok(r.inTx(ctx, func(tx sender) error {
+				return tx.all(ctx, "CREATE TEMP TABLE staged (n INT) ON COMMIT DELETE ROWS", "INSERT INTO staged VALUES (1)",
+					"SET LOCAL ROLE pg_monitor")
+			}))
+			return r.exec(ctx, "INSERT INTO facts SELECT count(*) FROM staged")
+		}))
+		r.want(0, "SELECT n FROM facts")
+	})
+}
+
+func TestTemporaryTablesAreNotShared(t *testing.T) {
+	const create = "CREATE TEMPORARY TABLE IF NOT EXISTS staged (n INT)"
+	on(t, everywhere, options{}, func(r *rig) {
+		r.wantError(r.do("nested", func(ctx context.Context) error {
+			return r.inTx(ctx, func(tx sender) error {
+				r.ok(tx.exec(ctx, create))
+				_ = r.inTx(ctx, func(tx sender) error { return tx.exec(ctx, create) })
+				return nil
+			})
+		}), "give the tables different names")
+		if r.joined == nil {
+			return
+		}
+
+		r.ok(r.do("connections", func(ctx context.Context) error {
+			first, second := must(r.joined.Conn(ctx)), must(r.joined.Conn(ctx))
+			defer second.Close()
+			fill, apply := []string{create, "DELETE FROM staged", "INSERT INTO staged VALUES (1)"}, "INSERT INTO facts SELECT n FROM staged"
+			r.ok(sqlSender(first).all(ctx, fill...))
+			other := beside(ctx, func(ctx context.Context) error {
+				return sqlSender(second).all(ctx, append(fill, "UPDATE staged SET n = 10", apply)...)
+			})
+			return errors.Join(sqlSender(first).exec(ctx, apply), first.Close(), other())
+		}))
+		r.want(11, "SELECT sum(n) FROM facts")
+	})
+}
+
+func TestTheLastIDIsNotThatOfAnEvent(t *testing.T) {
+	on(t, everywhere, options{}, func(r *rig) {
+		key, lastID := "SERIAL", "SELECT lastval()"
+		switch r.store {
+		case "mariadb":
+			lastID = "SELECT LAST_INSERT_ID()"
+		case "sqlite":
+			key, lastID = "INTEGER PRIMARY KEY", "SELECT last_insert_rowid()"
+		}
+		r.setUp("CREATE TABLE orders (id " + key + ", n INT)")
+		out := r.outbox()
+
+		r.wantError(r.do("k", func(ctx context.Context) error {
+			return r.inTx(ctx, func(tx sender) error {
+				r.ok(tx.all(ctx, "INSERT INTO orders (n) VALUES (1)", lastID))
+				r.ok(publish(ctx, out))
+				_ = tx.exec(ctx, lastID)
+				return nil
+			})
+		}), "use RETURNING")
+	})
+}
+
+func TestAFailedRunDoesNotKeepGoroutinesWaiting(t *testing.T) {
+	on(t, onServers, options{}, func(r *rig) {
+		take, _, _ := r.lock()
+		r.wantError(r.do("k", func(ctx context.Context) error {
+			r.ok(r.exec(ctx, take))
+			other := beside(ctx, func(ctx context.Context) error { return r.exec(ctx, take) })
+			_ = r.exec(ctx, "COMMIT")
+			return other()
+		}), "COMMIT refused")
+	})
+}

@@ -35,6 +35,8 @@ type statement struct {
 	noWait          bool
 	onlyInserts     bool // it reads no table
 	readsForWrite   bool // a write with a subquery
+	mayInsert       bool
+	readsLastID     bool
 	setsTransaction bool
 	altersSession   bool
 }
@@ -51,6 +53,8 @@ type part struct {
 var harmless = setOf(`select from join on using where and or not in any all exists as by over filter values lateral
 	union distinct having when then else cast coalesce nullif ifnull count sum min max avg lower upper length now
 	concat replace round abs unnest array_agg row_number current_setting conflict set returning`)
+
+var lastIDs = []string{"lastval", "last_insert_id", "last_insert_rowid"}
 
 // modifiers may stand between a keyword and its table.
 var modifiers = setOf(`only ignore low_priority delayed quick or replace rollback abort fail table`)
@@ -126,6 +130,7 @@ func (s *statement) add(d *sqldb.Dialect, p part) {
 	}
 
 	s.effect = max(s.effect, e)
+	s.mayInsert = s.mayInsert || e == changesData && verb != "update" && verb != "delete"
 	s.onlyInserts = s.onlyInserts && verb == "insert" && !p.has("select") && !p.has("update")
 	s.addNames(d, p.tokens, e == changesData)
 }
@@ -158,6 +163,7 @@ func (s *statement) addNames(d *sqldb.Dialect, ts tokens, writes bool) {
 		}
 
 		qualified := ts.is(i-1, ".")
+		s.readsLastID = s.readsLastID || ts.is(i+2, ")") && slices.Contains(lastIDs, t.text)
 		s.locks |= lockFunctions[d][t.text].use
 		switch {
 		case d == sqldb.SQLite, t.kind == word && !qualified && harmless[t.text]: // no function of SQLite writes
@@ -195,6 +201,18 @@ func (ts tokens) tableAfter(i int) int {
 func (s *statement) names(set map[string]bool) bool {
 	return slices.ContainsFunc(s.parts, func(p part) bool {
 		return slices.ContainsFunc(p.tokens, func(t token) bool { return t.isName() && set[t.text] })
+	})
+}
+
+// endsWithTransaction reports whether nothing of a statement that changes no rows would outlast a COMMIT.
+func (s *statement) endsWithTransaction() bool {
+	if s.effect == changesData || s.opaque || s.locks != 0 || s.altersSession || slices.Contains(s.calls, "pg_notify") {
+		return false
+	}
+
+	return !slices.ContainsFunc(s.parts, func(p part) bool {
+		return p.is(0, "notify") || p.is(0, "listen") || p.is(0, "reset") || p.has("with", "hold") ||
+			slices.ContainsFunc(p.assignments(), func(a assignment) bool { return !a.local })
 	})
 }
 

@@ -111,14 +111,32 @@ func (j *Join) readDirty() {
 // changes reports whether t may have changed rows.
 func (t *Nested) changes() bool { return !t.options.ReadOnly && (t.opaque || len(t.tables) > 0) }
 
-// await releases the lock until done is closed.
+// awaitHolder waits for the holder of a session's lock or state. A statement of the pool needs its turn again then.
+func (j *Join) awaitHolder(ctx context.Context, done <-chan struct{}, t *Nested, s *statement) error {
+	if err := j.await(ctx, done, j.wait); err != nil || t != nil {
+		return err
+	}
+	return j.awaitTurn(ctx, s)
+}
+
+// await releases the lock until done is closed, or the run has failed.
 func (j *Join) await(ctx context.Context, done <-chan struct{}, limit time.Duration) error {
+	if j.failed != nil {
+		return j.failed
+	}
+	if j.wakes == nil {
+		j.wakes = make(chan struct{})
+	}
+
+	wakes := j.wakes
 	j.mu.Unlock()
 	defer j.mu.Lock()
 
 	select {
 	case <-done:
 		return nil
+	case <-wakes:
+		return j.failed // it is set only once
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-time.After(limit):

@@ -137,3 +137,8 @@ func endOfComment(text string, nests bool) int {
 	}
 	return -1
 }
+
+func (w *Words) isInsert(query string) bool {
+	words, n := w.first(query)
+	return matches([]string{"INSERT", "REPLACE"}, words[:n])
+}

@@ -17,7 +17,7 @@ import (
 type innerTx struct {
 	member
 
-	nested    *txn.Nested // of the outermost
+	sender    *txn.Sender // of the outermost
 	parent    *innerTx    // nil if the Pool began it
 	savepoint string      // the statement that creates it, if it has a parent
 	ended     bool
@@ -32,7 +32,7 @@ var levels = map[pgx.TxIsoLevel]sql.IsolationLevel{
 }
 
 func (m member) begin(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
-	s, t := m.session, &innerTx{member: m}
+	s, t := m.session, &innerTx{member: m, sender: &txn.Sender{Pool: m.pool}}
 	t.tx = t
 
 	err := m.enter(ctx, func() (err error) {
@@ -43,7 +43,7 @@ func (m member) begin(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
 		case !known:
 			return s.join.Refuse(fmt.Errorf("begin: IsoLevel is %q: use a constant of package pgx", o.IsoLevel))
 		}
-		t.nested, err = s.join.Begin(ctx, s.own, sql.TxOptions{Isolation: level, ReadOnly: o.AccessMode == pgx.ReadOnly})
+		t.sender.Tx, err = s.join.Begin(ctx, s.own, sql.TxOptions{Isolation: level, ReadOnly: o.AccessMode == pgx.ReadOnly})
 		return err
 	})
 	if err != nil {
@@ -58,7 +58,7 @@ func (m member) begin(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
 func (t *innerTx) open() bool { return t == nil || !t.ended && t.parent.open() }
 
 func (t *innerTx) Begin(ctx context.Context) (pgx.Tx, error) {
-	inner := &innerTx{member: t.member, nested: t.nested, parent: t}
+	inner := &innerTx{member: t.member, sender: t.sender, parent: t}
 	inner.tx, inner.savepoint = inner, "SAVEPOINT sekali_"+strconv.FormatInt(t.session.savepoints.Add(1), 10)
 	if _, err := t.Exec(ctx, inner.savepoint); err != nil {
 		return nil, err
@@ -72,10 +72,10 @@ func (t *innerTx) Commit(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return errors.Join(fmt.Errorf("%w: %w", pgx.ErrTxCommitRollback, err), t.Rollback(ctx))
 	}
-	return t.end("RELEASE ", func() error { return t.nested.Commit(pgx.ErrTxCommitRollback) })
+	return t.end("RELEASE ", func() error { return t.sender.Tx.Commit(pgx.ErrTxCommitRollback) })
 }
 
-func (t *innerTx) Rollback(context.Context) error { return t.end("ROLLBACK TO ", t.nested.Rollback) }
+func (t *innerTx) Rollback(context.Context) error { return t.end("ROLLBACK TO ", t.sender.Tx.Rollback) }
 
 // end closes a savepoint with a statement, and the outermost with fn.
 func (t *innerTx) end(verb string, fn func() error) error {
@@ -83,11 +83,12 @@ func (t *innerTx) end(verb string, fn func() error) error {
 	return t.enter(s.own, func() error {
 		t.ended = true
 		if t.parent == nil {
+			defer s.join.Leave(t.sender)
 			return fn()
 		}
 
 		batch := []txn.Statement{{SQL: verb + t.savepoint}}
-		return s.join.Send(s.own, t.pool, t.nested, batch, func() error { return s.Control(batch[0].SQL) })
+		return s.join.Send(s.own, t.sender, batch, func() error { return s.Control(batch[0].SQL) })
 	})
 }
 
@@ -111,6 +112,6 @@ func (t *innerTx) unseen() *handle {
 	s := t.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t.nested.Unseen()
+	t.sender.Tx.Unseen()
 	return &s.handle
 }

@@ -36,9 +36,9 @@ func (m member) enter(ctx context.Context, fn func() error) error {
 // run admits statements and calls send, which takes their texts from batch and must leave the connection idle.
 func (m member) run(ctx context.Context, batch []txn.Statement, send func(*pgx.Conn) error) error {
 	s := m.session
-	var nested *txn.Nested
+	by := &txn.Sender{Pool: m.pool}
 	if m.tx != nil {
-		nested = m.tx.nested
+		by = m.tx.sender
 	} else if err := ctx.Err(); err != nil && !m.pool.StatementSavepoints && postgres.Words.Writes(batch...) {
 		return s.Locked(func() error {
 			return s.join.Fail(fmt.Errorf("a write was not sent, because its context had ended: %w", err))
@@ -46,7 +46,10 @@ func (m member) run(ctx context.Context, batch []txn.Statement, send func(*pgx.C
 	}
 
 	return m.enter(ctx, func() error {
-		return s.join.Send(ctx, m.pool, nested, batch, func() error {
+		if m.tx == nil {
+			defer s.join.Leave(by)
+		}
+		return s.join.Send(ctx, by, batch, func() error {
 			queries := make([]string, len(batch))
 			for i, q := range batch {
 				queries[i] = q.SQL

@@ -60,8 +60,9 @@ type joinConn struct {
 	inner    *innerTx // the open transaction, if it is a savepoint
 
 	// These last until package sql gets the connection back. So they matter for a *sql.Conn.
-	run      *joined // the one that it has joined
-	hasState bool    // borrowed has session locks or settings
+	run      *joined     // the one that it has joined
+	sender   *txn.Sender // in run
+	hasState bool        // borrowed has session locks or settings
 }
 
 // IsValid implements driversql.Validator. Package sql calls it after each use.
@@ -69,13 +70,30 @@ func (c *joinConn) IsValid() bool { return c.Close() == nil }
 
 // Close implements driversql.Conn.
 func (c *joinConn) Close() error {
-	c.run, c.hasState = nil, false
+	c.leaveRun()
+	c.hasState = false
 	if c.borrowed == nil {
 		return nil
 	}
 	conn := c.borrowed
 	c.borrowed = nil
 	return conn.Close()
+}
+
+// senderIn makes c a member of a run.
+func (c *joinConn) senderIn(j *joined) *txn.Sender {
+	if c.run != j {
+		c.leaveRun()
+		c.run, c.sender = j, &txn.Sender{Pool: &c.pool.Pool}
+	}
+	return c.sender
+}
+
+func (c *joinConn) leaveRun() {
+	if j := c.run; j != nil && c.sender.Owns() {
+		_ = j.Locked(func() error { j.join.Leave(c.sender); return nil })
+	}
+	c.run, c.sender = nil, nil
 }
 
 // CheckNamedValue leaves the conversion of arguments to the database's driver.
@@ -131,7 +149,7 @@ func (c *joinConn) route(ctx context.Context) (*joined, error) {
 	case j != nil && c.hasState:
 		return nil, j.Locked(func() error { return j.join.Refuse(errStateOutside) })
 	case j != nil:
-		c.run = j
+		c.senderIn(j)
 	case c.run != nil && c.borrowed == nil && !scope.OnPool && c.run.join.Tx().Open():
 		j = c.run
 	}

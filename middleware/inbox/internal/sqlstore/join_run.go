@@ -125,15 +125,15 @@ func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
 
 // sendAs calls send with the text of a statement of c, once that may have the connection.
 func (j *joined) sendAs(ctx context.Context, c *joinConn, s txn.Statement, send func(query string) error) error {
-	var nested *txn.Nested
-	if c.inner != nil {
-		nested = c.inner.nested
+	by := c.senderIn(j)
+	if by.Tx = nil; c.inner != nil {
+		by.Tx = c.inner.nested
 	}
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	batch := []txn.Statement{s}
-	return j.join.Send(ctx, &c.pool.Pool, nested, batch, func() error { return send(batch[0].SQL) })
+	return j.join.Send(ctx, by, batch, func() error { return send(batch[0].SQL) })
 }
 
 func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
