@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
@@ -166,6 +167,8 @@ func errorKind(err error) string {
 	case errors.Is(err, context.Canceled), errors.Is(err, sql.ErrTxDone), errors.Is(err, pgx.ErrTxClosed):
 		return "error: ended" // database/sql returns either for a transaction whose context has ended
 	case errors.Is(err, pq.ErrInFailedTransaction), errors.Is(err, pgx.ErrTxCommitRollback):
+		return "error: rolled back"
+	case strings.HasPrefix(err.Error(), "rolled back, because a statement failed"): // Inbox.DB links neither driver
 		return "error: rolled back"
 	case errors.As(err, &postgres):
 		return "error: " + postgres.SQLState()

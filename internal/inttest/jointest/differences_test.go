@@ -24,7 +24,8 @@ const snapshotDifference = "Time and snapshot"
 var differences = []difference{{
 	name: "Visibility and locks",
 	sentence: "Other connections see nothing, and row, advisory and session locks are not released, until the run commits. " +
-		"Notify others through the [outbox](outbox.md).",
+		"Notify others through the [outbox](outbox.md); equal `NOTIFY` payloads arrive once. " +
+		"**A lock outside the database, such as a mutex, is released before the commit**: lock a row instead.",
 	// Another pool sees the ledger as it was before the run, and a session lock as held once it was taken.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		locked := false
@@ -75,7 +76,7 @@ var differences = []difference{{
 	example: func(g *generator) { g.choices = []int{1}; g.deferredConstraint(pool()) },
 }, {
 	name:     snapshotDifference,
-	sentence: "`now()` and, above READ COMMITTED, the snapshot date from the claim, not from the repository's `BeginTx`.",
+	sentence: "`now()`, `xmin` and, above READ COMMITTED, the snapshot date from the claim, not from the repository's `BeginTx`.",
 	// The clock stands still. For the snapshot, see snapshotAtClaim.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.each(func(s *step) {
@@ -87,7 +88,7 @@ var differences = []difference{{
 	example: func(g *generator) { g.clock(pool()); g.clock(pool()) },
 }, {
 	name:     "Session settings",
-	sentence: "A session setting (`SET` without `LOCAL`) applies to the whole run, which has one session.",
+	sentence: "A session setting or variable (`SET` without `LOCAL`) applies to the whole run, which has one session.",
 	// The program gets one session.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.makeLasting(func(s *step) bool { return s.setting })
@@ -101,8 +102,8 @@ var differences = []difference{{
 	},
 }, {
 	name: "Hidden state",
-	sentence: "Sekali does not see what a stored function sets or locks inside, nor an `ON COMMIT` table that was created outside " +
-		"of runs. A repository's `Commit` does not end these.",
+	sentence: "Sekali does not see what a stored function or `DO` block sets or locks, nor an `ON COMMIT` table that was " +
+		"created outside of runs. A repository's `Commit` does not end these.",
 	// The function's setting becomes one of the session. Locks in functions and such tables are not drawn.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.makeLasting(func(s *step) bool { return s.inFunction })

@@ -14,6 +14,7 @@ type generator struct {
 	family   family
 	tag      string // a format that adds a comment to a statement
 	careless bool   // every error is ignored
+	demoted  bool   // a transaction has set a role that owns no table
 	steps    int
 	writes   int
 	handles  int

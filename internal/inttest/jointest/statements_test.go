@@ -128,7 +128,7 @@ func (g *generator) setLocal(tx *scope) {
 	case 4:
 		s.sql = "SET LOCAL TIME ZONE 'Asia/Jakarta'"
 	case 5:
-		s.sql = "SET LOCAL ROLE pg_monitor"
+		s.sql, g.demoted = "SET LOCAL ROLE pg_monitor", true
 	default:
 		s.sql = fmt.Sprintf("SET LOCAL app.tenant = '%s'", tenant)
 	}
@@ -138,6 +138,9 @@ func (g *generator) setLocal(tx *scope) {
 // staging fills a temporary table and applies it.
 func (g *generator) staging(tx *scope) {
 	g.uses("temporary table")
+	if g.demoted { // a plain pool can deny it, too
+		g.uses("*temporary table after SET LOCAL ROLE")
+	}
 	g.stateful = true
 	tx.names++
 	table, create, drop := "work", "CREATE TEMPORARY TABLE work (n bigint)", "DROP TABLE work"
