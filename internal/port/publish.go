@@ -11,16 +11,19 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Target is what the router gives a relay. The relay takes the publisher out of it.
-type Target struct {
-	middleware.Confirmed
+type serviceKey struct{}
 
-	// Service runs the relay.
-	Service string
+// WithService names the service that runs a relay. The name is in the context, because a user's Outbox or wrapper
+// must get the target as it is.
+func WithService(ctx context.Context, service string) context.Context {
+	return context.WithValue(ctx, serviceKey{}, service)
 }
 
-// Unwrap implements middleware.Wrapper.
-func (t Target) Unwrap() middleware.Confirmed { return t.Confirmed }
+// ServiceOf returns the name of WithService, or "".
+func ServiceOf(ctx context.Context) string {
+	service, _ := ctx.Value(serviceKey{}).(string)
+	return service
+}
 
 // Topics returns the target of a relay.
 func Topics(b broker.Broker) middleware.Confirmed {

@@ -23,6 +23,8 @@ type Scope struct {
 	Later Later
 	// Call is set together with Later.
 	Call Call
+	// Around is the run of an inbox.Around, whose transaction is yet to begin.
+	Around Owner
 
 	savepoint *savepoint // the innermost one, or nil
 }
@@ -46,6 +48,13 @@ func From(ctx context.Context) *Tx { return ScopeOf(ctx).Tx }
 func WithOnPool(ctx context.Context) context.Context {
 	s := ScopeOf(ctx)
 	s.OnPool = true
+	return context.WithValue(ctx, Key{}, &s)
+}
+
+// WithAround sets Scope.Around.
+func WithAround(ctx context.Context, run Owner) context.Context {
+	s := ScopeOf(ctx)
+	s.Around = run
 	return context.WithValue(ctx, Key{}, &s)
 }
 

@@ -4,10 +4,11 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Around does the work of Do in another way. The Do of its argument b is the usual one.
+// Around does the work of Do in another way. b.Do inside of it is the usual one.
 type Around func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Context) error) (Outcome, error)
 
 // Around returns an inbox with the same claims, whose Do calls do. It is for package calls, where a
@@ -21,6 +22,15 @@ func (b *Inbox) Around(do Around) *Inbox {
 	return n
 }
 
+// outer returns the run around a Do, or nil if there is none.
+func (b *Inbox) outer(ctx context.Context, consumer string) *run {
+	r, _ := txn.ScopeOf(ctx).Around.(*run)
+	if r == nil || r.inbox != b || r.claim.Consumer != consumer {
+		return nil
+	}
+	return r
+}
+
 func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Context) error) (out Outcome, err error) {
 	r := &run{caller: ctx, inbox: b, began: time.Now(), claim: c}
 	r.claim.Key = StoredKey(c.Key)
@@ -31,15 +41,13 @@ func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Conte
 	if isBlank(c.Key) {
 		return Failed, &Error{Op: "claim", Claim: c, Class: driver.Permanent, Err: ErrNoKey}
 	}
-
-	inner := *b
-	inner.outer = r
+	ctx = txn.WithAround(ctx, r)
 	if b.config.Already != nil { // it needs the transaction of a claim
-		if out, err := inner.Do(ctx, c, func(context.Context) error { return Skip }); out != Unclaimed {
+		if out, err := b.Do(ctx, c, func(context.Context) error { return Skip }); out != Unclaimed {
 			return out, err
 		}
 	}
-	return b.around(ctx, &inner, c, func(ctx context.Context) error {
+	return b.around(ctx, b, c, func(ctx context.Context) error {
 		r.called = time.Now()
 		defer func() { r.took = time.Since(r.called) }()
 		return fn(ctx)

@@ -76,7 +76,7 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 		return driver.ConfigErrorf("InTxAt", "the level is %s: use READ COMMITTED, REPEATABLE READ or SERIALIZABLE", level)
 	}
 	for outer := runOf(ctx); outer != nil; outer = runOf(outer.caller) {
-		if outer.inbox.shared == b.shared {
+		if outer.inbox == b {
 			return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox: "+
 				"call the function directly, or use BeginTx of Inbox.DB for a savepoint")
 		}

@@ -64,7 +64,7 @@ func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx con
 
 	r := &run{caller: ctx, inbox: b, claim: c, unclaimed: unclaimed, began: time.Now()}
 	if b.around != nil {
-		if r.outer = b.outer; r.outer == nil || r.outer.claim.Consumer != c.Consumer {
+		if r.outer = b.outer(ctx, c.Consumer); r.outer == nil {
 			return b.doAround(ctx, c, fn)
 		}
 	}
@@ -117,7 +117,7 @@ func (b *Inbox) DoUnclaimed(ctx context.Context, consumer string, fn func(ctx co
 // consumer, and waits until no other copy of the message runs in this process.
 func (r *run) enter() (err error) {
 	for outer := runOf(r.caller); outer != nil; outer = runOf(outer.caller) {
-		if outer.inbox.shared == r.inbox.shared {
+		if outer.inbox == r.inbox {
 			return driver.ConfigErrorf("claim", "the context is already inside claim %s: write through its transaction instead", outer.claim)
 		}
 	}

@@ -97,22 +97,16 @@ func (c Config) withDefaults() (Config, error) {
 // Inbox runs handlers inside claims. The Open function of a store returns it. It is
 // safe for concurrent use.
 type Inbox struct {
-	*shared
-
-	store  driver.Store
-	config Config
-	slots  *txn.Slots
-	around Around // nil for most inboxes
-	outer  *run   // set in the copy that around gets for one run
-}
-
-// shared is the state that all copies of an Inbox have in common.
-type shared struct {
+	store    driver.Store
+	config   Config
 	copies   copies
+	slots    *txn.Slots
 	registry registry
 	reporter reporter
 	stalls   stalls
 	levels   levels
+	around   Around // nil for most inboxes
+
 	outboxes sync.Map // see txn.Tx.Checked
 }
 
@@ -129,7 +123,7 @@ func New(store driver.Store, c Config) (*Inbox, error) {
 }
 
 func newInbox(store driver.Store, c Config) *Inbox {
-	b := &Inbox{shared: new(shared), store: store, config: c, slots: slotsOf(store)}
+	b := &Inbox{store: store, config: c, slots: slotsOf(store)}
 	b.reporter.timer = time.AfterFunc(time.Hour, b.report)
 	b.reporter.timer.Stop() // until a consumer is registered
 	return b

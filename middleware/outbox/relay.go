@@ -45,13 +45,9 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
-	from, _ := middleware.PublisherAs[port.Target](target)
-	if t, ok := target.(port.Target); ok {
-		target = t.Confirmed
-	}
-
-	r := &relay{outbox: o, lease: o.newLease(from.Service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
-	r.sender = o.newSender(from.Service, target)
+	service := port.ServiceOf(ctx)
+	r := &relay{outbox: o, lease: o.newLease(service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
+	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)
