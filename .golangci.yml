@@ -134,7 +134,7 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - path: _test\.go|/inboxtest/|internal/testservices/|internal/inttest/
+      - path: _test\.go|/inboxtest/|internal/testkit/|internal/inttest/
         linters:
           - errcheck # a test says what it asserts; the rest may fail
           - forcetypeassert # a panic fails the test as well

@@ -14,7 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -66,9 +66,9 @@ func redriveRig(b testing.TB, n int) (*rig, *rabbit.Publisher) {
 	r := newRig(b, databases[0], dlq.Config{})
 	r.seed(n)
 	r.exec("ANALYZE sekali_dead_letters")
-	url := testservices.NewVirtualHost(b)
-	ch := testservices.Channel(b, url)
-	testservices.Declare(b, ch, amqp.Table{"x-queue-type": "quorum"}, queue)
+	url := testkit.NewVirtualHost(b)
+	ch := testkit.Channel(b, url)
+	testkit.Declare(b, ch, amqp.Table{"x-queue-type": "quorum"}, queue)
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
 	r.must(err)
 	b.Cleanup(func() { _ = conn.Close() })
@@ -100,7 +100,7 @@ func (r *rig) oneByOne(pub *rabbit.Publisher) {
 
 // Listing and redriving needs the memory of one page. SEKALI_LETTERS is the number of letters.
 func TestMemoryStaysFlatHoweverManyLettersThereAre(t *testing.T) {
-	n := testservices.Size(1100, 3000)
+	n := testkit.Size(1100, 3000)
 	if text := os.Getenv("SEKALI_LETTERS"); text != "" {
 		if _, err := fmt.Sscan(text, &n); err != nil {
 			t.Fatal(err)

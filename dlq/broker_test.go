@@ -17,7 +17,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
@@ -41,8 +41,8 @@ type broker struct {
 
 func newBroker(t *testing.T, c dlq.Config) *broker {
 	t.Helper()
-	b := &broker{rig: newRig(t, databases[3], c), url: testservices.NewVirtualHost(t), effects: map[string]int{}}
-	b.raw = testservices.Channel(t, b.url)
+	b := &broker{rig: newRig(t, databases[3], c), url: testkit.NewVirtualHost(t), effects: map[string]int{}}
+	b.raw = testkit.Channel(t, b.url)
 	var err error
 	b.conn, err = rabbit.NewConnection(b.url, rabbit.ConnectionConfig{})
 	b.must(err)
@@ -123,7 +123,7 @@ func (b *broker) publish(exchange, key string, p amqp.Publishing) {
 
 func (b *broker) eventually(what string, f func() bool) {
 	b.Helper()
-	if !testservices.Poll(patience, f) {
+	if !testkit.Poll(patience, f) {
 		b.Fatalf("did not happen in %s: %s\n%s", patience, what, b.log)
 	}
 }
@@ -341,7 +341,7 @@ func (b *broker) loop(queue string) {
 // the end all letters are in the queue.
 func TestARunSurvivesACrashOfTheBroker(t *testing.T) {
 	t.Parallel()
-	address, crash, restart := testservices.Size(proxiedBroker, privateBroker)(t)
+	address, crash, restart := testkit.Size(proxiedBroker, privateBroker)(t)
 	r := newRig(t, databases[3], dlq.Config{})
 	const n = 60
 	r.fill(n)
@@ -426,14 +426,14 @@ var _ middleware.Confirmed = (*rabbit.Publisher)(nil)
 // privateBroker starts a broker that a test can kill.
 func privateBroker(t *testing.T) (address string, crash, restart func()) {
 	t.Helper()
-	server := testservices.Start(t, "rabbitmq")
+	server := testkit.Start(t, "rabbitmq")
 	return server.URL(), server.Kill, server.Start
 }
 
 // proxiedBroker looks the same to a client, and needs no time to start.
 func proxiedBroker(t *testing.T) (address string, crash, restart func()) {
 	t.Helper()
-	u, err := url.Parse(testservices.NewVirtualHost(t))
+	u, err := url.Parse(testkit.NewVirtualHost(t))
 	if err != nil {
 		t.Fatal("parse the URL of the broker")
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -124,10 +124,10 @@ func TestARunEndsAlthoughAllItsLettersComeBackAtOnce(t *testing.T) {
 func TestALetterThatDiesAtOnceWaitsInTheEnd(t *testing.T) {
 	t.Parallel()
 	for _, d := range databases {
-		t.Run(d.name, func(t *testing.T) { race(t, d, testservices.Size(21, 60)) })
+		t.Run(d.name, func(t *testing.T) { race(t, d, testkit.Size(21, 60)) })
 	}
 	t.Run("fast", func(t *testing.T) {
-		letters, err := strconv.Atoi(cmp.Or(os.Getenv("SEKALI_RACES"), testservices.Size("41", "200")))
+		letters, err := strconv.Atoi(cmp.Or(os.Getenv("SEKALI_RACES"), testkit.Size("41", "200")))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -231,7 +231,7 @@ func TestIdsAreNoPartOfAKind(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})
 	ids := []string{"01a285dd-e1a8-7c3f-c0dd-aebfaebfaebf", "fadedfad", "FADEDFAD-cafe-dead-beef-decadedecade", "4bf92f3577b34da6a3ce929d0e0e4736"}
-	for range testservices.Size(10, 50) {
+	for range testkit.Size(10, 50) {
 		ids = append(ids, uuid.NewString(), strings.ReplaceAll(uuid.NewString(), "-", ""))
 	}
 	for i, id := range ids {

@@ -14,7 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -66,7 +66,7 @@ func TestLettersGoFromTheQueueToTheTableAndBackWithoutServers(t *testing.T) {
 			}
 			wait := func(what string, f func() bool) {
 				t.Helper()
-				if !testservices.Poll(patience, f) {
+				if !testkit.Poll(patience, f) {
 					t.Fatalf("%s: %v", what, r.states())
 				}
 			}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // between runs f until it waits for a row that another transaction has locked. Then it commits that
@@ -19,11 +19,11 @@ func (r *rig) between(lock func(tx *sql.Tx) error, then func(), f func() error) 
 	r.must(lock(tx))
 	done := make(chan error, 1)
 	go func() { done <- f() }()
-	testservices.Until(r, "it comes to the row", func() bool {
+	testkit.Until(r, "it comes to the row", func() bool {
 		if len(done) > 0 {
 			r.Fatalf("it did not wait: %v", <-done)
 		}
-		return testservices.Count(r, r.db,
+		return testkit.Count(r, r.db,
 			"SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'") > 0
 	})
 	if then != nil {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
@@ -44,7 +44,7 @@ func TestAMillionLettersAreCountedAtOnce(t *testing.T) {
 		}
 		switch r.of.name {
 		case "postgres":
-			testservices.Vacuum(r, r.db, "sekali_dead_letters")
+			testkit.Vacuum(r, r.db, "sekali_dead_letters")
 		case "mariadb":
 			r.exec("ANALYZE TABLE sekali_dead_letters")
 		default:
@@ -124,19 +124,19 @@ func eachMetered(t *testing.T, f func(r *rig, measure meter)) {
 		driver string
 		create func(testing.TB) string
 	}{
-		{databases[0], "postgres", testservices.NewPostgresDatabase},
-		{databases[2], "mysql", testservices.NewMariaDBDatabase},
+		{databases[0], "postgres", testkit.NewPostgresDatabase},
+		{databases[2], "mysql", testkit.NewMariaDBDatabase},
 	} {
 		t.Run(server.of.name, func(t *testing.T) {
 			t.Parallel()
 			dsn := server.create(t)
 			server.of.open = func(t testing.TB) *sql.DB { return pool(t, server.driver, dsn) }
-			r, recorded := newRig(t, server.of, dlq.Config{}), testservices.Record(t, server.driver, dsn)
+			r, recorded := newRig(t, server.of, dlq.Config{}), testkit.Record(t, server.driver, dsn)
 			r.db = recorded.DB
 			r.reopen()
 
 			f(r, func(view func()) (string, bool) {
-				var sum testservices.Reads
+				var sum testkit.Reads
 				for _, query := range recorded.Reads(t, view) {
 					sum.Add(query)
 				}

@@ -9,7 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -31,7 +31,7 @@ func (r *rig) fixed(_ string, m *message.Message) {
 func TestARampSendsTenIfTheBugIsNotFixed(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		n := testservices.Size(30, 150)
+		n := testkit.Size(30, 150)
 		r.fill(n)
 		r.pub.after = func(_ string, m *message.Message) { r.must(r.collect(r.again(m, m.Metadata["event_id"]))) }
 		run, err := r.letters.Redrive(r.Context(), r.pub, ramp())

@@ -10,7 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -102,7 +102,7 @@ func TestAResumedRunWithALimitSendsTheLettersThatCameBack(t *testing.T) {
 	for name, ramped := range map[string]bool{"ramp": true, "no ramp": false} {
 		t.Run(name, func(t *testing.T) {
 			each(t, func(r *rig) {
-				ids := r.fill(testservices.Size(25, 45))
+				ids := r.fill(testkit.Size(25, 45))
 				r.pub.after = func(_ string, m *message.Message) { r.must(r.collect(r.again(m, m.Metadata["event_id"]))) }
 				c := all()
 				c.Filter = dlq.Filter{Kind: r.get(ids[0]).Kind, Limit: 20}

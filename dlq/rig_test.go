@@ -20,8 +20,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/wire"
 	port "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -80,7 +80,7 @@ var unsafeSQLite = database{
 	},
 }
 
-func pool(t testing.TB, driver, dsn string) *sql.DB { return testservices.PoolOf(t, 8, driver, dsn) }
+func pool(t testing.TB, driver, dsn string) *sql.DB { return testkit.PoolOf(t, 8, driver, dsn) }
 
 // each runs a test on every database, with one driver each.
 func each(t *testing.T, f func(r *rig)) {
@@ -116,7 +116,7 @@ type rig struct {
 	box     *inbox.Inbox
 	config  dlq.Config
 	letters *dlq.Letters
-	log     *testservices.Log
+	log     *testkit.Log
 	collect message.NoPublishHandlerFunc
 	pub     *publisher
 }
@@ -125,7 +125,7 @@ const queue = "orders"
 
 func newRig(t testing.TB, d database, c dlq.Config) *rig {
 	t.Helper()
-	r := &rig{TB: t, of: d, db: d.open(t), log: &testservices.Log{}, pub: &publisher{}}
+	r := &rig{TB: t, of: d, db: d.open(t), log: &testkit.Log{}, pub: &publisher{}}
 	var err error
 	r.box, err = d.box(t, r.db)
 	r.must(err)
@@ -160,7 +160,7 @@ func (r *rig) reopen() {
 	r.collect = r.letters.Collector(dlq.CollectorConfig{})
 }
 
-func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
+func (r *rig) must(err error) { r.Helper(); testkit.Must(r, err) }
 
 // died returns a message as a stack puts it into the dead letter queue, right after a failed attempt.
 func (r *rig) died(key, body string, headers ...map[string]any) *message.Message {

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestTheQueriesOfARedriveMayTakeAsLongAsItsLease(t *testing.T) {
-	dsn, postgres := testservices.NewPostgresDatabase(t), databases[0]
+	dsn, postgres := testkit.NewPostgresDatabase(t), databases[0]
 	postgres.open = func(t testing.TB) *sql.DB { return pool(t, "postgres", dsn) }
-	r, recorded := newRig(t, postgres, dlq.Config{}), testservices.Record(t, "postgres", dsn)
+	r, recorded := newRig(t, postgres, dlq.Config{}), testkit.Record(t, "postgres", dsn)
 	r.store(r.died("k", "x"))
 	r.db = recorded.DB
 	r.reopen()

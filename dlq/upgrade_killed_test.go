@@ -11,7 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
@@ -88,8 +88,8 @@ var definitions = map[string][]string{
 
 func TestUpgradeSurvivesAKillAfterEachStatement(t *testing.T) {
 	for i, dsn := range map[int]func(testing.TB) string{
-		0: testservices.NewPostgresDatabase,
-		2: func(t testing.TB) string { return testservices.NewMariaDBDatabase(t) + "?interpolateParams=true" },
+		0: testkit.NewPostgresDatabase,
+		2: func(t testing.TB) string { return testkit.NewMariaDBDatabase(t) + "?interpolateParams=true" },
 		3: func(t testing.TB) string { return sqliteinbox.DSN(t.TempDir() + "/db") },
 	} {
 		d := databases[i]

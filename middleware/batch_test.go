@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -25,7 +26,7 @@ func TestBatchHandlerOfSeveralQueues(t *testing.T) {
 	w.run()
 	for i, name := range []string{"a", "b", "c"} {
 		msg := message.NewMessage(name, nil)
-		must(t, w.broker.Publish(name, msg))
+		testkit.Must(t, w.broker.Publish(name, msg))
 		if i == 0 {
 			<-running // the others come while this one is at work
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -31,7 +32,7 @@ func TestDeprecatedPluginAndSetDeduplicate(t *testing.T) {
 func TestDeprecatedPluginNeedsAConsumerName(t *testing.T) {
 	w := newWorld(t)
 	idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 
 	if idempotent.Plugin(w.router) == nil {
 		t.Error("the router may start without a consumer name")

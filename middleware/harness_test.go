@@ -15,7 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -28,7 +28,7 @@ type world struct {
 	box    *inbox.Inbox
 	broker *gochannel.GoChannel
 	router *message.Router
-	log    *testservices.Log
+	log    *testkit.Log
 	runErr chan error
 
 	mu      sync.Mutex
@@ -46,19 +46,19 @@ const (
 func newWorld(t testing.TB) *world {
 	t.Helper()
 	ctx := t.Context()
-	db := testservices.StrictPool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))
-	must(t, sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{}))
+	db := testkit.StrictPool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))
+	testkit.Must(t, sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{}))
 	_, err := db.ExecContext(ctx, "CREATE TABLE effects (name TEXT NOT NULL)")
-	must(t, err)
-	w := &world{t: t, db: db, log: &testservices.Log{}, changed: make(chan struct{}), runErr: make(chan error, 1)}
+	testkit.Must(t, err)
+	w := &world{t: t, db: db, log: &testkit.Log{}, changed: make(chan struct{}), runErr: make(chan error, 1)}
 	w.box, err = sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: inbox.Config{
 		Service: "test",
 		Hooks:   inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { w.note(func() { w.events = append(w.events, e) }) }},
 	}})
-	must(t, err)
+	testkit.Must(t, err)
 	w.broker = gochannel.NewGoChannel(gochannel.Config{}, watermill.NopLogger{})
 	w.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: 10 * time.Second}, watermill.NewSlogLogger(slog.New(slog.NewTextHandler(w.log, nil))))
-	must(t, err)
+	testkit.Must(t, err)
 	return w
 }
 
@@ -72,7 +72,7 @@ func (w *world) stack(c middleware.StackConfig) *middleware.Stack {
 		c.Logger = slog.New(slog.NewTextHandler(w.log, nil))
 	}
 	s, err := middleware.NewStack(w.box, middleware.Trust(w.broker), c)
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	return s
 }
 
@@ -80,7 +80,7 @@ func (w *world) stack(c middleware.StackConfig) *middleware.Stack {
 func (w *world) run() {
 	w.t.Helper()
 	dead, err := w.broker.Subscribe(context.Background(), topic+".dlq")
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	go func() {
 		for msg := range dead {
 			w.note(func() { w.letters = append(w.letters, msg) })
@@ -110,7 +110,7 @@ func (w *world) publish(key string) {
 	w.t.Helper()
 	msg := message.NewMessage(watermill.NewUUID(), []byte("payload of "+key))
 	msg.Metadata.Set("event_id", key)
-	must(w.t, w.broker.Publish(topic, msg))
+	testkit.Must(w.t, w.broker.Publish(topic, msg))
 }
 
 func (w *world) note(change func()) {
@@ -171,7 +171,7 @@ func (w *world) count(o inbox.Outcome) int {
 
 func (w *world) rows(query string, args ...any) int {
 	w.t.Helper()
-	return testservices.Count(w.t, w.db, query, args...)
+	return testkit.Count(w.t, w.db, query, args...)
 }
 
 func (w *world) effects(name string) int {
@@ -193,8 +193,6 @@ func effect(ctx context.Context, name string) error {
 	_, err = tx.ExecContext(ctx, "INSERT INTO effects VALUES (?)", name)
 	return err
 }
-
-var must = testservices.Must
 
 // counter names calls.
 type counter struct{ atomic.Int64 }

@@ -15,8 +15,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/requestreply"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -29,12 +29,12 @@ func TestExistingHandlersOnEachDatabase(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, box, err := open(t)
-			must(t, err)
+			testkit.Must(t, err)
 
 			second := box
 			if name == "lib/pq" {
 				second, err = pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-				must(t, err)
+				testkit.Must(t, err)
 			}
 			db.SetMaxOpenConns(4)
 
@@ -45,13 +45,13 @@ func TestExistingHandlersOnEachDatabase(t *testing.T) {
 }
 
 func register(t *testing.T, box *inbox.Inbox, name string) {
-	must(t, box.Register(t.Context(), inbox.Consumer{Name: name, Queue: name, KeyRule: inbox.DefaultKey.String()}))
+	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: name, Queue: name, KeyRule: inbox.DefaultKey.String()}))
 }
 
 func openOutbox(t *testing.T, db *sql.DB) *outbox.Outbox {
-	must(t, outbox.Migrate(t.Context(), db))
+	testkit.Must(t, outbox.Migrate(t.Context(), db))
 	out, err := outbox.Open(t.Context(), db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	return out
 }
 
@@ -84,17 +84,17 @@ func replyBackend(t *testing.T, out *outbox.Outbox) requestreply.Backend[struct{
 		GenerateSubscribeTopic: func(requestreply.PubSubBackendSubscribeParams) (string, error) { return "replies", nil },
 		GeneratePublishTopic:   func(requestreply.PubSubBackendPublishParams) (string, error) { return "replies", nil },
 	}, requestreply.BackendPubsubJSONMarshaler[struct{}]{})
-	must(t, err)
+	testkit.Must(t, err)
 	return backend
 }
 
 // refuseRequest uses a row of the outbox as the handler's write, which is the same on each store.
 func refuseRequest(t *testing.T, db *sql.DB, box *inbox.Inbox) {
-	out, log := openOutbox(t, db), new(testservices.Log)
+	out, log := openOutbox(t, db), new(testkit.Log)
 	stack, err := middleware.NewStack(box, middleware.Trust(discard{}), middleware.StackConfig{
 		Config: middleware.Config{Consumer: consumer}, InPlace: time.Minute, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
-	must(t, err)
+	testkit.Must(t, err)
 
 	request := func(key string, fn func(context.Context) error) {
 		h := requestreply.NewCommandHandler("reserve", replyBackend(t, out),
@@ -104,12 +104,12 @@ func refuseRequest(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 		_, err := stack.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 			return nil, h.Handle(cqrs.CtxWithOriginalMessage(msg.Context(), msg), new(struct{}))
 		})(msg)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	reserve := func(first error) func(context.Context) error {
 		return func(ctx context.Context) error {
 			return inbox.Savepoint(ctx, func(ctx context.Context) error {
-				must(t, out.Publish("reserved", message.NewMessageWithContext(ctx, "", nil)))
+				testkit.Must(t, out.Publish("reserved", message.NewMessageWithContext(ctx, "", nil)))
 				if inbox.Attempt(ctx) == 1 {
 					return first
 				}
@@ -151,19 +151,19 @@ func TestExistingHandlerOutsideItsTransactionIsReported(t *testing.T) {
 			return false, err
 		},
 	}})
-	must(t, err)
+	testkit.Must(t, err)
 
 	for name, before := range map[string]func(context.Context){
 		"outside":  func(context.Context) {},
 		"declares": inbox.NoWrites,
-		"writes":   func(ctx context.Context) { must(t, effect(ctx, "e")) },
+		"writes":   func(ctx context.Context) { testkit.Must(t, effect(ctx, "e")) },
 	} {
 		register(t, box, name)
 		_, err := box.Do(t.Context(), inbox.Claim{Consumer: name, Key: "k"}, func(ctx context.Context) error {
 			before(ctx)
 			return out.Publish("events", message.NewMessageWithContext(ctx, "", nil))
 		})
-		must(t, err)
+		testkit.Must(t, err)
 
 		if warned := strings.Contains(w.log.String(), `only publishes" consumer=`+name); warned != (name == "outside") {
 			t.Errorf("%s: warned is %t:\n%s", name, warned, w.log)

@@ -14,6 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	wmiddleware "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -123,7 +124,7 @@ func TestDeadLetterSentAgainIsProcessed(t *testing.T) {
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
 	fixed.Store(true)
-	must(t, w.broker.Publish(topic, w.letters[0].Copy()))
+	testkit.Must(t, w.broker.Publish(topic, w.letters[0].Copy()))
 	w.until("the effect", func() bool { return w.count(inbox.Processed) == 1 })
 	if w.effects("e") != 1 {
 		t.Errorf("%d effects", w.effects("e"))
@@ -139,7 +140,7 @@ func TestDeadLetterSentAgainGetsAllAttempts(t *testing.T) {
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
-	must(t, w.broker.Publish(topic, w.letters[0].Copy()))
+	testkit.Must(t, w.broker.Publish(topic, w.letters[0].Copy()))
 	w.until("another letter", func() bool { return len(w.letters) == 2 })
 	if calls.Load() != 6 || w.letters[1].Metadata[wire.HeaderAttempt] != "3" {
 		t.Errorf("%d calls, letter %v", calls.Load(), w.letters[1].Metadata)
@@ -155,7 +156,7 @@ func TestConflictIsADeadLetter(t *testing.T) {
 	w.until("the first", func() bool { return w.count(inbox.Processed) == 1 })
 	other := message.NewMessage(watermill.NewUUID(), []byte("other content"))
 	other.Metadata.Set("event_id", "k")
-	must(t, w.broker.Publish(topic, other))
+	testkit.Must(t, w.broker.Publish(topic, other))
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
 	if r := w.letters[0].Metadata[wire.HeaderReason]; !strings.Contains(r, inbox.ErrConflict.Error()) {
 		t.Errorf("reason %q", r)
@@ -176,7 +177,7 @@ func TestMessageWithoutKey(t *testing.T) {
 		w := newWorld(t)
 		w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 		w.run()
-		must(t, w.broker.Publish(topic, keyless()))
+		testkit.Must(t, w.broker.Publish(topic, keyless()))
 		w.until("a dead letter", func() bool { return len(w.letters) == 1 })
 		if r := w.letters[0].Metadata[wire.HeaderReason]; !strings.Contains(r, inbox.ErrNoKey.Error()) || w.effects("e") != 0 {
 			t.Errorf("reason %q, %d effects", r, w.effects("e"))
@@ -186,7 +187,7 @@ func TestMessageWithoutKey(t *testing.T) {
 		w := newWorld(t)
 		w.handle(w.stack(middleware.StackConfig{Config: middleware.Config{ProcessUnclaimed: true}}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 		w.run()
-		must(t, w.broker.Publish(topic, keyless(), keyless()))
+		testkit.Must(t, w.broker.Publish(topic, keyless(), keyless()))
 		w.until("both", func() bool { return w.count(inbox.Unclaimed) == 2 })
 		if w.effects("e") != 2 || w.claims() != 0 {
 			t.Errorf("%d effects, %d claims", w.effects("e"), w.claims())
@@ -269,7 +270,7 @@ func (discard) Close() error                              { return nil }
 func TestUnnamedConsumerPauses(t *testing.T) {
 	w := newWorld(t)
 	s, err := middleware.NewStack(w.box, middleware.Trust(w.broker), middleware.StackConfig{Logger: slog.New(slog.NewTextHandler(w.log, nil))})
-	must(t, err)
+	testkit.Must(t, err)
 	w.handle(s, func(*message.Message) error { return nil })
 	w.run()
 	w.publish("k")
@@ -322,7 +323,7 @@ func TestMissingDeadLetterQueuePauses(t *testing.T) {
 		return nil
 	}}
 	s, err := middleware.NewStack(w.box, letters, middleware.StackConfig{Config: middleware.Config{Consumer: consumer}, Logger: slog.New(slog.NewTextHandler(w.log, nil))})
-	must(t, err)
+	testkit.Must(t, err)
 	w.handle(s, func(msg *message.Message) error { return effect(msg.Context(), "e") })
 	w.run()
 	w.publish("k")
@@ -345,15 +346,15 @@ func (f finder) FindTopic(_ context.Context, topic string) error { return f.find
 // The messages that a handler returns are sent after its commit, and never for a run that failed.
 func TestReturnedMessages(t *testing.T) {
 	w := newWorld(t)
-	must(t, outbox.Migrate(t.Context(), w.db))
+	testkit.Must(t, outbox.Migrate(t.Context(), w.db))
 	kept, err := outbox.Open(t.Context(), w.db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	out, err := w.broker.Subscribe(t.Context(), "elsewhere")
-	must(t, err)
+	testkit.Must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	relayed := make(chan error, 1)
 	go func() { relayed <- kept.Relay(ctx, middleware.Trust(w.broker)) }()
-	defer func() { stop(); must(t, <-relayed) }()
+	defer func() { stop(); testkit.Must(t, <-relayed) }()
 	var calls counter
 	s := w.stack(middleware.StackConfig{Config: middleware.Config{Outbox: kept}})
 	w.router.AddHandler("handler", topic, w.broker, "elsewhere", kept, func(msg *message.Message) ([]*message.Message, error) {
@@ -464,7 +465,7 @@ func TestShutdownLetsHandlersCommit(t *testing.T) {
 	go func() { closed <- w.router.Close() }()
 	<-(<-delivery).Done() // the router cancels what is being handled
 	close(release)
-	must(t, <-closed)
+	testkit.Must(t, <-closed)
 	if w.effects("e") != 1 || w.claims() != 1 || len(w.letters) != 0 {
 		t.Errorf("%d effects, %d claims, %d letters", w.effects("e"), w.claims(), len(w.letters))
 	}
@@ -481,7 +482,7 @@ func TestShutdownEndsRetries(t *testing.T) {
 	w.run()
 	w.publish("k")
 	w.until("two runs", func() bool { return len(w.events) >= 2 })
-	must(t, w.router.Close()) // fails at its CloseTimeout if the retries go on
+	testkit.Must(t, w.router.Close()) // fails at its CloseTimeout if the retries go on
 	if len(w.letters) != 0 {
 		t.Errorf("closed with %d letters", len(w.letters))
 	}
@@ -499,7 +500,7 @@ func TestMessageStaysUntilItsDeadLetterIsConfirmed(t *testing.T) {
 		return middleware.Trust(w.broker).PublishEach(ctx, to, msgs...)
 	})
 	s, err := middleware.NewStack(w.box, flaky, middleware.StackConfig{Config: middleware.Config{Consumer: consumer}})
-	must(t, err)
+	testkit.Must(t, err)
 	w.handle(s, func(*message.Message) error { calls.Add(1); return inbox.Permanent(errors.New("broken")) })
 	w.run()
 	w.publish("k")
@@ -568,7 +569,7 @@ func TestMessageIDComesBeforeTheUUID(t *testing.T) {
 	for range 2 {
 		m := message.NewMessage(watermill.NewUUID(), []byte("x"))
 		m.Metadata.Set("amqp-message-id", "m-1")
-		must(t, w.broker.Publish(topic, m))
+		testkit.Must(t, w.broker.Publish(topic, m))
 	}
 	w.until("both", func() bool { return len(w.events) == 2 })
 	if o := w.outcomes(); o[inbox.Processed] != 1 || o[inbox.Duplicate] != 1 {

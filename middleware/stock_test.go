@@ -17,6 +17,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	"github.com/sony/gobreaker"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -36,7 +37,7 @@ func TestStockMiddlewareIsCorrectOrNamed(t *testing.T) {
 	correct := result{effects: 1}
 	broken := errors.New("broken")
 	poison, err := mill.PoisonQueue(discard{}, "poisoned")
-	must(t, err)
+	testkit.Must(t, err)
 	deduplicator := func(h message.HandlerFunc) message.HandlerFunc {
 		return (&mill.Deduplicator{Repository: new(oneKey)}).Middleware(h)
 	}
@@ -100,16 +101,16 @@ func TestStockMiddlewareIsCorrectOrNamed(t *testing.T) {
 func TestStockComponentsKeepTheKeyAndFanOutIsNamed(t *testing.T) {
 	w, quiet := newWorld(t), watermill.NopLogger{}
 	_, err := forwarder.NewForwarder(w.broker, w.broker, quiet, forwarder.Config{Router: w.router})
-	must(t, err)
+	testkit.Must(t, err)
 	_, err = requeuer.NewRequeuer(requeuer.Config{
 		Subscriber: w.broker, SubscribeTopic: "forwarded", Publisher: w.broker, Router: w.router,
 		GeneratePublishTopic: func(requeuer.GeneratePublishTopicParams) (string, error) { return "requeued", nil },
 	}, quiet)
-	must(t, err)
+	testkit.Must(t, err)
 	in, err := fanin.NewFanIn(w.broker, w.broker, fanin.Config{SourceTopics: []string{"requeued"}, TargetTopic: topic}, quiet)
-	must(t, err)
+	testkit.Must(t, err)
 	out, err := gochannel.NewFanOut(w.broker, quiet)
-	must(t, err)
+	testkit.Must(t, err)
 	out.AddSubscription(topic)
 
 	w.router.AddConsumerHandler("handler", topic, out, func(msg *message.Message) error {
@@ -122,7 +123,7 @@ func TestStockComponentsKeepTheKeyAndFanOutIsNamed(t *testing.T) {
 	<-out.Running()
 
 	publisher := forwarder.NewPublisher(w.broker, forwarder.PublisherConfig{})
-	must(t, publisher.Publish("forwarded", message.NewMessage("k", nil), message.NewMessage("k", nil)))
+	testkit.Must(t, publisher.Publish("forwarded", message.NewMessage("k", nil), message.NewMessage("k", nil)))
 
 	w.until("both copies", func() bool { return w.count(inbox.Processed) == 1 && w.count(inbox.Duplicate) == 1 })
 	w.untilLogged("Watermill's FanOut")

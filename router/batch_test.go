@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -88,7 +88,7 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 	r := newRig(t)
 	var e events
 	var sizes []int
-	messages := testservices.Size(300, 2000)
+	messages := testkit.Size(300, 2000)
 	r.declare(queue)
 	r.flood(messages, 2) // first, or a quick consumer would get them one by one
 	stop := r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
@@ -148,7 +148,7 @@ func TestBatchWithManyMessagesThatFail(t *testing.T) {
 	r := newRig(t)
 	var e events
 	r.declare(queue)
-	n := testservices.Size(200, 500)
+	n := testkit.Size(200, 500)
 	r.flood(n, 1)
 	stop := r.batches(r.box("test", 8, &e), func(ctx context.Context, msgs []*message.Message) error {
 		failed := inbox.Failures{}
@@ -289,7 +289,7 @@ func TestBatchesOfLargeMessages(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	var e events
-	size, large, small := testservices.Size(17, 40)<<20, testservices.Size(2, 4), testservices.Size(50, 1000) // a batch has 16 MB
+	size, large, small := testkit.Size(17, 40)<<20, testkit.Size(2, 4), testkit.Size(50, 1000) // a batch has 16 MB
 	r.declare(queue)
 	for i := range large {
 		r.send(event(fmt.Sprint("large-", i), strings.Repeat("x", size)))

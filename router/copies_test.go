@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -72,7 +72,7 @@ func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
 	t.Parallel()
 	const copies, consumers = 50, 8
 	levels := []sql.IsolationLevel{sql.LevelReadCommitted, sql.LevelSerializable, sql.LevelRepeatableRead}
-	for _, isolation := range testservices.Size(levels[:2], levels) {
+	for _, isolation := range testkit.Size(levels[:2], levels) {
 		t.Run("postgres "+isolation.String(), func(t *testing.T) {
 			r := newRig(t)
 			fiftyCopies(r, copies, consumers, func(e *events) *inbox.Inbox {
@@ -89,7 +89,7 @@ func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
 		r := newRig(t)
 		path := filepath.Join(t.TempDir(), "test.db")
 		open := func() *sql.DB {
-			return testservices.Pool(t, "sqlite", sqliteinbox.DSN(path))
+			return testkit.Pool(t, "sqlite", sqliteinbox.DSN(path))
 		}
 		r.db = open() // where effects counts
 		r.must(sqliteinbox.Migrate(t.Context(), r.db, sqliteinbox.Config{}))

@@ -14,7 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -26,17 +26,17 @@ import (
 // processed afterwards, and meanwhile there are only the probes of one consumer.
 func TestDatabaseAwayForAWhile(t *testing.T) {
 	t.Parallel()
-	testservices.RabbitMQ(t)
+	testkit.RabbitMQ(t)
 	const concurrency = 8
 	for _, service := range []string{"postgres", "mariadb"} {
 		t.Run(service, func(t *testing.T) {
 			const away = 20 * time.Second
-			server := testservices.Start(t, service)
+			server := testkit.Start(t, service)
 			var e events
 			db := awayDatabase(t, server, service)
 			box := awayBox(t, db, service, e.hooks())
-			log := &testservices.Log{Level: slog.LevelDebug}
-			r := &rig{TB: t, broker: testservices.NewVirtualHost(t), db: db, log: log}
+			log := &testkit.Log{Level: slog.LevelDebug}
+			r := &rig{TB: t, broker: testkit.NewVirtualHost(t), db: db, log: log}
 			t.Cleanup(func() {
 				if t.Failed() {
 					t.Logf("log:\n%s", log)
@@ -85,17 +85,17 @@ func TestDatabaseAwayForAWhile(t *testing.T) {
 }
 
 // awayDatabase returns a pool on a new database with a table of effects.
-func awayDatabase(t *testing.T, server *testservices.Server, service string) *sql.DB {
+func awayDatabase(t *testing.T, server *testkit.Server, service string) *sql.DB {
 	t.Helper()
 	driver := map[string]string{"postgres": "postgres", "mariadb": "mysql"}[service]
-	db := testservices.PoolOf(t, 12, driver, server.NewDatabase())
+	db := testkit.PoolOf(t, 12, driver, server.NewDatabase())
 	if service == "mariadb" {
-		testservices.Must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
+		testkit.Must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
 	} else {
-		testservices.Must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
+		testkit.Must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
 	}
 	// Without a unique key, so that a second effect is seen.
-	testservices.Exec(t, db, "CREATE TABLE effects (name VARCHAR(100) NOT NULL)")
+	testkit.Exec(t, db, "CREATE TABLE effects (name VARCHAR(100) NOT NULL)")
 	return db
 }
 

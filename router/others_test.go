@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -14,7 +14,7 @@ import (
 // away is a service whose broker is away, with many handlers of an event.
 func (r *rig) away(startTimeout time.Duration) *router.Router {
 	r.Helper()
-	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: startTimeout, Logger: r.log.Logger()})
+	svc, err := router.New("amqp://"+testkit.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: startTimeout, Logger: r.log.Logger()})
 	r.must(err)
 	for i := range patience/(3*time.Second) + 2 {
 		name := fmt.Sprintf("mail%d", i)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -20,8 +20,8 @@ import (
 // everything afterwards.
 func TestDatabaseStoppedUnderLoad(t *testing.T) {
 	t.Parallel()
-	testservices.RabbitMQ(t)
-	server := testservices.Start(t, "postgres")
+	testkit.RabbitMQ(t)
+	server := testkit.Start(t, "postgres")
 	for _, crash := range []bool{false, true} {
 		t.Run(fmt.Sprintf("crash=%t", crash), func(t *testing.T) {
 			r := newRigAt(t, server.NewDatabase())

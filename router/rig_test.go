@@ -16,7 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -40,17 +40,17 @@ type rig struct {
 	db               *sql.DB
 	conn             *amqp.Connection
 	raw              *amqp.Channel
-	log              *testservices.Log
+	log              *testkit.Log
 }
 
 func newRig(t testing.TB) *rig {
 	t.Helper()
-	return newRigAt(t, testservices.NewPostgresDatabase(t))
+	return newRigAt(t, testkit.NewPostgresDatabase(t))
 }
 
 func newRigAt(t testing.TB, database string) *rig {
 	t.Helper()
-	r := &rig{TB: t, broker: testservices.NewVirtualHost(t), database: database, log: &testservices.Log{Level: slog.LevelDebug}}
+	r := &rig{TB: t, broker: testkit.NewVirtualHost(t), database: database, log: &testkit.Log{Level: slog.LevelDebug}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("log:\n%s", r.log)
@@ -68,20 +68,20 @@ func newRigAt(t testing.TB, database string) *rig {
 func (r *rig) dial() {
 	r.Helper()
 	var err error
-	r.conn = testservices.Dial(r, r.broker)
+	r.conn = testkit.Dial(r, r.broker)
 	r.raw, err = r.conn.Channel()
 	r.must(err)
 	r.must(r.raw.Confirm(false))
 }
 
-func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
+func (r *rig) must(err error) { r.Helper(); testkit.Must(r, err) }
 
 // pool of connections to the database.
-func (r *rig) pool(size int) *sql.DB { return testservices.PoolOf(r, size, "postgres", r.database) }
+func (r *rig) pool(size int) *sql.DB { return testkit.PoolOf(r, size, "postgres", r.database) }
 
-func (r *rig) exec(statement string) { r.Helper(); testservices.Exec(r, r.db, statement) }
+func (r *rig) exec(statement string) { r.Helper(); testkit.Exec(r, r.db, statement) }
 
-func (r *rig) count(query string) int { r.Helper(); return testservices.Count(r, r.db, query) }
+func (r *rig) count(query string) int { r.Helper(); return testkit.Count(r, r.db, query) }
 
 // effects checks the number of effects and of claims.
 func (r *rig) effects(want int) {
@@ -155,7 +155,7 @@ func (r *rig) start(b *inbox.Inbox, c router.Config, h message.NoPublishHandlerF
 // consumes.
 func (r *rig) run(svc *router.Router) (stop func()) {
 	r.Helper()
-	return testservices.Run(r, svc.Run, svc.Watermill().Running())
+	return testkit.Run(r, svc.Run, svc.Watermill().Running())
 }
 
 func (r *rig) service(b *inbox.Inbox, c router.Config, h message.NoPublishHandlerFunc) *router.Router {
@@ -187,7 +187,7 @@ func (r *rig) refused(svc *router.Router) error {
 // says checks that a text for an operator contains all words.
 func (r *rig) says(text string, words ...string) {
 	r.Helper()
-	testservices.Says(r, text, words...)
+	testkit.Says(r, text, words...)
 }
 
 // effect is a handler that writes one row, named by the payload.
@@ -203,7 +203,7 @@ func effect(msg *message.Message) error {
 // declare declares quorum queues.
 func (r *rig) declare(names ...string) {
 	r.Helper()
-	testservices.Declare(r, r.raw, amqp.Table{"x-queue-type": "quorum"}, names...)
+	testkit.Declare(r, r.raw, amqp.Table{"x-queue-type": "quorum"}, names...)
 }
 
 // send publishes with the plain client and waits for the confirm.
@@ -250,12 +250,12 @@ func (r *rig) sendEvents(n, copies int) {
 func (r *rig) channel() (*amqp.Channel, error) { return r.conn.Channel() }
 
 // ready counts the messages that no consumer has.
-func (r *rig) ready(name string) int { r.Helper(); return testservices.Depth(r, r.raw, name) }
+func (r *rig) ready(name string) int { r.Helper(); return testkit.Depth(r, r.raw, name) }
 
 // letter takes one dead letter.
 func (r *rig) letter() amqp.Delivery {
 	r.Helper()
-	return testservices.Take(r, r.raw, rabbit.DeadLetterQueue(queue))
+	return testkit.Take(r, r.raw, rabbit.DeadLetterQueue(queue))
 }
 
 // nothingLeft checks that the queue and its dead letter queue are empty. Call it when the
@@ -269,7 +269,7 @@ func (r *rig) nothingLeft() {
 	}
 }
 
-func (r *rig) eventually(what string, f func() bool) { r.Helper(); testservices.Until(r, what, f) }
+func (r *rig) eventually(what string, f func() bool) { r.Helper(); testkit.Until(r, what, f) }
 
 // reaches waits until a count is n, for as long as it grows.
 func (r *rig) reaches(what string, n int, count func() int) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -100,7 +100,7 @@ func TestSameQueueOfAnotherVirtualHostIsRefused(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.start(r.box("shop", 2, new(events)), router.Config{Topology: quick()}, effect)()
-	broker := testservices.NewVirtualHost(t)
+	broker := testkit.NewVirtualHost(t)
 	box := r.box("shop", 2, new(events))
 	service := func() *router.Router {
 		svc, err := router.New(broker, box, router.Config{Topology: quick(), Logger: r.log.Logger()})
@@ -141,7 +141,7 @@ func TestErrorOfAMissingDatabaseHasNoPassword(t *testing.T) {
 	u, err := url.Parse(r.database)
 	r.must(err)
 	password, _ := u.User.Password()
-	u.Host = testservices.ClosedAddress(r)
+	u.Host = testkit.ClosedAddress(r)
 	db, err := sql.Open("postgres", u.String())
 	r.must(err)
 	defer db.Close()
@@ -165,7 +165,7 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 		timeout time.Duration
 		words   []string
 	}{
-		"down": {func(u *url.URL) { u.Host = testservices.ClosedAddress(r) }, time.Second, []string{"connect to 127.0.0.1:", "refused"}},
+		"down": {func(u *url.URL) { u.Host = testkit.ClosedAddress(r) }, time.Second, []string{"connect to 127.0.0.1:", "refused"}},
 		// These errors come at once, although StartTimeout is long.
 		"wrong password": {func(u *url.URL) { u.User = url.UserPassword("sekali", "wrong-secret") }, patience, []string{"check user and password"}},
 		"wrong vhost":    {func(u *url.URL) { u.Path = "/nowhere" }, patience, []string{"check that the virtual host exists", "nowhere"}},
@@ -173,7 +173,7 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			u := *u
 			c.change(&u)
-			log := &testservices.Log{Level: slog.LevelDebug}
+			log := &testkit.Log{Level: slog.LevelDebug}
 			svc, err := router.New(u.String(), r.box("test", 2, new(events)), router.Config{StartTimeout: c.timeout, Logger: log.Logger()})
 			r.must(err)
 			r.must(svc.Handle(queue, effect))
@@ -195,7 +195,7 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	svc, err := router.New("amqp://"+testservices.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.Logger()})
+	svc, err := router.New("amqp://"+testkit.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.Logger()})
 	r.must(err)
 	r.must(svc.Handle(queue, effect))
 	ctx, cancel := context.WithCancel(t.Context())

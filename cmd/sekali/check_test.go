@@ -3,13 +3,13 @@ package main
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestCheckCanAcceptAServerWithoutFsync(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, place{dsn: func(t *testing.T) string {
-		return testservices.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"
+		return testkit.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"
 	}})
 
 	// This function comes before the server's own, and answers as Neon does.

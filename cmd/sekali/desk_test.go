@@ -14,7 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -48,9 +48,9 @@ type desk struct {
 // newDesk starts a service whose handler fails for orders until fix is called.
 func newDesk(t *testing.T, p place) *desk {
 	t.Helper()
-	d := &desk{shop: newShop(t, p), url: testservices.NewVirtualHost(t), queue: "orders.stock", bad: true, runs: make(map[string]int)}
+	d := &desk{shop: newShop(t, p), url: testkit.NewVirtualHost(t), queue: "orders.stock", bad: true, runs: make(map[string]int)}
 	d.env = append(d.env, "SEKALI_AMQP_URL="+d.url)
-	d.channel = testservices.Channel(t, d.url)
+	d.channel = testkit.Channel(t, d.url)
 	var err error
 	if d.stop, err = d.start(d.queue); err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func (d *desk) start(queue string) (stop func(), err error) {
 	d.t.Helper()
 	src := d.connect()
 	box, err := src.Inbox(context.Background(), d.db, source.Options{Strict: true, Logger: silent.Logger})
-	testservices.Must(d.t, err)
+	testkit.Must(d.t, err)
 	svc, err := router.New(d.url, box, router.Config{
 		Topology: &rabbit.Topology{RetrySteps: append([]time.Duration{}, d.retries...)}, Concurrency: 4, CloseTimeout: 30 * time.Second, Logger: silent.Logger,
 		Stack: middleware.StackConfig{Config: middleware.Config{Consumer: d.queue}},
@@ -72,7 +72,7 @@ func (d *desk) start(queue string) (stop func(), err error) {
 	if err == nil {
 		err = svc.Handle(queue, d.handle)
 	}
-	testservices.Must(d.t, err)
+	testkit.Must(d.t, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- svc.Run(ctx) }()
@@ -102,7 +102,7 @@ func (d *desk) retried() (retry string, stop func()) {
 	d.stop()
 	d.retries = []time.Duration{time.Hour}
 	stop, err := d.start(d.queue)
-	testservices.Must(d.t, err)
+	testkit.Must(d.t, err)
 	retry = d.queue + ".retry.1h"
 	d.publish(d.queue, "retry-1", "x")
 	d.until("it waits for its retry", func() bool { return d.depth(retry) == 1 })
@@ -145,23 +145,23 @@ func (d *desk) publish(queue, key, body string) {
 	}
 	err := d.channel.PublishWithContext(d.t.Context(), "", queue, true, false,
 		amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: key, ContentType: "application/json", Timestamp: d.stamp, Headers: headers, Body: []byte(body)})
-	testservices.Must(d.t, err)
+	testkit.Must(d.t, err)
 }
 
 func (d *desk) declare(queue string) {
 	d.t.Helper()
-	testservices.Declare(d.t, d.channel, amqp.Table{"x-queue-type": "quorum"}, queue)
+	testkit.Declare(d.t, d.channel, amqp.Table{"x-queue-type": "quorum"}, queue)
 }
 
 func (d *desk) depth(queue string) int {
 	d.t.Helper()
-	return testservices.Depth(d.t, d.channel, queue)
+	return testkit.Depth(d.t, d.channel, queue)
 }
 
 // until waits for a condition.
 func (d *desk) until(what string, condition func() bool) {
 	d.t.Helper()
-	testservices.Until(d.t, what, condition)
+	testkit.Until(d.t, what, condition)
 }
 
 // letters makes n letters of messages that fail, and collects them.

@@ -9,7 +9,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAHandlersErrorDoesNotMakeARunInterrupted(t *testing.T) {
@@ -40,7 +40,7 @@ func TestATableWithoutAGrantIsNotTakenForMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.User = testservices.RoleName(t)
+	c.User = testkit.RoleName(t)
 	c.Passwd = c.User
 	d.exec("CREATE USER " + c.User + " IDENTIFIED BY '" + c.User + "'")
 	t.Cleanup(func() { d.exec("DROP USER " + c.User) })

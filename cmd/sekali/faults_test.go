@@ -12,7 +12,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // goWords mean nothing to an operator.
@@ -43,7 +43,7 @@ func changed(t *testing.T, raw string, change func(*url.URL)) string {
 
 func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	t.Parallel()
-	dsn := testservices.NewPostgresDatabase(t)
+	dsn := testkit.NewPostgresDatabase(t)
 	c := caller{t: t}
 	stats := func(dsn string) result { return c.call("inbox", "stats", "--timeout", "5s", "--inbox", "stock="+dsn) }
 
@@ -62,7 +62,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	s := &shop{t: t, dsn: dsn, caller: c}
 	s.connect()
 	s.exec("REVOKE CREATE ON SCHEMA public FROM PUBLIC") // the default since PostgreSQL 15
-	role := testservices.Name(t)
+	role := testkit.Name(t)
 	s.exec("CREATE ROLE " + role + " LOGIN PASSWORD 'only-looking'")
 	t.Cleanup(func() { s.exec("DROP ROLE " + role) })
 	looking := changed(t, dsn, func(u *url.URL) { u.User = url.UserPassword(role, "only-looking") })
@@ -74,7 +74,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 
 func TestAWrongMySQLIsOneSentenceWithTheFix(t *testing.T) {
 	t.Parallel()
-	dsn := testservices.NewMariaDBDatabase(t)
+	dsn := testkit.NewMariaDBDatabase(t)
 	c := caller{t: t}
 	stats := func(change func(*mysql.Config)) result {
 		config, err := mysql.ParseDSN(dsn)
@@ -113,7 +113,7 @@ func TestAWrongBrokerIsOneSentenceWithTheFix(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
 	s.call("dlq", "migrate").wants(exitDone)
-	host := testservices.NewVirtualHost(t)
+	host := testkit.NewVirtualHost(t)
 	collect := func(url string) result {
 		return s.call("dlq", "collect", "no.such.dlq", "--until-empty", "--timeout", "5s", "--amqp", url)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -157,9 +157,9 @@ type place struct {
 var places = []place{
 	{"SQLite", func(t *testing.T) string { return filepath.Join(t.TempDir(), "shop.db") },
 		"UPDATE processed_messages SET processed_at = processed_at - 2 * 24 * 3600 * 1000 WHERE message_key = 'old'"},
-	{"PostgreSQL", func(t *testing.T) string { return testservices.NewPostgresDatabase(t) },
+	{"PostgreSQL", func(t *testing.T) string { return testkit.NewPostgresDatabase(t) },
 		"UPDATE processed_messages SET processed_at = processed_at - interval '2 days' WHERE message_key = 'old'"},
-	{"MariaDB", func(t *testing.T) string { return testservices.NewMariaDBDatabase(t) },
+	{"MariaDB", func(t *testing.T) string { return testkit.NewMariaDBDatabase(t) },
 		"UPDATE processed_messages SET processed_at = processed_at - INTERVAL 2 DAY WHERE message_key = 'old'"},
 }
 
@@ -174,7 +174,7 @@ func everywhere(t *testing.T, test func(t *testing.T, s *shop)) {
 func atEvery(t *testing.T, test func(t *testing.T, p place)) {
 	t.Helper()
 	one := int(crc32.ChecksumIEEE([]byte(t.Name())) % uint32(len(places)))
-	for _, p := range testservices.Size(places[one:one+1], places) {
+	for _, p := range testkit.Size(places[one:one+1], places) {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel() // these tests wait most of the time
 			test(t, p)
@@ -213,7 +213,7 @@ func newShop(t *testing.T, p place) *shop {
 func (s *shop) connect() source.Source {
 	s.t.Helper()
 	src, err := source.Parse("test", s.dsn)
-	testservices.Must(s.t, err)
+	testkit.Must(s.t, err)
 	if s.db, err = src.Open(context.Background(), false); err != nil {
 		s.t.Fatal(err)
 	}
@@ -241,12 +241,12 @@ func (s *shop) process(consumer string, keys ...string) {
 	}
 }
 
-func (s *shop) exec(statement string) { s.t.Helper(); testservices.Exec(s.t, s.db, statement) }
+func (s *shop) exec(statement string) { s.t.Helper(); testkit.Exec(s.t, s.db, statement) }
 
 func (s *shop) claimed(consumer, key string) bool {
 	s.t.Helper()
 	records, err := s.box.Lookup(s.t.Context(), inbox.Claim{Consumer: consumer, Key: inbox.StoredKey(key)})
-	testservices.Must(s.t, err)
+	testkit.Must(s.t, err)
 	return records[0].Found
 }
 

@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // fromDump returns the URL of a database that a release wrote and a statement then changed.
@@ -16,14 +16,14 @@ func fromDump(t *testing.T, release, change string) string {
 		t.Fatal(err)
 	}
 
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	db, err := sql.Open("pgx", url)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
 
-	if _, err := db.ExecContext(t.Context(), testservices.PortableDump(dump)+"\n"+change); err != nil {
+	if _, err := db.ExecContext(t.Context(), testkit.PortableDump(dump)+"\n"+change); err != nil {
 		t.Fatal(err)
 	}
 	return url

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAFrozenBrokerNodeIsPassedOver(t *testing.T) {
@@ -18,7 +18,7 @@ func TestAFrozenBrokerNodeIsPassedOver(t *testing.T) {
 
 	s := newShop(t, places[0])
 	s.call("dlq", "migrate").wants(exitDone)
-	list := changed(t, testservices.RabbitMQ(t), func(u *url.URL) { u.Host = frozen.Addr().String() + "," + u.Host })
+	list := changed(t, testkit.RabbitMQ(t), func(u *url.URL) { u.Host = frozen.Addr().String() + "," + u.Host })
 
 	s.call("dlq", "collect", "no.such.dlq", "--until-empty", "--amqp", list).
 		sentence(exitFailed, `there is no queue "no.such.dlq"`)

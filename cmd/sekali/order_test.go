@@ -15,7 +15,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -77,7 +77,7 @@ func (d *desk) ordered() *orderedDesk {
 	return o
 }
 
-func (o *orderedDesk) must(err error) { o.t.Helper(); testservices.Must(o.t, err) }
+func (o *orderedDesk) must(err error) { o.t.Helper(); testkit.Must(o.t, err) }
 
 func (o *orderedDesk) send(group string, versions ...int64) {
 	for _, v := range versions {

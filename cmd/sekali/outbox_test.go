@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -143,7 +143,7 @@ func TestTwoRelays(t *testing.T) {
 	d.call("outbox", "migrate").wants(exitDone)
 	first := d.spawn("outbox", "relay")
 	d.until("it sends", func() bool { return !strings.Contains(d.call("outbox", "list").out, "No relay runs") })
-	d.call("outbox", "relay", "--amqp", testservices.NewVirtualHost(t)).wants(exitFailed, "another relay runs", "give all relays the same target")
+	d.call("outbox", "relay", "--amqp", testkit.NewVirtualHost(t)).wants(exitFailed, "another relay runs", "give all relays the same target")
 	second := d.spawn("outbox", "relay")
 	first.interrupt().wants(exitDone)
 	d.write("orders.stock", "good-1")

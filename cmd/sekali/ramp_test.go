@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -42,7 +42,7 @@ func TestARampAlsoSendsWhatWasNotCollected(t *testing.T) {
 func TestARampThatWasKilledLosesAndDoublesNothing(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[1])
-	n, rate := testservices.Size(60, 200), testservices.Size("10", "40")
+	n, rate := testkit.Size(60, 200), testkit.Size("10", "40")
 	d.letters(n)
 	d.fix()
 	p := d.spawn("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--rate", rate, "--why", "fixed in 1.4")

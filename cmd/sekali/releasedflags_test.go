@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/sekali-mq/sekali/internal/pinned"
+	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 )
 
 func TestReleasedCommandsAndFlags(t *testing.T) {

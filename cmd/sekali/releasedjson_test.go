@@ -13,8 +13,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/pinned"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -225,7 +225,7 @@ func (s *transcript) writeBinary(topic, event string) {
 	s.must(tx.Commit())
 }
 
-func (s *transcript) must(err error) { s.t.Helper(); testservices.Must(s.t, err) }
+func (s *transcript) must(err error) { s.t.Helper(); testkit.Must(s.t, err) }
 
 func TestReleasedOutputOfCallCommands(t *testing.T) {
 	t.Parallel()

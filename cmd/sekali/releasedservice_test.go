@@ -13,7 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/pinned"
+	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 

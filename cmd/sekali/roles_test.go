@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // rolesPage returns the code in a section of docs/roles.md.
@@ -32,7 +32,7 @@ func rolesPage(t *testing.T, heading string) string {
 // each test gives them a name of its own, which is also the password.
 func (d *desk) as(role string) caller {
 	d.t.Helper()
-	name := testservices.RoleName(d.t)
+	name := testkit.RoleName(d.t)
 	var code, drop, dsn string
 	if d.place.name == "MariaDB" {
 		c, err := mysql.ParseDSN(d.dsn)
@@ -65,7 +65,7 @@ func (d *desk) brokerAs(role string) string {
 	d.t.Helper()
 	for _, found := range permissions.FindAllStringSubmatch(rolesPage(d.t, "RabbitMQ"), -1) {
 		if found[1] == role {
-			return testservices.NewUser(d.t, d.url, found[2], found[3], found[4])
+			return testkit.NewUser(d.t, d.url, found[2], found[3], found[4])
 		}
 	}
 	d.t.Fatalf("docs/roles.md has no permissions for %s", role)

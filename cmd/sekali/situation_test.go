@@ -16,7 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -35,8 +35,8 @@ type situation struct {
 
 // situationMaker returns a function that makes situations in one virtual host.
 func situationMaker(t *testing.T) func(*testing.T) *situation {
-	address, n := testservices.NewVirtualHost(t), 0
-	raw := testservices.Dial(t, address)
+	address, n := testkit.NewVirtualHost(t), 0
+	raw := testkit.Dial(t, address)
 	conn, err := rabbit.NewConnection(address, rabbit.ConnectionConfig{Logger: silent.Logger})
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func situationMaker(t *testing.T) func(*testing.T) *situation {
 	}
 }
 
-func (s *situation) must(err error) { s.t.Helper(); testservices.Must(s.t, err) }
+func (s *situation) must(err error) { s.t.Helper(); testkit.Must(s.t, err) }
 
 func (s *situation) name(text string) string { return strings.ReplaceAll(text, "$Q", s.queue) }
 func (s *situation) sql(statement string)    { s.exec(s.name(statement)) }

@@ -8,14 +8,14 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // One payment was booked before the service used Sekali, and a copy of it comes now. Another one comes twice. The loop
 // takes one message after the other, so when the last payment is booked, the copies were handled, too.
 func TestEachPaymentIsBookedOnce(t *testing.T) {
-	database, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
+	database, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
 	db, err := sql.Open("postgres", database)
 	check(t, err)
 	defer db.Close()

@@ -8,14 +8,14 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
 
 func TestThreeLinesMakeTheLoopIdempotent(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	after, err := run(t.Context(), options{payments: 60})
 	if err != nil {
 		t.Fatal(err)
@@ -34,7 +34,7 @@ func TestThreeLinesMakeTheLoopIdempotent(t *testing.T) {
 
 // Whatever happens to the connection, the payment is booked once.
 func TestPaymentIsBookedOnce(t *testing.T) {
-	shop := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, tables)
+	shop := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, tables)
 	d := amqp.Delivery{MessageId: "payment-1", Body: []byte(`{"id": 1, "cents": 100}`)}
 	sekalitest.Once(t, shop, d, func(*sql.DB) func(context.Context, amqp.Delivery) error { return payAfter(func() {}) })
 }

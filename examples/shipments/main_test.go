@@ -8,13 +8,13 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // The first payment comes twice. Each order is shipped once.
 func TestEachOrderIsShippedOnce(t *testing.T) {
-	database, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
+	database, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
 	db, err := sql.Open("postgres", database)
 	check(t, err)
 	defer db.Close()

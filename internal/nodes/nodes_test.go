@@ -11,7 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/nodes"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestSplit(t *testing.T) {
@@ -29,7 +29,7 @@ func TestSplit(t *testing.T) {
 }
 
 func TestFrozenAddressOfANameIsPassedOver(t *testing.T) {
-	u, err := url.Parse(testservices.RabbitMQ(t))
+	u, err := url.Parse(testkit.RabbitMQ(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/inttest/release"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // mishaps are the faults of an order's first requests. After a closed kept connection, net/http sends the next one.
@@ -38,7 +38,7 @@ func unreliable(_, order string, n int) fault {
 func TestEachPaymentIsChargedOnceDespiteFaultsAndKills(t *testing.T) {
 	const payments, kills = 1000, 20
 
-	testservices.RabbitMQ(t)
+	testkit.RabbitMQ(t)
 	service := release.BuildInModule(t, release.Checkout, "./service", "long")
 
 	for _, sdk := range []string{"stripe", "stripe-find", "paypal", "midtrans"} {

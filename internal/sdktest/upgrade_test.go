@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/inttest/release"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const batch = 4 // orders of one stage
@@ -19,7 +19,7 @@ type upgrade struct {
 // No stage lets the release repeat a call that only it has seen, unless it passes its key: it would charge twice
 // without any new instance.
 func TestOpenCallsAreChargedOnceAcrossAnUpgrade(t *testing.T) {
-	testservices.RabbitMQ(t)
+	testkit.RabbitMQ(t)
 	old := release.BuildInModule(t, release.Format2, "./service", "long,released")
 	head := release.BuildInModule(t, release.Checkout, "./service", "long")
 

@@ -17,7 +17,7 @@ import (
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -38,14 +38,14 @@ type world struct {
 
 func newWorld(t *testing.T, sdk string) *world {
 	w := &world{t: t, provider: newProvider(sdk)}
-	dsn, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
+	dsn, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
 
 	var err error
-	w.db = testservices.Pool(t, "postgres", dsn)
+	w.db = testkit.Pool(t, "postgres", dsn)
 	_, err = w.db.Exec("CREATE TABLE payments (id TEXT)")
 	w.must(err)
 
-	w.conn = testservices.Dial(t, broker)
+	w.conn = testkit.Dial(t, broker)
 	w.channel, err = w.conn.Channel()
 	w.must(err)
 
@@ -183,4 +183,4 @@ func (w *world) count(from string) (n int) {
 	return n
 }
 
-func (w *world) must(err error) { w.t.Helper(); testservices.Must(w.t, err) }
+func (w *world) must(err error) { w.t.Helper(); testkit.Must(w.t, err) }

@@ -8,17 +8,18 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAnInterruptedCommitNamesTheInterruption(t *testing.T) {
 	db, err := sql.Open("sqlite", ":memory:")
-	must(t, err)
+	testkit.Must(t, err)
 	defer db.Close()
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	tx, err := sqldb.SQLite.Begin(ctx, db, sql.TxOptions{}, time.Minute)
-	must(t, err)
+	testkit.Must(t, err)
 	defer tx.End(&err)
 
 	cancel()

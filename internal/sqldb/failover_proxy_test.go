@@ -4,6 +4,8 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // proxy can freeze its connections: they stay open at both ends, and nothing passes. New ones work, as after a
@@ -18,7 +20,7 @@ func (p *proxy) freeze() { p.epoch.Add(1) }
 
 func newProxy(t *testing.T, server string) *proxy {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { listener.Close() })
 
 	p := &proxy{address: listener.Addr().String()}

@@ -13,16 +13,14 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
-
-var must = testservices.Must
 
 // service reaches its database through a proxy. Its name is that of its consumer and its outbox.
 type service struct {
@@ -40,16 +38,16 @@ func newService(t *testing.T, driver, dsn string, deadline time.Duration) *servi
 	setUp.Lock()
 	defer setUp.Unlock()
 
-	s := &service{name: testservices.Name(t), driver: driver}
+	s := &service{name: testkit.Name(t), driver: driver}
 	if driver == "mysql" {
 		c, err := mysql.ParseDSN(dsn)
-		must(t, err)
+		testkit.Must(t, err)
 		s.proxy = newProxy(t, c.Addr)
 		c.Addr = s.address
 		s.dsn = c.FormatDSN()
 	} else {
 		u, err := url.Parse(dsn)
-		must(t, err)
+		testkit.Must(t, err)
 		s.proxy = newProxy(t, u.Host)
 		u.Host = s.address
 		s.dsn = u.String()
@@ -60,15 +58,15 @@ func newService(t *testing.T, driver, dsn string, deadline time.Duration) *servi
 	var err error
 	s.db = d.Pool
 	s.box, err = d.Open(t.Context(), c)
-	must(t, err)
-	must(t, s.box.Register(t.Context(), inbox.Consumer{Name: s.name}))
+	testkit.Must(t, err)
+	testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: s.name}))
 	return s
 }
 
 func database(t *testing.T, driver, dsn string) inbox.Database {
 	if driver == "pgxpool" {
 		pool, err := pgxpool.New(t.Context(), dsn)
-		must(t, err)
+		testkit.Must(t, err)
 		d := pgxinbox.Database(pool, pgxinbox.Config{})
 		t.Cleanup(func() { d.Pool.Close(); pool.Close() })
 		return d
@@ -93,7 +91,7 @@ func (s *service) redeliver(t *testing.T) {
 	for end := time.Now().Add(time.Minute); ; {
 		err := s.do(t, func(context.Context) error { return nil })
 		if err == nil || time.Now().After(end) {
-			must(t, err)
+			testkit.Must(t, err)
 			return
 		}
 	}
@@ -107,10 +105,10 @@ func (s *service) fence(t *testing.T) {
 	}
 	for range 2 {
 		conn, err := s.db.Conn(t.Context())
-		must(t, err)
+		testkit.Must(t, err)
 		defer conn.Close()
 		_, err = conn.ExecContext(t.Context(), statement)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 }
 
@@ -126,18 +124,18 @@ func (p publisher) PublishEach(_ context.Context, _ string, msgs ...*message.Mes
 // relayAround wants each of two messages once. The fault comes while the first one is published.
 func (s *service) relayAround(t *testing.T, fault func()) {
 	out, err := outbox.Open(t.Context(), s.db, outbox.Config{Owner: s.name, Logger: slog.New(slog.DiscardHandler)})
-	must(t, err)
-	must(t, out.In(s.db).Publish("mail", message.NewMessage("1", []byte("1"))))
+	testkit.Must(t, err)
+	testkit.Must(t, out.In(s.db).Publish("mail", message.NewMessage("1", []byte("1"))))
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var sent string
-	must(t, out.Relay(ctx, publisher(func(msg *message.Message) {
+	testkit.Must(t, out.Relay(ctx, publisher(func(msg *message.Message) {
 		if sent += string(msg.Payload); sent != "1" {
 			cancel()
 			return
 		}
-		must(t, out.In(s.db).Publish("mail", message.NewMessage("2", []byte("2"))))
+		testkit.Must(t, out.In(s.db).Publish("mail", message.NewMessage("2", []byte("2"))))
 		fault()
 	})))
 

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -32,11 +32,11 @@ var lanes = []map[string]scenario{
 }
 
 func TestEveryDriverSurvivesAFailover(t *testing.T) {
-	pg, maria := testservices.NewPostgresDatabase(t), testservices.NewMariaDBDatabase(t)
+	pg, maria := testkit.NewPostgresDatabase(t), testkit.NewMariaDBDatabase(t)
 	for driver, dsn := range map[string]string{"postgres": pg, "mysql": maria} {
 		d := database(t, driver, dsn)
-		must(t, d.Migrate(t.Context()))
-		must(t, outbox.Migrate(t.Context(), d.Pool))
+		testkit.Must(t, d.Migrate(t.Context()))
+		testkit.Must(t, outbox.Migrate(t.Context(), d.Pool))
 	}
 
 	var all sync.WaitGroup
@@ -99,7 +99,7 @@ func frozenClaimEnds(t *testing.T, driver, dsn string) {
 func frozenWriteEnds(t *testing.T, driver, dsn string) {
 	s := newService(t, driver, dsn, time.Hour)
 	db, err := sqldb.Open(t.Context(), s.db, "sekali_outbox")
-	must(t, err)
+	testkit.Must(t, err)
 	write := func(limit time.Duration, then func()) error {
 		return db.WithTimeout(limit).Write(t.Context(), func(q *sqldb.Tx) error {
 			q.Exec("UPDATE sekali_consumers SET queue = 'q' WHERE name = '" + s.name + "'")
@@ -111,7 +111,7 @@ func frozenWriteEnds(t *testing.T, driver, dsn string) {
 	if err := write(time.Second, s.freeze); !errors.Is(err, sqldb.ErrUnresponsive) {
 		t.Fatalf("got %v, want ErrUnresponsive", err)
 	}
-	must(t, write(time.Minute, func() {}))
+	testkit.Must(t, write(time.Minute, func() {}))
 }
 
 func leavesReadOnly(t *testing.T, driver, dsn string) {
@@ -119,7 +119,7 @@ func leavesReadOnly(t *testing.T, driver, dsn string) {
 	s.relayAround(t, func() { s.fence(t) })
 
 	s.fence(t)
-	must(t, s.do(t, func(ctx context.Context) error {
+	testkit.Must(t, s.do(t, func(ctx context.Context) error {
 		if driver == "mysql" {
 			return nil
 		}
@@ -133,7 +133,7 @@ func refusedCommit(t *testing.T, driver, dsn string) {
 	}
 
 	err := newService(t, driver, dsn, time.Hour).do(t, func(ctx context.Context) error {
-		must(t, exec(ctx, "CREATE TEMPORARY TABLE seats (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)"))
+		testkit.Must(t, exec(ctx, "CREATE TEMPORARY TABLE seats (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)"))
 		return exec(ctx, "INSERT INTO seats VALUES (1), (1)")
 	})
 	if sqldb.SQLState(err) != "23505" || strings.Contains(err.Error(), "not returned") {
@@ -148,14 +148,14 @@ func missingTimeout(t *testing.T, driver, dsn string) {
 
 	s := newService(t, driver, dsn, time.Hour)
 	c, err := pgconn.ParseConfig(s.dsn)
-	must(t, err)
+	testkit.Must(t, err)
 	_, second, _ := strings.Cut(newProxy(t, s.address).address, ":")
 	both := fmt.Sprintf("host=127.0.0.1,127.0.0.1 port=%d,%s user=%s password='%s' dbname=%s sslmode=disable",
 		c.Port, second, c.User, c.Password, c.Database)
 
 	for dsn, want := range map[string]bool{s.dsn: false, both: true, both + " connect_timeout=30": false} {
 		conn, err := sqldb.Postgres.Connect(t.Context(), database(t, driver, dsn).Pool)
-		must(t, err)
+		testkit.Must(t, err)
 		if got := conn.StaysOnFirstHost(); got != want {
 			t.Errorf("%s: got %t", dsn, got)
 		}

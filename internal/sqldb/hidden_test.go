@@ -15,8 +15,8 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -79,20 +79,20 @@ func hide(t *testing.T, driverName, dsn string, refuse func(query string) error)
 
 func TestBehindAWrapperThatHidesTheSocketOpenWarnsAndTransactionsEnd(t *testing.T) {
 	t.Parallel()
-	db := hide(t, "pgx", testservices.NewPostgresDatabase(t), func(string) error { return nil })
-	must(t, errors.Join(pginbox.Migrate(t.Context(), db, pginbox.Config{}), outbox.Migrate(t.Context(), db)))
+	db := hide(t, "pgx", testkit.NewPostgresDatabase(t), func(string) error { return nil })
+	testkit.Must(t, errors.Join(pginbox.Migrate(t.Context(), db, pginbox.Config{}), outbox.Migrate(t.Context(), db)))
 
 	var log bytes.Buffer
 	logger := slog.New(slog.NewTextHandler(&log, nil))
 	_, inboxErr := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop", Logger: logger}})
 	_, outboxErr := outbox.Open(t.Context(), db, outbox.Config{Logger: logger})
-	must(t, errors.Join(inboxErr, outboxErr))
+	testkit.Must(t, errors.Join(inboxErr, outboxErr))
 	if n := strings.Count(log.String(), "hides its socket"); n != 2 {
 		t.Errorf("%d warnings, want one of the inbox and one of the outbox: %s", n, &log)
 	}
 
 	tables, err := sqldb.Open(t.Context(), db, "sekali_outbox")
-	must(t, err)
+	testkit.Must(t, err)
 	tables = tables.WithTimeout(50 * time.Millisecond)
 	const slow = "SELECT pg_sleep(3)"
 	for name, err := range map[string]error{
@@ -113,7 +113,7 @@ func TestMigrateWorksOnAClusterThatForbidsNamedLocks(t *testing.T) {
 		{Number: 1105, Message: "Percona-XtraDB-Cluster prohibits use of GET_LOCK with pxc_strict_mode = ENFORCING"},
 		{Number: 1235, Message: "This version of MariaDB doesn't yet support 'GET_LOCK in cluster (WSREP_ON=ON)'"},
 	} {
-		db := hide(t, "mysql", testservices.NewMariaDBDatabase(t), func(query string) error {
+		db := hide(t, "mysql", testkit.NewMariaDBDatabase(t), func(query string) error {
 			if strings.Contains(query, "_LOCK(") {
 				return refusal
 			}
@@ -131,6 +131,6 @@ func TestMigrateWorksOnAClusterThatForbidsNamedLocks(t *testing.T) {
 		instances.Wait()
 
 		_, err := outbox.Open(t.Context(), db, outbox.Config{Logger: slog.New(slog.DiscardHandler)})
-		must(t, err)
+		testkit.Must(t, err)
 	}
 }

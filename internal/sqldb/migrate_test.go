@@ -13,7 +13,7 @@ import (
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
@@ -28,13 +28,13 @@ type releases struct {
 func withReleases(t *testing.T, test func(r releases)) {
 	t.Parallel()
 	for d, dsn := range map[*sqldb.Dialect]func(testing.TB) string{
-		sqldb.Postgres: testservices.NewPostgresDatabase,
-		sqldb.MySQL:    testservices.NewMariaDBDatabase,
+		sqldb.Postgres: testkit.NewPostgresDatabase,
+		sqldb.MySQL:    testkit.NewMariaDBDatabase,
 		sqldb.SQLite:   func(t testing.TB) string { return sqliteinbox.DSN(t.TempDir() + "/db") },
 	} {
 		t.Run(d.Name, func(t *testing.T) {
 			t.Parallel()
-			db := testservices.Pool(t, d.Name, dsn(t))
+			db := testkit.Pool(t, d.Name, dsn(t))
 
 			index := "CREATE INDEX IF NOT EXISTS"
 			if d == sqldb.MySQL {
@@ -54,7 +54,7 @@ func withReleases(t *testing.T, test func(r releases)) {
 	}
 }
 
-func (r releases) must(err error) { r.Helper(); testservices.Must(r, err) }
+func (r releases) must(err error) { r.Helper(); testkit.Must(r, err) }
 
 // exec does what a migration tool does.
 func (r releases) exec(script string) {

@@ -10,20 +10,20 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	store "github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
 
 func TestARenameMayTakeDays(t *testing.T) {
-	pool := testservices.Record(t, "postgres", testservices.NewPostgresDatabase(t))
-	must(t, pginbox.Migrate(t.Context(), pool.DB, pginbox.Config{}))
+	pool := testkit.Record(t, "postgres", testkit.NewPostgresDatabase(t))
+	testkit.Must(t, pginbox.Migrate(t.Context(), pool.DB, pginbox.Config{}))
 	box, err := pginbox.Open(t.Context(), pool.DB, pginbox.Config{Config: inbox.Config{
 		Service: "shop", LockWait: time.Second, Deadline: time.Minute, Logger: slog.New(slog.DiscardHandler),
 	}})
-	must(t, err)
-	must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock"}))
+	testkit.Must(t, err)
+	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock"}))
 
 	var limit time.Duration
 	ctx := store.WithRename(t.Context(), func(context.Context, *sql.Tx) error {
@@ -32,7 +32,7 @@ func TestARenameMayTakeDays(t *testing.T) {
 		return nil
 	})
 	_, err = box.Rename(ctx, "stock", "billing", inbox.Note{Who: "ann", Why: "a new team", Stopped: true})
-	must(t, err)
+	testkit.Must(t, err)
 	if limit < 48*time.Hour {
 		t.Errorf("it is rolled back after %s", limit)
 	}
@@ -54,12 +54,12 @@ func (c tracing) Connect(context.Context) (driver.Conn, error) {
 }
 
 func TestAWrappedDriverLeavesASilentServer(t *testing.T) {
-	dsn := testservices.NewPostgresDatabase(t)
+	dsn := testkit.NewPostgresDatabase(t)
 	for _, name := range []string{"postgres", "pgx"} {
 		db := sql.OpenDB(tracing{database(t, name, dsn).Pool.Driver(), dsn})
 		t.Cleanup(func() { db.Close() })
 		conn, err := sqldb.Postgres.Connect(t.Context(), db)
-		must(t, err)
+		testkit.Must(t, err)
 
 		err = conn.Within(50*time.Millisecond, func() error {
 			_, err := conn.ExecContext(t.Context(), "SELECT pg_sleep(20)")
@@ -70,6 +70,6 @@ func TestAWrappedDriverLeavesASilentServer(t *testing.T) {
 		}
 
 		_, err = db.ExecContext(t.Context(), "SELECT 1")
-		must(t, err)
+		testkit.Must(t, err)
 	}
 }

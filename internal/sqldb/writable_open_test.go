@@ -7,8 +7,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
@@ -128,9 +128,9 @@ func (r rig) acceptsReaders() {
 
 // reader returns the rig of a new user that may only read.
 func (r rig) reader() (reader rig, name string) {
-	reader, name = r, testservices.RoleName(r)
+	reader, name = r, testkit.RoleName(r)
 	if r.kind == "mariadb" {
-		c, err := mysql.ParseDSN(testservices.MariaDB(r))
+		c, err := mysql.ParseDSN(testkit.MariaDB(r))
 		r.must(err)
 		c.User, c.Passwd, c.DBName = name, name, r.text("SELECT DATABASE()")
 		r.exec("CREATE USER "+name+" IDENTIFIED BY '"+name+"'", "GRANT SELECT ON "+c.DBName+".* TO "+name) //nolint:unqueryvet // no query
@@ -139,7 +139,7 @@ func (r rig) reader() (reader rig, name string) {
 		return reader, name
 	}
 
-	u, err := url.Parse(testservices.Postgres(r))
+	u, err := url.Parse(testkit.Postgres(r))
 	r.must(err)
 	u.User, u.Path = url.UserPassword(name, name), r.text("SELECT current_database()")
 	r.exec("CREATE ROLE "+name+" LOGIN PASSWORD '"+name+"'", "GRANT SELECT ON ALL TABLES IN SCHEMA public TO "+name)

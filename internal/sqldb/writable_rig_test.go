@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -38,9 +38,9 @@ func onEachDatabase(t *testing.T, test func(r rig)) {
 	})
 }
 
-func (r rig) must(err error) { r.Helper(); testservices.Must(r, err) }
+func (r rig) must(err error) { r.Helper(); testkit.Must(r, err) }
 
-func (r rig) exec(statements ...string) { r.Helper(); testservices.Exec(r, r.db, statements...) }
+func (r rig) exec(statements ...string) { r.Helper(); testkit.Exec(r, r.db, statements...) }
 
 func (r rig) text(query string) (text string) {
 	r.Helper()

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -67,7 +67,7 @@ func TestWithdrawalsGetTheDefaultLevelOfThePool(t *testing.T) {
 		for name, handle := range ways {
 			t.Run(level+"/"+name, func(t *testing.T) {
 				on(t, onPostgres, options{level: level}, func(r *rig) {
-					n := testservices.Size(24, 100)
+					n := testkit.Size(24, 100)
 					handle(r, n, r.withdraw)
 					r.want(100*n, "SELECT sum(n) FROM facts")
 					r.want(100*n, "SELECT 50 - n FROM accounts WHERE id = 1")
@@ -139,7 +139,7 @@ func TestEachRoomIsBookedOnceOnMySQL(t *testing.T) {
 		for name, handle := range ways {
 			t.Run(repository+"/"+name, func(t *testing.T) {
 				on(t, []string{"mariadb"}, options{}, func(r *rig) {
-					rooms := testservices.Size(10, 100)
+					rooms := testkit.Size(10, 100)
 					handle(r, 4*rooms, func(ctx context.Context, i int) error { return method(r, ctx, i/4) })
 					r.want(rooms, "SELECT count(*) FROM facts")
 					r.want(rooms, "SELECT count(DISTINCT n) FROM facts")

@@ -14,8 +14,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -117,7 +117,7 @@ func (r *rig) open(o options) {
 	var db inbox.Database
 	switch r.store {
 	case "mariadb":
-		dsn := must(mysqlinbox.DSN(testservices.NewMariaDBDatabase(r), mysqlinbox.Config{}))
+		dsn := must(mysqlinbox.DSN(testkit.NewMariaDBDatabase(r), mysqlinbox.Config{}))
 		db = mysqlinbox.Database(testinbox.Open(r, "mysql", dsn), mysqlinbox.Config{})
 	case "sqlite":
 		dsn := sqliteinbox.DSN(filepath.Join(r.TempDir(), "test.db"))
@@ -141,7 +141,7 @@ func (r *rig) open(o options) {
 }
 
 func (r *rig) openPostgres(level string) inbox.Database {
-	url := testservices.NewPostgresDatabase(r)
+	url := testkit.NewPostgresDatabase(r)
 	if level != "" {
 		url += "&default_transaction_isolation=" + strings.ReplaceAll(level, " ", "%20")
 	}

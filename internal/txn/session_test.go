@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -18,7 +18,7 @@ var errHandler = errors.New("the handler fails")
 // lock returns the statements that take and release a session lock, and a query that counts its holders.
 func (r *rig) lock() (take, release, holders string) {
 	if r.store == "mariadb" { // its names belong to the server
-		name := "'" + testservices.Name(r) + "'"
+		name := "'" + testkit.Name(r) + "'"
 		return "SELECT GET_LOCK(" + name + ", 60)", "SELECT RELEASE_LOCK(" + name + ")", "SELECT 1 - IS_FREE_LOCK(" + name + ")"
 	}
 	return "SELECT pg_advisory_lock(7)", "SELECT pg_advisory_unlock(7)::int", `SELECT count(*) FROM pg_locks

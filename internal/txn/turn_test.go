@@ -11,7 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -117,7 +117,7 @@ func publish(ctx context.Context, out *outbox.Outbox) error {
 
 func TestPublishWaitsForTheRollbackOfAnotherGoroutine(t *testing.T) {
 	on(t, everywhere, options{}, func(r *rig) {
-		out, runs := r.outbox(), testservices.Size(20, 200)
+		out, runs := r.outbox(), testkit.Size(20, 200)
 		for i := range runs {
 			r.ok(r.do(fmt.Sprint(i), func(ctx context.Context) error {
 				published := elsewhere(func() error { return publish(ctx, out) })

@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -48,7 +49,7 @@ func TestARequestDoesNotWaitBehindTheAnswersOfOtherCalls(t *testing.T) {
 		return b.pay(ctx, "10", "")
 	})
 	all.Wait()
-	must(t, err)
+	testkit.Must(t, err)
 }
 
 func TestAFullPoolIsNoFailureOfTheProvider(t *testing.T) {
@@ -69,7 +70,7 @@ func TestAFullPoolIsNoFailureOfTheProvider(t *testing.T) {
 
 			_, err := b.service.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: t.Name()}, func(ctx context.Context) error {
 				conn, err := b.db.Conn(t.Context())
-				must(t, err)
+				testkit.Must(t, err)
 				defer conn.Close()
 				return pay(ctx, b)
 			})

@@ -12,8 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/courier"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -119,14 +119,14 @@ func TestResolve(t *testing.T) {
 				return errors.Is(err, calls.ErrUncertain)
 			})
 			found, err := r.ledger.List(r.Context(), calls.Filter{Key: order, State: "uncertain"})
-			must(r, err)
+			testkit.Must(r, err)
 			return found[0]
 		}
-		must(r, r.ledger.ResolveMade(r.Context(), uncertain("1", lost).ID, []byte("label 1"), note))
+		testkit.Must(r, r.ledger.ResolveMade(r.Context(), uncertain("1", lost).ID, []byte("label 1"), note))
 		r.settle(box, "1", inbox.Processed)
 		r.labels("1", 1, 1)
 		call := uncertain("2", courier.Fault{})
-		must(r, r.ledger.ResolveNotMade(r.Context(), call.ID, note))
+		testkit.Must(r, r.ledger.ResolveNotMade(r.Context(), call.ID, note))
 		r.settle(box, "2", inbox.Processed)
 		r.labels("2", 1, 2)
 		if err := r.ledger.ResolveNotMade(r.Context(), call.ID, note); !errors.Is(err, calls.ErrNotUncertain) {
@@ -137,7 +137,7 @@ func TestResolve(t *testing.T) {
 		}
 		// Only what was decided is in the list of changes.
 		actions, err := r.box.Actions(r.Context(), 10)
-		must(r, err)
+		testkit.Must(r, err)
 		if len(actions) != 2 || actions[0].Action != "calls resolve" || actions[0].Key != "2" || actions[0].Consumer != consumer || actions[0].Why != note.Why {
 			r.Errorf("list of changes %+v", actions)
 		}
@@ -284,8 +284,8 @@ func TestFailedStartBesideACall(t *testing.T) {
 	r := newRig(t, "pgx", courier.Config{})
 	log := &signal{logged: make(chan struct{})}
 	failing, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Logger: slog.New(slog.NewTextHandler(log, nil))})
-	must(t, err)
-	must(t, failing.Register(t.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
+	testkit.Must(t, err)
+	testkit.Must(t, failing.Register(t.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
 	box := r.process(calls.Config{Timeout: time.Minute})
 	claim := inbox.Claim{Consumer: consumer, Key: "1"}
 	_, err = box.Do(t.Context(), claim, func(context.Context) error { return calls.NotMade(errors.New("busy")) })
@@ -329,10 +329,10 @@ func TestLockedCalls(t *testing.T) {
 		}
 	}
 	dead, err := r.db.BeginTx(t.Context(), nil)
-	must(t, err)
+	testkit.Must(t, err)
 	defer func() { _ = dead.Rollback() }()
 	_, err = dead.ExecContext(t.Context(), "SELECT id FROM sekali_calls FOR UPDATE")
-	must(t, err)
+	testkit.Must(t, err)
 	results := make(chan error, locked)
 	for i := range locked {
 		go func() {
@@ -463,8 +463,8 @@ func TestAnswerIsKeptWhileTheDatabaseFails(t *testing.T) {
 	everywhere(t, courier.Config{}, func(r *rig) {
 		log := &signal{logged: make(chan struct{})}
 		box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: timeout, Logger: slog.New(slog.NewTextHandler(log, nil))})
-		must(r, err)
-		must(r, box.Register(r.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
+		testkit.Must(r, err)
+		testkit.Must(r, box.Register(r.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
 		var wg sync.WaitGroup
 		wg.Go(func() {
 			<-log.logged
@@ -472,7 +472,7 @@ func TestAnswerIsKeptWhileTheDatabaseFails(t *testing.T) {
 		})
 		out, err := box.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: "1"}, func(ctx context.Context) error {
 			answer, err := r.client.Book(ctx, "1")
-			must(r, err)
+			testkit.Must(r, err)
 			r.exec("ALTER TABLE sekali_outbox RENAME TO gone")
 			answer.SetContext(ctx)
 			return r.outbox.Publish(answers, answer)
@@ -538,7 +538,7 @@ func TestServiceIsAway(t *testing.T) {
 		}
 	}
 	_, err := r.courier.Start(r.addr)
-	must(t, err)
+	testkit.Must(t, err)
 	r.settle(box, "1", inbox.Processed)
 	r.labels("1", 1, 1)
 }
@@ -551,7 +551,7 @@ func TestSecondRequestOfAHandler(t *testing.T) {
 	claim := inbox.Claim{Consumer: consumer, Key: "1"}
 	_, err := box.Do(t.Context(), claim, func(ctx context.Context) error {
 		_, err := r.client.Book(ctx, "1")
-		must(t, err)
+		testkit.Must(t, err)
 		r.courier.Stop()
 		_, err = r.client.Book(ctx, "1, second part")
 		return err
@@ -560,7 +560,7 @@ func TestSecondRequestOfAHandler(t *testing.T) {
 		t.Fatal("the second request did not fail")
 	}
 	_, err = r.courier.Start(r.addr)
-	must(t, err)
+	testkit.Must(t, err)
 	r.eventually("an uncertain call", func() bool {
 		_, err := box.Do(t.Context(), claim, func(context.Context) error { return errors.New("called again") })
 		return errors.Is(err, calls.ErrUncertain)
@@ -579,7 +579,7 @@ func TestRestartedServiceClosesKeptConnections(t *testing.T) {
 		}
 		r.courier.Stop()
 		_, err := r.courier.Start(r.addr)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	r.labels("3", 1, 3)
 }
@@ -589,17 +589,17 @@ func TestKindOfConsumer(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "sqlite", courier.Config{})
 	plain := inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}
-	must(t, r.box.Register(t.Context(), plain))
-	must(t, r.once(r.box, "old"))
+	testkit.Must(t, r.box.Register(t.Context(), plain))
+	testkit.Must(t, r.once(r.box, "old"))
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	if err := box.Register(t.Context(), plain); err == nil {
 		t.Fatal("a consumer changed its kind, and old processes may still run")
 	}
 	rule := "call message-id"
 	_, err = r.box.Change(t.Context(), consumer, inbox.Change{KeyRule: &rule}, inbox.Note{Who: "test", Why: "all old processes are stopped"})
-	must(t, err)
-	must(t, box.Register(t.Context(), plain))
+	testkit.Must(t, err)
+	testkit.Must(t, box.Register(t.Context(), plain))
 	if out, err := r.deliver(box, "old"); err != nil || out != inbox.Duplicate {
 		t.Errorf("a message that the old kind has handled: %s, %v", out, err)
 	}
@@ -619,7 +619,7 @@ func TestLatePublish(t *testing.T) {
 		late.SetContext(ctx)
 		return nil
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	if err := r.outbox.Publish(answers, late); err == nil {
 		t.Error("it was accepted, and nothing will write it")
 	}
@@ -655,7 +655,7 @@ func TestDoneBeforeSekaliWasInUse(t *testing.T) {
 		Service: "shop",
 		Already: func(_ context.Context, c inbox.Claim) (bool, error) { return c.Key == "old", nil },
 	}})
-	must(t, err)
+	testkit.Must(t, err)
 	box := r.process(calls.Config{})
 	r.settle(box, "old", inbox.Duplicate)
 	r.settle(box, "new", inbox.Processed)
@@ -668,7 +668,7 @@ func (r *rig) once(box *inbox.Inbox, key string) error {
 	return err
 }
 
-func (r *rig) exec(statement string) { r.Helper(); testservices.Exec(r, r.db, statement) }
+func (r *rig) exec(statement string) { r.Helper(); testkit.Exec(r, r.db, statement) }
 
 // TestBatchOfCalls checks that no call is made in the transaction of a batch: it would be made again if that fails.
 func TestBatchOfCalls(t *testing.T) {
@@ -678,7 +678,7 @@ func TestBatchOfCalls(t *testing.T) {
 		t.Error("a handler that makes calls ran in a batch")
 		return nil
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	if done[0] {
 		t.Error("the message counts as handled")
 	}

@@ -6,7 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -39,7 +40,7 @@ func TestOpenCallIsComparedByValueAndType(t *testing.T) {
 		r.exec("ALTER TABLE sekali_calls DROP COLUMN content_print")
 		var err error
 		r.ledger, err = calls.Open(r.Context(), r.db)
-		must(r, err)
+		testkit.Must(r, err)
 		conflicts("unmigrated", typedEvent{"paid", `{"a":1}`}, false)
 		conflicts("unmigrated", typedEvent{"paid", `{"a":2}`}, true)
 	})

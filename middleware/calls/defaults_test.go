@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
@@ -36,7 +37,7 @@ func TestFindWithoutSettlingTimeIsReported(t *testing.T) {
 		var log bytes.Buffer
 		c := calls.Config{Find: findsNothing, FindAfter: lag, Logger: slog.New(slog.NewTextHandler(&log, nil))}
 		_, err := r.ledger.Inbox(r.box, r.outbox, answers, c)
-		must(t, err)
+		testkit.Must(t, err)
 
 		if strings.Contains(log.String(), "set FindAfter") != (lag == 0) {
 			t.Errorf("FindAfter %s: log %q", lag, &log)

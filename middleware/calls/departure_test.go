@@ -7,7 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -48,7 +49,7 @@ func (b *bank) killedAfter(c client, config calls.Config) {
 
 func (b *bank) returnsEarly() {
 	_, err := b.service.Do(b.Context(), inbox.Claim{Consumer: consumer, Key: time.Now().String()}, client(noRequest).at(b))
-	must(b, err)
+	testkit.Must(b, err)
 }
 
 // The test is not parallel, because a request without a context concerns all running calls of the process.
@@ -93,7 +94,7 @@ func TestStalledAttemptSendsNothingAfterItsCallWasMadeAgain(t *testing.T) {
 			b.exec("UPDATE sekali_calls SET until_at = first_at")
 			other := b.process(calls.Config{OnlyTransport: true, Timeout: time.Minute})
 			_, err := other.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: b.Name()}, client(plainClient).at(b))
-			must(r, err)
+			testkit.Must(r, err)
 			return plainClient(ctx, b)
 		})
 		b.ends(nil, nil, 1)

@@ -15,7 +15,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -207,16 +208,16 @@ func TestWriteThatCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	db := testinbox.Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))
 	_, err := db.Exec("CREATE TABLE orders (id INTEGER PRIMARY KEY, status TEXT, version INTEGER, balance INTEGER); INSERT INTO orders VALUES (1, 'OPEN', 1, 0)")
-	must(t, err)
+	testkit.Must(t, err)
 	paid, shipped := order{1, "PAID", 2}, order{1, "SHIPPED", 3}
 	for _, o := range []order{paid, shipped, shipped, paid} { // two copies, one of them late
-		must(t, setStatus(t.Context(), db, o))
+		testkit.Must(t, setStatus(t.Context(), db, o))
 		_, err := db.Exec("UPDATE orders SET balance = balance + 10000 WHERE id = ?", o.ID)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	var status string
 	var balance int
-	must(t, db.QueryRow("SELECT status, balance FROM orders").Scan(&status, &balance))
+	testkit.Must(t, db.QueryRow("SELECT status, balance FROM orders").Scan(&status, &balance))
 	if status != "SHIPPED" {
 		t.Errorf("the status is %s, want SHIPPED", status)
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -202,11 +203,11 @@ func TestEqualRequestsInOneAttemptAreReported(t *testing.T) {
 	} {
 		var log strings.Builder
 		box, err := b.ledger.Inbox(b.box, nil, "", calls.Config{Remembers: time.Hour, Logger: slog.New(slog.NewTextHandler(&log, nil))})
-		must(t, err)
-		must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
+		testkit.Must(t, err)
+		testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
 
 		_, err = box.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: uuid.NewString()}, c.at(b))
-		must(t, err)
+		testkit.Must(t, err)
 		if got := strings.Contains(log.String(), "calls.Step"); got != want {
 			t.Errorf("warned: %t, want %t: %s", got, want, &log)
 		}

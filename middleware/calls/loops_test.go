@@ -10,8 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/courier"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -23,13 +23,13 @@ func TestPlainWatermill(t *testing.T) {
 	r := newRig(t, "sqlite", courier.Config{})
 	r.courier.Next(courier.Fault{Status: 503})
 	broker := gochannel.NewGoChannel(gochannel.Config{Persistent: true}, watermill.NopLogger{})
-	defer func() { must(t, broker.Close()) }()
+	defer func() { testkit.Must(t, broker.Close()) }()
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: timeout})
-	must(t, err)
+	testkit.Must(t, err)
 	stack, err := middleware.NewStack(box, middleware.Trust(broker), middleware.StackConfig{Config: middleware.Config{ConsumerIsHandler: true, Outbox: r.outbox}})
-	must(t, err)
+	testkit.Must(t, err)
 	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	router.AddHandler("book", "courier.book", broker, answers, r.outbox, func(msg *message.Message) ([]*message.Message, error) {
 		label, err := r.client.Book(msg.Context(), string(msg.Payload))
 		if err != nil {
@@ -43,14 +43,14 @@ func TestPlainWatermill(t *testing.T) {
 	for range 2 {
 		msg := message.NewMessage("1", []byte("1"))
 		msg.Metadata.Set("correlation_id", "chain")
-		must(t, broker.Publish("courier.book", msg))
+		testkit.Must(t, broker.Publish("courier.book", msg))
 	}
 	r.eventually("an answer", func() bool { n, _, err := r.outbox.Waiting(t.Context()); return err == nil && n == 1 })
-	must(t, router.Close())
-	must(t, <-ended)
+	testkit.Must(t, router.Close())
+	testkit.Must(t, <-ended)
 	r.labels("1", 1, 1)
 	var metadata string
-	must(t, r.db.QueryRow("SELECT metadata FROM sekali_outbox").Scan(&metadata))
+	testkit.Must(t, r.db.QueryRow("SELECT metadata FROM sekali_outbox").Scan(&metadata))
 	if metadata != "correlation_id=chain&sekali_cause_consumer=book&sekali_cause_key=1&sekali-service=shop&" {
 		t.Errorf("the answer has the metadata %q", metadata)
 	}
@@ -60,24 +60,24 @@ func TestPlainWatermill(t *testing.T) {
 func TestPlainAMQP(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{})
-	broker := testservices.NewVirtualHost(t)
+	broker := testkit.NewVirtualHost(t)
 	connection, err := rabbit.NewConnection(broker, rabbit.ConnectionConfig{})
-	must(t, err)
-	defer func() { must(t, connection.Close()) }()
+	testkit.Must(t, err)
+	defer func() { testkit.Must(t, connection.Close()) }()
 	letters, err := rabbit.NewPublisher(connection, rabbit.PublisherConfig{Timeout: 5 * time.Second})
-	must(t, err)
-	defer func() { must(t, letters.Close()) }()
+	testkit.Must(t, err)
+	defer func() { testkit.Must(t, letters.Close()) }()
 	conn, err := amqp.Dial(broker)
-	must(t, err)
+	testkit.Must(t, err)
 	defer func() { _ = conn.Close() }()
 	ch, err := conn.Channel()
-	must(t, err)
+	testkit.Must(t, err)
 	for _, queue := range []string{"courier.book", "courier.book.dlq"} {
 		_, err := ch.QueueDeclare(queue, true, false, false, false, nil)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: timeout})
-	must(t, err)
+	testkit.Must(t, err)
 	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: "courier.book", Letters: letters}, func(ctx context.Context, d amqp.Delivery) error {
 		label, err := r.client.Book(ctx, string(d.Body))
 		if err != nil {
@@ -86,11 +86,11 @@ func TestPlainAMQP(t *testing.T) {
 		label.SetContext(ctx)
 		return r.outbox.Publish(answers, label)
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	deliveries, err := ch.Consume("courier.book", "", false, false, false, false, nil)
-	must(t, err)
+	testkit.Must(t, err)
 	for range 2 {
-		must(t, ch.PublishWithContext(t.Context(), "", "courier.book", false, false, amqp.Publishing{MessageId: "1", Body: []byte("1")}))
+		testkit.Must(t, ch.PublishWithContext(t.Context(), "", "courier.book", false, false, amqp.Publishing{MessageId: "1", Body: []byte("1")}))
 	}
 	for range 2 {
 		handle(<-deliveries)

@@ -14,7 +14,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -160,7 +161,7 @@ func (w *world) start() {
 		}
 		return w.send(ctx, "/ping", calls.Key(ctx), "", "")
 	})
-	must(w, err)
+	testkit.Must(w, err)
 }
 
 // run delivers the message until it is settled or has no attempts left.
@@ -192,7 +193,7 @@ func (w *world) run() (err error) {
 
 func (w *world) update(set string, args ...any) {
 	_, err := w.db.ExecContext(w.Context(), "UPDATE sekali_calls SET "+set+" WHERE message_key = '"+w.key+"'", args...)
-	must(w, err)
+	testkit.Must(w, err)
 }
 
 // crash keeps the row as it is now. Nothing that the process does afterwards counts.
@@ -200,7 +201,7 @@ func (w *world) crash() error {
 	w.notef("the process is killed")
 	w.crashed = new(snapshot)
 	s := w.crashed
-	must(w, w.db.QueryRowContext(w.Context(), "SELECT answer, first_at, key_until, searchable FROM sekali_calls WHERE message_key = ?", w.key).
+	testkit.Must(w, w.db.QueryRowContext(w.Context(), "SELECT answer, first_at, key_until, searchable FROM sekali_calls WHERE message_key = ?", w.key).
 		Scan(&s.journal, &s.first, &s.keyUntil, &s.searchable))
 	return errors.New("killed")
 }
@@ -278,7 +279,7 @@ func (w *world) charge(ctx context.Context, name string) error {
 
 func (w *world) send(ctx context.Context, path, key, body, wanted string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://provider.invalid"+path, strings.NewReader(body))
-	must(w, err)
+	testkit.Must(w, err)
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)
 	}
@@ -289,7 +290,7 @@ func (w *world) send(ctx context.Context, path, key, body, wanted string) error 
 	}
 	defer res.Body.Close()
 	answer, err := io.ReadAll(res.Body)
-	must(w, err)
+	testkit.Must(w, err)
 
 	switch res.StatusCode {
 	case http.StatusOK:
@@ -309,7 +310,7 @@ func (w *world) RoundTrip(req *http.Request) (*http.Response, error) {
 		return &http.Response{StatusCode: status, Body: io.NopCloser(strings.NewReader(body))}, nil
 	}
 	body, err := io.ReadAll(req.Body)
-	must(w, err)
+	testkit.Must(w, err)
 	if req.URL.Path == "/ping" {
 		return respond(http.StatusOK, "")
 	}

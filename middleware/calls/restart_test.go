@@ -6,7 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -17,19 +18,19 @@ func (r *rig) crashBeforeKey(box *inbox.Inbox, order string) {
 	var journal []byte
 	claim := inbox.Claim{Consumer: consumer, Key: order, Fingerprint: inbox.Fingerprint([]byte(order))}
 	_, _ = box.Do(r.Context(), claim, func(context.Context) error {
-		must(r, r.db.QueryRow("SELECT answer FROM sekali_calls WHERE message_key = $1", order).Scan(&journal))
+		testkit.Must(r, r.db.QueryRow("SELECT answer FROM sekali_calls WHERE message_key = $1", order).Scan(&journal))
 		return errors.New("killed")
 	})
 
 	_, err := r.db.Exec("UPDATE sekali_calls SET answer = $1, until_at = now() - interval '1 minute' WHERE message_key = $2",
 		journal, order)
-	must(r, err)
+	testkit.Must(r, err)
 }
 
 func (r *rig) callWithoutKey(box *inbox.Inbox) {
 	r.Helper()
 	_, err := box.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: "bare"}, func(context.Context) error { return nil })
-	must(r, err)
+	testkit.Must(r, err)
 }
 
 func (r *rig) delivers(box *inbox.Inbox, order string, want inbox.Outcome) {

@@ -11,9 +11,9 @@ import (
 	_ "github.com/lib/pq" // driver "postgres"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/courier"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -51,15 +51,15 @@ func newRig(t testing.TB, database string, c courier.Config) *rig {
 	t.Helper()
 	r := &rig{TB: t, courier: courier.New(c)}
 	r.db, r.box = testinbox.New(t, database)
-	must(t, outbox.Migrate(t.Context(), r.db))
+	testkit.Must(t, outbox.Migrate(t.Context(), r.db))
 	var err error
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
-	must(t, err)
-	must(t, calls.Migrate(t.Context(), r.db))
+	testkit.Must(t, err)
+	testkit.Must(t, calls.Migrate(t.Context(), r.db))
 	r.ledger, err = calls.Open(t.Context(), r.db)
-	must(t, err)
+	testkit.Must(t, err)
 	r.addr, err = r.courier.Start("")
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(http.DefaultTransport.(*http.Transport).CloseIdleConnections)
 	t.Cleanup(func() { r.courier.Stop() })
 	r.client = courier.NewClient(r.addr)
@@ -74,8 +74,8 @@ func (r *rig) process(c calls.Config) *inbox.Inbox {
 	}
 	c.Logger = slog.New(slog.DiscardHandler)
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, c)
-	must(r, err)
-	must(r, box.Register(r.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
+	testkit.Must(r, err)
+	testkit.Must(r, box.Register(r.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
 	return box
 }
 
@@ -102,7 +102,7 @@ func (r *rig) settle(box *inbox.Inbox, order string, want inbox.Outcome) {
 
 func (r *rig) eventually(what string, done func() bool) {
 	r.Helper()
-	testservices.Until(r, what, done)
+	testkit.Until(r, what, done)
 }
 
 // labels checks how many labels an order has, and how many answers were written.
@@ -120,11 +120,9 @@ func (r *rig) labels(order string, want, written int) {
 func (r *rig) call() calls.Call {
 	r.Helper()
 	all, err := r.ledger.List(r.Context(), calls.Filter{})
-	must(r, err)
+	testkit.Must(r, err)
 	if len(all) != 1 {
 		r.Fatalf("calls %+v, want one", all)
 	}
 	return all[0]
 }
-
-var must = testservices.Must

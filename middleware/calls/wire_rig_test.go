@@ -11,7 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -85,7 +86,7 @@ func (b *bank) post(ctx context.Context, via http.RoundTripper, path, body, key 
 
 func (b *bank) request(ctx context.Context, via http.RoundTripper, method, path, body, key string) error {
 	req, err := http.NewRequestWithContext(ctx, method, b.url+path, strings.NewReader(body))
-	must(b, err)
+	testkit.Must(b, err)
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/courier"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -150,20 +151,20 @@ func TestWireKeyIsStoredOnUnmigratedTables(t *testing.T) {
 		r.exec("ALTER TABLE sekali_calls DROP COLUMN content_print")
 		var err error
 		r.ledger, err = calls.Open(r.Context(), r.db)
-		must(r, err)
+		testkit.Must(r, err)
 
 		b := newBank(r.TB, r, remembering, dropped)
 		_, _ = b.attempt(func(ctx context.Context) error {
 			err := stableKey(ctx, b)
 			var repeatable int
-			must(r, r.db.QueryRowContext(ctx, "SELECT count(key_until) FROM sekali_calls").Scan(&repeatable))
+			testkit.Must(r, r.db.QueryRowContext(ctx, "SELECT count(key_until) FROM sekali_calls").Scan(&repeatable))
 			if c := r.call(); c.SentKeys != "order-1" || repeatable != 0 {
 				r.Errorf("%+v; an older release would repeat %d calls", c, repeatable)
 			}
 			return err
 		})
 		_, err = r.ledger.Erase(r.Context(), b.Name(), note)
-		must(r, err)
+		testkit.Must(r, err)
 		b.ends(client(randomKey).at(b), nil, 1)
 	})
 }

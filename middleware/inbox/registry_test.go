@@ -14,7 +14,7 @@ import (
 
 	_ "modernc.org/sqlite"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -101,7 +101,7 @@ func openWith(t *testing.T, dsn string, c inbox.Config) *inbox.Inbox {
 
 func openPool(t *testing.T, dsn string, c inbox.Config) (*sql.DB, *inbox.Inbox) {
 	t.Helper()
-	db := testservices.Pool(t, "sqlite", dsn)
+	db := testkit.Pool(t, "sqlite", dsn)
 	if err := sqliteinbox.Migrate(t.Context(), db, sqliteinbox.Config{}); err != nil {
 		t.Fatal(err)
 	}

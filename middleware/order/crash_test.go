@@ -19,8 +19,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -44,7 +44,7 @@ func openService(t *testing.T, driver, dsn, url string, migrate bool) *service.A
 	}[driver], url, service.Config{
 		Name: "shop", Migrate: migrate, Lenient: true, Logger: quiet, Router: router.Config{Topology: topology(), Concurrency: 8},
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { app.Close() })
 	return app
 }
@@ -66,7 +66,7 @@ func runInstance(t *testing.T, args []string) {
 		}
 		return err
 	}, service.Options{Order: &order.Config{}})
-	must(t, app.Run(t.Context()))
+	testkit.Must(t, app.Run(t.Context()))
 }
 
 func TestOrderSurvivesKillsAFreezeAndRedrives(t *testing.T) {
@@ -75,8 +75,8 @@ func TestOrderSurvivesKillsAFreezeAndRedrives(t *testing.T) {
 		return
 	}
 
-	t.Run("postgres", func(t *testing.T) { crash(t, "pgx", testservices.NewPostgresDatabase(t)) })
-	t.Run("mariadb", func(t *testing.T) { crash(t, "mysql", testservices.NewMariaDBDatabase(t)) })
+	t.Run("postgres", func(t *testing.T) { crash(t, "pgx", testkit.NewPostgresDatabase(t)) })
+	t.Run("mariadb", func(t *testing.T) { crash(t, "mysql", testkit.NewMariaDBDatabase(t)) })
 	t.Run("sqlite", func(t *testing.T) { crash(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db"))) })
 }
 
@@ -101,24 +101,24 @@ func backlog() (msgs []*message.Message, insert string) {
 }
 
 func crash(t *testing.T, driver, dsn string) {
-	url := testservices.NewVirtualHost(t)
+	url := testkit.NewVirtualHost(t)
 	app, pub := openService(t, driver, dsn, url, true), publisher(t, url)
 	count := func(from string) (n int) {
-		must(t, app.DB().QueryRow("SELECT count(*) FROM "+from).Scan(&n))
+		testkit.Must(t, app.DB().QueryRow("SELECT count(*) FROM "+from).Scan(&n))
 		return n
 	}
 
 	msgs, insert := backlog()
 	for _, statement := range []string{createTrails, insert} {
 		_, err := app.DB().Exec(statement)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 
 	start := func() *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=TestOrderSurvives")
 		cmd.Env, cmd.Stdout = append(os.Environ(), instanceVariable+"="+driver+"\n"+dsn+"\n"+url), os.Stderr
 		_, err := cmd.StdinPipe()
-		must(t, errors.Join(err, cmd.Start()))
+		testkit.Must(t, errors.Join(err, cmd.Start()))
 		t.Cleanup(func() { cmd.Wait() })
 		return cmd
 	}
@@ -139,18 +139,18 @@ func crash(t *testing.T, driver, dsn string) {
 		}
 	}
 	await(func() bool { return count("sekali_consumers") > 0 })
-	must(t, errors.Join(pub.PublishEach(t.Context(), "orders", msgs...)...))
+	testkit.Must(t, errors.Join(pub.PublishEach(t.Context(), "orders", msgs...)...))
 
 	for kill := range crashKills {
 		await(func() bool { return count("processed_messages") >= (kill+1)*200 })
-		must(t, instances[kill%3].Process.Kill())
+		testkit.Must(t, instances[kill%3].Process.Kill())
 		instances[kill%3] = start()
 
 		if kill == crashKills/2 {
 			frozen := instances[(kill+1)%3].Process
-			must(t, frozen.Signal(syscall.SIGSTOP))
+			testkit.Must(t, frozen.Signal(syscall.SIGSTOP))
 			<-time.After(5 * time.Second)
-			must(t, frozen.Signal(syscall.SIGCONT))
+			testkit.Must(t, frozen.Signal(syscall.SIGCONT))
 		}
 		if kill%10 == 9 {
 			t.Logf("%d kills, %d held", kill+1, count("sekali_order_held"))

@@ -11,7 +11,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -123,13 +124,13 @@ func (s shop) operators(t *testing.T) {
 	r.deliver(event("g", 5), event("g", 6), event("g", 8))
 
 	gaps, err := s.store.Waiting(ctx, order.Filter{Key: "g-6"})
-	must(t, err)
+	testkit.Must(t, err)
 	says(t, gaps, "[{gaps g 1 5 3 2")
 	stats, err := s.store.Stats(ctx)
-	must(t, err)
+	testkit.Must(t, err)
 	says(t, stats, "{gaps 1 3 2")
 
-	must(t, s.store.Start(ctx, "gaps", "g", 4, note))
+	testkit.Must(t, s.store.Start(ctx, "gaps", "g", 4, note))
 	for want, err := range map[string]error{
 		"waits for number 4": s.store.Skip(ctx, "gaps", "g", 7, note),
 		"only move forward":  s.store.Start(ctx, "gaps", "g", 2, note),
@@ -141,14 +142,14 @@ func (s shop) operators(t *testing.T) {
 			t.Errorf("%v is no refusal", err)
 		}
 	}
-	must(t, s.store.Skip(ctx, "gaps", "g", 4, note))
+	testkit.Must(t, s.store.Skip(ctx, "gaps", "g", 4, note))
 	r.await("g", 56, 1)
 
 	_, err = s.store.Erase(ctx, "g-8", note)
-	must(t, err)
+	testkit.Must(t, err)
 	r.await("g", 56, 0)
 	actions, err := s.box.Actions(ctx, 10)
-	must(t, err)
+	testkit.Must(t, err)
 	for _, want := range []string{"order-start", "order-skip", "order-erase", note.Why} {
 		says(t, actions, want)
 	}
@@ -157,8 +158,8 @@ func (s shop) operators(t *testing.T) {
 func (s shop) rename(t *testing.T) {
 	s.consumer(t, "named", order.Config{}, "h", "i").deliver(event("h", 1), event("h", 3), event("i", 1))
 	_, err := s.box.Rename(t.Context(), "named", "named-again", inbox.Note{Who: "ana", Why: "clearer", Stopped: true})
-	must(t, err)
-	must(t, s.store.Start(t.Context(), "named-again", "i", 5, note))
+	testkit.Must(t, err)
+	testkit.Must(t, s.store.Start(t.Context(), "named-again", "i", 5, note))
 
 	r := s.consumer(t, "named-again", order.Config{})
 	r.deliver(event("h", 2), event("i", 5))
@@ -167,9 +168,9 @@ func (s shop) rename(t *testing.T) {
 }
 
 func (s shop) numbering(t *testing.T) {
-	must(t, outbox.Migrate(t.Context(), s.db))
+	testkit.Must(t, outbox.Migrate(t.Context(), s.db))
 	out, err := outbox.Open(t.Context(), s.db, outbox.Config{Logger: quiet})
-	must(t, err)
+	testkit.Must(t, err)
 	fresh := func(group string, more ...string) *message.Message {
 		return event(group, rand.Int(), append(more, order.NumberHeader, "")...)
 	}
@@ -177,20 +178,20 @@ func (s shop) numbering(t *testing.T) {
 	for _, result := range []error{errors.New("rolled back"), nil} {
 		err := s.box.InTx(t.Context(), func(ctx context.Context) error {
 			tx, err := out.Tx(ctx)
-			must(t, err)
-			must(t, tx.Publish("t", fresh("x"), fresh("y"), fresh("x"), event("z", 9)))
+			testkit.Must(t, err)
+			testkit.Must(t, tx.Publish("t", fresh("x"), fresh("y"), fresh("x"), event("z", 9)))
 			says(t, tx.PublishAt(time.Now(), "timer", "t", fresh("x")), "would hold up its group")
 			return result
 		})
 		says(t, err, fmt.Sprint(result))
 	}
-	must(t, out.In(s.db).Publish("u", fresh("x"), fresh("x", order.StreamHeader, "t")))
+	testkit.Must(t, out.In(s.db).Publish("u", fresh("x"), fresh("x", order.StreamHeader, "t")))
 
 	forward := s.stack(t, "forward", nil).Middleware(func(msg *message.Message) ([]*message.Message, error) {
 		return nil, out.Publish("t", msg.CopyWithContext())
 	})
 	_, err = forward(event("y", 7))
-	must(t, err)
+	testkit.Must(t, err)
 
 	r := &rig{released: make(chan *message.Message, 100)}
 	var relay sync.WaitGroup

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -21,7 +21,7 @@ func (s shop) stack(t *testing.T, name string, o middleware.Ordering) *middlewar
 		c.Mode = inbox.Observe
 	}
 	stack, err := middleware.NewStack(s.box, &rig{}, middleware.StackConfig{Config: c, Order: o, Logger: quiet})
-	must(t, err)
+	testkit.Must(t, err)
 	return stack
 }
 
@@ -42,15 +42,15 @@ func TestWhatCannotBeOrderedIsRefused(t *testing.T) {
 	msg := event("a", 1)
 	msg.SetContext(waiting)
 	go s.stack(t, "unstarted", by).Middleware(func(*message.Message) ([]*message.Message, error) { return nil, nil })(msg)
-	testservices.Until(t, "the inbox is not ready", func() bool { return s.box.Ready() != nil })
+	testkit.Until(t, "the inbox is not ready", func() bool { return s.box.Ready() != nil })
 	says(t, s.box.Ready(), "call Stack.StartOrder")
 	stop()
 	receive(t, msg.Nacked())
 
-	must(t, calls.Migrate(ctx, s.db))
+	testkit.Must(t, calls.Migrate(ctx, s.db))
 	ledger, err := calls.Open(ctx, s.db)
-	must(t, err)
+	testkit.Must(t, err)
 	s.box, err = ledger.Inbox(s.box, nil, "", calls.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	says(t, start("calling", by), "a call runs before its transaction")
 }

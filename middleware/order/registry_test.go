@@ -5,7 +5,8 @@ import (
 	"context"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -36,14 +37,14 @@ func (s shop) start(t *testing.T, name string, c *order.Config) error {
 		config.Order = s.store.By(*c)
 	}
 	stack, err := middleware.NewStack(s.box, &rig{}, config)
-	must(t, err)
+	testkit.Must(t, err)
 	return cmp.Or(stack.Register(ctx, "q"), stack.StartOrder(ctx, "q"))
 }
 
 func (s shop) renameStopped(t *testing.T, from, to string) {
 	t.Helper()
 	_, err := s.box.Rename(t.Context(), from, to, inbox.Note{Who: "ana", Why: "clearer", Stopped: true})
-	must(t, err)
+	testkit.Must(t, err)
 }
 
 // takeName registers a consumer of another service.
@@ -59,7 +60,7 @@ func (s shop) hold(t *testing.T, name, group string) {
 			"SELECT name, '" + group + "', 3, 'd', 'k', 'm', horizon",
 	} {
 		_, err := s.db.Exec(statement + " FROM sekali_consumers WHERE name = '" + name + "'")
-		must(t, err)
+		testkit.Must(t, err)
 	}
 }
 
@@ -67,7 +68,7 @@ func (s shop) wantOwner(t *testing.T, group, want string) {
 	t.Helper()
 	for _, table := range []string{"sekali_order_groups", "sekali_order_held"} {
 		var got string
-		must(t, s.db.QueryRow("SELECT consumer FROM "+table+" WHERE group_key = '"+group+"'").Scan(&got))
+		testkit.Must(t, s.db.QueryRow("SELECT consumer FROM "+table+" WHERE group_key = '"+group+"'").Scan(&got))
 		if got != want {
 			t.Errorf("%s: group %s belongs to %q, want %q", table, group, got, want)
 		}
@@ -75,66 +76,66 @@ func (s shop) wantOwner(t *testing.T, group, want string) {
 }
 
 func (s shop) takenName(t *testing.T) {
-	must(t, s.start(t, "changes", &order.Config{}))
+	testkit.Must(t, s.start(t, "changes", &order.Config{}))
 	s.hold(t, "changes", "own")
 	s.renameStopped(t, "changes", "stock")
-	must(t, s.start(t, "stock", &order.Config{}))
+	testkit.Must(t, s.start(t, "stock", &order.Config{}))
 
-	must(t, s.takeName(t, "changes"))
+	testkit.Must(t, s.takeName(t, "changes"))
 	s.hold(t, "changes", "foreign")
-	must(t, s.start(t, "stock", &order.Config{}))
-	must(t, s.store.FollowRename(t.Context(), s.box, "stock"))
+	testkit.Must(t, s.start(t, "stock", &order.Config{}))
+	testkit.Must(t, s.store.FollowRename(t.Context(), s.box, "stock"))
 	s.wantOwner(t, "own", "stock")
 	s.wantOwner(t, "foreign", "changes")
 }
 
 func (s shop) leftGroups(t *testing.T) {
-	must(t, s.start(t, "a", &order.Config{}))
+	testkit.Must(t, s.start(t, "a", &order.Config{}))
 	s.hold(t, "a", "left")
 	s.renameStopped(t, "a", "b")
 	s.renameStopped(t, "b", "c")
 	says(t, s.takeName(t, "a"), `start "c" once`)
 
 	s.renameStopped(t, "c", "b")
-	must(t, s.start(t, "b", &order.Config{}))
-	must(t, s.takeName(t, "a"))
+	testkit.Must(t, s.start(t, "b", &order.Config{}))
+	testkit.Must(t, s.takeName(t, "a"))
 	s.wantOwner(t, "left", "b")
 }
 
 func (s shop) twoRenames(t *testing.T) {
-	must(t, s.start(t, "shared", &order.Config{}))
+	testkit.Must(t, s.start(t, "shared", &order.Config{}))
 	s.renameStopped(t, "shared", "first")
-	must(t, s.start(t, "first", &order.Config{}))
-	must(t, s.takeName(t, "shared"))
+	testkit.Must(t, s.start(t, "first", &order.Config{}))
+	testkit.Must(t, s.takeName(t, "shared"))
 	s.hold(t, "shared", "twice")
 	s.renameStopped(t, "shared", "second")
 
-	must(t, s.start(t, "first", &order.Config{}))
-	must(t, s.store.FollowRename(t.Context(), s.box, "second"))
+	testkit.Must(t, s.start(t, "first", &order.Config{}))
+	testkit.Must(t, s.store.FollowRename(t.Context(), s.box, "second"))
 	s.wantOwner(t, "twice", "second")
 }
 
 func (s shop) changedOrdering(t *testing.T) {
-	must(t, s.start(t, "plain", nil))
+	testkit.Must(t, s.start(t, "plain", nil))
 	says(t, s.start(t, "plain", &order.Config{}), "--order 'group header:sekali_group; number header:sekali_number'")
-	must(t, s.start(t, "plain", nil))
+	testkit.Must(t, s.start(t, "plain", nil))
 
-	must(t, s.start(t, "sorted", &order.Config{}))
+	testkit.Must(t, s.start(t, "sorted", &order.Config{}))
 	s.renameStopped(t, "sorted", "resorted")
 	says(t, s.start(t, "resorted", nil), "--order 'off'")
 	says(t, s.start(t, "resorted", &order.Config{Group: "json:/id"}), "--order 'group json:/id; number header:sekali_number'")
 	says(t, s.start(t, "resorted", &order.Config{Number: "json:/v"}), "--order 'group header:sekali_group; number json:/v'")
-	must(t, s.start(t, "resorted", &order.Config{Group: " header:sekali_group", MaxHeld: 5, ViaQueue: true}))
+	testkit.Must(t, s.start(t, "resorted", &order.Config{Group: " header:sekali_group", MaxHeld: 5, ViaQueue: true}))
 }
 
 // An older release has left no record of its ordering.
 func (s shop) heldWithoutRecord(t *testing.T) {
-	must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "old", Queue: "q", KeyRule: inbox.DefaultKey.String()}))
+	testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "old", Queue: "q", KeyRule: inbox.DefaultKey.String()}))
 	s.hold(t, "old", "unrecorded")
 	says(t, s.start(t, "old", nil), "1 held messages")
 
 	s.renameStopped(t, "old", "older")
 	says(t, s.start(t, "older", nil), "1 held messages")
-	must(t, s.start(t, "older", &order.Config{}))
+	testkit.Must(t, s.start(t, "older", &order.Config{}))
 	s.wantOwner(t, "unrecorded", "older")
 }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -24,8 +24,6 @@ var (
 	quiet = slog.New(slog.DiscardHandler)
 	note  = inbox.Note{Who: "ana", Why: "lost by the producer"}
 )
-
-var must = testservices.Must
 
 func says(t testing.TB, got any, want string) {
 	t.Helper()
@@ -55,11 +53,11 @@ const createTrails = "CREATE TABLE trails (name VARCHAR(40) PRIMARY KEY, trail B
 
 func newShop(t testing.TB, database string) (s shop) {
 	s.db, s.box = testinbox.New(t, database)
-	must(t, order.Migrate(t.Context(), s.db))
+	testkit.Must(t, order.Migrate(t.Context(), s.db))
 	var err error
 	s.store, err = order.Open(t.Context(), s.db)
-	must(t, err)
-	testservices.Exec(t, s.db, createTrails)
+	testkit.Must(t, err)
+	testkit.Exec(t, s.db, createTrails)
 	return s
 }
 
@@ -89,15 +87,15 @@ func (s shop) consumer(t *testing.T, name string, c order.Config, groups ...stri
 	r := &rig{shop: s, t: t, name: name, released: queue(), dead: queue(), delayed: queue()}
 	for _, group := range groups {
 		_, err := s.db.Exec("INSERT INTO trails VALUES ('" + group + "', 0)")
-		must(t, err)
+		testkit.Must(t, err)
 	}
 
 	queueName, _, _ := strings.Cut(name, "-")
 	stack, err := middleware.NewStack(s.box, r, middleware.StackConfig{
 		Config: middleware.Config{Consumer: name, Queue: queueName}, Order: s.store.By(c), Delayer: r, Logger: quiet,
 	})
-	must(t, err)
-	must(t, stack.StartOrder(t.Context(), queueName))
+	testkit.Must(t, err)
+	testkit.Must(t, stack.StartOrder(t.Context(), queueName))
 
 	r.handle = stack.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 		err := record(msg.Context(), msg.Metadata["name"], msg.Metadata["digit"])
@@ -153,9 +151,9 @@ func (r *rig) await(group string, trail, held int) {
 	r.t.Helper()
 	for limit := time.After(time.Minute); ; {
 		var got int
-		must(r.t, r.db.QueryRow("SELECT trail FROM trails WHERE name = '"+group+"'").Scan(&got))
+		testkit.Must(r.t, r.db.QueryRow("SELECT trail FROM trails WHERE name = '"+group+"'").Scan(&got))
 		rows, err := r.store.Held(r.t.Context(), order.Filter{Consumer: r.name, Group: group})
-		must(r.t, err)
+		testkit.Must(r.t, err)
 		if got == trail && len(rows) == held {
 			return
 		}

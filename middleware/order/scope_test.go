@@ -11,7 +11,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -44,9 +45,9 @@ type producer struct {
 }
 
 func (s shop) producer(t *testing.T) producer {
-	must(t, outbox.Migrate(t.Context(), s.db))
+	testkit.Must(t, outbox.Migrate(t.Context(), s.db))
 	out, err := outbox.Open(t.Context(), s.db, outbox.Config{Logger: quiet})
-	must(t, err)
+	testkit.Must(t, err)
 
 	broker := &rig{released: make(chan *message.Message, 100)}
 	var relay sync.WaitGroup
@@ -58,7 +59,7 @@ func (s shop) producer(t *testing.T) producer {
 // publish returns events as the broker gets them. The outbox numbers them.
 func (p producer) publish(t *testing.T, topic, group string, digits ...int) (sent []*message.Message) {
 	for _, digit := range digits {
-		must(t, p.out.In(p.db).Publish(topic, event(group, digit, order.NumberHeader, "")))
+		testkit.Must(t, p.out.In(p.db).Publish(topic, event(group, digit, order.NumberHeader, "")))
 		p.out.Wake()
 		sent = append(sent, receive(t, p.sent))
 	}
@@ -82,7 +83,7 @@ func unnamed(msgs ...*message.Message) []*message.Message {
 }
 
 func (r *rig) trail(group string) (trail int) {
-	must(r.t, r.db.QueryRow("SELECT trail FROM trails WHERE name = '"+group+"'").Scan(&trail))
+	testkit.Must(r.t, r.db.QueryRow("SELECT trail FROM trails WHERE name = '"+group+"'").Scan(&trail))
 	return trail
 }
 
@@ -109,7 +110,7 @@ func (s shop) secondCounter(t *testing.T, p producer) {
 		says(t, r.reason(), "sekali order start")
 		says(t, s.store.Skip(t.Context(), "moved", group, 3, note), "is stopped")
 
-		must(t, s.store.Start(t.Context(), "moved", group, 1, note))
+		testkit.Must(t, s.store.Start(t.Context(), "moved", group, 1, note))
 		r.deliver(later[1], later[0], earlier[1], later[2])
 		r.await(group, 12345, 0)
 	}
@@ -136,7 +137,7 @@ func (s shop) olderReleases(t *testing.T, p producer) {
 	r.has("relayed", 12)
 
 	sent = p.publish(t, "changes", "skipped", 1, 2)
-	must(t, s.store.Skip(t.Context(), "rolling", "skipped", 1, note))
+	testkit.Must(t, s.store.Skip(t.Context(), "rolling", "skipped", 1, note))
 	r.deliver(sent...)
 	r.has("skipped", 2)
 	says(t, r.reason(), "used or skipped already")
@@ -152,7 +153,7 @@ func (s shop) twoCounters(t *testing.T, p producer) {
 	for seed := range uint64(6) {
 		group := fmt.Sprint("seed", seed)
 		_, err := s.db.Exec("INSERT INTO trails VALUES ('" + group + "', 0)")
-		must(t, err)
+		testkit.Must(t, err)
 
 		sent := append(p.publish(t, "a", group, 1, 2, 3), p.publish(t, "b", group, 4, 5, 6)...)
 		for _, i := range rand.New(rand.NewPCG(seed, 8)).Perm(len(sent)) {
@@ -171,7 +172,7 @@ func (s shop) chosenNumber(t *testing.T, p producer) {
 			next.SetContext(msg.Context())
 			return nil, p.out.Publish("next", next)
 		})(in)
-		must(t, err)
+		testkit.Must(t, err)
 		return receive(t, p.sent).Metadata[order.NumberHeader]
 	}
 	own := func(in *message.Message) *message.Message {
@@ -206,12 +207,12 @@ func (s shop) fromZero(t *testing.T) {
 	r.await("zero", 912, 0)
 
 	gaps, err := s.store.Waiting(ctx, order.Filter{Consumer: "axon"})
-	must(t, err)
+	testkit.Must(t, err)
 	says(t, gaps, "[{axon lost 0 1 1 2")
 	says(t, s.store.Skip(ctx, "axon", "lost", 1, note), "waits for number 0")
 	says(t, s.store.Skip(ctx, "axon", "joined", 1, note), "waits for number 0")
-	must(t, s.store.Skip(ctx, "axon", "lost", 0, note))
-	must(t, s.store.Start(ctx, "axon", "joined", 1, note))
+	testkit.Must(t, s.store.Skip(ctx, "axon", "lost", 0, note))
+	testkit.Must(t, s.store.Start(ctx, "axon", "joined", 1, note))
 	r.deliver(event("joined", 1))
 	r.await("lost", 1, 0)
 	r.await("joined", 1, 0)
@@ -227,14 +228,14 @@ func (s shop) refusedZero(t *testing.T) {
 		r.has(group, 0)
 		says(t, r.reason(), "FromZero")
 	}
-	must(t, s.store.Skip(ctx, "unaware", "given up", 0, note))
+	testkit.Must(t, s.store.Skip(ctx, "unaware", "given up", 0, note))
 	r.await("given up", 12, 0)
 
 	r.deliver(event("overtaken", 1), event("overtaken", 0), event("overtaken", 2))
 	r.has("overtaken", 1)
 	says(t, r.reason(), "have taken effect before it")
 	says(t, r.reason(), "is stopped")
-	must(t, s.store.Start(ctx, "unaware", "overtaken", 2, note))
+	testkit.Must(t, s.store.Start(ctx, "unaware", "overtaken", 2, note))
 	r.deliver(event("overtaken", 0), event("overtaken", 2))
 	r.has("overtaken", 12)
 
@@ -251,7 +252,7 @@ func (s shop) purged(t *testing.T) {
 	for done := (inbox.Purged{}); done.Deleted+done.Kept == 0; {
 		var err error
 		done, err = s.box.Purge(ctx, "purged", inbox.PurgeOptions{Keep: time.Microsecond, Pause: -1})
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	r.deliver(event("resent", 2))
 	r.has("resent", 12)
@@ -259,11 +260,11 @@ func (s shop) purged(t *testing.T) {
 	// The purge of an older release does not know held messages.
 	r.deliver(event("older", 1), again("older"), event("queued", 1), again("queued"))
 	_, err := s.db.Exec("DELETE FROM processed_messages")
-	must(t, err)
+	testkit.Must(t, err)
 	r.deliver(event("older", 2), event("older", 4))
 	r.await("older", 124, 0)
 
-	must(t, s.store.Skip(ctx, "purged", "queued", 2, note)) // leaves it to the sweep
+	testkit.Must(t, s.store.Skip(ctx, "purged", "queued", 2, note)) // leaves it to the sweep
 	r.deliver(event("queued", 4))
 	r.await("queued", 14, 0)
 }
@@ -278,24 +279,24 @@ func (s shop) letterNotSkipped(t *testing.T) {
 	}
 	r.deliver(numbered(1), numbered(3))
 
-	must(t, dlq.Migrate(ctx, s.db))
+	testkit.Must(t, dlq.Migrate(ctx, s.db))
 	letters, err := dlq.Open(ctx, s.db, dlq.Config{Logger: quiet, AllowLossOnCrash: true}) // it knows no consumer
-	must(t, err)
-	must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(2))) // as the broker leaves it: without a reason
+	testkit.Must(t, err)
+	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(2))) // as the broker leaves it: without a reason
 
 	says(t, s.store.Skip(ctx, "killed", "k", 2, note), "is dead letter 1")
 	says(t, s.store.Start(ctx, "killed", "k", 3, note), "is dead letter 1")
 
 	// Neither a number that is done, nor a consumer without an Order, leaves a gap.
-	must(t, s.stack(t, "unordered", nil).Register(ctx, "unordered"))
-	must(t, letters.Collector(dlq.CollectorConfig{Queue: "unordered"})(event("k", 2)))
-	must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(1)))
+	testkit.Must(t, s.stack(t, "unordered", nil).Register(ctx, "unordered"))
+	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "unordered"})(event("k", 2)))
+	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(1)))
 	missing, err := s.store.Missing(ctx, letters, "", dlq.Filter{})
-	must(t, err)
+	testkit.Must(t, err)
 	says(t, missing, "[{1 waiting killed k 2}]")
 
 	_, err = letters.Discard(ctx, dlq.Filter{IDs: []int64{1}}, note)
-	must(t, err)
-	must(t, s.store.Skip(ctx, "killed", "k", 2, note))
+	testkit.Must(t, err)
+	testkit.Must(t, s.store.Skip(ctx, "killed", "k", 2, note))
 	r.await("k", 13, 0)
 }

@@ -10,8 +10,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -20,7 +20,7 @@ import (
 
 func TestTransports(t *testing.T) {
 	t.Run("in process", func(t *testing.T) { serviceKeepsOrder(t, service.InProcess) })
-	url := testservices.NewVirtualHost(t)
+	url := testkit.NewVirtualHost(t)
 	t.Run("service", func(t *testing.T) { serviceKeepsOrder(t, url) })
 	t.Run("plain AMQP", func(t *testing.T) { heldDeliveriesStayWhole(t, url) })
 }
@@ -29,7 +29,7 @@ func serviceKeepsOrder(t *testing.T, broker string) {
 	db := testinbox.Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")))
 	app, err := service.Open(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), broker,
 		service.Config{Name: "shop", Migrate: true, Logger: quiet})
-	must(t, err)
+	testkit.Must(t, err)
 
 	type change struct{ Version int }
 	topic, got := service.Topic[change]{Name: "changes", Group: func(change) string { return "a" }}, make(chan int, 9)
@@ -38,23 +38,23 @@ func serviceKeepsOrder(t *testing.T, broker string) {
 		return nil
 	}, service.Options{Order: &order.Config{Number: "json:/Version"}, Concurrency: 1})
 	for _, version := range []int{5, 4, 2, 1} {
-		must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, change{version}) }))
+		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, change{version}) }))
 	}
 
 	ended := make(chan error, 1)
 	go func() { ended <- app.Run(t.Context()) }()
-	t.Cleanup(func() { must(t, <-ended); app.Close() })
+	t.Cleanup(func() { testkit.Must(t, <-ended); app.Close() })
 
 	says(t, []int{receive(t, got), receive(t, got)}, "[1 2]")
-	must(t, app.Order().Skip(t.Context(), "changes", "a", 3, note))
+	testkit.Must(t, app.Order().Skip(t.Context(), "changes", "a", 3, note))
 	says(t, []int{receive(t, got), receive(t, got)}, "[4 5]")
 }
 
 func publisher(t testing.TB, url string) *rabbit.Publisher {
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: quiet})
-	must(t, err)
+	testkit.Must(t, err)
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: topology()})
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { pub.Close(); conn.Close() })
 	return pub
 }
@@ -69,20 +69,20 @@ func heldDeliveriesStayWhole(t *testing.T, url string) {
 		got <- d
 		return nil
 	})
-	must(t, err)
+	testkit.Must(t, err)
 
 	conn, err := amqp.Dial(url)
-	must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close()
 	ch, err := conn.Channel()
-	must(t, err)
-	must(t, ch.QueueBind("plain", "order.*", "amq.topic", false, nil))
+	testkit.Must(t, err)
+	testkit.Must(t, ch.QueueBind("plain", "order.*", "amq.topic", false, nil))
 	deliveries, err := ch.Consume("plain", "", false, false, false, false, nil)
-	must(t, err)
+	testkit.Must(t, err)
 
 	typed := amqp.Table{"list": []any{nil, false, int16(0), 1.5, []byte{255}, "\xff", amqp.Decimal{Scale: 1, Value: 5}}}
 	for _, n := range []int32{3, 2} {
-		must(t, ch.Publish("amq.topic", "order.paid", false, false, amqp.Publishing{
+		testkit.Must(t, ch.Publish("amq.topic", "order.paid", false, false, amqp.Publishing{
 			Type: "paid", Body: []byte{0, 255},
 			Headers: amqp.Table{"event_id": n, order.GroupHeader: "a", order.NumberHeader: n, "typed": typed, "at": time.Unix(7, 0)},
 		}))
@@ -97,7 +97,7 @@ func heldDeliveriesStayWhole(t *testing.T, url string) {
 		}
 	})
 
-	must(t, s.store.Skip(t.Context(), "plain", "a", 1, note))
+	testkit.Must(t, s.store.Skip(t.Context(), "plain", "a", 1, note))
 	for _, n := range []int32{2, 3} { // by the sweep, and by its predecessor
 		d := receive(t, got)
 		have := []any{d.Headers[order.NumberHeader], d.Headers["typed"], d.Headers["at"].(time.Time).Unix(), d.Type, d.RoutingKey, d.Body}

@@ -11,7 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -37,16 +37,16 @@ func TestFullQueueHoldsItsTopic(t *testing.T) {
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			n := testservices.Size(200, 400)
+			n := testkit.Size(200, 400)
 			r := newRig(t, "sqlite")
 			limit := amqp.Table{"x-queue-type": kind, "x-max-length": 40, "x-overflow": "reject-publish"}
 			_, err := r.broker.QueueDeclare("full", true, false, false, false, limit)
-			must(t, err)
+			testkit.Must(t, err)
 			r.queue("healthy")
 			r.queue("other")
 			for queue, topic := range map[string]string{"full": "events", "healthy": "events", "other": "other"} {
-				must(t, r.broker.ExchangeDeclare(topic, "fanout", true, false, false, false, nil))
-				must(t, r.broker.QueueBind(queue, "", topic, false, nil))
+				testkit.Must(t, r.broker.ExchangeDeclare(topic, "fanout", true, false, false, false, nil))
+				testkit.Must(t, r.broker.QueueBind(queue, "", topic, false, nil))
 			}
 
 			target := &nackCounter{target: r.publisher(rabbit.PublisherConfig{Topics: rabbit.PubSub("s")})}
@@ -57,7 +57,7 @@ func TestFullQueueHoldsItsTopic(t *testing.T) {
 			r.eventually("retries of one message", func() bool { return target.calls.Load() >= 3 && target.size.Load() == 1 })
 
 			deliveries, err := r.broker.Consume("full", "", true, false, false, false, nil)
-			must(t, err)
+			testkit.Must(t, err)
 			for got := make(map[string]bool); len(got) < n; {
 				select {
 				case d := <-deliveries:
@@ -69,7 +69,7 @@ func TestFullQueueHoldsItsTopic(t *testing.T) {
 			r.empty()
 
 			healthy, err := r.broker.QueueDeclarePassive("healthy", true, false, false, false, nil)
-			must(t, err)
+			testkit.Must(t, err)
 			t.Logf("the healthy queue has %d messages for %d events", healthy.Messages, n)
 			if healthy.Messages < n || healthy.Messages > 3*n {
 				t.Error("want each event, and few copies")
@@ -105,7 +105,7 @@ func TestNothingBeginsAfterTheContext(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "sqlite")
 	r.queue("events")
-	must(t, r.target.Publish("events", messages([]string{"first"})...))
+	testkit.Must(t, r.target.Publish("events", messages([]string{"first"})...))
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -125,7 +125,7 @@ func TestNothingBeginsAfterTheContext(t *testing.T) {
 			}
 		}
 	}
-	must(t, r.target.Publish("events", messages([]string{"last"})...))
+	testkit.Must(t, r.target.Publish("events", messages([]string{"last"})...))
 	same(t, "sent", bodies(r.rest("events")), []string{"first", "last"})
 }
 
@@ -134,7 +134,7 @@ func TestOverdueTimerIsWaiting(t *testing.T) {
 	everywhere(t, func(r *rig) {
 		due := time.Now().Add(-time.Hour)
 		for name, at := range map[string]time.Time{"overdue": due, "future": due.Add(2 * time.Hour)} {
-			must(r, r.outbox.In(r.db).PublishAt(at, name, "events", message.NewMessage(name, nil)))
+			testkit.Must(r, r.outbox.In(r.db).PublishAt(at, name, "events", message.NewMessage(name, nil)))
 		}
 		waiting := func(want int64, since time.Time) {
 			n, oldest, err := r.outbox.Waiting(r.Context())
@@ -145,7 +145,7 @@ func TestOverdueTimerIsWaiting(t *testing.T) {
 		waiting(1, time.Now()) // not since before it was written
 
 		_, err := r.db.Exec("UPDATE sekali_outbox_later SET created_at = send_at")
-		must(r, err)
+		testkit.Must(r, err)
 		r.write("events", "now")
 		waiting(2, due)
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -23,7 +24,7 @@ func TestBatchPublishes(t *testing.T) {
 		defer broker.Close()
 		r.relay(middleware.Trust(broker))
 		stack, err := middleware.NewStack(r.box, middleware.Trust(broker), middleware.StackConfig{Config: middleware.Config{Consumer: "forward", Outbox: r.outbox}})
-		must(r, err)
+		testkit.Must(r, err)
 		handler := stack.Batch(func(ctx context.Context, msgs []*message.Message) error {
 			var out []*message.Message
 			for _, msg := range msgs {
@@ -59,7 +60,7 @@ func TestBatchPublishes(t *testing.T) {
 		}
 		for topic, n := range map[string]int{"events": messages, "all": 1} {
 			got, err := broker.Subscribe(r.Context(), topic)
-			must(r, err)
+			testkit.Must(r, err)
 			for range n {
 				msg := <-got
 				msg.Ack()

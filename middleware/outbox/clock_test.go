@@ -11,7 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -21,10 +21,10 @@ import (
 // relayed runs relays of one outbox on SQLite until the end of the test. publish commits messages.
 func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish func(bodies ...string)) {
 	t.Helper()
-	db := testservices.Pool(t, "sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
-	must(t, outbox.Migrate(t.Context(), db))
+	db := testkit.Pool(t, "sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
+	testkit.Must(t, outbox.Migrate(t.Context(), db))
 	out, err := outbox.Open(t.Context(), db, outbox.Config{AllowLossOnCrash: true, Logger: slog.New(slog.DiscardHandler)})
-	must(t, err)
+	testkit.Must(t, err)
 	db.SetMaxOpenConns(1) // SQLite waits for locks on the real clock
 
 	ctx, cancel := context.WithCancel(context.Background())
@@ -43,7 +43,7 @@ func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish fun
 		for _, body := range bodies {
 			msgs = append(msgs, message.NewMessage("", []byte(body)))
 		}
-		must(t, out.In(db).Publish("events", msgs...))
+		testkit.Must(t, out.In(db).Publish("events", msgs...))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -24,7 +25,7 @@ func (r *rig) configured(c outbox.Config) (*rig, *bytes.Buffer) {
 
 	var err error
 	other.outbox, err = outbox.Open(r.Context(), r.db, c)
-	must(r, err)
+	testkit.Must(r, err)
 	return &other, log
 }
 

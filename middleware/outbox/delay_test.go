@@ -10,7 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -26,7 +27,7 @@ func TestRetriesWaitInTheOutbox(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, box, err := open(t)
-			must(t, err)
+			testkit.Must(t, err)
 			retries(t, db, box)
 		})
 	}
@@ -34,21 +35,21 @@ func TestRetriesWaitInTheOutbox(t *testing.T) {
 
 func retries(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 	t.Helper()
-	must(t, outbox.Migrate(t.Context(), db))
+	testkit.Must(t, outbox.Migrate(t.Context(), db))
 	out, err := outbox.Open(t.Context(), db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	r := &rig{TB: t, db: db, box: box, outbox: out}
 	broker := gochannel.NewGoChannel(gochannel.Config{Persistent: true}, watermill.NopLogger{})
-	t.Cleanup(func() { must(t, broker.Close()) })
+	t.Cleanup(func() { testkit.Must(t, broker.Close()) })
 	r.relay(middleware.Trust(broker))
 
 	stack, err := middleware.NewStack(box, middleware.Trust(broker), middleware.StackConfig{
 		Config:  middleware.Config{Consumer: consumer, Queue: "stock"},
 		Delayer: out, Delays: []time.Duration{time.Millisecond},
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	type run struct {
 		topic, event, uuid, tenant, body string
 		attempt                          int
@@ -67,7 +68,7 @@ func retries(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 	}
 	go func() { _ = router.Run(t.Context()) }()
 	<-router.Running()
-	t.Cleanup(func() { must(t, router.Close()) })
+	t.Cleanup(func() { testkit.Must(t, router.Close()) })
 
 	for _, event := range []string{"", "é %1"} {
 		msg := message.NewMessage("uuid "+event, []byte("a\x00b"))
@@ -75,7 +76,7 @@ func retries(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 		if event != "" {
 			msg.Metadata.Set("event_id", event)
 		}
-		must(t, broker.Publish("orders", msg))
+		testkit.Must(t, broker.Publish("orders", msg))
 		for i, topic := range []string{"orders", "stock", "stock"} {
 			want := run{topic, event, "uuid " + event, "&=ö", "a\x00b", i + 1}
 			if got := <-runs; got != want {
@@ -101,11 +102,11 @@ func TestDelayWhileTheDatabaseIsAway(t *testing.T) {
 		return broker.ResultOf(err)
 	}
 	_, err := r.db.Exec("ALTER TABLE sekali_outbox_later ADD CONSTRAINT refuse CHECK (topic <> 'stock')")
-	must(t, err)
+	testkit.Must(t, err)
 	if fate := delay(); fate == broker.NotSent {
 		t.Error("a message that is refused must not wait")
 	}
-	must(t, r.db.Close())
+	testkit.Must(t, r.db.Close())
 	if fate := delay(); fate != broker.NotSent {
 		t.Errorf("without a connection: fate %d", fate)
 	}

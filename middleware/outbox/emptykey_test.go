@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAnEmptyKeyDeletesNothing(t *testing.T) {
@@ -11,8 +13,8 @@ func TestAnEmptyKeyDeletesNothing(t *testing.T) {
 	everywhere(t, func(r *rig) {
 		r.handle("ada", func(ctx context.Context) error {
 			tx, err := r.outbox.Tx(ctx)
-			must(r, err)
-			must(r, tx.PublishAt(time.Now().Add(time.Hour), "", "events", event(ctx, "", "address")))
+			testkit.Must(r, err)
+			testkit.Must(r, tx.PublishAt(time.Now().Add(time.Hour), "", "events", event(ctx, "", "address")))
 
 			if n, err := tx.Cancel(""); err == nil {
 				r.Errorf("cancelled %d messages, want a refusal", n)

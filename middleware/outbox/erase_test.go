@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -20,14 +21,14 @@ func TestErasedMessagesAreNotSent(t *testing.T) {
 		for _, key := range keys {
 			r.handle(key, func(ctx context.Context) error {
 				tx, err := r.outbox.Tx(ctx)
-				must(r, err)
+				testkit.Must(r, err)
 				return errors.Join(tx.Publish("no such queue", event(ctx, "", "address")), tx.PublishAt(time.Now().Add(time.Hour), "reminder", "events", event(ctx, "", "address")))
 			})
 		}
 		stop := r.relay(r.target)
 		r.eventually("the broker refuses them", func() bool {
 			all, err := r.outbox.Aside(r.Context(), 0, 10)
-			must(r, err)
+			testkit.Must(r, err)
 			return len(all) == len(keys)
 		})
 		stop()
@@ -55,7 +56,7 @@ func TestRetriesAreErasedByKeyOrCause(t *testing.T) {
 		} {
 			metadata.Set(wire.HeaderQueue, "stock")
 			_, err := r.outbox.Delay(letter.Resend{Key: own}.In(r.Context()), &message.Message{Metadata: metadata}, time.Hour)
-			must(r, err)
+			testkit.Must(r, err)
 		}
 
 		if n, err := r.outbox.EraseCaused(r.Context(), key, note); err != nil || n != 2 {
@@ -75,14 +76,14 @@ func TestNothingChangesWithoutItsLine(t *testing.T) {
 		r.write("no such queue", "a", "b")
 		r.empty()
 		aside, err := r.outbox.Aside(r.Context(), 0, 10)
-		must(r, err)
+		testkit.Must(r, err)
 		changes := map[string]func() error{
 			"outbox retry":   func() error { return r.outbox.Retry(r.Context(), note, aside[0].ID) },
 			"outbox discard": func() error { return r.outbox.Discard(r.Context(), note, aside[1].ID) },
 			"erase":          func() error { _, err := r.outbox.Erase(r.Context(), "b", note); return err },
 		}
 		_, err = r.db.Exec("ALTER TABLE sekali_actions RENAME COLUMN detail TO gone")
-		must(r, err)
+		testkit.Must(r, err)
 		for what, change := range changes {
 			if change() == nil {
 				r.Errorf("%s needs no list of changes", what)
@@ -92,12 +93,12 @@ func TestNothingChangesWithoutItsLine(t *testing.T) {
 			r.Errorf("%d messages are left, %v; want 2", len(left), err)
 		}
 		_, err = r.db.Exec("ALTER TABLE sekali_actions RENAME COLUMN gone TO detail")
-		must(r, err)
+		testkit.Must(r, err)
 		for _, what := range []string{"outbox retry", "outbox discard", "erase"} {
-			must(r, changes[what]())
+			testkit.Must(r, changes[what]())
 		}
 		actions, err := r.box.Actions(r.Context(), 10)
-		must(r, err)
+		testkit.Must(r, err)
 		for i, want := range []inbox.Action{{Action: "erase", Key: "b"}, {Action: "outbox discard", Key: "b"}, {Action: "outbox retry", Key: "a"}} {
 			if a := actions[i]; a.Action != want.Action || a.Key != want.Key || a.Who != note.Who {
 				r.Errorf("action %d is %+v, want %+v", i, a, want)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -33,7 +33,7 @@ func TestOverlappingTransactions(t *testing.T) {
 		var writers sync.WaitGroup
 		for w := range 6 {
 			writers.Go(func() {
-				for n := range testservices.Size(12, 30) {
+				for n := range testkit.Size(12, 30) {
 					name := fmt.Sprint(w, ":", n)
 					mu.Lock()
 					before := len(committed)
@@ -135,15 +135,15 @@ func TestOpenTransaction(t *testing.T) {
 			r.queue("events")
 			r.relay(r.target)
 			tx, err := r.db.Begin()
-			must(t, err)
+			testkit.Must(t, err)
 			defer func() { _ = tx.Rollback() }()
-			must(t, r.outbox.In(tx).Publish("events", message.NewMessage("slow", []byte("slow"))))
+			testkit.Must(t, r.outbox.In(tx).Publish("events", message.NewMessage("slow", []byte("slow"))))
 			r.handle("k", func(ctx context.Context) error {
 				return r.outbox.Publish("events", event(ctx, "", "a"), event(ctx, "", "b"), event(ctx, "", "c"))
 			})
 			same(t, "sent", bodies(r.receive("events", 3)), []string{"a", "b", "c"})
 			r.empty()
-			must(t, tx.Commit())
+			testkit.Must(t, tx.Commit())
 			same(t, "sent", bodies(r.receive("events", 1)), []string{"slow"})
 		})
 	}
@@ -155,7 +155,7 @@ func TestCachedSequence(t *testing.T) {
 	r := newRig(t, "lib/pq")
 	r.queue("events")
 	_, err := r.db.Exec("ALTER SEQUENCE sekali_outbox_id_seq CACHE 50")
-	must(t, err)
+	testkit.Must(t, err)
 	r.relay(r.target)
 	var want []string
 	for n := range 20 {
@@ -163,15 +163,15 @@ func TestCachedSequence(t *testing.T) {
 		var txs [3]func() error
 		for i := range txs {
 			tx, err := r.db.Begin()
-			must(t, err)
+			testkit.Must(t, err)
 			txs[i] = tx.Rollback
 			if i == n%3 {
-				must(t, r.outbox.In(tx).Publish("events", message.NewMessage(want[n], []byte(want[n]))))
+				testkit.Must(t, r.outbox.In(tx).Publish("events", message.NewMessage(want[n], []byte(want[n]))))
 				txs[i] = tx.Commit
 			}
 		}
 		for _, end := range txs {
-			must(t, end())
+			testkit.Must(t, end())
 		}
 	}
 	got := bodies(r.receive("events", len(want)))
@@ -211,7 +211,7 @@ func TestFrozenRelay(t *testing.T) {
 		write("a")
 		<-f.began
 		second, err := outbox.Open(t.Context(), r.db, outbox.Config{})
-		must(t, err)
+		testkit.Must(t, err)
 		first := r.outbox
 		r.outbox = second
 		r.relay(r.target)
@@ -220,7 +220,7 @@ func TestFrozenRelay(t *testing.T) {
 		write("b")
 		same(t, "sent", bodies(r.receive("events", 1)), []string{"b"})
 		_, err = r.db.Exec("UPDATE sekali_outbox_relay SET holder = holder")
-		must(t, err)
+		testkit.Must(t, err)
 		close(f.thaw)
 		if again := r.receive("events", 1)[0]; eventID(again) != eventID(a) || string(again.Body) != "a" {
 			t.Errorf("%q with id %s, want a copy of a with id %s", again.Body, eventID(again), eventID(a))
@@ -247,13 +247,13 @@ func TestWaitingRelay(t *testing.T) {
 	r.receive("events", 1)
 	var err error
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	r.relay(r.target)
 	for i := range 300 {
 		write(fmt.Sprint(i))
 	}
 	scans := func(table string) (n int) {
-		must(t, r.db.QueryRow("SELECT coalesce(seq_scan, 0) + coalesce(idx_scan, 0) + n_tup_ins FROM pg_stat_user_tables WHERE relname = $1", table).Scan(&n))
+		testkit.Must(t, r.db.QueryRow("SELECT coalesce(seq_scan, 0) + coalesce(idx_scan, 0) + n_tup_ins FROM pg_stat_user_tables WHERE relname = $1", table).Scan(&n))
 		return n
 	}
 	r.eventually("the statistics of PostgreSQL", func() bool { return scans("sekali_outbox") > 300 })
@@ -297,12 +297,12 @@ func (c *failureCounter) PublishEach(ctx context.Context, topic string, msgs ...
 // sent twice with different ids.
 func TestBrokerAway(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "rabbitmq")
+	server := testkit.Start(t, "rabbitmq")
 	r := newRigAt(t, "pgx", server.URL())
 	r.queue("events")
 	target := &failureCounter{Confirmed: r.publisher(rabbit.PublisherConfig{Timeout: time.Second})}
 	r.relay(target)
-	batch := testservices.Size(40, 200)
+	batch := testkit.Size(40, 200)
 	var want []string
 	write := func(n int) {
 		for range n {
@@ -315,14 +315,14 @@ func TestBrokerAway(t *testing.T) {
 	server.Kill()
 	write(batch)
 	server.Start()
-	r.broker = testservices.Channel(r, server.URL())
+	r.broker = testkit.Channel(r, server.URL())
 	write(batch)
 	r.empty()
 	server.Ctl("set_vm_memory_high_watermark", "0.0000001")
 	before := target.failures.Load()
 	r.eventually("a publish that gives up", func() bool { // the alarm begins some time after the command
 		n, _, err := r.outbox.Waiting(t.Context())
-		if must(t, err); n == 0 {
+		if testkit.Must(t, err); n == 0 {
 			write(batch)
 		}
 		return target.failures.Load() > before && strings.Contains(server.Ctl("-q", "eval", "rabbit_alarm:get_alarms()."), "memory")
@@ -336,7 +336,7 @@ func TestBrokerAway(t *testing.T) {
 	ids := make(map[string]string)
 	for {
 		d, ok, err := r.broker.Get("events", true)
-		must(t, err)
+		testkit.Must(t, err)
 		if !ok {
 			break
 		}
@@ -364,7 +364,7 @@ func TestStoppedRelay(t *testing.T) {
 	<-f.began
 	cancel()
 	close(f.thaw)
-	must(t, <-ended)
+	testkit.Must(t, <-ended)
 	r.receive("events", 1)
 	if n, _, err := r.outbox.Waiting(t.Context()); n != 0 || err != nil {
 		t.Errorf("%d messages will be sent again, %v", n, err)

@@ -12,7 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -50,16 +51,16 @@ func TestWriting(t *testing.T) {
 func withoutBroker(t *testing.T, database string) *rig {
 	t.Helper()
 	db, box, err := testinbox.Databases[database](t)
-	must(t, err)
-	must(t, outbox.Migrate(t.Context(), db))
-	must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
+	testkit.Must(t, err)
+	testkit.Must(t, outbox.Migrate(t.Context(), db))
+	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 	return (&rig{TB: t, db: db, box: box}).ownedBy("")
 }
 
 func (r *rig) ownedBy(owner string) *rig {
 	r.Helper()
 	out, err := outbox.Open(r.Context(), r.db, outbox.Config{Owner: owner})
-	must(r, err)
+	testkit.Must(r, err)
 	other := *r
 	other.outbox = out
 	return &other
@@ -69,15 +70,15 @@ func (r *rig) ownedBy(owner string) *rig {
 func (r *rig) takeRows(table string) (all []*message.Message) {
 	r.Helper()
 	rows, err := r.db.Query("SELECT event_id, metadata, payload FROM " + table + " ORDER BY id")
-	must(r, err)
+	testkit.Must(r, err)
 	defer rows.Close()
 
 	for rows.Next() {
 		var id, metadata string
 		var payload []byte
-		must(r, rows.Scan(&id, &metadata, &payload))
+		testkit.Must(r, rows.Scan(&id, &metadata, &payload))
 		values, err := url.ParseQuery(metadata)
-		must(r, err)
+		testkit.Must(r, err)
 
 		msg := withID(id, string(payload))
 		for name := range values {
@@ -85,10 +86,10 @@ func (r *rig) takeRows(table string) (all []*message.Message) {
 		}
 		all = append(all, msg)
 	}
-	must(r, rows.Err())
+	testkit.Must(r, rows.Err())
 
 	_, err = r.db.Exec("DELETE FROM " + table)
-	must(r, err)
+	testkit.Must(r, err)
 	return all
 }
 
@@ -102,9 +103,9 @@ func withID(id, body string) *message.Message {
 func (r *rig) deliver(c middleware.Config, msg *message.Message, fn message.NoPublishHandlerFunc) {
 	r.Helper()
 	m, err := middleware.NewIdempotent(r.box, c)
-	must(r, err)
+	testkit.Must(r, err)
 	_, err = m.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, fn(msg) })(msg)
-	must(r, err)
+	testkit.Must(r, err)
 }
 
 // way returns the outbox in a handler's transaction, by one of the ways to get it.
@@ -112,24 +113,24 @@ func (r *rig) way(ctx context.Context, name string) *outbox.Tx {
 	r.Helper()
 	if name == "Tx" {
 		tx, err := r.outbox.Tx(ctx)
-		must(r, err)
+		testkit.Must(r, err)
 		return tx
 	}
 	if tx, err := pgxinbox.Tx(ctx); err == nil {
 		if name == "wrapped" {
 			tx, err = tx.Begin(ctx)
-			must(r, err)
+			testkit.Must(r, err)
 		}
 		return r.outbox.InPgx(tx)
 	}
 	if name == "In" {
 		tx, err := inbox.Tx(ctx)
-		must(r, err)
+		testkit.Must(r, err)
 		return r.outbox.In(tx)
 	}
 
 	tx, err := inbox.SQLTx(ctx)
-	must(r, err)
+	testkit.Must(r, err)
 	return r.outbox.In(&struct{ *sql.Tx }{tx})
 }
 
@@ -161,7 +162,7 @@ func recurringMessageGetsNewIDs(r *rig) {
 
 func chosenIDStays(r *rig) {
 	key, err := inbox.ParseKey("json:/order")
-	must(r, err)
+	testkit.Must(r, err)
 	r.deliver(middleware.Config{Consumer: "ship", Key: key}, withID("paid", `{"order":"7"}`), func(msg *message.Message) error {
 		return r.way(msg.Context(), "Tx").Publish("shipments", withID("7", ""))
 	})
@@ -194,14 +195,14 @@ func observedDuplicateKeepsItsIDs(r *rig) {
 
 func oneIDTwiceIsRefused(r *rig) {
 	check := func(tx func() *outbox.Tx, id string) {
-		must(r, tx().PublishAt(time.Now(), id, "events", withID(id, "a")))
+		testkit.Must(r, tx().PublishAt(time.Now(), id, "events", withID(id, "a")))
 		wantError(r, tx().Publish("events", withID(id, "b")), "give each event its own")
 
 		_, err := tx().Cancel(id)
-		must(r, err)
-		must(r, tx().Publish("events", withID(id, "b")))
-		must(r, tx().Publish("events", withID(id, "b")))
-		must(r, tx().Publish("others", withID(id, "c")))
+		testkit.Must(r, err)
+		testkit.Must(r, tx().Publish("events", withID(id, "b")))
+		testkit.Must(r, tx().Publish("events", withID(id, "b")))
+		testkit.Must(r, tx().Publish("others", withID(id, "c")))
 		wantError(r, tx().Publish("events", withID(id, "c")), "give each event its own")
 	}
 
@@ -211,7 +212,7 @@ func oneIDTwiceIsRefused(r *rig) {
 	})
 
 	tx, err := r.db.Begin()
-	must(r, err)
+	testkit.Must(r, err)
 	defer func() { _ = tx.Rollback() }()
 	check(func() *outbox.Tx { return r.outbox.In(tx) }, "producer")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -28,21 +28,21 @@ func TestRefusedWithTheCommit(t *testing.T) {
 	} {
 		t.Run(mode.String(), func(t *testing.T) {
 			t.Parallel()
-			config, err := pgxpool.ParseConfig(testservices.NewPostgresDatabase(t))
-			must(t, err)
+			config, err := pgxpool.ParseConfig(testkit.NewPostgresDatabase(t))
+			testkit.Must(t, err)
 			config.ConnConfig.DefaultQueryExecMode = mode
 			pool, err := pgxpool.NewWithConfig(t.Context(), config)
-			must(t, err)
+			testkit.Must(t, err)
 			t.Cleanup(pool.Close)
-			must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
+			testkit.Must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
 			box, err := pgxinbox.Open(t.Context(), pool, pgxinbox.Config{Config: inbox.Config{Service: "shop"}})
-			must(t, err)
-			must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
+			testkit.Must(t, err)
+			testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 			db := stdlib.OpenDBFromPool(pool)
-			t.Cleanup(func() { must(t, db.Close()) })
-			must(t, outbox.Migrate(t.Context(), db))
+			t.Cleanup(func() { testkit.Must(t, db.Close()) })
+			testkit.Must(t, outbox.Migrate(t.Context(), db))
 			out, err := outbox.Open(t.Context(), db, outbox.Config{})
-			must(t, err)
+			testkit.Must(t, err)
 
 			written := int64(0)
 			handle := func(key string, n int, want driver.Class) {
@@ -78,7 +78,7 @@ func TestRefusedWithTheCommit(t *testing.T) {
 				{"ALTER TABLE sekali_outbox DROP CONSTRAINT refuse", 0},
 			} {
 				_, err := pool.Exec(t.Context(), step.ddl)
-				must(t, err)
+				testkit.Must(t, err)
 				handle("refused", 101, step.want)
 			}
 		})

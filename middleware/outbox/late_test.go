@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -32,12 +33,12 @@ func TestMessageThatIsNeverTaken(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		got := make(picky, 100)
-		must(t, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte("large")), message.NewMessage("", []byte("first"))))
+		testkit.Must(t, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte("large")), message.NewMessage("", []byte("first"))))
 		r.relay(middleware.Trust(got))
 		<-got
 		for n := range 25 {
 			want := fmt.Sprint(n)
-			must(t, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte(want))))
+			testkit.Must(t, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte(want))))
 			r.outbox.Wake() // it polls a slow database rarely
 			if body := <-got; body != want {
 				t.Fatalf("got %q, want %q", body, want)
@@ -45,7 +46,7 @@ func TestMessageThatIsNeverTaken(t *testing.T) {
 		}
 		r.eventually("one message that is left", func() bool {
 			n, _, err := r.outbox.Waiting(t.Context())
-			must(t, err)
+			testkit.Must(t, err)
 			return n == 1
 		})
 	})

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -19,7 +19,7 @@ import (
 // for other queues must still be sent.
 func TestStuckQueue(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "rabbitmq")
+	server := testkit.Start(t, "rabbitmq")
 	r := newRigAt(t, "pgx", server.URL())
 	r.queue("stuck")
 	r.queue("events")
@@ -32,9 +32,9 @@ func TestStuckQueue(t *testing.T) {
 		msgs[i] = message.NewMessage(fmt.Sprint(i), nil)
 	}
 	tx, err := r.db.Begin()
-	must(t, err)
-	must(t, r.outbox.In(tx).Publish("stuck", msgs...))
-	must(t, tx.Commit())
+	testkit.Must(t, err)
+	testkit.Must(t, r.outbox.In(tx).Publish("stuck", msgs...))
+	testkit.Must(t, tx.Commit())
 	r.relay(r.target)
 	for i := range 5 {
 		r.handle(fmt.Sprint(i), func(ctx context.Context) error { return r.outbox.Publish("events", event(ctx, "", "a")) })
@@ -52,9 +52,9 @@ func TestManyMessagesAreDue(t *testing.T) {
 	r := newRig(t, "pgx")
 	r.queue("events")
 	tx, err := r.db.Begin()
-	must(t, err)
-	must(t, r.outbox.In(tx).PublishAt(time.Now(), "name", "events", messages(numbered("", due))...))
-	must(t, tx.Commit())
+	testkit.Must(t, err)
+	testkit.Must(t, r.outbox.In(tx).PublishAt(time.Now(), "name", "events", messages(numbered("", due))...))
+	testkit.Must(t, tx.Commit())
 
 	var left atomic.Int64
 	left.Store(due)
@@ -71,7 +71,7 @@ func TestManyMessagesAreDue(t *testing.T) {
 		return nil
 	}
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{Hooks: outbox.Hooks{Publish: beforePage}})
-	must(t, err)
+	testkit.Must(t, err)
 
 	r.relay(r.target)
 	r.drained("all messages", left.Load)

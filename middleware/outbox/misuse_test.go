@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -15,7 +16,7 @@ func TestCancelCannotDeleteDelayedRetries(t *testing.T) {
 	retry := withID("7", "")
 	retry.Metadata.Set("sekali-queue", "orders")
 	_, err := r.outbox.Delay(t.Context(), retry, time.Hour)
-	must(t, err)
+	testkit.Must(t, err)
 
 	_, err = r.outbox.In(r.db).Cancel("sekali retry")
 	wantError(t, err, "another name")
@@ -30,10 +31,10 @@ func TestANameThatMySQLWouldCutIsRefused(t *testing.T) {
 	r := withoutBroker(t, "mariadb")
 	r.db.SetMaxOpenConns(1)
 	_, err := r.db.Exec("SET SESSION sql_mode = ''")
-	must(t, err)
+	testkit.Must(t, err)
 
 	later := time.Now().Add(time.Hour)
-	must(t, r.outbox.In(r.db).PublishAt(later, strings.Repeat("n", 255), "late", withID("1", "")))
+	testkit.Must(t, r.outbox.In(r.db).PublishAt(later, strings.Repeat("n", 255), "late", withID("1", "")))
 	wantError(t, r.outbox.In(r.db).PublishAt(later, strings.Repeat("n", 256), "late", withID("2", "")), "255 bytes")
 }
 

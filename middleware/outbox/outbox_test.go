@@ -16,8 +16,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -31,7 +31,7 @@ func TestOnlyCommittedMessagesAreSent(t *testing.T) {
 		r.queue("events")
 		r.relay(r.target)
 		_, err := r.box.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: "undone"}, func(ctx context.Context) error {
-			must(r, r.outbox.Publish("events", event(ctx, "1", "undone")))
+			testkit.Must(r, r.outbox.Publish("events", event(ctx, "1", "undone")))
 			return errFailed
 		})
 		if err == nil {
@@ -91,9 +91,9 @@ func TestEventIDs(t *testing.T) {
 		t.Errorf("the id is %q: the next consumer would take the event for the incoming message", id)
 	}
 	tx, err := r.db.Begin()
-	must(t, err)
-	must(t, r.outbox.In(tx).Publish("events", message.NewMessage("own", nil)))
-	must(t, tx.Commit())
+	testkit.Must(t, err)
+	testkit.Must(t, r.outbox.In(tx).Publish("events", message.NewMessage("own", nil)))
+	testkit.Must(t, tx.Commit())
 	if id := eventID(r.receive("events", 1)[0]); id != "own" {
 		t.Errorf("the id is %q, want the UUID of the message", id)
 	}
@@ -149,17 +149,17 @@ func TestRefusedMessage(t *testing.T) {
 		r.receive("events", 1)
 		r.empty()
 		aside, err := r.outbox.Aside(r.Context(), 0, 10)
-		must(r, err)
+		testkit.Must(r, err)
 		if len(aside) != 2 || aside[0].Topic != "nowhere" || string(aside[0].Message.Payload) != "a" || !strings.Contains(aside[0].Reason, "no queue") ||
 			time.Since(aside[0].WrittenAt) > time.Minute || time.Since(aside[0].RefusedAt) > time.Minute {
 			t.Fatalf("set aside: %+v", aside)
 		}
 		r.queue("nowhere")
-		must(r, r.outbox.Discard(r.Context(), note, aside[1].ID))
+		testkit.Must(r, r.outbox.Discard(r.Context(), note, aside[1].ID))
 		if err := r.outbox.Retry(r.Context(), note, aside[0].ID, aside[1].ID); err == nil {
 			t.Error("a message that does not exist was sent again")
 		}
-		must(r, r.outbox.Retry(r.Context(), note, aside[0].ID))
+		testkit.Must(r, r.outbox.Retry(r.Context(), note, aside[0].ID))
 		same(t, "sent again", bodies(r.receive("nowhere", 1)), []string{"a"})
 	})
 }
@@ -176,7 +176,7 @@ func TestHookPanics(t *testing.T) {
 		}
 		return func([]error) { panic("no such span") }
 	}}})
-	must(t, err)
+	testkit.Must(t, err)
 	r.write("orders", "a")
 	r.relay(r.target)
 	r.empty()
@@ -210,7 +210,7 @@ func TestHooks(t *testing.T) {
 			}
 		},
 	}})
-	must(t, err)
+	testkit.Must(t, err)
 	r.handle("1", func(ctx context.Context) error {
 		msg := event(context.WithValue(ctx, spanKey{}, "handler"), "a", "")
 		msg.Metadata["traceparent"] = "of the incoming message"
@@ -222,10 +222,10 @@ func TestHooks(t *testing.T) {
 		return r.outbox.Publish("orders", msg)
 	})
 	tx, err := r.db.BeginTx(t.Context(), nil)
-	must(t, err)
-	must(t, r.outbox.In(tx).Publish("orders", event(context.WithValue(t.Context(), spanKey{}, "producer"), "b", "")))
-	must(t, r.outbox.In(tx).Publish("nowhere", event(t.Context(), "c", "")))
-	must(t, tx.Commit())
+	testkit.Must(t, err)
+	testkit.Must(t, r.outbox.In(tx).Publish("orders", event(context.WithValue(t.Context(), spanKey{}, "producer"), "b", "")))
+	testkit.Must(t, r.outbox.In(tx).Publish("nowhere", event(t.Context(), "c", "")))
+	testkit.Must(t, tx.Commit())
 	r.relay(r.target)
 	for i, d := range r.receive("orders", 2) {
 		if want := "orders in " + []string{"handler", "producer"}[i] + ", sent to orders"; d.Headers["traceparent"] != want {
@@ -252,15 +252,15 @@ func TestLater(t *testing.T) {
 		at := time.Now().Add(1500 * time.Millisecond)
 		r.handle("k", func(ctx context.Context) error {
 			tx, err := r.outbox.Tx(ctx)
-			must(r, err)
+			testkit.Must(r, err)
 			for _, order := range []string{"paid", "unpaid"} {
-				must(r, tx.PublishAt(at, order, "events", event(ctx, "", order)))
+				testkit.Must(r, tx.PublishAt(at, order, "events", event(ctx, "", order)))
 			}
 			return nil
 		})
 		r.handle("k2", func(ctx context.Context) error {
 			tx, err := r.outbox.Tx(ctx)
-			must(r, err)
+			testkit.Must(r, err)
 			n, err := tx.Cancel("paid")
 			if n != 1 {
 				t.Errorf("%d messages were cancelled", n)
@@ -278,44 +278,44 @@ func TestLater(t *testing.T) {
 // TestTheExampleWorks runs the shop of the documentation.
 func TestTheExampleWorks(t *testing.T) {
 	t.Parallel()
-	r := &rig{TB: t, db: testinbox.Open(t, "postgres", testservices.NewPostgresDatabase(t))}
-	url := testservices.NewVirtualHost(t)
+	r := &rig{TB: t, db: testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))}
+	url := testkit.NewVirtualHost(t)
 	conn, err := amqp.Dial(url)
-	must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close()
 	r.broker, err = conn.Channel()
-	must(t, err)
+	testkit.Must(t, err)
 	_, err = r.db.Exec("CREATE TABLE orders (id TEXT PRIMARY KEY, state TEXT NOT NULL)")
-	must(t, err)
-	must(t, outbox.Migrate(t.Context(), r.db))
+	testkit.Must(t, err)
+	testkit.Must(t, outbox.Migrate(t.Context(), r.db))
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- run(ctx, r.db, url) }()
 	s := &shop{r.outbox}
 	for _, order := range []string{"1", "2"} {
-		must(t, s.place(ctx, r.db, order))
+		testkit.Must(t, s.place(ctx, r.db, order))
 	}
 	tx, err := r.db.Begin()
-	must(t, err)
-	must(t, r.outbox.In(tx).Publish("orders.paid", message.NewMessage("paid-1", []byte("1"))))
-	must(t, tx.Commit())
+	testkit.Must(t, err)
+	testkit.Must(t, r.outbox.In(tx).Publish("orders.paid", message.NewMessage("paid-1", []byte("1"))))
+	testkit.Must(t, tx.Commit())
 	state := func(order, want string) {
 		r.eventually("order "+order+" is "+want, func() (is bool) {
-			must(t, r.db.QueryRow("SELECT state = $2 FROM orders WHERE id = $1", order, want).Scan(&is))
+			testkit.Must(t, r.db.QueryRow("SELECT state = $2 FROM orders WHERE id = $1", order, want).Scan(&is))
 			return is
 		})
 	}
 	state("1", "paid")
 	_, err = r.db.Exec("UPDATE sekali_outbox_later SET send_at = now()") // 30 minutes later
-	must(t, err)
+	testkit.Must(t, err)
 	state("2", "cancelled")
 	state("1", "paid")
 	r.empty()
 	cancel()
-	must(t, <-ended)
+	testkit.Must(t, <-ended)
 	same(t, "shipments", bodies(r.receive("shipments", 1)), []string{"1"})
 	same(t, "placed", bodies(r.receive("orders.placed", 2)), []string{"1", "2"})
 }
@@ -329,9 +329,9 @@ func TestCopyOfIncomingMessage(t *testing.T) {
 	defer broker.Close()
 	r.relay(middleware.Trust(broker))
 	key, err := inbox.ParseKey("header:order")
-	must(t, err)
+	testkit.Must(t, err)
 	m, err := middleware.NewIdempotent(r.box, middleware.Config{Consumer: "forward", Key: key})
-	must(t, err)
+	testkit.Must(t, err)
 	in := message.NewMessage("1", []byte("1"))
 	in.Metadata = message.Metadata{"order": "1", "event_id": "paid-1", "traceparent": "trace", "sekali-attempt": "11", "x-delivery-count": "3"}
 	_, err = m.Middleware(func(msg *message.Message) ([]*message.Message, error) {
@@ -339,9 +339,9 @@ func TestCopyOfIncomingMessage(t *testing.T) {
 		forward.SetContext(msg.Context())
 		return nil, errors.Join(r.outbox.Publish("events", forward), r.outbox.Publish("events", forward), r.outbox.Publish("events", event(msg.Context(), "2", "new")))
 	})(in)
-	must(t, err)
+	testkit.Must(t, err)
 	got, err := broker.Subscribe(t.Context(), "events")
-	must(t, err)
+	testkit.Must(t, err)
 	ids := map[string]bool{"paid-1": true}
 	for range 3 {
 		msg := <-got
@@ -390,10 +390,10 @@ func TestOutboxOfAnotherDatabase(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		db, _, err := testinbox.Databases["lib/pq"](t)
-		must(r, err)
-		must(r, outbox.Migrate(r.Context(), db))
+		testkit.Must(r, err)
+		testkit.Must(r, outbox.Migrate(r.Context(), db))
 		other, err := outbox.Open(r.Context(), db, outbox.Config{})
-		must(r, err)
+		testkit.Must(r, err)
 		for _, table := range []string{"exists", "does not exist"} {
 			_, err = r.box.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: "1"}, func(ctx context.Context) error {
 				return other.Publish("events", event(ctx, "", "lost"))
@@ -402,7 +402,7 @@ func TestOutboxOfAnotherDatabase(t *testing.T) {
 				t.Errorf("if the table %s: %v, want an error that says what to do", table, err)
 			}
 			_, err = r.db.Exec("DROP TABLE IF EXISTS sekali_outbox_relay")
-			must(r, err)
+			testkit.Must(r, err)
 		}
 	})
 }

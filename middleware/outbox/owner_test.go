@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -14,14 +15,14 @@ func ownersKeepTheirRows(r *rig) {
 	later := time.Now().Add(time.Hour)
 	for name, s := range services {
 		tx := s.outbox.In(r.db)
-		must(r, tx.Publish(name, withID("now", name)))
-		must(r, tx.PublishAt(time.Now().Add(-time.Hour), "due", name, withID("due", name)))
-		must(r, tx.PublishAt(later, "order-7", name, withID("later", name)))
+		testkit.Must(r, tx.Publish(name, withID("now", name)))
+		testkit.Must(r, tx.PublishAt(time.Now().Add(-time.Hour), "due", name, withID("due", name)))
+		testkit.Must(r, tx.PublishAt(later, "order-7", name, withID("later", name)))
 
 		retry := withID("retry", name)
 		retry.Metadata.Set("sekali-queue", name)
 		_, err := s.outbox.Delay(r.Context(), retry, 0)
-		must(r, err)
+		testkit.Must(r, err)
 	}
 
 	for name, s := range services {
@@ -71,7 +72,7 @@ func TestOwnerSurvivesSettingAside(t *testing.T) {
 	}
 
 	shop.queue("late")
-	must(t, operator.outbox.Retry(t.Context(), note, 1))
+	testkit.Must(t, operator.outbox.Retry(t.Context(), note, 1))
 	same(t, "sent", bodies(shop.receive("late", 1)), []string{"a"})
 }
 
@@ -84,7 +85,7 @@ func TestOwnerIsRefusedBesideEarlierReleases(t *testing.T) {
 		{"DELETE FROM sekali_outbox_relay WHERE id = 1; ALTER TABLE sekali_outbox DROP sekali_owner", "shop", "Migrate"},
 	} {
 		_, err := r.db.Exec(step.sql)
-		must(t, err)
+		testkit.Must(t, err)
 		_, err = outbox.Open(t.Context(), r.db, outbox.Config{Owner: step.owner})
 		wantError(t, err, step.want)
 	}

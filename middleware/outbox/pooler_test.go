@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -22,12 +22,12 @@ import (
 // outboxOnly returns a rig without an inbox, and with the queue "events".
 func outboxOnly(t *testing.T, db *sql.DB) *rig {
 	t.Helper()
-	must(t, outbox.Migrate(t.Context(), db))
+	testkit.Must(t, outbox.Migrate(t.Context(), db))
 	out, err := outbox.Open(t.Context(), db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 
-	r := &rig{TB: t, db: db, outbox: out, url: testservices.NewVirtualHost(t)}
-	r.broker = testservices.Channel(r, r.url)
+	r := &rig{TB: t, db: db, outbox: out, url: testkit.NewVirtualHost(t)}
+	r.broker = testkit.Channel(r, r.url)
 	r.queue("events")
 	r.target = r.publisher(rabbit.PublisherConfig{})
 	return r
@@ -41,7 +41,7 @@ func (r *rig) relayLarge(n int) {
 	defer stop()
 
 	for i := range n {
-		must(r, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte(body(i)))))
+		testkit.Must(r, r.outbox.In(r.db).Publish("events", message.NewMessage("", []byte(body(i)))))
 		r.outbox.Wake()
 	}
 	for i, got := range bodies(r.receive("events", n)) {
@@ -63,11 +63,11 @@ func TestBehindPgBouncerNoStatementOfAnotherClientRuns(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			database := testservices.NewPostgresDatabase(t)
-			r := outboxOnly(t, testinbox.Open(t, c.driver, testservices.BehindPgBouncer(t, database, c.parameter)))
-			other := testinbox.Open(t, "postgres", testservices.BehindPgBouncer(t, database, "binary_parameters=yes"))
+			database := testkit.NewPostgresDatabase(t)
+			r := outboxOnly(t, testinbox.Open(t, c.driver, testkit.BehindPgBouncer(t, database, c.parameter)))
+			other := testinbox.Open(t, "postgres", testkit.BehindPgBouncer(t, database, "binary_parameters=yes"))
 			_, err := other.Exec("CREATE TABLE customers AS SELECT id, 'Main Street' AS address FROM generate_series(1, 40) id")
-			must(t, err)
+			testkit.Must(t, err)
 
 			var busy sync.WaitGroup
 			defer busy.Wait()
@@ -84,7 +84,7 @@ func TestBehindPgBouncerNoStatementOfAnotherClientRuns(t *testing.T) {
 			r.relayLarge(40)
 
 			var left int
-			must(t, other.QueryRow("SELECT count(*) FROM customers").Scan(&left))
+			testkit.Must(t, other.QueryRow("SELECT count(*) FROM customers").Scan(&left))
 			if left != 40 {
 				t.Errorf("%d of 40 customers are left", left)
 			}
@@ -107,25 +107,25 @@ func (onlyInTransactions) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQue
 
 func TestNoStatementThatAPoolerCanSplitIsOutsideATransaction(t *testing.T) {
 	t.Parallel()
-	config, err := pgx.ParseConfig(testservices.NewPostgresDatabase(t))
-	must(t, err)
+	config, err := pgx.ParseConfig(testkit.NewPostgresDatabase(t))
+	testkit.Must(t, err)
 	config.Tracer = onlyInTransactions{t}
 	db := stdlib.OpenDB(*config)
-	t.Cleanup(func() { must(t, db.Close()) })
+	t.Cleanup(func() { testkit.Must(t, db.Close()) })
 	r := outboxOnly(t, db)
 	r.relayLarge(2)
 
 	out := r.outbox.In(db)
-	must(t, out.PublishAt(time.Now().Add(time.Hour), "timer", "events", message.NewMessage("", nil)))
+	testkit.Must(t, out.PublishAt(time.Now().Add(time.Hour), "timer", "events", message.NewMessage("", nil)))
 	if n, err := out.Cancel("timer"); n != 1 || err != nil {
 		t.Errorf("cancelled %d messages: %v", n, err)
 	}
 
 	// Only a statement with arguments can delete these rows.
 	for _, id := range []string{"it''s", "what?"} {
-		must(t, out.Publish("events", message.NewMessage("", []byte(id))))
+		testkit.Must(t, out.Publish("events", message.NewMessage("", []byte(id))))
 		_, err = db.Exec("UPDATE sekali_outbox SET event_id = '" + id + "' WHERE id = (SELECT max(id) FROM sekali_outbox)")
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	r.relay(r.target)
 	r.empty()
@@ -133,24 +133,24 @@ func TestNoStatementThatAPoolerCanSplitIsOutsideATransaction(t *testing.T) {
 
 func TestRelayBesideQueriesThatLeaveTransactionsOpen(t *testing.T) {
 	t.Parallel()
-	dsn := testservices.NewMariaDBDatabase(t)
+	dsn := testkit.NewMariaDBDatabase(t)
 	db := testinbox.Open(t, "mysql", dsn)
 	db.SetMaxOpenConns(1)
 	r := outboxOnly(t, db)
 	_, err := db.Exec("SET autocommit = 0")
-	must(t, err)
+	testkit.Must(t, err)
 	rows := func(db *sql.DB) (n int) {
-		must(t, db.QueryRow("SELECT count(*) FROM sekali_outbox").Scan(&n))
+		testkit.Must(t, db.QueryRow("SELECT count(*) FROM sekali_outbox").Scan(&n))
 		return n
 	}
 
 	rows(db) // leaves a snapshot of the empty table
 	other := testinbox.Open(t, "mysql", dsn)
-	must(t, r.outbox.In(other).Publish("events", message.NewMessage("", []byte("first"))))
+	testkit.Must(t, r.outbox.In(other).Publish("events", message.NewMessage("", []byte("first"))))
 	if n, _, err := r.outbox.Waiting(t.Context()); n != 1 || err != nil {
 		t.Fatalf("%d messages wait, want 1: %v", n, err)
 	}
-	must(t, r.outbox.In(db).Publish("events", message.NewMessage("", []byte("second"))))
+	testkit.Must(t, r.outbox.In(db).Publish("events", message.NewMessage("", []byte("second"))))
 	if n := rows(other); n != 2 {
 		t.Fatalf("%d of 2 messages are committed", n)
 	}

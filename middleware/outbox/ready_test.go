@@ -14,6 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -38,16 +39,16 @@ func (f *forgetful) PublishEach(ctx context.Context, _ string, msgs ...*message.
 func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		db, err := sql.Open("sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
-		must(t, err)
+		testkit.Must(t, err)
 		defer db.Close()
-		must(t, outbox.Migrate(t.Context(), db))
+		testkit.Must(t, outbox.Migrate(t.Context(), db))
 		out, err := outbox.Open(t.Context(), db, outbox.Config{AllowLossOnCrash: true, Logger: slog.New(slog.DiscardHandler)})
-		must(t, err)
+		testkit.Must(t, err)
 
 		tx, err := db.Begin()
-		must(t, err)
-		must(t, out.In(tx).Publish("events", message.NewMessage("1", []byte("x"))))
-		must(t, tx.Commit())
+		testkit.Must(t, err)
+		testkit.Must(t, out.In(tx).Publish("events", message.NewMessage("1", []byte("x"))))
+		testkit.Must(t, tx.Commit())
 
 		target := new(forgetful)
 		target.losses.Store(2)
@@ -66,6 +67,6 @@ func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 		}
 
 		cancel()
-		must(t, <-ended)
+		testkit.Must(t, <-ended)
 	})
 }

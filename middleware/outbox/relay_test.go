@@ -12,8 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -23,10 +23,10 @@ import (
 func (r *rig) write(topic string, names ...string) {
 	r.Helper()
 	tx, err := r.db.Begin()
-	must(r, err)
+	testkit.Must(r, err)
 	defer func() { _ = tx.Rollback() }()
-	must(r, r.outbox.In(tx).Publish(topic, messages(names)...))
-	must(r, tx.Commit())
+	testkit.Must(r, r.outbox.In(tx).Publish(topic, messages(names)...))
+	testkit.Must(r, tx.Commit())
 }
 
 func messages(names []string) (msgs []*message.Message) {
@@ -48,7 +48,7 @@ func (r *rig) rest(queue string) (got []amqp.Delivery) {
 	r.Helper()
 	for {
 		d, ok, err := r.broker.Get(queue, true)
-		must(r, err)
+		testkit.Must(r, err)
 		if !ok {
 			return got
 		}
@@ -65,19 +65,19 @@ func TestDeletedWhileRead(t *testing.T) {
 	r.db.SetMaxOpenConns(1) // the relay and the test take turns
 	r.relay(r.target)
 	body := []byte(strings.Repeat("x", 20_000))
-	for i := range testservices.Size(60, 300) {
+	for i := range testkit.Size(60, 300) {
 		tx, err := r.db.Begin()
-		must(t, err)
-		must(t, r.outbox.In(tx).Publish("events", message.NewMessage(fmt.Sprint(i), body)))
-		must(t, tx.Commit())
+		testkit.Must(t, err)
+		testkit.Must(t, r.outbox.In(tx).Publish("events", message.NewMessage(fmt.Sprint(i), body)))
+		testkit.Must(t, tx.Commit())
 		r.outbox.Wake()
 		for range i % 5 {
-			must(t, r.db.Ping())
+			testkit.Must(t, r.db.Ping())
 			_, err = r.db.Exec("SELECT 1")
-			must(t, err)
+			testkit.Must(t, err)
 		}
 		_, err = r.db.Exec("DELETE FROM sekali_outbox")
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	r.write("events", "last")
 	r.empty()
@@ -137,7 +137,7 @@ func TestTopicTooLong(t *testing.T) {
 			r.relay(target)
 			r.empty()
 			aside, err := r.outbox.Aside(t.Context(), 0, 10)
-			must(t, err)
+			testkit.Must(t, err)
 			if len(aside) != 1 || !strings.Contains(aside[0].Reason, "has 256 bytes, at most 255 are allowed") {
 				t.Errorf("set aside: %+v", aside)
 			}
@@ -166,10 +166,10 @@ func TestTopicThatCannotBeDeclared(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "sqlite")
 	target := r.publisher(rabbit.PublisherConfig{Topics: rabbit.PubSub("s"), Topology: &rabbit.Topology{}})
-	must(t, r.broker.ExchangeDeclare("other", "topic", true, false, false, false, nil)) // and not fanout
-	must(t, r.broker.ExchangeDeclare("events", "fanout", true, false, false, false, nil))
+	testkit.Must(t, r.broker.ExchangeDeclare("other", "topic", true, false, false, false, nil)) // and not fanout
+	testkit.Must(t, r.broker.ExchangeDeclare("events", "fanout", true, false, false, false, nil))
 	r.queue("events_s")
-	must(t, r.broker.QueueBind("events_s", "", "events", false, nil))
+	testkit.Must(t, r.broker.QueueBind("events_s", "", "events", false, nil))
 	r.write("other", "waits")
 	r.write("events", "a")
 	r.relay(target)
@@ -203,21 +203,21 @@ func TestSetAsideFails(t *testing.T) {
 	everywhere(t, func(r *rig) {
 		r.queue("events")
 		_, err := r.db.Exec("ALTER TABLE sekali_outbox_aside RENAME TO gone")
-		must(t, err)
+		testkit.Must(t, err)
 		r.write("nowhere", "refused")
 		r.write("events", "a")
 		r.relay(r.target)
 		r.receive("events", 1)
 		r.eventually("the end of a", func() bool {
 			n, _, err := r.outbox.Waiting(context.Background())
-			must(r, err)
+			testkit.Must(r, err)
 			return n == 1
 		})
 		if again := r.rest("events"); len(again) > 0 {
 			r.Errorf("%q was sent again", bodies(again))
 		}
 		_, err = r.db.Exec("ALTER TABLE gone RENAME TO sekali_outbox_aside")
-		must(r, err)
+		testkit.Must(r, err)
 		r.empty()
 	})
 }
@@ -229,7 +229,7 @@ func TestRowWrittenByHand(t *testing.T) {
 		r.queue("100%")
 		r.queue("events")
 		_, err := r.db.Exec("INSERT INTO sekali_outbox (event_id, topic, uuid, metadata, payload) VALUES ('5%', '100%', '%', 'a=%&b=1', 'x')")
-		must(r, err)
+		testkit.Must(r, err)
 		r.write("events", "a")
 		r.relay(r.target)
 		r.receive("events", 1)
@@ -246,7 +246,7 @@ func TestWrongClock(t *testing.T) {
 	r := newRig(t, "pgx")
 	r.queue("events")
 	_, err := r.db.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, 'ended', 'another publisher', now() + INTERVAL '1 hour')")
-	must(t, err)
+	testkit.Must(t, err)
 	r.relay(r.target)
 	r.write("events", "a")
 	r.receive("events", 1)
@@ -266,16 +266,16 @@ func TestLargeTransaction(t *testing.T) {
 			r.receive("events", 1)
 			want := numbered("", 3000)
 			tx, err := r.db.Begin()
-			must(t, err)
+			testkit.Must(t, err)
 			defer func() { _ = tx.Rollback() }()
-			must(t, r.outbox.In(tx).Publish("events", messages(want)...))
+			testkit.Must(t, r.outbox.In(tx).Publish("events", messages(want)...))
 			r.write("events", "a")
 			r.receive("events", 1)
 			stop()
 			r.relay(r.target)
 			r.write("events", "b")
 			r.receive("events", 1)
-			must(t, tx.Commit())
+			testkit.Must(t, tx.Commit())
 			r.write("events", "last")
 			same(t, "sent", bodies(r.consume("events", len(want)+1)), append(want, "last"))
 		})
@@ -299,7 +299,7 @@ func TestFailingTopic(t *testing.T) {
 	everywhere(t, func(r *rig) {
 		r.queue("events")
 		r.queue("failing")
-		n := testservices.Size(2600, 5000) // more than a page
+		n := testkit.Size(2600, 5000) // more than a page
 		r.write("failing", numbered("", n)...)
 		stop := r.relay(failing{r.target})
 		for i := range 5 {
@@ -333,15 +333,15 @@ func TestOtherEncoding(t *testing.T) {
 	drop := func() { _, _ = r.db.Exec("DROP DATABASE IF EXISTS " + name + " WITH (FORCE)") }
 	drop()
 	_, err := r.db.Exec("CREATE DATABASE " + name + " ENCODING 'LATIN1' TEMPLATE template0 LC_COLLATE 'C' LC_CTYPE 'C'")
-	must(t, err)
+	testkit.Must(t, err)
 	defer drop()
-	server, err := url.Parse(testservices.NewPostgresDatabase(t))
-	must(t, err)
+	server, err := url.Parse(testkit.NewPostgresDatabase(t))
+	testkit.Must(t, err)
 	server.Path = name
 	latin := &rig{TB: t, db: testinbox.Open(t, "postgres", server.String())}
-	must(t, outbox.Migrate(t.Context(), latin.db))
+	testkit.Must(t, outbox.Migrate(t.Context(), latin.db))
 	latin.outbox, err = outbox.Open(t.Context(), latin.db, outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 	latin.write("price in €", "a")
 	stop := latin.relay(r.target)
 	defer stop()

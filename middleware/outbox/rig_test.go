@@ -13,8 +13,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -46,20 +46,20 @@ func everywhere(t *testing.T, test func(r *rig)) {
 
 func newRig(t testing.TB, database string) *rig {
 	t.Helper()
-	return newRigAt(t, database, testservices.NewVirtualHost(t))
+	return newRigAt(t, database, testkit.NewVirtualHost(t))
 }
 
 func newRigAt(t testing.TB, database, broker string) *rig {
 	t.Helper()
 	r := &rig{TB: t, url: broker}
 	r.db, r.box = testinbox.New(t, database)
-	must(t, outbox.Migrate(t.Context(), r.db))
+	testkit.Must(t, outbox.Migrate(t.Context(), r.db))
 	var err error
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
-	must(t, err)
-	must(t, r.box.Register(t.Context(), inbox.Consumer{Name: consumer}))
+	testkit.Must(t, err)
+	testkit.Must(t, r.box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 
-	r.broker = testservices.Channel(r, broker)
+	r.broker = testkit.Channel(r, broker)
 	r.target = r.publisher(rabbit.PublisherConfig{Timeout: time.Minute}) // a late confirm would make a copy
 	return r
 }
@@ -68,27 +68,27 @@ func newRigAt(t testing.TB, database, broker string) *rig {
 func (r *rig) publisher(c rabbit.PublisherConfig) *rabbit.Publisher {
 	r.Helper()
 	connection, err := rabbit.NewConnection(r.url, rabbit.ConnectionConfig{})
-	must(r, err)
-	r.Cleanup(func() { must(r, connection.Close()) })
+	testkit.Must(r, err)
+	r.Cleanup(func() { testkit.Must(r, connection.Close()) })
 	target, err := rabbit.NewPublisher(connection, c)
-	must(r, err)
-	r.Cleanup(func() { must(r, target.Close()) })
+	testkit.Must(r, err)
+	r.Cleanup(func() { testkit.Must(r, target.Close()) })
 	return target
 }
 
 // relay runs a relay until the test or stop ends it.
 func (r *rig) relay(target middleware.Confirmed) (stop func()) {
-	return testservices.Run(r, func(ctx context.Context) error { return r.outbox.Relay(ctx, target) }, nil)
+	return testkit.Run(r, func(ctx context.Context) error { return r.outbox.Relay(ctx, target) }, nil)
 }
 
 // queue declares a queue with this name.
-func (r *rig) queue(name string) { r.Helper(); testservices.Declare(r, r.broker, nil, name) }
+func (r *rig) queue(name string) { r.Helper(); testkit.Declare(r, r.broker, nil, name) }
 
 // receive returns the next messages of a queue.
 func (r *rig) receive(queue string, n int) (got []amqp.Delivery) {
 	r.Helper()
 	for range n {
-		got = append(got, testservices.Take(r, r.broker, queue))
+		got = append(got, testkit.Take(r, r.broker, queue))
 	}
 	return got
 }
@@ -97,7 +97,7 @@ func (r *rig) receive(queue string, n int) (got []amqp.Delivery) {
 func (r *rig) consume(queue string, n int) (got []amqp.Delivery) {
 	r.Helper()
 	deliveries, err := r.broker.Consume(queue, "", true, false, false, false, nil)
-	must(r, err)
+	testkit.Must(r, err)
 	for len(got) < n {
 		select {
 		case d := <-deliveries:
@@ -111,7 +111,7 @@ func (r *rig) consume(queue string, n int) (got []amqp.Delivery) {
 
 func (r *rig) eventually(what string, done func() bool) {
 	r.Helper()
-	testservices.Until(r, what, done)
+	testkit.Until(r, what, done)
 }
 
 // drained waits until left returns 0, for as long as its result falls.
@@ -131,7 +131,7 @@ func (r *rig) empty() {
 	r.Helper()
 	r.drained("an empty outbox", func() int64 {
 		n, _, err := r.outbox.Waiting(context.Background())
-		must(r, err)
+		testkit.Must(r, err)
 		return n
 	})
 }
@@ -166,7 +166,5 @@ func same(t testing.TB, what string, got, want []string) {
 		t.Errorf("%s: %q, want %q", what, got, want)
 	}
 }
-
-var must = testservices.Must
 
 var errFailed = errors.New("failed")

@@ -12,8 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -47,7 +47,7 @@ func delayedMessageWaits(r *rig) {
 	hour, past := withID("hour", ""), withID("past", "")
 	delay.Message(hour, delay.For(time.Hour))
 	delay.Message(past, delay.For(-time.Hour))
-	must(r, r.outbox.In(r.db).Publish("events", past, hour, withID("now", "")))
+	testkit.Must(r, r.outbox.In(r.db).Publish("events", past, hour, withID("now", "")))
 
 	unsent, err := r.outbox.Unsent(r.Context(), "hour")
 	if err != nil || len(unsent) != 1 || time.Until(unsent[0].SendAt) < 30*time.Minute {
@@ -63,7 +63,7 @@ func delayedMessageWaits(r *rig) {
 }
 
 func nilPayloadStaysNil(r *rig) {
-	must(r, r.outbox.In(r.db).Publish("events", message.NewMessage("1", nil), message.NewMessage("2", []byte{})))
+	testkit.Must(r, r.outbox.In(r.db).Publish("events", message.NewMessage("1", nil), message.NewMessage("2", []byte{})))
 	if got := r.relayed(2); got[0].Payload != nil || got[1].Payload == nil || len(got[0].Metadata) != 1 {
 		r.Errorf("payloads %#v and %#v, metadata %v", got[0].Payload, got[1].Payload, got[0].Metadata)
 	}
@@ -75,7 +75,7 @@ func TestOnlyAChosenExpirationApplies(t *testing.T) {
 	r.queue("events")
 	_, err := r.db.Exec("INSERT INTO sekali_outbox (event_id, topic, uuid, metadata, payload) " +
 		"VALUES ('old', 'events', '', 'amqp-expiration=700000', 'x')")
-	must(t, err)
+	testkit.Must(t, err)
 
 	in := withID("in", "")
 	in.Metadata.Set("amqp-expiration", "800000")
@@ -102,7 +102,7 @@ func TestAnotherDatabaseAfterTheFirstPublish(t *testing.T) {
 	r, other := withoutBroker(t, "sqlite"), withoutBroker(t, "sqlite")
 	publish := func(ctx context.Context) error { return r.outbox.Publish("events", event(ctx, "", "")) }
 	r.handle("1", publish)
-	must(t, r.outbox.In(r.db).Publish("events", withID("a", "")))
+	testkit.Must(t, r.outbox.In(r.db).Publish("events", withID("a", "")))
 
 	wantError(t, r.outbox.In(other.db).Publish("events", withID("b", "")), fix)
 	_, err := r.outbox.In(other.db).Cancel("timer")
@@ -113,11 +113,11 @@ func TestAnotherDatabaseAfterTheFirstPublish(t *testing.T) {
 
 func TestWritingOnMariaDB(t *testing.T) {
 	t.Parallel()
-	config, err := mysql.ParseDSN(testservices.NewMariaDBDatabase(t))
-	must(t, err)
+	config, err := mysql.ParseDSN(testkit.NewMariaDBDatabase(t))
+	testkit.Must(t, err)
 	config.InterpolateParams = true
 	db := testinbox.Open(t, "mysql", config.FormatDSN()+"&innodb_lock_wait_timeout=1")
-	must(t, outbox.Migrate(t.Context(), db))
+	testkit.Must(t, outbox.Migrate(t.Context(), db))
 	r := (&rig{TB: t, db: db}).ownedBy("")
 
 	reschedulingWaitsForNobody(r)
@@ -128,7 +128,7 @@ func TestWritingOnMariaDB(t *testing.T) {
 func (r *rig) repeatableRead() *sql.Tx {
 	r.Helper()
 	tx, err := r.db.BeginTx(r.Context(), &sql.TxOptions{Isolation: sql.LevelRepeatableRead})
-	must(r, err)
+	testkit.Must(r, err)
 	return tx
 }
 
@@ -144,8 +144,8 @@ func reschedulingWaitsForNobody(r *rig) {
 			}
 		}
 		for name, tx := range open {
-			must(r, r.outbox.In(tx).PublishAt(time.Now(), name, "events", withID(name, "")))
-			must(r, tx.Commit())
+			testkit.Must(r, r.outbox.In(tx).PublishAt(time.Now(), name, "events", withID(name, "")))
+			testkit.Must(r, tx.Commit())
 		}
 	}
 
@@ -156,14 +156,14 @@ func reschedulingWaitsForNobody(r *rig) {
 
 func cancelSeesPastItsSnapshot(r *rig) {
 	tx := r.repeatableRead()
-	must(r, tx.QueryRow("SELECT count(*) FROM sekali_outbox_later").Scan(new(int)))
-	must(r, r.outbox.In(r.db).PublishAt(time.Now(), "new", "events", withID("new", "")))
+	testkit.Must(r, tx.QueryRow("SELECT count(*) FROM sekali_outbox_later").Scan(new(int)))
+	testkit.Must(r, r.outbox.In(r.db).PublishAt(time.Now(), "new", "events", withID("new", "")))
 
 	// With innodb_snapshot_isolation, the server refuses instead.
 	if n, err := r.outbox.In(tx).Cancel("new"); n != 1 {
 		wantError(r, err, "Record has changed")
 	}
-	must(r, tx.Rollback())
+	testkit.Must(r, tx.Rollback())
 }
 
 func largePublishIsSplit(r *rig) {
@@ -171,12 +171,12 @@ func largePublishIsSplit(r *rig) {
 	for i := range msgs {
 		msgs[i] = withID(fmt.Sprint(i), strings.Repeat("x", 210_000))
 	}
-	must(r, r.outbox.In(r.db).Publish("events", msgs...))
+	testkit.Must(r, r.outbox.In(r.db).Publish("events", msgs...))
 	if n, _, err := r.outbox.Waiting(r.Context()); n < 100 || err != nil {
 		r.Errorf("%d messages, %v", n, err)
 	}
 
 	var limit int
-	must(r, r.db.QueryRow("SELECT @@max_allowed_packet").Scan(&limit))
+	testkit.Must(r, r.db.QueryRow("SELECT @@max_allowed_packet").Scan(&limit))
 	wantError(r, r.outbox.In(r.db).Publish("events", message.NewMessage("", make([]byte, limit+1))), "max_allowed_packet is")
 }

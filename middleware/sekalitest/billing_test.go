@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -156,7 +156,7 @@ func write(ctx context.Context, query string, args ...any) error {
 // These handlers were written without knowledge of how the kit works.
 func TestTenMoreMistakes(t *testing.T) {
 	t.Parallel()
-	s := sekalitest.New(t, testservices.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, billingTables)
+	s := sekalitest.New(t, testkit.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, billingTables)
 	var paid sekalitest.Counter
 	for name, handle := range map[string]func(b *billing, msg *message.Message) error{
 		"a statement that was prepared at the start": (*billing).preparedAtStart,
@@ -293,7 +293,7 @@ func (*billing) eachCustomer(msg *message.Message) (err error) {
 
 func TestMoreRightHandlers(t *testing.T) {
 	t.Parallel()
-	s := sekalitest.New(t, testservices.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, billingTables)
+	s := sekalitest.New(t, testkit.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, billingTables)
 	for name, handle := range map[string]func(b *billing, msg *message.Message) error{
 		"a row that is locked first":     (*billing).lockFirst,
 		"a generated id in another row":  (*billing).newAccount,

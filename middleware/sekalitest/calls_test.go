@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -84,7 +84,7 @@ func TestRightCalls(t *testing.T) {
 			std := stdlib.OpenDBFromPool(db)
 			return errors.Join(pgxinbox.Migrate(ctx, db, config), calls.Migrate(ctx, std), std.Close())
 		}
-		s := sekalitest.NewPool(t, pgxpool.New, testservices.Postgres(t), migrate, pgxinbox.Open, shop)
+		s := sekalitest.NewPool(t, pgxpool.New, testkit.Postgres(t), migrate, pgxinbox.Open, shop)
 		sekalitest.OnceCall(t, s, order(), remembers, func(*pgxpool.Pool) message.HandlerFunc { return right(c)(nil) }, &c.booked)
 	})
 	t.Run("a service that promises nothing", func(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -194,7 +194,7 @@ func TestGoroutineThatNeverEnds(t *testing.T) {
 // Foreign keys, triggers and generated columns make it hard to restore the tables.
 func TestTablesAreRestored(t *testing.T) {
 	t.Parallel()
-	s := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, `
+	s := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, `
 		CREATE TABLE customers (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name TEXT, boss INT REFERENCES customers);
 		CREATE TABLE orders (id SERIAL PRIMARY KEY, customer INT NOT NULL REFERENCES customers ON DELETE CASCADE, price INT, twice INT GENERATED ALWAYS AS (price * 2) STORED);
 		CREATE TABLE items (orders INT REFERENCES orders, item TEXT);

@@ -15,7 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -80,7 +80,7 @@ func book(url string) message.HandlerFunc {
 
 func TestDocs(t *testing.T) {
 	t.Parallel()
-	shop := sekalitest.New(t, testservices.Postgres(t), migrate, pginbox.Open, "CREATE TABLE stock (item TEXT, n INT); INSERT INTO stock VALUES ('apple', 10)")
+	shop := sekalitest.New(t, testkit.Postgres(t), migrate, pginbox.Open, "CREATE TABLE stock (item TEXT, n INT); INSERT INTO stock VALUES ('apple', 10)")
 	msg := order()
 	t.Run("returned messages", func(t *testing.T) {
 		sekalitest.Once(t, shop, msg, func(*sql.DB) message.HandlerFunc { return reserveAndTell })

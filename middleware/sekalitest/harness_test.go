@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	_ "github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -53,17 +53,17 @@ func sqlite(t testing.TB) *sekalitest.Service[*sql.DB] {
 
 func postgres(t *testing.T) *sekalitest.Service[*sql.DB] {
 	t.Helper()
-	return sekalitest.New(t, testservices.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, shop)
+	return sekalitest.New(t, testkit.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, shop)
 }
 
 func mariaDB(t *testing.T) *sekalitest.Service[*sql.DB] {
 	t.Helper()
-	return sekalitest.New(t, testservices.MariaDB(t), withOutbox(mysqlinbox.Migrate), mysqlinbox.Open, shop)
+	return sekalitest.New(t, testkit.MariaDB(t), withOutbox(mysqlinbox.Migrate), mysqlinbox.Open, shop)
 }
 
 func pgx(t *testing.T) *sekalitest.Service[*pgxpool.Pool] {
 	t.Helper()
-	return sekalitest.NewPool(t, pgxpool.New, testservices.Postgres(t), pgxinbox.Migrate, pgxinbox.Open, shop)
+	return sekalitest.NewPool(t, pgxpool.New, testkit.Postgres(t), pgxinbox.Migrate, pgxinbox.Open, shop)
 }
 
 func order() *message.Message { return message.NewMessage("order-1", []byte("apple")) }

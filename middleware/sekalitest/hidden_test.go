@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -108,7 +108,7 @@ func (l *logged) Logf(format string, args ...any) { l.text += fmt.Sprintf(format
 
 func TestUnusualTablesOnPostgres(t *testing.T) {
 	t.Parallel()
-	s := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, shop+`;
+	s := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, shop+`;
 		CREATE TABLE plans (paid_until TIMESTAMPTZ);
 		CREATE TABLE old_plans () INHERITS (plans);
 		INSERT INTO old_plans VALUES ('2020-01-01');
@@ -144,7 +144,7 @@ func TestUnusualTablesThatForbidDelete(t *testing.T) {
 	}
 
 	t.Run("mariadb", func(t *testing.T) {
-		test(t, sekalitest.New(t, testservices.MariaDB(t), mysqlinbox.Migrate, mysqlinbox.Open, shop+`;
+		test(t, sekalitest.New(t, testkit.MariaDB(t), mysqlinbox.Migrate, mysqlinbox.Open, shop+`;
 			CREATE TRIGGER forbid BEFORE DELETE ON log FOR EACH ROW
 				SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'it''s append only'`))
 	})

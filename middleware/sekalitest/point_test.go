@@ -10,7 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -23,7 +23,7 @@ func TestAnUnusualRunHidesNoMistake(t *testing.T) {
 		box, err = mysqlinbox.Open(ctx, db, c)
 		return box, err
 	}
-	s := sekalitest.New(t, testservices.MariaDB(t), mysqlinbox.Migrate, open, shop)
+	s := sekalitest.New(t, testkit.MariaDB(t), mysqlinbox.Migrate, open, shop)
 
 	heartbeat := func() error {
 		box.Ended(t.Context()) // without consumers, it only does what the timer does

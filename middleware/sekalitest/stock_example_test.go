@@ -8,14 +8,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq" // the driver that your service uses
 
-	"github.com/sekali-mq/sekali/internal/testservices" // not on the page
+	"github.com/sekali-mq/sekali/internal/testkit" // not on the page
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
 
 // The first code of docs/testing.md.
 func TestStockTakesEffectOnce(t *testing.T) {
-	t.Setenv("TEST_DATABASE_URL", testservices.Postgres(t)) // not on the page
+	t.Setenv("TEST_DATABASE_URL", testkit.Postgres(t)) // not on the page
 	shop := sekalitest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Migrate, pginbox.Open, `
 		CREATE TABLE stock (item TEXT PRIMARY KEY, n INT NOT NULL);
 		INSERT INTO stock VALUES ('apple', 10)`)

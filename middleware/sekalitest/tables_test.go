@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -76,7 +76,7 @@ func TestUnrelatedTablesAreReadTwice(t *testing.T) {
 // BenchmarkUnrelatedTables reports how many times as long a test takes with 100 unrelated tables: the first one of
 // a Service, which also creates them, and the next one.
 func BenchmarkUnrelatedTables(b *testing.B) {
-	url := testservices.Postgres(b)
+	url := testkit.Postgres(b)
 	var first, next [2]time.Duration
 	for b.Loop() {
 		for i, tables := range []int{0, 100} {

@@ -10,7 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -19,7 +19,7 @@ import (
 // handles the rest.
 func TestPlainConsumerHandlesBatches(t *testing.T) {
 	t.Parallel()
-	messages := testservices.Size(1000, 2000)
+	messages := testkit.Size(1000, 2000)
 	r := newRig(t)
 	box, db := r.shop()
 	q := r.queue(nil)

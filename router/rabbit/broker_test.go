@@ -12,7 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -20,7 +20,7 @@ import (
 // own.
 func TestOwnBroker(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "rabbitmq")
+	server := testkit.Start(t, "rabbitmq")
 	t.Run("memory alarm", func(t *testing.T) { testAlarm(t, server) })
 	t.Run("permission", func(t *testing.T) { testPermission(t, server) })
 	t.Run("stuck queue", func(t *testing.T) { testStuckQueue(t, server) })
@@ -28,7 +28,7 @@ func TestOwnBroker(t *testing.T) {
 	t.Run("TLS", func(t *testing.T) { testTLS(t, server) }) // the last: it ends the plain listener
 }
 
-func testAlarm(t *testing.T, server *testservices.Server) {
+func testAlarm(t *testing.T, server *testkit.Server) {
 	r := newRigAt(t, server.URL())
 	q := r.queue(nil)
 	states := make(chan rabbit.StateChange, 100)
@@ -88,7 +88,7 @@ func testAlarm(t *testing.T, server *testservices.Server) {
 
 // testStuckQueue fills the window with messages for a queue that confirms nothing, as a quorum queue that
 // has lost its majority. Messages for other queues must still be sent.
-func testStuckQueue(t *testing.T, server *testservices.Server) {
+func testStuckQueue(t *testing.T, server *testkit.Server) {
 	r := newRigAt(t, server.URL())
 	stuck, q := r.queue(nil), r.queue(nil)
 	server.Ctl("eval", fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%s">>)), sys:suspend(amqqueue:get_pid(Q)).`, stuck))
@@ -103,7 +103,7 @@ func testStuckQueue(t *testing.T, server *testservices.Server) {
 }
 
 // testPermission publishes to queues, as dead letters do, without the permission to write.
-func testPermission(t *testing.T, server *testservices.Server) {
+func testPermission(t *testing.T, server *testkit.Server) {
 	server.Ctl("add_user", "reader", "secret")
 	server.Ctl("set_permissions", "reader", ".*", "^$", ".*")
 	r := newRigAt(t, server.URL())
@@ -123,7 +123,7 @@ func testPermission(t *testing.T, server *testservices.Server) {
 }
 
 // testSize lowers the size limit of the broker.
-func testSize(t *testing.T, server *testservices.Server) {
+func testSize(t *testing.T, server *testkit.Server) {
 	server.Ctl("eval", "application:set_env(rabbit, max_message_size, 1000).")
 	defer server.Ctl("eval", "application:set_env(rabbit, max_message_size, 134217728).")
 	r := newRigAt(t, server.URL())

@@ -10,7 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -21,7 +21,7 @@ func (r *rig) check(queue string, all bool) rabbit.Findings {
 	r.Helper()
 	c := rabbit.CheckConfig{RetrySteps: checkSteps}
 	if all {
-		c.Management = testservices.RabbitMQManagement(r)
+		c.Management = testkit.RabbitMQManagement(r)
 	}
 	found, err := rabbit.Check(context.Background(), r.conn, queue, c)
 	r.must(err)
@@ -76,7 +76,7 @@ func TestCheckFindsNoFaultInQueuesOfTopology(t *testing.T) {
 
 func (r *rig) declaredByTopology(kind string) string {
 	r.Helper()
-	queue := testservices.Name(r)
+	queue := testkit.Name(r)
 	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{QueueType: kind, RetrySteps: checkSteps}})
 	r.must(sub.SubscribeInitialize(queue))
 	return queue
@@ -93,7 +93,7 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	r := newRig(t)
 
 	// No queue exists.
-	queue := testservices.Name(t)
+	queue := testkit.Name(t)
 	for _, all := range []bool{true, false} {
 		found := r.check(queue, all)
 		r.has(found, queue, rabbit.Fault, "does not exist")
@@ -105,7 +105,7 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	}
 
 	// Everything is wrong.
-	queue = testservices.Name(t)
+	queue = testkit.Name(t)
 	dlq, retry := rabbit.DeadLetterQueue(queue), rabbit.RetryQueue(queue, checkSteps[0])
 	r.declare(queue, with(amqp.Table{"x-max-length": int64(10), "x-expires": int64(3_600_000)}))
 	r.declare(dlq, quorum)
@@ -126,7 +126,7 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	r.has(found, retry, rabbit.Fault, `queue "elsewhere", which does not exist`)
 
 	// No policy changes a limit that is an argument of the queue.
-	queue = testservices.Name(t)
+	queue = testkit.Name(t)
 	r.declare(queue, with(amqp.Table{"x-delivery-limit": int64(3)}))
 	r.declare(rabbit.DeadLetterQueue(queue), with(amqp.Table{"x-delivery-limit": int64(3)}))
 	found = r.check(queue, true)
@@ -138,7 +138,7 @@ func TestCheckFollowsDeadLetters(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	for exchange, want := range map[string]string{"missing": "does not exist", "unbound": "no queue is bound", "direct": `with key "letters"`, "good": ""} {
-		queue := testservices.Name(t)
+		queue := testkit.Name(t)
 		dlq := rabbit.DeadLetterQueue(queue)
 		r.declare(dlq, nil)
 		r.declare(queue, amqp.Table{"x-queue-type": "quorum", "x-dead-letter-exchange": exchange, "x-dead-letter-routing-key": "letters"})
@@ -181,7 +181,7 @@ func TestErrorsOfCheckContainNoPassword(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	queue := r.queue(nil)
-	for _, url := range []string{"http://me:s3cret@127.0.0.1:1", "://me:s3cret@", "http://me:s3cret%zz@host", strings.Replace(testservices.RabbitMQManagement(t), "://", "://s3cret", 1)} {
+	for _, url := range []string{"http://me:s3cret@127.0.0.1:1", "://me:s3cret@", "http://me:s3cret%zz@host", strings.Replace(testkit.RabbitMQManagement(t), "://", "://s3cret", 1)} {
 		_, err := rabbit.Check(context.Background(), r.conn, queue, rabbit.CheckConfig{Management: url})
 		if err == nil || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("got %v", err)

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/brokertest"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -13,7 +13,7 @@ import (
 
 func TestConformance(t *testing.T) {
 	t.Parallel()
-	url := testservices.NewVirtualHost(t)
+	url := testkit.NewVirtualHost(t)
 
 	brokertest.Run(t, func(t *testing.T, service string) broker.Broker {
 		conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
@@ -24,7 +24,7 @@ func TestConformance(t *testing.T) {
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
 			Topics: rabbit.PubSub(service),
 			Topology: &rabbit.Topology{
-				QueueType: testservices.Size("classic", "quorum"), RetrySteps: []time.Duration{100 * time.Millisecond},
+				QueueType: testkit.Size("classic", "quorum"), RetrySteps: []time.Duration{100 * time.Millisecond},
 			},
 		})
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -18,7 +18,7 @@ import (
 func TestDeadLetterSurvivesReadersThatCrash(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	q := testservices.Name(t)
+	q := testkit.Name(t)
 	dlq := r.diesOfTheLimit(q, &rabbit.Topology{RetrySteps: []time.Duration{}})
 	for range 10 {
 		r.crash(dlq)
@@ -41,7 +41,7 @@ func TestDeadLetterIsLostFromAQueueWithALimit(t *testing.T) {
 	if v := r.version(); v[0] < 4 || v[0] == 4 && v[1] < 3 {
 		t.Skipf("RabbitMQ %d.%d does not keep the delivery count of a dead letter", v[0], v[1])
 	}
-	q := testservices.Name(t)
+	q := testkit.Name(t)
 	_, err := r.raw.QueueDeclare(rabbit.DeadLetterQueue(q), true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
 	r.must(err)
 	dlq := r.diesOfTheLimit(q, &rabbit.Topology{RetrySteps: []time.Duration{}})

@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -19,7 +19,7 @@ import (
 // delaying returns a queue with retry queues, its messages, and a Delayer for it.
 func (r *rig) delaying(steps ...time.Duration) (queue string, msgs <-chan *message.Message, delayer *rabbit.Delayer) {
 	r.Helper()
-	queue = testservices.Name(r)
+	queue = testkit.Name(r)
 	delayer, err := rabbit.NewDelayer(r.publisher(rabbit.PublisherConfig{}), steps)
 	r.must(err)
 	if err := delayer.Check(context.Background(), queue); !errors.Is(err, rabbit.ErrNoQueue) {

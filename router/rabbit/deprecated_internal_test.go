@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestDeprecatedIntervalsTakeEffect(t *testing.T) {
-	conn, err := NewConnection(testservices.NewVirtualHost(t), ConnectionConfig{Heartbeat: 7 * time.Second, ReconnectMin: time.Second})
+	conn, err := NewConnection(testkit.NewVirtualHost(t), ConnectionConfig{Heartbeat: 7 * time.Second, ReconnectMin: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -152,7 +152,7 @@ func TestMessagesAreSettledInAnyOrder(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	q := r.queue(nil)
-	n := testservices.Size(400, 1500)
+	n := testkit.Size(400, 1500)
 	for i := range n {
 		r.send(q, amqp.Publishing{MessageId: fmt.Sprint(i)})
 	}

@@ -18,7 +18,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -32,7 +32,7 @@ func (r *rig) shop() (*inbox.Inbox, *sql.DB) {
 	ctx := context.Background()
 	// No test cuts the power, so commits need not wait for the disk.
 	dsn := strings.Replace(sqliteinbox.DSN(filepath.Join(r.TempDir(), "shop.db")), "synchronous%28FULL%29", "synchronous%28OFF%29", 1)
-	db := testservices.Pool(r, "sqlite", dsn)
+	db := testkit.Pool(r, "sqlite", dsn)
 	r.must(sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{}))
 	_, err := db.Exec("CREATE TABLE effects (name TEXT NOT NULL)")
 	r.must(err)
@@ -116,7 +116,7 @@ func TestLoopWithTopology(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	box, db := r.shop()
-	q := testservices.Name(t)
+	q := testkit.Name(t)
 	letters := r.publisher(rabbit.PublisherConfig{Topology: &rabbit.Topology{RetrySteps: []time.Duration{10 * time.Millisecond}}})
 	runs := 0
 	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: q, Letters: letters, InPlace: time.Millisecond, Logger: r.log.Logger()}, func(ctx context.Context, d amqp.Delivery) error {
@@ -338,7 +338,7 @@ func TestHandleReturnsNothingToTheQueueAfterItsEnd(t *testing.T) {
 		r.send(q, amqp.Publishing{MessageId: "m", Body: []byte("m")})
 	}
 	r.eventually("the loop gets all messages", func() bool { return received.Load() >= n })
-	if testservices.Poll(500*time.Millisecond, func() bool { return received.Load() > n }) {
+	if testkit.Poll(500*time.Millisecond, func() bool { return received.Load() > n }) {
 		t.Errorf("%d deliveries of %d messages", received.Load(), n)
 	}
 	stop()

@@ -14,7 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -30,17 +30,17 @@ type rig struct {
 	url  string
 	conn *rabbit.Connection
 	raw  *amqp.Channel
-	log  *testservices.Log
+	log  *testkit.Log
 }
 
 func newRig(t testing.TB) *rig {
 	t.Helper()
-	return newRigAt(t, testservices.NewVirtualHost(t))
+	return newRigAt(t, testkit.NewVirtualHost(t))
 }
 
 func newRigAt(t testing.TB, url string) *rig {
 	t.Helper()
-	r := &rig{TB: t, url: url, log: &testservices.Log{}}
+	r := &rig{TB: t, url: url, log: &testkit.Log{}}
 	r.conn = r.connection(rabbit.ConnectionConfig{})
 	r.raw = r.channel()
 	return r
@@ -58,20 +58,20 @@ func (r *rig) connection(c rabbit.ConnectionConfig) *rabbit.Connection {
 }
 
 // channel of a plain client.
-func (r *rig) channel() *amqp.Channel { r.Helper(); return testservices.Channel(r, r.url) }
+func (r *rig) channel() *amqp.Channel { r.Helper(); return testkit.Channel(r, r.url) }
 
-func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
+func (r *rig) must(err error) { r.Helper(); testkit.Must(r, err) }
 
 func (r *rig) queue(args amqp.Table) string {
 	r.Helper()
-	name := testservices.Name(r)
+	name := testkit.Name(r)
 	r.declare(name, args)
 	return name
 }
 
 func (r *rig) declare(name string, args amqp.Table) {
 	r.Helper()
-	testservices.Declare(r, r.raw, args, name)
+	testkit.Declare(r, r.raw, args, name)
 }
 
 // remove deletes a queue with all that is in it.
@@ -91,7 +91,7 @@ func (r *rig) send(queue string, p amqp.Publishing) {
 func (r *rig) get(queue string) (amqp.Delivery, bool) {
 	r.Helper()
 	var d amqp.Delivery
-	ok := testservices.Poll(5*time.Second, func() bool {
+	ok := testkit.Poll(5*time.Second, func() bool {
 		var ok bool
 		var err error
 		d, ok, err = r.raw.Get(queue, true)
@@ -102,16 +102,16 @@ func (r *rig) get(queue string) (amqp.Delivery, bool) {
 }
 
 // ready counts the messages that no consumer has.
-func (r *rig) ready(queue string) int { r.Helper(); return testservices.Depth(r, r.raw, queue) }
+func (r *rig) ready(queue string) int { r.Helper(); return testkit.Depth(r, r.raw, queue) }
 
 // back waits until the queue has that many messages again, and returns how many it has.
 func (r *rig) back(queue string, want int) int {
 	r.Helper()
-	testservices.Poll(patience, func() bool { return r.ready(queue) == want })
+	testkit.Poll(patience, func() bool { return r.ready(queue) == want })
 	return r.ready(queue)
 }
 
-func (r *rig) eventually(what string, f func() bool) { r.Helper(); testservices.Until(r, what, f) }
+func (r *rig) eventually(what string, f func() bool) { r.Helper(); testkit.Until(r, what, f) }
 
 func (r *rig) subscriber(c rabbit.SubscriberConfig) *rabbit.Subscriber {
 	r.Helper()
@@ -162,7 +162,7 @@ func (r *rig) vhost() string {
 // manage calls the management API and decodes the answer into v.
 func (r *rig) manage(method, path string, v any) {
 	r.Helper()
-	req, err := http.NewRequest(method, strings.TrimSuffix(testservices.RabbitMQManagement(r), "/")+path, nil)
+	req, err := http.NewRequest(method, strings.TrimSuffix(testkit.RabbitMQManagement(r), "/")+path, nil)
 	r.must(err)
 	req.Close = true
 	res, err := http.DefaultClient.Do(req)
@@ -181,7 +181,7 @@ func (r *rig) manage(method, path string, v any) {
 // put stores a JSON object through the management API.
 func (r *rig) put(path, body string) {
 	r.Helper()
-	req, err := http.NewRequest(http.MethodPut, strings.TrimSuffix(testservices.RabbitMQManagement(r), "/")+path, strings.NewReader(body))
+	req, err := http.NewRequest(http.MethodPut, strings.TrimSuffix(testkit.RabbitMQManagement(r), "/")+path, strings.NewReader(body))
 	r.must(err)
 	req.Header.Set("Content-Type", "application/json")
 	req.Close = true
@@ -219,5 +219,5 @@ func (r *rig) cut(d rabbit.Direction) {
 // says checks that a text for an operator contains all parts.
 func (r *rig) says(text string, parts ...string) {
 	r.Helper()
-	testservices.Says(r, text, parts...)
+	testkit.Says(r, text, parts...)
 }

@@ -10,7 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -95,7 +95,7 @@ func TestServiceNeedsNoPermissionOnItsOtherQueues(t *testing.T) {
 	t.Parallel()
 	owner := newRig(t)
 	q := owner.declaredByTopology("quorum")
-	r := newRigAt(t, testservices.NewUser(t, owner.url, "^$", `^amq\.default$`, "^"+q+"$"))
+	r := newRigAt(t, testkit.NewUser(t, owner.url, "^$", `^amq\.default$`, "^"+q+"$"))
 
 	pub := r.publisher(rabbit.PublisherConfig{})
 	delayer, err := rabbit.NewDelayer(pub, checkSteps)

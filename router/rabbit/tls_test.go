@@ -21,18 +21,18 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // testTLS turns on TLS on the port of the broker. From then on, it refuses plain connections.
-func testTLS(t *testing.T, server *testservices.Server) {
+func testTLS(t *testing.T, server *testkit.Server) {
 	ca, other := newAuthority(t), newAuthority(t)
 	external(server, "tester")
 	withTLS(t, server, ca, false)
 	address := server.URL()[strings.LastIndex(server.URL(), "@")+1:]
 	login := "amqps://" + strings.TrimPrefix(server.URL(), "amqp://")
-	logs := &testservices.Log{}
+	logs := &testkit.Log{}
 
 	try := func(url string, c rabbit.ConnectionConfig) error {
 		t.Helper()
@@ -91,7 +91,7 @@ func roundTrip(t *testing.T, conn *rabbit.Connection) error {
 		return err
 	}
 	defer sub.Close()
-	queue := testservices.Name(t)
+	queue := testkit.Name(t)
 	msgs, err := sub.Subscribe(context.Background(), queue)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func roundTrip(t *testing.T, conn *rabbit.Connection) error {
 
 // withTLS closes the broker's listener and opens one with TLS on the same port. The command
 // contains the certificates, because the broker may not see our files.
-func withTLS(t *testing.T, server *testservices.Server, ca *authority, clients bool) {
+func withTLS(t *testing.T, server *testkit.Server, ca *authority, clients bool) {
 	t.Helper()
 	cert := ca.issue(t, "localhost")
 	key, err := x509.MarshalPKCS8PrivateKey(cert.PrivateKey)
@@ -145,7 +145,7 @@ func withTLS(t *testing.T, server *testservices.Server, ca *authority, clients b
 
 // external lets a user log in with a client certificate, as the plugin
 // rabbitmq_auth_mechanism_ssl does.
-func external(server *testservices.Server, user string) {
+func external(server *testkit.Server, user string) {
 	server.Ctl("add_user", user, "unused")
 	server.Ctl("set_permissions", user, ".*", ".*", ".*")
 	server.Ctl("eval", `

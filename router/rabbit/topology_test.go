@@ -11,7 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -90,7 +90,7 @@ func TestLostConnectionWithoutSubscribersIsNoError(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}})
-	r.must(sub.SubscribeInitialize(testservices.Name(t)))
+	r.must(sub.SubscribeInitialize(testkit.Name(t)))
 	r.must(sub.Close())
 	r.cut(rabbit.Consume)
 	r.eventually("the loss is logged", func() bool { return strings.Contains(r.log.String(), "no subscriber is open") })
@@ -124,7 +124,7 @@ func TestQueueWithOtherArgumentsIsLoggedOnce(t *testing.T) {
 func TestMessageOverTheDeliveryLimitBecomesADeadLetter(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	q := testservices.Name(t)
+	q := testkit.Name(t)
 	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{DeliveryLimit: 2, RetrySteps: []time.Duration{}}})
 	r.must(sub.SubscribeInitialize(q))
 	r.send(q, everything())

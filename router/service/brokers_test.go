@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inprocess"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -34,7 +35,7 @@ func TestInProcessKeepsItsStoredNames(t *testing.T) {
 	var got *dlq.Letter
 	until(t, "there is a dead letter", func() bool {
 		for l, err := range app.Letters().Each(t.Context(), dlq.Filter{}, dlq.NewestFirst) {
-			must(t, err)
+			testkit.Must(t, err)
 			got = l
 		}
 		return got != nil
@@ -76,8 +77,8 @@ func TestOneOutboxDoesNotRelayToTwoBrokers(t *testing.T) {
 	db := sqlite(t)
 	openOn := func(name string) *service.App {
 		app, err := service.OpenOn(t.Context(), db, named{inprocess.New(), name}, service.Config{Name: "shop", Migrate: true})
-		must(t, err)
-		t.Cleanup(func() { must(t, app.Close()) })
+		testkit.Must(t, err)
+		t.Cleanup(func() { testkit.Must(t, app.Close()) })
 		return app
 	}
 
@@ -85,7 +86,7 @@ func TestOneOutboxDoesNotRelayToTwoBrokers(t *testing.T) {
 	start(t, first)
 	until(t, "the first relay sends", func() bool {
 		target, err := first.Outbox().Target(t.Context())
-		must(t, err)
+		testkit.Must(t, err)
 		return target != ""
 	})
 

@@ -13,7 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -27,7 +27,7 @@ func ofOrder(name string) service.Topic[Order] {
 
 func publish(t *testing.T, app *service.App, topic service.Topic[Order], o Order) {
 	t.Helper()
-	must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, o) }))
+	testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, o) }))
 }
 
 // received has the metadata of the messages that a handler got.
@@ -148,11 +148,11 @@ func TestACycleWithOneEventIDGoesOn(t *testing.T) {
 	}
 }
 
-var plainChannel = testservices.Channel
+var plainChannel = testkit.Channel
 
 func TestEqualIDsOfTwoTopicsInOneQueueAreAConflict(t *testing.T) {
 	t.Parallel()
-	db, broker, config := sqlite(t), testservices.NewVirtualHost(t), fewQueues()
+	db, broker, config := sqlite(t), testkit.NewVirtualHost(t), fewQueues()
 	config.Topics = rabbit.TopicExchange("events", "shop")
 	app := open(t, db, broker, service.Config{Name: "shop", Router: config})
 	paid, ship, inTurn := ofOrder("orders.paid"), ofOrder("orders.ship"), service.Options{Concurrency: 1}
@@ -171,8 +171,8 @@ func TestEqualIDsOfTwoTopicsInOneQueueAreAConflict(t *testing.T) {
 	ch := plainChannel(t, broker)
 	foreign := func(topic service.Topic[Order], id string) {
 		msg, err := topic.Message(t.Context(), Order{ID: id})
-		must(t, err)
-		must(t, ch.Publish("events", topic.Name, false, false, amqp.Publishing{
+		testkit.Must(t, err)
+		testkit.Must(t, ch.Publish("events", topic.Name, false, false, amqp.Publishing{
 			Headers: amqp.Table{"event_id": id}, Body: msg.Payload,
 		}))
 	}
@@ -194,7 +194,7 @@ func TestEqualIDsOfTwoTopicsInOneQueueAreAConflict(t *testing.T) {
 	until(t, "each second event is a dead letter", func() bool { return count(t, db.Pool, "sekali_dead_letters") >= 3 })
 	var anyOrder dlq.Order
 	for letter, err := range app.Letters().Each(t.Context(), dlq.Filter{}, anyOrder) {
-		must(t, err)
+		testkit.Must(t, err)
 		if !strings.Contains(letter.Consumer, "*") || !strings.Contains(letter.Error, "another topic") {
 			t.Errorf("%s: %s", letter.Consumer, letter.Error)
 		}
@@ -203,7 +203,7 @@ func TestEqualIDsOfTwoTopicsInOneQueueAreAConflict(t *testing.T) {
 
 func TestADeclaredExpirationStays(t *testing.T) {
 	t.Parallel()
-	broker := testservices.NewVirtualHost(t)
+	broker := testkit.NewVirtualHost(t)
 	app := open(t, sqlite(t), broker, service.Config{Name: "shop", Router: fewQueues()})
 	expiring := func(name string) service.Topic[Order] {
 		return service.Topic[Order]{Name: name, Metadata: map[string]string{rabbit.MetadataExpiration: "600000"}}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -21,13 +21,13 @@ func TestTheStoresOptionAcceptsLossOnCrashForAllTables(t *testing.T) {
 	t.Parallel()
 
 	// This function comes before the server's own, and answers as Neon does.
-	dsn := testservices.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"
+	dsn := testkit.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"
 	neon := testinbox.Open(t, "postgres", dsn)
 	_, err := neon.Exec(`CREATE FUNCTION current_setting(text) RETURNS text LANGUAGE sql
 		AS $$ SELECT CASE $1 WHEN 'fsync' THEN 'off' ELSE pg_catalog.current_setting($1) END $$`)
-	must(t, err)
+	testkit.Must(t, err)
 	pool, err := pgxpool.New(t.Context(), dsn)
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(pool.Close)
 	file := testinbox.Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db"))+"&_pragma=synchronous(OFF)")
 
@@ -41,7 +41,7 @@ func TestTheStoresOptionAcceptsLossOnCrashForAllTables(t *testing.T) {
 				Name: "shop", Migrate: true, Logger: slog.New(slog.DiscardHandler),
 			})
 			if err == nil {
-				must(t, app.Close())
+				testkit.Must(t, app.Close())
 			}
 			if (err == nil) != allow || err != nil && !strings.Contains(err.Error(), "set AllowLossOn") {
 				t.Errorf("%s, allowed %t: %v", name, allow, err)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -25,14 +25,14 @@ func onEachStore(t *testing.T, test func(t *testing.T, db inbox.Database)) {
 	for name, database := range map[string]func(t *testing.T) inbox.Database{
 		"sqlite": sqlite,
 		"postgres": func(t *testing.T) inbox.Database {
-			return pginbox.Database(testinbox.Open(t, "postgres", testservices.NewPostgresDatabase(t)), pginbox.Config{})
+			return pginbox.Database(testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), pginbox.Config{})
 		},
 		"mariadb": func(t *testing.T) inbox.Database {
-			return mysqlinbox.Database(testinbox.Open(t, "mysql", testservices.NewMariaDBDatabase(t)), mysqlinbox.Config{})
+			return mysqlinbox.Database(testinbox.Open(t, "mysql", testkit.NewMariaDBDatabase(t)), mysqlinbox.Config{})
 		},
 		"pgx": func(t *testing.T) inbox.Database {
-			pool, err := pgxpool.New(t.Context(), testservices.NewPostgresDatabase(t))
-			must(t, err)
+			pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+			testkit.Must(t, err)
 			t.Cleanup(pool.Close)
 			return pgxinbox.Database(pool, pgxinbox.Config{})
 		},
@@ -64,10 +64,10 @@ func TestATransactionInsideACallHasItsWriteAndItsEventOrNeither(t *testing.T) {
 	onEachStore(t, func(t *testing.T, db inbox.Database) {
 		for _, table := range []string{"written", "announced"} {
 			_, err := db.Pool.Exec("CREATE TABLE " + table + " (name VARCHAR(99))")
-			must(t, err)
+			testkit.Must(t, err)
 		}
 		app := open(t, db, service.InProcess, service.Config{Name: "shop"})
-		must(t, app.Inbox().Register(t.Context(), inbox.Consumer{Name: "inner"}))
+		testkit.Must(t, app.Inbox().Register(t.Context(), inbox.Consumer{Name: "inner"}))
 		noted, rollBack := service.Topic[Order]{Name: "noted"}, errors.New("roll back")
 
 		type work = func(ctx context.Context) error

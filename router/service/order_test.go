@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
@@ -19,7 +19,7 @@ func TestAnOrderedTopicMoves(t *testing.T) {
 	for stream, want := range map[string][]int{"changes": {1, 2, 3, 4, 5}, "": {1, 2}} {
 		t.Run("stream="+stream, func(t *testing.T) {
 			t.Parallel()
-			db, broker := sqlite(t), testservices.NewVirtualHost(t)
+			db, broker := sqlite(t), testkit.NewVirtualHost(t)
 			effects := make(chan int, 10)
 
 			runRelease(t, db, broker, service.Topic[int]{Name: "changes"}, effects, 1, 2)
@@ -53,19 +53,19 @@ func runRelease(t *testing.T, db inbox.Database, broker string, topic service.To
 	defer start(t, app)()
 
 	for _, n := range events {
-		must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, n) }))
+		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, n) }))
 	}
 	until(t, "all are applied or dead", func() bool {
 		dead, err := app.Letters().Count(t.Context(), dlq.Filter{})
-		must(t, err)
+		testkit.Must(t, err)
 		return len(effects)+int(dead) == slices.Max(events)
 	})
 }
 
 func acceptQueue(t *testing.T, app *service.App, queue string) {
 	c, _, err := app.Inbox().Consumer(t.Context(), "changes")
-	must(t, err)
+	testkit.Must(t, err)
 	queue = path.Join(path.Dir(c.Queue), queue) // with its virtual host
 	_, err = app.Inbox().Change(t.Context(), c.Name, inbox.Change{Queue: &queue}, inbox.Note{Who: "ana", Why: "moved"})
-	must(t, err)
+	testkit.Must(t, err)
 }

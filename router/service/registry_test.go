@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
@@ -40,7 +41,7 @@ func TestTheOldReleaseIsRefusedAfterARenameAndAMove(t *testing.T) {
 	note := inbox.Note{Who: "ana", Why: "clearer", Stopped: true}
 	_, renamed := old.Inbox().Rename(ctx, "changes", "stock", note)
 	_, moved := old.Inbox().Change(ctx, "stock", inbox.Change{Queue: new("stock")}, note)
-	must(t, errors.Join(renamed, moved))
+	testkit.Must(t, errors.Join(renamed, moved))
 
 	wantRefusedStart(t, release(t, db, "shop", "changes", nil), `renamed to "stock"`)
 	start(t, release(t, db, "shop", "stock", nil))()

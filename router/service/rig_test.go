@@ -6,14 +6,12 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
-
-var must = testservices.Must
 
 func sqlite(t *testing.T) inbox.Database {
 	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
@@ -23,8 +21,8 @@ func sqlite(t *testing.T) inbox.Database {
 func open(t *testing.T, db inbox.Database, broker string, c service.Config) *service.App {
 	c.Migrate = true
 	app, err := service.Open(t.Context(), db, broker, c)
-	must(t, err)
-	t.Cleanup(func() { must(t, app.Close()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, app.Close()) })
 
 	return app
 }
@@ -47,7 +45,7 @@ func start(t *testing.T, app *service.App) (stop func()) {
 
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	testservices.Until(t, what, func() bool {
+	testkit.Until(t, what, func() bool {
 		if t.Failed() {
 			t.Fatalf("gave up waiting until %s", what)
 		}
@@ -57,12 +55,12 @@ func until(t *testing.T, what string, condition func() bool) {
 
 func count(t *testing.T, db *sql.DB, from string) int {
 	t.Helper()
-	return testservices.Count(t, db, "SELECT count(*) FROM "+from)
+	return testkit.Count(t, db, "SELECT count(*) FROM "+from)
 }
 
 func send(t *testing.T, app *service.App, topic string, bodies ...string) {
 	for _, body := range bodies {
-		must(t, app.InTx(t.Context(), func(ctx context.Context) error {
+		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error {
 			return service.Topic[[]byte]{Name: topic}.Publish(ctx, app, []byte(body))
 		}))
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -45,18 +45,18 @@ func (hexCodec) Decode(body []byte) (int64, error) { return strconv.ParseInt(str
 func TestAnOrderPassesEveryKindOfHandlerOnce(t *testing.T) {
 	t.Run("sqlite", func(t *testing.T) { passOrders(t, sqlite(t), service.InProcess) })
 	t.Run("postgres and RabbitMQ", func(t *testing.T) {
-		db := testinbox.Open(t, "postgres", testservices.NewPostgresDatabase(t))
-		passOrders(t, pginbox.Database(db, pginbox.Config{}), testservices.NewVirtualHost(t))
+		db := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))
+		passOrders(t, pginbox.Database(db, pginbox.Config{}), testkit.NewVirtualHost(t))
 	})
 	t.Run("mariadb", func(t *testing.T) {
-		db := testinbox.Open(t, "mysql", testservices.NewMariaDBDatabase(t))
+		db := testinbox.Open(t, "mysql", testkit.NewMariaDBDatabase(t))
 		passOrders(t, mysqlinbox.Database(db, mysqlinbox.Config{}), service.InProcess)
 	})
 }
 
 func passOrders(t *testing.T, db inbox.Database, broker string) {
 	_, err := db.Pool.Exec("CREATE TABLE labels (n INT)")
-	must(t, err)
+	testkit.Must(t, err)
 	config := fewQueues()
 	if broker == service.InProcess {
 		config.Stack.Delays = []time.Duration{time.Millisecond}
@@ -109,7 +109,7 @@ func passOrders(t *testing.T, db inbox.Database, broker string) {
 	var causes strings.Builder
 	var anyOrder dlq.Order
 	for letter, err := range app.Letters().Each(t.Context(), dlq.Filter{}, anyOrder) {
-		must(t, err)
+		testkit.Must(t, err)
 		causes.WriteString(letter.Error + "\n")
 	}
 	mentions(t, errors.New(causes.String()), "Order.item", "no pears", "is null", "xyz")
@@ -125,10 +125,10 @@ func mentions(t *testing.T, err error, parts ...string) {
 }
 
 func TestAProducerReachesAHandlerWithItsOwnConcurrency(t *testing.T) {
-	pool, err := pgxpool.New(t.Context(), testservices.NewPostgresDatabase(t))
-	must(t, err)
+	pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+	testkit.Must(t, err)
 	t.Cleanup(pool.Close)
-	db, broker, config := pgxinbox.Database(pool, pgxinbox.Config{}), testservices.NewVirtualHost(t), fewQueues()
+	db, broker, config := pgxinbox.Database(pool, pgxinbox.Config{}), testkit.NewVirtualHost(t), fewQueues()
 	config.Concurrency = 1
 
 	app := open(t, db, broker, service.Config{Name: "shop", Router: config})
@@ -162,7 +162,7 @@ func (w *logWatch) Write(line []byte) (int, error) {
 }
 
 func TestRetentionIsExplicitAndSparesOtherServices(t *testing.T) {
-	db, broker := testinbox.Open(t, "postgres", testservices.NewPostgresDatabase(t)), testservices.NewVirtualHost(t)
+	db, broker := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), testkit.NewVirtualHost(t)
 	run := func(name string, keep time.Duration, logged string) (*service.App, func()) {
 		watch := &logWatch{text: logged}
 		app := open(t, pginbox.Database(db, pginbox.Config{}), broker, service.Config{
@@ -182,7 +182,7 @@ func TestRetentionIsExplicitAndSparesOtherServices(t *testing.T) {
 		stop()
 	}
 	_, err := db.Exec("UPDATE processed_messages SET processed_at = now() - interval '3 days' WHERE message_key = 'old'")
-	must(t, err)
+	testkit.Must(t, err)
 
 	run("shop", 2*service.Day, "purged")
 	due := count(t, db, "processed_messages WHERE consumer_name = 'shop' AND message_key = 'old'")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
@@ -29,7 +29,7 @@ func lead(t *testing.T, app *service.App) (stop func()) {
 func sentAll(t *testing.T, app *service.App) (aside []string, reasons error) {
 	drain(t, app)
 	all, err := app.Outbox().Aside(t.Context(), 0, 100)
-	must(t, err)
+	testkit.Must(t, err)
 	for _, one := range all {
 		aside, reasons = append(aside, one.Topic), errors.Join(reasons, errors.New(one.Reason))
 	}
@@ -38,7 +38,7 @@ func sentAll(t *testing.T, app *service.App) (aside []string, reasons error) {
 
 func TestARelayDropsOnlyWhatItsWriterAllows(t *testing.T) {
 	t.Parallel()
-	db, broker := sqlite(t), testservices.NewVirtualHost(t)
+	db, broker := sqlite(t), testkit.NewVirtualHost(t)
 	watch := &logWatch{text: "another service"}
 	named := func(name string, drops bool) *service.App {
 		c := service.Config{Name: name, Router: fewQueues(), Logger: slog.New(slog.NewTextHandler(watch, nil))}
@@ -65,7 +65,7 @@ func TestARelayDropsOnlyWhatItsWriterAllows(t *testing.T) {
 
 func TestARelayDoesNotRerouteAnotherServicesMessage(t *testing.T) {
 	t.Parallel()
-	db, broker := sqlite(t), testservices.NewVirtualHost(t)
+	db, broker := sqlite(t), testkit.NewVirtualHost(t)
 	routed := func(name, invoices string) *service.App {
 		c := service.Config{Name: name, NoDeclare: true, Router: router.Config{Topics: rabbit.Queues()}}
 		c.Router.Topics.RoutingKey = func(topic string) string {
@@ -79,7 +79,7 @@ func TestARelayDoesNotRerouteAnotherServicesMessage(t *testing.T) {
 	ch := plainChannel(t, broker)
 	waiting := func(queue string) int {
 		q, err := ch.QueueDeclare(queue, true, false, false, false, nil)
-		must(t, err)
+		testkit.Must(t, err)
 		return q.Messages
 	}
 	for _, queue := range []string{"mail", "invoices", "invoices.v2", "invoices.v3"} {
@@ -101,7 +101,7 @@ func TestARelayDoesNotRerouteAnotherServicesMessage(t *testing.T) {
 	mentions(t, reasons, `"billing"`, "Owner")
 
 	next := routed("billing", "invoices.v3") // a new release of the writer decides for itself
-	must(t, next.Outbox().Retry(t.Context(), inbox.Note{Who: "ada", Why: "test"}, 1))
+	testkit.Must(t, next.Outbox().Retry(t.Context(), inbox.Note{Who: "ada", Why: "test"}, 1))
 	lead(t, next)
 	if aside, _ := sentAll(t, next); len(aside) != 0 || waiting("invoices.v3") != 1 {
 		t.Errorf("set aside: %q; %d invoices arrived", aside, waiting("invoices.v3"))
@@ -118,11 +118,11 @@ func TestCancelKeepsTheTimerOfAnotherService(t *testing.T) {
 		}
 		schedule := func(out *outbox.Outbox) {
 			msg, _ := placed.Message(t.Context(), Order{})
-			must(t, out.In(db.Pool).PublishAt(time.Now().Add(time.Hour), "order-7", "late", msg))
+			testkit.Must(t, out.In(db.Pool).PublishAt(time.Now().Add(time.Hour), "order-7", "late", msg))
 		}
 		cancel := func(app *service.App, want int64, left int) {
 			t.Helper()
-			must(t, app.InTx(t.Context(), func(ctx context.Context) error {
+			testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error {
 				out, _ := app.Outbox().Tx(ctx)
 				n, err := out.Cancel("order-7")
 				if n != want {
@@ -145,7 +145,7 @@ func TestCancelKeepsTheTimerOfAnotherService(t *testing.T) {
 		}
 
 		unnamed, err := outbox.Open(t.Context(), db.Pool, outbox.Config{}) // writes as earlier releases do
-		must(t, err)
+		testkit.Must(t, err)
 		schedule(unnamed)
 		cancel(shop, 1, 1)
 

@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -132,7 +132,7 @@ func bench(ctx context.Context, t *tool) {
 	chosen, err := regexp.Compile(*only)
 	t.must(err)
 
-	w := work{Broker: testservices.NewVirtualHost(t), Database: testservices.NewPostgresDatabase(t), Queue: "bench"}
+	w := work{Broker: testkit.NewVirtualHost(t), Database: testkit.NewPostgresDatabase(t), Queue: "bench"}
 	pool, err := pgxpool.New(ctx, w.Database)
 	t.must(err)
 	t.Cleanup(pool.Close)

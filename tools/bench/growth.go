@@ -15,7 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
 
@@ -62,7 +62,7 @@ func growth(ctx context.Context, t *tool) {
 		t.Fatal("give at least -claims 1000, -messages 20 and -rounds 1")
 	}
 
-	broker := testservices.NewVirtualHost(t)
+	broker := testkit.NewVirtualHost(t)
 	var cases []growthCase
 	for _, place := range []string{"local", "with latency"} {
 		single := system{name: "one message per transaction", run: sekali("pgxinbox", false, nil)}
@@ -96,7 +96,7 @@ func growth(ctx context.Context, t *tool) {
 // is faster, and as full as random inserts leave it.
 func growTable(ctx context.Context, t *tool, claims int, trip time.Duration) *grownTable {
 	fmt.Fprintf(os.Stderr, "inserting %d claims\n", claims)
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	pool, err := pgxpool.New(ctx, url)
 	t.must(err)
 	t.Cleanup(pool.Close)

@@ -58,10 +58,10 @@ func main() {
 	os.Exit(run(ctx, name, c))
 }
 
-// tool is one run of a command. It is a testing.TB, so that package testservices makes the
+// tool is one run of a command. It is a testing.TB, so that package testkit makes the
 // databases, virtual hosts and private servers.
 type tool struct {
-	testing.TB // nil: testservices uses only the methods below
+	testing.TB // nil: testkit uses only the methods below
 	report
 
 	flags   *flag.FlagSet

@@ -15,7 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -61,7 +61,7 @@ func night(ctx context.Context, t *tool) {
 	}
 	t.parse()
 
-	broker, database := testservices.NewVirtualHost(t), testservices.NewPostgresDatabase(t)
+	broker, database := testkit.NewVirtualHost(t), testkit.NewPostgresDatabase(t)
 	db, err := stores["pginbox"].open(database)
 	t.must(err)
 	t.Cleanup(func() { db.Close() })
@@ -203,7 +203,7 @@ func nightOrder(queue string, n int) []*message.Message {
 
 // outage refuses all connections to the database for some seconds.
 func outage(ctx context.Context, t *tool, database string) {
-	server, err := stores["pginbox"].open(testservices.Postgres(t))
+	server, err := stores["pginbox"].open(testkit.Postgres(t))
 	t.must(err)
 	defer server.Close()
 	name := regexp.MustCompile(`/(\w+)(\?|$)`).FindStringSubmatch(database)[1]

@@ -19,7 +19,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -48,7 +48,7 @@ func measureOutbox(ctx context.Context, t *tool) {
 	forwarded := t.flags.Int("forwarded", 2_000, "messages for Watermill's forwarder, which takes long")
 	t.parse()
 
-	r := &relays{tool: t, broker: testservices.NewVirtualHost(t), database: testservices.NewPostgresDatabase(t), queue: "bench"}
+	r := &relays{tool: t, broker: testkit.NewVirtualHost(t), database: testkit.NewPostgresDatabase(t), queue: "bench"}
 	r.body = []byte(`{"text":"` + strings.Repeat("x", 189) + `"}`)
 	var err error
 	r.conn, err = amqp.Dial(r.broker)

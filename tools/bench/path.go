@@ -14,7 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
 
@@ -31,7 +31,7 @@ func path(ctx context.Context, t *tool) {
 	messages := t.flags.Int("messages", 5000, "messages for the mean of the allocations")
 	t.parse()
 
-	w := work{Broker: testservices.NewVirtualHost(t), Database: testservices.NewPostgresDatabase(t), Queue: "path"}
+	w := work{Broker: testkit.NewVirtualHost(t), Database: testkit.NewPostgresDatabase(t), Queue: "path"}
 	db, err := stores["pgxinbox"].open(w.Database)
 	t.must(err)
 	defer db.Close()

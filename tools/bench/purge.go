@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
@@ -26,7 +26,7 @@ func purge(ctx context.Context, t *tool) {
 	batch := t.flags.Int("batch", 0, "claims that one step reads; 0 is the default of the inbox")
 	t.parse()
 
-	config, err := pgxpool.ParseConfig(testservices.NewPostgresDatabase(t))
+	config, err := pgxpool.ParseConfig(testkit.NewPostgresDatabase(t))
 	t.must(err)
 	config.MaxConns = int32(*workers) + 2
 	pool, err := pgxpool.NewWithConfig(ctx, config)

@@ -16,7 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -44,7 +44,7 @@ func redrive(ctx context.Context, t *tool) {
 	ramp := t.flags.Bool("ramp", false, "send ten first, once before the bug is fixed; no message dies again later")
 	t.parse()
 
-	broker, database := testservices.NewVirtualHost(t), testservices.NewPostgresDatabase(t)
+	broker, database := testkit.NewVirtualHost(t), testkit.NewPostgresDatabase(t)
 	s := stores["pginbox"]
 	db, err := s.open(database)
 	t.must(err)

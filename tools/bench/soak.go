@@ -12,7 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -32,7 +32,7 @@ func soak(ctx context.Context, t *tool) {
 	length := t.flags.Duration("for", 3*time.Minute, "how long to publish")
 	t.parse()
 
-	broker := testservices.Start(t, "rabbitmq")
+	broker := testkit.Start(t, "rabbitmq")
 	seen := make([]atomic.Int32, fastest*(60+int(length.Seconds()))) // does not grow, so it hides no leak
 	goroutines := runtime.NumGoroutine()
 	conn, err := rabbit.NewConnection(broker.URL(), rabbit.ConnectionConfig{Logger: silent, ReconnectMax: 500 * time.Millisecond})

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
@@ -244,11 +244,11 @@ func storm(ctx context.Context, t *tool) {
 	}
 	switch s.driver {
 	case "mysql":
-		c.URL = testservices.NewMariaDBDatabase(t)
+		c.URL = testkit.NewMariaDBDatabase(t)
 	case "sqlite":
 		c.URL = filepath.Join(folder, "storm.db")
 	default:
-		c.URL = testservices.NewPostgresDatabase(t)
+		c.URL = testkit.NewPostgresDatabase(t)
 	}
 	db, err := s.open(c.URL)
 	t.must(err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // TestMain is also the commands and their child processes.
@@ -24,9 +24,9 @@ var runs = []string{"redrive -messages 100 -kills 1"}
 
 // Each command runs for some seconds. The figures mean nothing then, but the final counts do.
 func TestCommandsLoseAndDoubleNothing(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.MariaDB(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.MariaDB(t)
+	testkit.RabbitMQ(t)
 	for _, args := range runs {
 		t.Run(args, func(t *testing.T) {
 			command := strings.Fields(args)

@@ -16,8 +16,8 @@ import (
 	"gorm.io/gorm"
 	"gorm.io/gorm/logger"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
@@ -84,7 +84,7 @@ func open(t *testing.T, driver string) (db *sql.DB, box *inbox.Inbox) {
 	case "sqlite":
 		db, box, err = testinbox.Databases["sqlite"](t)
 	default:
-		db = testinbox.Open(t, driver, testservices.NewPostgresDatabase(t))
+		db = testinbox.Open(t, driver, testkit.NewPostgresDatabase(t))
 		must(db.Exec("CREATE TABLE deferred (id INT UNIQUE INITIALLY DEFERRED)"))
 		check(pginbox.Migrate(t.Context(), db, pginbox.Config{}))
 		box, err = pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})

@@ -3,11 +3,11 @@ package main
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestEachOrderTakesEffectOnce(t *testing.T) {
-	r, err := sell(t.Context(), testservices.Start(t, "redis").URL(), 30)
+	r, err := sell(t.Context(), testkit.Start(t, "redis").URL(), 30)
 	if err != nil {
 		t.Fatal(err)
 	}

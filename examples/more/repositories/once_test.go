@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -15,7 +15,7 @@ import (
 
 // The kit cuts the connection at each statement, and before and after COMMIT.
 func TestRepositoriesTakeEffectOnce(t *testing.T) {
-	url, seed, order := testservices.Postgres(t), schema+"; INSERT INTO stock VALUES ('lamp', 10)", Order{ID: 1, Item: "lamp"}
+	url, seed, order := testkit.Postgres(t), schema+"; INSERT INTO stock VALUES ('lamp', 10)", Order{ID: 1, Item: "lamp"}
 	shop := sekalitest.New(t, url, pginbox.Migrate, pginbox.Open, seed)
 	for name, repository := range onSQL {
 		t.Run(name, func(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	_ "github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -129,7 +129,7 @@ func count(t *testing.T, db *sql.DB, table string) (n int) {
 // newDatabase creates a database with the tables of the inbox and of the shop.
 func newDatabase(t *testing.T) (*sql.DB, string) {
 	t.Helper()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	db, err := sql.Open("postgres", url)
 	if err != nil {
 		t.Fatal(err)

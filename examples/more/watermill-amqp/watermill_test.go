@@ -7,14 +7,14 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
 
 func TestEveryOrderTakesEffectOnceOnWatermillAMQP(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	r, err := sell(t.Context(), 60)
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestEachLostAckOfADeadLetterAllowsOneCopy(t *testing.T) {
 
 // Whatever happens to the connection, the order is reserved once.
 func TestOrderIsReservedOnce(t *testing.T) {
-	shops := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, tables)
+	shops := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, tables)
 	msg := message.NewMessage("order-1", []byte(`{"id": 1, "item": "lamp"}`))
 	sekalitest.Once(t, shops, msg, func(*sql.DB) message.NoPublishHandlerFunc { return new(shop).reserve })
 }

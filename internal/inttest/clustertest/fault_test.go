@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const (
@@ -118,7 +118,7 @@ func (w *world) checkUnready(signal string, from, to time.Time) {
 }
 
 func TestAKnownStallIsMeasured(t *testing.T) {
-	db, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
+	db, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
 	w := start(t, setup{Brokers: []string{broker}, Databases: []string{db}, Instances: []instance{
 		{Driver: "pgxpool", Database: db, Broker: broker}, {Driver: "postgres", Database: db, Broker: broker},
 	}})

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const galeraProvider = "/usr/lib/galera/libgalera_smm.so"
@@ -32,10 +32,10 @@ func galeraDSN(address string) string { return "shop:secret@tcp(" + address + ")
 func startGalera(t *testing.T) []*galeraNode {
 	t.Helper()
 	if _, err := os.Stat(galeraProvider); err != nil {
-		testservices.Program(t, "galera-4")
+		testkit.Program(t, "galera-4")
 	}
 	root, err := os.MkdirTemp("", "galera") // short enough for Unix sockets
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { os.RemoveAll(root) })
 
 	var nodes []*galeraNode
@@ -49,14 +49,14 @@ func startGalera(t *testing.T) []*galeraNode {
 
 	nodes[0].initialize(t)
 	for _, n := range nodes[1:] {
-		must(t, os.CopyFS(n.dir, os.DirFS(nodes[0].dir)))
+		testkit.Must(t, os.CopyFS(n.dir, os.DirFS(nodes[0].dir)))
 	}
 
 	id := func(i int) string { return fmt.Sprintf("%d0000000-0000-1000-8000-00000000000%[1]d", i+1) }
 	view := fmt.Sprintf("#vwbeg\nview_id: 3 %s 2\nbootstrap: 0\nmember: %[1]s 0\nmember: %s 0\nmember: %s 0\n#vwend\n",
 		id(0), id(1), id(2))
 	for i, n := range nodes {
-		must(t, os.WriteFile(filepath.Join(n.dir, "gvwstate.dat"), []byte("my_uuid: "+id(i)+"\n"+view), 0o600))
+		testkit.Must(t, os.WriteFile(filepath.Join(n.dir, "gvwstate.dat"), []byte("my_uuid: "+id(i)+"\n"+view), 0o600))
 		n.launch(t, "--wsrep-cluster-address=gcomm://"+strings.Join(peers, ","))
 	}
 	for _, n := range nodes {
@@ -83,7 +83,7 @@ func galeraAddresses(t *testing.T, n int) (free []string) {
 
 func (n *galeraNode) command(t *testing.T, args ...string) *exec.Cmd {
 	me, err := user.Current()
-	must(t, err)
+	testkit.Must(t, err)
 
 	return exec.Command("/usr/sbin/mariadbd", append([]string{
 		"--no-defaults", "--user=" + me.Username, "--datadir=" + n.dir, "--skip-name-resolve",
@@ -93,7 +93,7 @@ func (n *galeraNode) command(t *testing.T, args ...string) *exec.Cmd {
 
 // initialize leaves the data folder of a cluster of one node that was shut down cleanly.
 func (n *galeraNode) initialize(t *testing.T) {
-	must(t, os.Mkdir(n.dir, 0o700))
+	testkit.Must(t, os.Mkdir(n.dir, 0o700))
 	script := []byte("CREATE DATABASE shop;\nCREATE DATABASE mysql;\nUSE mysql;\n")
 	for _, name := range []string{"system_tables", "performance_tables"} {
 		files, _ := filepath.Glob("/usr/share/m*/m*_" + name + ".sql")
@@ -101,7 +101,7 @@ func (n *galeraNode) initialize(t *testing.T) {
 			t.Fatal("install the package mariadb-server-core")
 		}
 		text, err := os.ReadFile(files[0])
-		must(t, err)
+		testkit.Must(t, err)
 		script = append(script, text...)
 	}
 
@@ -129,7 +129,7 @@ func (n *galeraNode) launch(t *testing.T, args ...string) {
 
 func (n *galeraNode) await(t *testing.T, size int) {
 	db, err := sql.Open("mysql", galeraDSN(n.client)+"?readTimeout=3s")
-	must(t, err)
+	testkit.Must(t, err)
 	defer db.Close()
 
 	eventually(t, "Galera", func() error {
@@ -145,7 +145,7 @@ func (n *galeraNode) await(t *testing.T, size int) {
 // balanceGalera is a TCP load balancer. It passes connections in turn to the nodes that accept them.
 func balanceGalera(t *testing.T, nodes []*galeraNode) (address string) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { listener.Close() })
 
 	forward := func(client net.Conn, turn int) {

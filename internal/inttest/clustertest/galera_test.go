@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestGaleraWriterKilled(t *testing.T) {
 	for victim := range rounds {
 		t.Run(fmt.Sprint("node", victim), func(t *testing.T) {
-			nodes, broker := startGalera(t), testservices.NewVirtualHost(t)
+			nodes, broker := startGalera(t), testkit.NewVirtualHost(t)
 			in := instance{
 				Driver: "mysql", Database: galeraDSN(balanceGalera(t, nodes)), Broker: broker,
 				Extra: "UPDATE counters SET n = n + 1 WHERE id = 1", // for certification conflicts
@@ -28,7 +28,7 @@ func TestGaleraWriterKilled(t *testing.T) {
 			w.finish()
 
 			var excess int
-			must(t, w.db().QueryRow(
+			testkit.Must(t, w.db().QueryRow(
 				"SELECT n - (SELECT COUNT(*) FROM effects WHERE step = 'paid') FROM counters WHERE id = 1").Scan(&excess))
 			if excess != 0 {
 				t.Errorf("the contended counter is off by %d", excess)

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -28,7 +28,7 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 
 	open := func(parameters string) (pools []*sql.DB) {
 		for _, n := range nodes {
-			pools = append(pools, testservices.Pool(t, "mysql", galeraDSN(n.client)+parameters))
+			pools = append(pools, testkit.Pool(t, "mysql", galeraDSN(n.client)+parameters))
 		}
 		return pools
 	}
@@ -38,7 +38,7 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 		for node := range nodes {
 			group.Go(func() error { return do(node) })
 		}
-		must(t, group.Wait())
+		testkit.Must(t, group.Wait())
 	}
 
 	t.Run("migrate", func(t *testing.T) {
@@ -51,7 +51,7 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 
 	t.Run("one key takes effect once", func(t *testing.T) {
 		_, err := pools[0].Exec("CREATE TABLE effects (n SERIAL PRIMARY KEY, step TEXT, id INT)")
-		must(t, err)
+		testkit.Must(t, err)
 		boxes := make([]*inbox.Inbox, len(nodes))
 		everywhere(t, func(node int) (err error) {
 			boxes[node], err = mysqlinbox.Open(ctx, pools[node], config)
@@ -84,7 +84,7 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 		}
 
 		var rows, distinct int
-		must(t, causal[0].QueryRow("SELECT COUNT(*), COUNT(DISTINCT id) FROM effects").Scan(&rows, &distinct))
+		testkit.Must(t, causal[0].QueryRow("SELECT COUNT(*), COUNT(DISTINCT id) FROM effects").Scan(&rows, &distinct))
 		if rows != keys || distinct != keys {
 			t.Errorf("%d lost, %d doubled", keys-distinct, rows-distinct)
 		}
@@ -102,17 +102,17 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 // follows the IDs, would send before their predecessor.
 func galeraInversions(t *testing.T, pools []*sql.DB, reader *sql.DB, topic string) (n int) {
 	out, err := outbox.Open(t.Context(), pools[0], outbox.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 
 	pools = slices.Concat(pools, pools[1:2]) // back and forth
 	for i := range 600 {
 		tx, err := pools[i%len(pools)].Begin()
-		must(t, err)
-		must(t, out.In(tx).Publish(topic, message.NewMessage(fmt.Sprintf("%s-%03d", topic, i), []byte("{}"))))
-		must(t, tx.Commit())
+		testkit.Must(t, err)
+		testkit.Must(t, out.In(tx).Publish(topic, message.NewMessage(fmt.Sprintf("%s-%03d", topic, i), []byte("{}"))))
+		testkit.Must(t, tx.Commit())
 	}
 
-	must(t, reader.QueryRow(`SELECT SUM(id < previous) FROM (
+	testkit.Must(t, reader.QueryRow(`SELECT SUM(id < previous) FROM (
 		SELECT id, LAG(id) OVER (ORDER BY uuid) AS previous FROM sekali_outbox WHERE topic = ?) pairs`, topic).Scan(&n))
 
 	return n

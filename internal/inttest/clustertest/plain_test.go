@@ -11,7 +11,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // The plain client uses nothing of Sekali. After an error or a timeout, it tries the next node.
@@ -88,7 +88,7 @@ func (w *world) createTables() {
 		driver = "pgx"
 	}
 	for _, url := range w.Databases {
-		w.pools = append(w.pools, testservices.Pool(w.t, driver, url))
+		w.pools = append(w.pools, testkit.Pool(w.t, driver, url))
 	}
 
 	for _, statement := range []string{
@@ -97,6 +97,6 @@ func (w *world) createTables() {
 		"INSERT INTO counters VALUES (0, 0), (1, 0)", // the second is for instance.Extra
 	} {
 		_, err := w.db().Exec(statement)
-		must(w.t, err)
+		testkit.Must(w.t, err)
 	}
 }

@@ -17,7 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 type postgresNode struct {
@@ -51,13 +51,13 @@ func postgresPort(from int) string {
 
 func startPostgres(t *testing.T) *postgresPair {
 	t.Helper()
-	testservices.Program(t, "pgbouncer")
+	testkit.Program(t, "pgbouncer")
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if len(found) == 0 {
 		t.Skip("install the package postgresql")
 	}
 	root, err := os.MkdirTemp("", "postgres")
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { os.RemoveAll(root) })
 
 	p := &postgresPair{
@@ -68,11 +68,11 @@ func startPostgres(t *testing.T) *postgresPair {
 	}
 	if os.Getuid() == 0 { // the servers refuse that
 		owner, err := user.Lookup("postgres")
-		must(t, err)
+		testkit.Must(t, err)
 		uid, _ := strconv.Atoi(owner.Uid)
 		gid, _ := strconv.Atoi(owner.Gid)
 		p.owner = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
-		must(t, os.Chown(root, uid, gid))
+		testkit.Must(t, os.Chown(root, uid, gid))
 	}
 
 	p.run("initdb", "-D", p.primary.dir, "-U", "shop", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync")
@@ -123,14 +123,14 @@ func (p *postgresPair) await(n *postgresNode, query string) {
 }
 
 func (p *postgresPair) set(setting string) {
-	must(p.t, p.exec(p.primary, "ALTER SYSTEM SET "+setting))
+	testkit.Must(p.t, p.exec(p.primary, "ALTER SYSTEM SET "+setting))
 	p.primary.cmd.Process.Signal(syscall.SIGHUP)
 }
 
 // newStandby replaces the node that is not the primary.
 func (p *postgresPair) newStandby() {
 	p.standby.crash()
-	must(p.t, os.RemoveAll(p.standby.dir))
+	testkit.Must(p.t, os.RemoveAll(p.standby.dir))
 	p.run("pg_basebackup", "-d", postgresURL(p.primary.port), "-D", p.standby.dir, "-R", "-c", "fast", "--no-sync")
 	p.launch(p.standby)
 
@@ -148,7 +148,7 @@ func (p *postgresPair) promote() {
 
 func (p *postgresPair) configurePooler() (file string) {
 	file = filepath.Join(p.root, "pgbouncer.ini")
-	must(p.t, os.WriteFile(file, fmt.Appendf(nil, `[databases]
+	testkit.Must(p.t, os.WriteFile(file, fmt.Appendf(nil, `[databases]
 postgres = host=127.0.0.1 port=%s user=shop
 [pgbouncer]
 listen_addr = 127.0.0.1

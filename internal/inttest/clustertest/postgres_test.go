@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const defaultDeadline = time.Minute
@@ -24,7 +24,7 @@ func (p *postgresPair) serve(pooled bool, extra string) *world {
 		plain = []string{pq + "&default_query_exec_mode=exec"}
 	}
 
-	broker := testservices.NewVirtualHost(p.t)
+	broker := testkit.NewVirtualHost(p.t)
 	return start(p.t, setup{Brokers: []string{broker}, Databases: plain, Instances: []instance{
 		{Driver: "pgxpool", Database: pgx, Broker: broker, Extra: extra},
 		{Driver: "postgres", Database: pq, Broker: broker, Extra: extra},

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // process is a server or an instance, with its process group.
@@ -24,7 +24,7 @@ type process struct {
 func spawn(t *testing.T, name string, cmd *exec.Cmd) *process {
 	t.Helper()
 	log, err := os.CreateTemp("", "sekali-cluster-"+name+"-*.log")
-	must(t, err)
+	testkit.Must(t, err)
 	defer log.Close()
 
 	cmd.Stderr = log
@@ -35,7 +35,7 @@ func spawn(t *testing.T, name string, cmd *exec.Cmd) *process {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
 	cmd.SysProcAttr.Setpgid, cmd.SysProcAttr.Pdeathsig = true, syscall.SIGKILL
-	must(t, cmd.Start())
+	testkit.Must(t, cmd.Start())
 
 	p := &process{cmd: cmd, log: log.Name(), exited: make(chan struct{})}
 	go func() {
@@ -77,8 +77,6 @@ func (p *process) freeze() { p.signal(syscall.SIGSTOP) }
 func (p *process) thaw()   { p.signal(syscall.SIGCONT) }
 func (p *process) kill()   { p.signal(syscall.SIGKILL); <-p.exited }
 func (p *process) stop()   { p.signal(syscall.SIGTERM); <-p.exited }
-
-var must = testservices.Must
 
 // eventually waits until check returns nil.
 func eventually(t *testing.T, what string, check func() error) {

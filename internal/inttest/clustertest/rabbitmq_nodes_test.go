@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const rabbitConfig = `listeners.tcp.1 = %[1]s
@@ -57,7 +57,7 @@ func installRabbitMQ(t *testing.T) string {
 	}
 
 	cache, err := os.UserCacheDir()
-	must(t, err)
+	testkit.Must(t, err)
 	prefix := filepath.Join(cache, "sekali", "rabbitmq-4.2")
 	if _, err := os.Stat(prefix + "/bin/rabbitmq-server"); err != nil {
 		install := exec.Command("micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", "rabbitmq-server=4.2")
@@ -84,12 +84,12 @@ func rabbitPorts(n int) (ports []string) {
 // startRabbitMQ starts a cluster of three nodes, whose files are in dir.
 func startRabbitMQ(t *testing.T, dir string) (nodes []*rabbitNode) {
 	t.Helper()
-	testservices.Program(t, "openssl")
+	testkit.Program(t, "openssl")
 	openssl := exec.Command("sh", "-ec", rabbitCertificates)
 	openssl.Dir = dir
-	must(t, openssl.Run())
-	must(t, os.WriteFile(dir+"/.erlang.cookie", []byte(testservices.Name(t)), 0o400))
-	must(t, os.WriteFile(dir+"/plugins", []byte("[rabbitmq_management,rabbitmq_auth_mechanism_ssl]."), 0o600))
+	testkit.Must(t, openssl.Run())
+	testkit.Must(t, os.WriteFile(dir+"/.erlang.cookie", []byte(testkit.Name(t)), 0o400))
+	testkit.Must(t, os.WriteFile(dir+"/plugins", []byte("[rabbitmq_management,rabbitmq_auth_mechanism_ssl]."), 0o600))
 
 	bin, ports := installRabbitMQ(t), rabbitPorts(13)
 	spawn(t, "epmd", exec.Command(bin+"/epmd", "-port", ports[12], "-address", "127.0.0.1"))
@@ -107,7 +107,7 @@ func startRabbitMQ(t *testing.T, dir string) (nodes []*rabbitNode) {
 				"-kernel inet_dist_use_interface {127,0,0,1}",
 		}
 		config := fmt.Appendf(nil, rabbitConfig, "127.0.0.1:"+n.amqp, "127.0.0.1:"+n.amqps, n.management, dir)
-		must(t, os.WriteFile(base+".conf", config, 0o600))
+		testkit.Must(t, os.WriteFile(base+".conf", config, 0o600))
 
 		n.launch()
 		nodes = append(nodes, n)
@@ -146,7 +146,7 @@ func (n *rabbitNode) joined() {
 func (n *rabbitNode) api(method, path, body string, answer any) error {
 	url := "http://guest:guest@127.0.0.1:" + n.management + "/api/" + path
 	req, err := http.NewRequestWithContext(n.t.Context(), method, url, strings.NewReader(body))
-	must(n.t, err)
+	testkit.Must(n.t, err)
 	res, err := (&http.Client{Timeout: 20 * time.Second}).Do(req)
 	if err != nil {
 		return err

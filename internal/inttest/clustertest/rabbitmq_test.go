@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // rabbitWorld has one instance that reads its password from a file, and one that logs in by mTLS.
@@ -22,11 +22,11 @@ type rabbitWorld struct {
 
 func startOnRabbitMQ(t *testing.T) *rabbitWorld {
 	t.Helper()
-	db, dir := testservices.NewPostgresDatabase(t), t.TempDir()
+	db, dir := testkit.NewPostgresDatabase(t), t.TempDir()
 	n := startRabbitMQ(t, dir)
 	w := &rabbitWorld{nodes: n, dir: dir}
 	w.newPassword(t)
-	must(t, n[0].api(http.MethodPut, "permissions/%2F/shop", `{"configure":".*","write":".*","read":".*"}`, nil))
+	testkit.Must(t, n[0].api(http.MethodPut, "permissions/%2F/shop", `{"configure":".*","write":".*","read":".*"}`, nil))
 
 	plain := fmt.Sprintf("amqp://shop@127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s/?password_file=%s/password",
 		n[0].amqp, n[1].amqp, n[2].amqp, dir)
@@ -45,9 +45,9 @@ func startOnRabbitMQ(t *testing.T) *rabbitWorld {
 
 func (w *rabbitWorld) newPassword(t *testing.T) {
 	t.Helper()
-	password := testservices.Name(t)
-	must(t, w.nodes[0].api(http.MethodPut, "users/shop", `{"tags":"","password":"`+password+`"}`, nil))
-	must(t, os.WriteFile(w.dir+"/password", []byte(password), 0o600))
+	password := testkit.Name(t)
+	testkit.Must(t, w.nodes[0].api(http.MethodPut, "users/shop", `{"tags":"","password":"`+password+`"}`, nil))
+	testkit.Must(t, os.WriteFile(w.dir+"/password", []byte(password), 0o600))
 }
 
 // leader returns the node that leads the queue of orders. It asks all nodes, because one that was frozen may not know.
@@ -100,7 +100,7 @@ func TestRabbitMQNodesLeave(t *testing.T) {
 	for range rounds {
 		w.apply(fault{Name: "password rotated", Within: target, Inject: func() {
 			w.newPassword(t)
-			must(t, w.nodes[0].api(http.MethodDelete, "connections/username/shop", "", nil))
+			testkit.Must(t, w.nodes[0].api(http.MethodDelete, "connections/username/shop", "", nil))
 		}})
 
 		n := w.leader()

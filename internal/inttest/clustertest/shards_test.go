@@ -15,7 +15,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
@@ -34,7 +34,7 @@ type shardedShop struct {
 }
 
 func TestShards(t *testing.T) {
-	server := testservices.Start(t, "postgres")
+	server := testkit.Start(t, "postgres")
 	s := newShardedShop(t, server.NewDatabase())
 
 	for round := range rounds {
@@ -63,25 +63,25 @@ func TestShards(t *testing.T) {
 }
 
 func newShardedShop(t *testing.T, east string) *shardedShop {
-	s := &shardedShop{t: t, eastURL: east, westURL: testservices.NewPostgresDatabase(t)}
-	s.program, s.broker = filepath.Join(t.TempDir(), "shards"), testservices.NewVirtualHost(t)
+	s := &shardedShop{t: t, eastURL: east, westURL: testkit.NewPostgresDatabase(t)}
+	s.program, s.broker = filepath.Join(t.TempDir(), "shards"), testkit.NewVirtualHost(t)
 	if out, err := exec.Command("go", "-C", shardsExample, "build", "-o", s.program).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 
 	open := func(url string) *sql.DB {
-		return testservices.Pool(t, "pgx", url)
+		return testkit.Pool(t, "pgx", url)
 	}
 	s.east, s.west = open(s.eastURL), open(s.westURL)
 
-	conn := testservices.Dial(t, s.broker)
+	conn := testkit.Dial(t, s.broker)
 
 	s.deploy("acme="+s.eastURL, "globex="+s.westURL)
 	for _, topic := range []string{"acme.paid", "acme.packed", "globex.paid", "globex.packed"} {
 		eventually(t, "the consumers of "+topic, func() error {
 			var err error
 			s.channel, err = conn.Channel()
-			must(t, err)
+			testkit.Must(t, err)
 			queue, err := s.channel.QueueDeclarePassive("shop."+topic+"@orders", true, false, false, false, nil)
 			if err == nil && queue.Consumers < 2 {
 				return fmt.Errorf("there are %d", queue.Consumers)
@@ -110,7 +110,7 @@ func (s *shardedShop) deploy(shards ...string) {
 
 func (s *shardedShop) publish(tenant string, id int) {
 	msg := amqp.Publishing{Body: fmt.Appendf(nil, `{"id":%d}`, id)}
-	must(s.t, s.channel.Publish("orders", tenant+".paid", false, false, msg))
+	testkit.Must(s.t, s.channel.Publish("orders", tenant+".paid", false, false, msg))
 }
 
 // trade publishes each order twice, and is also the plain client of the west.
@@ -124,13 +124,13 @@ func (s *shardedShop) trade(d time.Duration) {
 			s.publish(tenant, s.orders)
 		}
 		_, err := s.west.Exec("INSERT INTO history VALUES ('', 0, 'plain')")
-		must(s.t, err)
+		testkit.Must(s.t, err)
 	}
 }
 
 // stall returns the longest time between two rows of a step in the west, in seconds.
 func (s *shardedShop) stall(step string, from time.Time) (seconds float64) {
-	must(s.t, s.west.QueryRow(`SELECT extract(epoch FROM max(gap)) FROM (
+	testkit.Must(s.t, s.west.QueryRow(`SELECT extract(epoch FROM max(gap)) FROM (
 		SELECT at - lag(at, 1, $2::timestamptz) OVER (ORDER BY at) AS gap FROM history WHERE step = $1 AND at > $2) gaps`,
 		step, from).Scan(&seconds))
 
@@ -160,18 +160,18 @@ func (s *shardedShop) moveAcme() {
 	t := s.t
 	setPaused := func(db *sql.DB, consumer string, paused bool) {
 		box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-		must(t, err)
+		testkit.Must(t, err)
 		_, err = box.Change(t.Context(), consumer, inbox.Change{Paused: &paused}, inbox.Note{Who: "ada", Why: "move"})
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	addCall := func(db *sql.DB, consumer string) {
 		_, err := db.Exec(`INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, searchable,
 			until_at, ahead, state) VALUES ($1, 'key', '', 'call', 1, false, now(), 0, 'uncertain')`, consumer)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 
 	var consumers string
-	must(t, s.east.QueryRow("SELECT string_agg(name, ',') FROM sekali_consumers").Scan(&consumers))
+	testkit.Must(t, s.east.QueryRow("SELECT string_agg(name, ',') FROM sekali_consumers").Scan(&consumers))
 	addCall(s.west, "another") // takes an ID that the east uses, too
 	s.stop()
 
@@ -188,7 +188,7 @@ func (s *shardedShop) moveAcme() {
 		if out, err := run(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		must(t, s.west.QueryRow("SELECT id FROM sekali_calls WHERE consumer = $1", consumer).Scan(new(int)))
+		testkit.Must(t, s.west.QueryRow("SELECT id FROM sekali_calls WHERE consumer = $1", consumer).Scan(new(int)))
 		setPaused(s.west, consumer, false)
 	}
 

@@ -18,6 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const insertEffect = "INSERT INTO effects (step, id) VALUES ('%s', %d)"
@@ -81,9 +83,9 @@ func start(t *testing.T, s setup) *world {
 
 func (w *world) launch(i int, in instance) {
 	config, err := json.Marshal(in) //nolint:musttag // the same program reads it
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	lines, stdout, err := os.Pipe()
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	defer stdout.Close()
 
 	cmd := exec.Command(os.Args[0])

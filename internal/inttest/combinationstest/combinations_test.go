@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // quickDraws is the part of the covering array that runs without the build tag "long".
@@ -38,7 +38,7 @@ func TestCombinations(t *testing.T) {
 
 // runSeeds runs the stores in parallel. The combinations of one store take turns on one database.
 func runSeeds(t *testing.T, seeds []uint64) {
-	broker := testservices.NewVirtualHost(t)
+	broker := testkit.NewVirtualHost(t)
 	byStore := map[string][]uint64{}
 	for _, seed := range seeds {
 		store := draw(seed)["store"]

@@ -14,8 +14,8 @@ import (
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -47,7 +47,7 @@ func newDatabase(t *testing.T, store string) *database {
 }
 
 func openPool(t *testing.T, driver, source string) *sql.DB {
-	return testservices.PoolOf(t, poolSize, driver, source)
+	return testkit.PoolOf(t, poolSize, driver, source)
 }
 
 // empty removes what the last combination left. Claims and letters stay, because each has consumers of its own.
@@ -79,7 +79,7 @@ func (s *service) dataSource() string {
 	var parameter string
 	source := s.db.source
 	if s.has("pooler=pgbouncer") {
-		source = testservices.BehindPgBouncer(s.t, source)
+		source = testkit.BehindPgBouncer(s.t, source)
 	}
 
 	switch {

@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // pythonBridge passes JSON on with other spacing, order and escapes, a byte order mark, and compression.
@@ -72,7 +72,7 @@ func (s *service) reshape(p amqp.Publishing) amqp.Publishing {
 	case s.has("copy=header-case"):
 		p.ContentType = "Application" + p.ContentType[len("application"):] + "; charset=UTF-8"
 	case s.has("copy=python"):
-		testservices.Program(s.t, "python3")
+		testkit.Program(s.t, "python3")
 		python := exec.Command("python3", "-S", "-c", pythonBridge)
 		python.Stdin = bytes.NewReader(p.Body)
 		p.Body, err = python.Output()

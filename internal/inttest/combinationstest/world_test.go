@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -58,7 +58,7 @@ func newWorld(t *testing.T, seed uint64, db *database, broker string) *world {
 	return w
 }
 
-var check = testservices.Must
+var check = testkit.Must
 
 // background runs a part of a service until the end of the test.
 func (w *world) background(run func(context.Context) error) {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // get returns a page.
@@ -171,5 +171,5 @@ func TestAReaderThatStopsReadingIsDisconnected(t *testing.T) {
 	defer here.Close()
 	_, err = fmt.Fprintf(here, "GET /ops/letters/events?id=%s HTTP/1.1\r\nHost: x\r\n\r\n", runs[0].ID)
 	s.must(err)
-	testservices.Until(s, "the connection is closed", closed.Load)
+	testkit.Until(s, "the connection is closed", closed.Load)
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -42,10 +42,10 @@ func TestThePageIsFastWithAMillionLetters(t *testing.T) {
 		s.must(err)
 	}
 
-	testservices.Vacuum(t, s.db, "sekali_dead_letters")
+	testkit.Vacuum(t, s.db, "sekali_dead_letters")
 
 	var err error
-	recorded, inboxes := testservices.Record(t, "postgres", s.dsn), map[string]*inbox.Inbox{"shop": s.box}
+	recorded, inboxes := testkit.Record(t, "postgres", s.dsn), map[string]*inbox.Inbox{"shop": s.box}
 	s.letters, err = dlq.Open(t.Context(), recorded.DB, dlq.Config{Inboxes: inboxes, Logger: silent})
 	s.must(err)
 
@@ -83,7 +83,7 @@ func TestThePageIsFastWithAMillionLetters(t *testing.T) {
 			get()
 		}
 
-		var work testservices.Reads
+		var work testkit.Reads
 		for _, query := range recorded.Reads(t, get) {
 			if c.perQuery {
 				work.Rows, work.Entries = max(work.Rows, query.Rows), max(work.Entries, query.Entries)

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAThousandReadersThatNeverReadDoNoHarm(t *testing.T) {
@@ -40,7 +40,7 @@ func TestAThousandReadersThatNeverReadDoNoHarm(t *testing.T) {
 		_, err = fmt.Fprintf(conn, "GET %sevents?id=%s HTTP/1.1\r\nHost: %s\r\n\r\n", address.Path, runs[0].ID, address.Host)
 		s.must(err)
 	}
-	testservices.Until(s, "further readers are refused", func() bool {
+	testkit.Until(s, "further readers are refused", func() bool {
 		res, err := http.Get(page + "events?id=" + runs[0].ID)
 		s.must(err)
 		res.Body.Close() // a stream would not end
@@ -54,5 +54,5 @@ func TestAThousandReadersThatNeverReadDoNoHarm(t *testing.T) {
 		t.Errorf("the page took %s", took)
 	}
 	s.stuck.Unlock()
-	testservices.Until(s, "all letters are processed", func() bool { return s.count(dlq.Resolved) == 20 })
+	testkit.Until(s, "all letters are processed", func() bool { return s.count(dlq.Resolved) == 20 })
 }

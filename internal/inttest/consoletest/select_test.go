@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -105,12 +105,12 @@ func (s *shop) courier(n int) (requests *atomic.Int64) {
 	}
 	s.must(svc.HandleCall("courier.book", "courier.booked", calls.Config{Timeout: time.Second}, book))
 
-	testservices.Run(s, svc.Run, svc.Watermill().Running())
+	testkit.Run(s, svc.Run, svc.Watermill().Running())
 
 	for i := range n {
 		s.must(s.pub.Publish("courier.book", message.NewMessage(fmt.Sprint("parcel-", i), []byte(`{"to":"Oslo"}`))))
 	}
-	testservices.Until(s, "the calls are uncertain", func() bool {
+	testkit.Until(s, "the calls are uncertain", func() bool {
 		d, err := s.conn.Depth(s.Context(), "courier.book")
 		s.must(err)
 		uncertain, err := s.ledger.CountUncertain(s.Context())
@@ -155,7 +155,7 @@ func (b *tab) resolveCalls() {
 
 func (s *shop) untilAnswers(want int) {
 	s.Helper()
-	testservices.Until(s, "the answers have arrived", func() bool {
+	testkit.Until(s, "the answers have arrived", func() bool {
 		d, err := s.conn.Depth(s.Context(), "courier.booked")
 		return err == nil && d.Waiting == want
 	})

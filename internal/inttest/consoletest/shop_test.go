@@ -19,7 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -57,8 +57,8 @@ func newShop(t *testing.T) *shop {
 	t.Helper()
 	s := &shop{T: t, ran: make(chan struct{}, 1)}
 	var err error
-	s.dsn = testservices.NewPostgresDatabase(t)
-	s.db = testservices.Pool(t, "postgres", s.dsn)
+	s.dsn = testkit.NewPostgresDatabase(t)
+	s.db = testkit.Pool(t, "postgres", s.dsn)
 	s.must(pginbox.Migrate(t.Context(), s.db, pginbox.Config{}))
 	s.must(dlq.Migrate(t.Context(), s.db))
 	s.must(calls.Migrate(t.Context(), s.db))
@@ -72,7 +72,7 @@ func newShop(t *testing.T) *shop {
 	s.outbox, err = outbox.Open(t.Context(), s.db, outbox.Config{Logger: silent})
 	s.must(err)
 
-	broker := testservices.NewVirtualHost(t)
+	broker := testkit.NewVirtualHost(t)
 	s.broker = broker
 	s.conn, err = rabbit.NewConnection(broker, rabbit.ConnectionConfig{Logger: silent})
 	s.must(err)
@@ -99,11 +99,11 @@ func newShop(t *testing.T) *shop {
 		}
 		return nil
 	}))
-	testservices.Run(t, svc.Run, svc.Watermill().Running())
+	testkit.Run(t, svc.Run, svc.Watermill().Running())
 	return s
 }
 
-func (s *shop) must(err error) { s.Helper(); testservices.Must(s, err) }
+func (s *shop) must(err error) { s.Helper(); testkit.Must(s, err) }
 
 // die makes n dead letters with this error, and collects them. Each has the metadata.
 func (s *shop) die(n int, text, body string, metadata map[string]string) {
@@ -120,7 +120,7 @@ func (s *shop) die(n int, text, body string, metadata map[string]string) {
 		}
 		s.must(s.pub.ToQueues().PublishEach(s.Context(), queue, msg)[0])
 	}
-	testservices.Until(s, "all are dead", func() bool {
+	testkit.Until(s, "all are dead", func() bool {
 		d, err := s.conn.Depth(s.Context(), queue)
 		s.must(err)
 		return d.Dead == n

@@ -14,7 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
@@ -57,12 +57,12 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			bob.press("Pause orders.stock")
 			bob.sees("by bob: fixed in 1.4")
 			bob.shoot("paused")
-			testservices.Until(s, "the consumer is paused", s.idle)
+			testkit.Until(s, "the consumer is paused", s.idle)
 			ada.press("Send the rest")
 			ada.sees("is paused, so a ramp gets no results")
 			bob.press("Resume")
 			bob.sees("running")
-			testservices.Until(s, "the consumer runs", func() bool { return !s.idle() })
+			testkit.Until(s, "the consumer runs", func() bool { return !s.idle() })
 			ada.click("Back to the queues")
 			ada.click("is missing")
 			ada.sees("290 would be sent")

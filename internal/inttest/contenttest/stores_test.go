@@ -16,7 +16,7 @@ import (
 	_ "github.com/lib/pq"
 	"github.com/redis/go-redis/v9"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -52,11 +52,11 @@ type store struct {
 
 func everyStore(t *testing.T, test func(s *store)) {
 	for kind, address := range map[string]func(testing.TB) string{
-		"postgres": testservices.NewPostgresDatabase,
-		"pgx":      testservices.NewPostgresDatabase,
-		"mysql":    testservices.NewMariaDBDatabase,
+		"postgres": testkit.NewPostgresDatabase,
+		"pgx":      testkit.NewPostgresDatabase,
+		"mysql":    testkit.NewMariaDBDatabase,
 		"sqlite":   func(t testing.TB) string { return sqliteinbox.DSN(filepath.Join(t.TempDir(), "db")) },
-		"redis":    func(t testing.TB) string { return testservices.Start(t, "redis").URL() },
+		"redis":    func(t testing.TB) string { return testkit.Start(t, "redis").URL() },
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
@@ -74,7 +74,7 @@ func everyStore(t *testing.T, test func(s *store)) {
 	}
 }
 
-func (s *store) must(err error) { s.Helper(); testservices.Must(s, err) }
+func (s *store) must(err error) { s.Helper(); testkit.Must(s, err) }
 
 func (s *store) open(migrate bool) {
 	c := inbox.Config{Service: "shop", Logger: slog.New(slog.DiscardHandler)}

@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -30,9 +30,9 @@ func (s sample) finding(t *testing.T) string {
 	r, seed := &report{TB: t}, strings.Join(s.schema, ";\n")
 	msg := message.NewMessage("order-1", []byte(s.payload))
 	if s.dialect == "mariadb" {
-		sekalitest.Once(r, sekalitest.New(t, testservices.MariaDB(t), mysqlinbox.Migrate, mysqlinbox.Open, seed), msg, s.handler)
+		sekalitest.Once(r, sekalitest.New(t, testkit.MariaDB(t), mysqlinbox.Migrate, mysqlinbox.Open, seed), msg, s.handler)
 	} else {
-		sekalitest.Once(r, sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, seed), msg, s.handler)
+		sekalitest.Once(r, sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, seed), msg, s.handler)
 	}
 	return r.text
 }

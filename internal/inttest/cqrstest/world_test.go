@@ -15,7 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -56,7 +56,7 @@ func newWorld(t *testing.T) *world {
 	ctx := context.Background()
 	w := &world{TB: t, told: make(chan struct{}, 1000)}
 	var err error
-	w.db = testservices.Pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")))
+	w.db = testkit.Pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")))
 	w.must(sqliteinbox.Migrate(ctx, w.db, sqliteinbox.Config{}))
 	_, err = w.db.ExecContext(ctx, "CREATE TABLE effects (name TEXT NOT NULL)")
 	w.must(err)
@@ -76,7 +76,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-func (w *world) must(err error) { w.Helper(); testservices.Must(w, err) }
+func (w *world) must(err error) { w.Helper(); testkit.Must(w, err) }
 
 // release runs a router with the stack. add adds the processors, and between is middleware
 // between the stack and the processors.

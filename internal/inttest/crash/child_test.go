@@ -19,6 +19,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	_ "github.com/lib/pq"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -158,19 +159,19 @@ type process struct {
 func start(t *testing.T, s settings) *process {
 	t.Helper()
 	self, err := os.Executable()
-	must(t, err)
+	testkit.Must(t, err)
 	text, err := json.Marshal(s)
-	must(t, err)
+	testkit.Must(t, err)
 	p := &process{t: t, cmd: exec.Command(self), lines: make(chan string, 16)}
 	p.cmd.Env = append(os.Environ(), childVariable+"="+string(text))
 	p.log, err = os.Create(t.TempDir() + "/log")
-	must(t, err)
+	testkit.Must(t, err)
 	p.cmd.Stderr = p.log
 	p.stdin, err = p.cmd.StdinPipe()
-	must(t, err)
+	testkit.Must(t, err)
 	out, err := p.cmd.StdoutPipe()
-	must(t, err)
-	must(t, p.cmd.Start())
+	testkit.Must(t, err)
+	testkit.Must(t, p.cmd.Start())
 	go func() {
 		defer close(p.lines)
 		for scan := bufio.NewScanner(out); scan.Scan(); {
@@ -215,7 +216,7 @@ func (p *process) says(want ...string) {
 // kill ends the child with SIGKILL, and checks that this was the cause of its end.
 func (p *process) kill() {
 	p.t.Helper()
-	must(p.t, p.cmd.Process.Kill())
+	testkit.Must(p.t, p.cmd.Process.Kill())
 	p.end()
 	ws, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus)
 	if !ok || !ws.Signaled() || ws.Signal() != syscall.SIGKILL {
@@ -226,7 +227,7 @@ func (p *process) kill() {
 // stop has the child drain and end.
 func (p *process) stop() {
 	p.t.Helper()
-	must(p.t, p.stdin.Close())
+	testkit.Must(p.t, p.stdin.Close())
 	p.end()
 	if !p.cmd.ProcessState.Success() {
 		p.t.Fatalf("the child ended with %s", p.cmd.ProcessState)

@@ -8,7 +8,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -96,9 +96,9 @@ func TestNextConsumerWaitsForTheTransactionOfADeadOne(t *testing.T) {
 
 			next := start(t, w.settings)
 			next.says(ready)
-			testservices.Until(w.t, "the claim of the next consumer waits for a lock", func() bool {
+			testkit.Until(w.t, "the claim of the next consumer waits for a lock", func() bool {
 				var n int
-				must(t, w.db.QueryRowContext(t.Context(), `SELECT count(*) FROM pg_stat_activity
+				testkit.Must(t, w.db.QueryRowContext(t.Context(), `SELECT count(*) FROM pg_stat_activity
 					WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%processed_messages%' AND pid <> pg_backend_pid()`).Scan(&n))
 				return n == 1
 			})
@@ -122,21 +122,21 @@ type world struct {
 func newWorld(t *testing.T, store string) *world {
 	t.Helper()
 	w := &world{t: t, settings: settings{
-		Store: store, Database: testservices.NewPostgresDatabase(t), Broker: testservices.NewVirtualHost(t), Queue: "orders.stock",
+		Store: store, Database: testkit.NewPostgresDatabase(t), Broker: testkit.NewVirtualHost(t), Queue: "orders.stock",
 	}}
 	var err error
-	w.db = testservices.StrictPool(t, "postgres", w.settings.Database)
-	must(t, pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
+	w.db = testkit.StrictPool(t, "postgres", w.settings.Database)
+	testkit.Must(t, pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
 	// No key, so that a second effect is seen.
 	_, err = w.db.ExecContext(t.Context(), "CREATE TABLE effects (payload TEXT NOT NULL)")
-	must(t, err)
-	w.raw = testservices.Channel(t, w.settings.Broker)
+	testkit.Must(t, err)
+	w.raw = testkit.Channel(t, w.settings.Broker)
 	return w
 }
 
 func (w *world) publish() {
 	w.t.Helper()
-	must(w.t, w.raw.PublishWithContext(w.t.Context(), "", w.settings.Queue, true, false, amqp.Publishing{
+	testkit.Must(w.t, w.raw.PublishWithContext(w.t.Context(), "", w.settings.Queue, true, false, amqp.Publishing{
 		DeliveryMode: amqp.Persistent, Headers: amqp.Table{"event_id": "order-1"}, Body: []byte("lamp"),
 	}))
 }
@@ -145,14 +145,14 @@ func (w *world) publish() {
 func (w *world) left(n int) {
 	w.t.Helper()
 	tx, err := w.db.BeginTx(w.t.Context(), nil)
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	defer func() { _ = tx.Rollback() }()
 	// A dead session keeps its locks until the server notices.
 	_, err = tx.ExecContext(w.t.Context(), "LOCK TABLE processed_messages, effects IN ACCESS EXCLUSIVE MODE")
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	for _, table := range []string{"processed_messages", "effects"} {
 		var got int
-		must(w.t, tx.QueryRowContext(w.t.Context(), "SELECT count(*) FROM "+table).Scan(&got))
+		testkit.Must(w.t, tx.QueryRowContext(w.t.Context(), "SELECT count(*) FROM "+table).Scan(&got))
 		if got != n {
 			w.t.Errorf("%d rows in %s, want %d", got, table, n)
 		}
@@ -162,7 +162,7 @@ func (w *world) left(n int) {
 // queued waits until n messages are ready in the queue, and checks that there is no dead letter.
 func (w *world) queued(n int) {
 	w.t.Helper()
-	testservices.Until(w.t, "messages in the queue are as many as they must be", func() bool { return w.ready(w.settings.Queue) == n })
+	testkit.Until(w.t, "messages in the queue are as many as they must be", func() bool { return w.ready(w.settings.Queue) == n })
 	if letters := w.ready(rabbit.DeadLetterQueue(w.settings.Queue)); letters != 0 {
 		w.t.Errorf("%d dead letters, want none", letters)
 	}
@@ -171,7 +171,7 @@ func (w *world) queued(n int) {
 func (w *world) ready(queue string) int {
 	w.t.Helper()
 	q, err := w.raw.QueueDeclarePassive(queue, true, false, false, false, nil)
-	must(w.t, err)
+	testkit.Must(w.t, err)
 	return q.Messages
 }
 
@@ -185,5 +185,3 @@ func (w *world) await(what string, c <-chan struct{}) {
 		w.t.Fatalf("still waiting for %s", what)
 	}
 }
-
-var must = testservices.Must

@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"sync"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // What the drivers send, in lower case: the handler's statement, and a COMMIT with nothing else.
@@ -40,12 +42,12 @@ type holder struct {
 func hold(t *testing.T, database string, h *holder) (through string) {
 	t.Helper()
 	u, err := url.Parse(database)
-	must(t, err)
+	testkit.Must(t, err)
 	h.server = u.Host
 	h.held, h.released = make(chan struct{}), make(chan struct{})
 	h.release = sync.OnceFunc(func() { close(h.released) })
 	h.listener, err = net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testkit.Must(t, err)
 	h.running.Go(h.accept)
 	t.Cleanup(func() {
 		h.release()

@@ -12,7 +12,7 @@ import (
 	_ "github.com/uptrace/bun/driver/pgdriver" // driver "pg"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -43,7 +43,7 @@ func open(t *testing.T, db *sql.DB, log *slog.Logger) *inbox.Inbox {
 }
 
 func openPgdriver(t *testing.T) (*sql.DB, *inbox.Inbox) {
-	db, err := sql.Open("pg", testservices.NewPostgresDatabase(t))
+	db, err := sql.Open("pg", testkit.NewPostgresDatabase(t))
 	must(t, err)
 	return db, open(t, db, slog.New(slog.DiscardHandler))
 }

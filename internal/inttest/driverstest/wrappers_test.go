@@ -15,7 +15,7 @@ import (
 	nhat "go.nhat.io/otelsql"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -33,7 +33,7 @@ var wrappers = map[string]func(driverName, dsn string) (*sql.DB, error){
 
 func behindEachWrapper(t *testing.T, test func(t *testing.T, db *sql.DB, box *inbox.Inbox)) {
 	t.Parallel()
-	dsn := testservices.NewPostgresDatabase(t)
+	dsn := testkit.NewPostgresDatabase(t)
 	for wrapper, wrap := range wrappers {
 		for _, driverName := range []string{"postgres", "pgx", "pg"} {
 			t.Run(wrapper+"/"+driverName, func(t *testing.T) {

@@ -8,13 +8,13 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/sekali-mq/sekali/internal/inttest/faultproxy"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // throughPostgres returns a proxy to a database with an empty table orders, its URL through the proxy, and a connection beside.
 func throughPostgres(t *testing.T) (*faultproxy.Proxy, string, *pgx.Conn) {
 	t.Helper()
-	u, err := url.Parse(testservices.NewPostgresDatabase(t))
+	u, err := url.Parse(testkit.NewPostgresDatabase(t))
 	if err != nil {
 		t.Fatal(err)
 	}

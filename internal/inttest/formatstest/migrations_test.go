@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
-	"github.com/sekali-mq/sekali/internal/pinned"
+	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 )
 
 // A database that has run a migration never sees a later edit of it. Files are known by their name and content, so

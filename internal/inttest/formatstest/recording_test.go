@@ -14,7 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -64,7 +64,7 @@ func (r recording) loadTables(t *testing.T) shop.Database {
 	db, err := sql.Open(r.driver, dsn)
 	shop.Must(t, err)
 	defer db.Close()
-	_, err = db.Exec(testservices.PortableDump(r.file(t, ".sql")))
+	_, err = db.Exec(testkit.PortableDump(r.file(t, ".sql")))
 	shop.Must(t, err)
 	return d
 }

@@ -15,7 +15,7 @@ import (
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAReleaseInstallsAndRuns(t *testing.T) {
@@ -84,32 +84,32 @@ func readmeProgram(t *testing.T, database, broker string) (source, schema string
 
 // runReadme sends two orders to the README's program, one of them twice.
 func runReadme(t *testing.T, r *release) {
-	database, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
+	database, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
 	source, schema := readmeProgram(t, database, broker)
 	service := exec.CommandContext(t.Context(), r.build(t, "router/service", source))
 
 	db, err := sql.Open("postgres", database)
-	must(t, err)
+	testkit.Must(t, err)
 	defer db.Close()
 	_, err = db.Exec(schema)
-	must(t, err)
+	testkit.Must(t, err)
 	stock := func() (n int) {
-		must(t, db.QueryRow("SELECT n FROM stock").Scan(&n))
+		testkit.Must(t, db.QueryRow("SELECT n FROM stock").Scan(&n))
 		return n
 	}
 	want := stock() - 2
 
 	conn, err := amqp.Dial(broker)
-	must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close()
 
 	service.Stderr = t.Output()
-	must(t, service.Start())
+	testkit.Must(t, service.Start())
 	t.Cleanup(func() { service.Wait() })
 
-	testservices.Until(t, "the service consumes", func() bool {
+	testkit.Until(t, "the service consumes", func() bool {
 		channel, err := conn.Channel()
-		must(t, err)
+		testkit.Must(t, err)
 		defer channel.Close()
 		queue, err := channel.QueueDeclarePassive("orders.stock", true, false, false, false, nil)
 
@@ -117,15 +117,15 @@ func runReadme(t *testing.T, r *release) {
 	})
 
 	channel, err := conn.Channel()
-	must(t, err)
+	testkit.Must(t, err)
 	for _, event := range []string{"order-1", "order-1", "order-2"} {
 		order := amqp.Publishing{Body: []byte(`{"id": "` + event + `", "item": "apple"}`)}
-		must(t, channel.PublishWithContext(t.Context(), "", "orders.stock", false, false, order))
+		testkit.Must(t, channel.PublishWithContext(t.Context(), "", "orders.stock", false, false, order))
 	}
-	testservices.Until(t, "both orders are processed", func() bool { return stock() <= want })
+	testkit.Until(t, "both orders are processed", func() bool { return stock() <= want })
 
-	must(t, service.Process.Signal(syscall.SIGTERM))
-	must(t, service.Wait())
+	testkit.Must(t, service.Process.Signal(syscall.SIGTERM))
+	testkit.Must(t, service.Wait())
 	if got := stock(); got != want {
 		t.Errorf("the stock is %d, want %d", got, want)
 	}

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // release is a tagged copy of the checkout.
@@ -74,8 +76,8 @@ func (r *release) downloads() string { return filepath.Join(r.modCache, "cache",
 func (r *release) write(t *testing.T, name, text string) {
 	t.Helper()
 
-	must(t, os.MkdirAll(filepath.Dir(name), 0o700))
-	must(t, os.WriteFile(name, []byte(strings.ReplaceAll(text, owner, r.owner)), 0o600))
+	testkit.Must(t, os.MkdirAll(filepath.Dir(name), 0o700))
+	testkit.Must(t, os.WriteFile(name, []byte(strings.ReplaceAll(text, owner, r.owner)), 0o600))
 }
 
 // useGit makes the go command clone the repository.
@@ -95,7 +97,7 @@ func (r *release) useZips(t *testing.T) {
 	for _, plugin := range plugins {
 		run(t, proxy, "go", "mod", "download", r.query(plugin))
 	}
-	must(t, os.CopyFS(filepath.Join(proxy, r.owner), os.DirFS(filepath.Join(r.downloads(), r.owner))))
+	testkit.Must(t, os.CopyFS(filepath.Join(proxy, r.owner), os.DirFS(filepath.Join(r.downloads(), r.owner))))
 	r.evict(t)
 
 	t.Setenv("GONOPROXY", "")
@@ -108,7 +110,7 @@ func (r *release) evict(t *testing.T) {
 
 	paths := []string{filepath.Join(r.modCache, r.owner), filepath.Join(r.downloads(), r.owner)}
 	infos, err := filepath.Glob(filepath.Join(r.modCache, "cache", "vcs", "*.info"))
-	must(t, err)
+	testkit.Must(t, err)
 	for _, info := range infos {
 		if clone := strings.TrimSuffix(info, ".info"); strings.Contains(read(t, info), r.owner) {
 			paths = append(paths, info, clone, clone+".lock")
@@ -118,7 +120,7 @@ func (r *release) evict(t *testing.T) {
 	for _, path := range paths {
 		if _, err := os.Stat(path); err == nil {
 			run(t, r.modCache, "chmod", "-R", "u+w", path)
-			must(t, os.RemoveAll(path))
+			testkit.Must(t, os.RemoveAll(path))
 		}
 	}
 }

@@ -7,19 +7,21 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // Another module cannot import internal packages, so this proves that the public port is enough.
 func TestATransportInAnotherModule(t *testing.T) {
 	root, err := filepath.Abs(checkout)
-	must(t, err)
+	testkit.Must(t, err)
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS("testdata/transport")))
+	testkit.Must(t, os.CopyFS(dir, os.DirFS("testdata/transport")))
 
 	// The requirements of the checkout, so that nothing must be resolved.
 	module := strings.Replace(read(t, checkout, "go.mod"), "module "+owner+"sekali", "module example.com/transport", 1)
-	must(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(module), 0o600))
-	must(t, os.WriteFile(filepath.Join(dir, "go.sum"), []byte(read(t, checkout, "go.sum")), 0o600))
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(module), 0o600))
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, "go.sum"), []byte(read(t, checkout, "go.sum")), 0o600))
 	t.Setenv("GOWORK", "off")
 	run(t, dir, "go", "mod", "edit", "-require="+owner+"sekali@"+version, "-replace="+owner+"sekali="+root)
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 const (
@@ -31,9 +31,7 @@ func read(t *testing.T, path ...string) string {
 	t.Helper()
 
 	text, err := os.ReadFile(filepath.Join(path...))
-	must(t, err)
+	testkit.Must(t, err)
 
 	return string(text)
 }
-
-var must = testservices.Must

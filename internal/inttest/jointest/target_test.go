@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	_ "github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -43,7 +43,7 @@ var targets = []namedTarget{
 	{"pq", func(t *testing.T) *target { return onPostgres(t, "postgres") }},
 	{"stdlib", func(t *testing.T) *target { return onPostgres(t, "pgx") }},
 	{"pgx", func(t *testing.T) *target { return onPostgres(t, "") }},
-	{"mariadb", func(t *testing.T) *target { return onMySQL(t, testservices.NewMariaDBDatabase(t)) }},
+	{"mariadb", func(t *testing.T) *target { return onMySQL(t, testkit.NewMariaDBDatabase(t)) }},
 	{"sqlite", onSQLite},
 }
 
@@ -78,11 +78,11 @@ func newTarget(t *testing.T, d dialect, driver string, admin *sql.DB, source fun
 
 // onPostgres connects as a role of its own, because row-level security does not bind a superuser.
 func onPostgres(t *testing.T, driver string) *target {
-	server, role := openSQL(t, "postgres", testservices.Postgres(t)), testservices.Name(t)
+	server, role := openSQL(t, "postgres", testkit.Postgres(t)), testkit.Name(t)
 	must(server.Exec(fmt.Sprintf("CREATE ROLE %s LOGIN PASSWORD '%[1]s' IN ROLE pg_monitor", role)))
 	t.Cleanup(func() { must(server.Exec("DROP ROLE " + role)) })
 
-	database := testservices.NewPostgresDatabase(t)
+	database := testkit.NewPostgresDatabase(t)
 	source := func(l level, plain bool) string {
 		u := must(url.Parse(database))
 		u.User = url.UserPassword(role, role)

@@ -13,8 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -29,7 +29,7 @@ func TestAliases(t *testing.T) {
 	for name, open := range testinbox.Databases {
 		t.Run(name, func(t *testing.T) {
 			db, box, err := open(t)
-			must(t, err)
+			testkit.Must(t, err)
 
 			onStore(t, box)
 			t.Run("verdicts", func(t *testing.T) { verdicts(newRig(t, box), db) })
@@ -38,13 +38,13 @@ func TestAliases(t *testing.T) {
 	}
 
 	t.Run("redis", func(t *testing.T) {
-		options, err := redis.ParseURL(testservices.Start(t, "redis").URL())
-		must(t, err)
+		options, err := redis.ParseURL(testkit.Start(t, "redis").URL())
+		testkit.Must(t, err)
 		client := redis.NewClient(options)
 		defer client.Close()
 
 		box, err := redisinbox.Open(t.Context(), client, redisinbox.Config{Config: inbox.Config{Service: "shop"}})
-		must(t, err)
+		testkit.Must(t, err)
 		onStore(t, box)
 	})
 }
@@ -61,11 +61,11 @@ func onStore(t *testing.T, box *inbox.Inbox) {
 
 func onLedger(t *testing.T, box *inbox.Inbox, db *sql.DB) {
 	t.Helper()
-	must(t, calls.Migrate(t.Context(), db))
+	testkit.Must(t, calls.Migrate(t.Context(), db))
 	ledger, err := calls.Open(t.Context(), db)
-	must(t, err)
+	testkit.Must(t, err)
 	box, err = ledger.Inbox(box, nil, "", calls.Config{})
-	must(t, err)
+	testkit.Must(t, err)
 
 	for name, scenario := range scenarios {
 		t.Run(name, func(t *testing.T) { scenario(newRig(t, box)) })
@@ -141,7 +141,7 @@ func forget(r *rig) {
 			r.ran(1, first(s), r.send(s))
 
 			_, err := r.box.Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
-			must(r.t, err)
+			testkit.Must(r.t, err)
 			if stats, err := r.box.Stats(r.t.Context(), r.name); err != nil || stats.Claims != 0 {
 				r.t.Fatalf("%d rows are left of %s: %v", stats.Claims, key, err)
 			}
@@ -194,9 +194,9 @@ func unanswered(r *rig, ledger *calls.Ledger) {
 
 func verdicts(r *rig, db *sql.DB) {
 	ctx := r.t.Context()
-	must(r.t, dlq.Migrate(ctx, db))
+	testkit.Must(r.t, dlq.Migrate(ctx, db))
 	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": r.box}})
-	must(r.t, err)
+	testkit.Must(r.t, err)
 
 	zipped := forms(r.t, "v")[1]
 	r.ran(4, r.send(knative("/north", "17")), r.sendOld(knative("/north", "18")), r.sendOld(zipped), r.send(upper("e", "1")))
@@ -215,10 +215,10 @@ func verdicts(r *rig, db *sql.DB) {
 		msg.Metadata.Set(wire.HeaderReason, "failed")
 		msg.Metadata.Set(wire.HeaderConsumer, r.name)
 		msg.Metadata.Set(wire.HeaderLetterKey, c.key)
-		must(r.t, letters.Collector(dlq.CollectorConfig{Queue: r.name})(msg))
+		testkit.Must(r.t, letters.Collector(dlq.CollectorConfig{Queue: r.name})(msg))
 
 		stored, err := letters.Get(ctx, int64(i+1))
-		must(r.t, err)
+		testkit.Must(r.t, err)
 		if got, err := letters.Judge(ctx, stored); err != nil || got[0].Verdict != c.want {
 			r.t.Errorf("letter %s: %+v, %v, want %s", c.key, got, err, c.want)
 		}

@@ -10,20 +10,20 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/inttest/release"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
 
 func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	build := func(v release.Version) func(want string, all ...sent) {
 		program := release.Build(t, v, "testdata/consumer")
 		return func(want string, all ...sent) {
 			t.Helper()
 			input, err := json.Marshal(all) //nolint:musttag // the fields have Go's names
-			must(t, err)
+			testkit.Must(t, err)
 
 			cmd := exec.CommandContext(t.Context(), program, url, t.Name(), rule)
 			cmd.Stdin, cmd.Stderr = bytes.NewReader(input), t.Output()
@@ -36,13 +36,13 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 	format3("ran", zipped("1", "2"))
 
 	box, err := pginbox.Open(t.Context(), testinbox.Open(t, "postgres", url), pginbox.Config{Config: inbox.Config{Service: "shop"}})
-	must(t, err)
+	testkit.Must(t, err)
 	r := newRig(t, box)
 
 	typed := sent{"t", map[string]string{"event_id": "typed", "type": "paid"}, []byte("{}")}
 	all := []sent{zipped("1", "2"), plain("2", "m"), zipped("3", "4"), plain("4", "n"), plain("6", "o"), zipped("5", "6"), typed}
 	for _, s := range all {
-		must(t, r.send(s))
+		testkit.Must(t, r.send(s))
 	}
 	r.ran(6)
 

@@ -16,8 +16,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -50,16 +50,16 @@ func TestAnAliasDoesNotTakeTheKeyOfAnotherEvent(t *testing.T) {
 	for name, open := range testinbox.Databases {
 		t.Run(name, func(t *testing.T) {
 			db, box, err := open(t)
-			must(t, err)
+			testkit.Must(t, err)
 			onAnyStore(t, box)
 			t.Run("retention", func(t *testing.T) { aliasOutlivesTheSpare(newRig(t, box), db) })
 			t.Run("verdicts", func(t *testing.T) { collidingVerdicts(newRig(t, box), db) })
 
-			must(t, calls.Migrate(t.Context(), db))
+			testkit.Must(t, calls.Migrate(t.Context(), db))
 			ledger, err := calls.Open(t.Context(), db)
-			must(t, err)
+			testkit.Must(t, err)
 			box, err = ledger.Inbox(box, nil, "", calls.Config{})
-			must(t, err)
+			testkit.Must(t, err)
 			t.Run("calls", func(t *testing.T) {
 				each(t, box)
 				t.Run("open", func(t *testing.T) { openCalls(newRig(t, box), ledger) })
@@ -68,13 +68,13 @@ func TestAnAliasDoesNotTakeTheKeyOfAnotherEvent(t *testing.T) {
 	}
 
 	t.Run("redis", func(t *testing.T) {
-		options, err := redis.ParseURL(testservices.Start(t, "redis").URL())
-		must(t, err)
+		options, err := redis.ParseURL(testkit.Start(t, "redis").URL())
+		testkit.Must(t, err)
 		client := redis.NewClient(options)
 		defer client.Close()
 
 		box, err := redisinbox.Open(t.Context(), client, redisinbox.Config{Config: inbox.Config{Service: "shop"}})
-		must(t, err)
+		testkit.Must(t, err)
 		onAnyStore(t, box)
 	})
 }
@@ -144,7 +144,7 @@ func releasedAlias(r *rig) {
 func forgetOne(r *rig) {
 	forget := func(key string) {
 		_, err := r.box.Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
-		must(r.t, err)
+		testkit.Must(r.t, err)
 	}
 
 	for _, both := range [][2]sent{{zipped("1", "2"), plain("2", "m")}, {plain("4", "n"), zipped("3", "4")}} {
@@ -192,7 +192,7 @@ func drawn(r *rig) {
 		}
 
 		for n := range events {
-			must(r.t, r.send(forms[0](number(n), "last")))
+			testkit.Must(r.t, r.send(forms[0](number(n), "last")))
 		}
 		r.ran(events)
 	}
@@ -211,11 +211,11 @@ func aliasOutlivesTheSpare(r *rig, db *sql.DB) {
 		}
 		_, err := db.ExecContext(r.t.Context(), fmt.Sprintf(
 			"UPDATE processed_messages SET processed_at = %s WHERE consumer_name = '%s'", old, r.name))
-		must(r.t, err)
+		testkit.Must(r.t, err)
 		r.ran(1, r.send(second))
 
 		rows, err := r.box.Lookup(r.t.Context(), claim, identity.LinkOf(claim))
-		must(r.t, err)
+		testkit.Must(r.t, err)
 		if rows[0].ProcessedAt.Year() == 2020 || !identity.MadeAs(identity.MarkLink, rows[0], rows[1]) {
 			r.t.Errorf("a purge would delete the alias %s or its link: %+v", key, rows)
 		}
@@ -224,9 +224,9 @@ func aliasOutlivesTheSpare(r *rig, db *sql.DB) {
 
 func collidingVerdicts(r *rig, db *sql.DB) {
 	ctx := r.t.Context()
-	must(r.t, dlq.Migrate(ctx, db))
+	testkit.Must(r.t, dlq.Migrate(ctx, db))
 	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": r.box}})
-	must(r.t, err)
+	testkit.Must(r.t, err)
 	r.ran(5, r.send(zipped("1", "2")), r.send(upper("3", "4")), r.send(zipped("5", "6")), r.send(plain("6", "m")),
 		r.send(plain("8", "n")))
 
@@ -244,10 +244,10 @@ func collidingVerdicts(r *rig, db *sql.DB) {
 		msg.Metadata.Set(wire.HeaderReason, "failed")
 		msg.Metadata.Set(wire.HeaderConsumer, r.name)
 		msg.Metadata.Set(wire.HeaderLetterKey, c.key)
-		must(r.t, letters.Collector(dlq.CollectorConfig{Queue: r.name})(msg))
+		testkit.Must(r.t, letters.Collector(dlq.CollectorConfig{Queue: r.name})(msg))
 
 		stored, err := letters.Get(ctx, int64(i+1))
-		must(r.t, err)
+		testkit.Must(r.t, err)
 		if got, err := letters.Judge(ctx, stored); err != nil || got[0].Verdict != c.want {
 			r.t.Errorf("letter %s: %+v, %v, want %s", c.key, got, err, c.want)
 		}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inttest/release"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
@@ -24,11 +24,11 @@ func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
 }
 
 func besideRelease(t *testing.T, v release.Version) {
-	url, program := testservices.NewPostgresDatabase(t), release.Build(t, v, "testdata/consumer")
+	url, program := testkit.NewPostgresDatabase(t), release.Build(t, v, "testdata/consumer")
 	released := func(want string, all ...sent) {
 		t.Helper()
 		input, err := json.Marshal(all) //nolint:musttag // the fields have Go's names
-		must(t, err)
+		testkit.Must(t, err)
 
 		cmd := exec.CommandContext(t.Context(), program, url, t.Name(), rule)
 		cmd.Stdin, cmd.Stderr = bytes.NewReader(input), t.Output()
@@ -44,7 +44,7 @@ func besideRelease(t *testing.T, v release.Version) {
 		released("ran", knative("/north", tables))
 
 		box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-		must(t, err)
+		testkit.Must(t, err)
 		r := newRig(t, box)
 		for _, s := range up {
 			r.ran(0, r.send(s))
@@ -67,6 +67,6 @@ func besideRelease(t *testing.T, v release.Version) {
 		}
 		released("conflict", down...)
 
-		must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
+		testkit.Must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
 	}
 }

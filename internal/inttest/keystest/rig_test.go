@@ -10,7 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -39,8 +39,8 @@ func forms(t *testing.T, name string) []sent {
 	var zipped bytes.Buffer
 	w := gzip.NewWriter(&zipped)
 	_, err := w.Write([]byte(`{"order":{"id":"z` + name + `"}}`))
-	must(t, err)
-	must(t, w.Close())
+	testkit.Must(t, err)
+	testkit.Must(t, w.Close())
 
 	structured := map[string]string{"content-type": "application/cloudevents+json"}
 	return []sent{
@@ -75,22 +75,22 @@ func newRig(t *testing.T, box *inbox.Inbox) *rig {
 
 	r := &rig{t: t, name: t.Name(), box: box, inside: func(context.Context) error { return nil }}
 	key, err := inbox.ParseKey(rule)
-	must(t, err)
-	must(t, box.Register(t.Context(), inbox.Consumer{Name: r.name, Queue: r.name, KeyRule: rule}))
+	testkit.Must(t, err)
+	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: r.name, Queue: r.name, KeyRule: rule}))
 
 	once, err := middleware.NewIdempotent(box, middleware.Config{Consumer: r.name, Key: key})
-	must(t, err)
+	testkit.Must(t, err)
 	r.handler = once.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, r.run(msg.Context()) })
 	return r
 }
 
 func (r *rig) inBatches() *rig {
 	key, err := inbox.ParseKey(rule)
-	must(r.t, err)
+	testkit.Must(r.t, err)
 	stack, err := middleware.NewStack(r.box, r, middleware.StackConfig{
 		Config: middleware.Config{Consumer: r.name, Key: key}, Logger: slog.New(slog.NewTextHandler(&r.log, nil)),
 	})
-	must(r.t, err)
+	testkit.Must(r.t, err)
 
 	handle := stack.Batch(func(ctx context.Context, _ []*message.Message) error { return r.run(ctx) })
 	r.handler = func(msg *message.Message) ([]*message.Message, error) { return nil, handle(msg) }
@@ -123,11 +123,9 @@ func (r *rig) sendOld(s sent) error {
 func (r *rig) ran(want int32, errs ...error) {
 	r.t.Helper()
 	for _, err := range errs {
-		must(r.t, err)
+		testkit.Must(r.t, err)
 	}
 	if got := r.runs.Swap(0); got != want {
 		r.t.Fatalf("the handler ran %d times, want %d", got, want)
 	}
 }
-
-var must = testservices.Must

@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/sekali-mq/sekali/internal/dashboard"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/dashboard"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -86,7 +86,7 @@ func TestMetrics(t *testing.T) {
 	defer server.Close()
 	prom := r.startPrometheus()
 	r.must(prom.Scrape(map[string][]string{"shop": {strings.TrimPrefix(server.URL, "http://")}}))
-	testservices.Until(r, "the first scrape", func() bool {
+	testkit.Until(r, "the first scrape", func() bool {
 		answer, err := prom.Query(t.Context(), "sekali_paused")
 		return err == nil && len(answer) > 0
 	})
@@ -104,10 +104,10 @@ func TestMetrics(t *testing.T) {
 		{"broken", "5", ""},
 	} {
 		r.sell(t.Context(), m[0], m[1], m[2])
-		testservices.Until(r, "an empty outbox", func() bool { n, _, err := r.outbox.Waiting(t.Context()); return n == 0 && err == nil })
+		testkit.Until(r, "an empty outbox", func() bool { n, _, err := r.outbox.Waiting(t.Context()); return n == 0 && err == nil })
 	}
 	// An operator's pause is read again after 5 s.
-	testservices.Until(r, "the pause", func() bool {
+	testkit.Until(r, "the pause", func() bool {
 		r.sell(t.Context(), "paused", fmt.Sprint(time.Now().UnixNano()), "")
 		return r.scrape(r.prometheus)["sekali_paused cause=operator consumer=paused"] == 1
 	})
@@ -127,7 +127,7 @@ func TestMetrics(t *testing.T) {
 	}
 	wrong := ""
 	t.Cleanup(func() { t.Log("last wrong value:", wrong) })
-	testservices.Until(r, "the expected values", func() bool {
+	testkit.Until(r, "the expected values", func() bool {
 		got := r.scrape(r.prometheus)
 		for series, value := range want {
 			if got[series] != value {
@@ -176,7 +176,7 @@ func (r *rig) askEverything(prom *dashboard.Prometheus) {
 		}
 	}
 	for name, query := range queries {
-		testservices.Until(r, fmt.Sprintf("data for %s: %s", name, query), func() bool {
+		testkit.Until(r, fmt.Sprintf("data for %s: %s", name, query), func() bool {
 			answer, err := prom.Query(r.Context(), query)
 			r.must(err)
 			return slices.ContainsFunc(answer, func(s dashboard.Series) bool { return !math.IsNaN(s.Values[0]) })
@@ -187,7 +187,7 @@ func (r *rig) askEverything(prom *dashboard.Prometheus) {
 // startPrometheus starts a server with the alerts.
 func (r *rig) startPrometheus() *dashboard.Prometheus {
 	r.Helper()
-	testservices.Program(r, "prometheus")
+	testkit.Program(r, "prometheus")
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
 	defer cancel()
 	p, err := dashboard.Start(ctx, r.TempDir(), "../../../docs/dashboards/alerts.yml")

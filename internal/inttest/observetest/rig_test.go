@@ -17,7 +17,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -48,7 +48,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
-	r := &rig{TB: t, broker: testservices.NewVirtualHost(t), prometheus: prometheus.NewRegistry(), converted: prometheus.NewRegistry(), spans: tracetest.NewSpanRecorder()}
+	r := &rig{TB: t, broker: testkit.NewVirtualHost(t), prometheus: prometheus.NewRegistry(), converted: prometheus.NewRegistry(), spans: tracetest.NewSpanRecorder()}
 	ctx := context.Background()
 
 	exporter, err := otelprometheus.New(otelprometheus.WithRegisterer(r.converted), otelprometheus.WithoutScopeInfo(), otelprometheus.WithoutTargetInfo())
@@ -58,7 +58,7 @@ func newRig(t *testing.T) *rig {
 	r.must(err)
 	metrics := sekaliprom.New()
 
-	config, err := pgxpool.ParseConfig(testservices.NewPostgresDatabase(t))
+	config, err := pgxpool.ParseConfig(testkit.NewPostgresDatabase(t))
 	r.must(err)
 	config.ConnConfig.Tracer = otelpgx.NewTracer(otelpgx.WithTracerProvider(r.traces))
 	pool, err := pgxpool.NewWithConfig(ctx, config)
@@ -92,7 +92,7 @@ func newRig(t *testing.T) *rig {
 	return r
 }
 
-func (r *rig) must(err error) { r.Helper(); testservices.Must(r, err) }
+func (r *rig) must(err error) { r.Helper(); testkit.Must(r, err) }
 
 func (r *rig) exec(statement string, args ...any) {
 	r.Helper()
@@ -103,7 +103,7 @@ func (r *rig) exec(statement string, args ...any) {
 // run runs the service until the test or stop ends it.
 func (r *rig) run() (stop func()) {
 	r.Helper()
-	return testservices.Run(r, r.svc.Run, r.svc.Watermill().Running())
+	return testkit.Run(r, r.svc.Run, r.svc.Watermill().Running())
 }
 
 // sell writes a message in a transaction of its own, as a producer does.

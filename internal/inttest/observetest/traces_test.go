@@ -18,7 +18,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -220,7 +220,7 @@ func (r *rig) trace(id trace.TraceID, want string) {
 			r.Logf("the trace is:\n%s", got)
 		}
 	})
-	testservices.Until(r, "the trace", func() bool { got = r.tree(id); return got == want })
+	testkit.Until(r, "the trace", func() bool { got = r.tree(id); return got == want })
 }
 
 // follow sells an order whose handler takes batches. The span of the batch has a link to the trace, and its own
@@ -229,7 +229,7 @@ func (r *rig) follow(want string) {
 	r.Helper()
 	id := r.start()
 	r.trace(id, want)
-	testservices.Until(r, "the span of the batch", func() bool {
+	testkit.Until(r, "the span of the batch", func() bool {
 		for _, s := range r.spans.Ended() {
 			for _, link := range s.Links() {
 				if link.SpanContext.TraceID() == id {

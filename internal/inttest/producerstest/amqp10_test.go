@@ -13,7 +13,7 @@ import (
 	"github.com/cloudevents/sdk-go/v2/types"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func lampEvent(w *world) event.Event {
@@ -29,7 +29,7 @@ func lampEvent(w *world) event.Event {
 
 // RabbitMQ makes headers of the application properties that clients of AMQP 1.0 send, such as Qpid JMS.
 func TestAMQP10(t *testing.T) {
-	w := newWorld(t, testservices.NewVirtualHost(t))
+	w := newWorld(t, testkit.NewVirtualHost(t))
 	old, err := amqp.Dial(w.broker)
 	w.must(err)
 	version, _ := old.Properties["version"].(string)
@@ -76,8 +76,8 @@ func TestAMQP10(t *testing.T) {
 
 // An event of the Go SDK in structured mode.
 func TestCloudEventsSDK(t *testing.T) {
-	w := newWorld(t, testservices.NewVirtualHost(t))
-	ch := testservices.Channel(t, w.broker)
+	w := newWorld(t, testkit.NewVirtualHost(t))
+	ch := testkit.Channel(t, w.broker)
 	body, err := json.Marshal(lampEvent(w))
 	w.must(err)
 	w.twice("/shop|order-1", string(body), func() {

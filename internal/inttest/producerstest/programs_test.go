@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // long also runs the programs whose clients take long to install.
@@ -49,7 +49,7 @@ func TestProgramsOfThePage(t *testing.T) {
 			_, program, _ := strings.Cut(section, "\n```")
 			_, program, _ = strings.Cut(program, "\n") // without the name of the language
 			program, _, _ = strings.Cut(program, "\n```")
-			w := newWorld(t, testservices.NewVirtualHost(t))
+			w := newWorld(t, testkit.NewVirtualHost(t))
 			send := p.client.install(w, program)
 			w.twice(p.key, p.body, send)
 		})

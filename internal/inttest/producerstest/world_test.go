@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -37,7 +37,7 @@ func newWorld(t testing.TB, broker string) *world {
 	t.Helper()
 	w := &world{TB: t, broker: broker, events: make(chan inbox.Event, 100)}
 	var err error
-	w.db = testservices.Pool(t, "postgres", testservices.NewPostgresDatabase(t))
+	w.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 	w.must(pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
 	// Without a unique key, so that a second effect is seen.
 	_, err = w.db.ExecContext(t.Context(), "CREATE TABLE effects (body TEXT NOT NULL)")
@@ -57,11 +57,11 @@ func newWorld(t testing.TB, broker string) *world {
 		_, err = tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ($1)", string(msg.Payload))
 		return err
 	}))
-	testservices.Run(t, svc.Run, svc.Watermill().Running())
+	testkit.Run(t, svc.Run, svc.Watermill().Running())
 	return w
 }
 
-func (w *world) must(err error) { w.Helper(); testservices.Must(w, err) }
+func (w *world) must(err error) { w.Helper(); testkit.Must(w, err) }
 
 // twice sends a message two times. The first one must take effect under this key, and the second
 // one must be its duplicate.

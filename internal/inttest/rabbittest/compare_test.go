@@ -12,7 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -23,7 +23,7 @@ import (
 //	go test -run '^$' -bench AgainstOthers ./rabbittest
 func BenchmarkAgainstOthers(b *testing.B) {
 	const rounds = 5
-	url := testservices.NewVirtualHost(b)
+	url := testkit.NewVirtualHost(b)
 	contests := []contest{
 		{"consume/bare", 20_000, consumeBare},
 		{"consume/ours", 20_000, consumeOurs},
@@ -37,7 +37,7 @@ func BenchmarkAgainstOthers(b *testing.B) {
 		rates := map[string][]float64{}
 		for range rounds {
 			for _, c := range contests {
-				q := testservices.Name(b)
+				q := testkit.Name(b)
 				rates[c.name] = append(rates[c.name], float64(c.n)/c.run(b, url, q, c.n).Seconds())
 				remove(b, url, q)
 			}
@@ -70,11 +70,11 @@ type contest struct {
 func onChannel(b *testing.B, url string, f func(ch *amqp091.Channel) error) {
 	b.Helper()
 	conn, err := amqp091.Dial(url)
-	must(b, err)
+	testkit.Must(b, err)
 	defer conn.Close()
 	ch, err := conn.Channel()
-	must(b, err)
-	must(b, f(ch))
+	testkit.Must(b, err)
+	testkit.Must(b, f(ch))
 }
 
 func declare(b *testing.B, url, queue string) {
@@ -96,7 +96,7 @@ func remove(b *testing.B, url, queue string) {
 func ours(b *testing.B, url string) *rabbit.Connection {
 	b.Helper()
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
-	must(b, err)
+	testkit.Must(b, err)
 	return conn
 }
 
@@ -112,13 +112,13 @@ func consumeBare(b *testing.B, url, queue string, n int) (took time.Duration) {
 	b.Helper()
 	fillN(b, url, queue, n)
 	onChannel(b, url, func(ch *amqp091.Channel) error {
-		must(b, ch.Qos(40, 0, false)) // as Concurrency 32 has it
+		testkit.Must(b, ch.Qos(40, 0, false)) // as Concurrency 32 has it
 		start := time.Now()
 		deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
-		must(b, err)
+		testkit.Must(b, err)
 		for range n {
 			d := <-deliveries
-			must(b, d.Ack(false))
+			testkit.Must(b, d.Ack(false))
 		}
 		took = time.Since(start)
 		return nil
@@ -132,7 +132,7 @@ func consumeOurs(b *testing.B, url, queue string, n int) time.Duration {
 	conn := ours(b, url)
 	defer conn.Close()
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 32})
-	must(b, err)
+	testkit.Must(b, err)
 	defer sub.Close()
 	return drainN(b, sub, queue, n)
 }
@@ -141,7 +141,7 @@ func consumeTheirs(b *testing.B, url, queue string, n int) time.Duration {
 	b.Helper()
 	fillN(b, url, queue, n)
 	sub, err := wamqp.NewSubscriber(wamqp.NewDurableQueueConfig(url), watermill.NopLogger{})
-	must(b, err)
+	testkit.Must(b, err)
 	defer sub.Close()
 	return drainN(b, sub, queue, n)
 }
@@ -150,7 +150,7 @@ func drainN(b *testing.B, sub message.Subscriber, queue string, n int) time.Dura
 	b.Helper()
 	start := time.Now()
 	msgs, err := sub.Subscribe(context.Background(), queue)
-	must(b, err)
+	testkit.Must(b, err)
 	for range n {
 		(<-msgs).Ack()
 	}
@@ -161,11 +161,11 @@ func publishBare(b *testing.B, url, queue string, n int) (took time.Duration) {
 	b.Helper()
 	declare(b, url, queue)
 	onChannel(b, url, func(ch *amqp091.Channel) error {
-		must(b, ch.Confirm(false))
+		testkit.Must(b, ch.Confirm(false))
 		start := time.Now()
 		for range n {
 			c, err := ch.PublishWithDeferredConfirm("", queue, true, false, amqp091.Publishing{DeliveryMode: amqp091.Persistent, Body: make([]byte, 200)})
-			must(b, err)
+			testkit.Must(b, err)
 			c.Wait()
 		}
 		took = time.Since(start)
@@ -190,13 +190,13 @@ func publishOurs(b *testing.B, url, queue string, n, size int) time.Duration {
 	conn := ours(b, url)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	must(b, err)
+	testkit.Must(b, err)
 	defer pub.Close()
-	must(b, pub.Publish(queue, batch(1)...)) // watermill-amqp is connected already, too
+	testkit.Must(b, pub.Publish(queue, batch(1)...)) // watermill-amqp is connected already, too
 	msgs := batch(n)
 	start := time.Now()
 	for chunk := range slices.Chunk(msgs, size) {
-		must(b, pub.Publish(queue, chunk...))
+		testkit.Must(b, pub.Publish(queue, chunk...))
 	}
 	return time.Since(start)
 }
@@ -208,12 +208,12 @@ func publishTheirs(b *testing.B, url, queue string, n int) time.Duration {
 	config.Publish.ConfirmDelivery = true
 	config.Publish.ChannelPoolSize = 1 // otherwise each message gets a new channel
 	pub, err := wamqp.NewPublisher(config, watermill.NopLogger{})
-	must(b, err)
+	testkit.Must(b, err)
 	defer pub.Close()
 	msgs := batch(n)
 	start := time.Now()
 	for chunk := range slices.Chunk(msgs, 100) {
-		must(b, pub.Publish(queue, chunk...))
+		testkit.Must(b, pub.Publish(queue, chunk...))
 	}
 	return time.Since(start)
 }
@@ -225,7 +225,7 @@ func fillN(b *testing.B, url, queue string, n int) {
 	conn := ours(b, url)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	must(b, err)
+	testkit.Must(b, err)
 	defer pub.Close()
-	must(b, pub.Publish(queue, batch(n)...))
+	testkit.Must(b, pub.Publish(queue, batch(n)...))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/inttest/faultproxy"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -21,7 +21,7 @@ import (
 // parameters of the URL.
 func throughProxy(t *testing.T, options string, c rabbit.ConnectionConfig) (*rabbit.Connection, *faultproxy.Proxy) {
 	t.Helper()
-	u, err := url.Parse(testservices.NewVirtualHost(t))
+	u, err := url.Parse(testkit.NewVirtualHost(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,20 +35,18 @@ func throughProxy(t *testing.T, options string, c rabbit.ConnectionConfig) (*rab
 	return conn, proxy
 }
 
-var must = testservices.Must
-
 // The network cuts connections again and again. Every confirmed message arrives.
 func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 	t.Parallel()
 	conn, proxy := throughProxy(t, "", rabbit.ConnectionConfig{ReconnectMax: 200 * time.Millisecond})
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 16, Topology: topology, CloseTimeout: 5 * time.Second})
-	must(t, err)
+	testkit.Must(t, err)
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	must(t, err)
-	q := testservices.Name(t)
+	testkit.Must(t, err)
+	q := testkit.Name(t)
 	msgs, err := sub.Subscribe(context.Background(), q)
-	must(t, err)
+	testkit.Must(t, err)
 
 	var mu sync.Mutex
 	got := map[string]int{}
@@ -62,7 +60,7 @@ func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 		}
 	})
 	sent, unknown := 0, 0
-	for round := range testservices.Size(12, 48) {
+	for round := range testkit.Size(12, 48) {
 		batch := make([]*message.Message, 50)
 		for i := range batch {
 			batch[i] = message.NewMessage(fmt.Sprint(sent+i), []byte("x"))
@@ -108,9 +106,9 @@ func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 			t.Fatalf("%d of %d confirmed messages arrived", n, sent)
 		}
 	}
-	must(t, sub.Close())
+	testkit.Must(t, sub.Close())
 	handlers.Wait()
-	must(t, pub.Close())
+	testkit.Must(t, pub.Close())
 }
 
 // The network drops everything without an error. Heartbeats find that out, and Publish and Close do not
@@ -127,26 +125,26 @@ func TestNetworkDropsEverything(t *testing.T) {
 				}
 			}})
 			defer proxy.Heal()
-			q := testservices.Name(t)
+			q := testkit.Name(t)
 			topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
 			sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
-			must(t, err)
+			testkit.Must(t, err)
 			pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Timeout: time.Second})
-			must(t, err)
+			testkit.Must(t, err)
 			_, err = sub.Subscribe(context.Background(), q)
-			must(t, err)
-			testservices.Until(t, "an open channel", func() bool { return pub.Publish(q, message.NewMessage("1", nil)) == nil })
+			testkit.Must(t, err)
+			testkit.Until(t, "an open channel", func() bool { return pub.Publish(q, message.NewMessage("1", nil)) == nil })
 
 			before := lost.Load()
 			proxy.BlackHole()
 			if heartbeat == "2" {
-				testservices.Until(t, "heartbeats that end the connection", func() bool { return lost.Load() > before })
+				testkit.Until(t, "heartbeats that end the connection", func() bool { return lost.Load() > before })
 			} else if err := pub.Publish(q, message.NewMessage("2", nil)); !errors.Is(err, rabbit.ErrUnknown) {
 				t.Errorf("publish without a network: %v", err)
 			}
-			must(t, sub.Close())
+			testkit.Must(t, sub.Close())
 			_ = pub.Close()
-			must(t, conn.Close())
+			testkit.Must(t, conn.Close())
 			if heartbeat == "60" && lost.Load() > before {
 				t.Error("Publish or Close waited for the heartbeats")
 			}

@@ -14,7 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/inttest/faultproxy"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -22,31 +22,31 @@ import (
 func echo(t *testing.T, url string, c rabbit.ConnectionConfig) (*rabbit.Connection, func()) {
 	t.Helper()
 	conn, err := rabbit.NewConnection(url, c)
-	must(t, err)
+	testkit.Must(t, err)
 	topology := &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}}
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
-	must(t, err)
+	testkit.Must(t, err)
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() { _ = errors.Join(sub.Close(), pub.Close(), conn.Close()) })
 
-	queue := testservices.Name(t)
+	queue := testkit.Name(t)
 	msgs, err := sub.Subscribe(t.Context(), queue)
-	must(t, err)
+	testkit.Must(t, err)
 
 	return conn, func() {
 		t.Helper()
-		id := testservices.Name(t)
-		testservices.Until(t, "a confirm", func() bool { return pub.Publish(queue, message.NewMessage(id, nil)) == nil })
-		testservices.Until(t, "a delivery", func() bool { msg := receive(t, msgs); msg.Ack(); return msg.UUID == id })
+		id := testkit.Name(t)
+		testkit.Until(t, "a confirm", func() bool { return pub.Publish(queue, message.NewMessage(id, nil)) == nil })
+		testkit.Until(t, "a delivery", func() bool { msg := receive(t, msgs); msg.Ack(); return msg.UUID == id })
 	}
 }
 
 func TestFailover(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewVirtualHost(t)
+	direct := testkit.NewVirtualHost(t)
 	u, err := url.Parse(direct)
-	must(t, err)
+	testkit.Must(t, err)
 
 	t.Run("ReadyTellsAFrozenBrokerFromAnEmptyQueue", func(t *testing.T) {
 		t.Parallel()
@@ -56,12 +56,12 @@ func TestFailover(t *testing.T) {
 		pass()
 
 		proxy.BlackHole()
-		testservices.Until(t, "an error of Ready", func() bool { return conn.Ready() != nil })
-		must(t, idle.Ready())
+		testkit.Until(t, "an error of Ready", func() bool { return conn.Ready() != nil })
+		testkit.Must(t, idle.Ready())
 
 		proxy.Heal()
 		pass()
-		testservices.Until(t, "Ready", func() bool { return conn.Ready() == nil })
+		testkit.Until(t, "Ready", func() bool { return conn.Ready() == nil })
 	})
 
 	t.Run("FrozenAndDeadNodesAreLeft", func(t *testing.T) {
@@ -107,10 +107,10 @@ func TestFailover(t *testing.T) {
 		t.Parallel()
 		conn, proxy := throughProxy(t, "heartbeat=60", rabbit.ConnectionConfig{})
 		pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{AllowUnroutable: true})
-		must(t, err)
+		testkit.Must(t, err)
 		defer pub.Close()
 		msg := message.NewMessage("1", nil)
-		must(t, pub.Publish("none", msg))
+		testkit.Must(t, pub.Publish("none", msg))
 
 		proxy.BlackHole()
 		ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
@@ -122,7 +122,7 @@ func TestFailover(t *testing.T) {
 		const confirmSelect = "\x00\x55\x00\x0a"
 		opened := proxy.LoseRequest(confirmSelect, 1)
 		proxy.Heal()
-		must(t, pub.Publish("none", msg))
+		testkit.Must(t, pub.Publish("none", msg))
 		select {
 		case <-opened.Struck():
 		default:
@@ -135,14 +135,14 @@ func TestFailover(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "password")
 		login := "amqp://" + u.User.Username() + ":wrong@" + u.Host + u.Path + "?password_file=" + url.QueryEscape(file)
 		conn, err := rabbit.NewConnection(login, rabbit.ConnectionConfig{})
-		must(t, err)
+		testkit.Must(t, err)
 		defer conn.Close()
 		if err := conn.FindQueue(t.Context(), "none"); !errors.Is(err, os.ErrNotExist) {
 			t.Fatalf("without the file: %v", err)
 		}
 
 		password, _ := u.User.Password()
-		must(t, os.WriteFile(file, []byte(password+"\n"), 0o600))
-		testservices.Until(t, "a login", func() bool { return errors.Is(conn.FindQueue(t.Context(), "none"), rabbit.ErrNoQueue) })
+		testkit.Must(t, os.WriteFile(file, []byte(password+"\n"), 0o600))
+		testkit.Until(t, "a login", func() bool { return errors.Is(conn.FindQueue(t.Context(), "none"), rabbit.ErrNoQueue) })
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/tests"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -24,11 +24,11 @@ var restart bool
 // Watermill's own suite, with 32 messages at once.
 func TestWatermillSuite(t *testing.T) {
 	var url string
-	features := tests.Features{ConsumerGroups: true, Persistent: true, ForceShort: testservices.Size(true, false)}
+	features := tests.Features{ConsumerGroups: true, Persistent: true, ForceShort: testkit.Size(true, false)}
 	if restart {
 		url, features.RestartServiceCommand = restartable(t)
 	} else {
-		url = testservices.NewVirtualHost(t)
+		url = testkit.NewVirtualHost(t)
 	}
 	bed := suiteBed(url, "quorum", rabbit.SubscriberConfig{Concurrency: 32})
 	tests.TestPubSub(t, features, ofGroup("test", bed), bed)
@@ -36,10 +36,10 @@ func TestWatermillSuite(t *testing.T) {
 
 // The same suite with one message at a time, in order, on classic queues.
 func TestWatermillSuiteInOrder(t *testing.T) {
-	bed := suiteBed(testservices.NewVirtualHost(t), "classic", rabbit.SubscriberConfig{Concurrency: 1, Prefetch: 16})
+	bed := suiteBed(testkit.NewVirtualHost(t), "classic", rabbit.SubscriberConfig{Concurrency: 1, Prefetch: 16})
 	tests.TestPubSub(t, tests.Features{
 		ConsumerGroups: true, Persistent: true, GuaranteedOrder: true, GuaranteedOrderWithSingleSubscriber: true,
-		ForceShort: testservices.Size(true, false),
+		ForceShort: testkit.Size(true, false),
 	}, ofGroup("test", bed), bed)
 }
 
@@ -145,7 +145,7 @@ func (s patientSubscriber) Subscribe(ctx context.Context, topic string) (<-chan 
 // restartable starts a broker that the suite can restart with a command.
 func restartable(t *testing.T) (url string, restart []string) {
 	t.Helper()
-	testservices.RabbitMQ(t) // skips without services
+	testkit.RabbitMQ(t) // skips without services
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -38,21 +38,21 @@ func receive(t *testing.T, msgs <-chan *message.Message) *message.Message {
 // The first step to Sekali: watermill-amqp gets our marshaler, and reads messages that its own
 // one nacks again and again.
 func TestMarshalerInWatermillAMQP(t *testing.T) {
-	url, q := testservices.NewVirtualHost(t), testservices.Name(t)
+	url, q := testkit.NewVirtualHost(t), testkit.Name(t)
 	config := wamqp.NewDurableQueueConfig(url)
 	config.Marshaler = rabbit.DefaultMarshaler{}
 	sub, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer sub.Close()
 	msgs, err := sub.Subscribe(context.Background(), q)
-	must(t, err)
+	testkit.Must(t, err)
 
 	conn, err := amqp091.Dial(url)
-	must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close()
 	ch, err := conn.Channel()
-	must(t, err)
-	must(t, ch.PublishWithContext(context.Background(), "", q, true, false, amqp091.Publishing{
+	testkit.Must(t, err)
+	testkit.Must(t, ch.PublishWithContext(context.Background(), "", q, true, false, amqp091.Publishing{
 		MessageId: "m1", CorrelationId: "c1",
 		Headers: amqp091.Table{"n": int64(5), "x-death": []any{amqp091.Table{"count": int64(1)}}, "nil": nil},
 	}))
@@ -63,9 +63,9 @@ func TestMarshalerInWatermillAMQP(t *testing.T) {
 	m.Ack()
 
 	pub, err := wamqp.NewPublisher(config, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer pub.Close()
-	must(t, pub.Publish(q, message.NewMessage("u2", []byte("x"))))
+	testkit.Must(t, pub.Publish(q, message.NewMessage("u2", []byte("x"))))
 	if m = receive(t, msgs); m.UUID != "u2" || m.Metadata[rabbit.MetadataMessageID] != "u2" {
 		t.Errorf("got %q %v", m.UUID, m.Metadata)
 	}
@@ -75,38 +75,38 @@ func TestMarshalerInWatermillAMQP(t *testing.T) {
 // watermill-amqp marks a redelivered message in its metadata. A dead letter or retry is
 // another delivery, and must not have the mark.
 func TestRedeliveryMarkIsNotSentOn(t *testing.T) {
-	url, q := testservices.NewVirtualHost(t), testservices.Name(t)
+	url, q := testkit.NewVirtualHost(t), testkit.Name(t)
 	config := wamqp.NewDurableQueueConfig(url)
 	config.Marshaler = rabbit.DefaultMarshaler{}
 	sub, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer sub.Close()
 	msgs, err := sub.Subscribe(context.Background(), q)
-	must(t, err)
+	testkit.Must(t, err)
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{QueueType: "classic"}})
-	must(t, err)
+	testkit.Must(t, err)
 	defer pub.Close()
-	must(t, pub.Publish("dead", message.NewMessage("first", nil))) // declares the queue
-	must(t, pub.Publish(q, message.NewMessage("m", nil)))
+	testkit.Must(t, pub.Publish("dead", message.NewMessage("first", nil))) // declares the queue
+	testkit.Must(t, pub.Publish(q, message.NewMessage("m", nil)))
 	receive(t, msgs).Nack()
 	m := receive(t, msgs)
 	if !wamqp.IsMessageRedelivered(m) {
 		t.Fatalf("the message has no mark: %v", m.Metadata)
 	}
-	must(t, pub.ToQueues().PublishEach(context.Background(), "dead", m)[0])
+	testkit.Must(t, pub.ToQueues().PublishEach(context.Background(), "dead", m)[0])
 	m.Ack()
 
 	raw, err := amqp091.Dial(url)
-	must(t, err)
+	testkit.Must(t, err)
 	defer raw.Close()
 	ch, err := raw.Channel()
-	must(t, err)
+	testkit.Must(t, err)
 	for _, id := range []string{"first", "m"} {
 		d, ok, err := ch.Get("dead", true)
-		must(t, err)
+		testkit.Must(t, err)
 		if _, marked := d.Headers[wamqp.MetadataRedeliveredKey]; !ok || d.MessageId != id || marked {
 			t.Errorf("got %v, %q with headers %v", ok, d.MessageId, d.Headers)
 		}
@@ -115,37 +115,37 @@ func TestRedeliveryMarkIsNotSentOn(t *testing.T) {
 
 // The second step: old and new instances share a queue, with publishers of both.
 func TestOldAndNewInstancesSideBySide(t *testing.T) {
-	url, topic, service := testservices.NewVirtualHost(t), testservices.Name(t), "stock"
+	url, topic, service := testkit.NewVirtualHost(t), testkit.Name(t), "stock"
 	old := wamqp.NewDurablePubSubConfig(url, wamqp.GenerateQueueNameTopicNameWithSuffix(service))
 	oldSub, err := wamqp.NewSubscriber(old, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer oldSub.Close()
 	oldPub, err := wamqp.NewPublisher(old, watermill.NopLogger{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer oldPub.Close()
 	oldMsgs, err := oldSub.Subscribe(context.Background(), topic) // declares
-	must(t, err)
+	testkit.Must(t, err)
 
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
-	must(t, err)
+	testkit.Must(t, err)
 	defer conn.Close()
 	topics := rabbit.PubSub(service)
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topics: topics, CloseTimeout: 3 * time.Second})
-	must(t, err)
+	testkit.Must(t, err)
 	defer sub.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topics: topics})
-	must(t, err)
+	testkit.Must(t, err)
 	defer pub.Close()
 	newMsgs, err := sub.Subscribe(context.Background(), topic)
-	must(t, err)
+	testkit.Must(t, err)
 
 	for i := range 100 {
 		m := message.NewMessage(fmt.Sprint(i), []byte("x"))
 		m.Metadata["colour"] = "red"
 		if i%2 == 0 {
-			must(t, oldPub.Publish(topic, m))
+			testkit.Must(t, oldPub.Publish(topic, m))
 		} else {
-			must(t, pub.Publish(topic, m))
+			testkit.Must(t, pub.Publish(topic, m))
 		}
 	}
 	seen, byOld, byNew := map[string]bool{}, 0, 0

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/inttest/release"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
@@ -19,14 +19,14 @@ type database struct {
 }
 
 var databases = []database{
-	{"pq", "postgres", testservices.NewPostgresDatabase},
-	{"pgx", "pgx", testservices.NewPostgresDatabase},
-	{"mariadb", "mysql", testservices.NewMariaDBDatabase},
+	{"pq", "postgres", testkit.NewPostgresDatabase},
+	{"pgx", "pgx", testkit.NewPostgresDatabase},
+	{"mariadb", "mysql", testkit.NewMariaDBDatabase},
 	{"sqlite", "sqlite", func(t testing.TB) string { return sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")) }},
 }
 
 func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
-	testservices.RabbitMQ(t)
+	testkit.RabbitMQ(t)
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
 	for _, c := range []struct {

@@ -12,8 +12,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/inttest/release"
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 )
 
 const (
@@ -62,8 +62,8 @@ func newWorld(t *testing.T, from release.Version, wiring string, d database) *wo
 	}
 	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
 
-	broker := testservices.NewVirtualHost(t)
-	w.channel = testservices.Channel(t, broker)
+	broker := testkit.NewVirtualHost(t)
+	w.channel = testkit.Channel(t, broker)
 
 	w.provider.keys = map[string]map[string]bool{}
 	server := httptest.NewServer(&w.provider)
@@ -167,7 +167,7 @@ func (w *world) exec(statement string) {
 
 func (w *world) count(query string) int {
 	w.t.Helper()
-	return testservices.Count(w.t, w.db, query)
+	return testkit.Count(w.t, w.db, query)
 }
 
-func (w *world) must(err error) { w.t.Helper(); testservices.Must(w.t, err) }
+func (w *world) must(err error) { w.t.Helper(); testkit.Must(w.t, err) }

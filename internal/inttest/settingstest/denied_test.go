@@ -8,21 +8,21 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testinbox"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
-var exec = testservices.Exec
+var exec = testkit.Exec
 
 // readers return the owner's pool, and the inbox of a user who may read only the inbox's own tables.
 var readers = map[string]func(t *testing.T) (*sql.DB, func() *inbox.Inbox){
 	"postgres": func(t *testing.T) (*sql.DB, func() *inbox.Inbox) {
 		t.Helper()
-		dsn, name := testservices.NewPostgresDatabase(t), testservices.RoleName(t)
+		dsn, name := testkit.NewPostgresDatabase(t), testkit.RoleName(t)
 		db := testinbox.Open(t, "postgres", dsn)
 		must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
 		exec(t, db, "CREATE ROLE "+name+" LOGIN PASSWORD '"+name+"'", "GRANT SELECT ON ALL TABLES IN SCHEMA public TO "+name)
@@ -40,7 +40,7 @@ var readers = map[string]func(t *testing.T) (*sql.DB, func() *inbox.Inbox){
 	},
 	"mariadb in German": func(t *testing.T) (*sql.DB, func() *inbox.Inbox) {
 		t.Helper()
-		dsn, name := testservices.NewMariaDBDatabase(t), testservices.RoleName(t)
+		dsn, name := testkit.NewMariaDBDatabase(t), testkit.RoleName(t)
 		db := testinbox.Open(t, "mysql", dsn)
 		must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
 		exec(t, db, "CREATE USER "+name+" IDENTIFIED BY '"+name+"'")

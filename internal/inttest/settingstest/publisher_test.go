@@ -12,7 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -133,7 +133,7 @@ func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target st
 	targets := make(chan string, 1)
 	go func() {
 		defer stop()
-		testservices.Poll(time.Minute, func() bool { return out.Sent() > 0 || ctx.Err() != nil })
+		testkit.Poll(time.Minute, func() bool { return out.Sent() > 0 || ctx.Err() != nil })
 		name, _ := out.Target(ctx) // empty after an error
 		targets <- name
 	}()

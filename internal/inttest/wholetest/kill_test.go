@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 
 func TestTheWiringHasAtMost30Lines(t *testing.T) {
 	source, err := os.ReadFile("docs_test.go")
-	must(t, err)
+	testkit.Must(t, err)
 
 	wiring := regexp.MustCompile(`(?s)var \(.*?app\.Run\(ctx\)\n}`).Find(source)
 	wiring = regexp.MustCompile(`\tif err != nil {\s+return err\s+}`).ReplaceAll(wiring, nil)
@@ -46,13 +46,13 @@ func TestTheWiringHasAtMost30Lines(t *testing.T) {
 }
 
 func TestKillsLoseAndDoubleNothing(t *testing.T) {
-	database, broker := testservices.NewPostgresDatabase(t), testservices.NewVirtualHost(t)
+	database, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
 	db := connect(t, database)
 	_, err := db.Exec(`CREATE TABLE reservations (id TEXT); CREATE TABLE shipments (id TEXT, code TEXT);
 		CREATE TABLE labels (id TEXT, code TEXT UNIQUE)`)
-	must(t, err)
+	testkit.Must(t, err)
 	count := func(query string) (n int) {
-		must(t, db.QueryRow("SELECT "+query).Scan(&n))
+		testkit.Must(t, db.QueryRow("SELECT "+query).Scan(&n))
 		return n
 	}
 
@@ -74,7 +74,7 @@ func TestKillsLoseAndDoubleNothing(t *testing.T) {
 	for round := range kills {
 		before := requests.Load()
 		for i := range 2 * ordersPerKill { // each order twice
-			must(t, pay(t.Context(), web, Order{ID: strconv.Itoa(round*ordersPerKill + i/2)}))
+			testkit.Must(t, pay(t.Context(), web, Order{ID: strconv.Itoa(round*ordersPerKill + i/2)}))
 		}
 		if round%4 > 1 {
 			until(t, "calls are made", func() bool { return requests.Load() > before })
@@ -105,7 +105,7 @@ func TestKillsLoseAndDoubleNothing(t *testing.T) {
 
 func connect(t *testing.T, url string) *sql.DB {
 	db, err := sql.Open("postgres", url)
-	must(t, err)
+	testkit.Must(t, err)
 	db.SetMaxOpenConns(4)
 	db.SetMaxIdleConns(4)
 	t.Cleanup(func() { db.Close() })
@@ -114,13 +114,13 @@ func connect(t *testing.T, url string) *sql.DB {
 }
 
 func startProducer(t *testing.T, broker string) *service.App {
-	db := pginbox.Database(connect(t, testservices.NewPostgresDatabase(t)), pginbox.Config{})
+	db := pginbox.Database(connect(t, testkit.NewPostgresDatabase(t)), pginbox.Config{})
 	app, err := service.Open(t.Context(), db, broker, service.Config{Name: "web", Migrate: true})
-	must(t, err)
+	testkit.Must(t, err)
 
 	ended := make(chan error, 1)
 	go func() { ended <- app.Run(t.Context()) }()
-	t.Cleanup(func() { must(t, <-ended); app.Close() })
+	t.Cleanup(func() { testkit.Must(t, <-ended); app.Close() })
 
 	return app
 }
@@ -137,7 +137,7 @@ func start(t *testing.T, env []string) instance {
 	i := instance{exec.Command(os.Args[0]), free.Listener.Addr().String()}
 	i.process.Env = append([]string{"SEKALI_TEST_CHILD=1", "LISTEN=" + i.address}, env...)
 	i.process.Stderr = t.Output()
-	must(t, i.process.Start())
+	testkit.Must(t, i.process.Start())
 	t.Cleanup(i.kill)
 	until(t, "the instance is ready", func() bool { return i.serves("/sekali/ready", "ready") })
 
@@ -162,9 +162,7 @@ func (i instance) serves(path, text string) bool {
 
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	if !testservices.Poll(4*time.Minute, condition) {
+	if !testkit.Poll(4*time.Minute, condition) {
 		t.Fatalf("gave up waiting until %s", what)
 	}
 }
-
-var must = testservices.Must

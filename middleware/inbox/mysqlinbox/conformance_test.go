@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -20,12 +20,12 @@ func TestInbox(t *testing.T) {
 	if mariaDB {
 		unseen = append(unseen, "EXECUTE IMMEDIATE 'COMMIT'")
 	}
-	for _, v := range testservices.Size([]variant{variants[0], variants[1], variants[3]}, variants) {
+	for _, v := range testkit.Size([]variant{variants[0], variants[1], variants[3]}, variants) {
 		t.Run(v.name, func(t *testing.T) {
 			t.Parallel()
 			inboxtest.Run(t, inboxtest.Config{
 				Database: func(t *testing.T) inboxtest.Database {
-					dsn := testservices.NewMariaDBDatabase(t)
+					dsn := testkit.NewMariaDBDatabase(t)
 					return v.database(t, dsn, dsn)
 				},
 				Variant: v.config.Isolation != sql.LevelDefault || v.own != v.plain, // the two ways to claim, each on a pool of either kind

@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -368,7 +368,7 @@ func TestProceduresAndCompoundStatements(t *testing.T) {
 func TestTemporaryTables(t *testing.T) {
 	t.Parallel()
 	box, db, dsn := stock(t, variant{}, mysqlinbox.Config{})
-	other := testservices.Name(t)
+	other := testkit.Name(t)
 	exec(t, db, "CREATE DATABASE "+other)
 	t.Cleanup(func() { exec(t, openDB(t, dsn), "DROP DATABASE "+other) })
 	for _, key := range []string{"a", "b"} {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 )
@@ -51,7 +51,7 @@ var variants = []variant{
 }
 
 // claimVariants cover both kinds of pool and both kinds of statements. With the tag "long", they are all four pairs.
-var claimVariants = testservices.Size([]variant{variants[0], variants[3]}, variants[:4])
+var claimVariants = testkit.Size([]variant{variants[0], variants[3]}, variants[:4])
 
 // set adds variables of the session, as name and value.
 func set(c *mysql.Config, variables ...string) {
@@ -75,7 +75,7 @@ func (v variant) open(t *testing.T, dsn string, c mysqlinbox.Config) (*inbox.Inb
 		open = mysqlinbox.OpenPlain
 	}
 	box, err := open(t.Context(), db, c)
-	testservices.Must(t, err)
+	testkit.Must(t, err)
 	return box, db
 }
 
@@ -106,14 +106,14 @@ func changed(t *testing.T, dsn string, change func(*mysql.Config)) string {
 	return c.FormatDSN()
 }
 
-func openDB(t *testing.T, dsn string) *sql.DB { return testservices.StrictPool(t, "mysql", dsn) }
+func openDB(t *testing.T, dsn string) *sql.DB { return testkit.StrictPool(t, "mysql", dsn) }
 
 // stock opens an inbox on a new database, with a table that handlers write to.
 func stock(t *testing.T, v variant, c mysqlinbox.Config) (box *inbox.Inbox, db *sql.DB, dsn string) {
 	t.Helper()
-	dsn = testservices.NewMariaDBDatabase(t)
+	dsn = testkit.NewMariaDBDatabase(t)
 	db = openDB(t, dsn)
-	testservices.Must(t, mysqlinbox.Migrate(t.Context(), db, c))
+	testkit.Must(t, mysqlinbox.Migrate(t.Context(), db, c))
 	exec(t, db, "CREATE TABLE stock (item INT NOT NULL PRIMARY KEY, n INT NOT NULL)", "INSERT INTO stock VALUES (1, 0), (2, 0), (3, 0)",
 		"CREATE TABLE scratch (a INT)")
 	box, _ = v.open(t, dsn, c)
@@ -123,7 +123,7 @@ func stock(t *testing.T, v variant, c mysqlinbox.Config) (box *inbox.Inbox, db *
 
 func register(t *testing.T, box *inbox.Inbox) {
 	t.Helper()
-	testservices.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock", Service: "shop"}))
+	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock", Service: "shop"}))
 }
 
 func claim(key string) inbox.Claim { return inbox.Claim{Consumer: "stock", Key: key} }
@@ -152,7 +152,7 @@ func raw(ctx context.Context, statements ...string) error {
 // isMariaDB reports whether the server of the tests is MariaDB. The same tests run on MySQL.
 func isMariaDB(t *testing.T) bool {
 	t.Helper()
-	return count(t, openDB(t, testservices.MariaDB(t)), "SELECT VERSION() LIKE '%MariaDB%'") == 1
+	return count(t, openDB(t, testkit.MariaDB(t)), "SELECT VERSION() LIKE '%MariaDB%'") == 1
 }
 
 // needMariaDB skips a test of something that MySQL does not have.
@@ -178,9 +178,9 @@ func never(t *testing.T) func(context.Context) error {
 	}
 }
 
-var exec = testservices.Exec
+var exec = testkit.Exec
 
-var count = testservices.Count
+var count = testkit.Count
 
 // isWaiting reports whether a session of the database waits for a lock.
 func isWaiting(ctx context.Context, db *sql.DB) (bool, error) {
@@ -207,7 +207,7 @@ func waitFor(t *testing.T, db *sql.DB, n int) {
 	t.Helper()
 	for {
 		waiting, err := waiters(t.Context(), db)
-		testservices.Must(t, err)
+		testkit.Must(t, err)
 		if waiting >= n {
 			return
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -63,7 +63,7 @@ func TestOpenRefuses(t *testing.T) {
 			if strings.Contains(c.table, "latin1_nopad_bin") || strings.Contains(c.table, "SYSTEM VERSIONING") {
 				needMariaDB(t)
 			}
-			db := openDB(t, testservices.NewMariaDBDatabase(t))
+			db := openDB(t, testkit.NewMariaDBDatabase(t))
 			if err := mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}); err != nil {
 				t.Fatal(err)
 			}
@@ -107,7 +107,7 @@ func TestPlainTableIsAdopted(t *testing.T) {
 	} {
 		for _, v := range []variant{variants[0], variants[3]} {
 			t.Run(name+"/"+v.name, func(t *testing.T) {
-				dsn := testservices.NewMariaDBDatabase(t)
+				dsn := testkit.NewMariaDBDatabase(t)
 				db := openDB(t, dsn)
 				exec(t, db, c.table, "INSERT INTO processed_messages (consumer_name, message_key) VALUES ('stock', 'old')")
 				if err := mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}); err != nil {
@@ -147,7 +147,7 @@ func TestPlainTableIsAdopted(t *testing.T) {
 // user needs no more than these.
 func TestPrivileges(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	admin := openDB(t, direct)
 	if err := mysqlinbox.Migrate(t.Context(), admin, mysqlinbox.Config{}); err != nil {
 		t.Fatal(err)
@@ -184,7 +184,7 @@ func TestPrivileges(t *testing.T) {
 func plainUser(t *testing.T, admin *sql.DB, direct string) (dsn, user string) {
 	t.Helper()
 	dsn = changed(t, direct, func(c *mysql.Config) {
-		c.User, c.Passwd = testservices.Name(t), "secret"
+		c.User, c.Passwd = testkit.Name(t), "secret"
 		user = "'" + c.User + "'@'%'"
 		exec(t, admin, "CREATE USER "+user+" IDENTIFIED BY 'secret'", "GRANT USAGE, CREATE TEMPORARY TABLES ON "+c.DBName+".* TO "+user)
 	})
@@ -195,9 +195,9 @@ func plainUser(t *testing.T, admin *sql.DB, direct string) (dsn, user string) {
 // TestTableNames checks names that need quotes, another database, and several tables in one database.
 func TestTableNames(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	db := openDB(t, direct)
-	odd := testservices.Name(t) + " odd"
+	odd := testkit.Name(t) + " odd"
 	exec(t, db, "CREATE DATABASE `"+odd+"`")
 	t.Cleanup(func() { exec(t, openDB(t, direct), "DROP DATABASE `"+odd+"`") })
 	for _, table := range []string{"", "Claims of Stock", odd + ".say `hi` it's", "user", "stöck"} {
@@ -226,7 +226,7 @@ func TestTableNames(t *testing.T) {
 // TestSchemaIsComplete checks that Schema creates tables that Open accepts without a warning.
 func TestSchemaIsComplete(t *testing.T) {
 	t.Parallel()
-	db := openDB(t, changed(t, testservices.NewMariaDBDatabase(t), func(c *mysql.Config) { c.MultiStatements = true }))
+	db := openDB(t, changed(t, testkit.NewMariaDBDatabase(t), func(c *mysql.Config) { c.MultiStatements = true }))
 	db.SetMaxIdleConns(10)
 	exec(t, db, mysqlinbox.Schema())
 	var log bytes.Buffer
@@ -241,7 +241,7 @@ func TestSchemaIsComplete(t *testing.T) {
 // TestMigrateAtOnce checks processes that migrate at once, on pools with and without autocommit.
 func TestMigrateAtOnce(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	own := variant{own: true}.source(t, direct, mysqlinbox.Config{})
 	errs := make(chan error)
 	const processes = 8
@@ -262,8 +262,8 @@ func TestMigrateAtOnce(t *testing.T) {
 // TestOpenWithoutADatabase checks that the error says what is wrong, and does not show the password.
 func TestOpenWithoutADatabase(t *testing.T) {
 	t.Parallel()
-	addr := testservices.ClosedAddress(t)
-	server := testservices.MariaDB(t)
+	addr := testkit.ClosedAddress(t)
+	server := testkit.MariaDB(t)
 	for what, c := range map[string]struct {
 		dsn   string
 		class driver.Class

@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 )
@@ -103,7 +103,7 @@ func TestPurgeInEveryTimeZone(t *testing.T) {
 					m.Loc, m.ParseTime = location, true
 					m.Params = map[string]string{"time_zone": "'" + zone.offset + "'"}
 				}}
-				dsn := v.source(t, testservices.NewMariaDBDatabase(t), mysqlinbox.Config{})
+				dsn := v.source(t, testkit.NewMariaDBDatabase(t), mysqlinbox.Config{})
 				db := openDB(t, dsn)
 				if c.table != "" {
 					exec(t, db, c.table)

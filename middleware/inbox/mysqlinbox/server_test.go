@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
@@ -18,8 +18,8 @@ import (
 
 func TestInboxUnderFaults(t *testing.T) {
 	t.Parallel()
-	testservices.MariaDB(t) // skips this test without servers
-	server := testservices.Start(t, "mariadb")
+	testkit.MariaDB(t) // skips this test without servers
+	server := testkit.Start(t, "mariadb")
 	for _, v := range claimVariants {
 		t.Run(v.name, func(t *testing.T) {
 			direct := server.NewDatabase()
@@ -34,7 +34,7 @@ func TestInboxUnderFaults(t *testing.T) {
 }
 
 type mariaDB struct {
-	server *testservices.Server
+	server *testkit.Server
 	db     *sql.DB
 }
 
@@ -74,8 +74,8 @@ func (m mariaDB) Restart(t *testing.T) {
 // allows it, and that a consumer pauses while the server is read-only, as during a failover.
 func TestServerSettings(t *testing.T) {
 	t.Parallel()
-	testservices.MariaDB(t) // skips this test without servers
-	server := testservices.Start(t, "mariadb")
+	testkit.MariaDB(t) // skips this test without servers
+	server := testkit.Start(t, "mariadb")
 	direct := server.NewDatabase()
 	admin := openDB(t, direct)
 	if err := mysqlinbox.Migrate(t.Context(), admin, mysqlinbox.Config{}); err != nil {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -19,7 +19,7 @@ import (
 // TestDSN checks that the connections of such a pool have what a claim needs.
 func TestDSN(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	for level, want := range map[sql.IsolationLevel]string{
 		sql.LevelDefault:       "REPEATABLE-READ", // that of the server
 		sql.LevelReadCommitted: "READ-COMMITTED", sql.LevelRepeatableRead: "REPEATABLE-READ", sql.LevelSerializable: "SERIALIZABLE",
@@ -133,7 +133,7 @@ func TestSQLModes(t *testing.T) {
 // TestSessionSettings checks that Open refuses session settings with which an inbox cannot work.
 func TestSessionSettings(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	if err := mysqlinbox.Migrate(t.Context(), openDB(t, direct), mysqlinbox.Config{}); err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func TestSessionSettings(t *testing.T) {
 // driver.
 func TestTimeZones(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	if err := mysqlinbox.Migrate(t.Context(), openDB(t, direct), mysqlinbox.Config{}); err != nil {
 		t.Fatal(err)
 	}

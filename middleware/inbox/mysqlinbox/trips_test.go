@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -14,7 +14,7 @@ import (
 // TestRoundTrips counts on the wire how often a message waits for the database.
 func TestRoundTrips(t *testing.T) {
 	t.Parallel()
-	direct := testservices.NewMariaDBDatabase(t)
+	direct := testkit.NewMariaDBDatabase(t)
 	if err := mysqlinbox.Migrate(t.Context(), openDB(t, direct), mysqlinbox.Config{}); err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -17,7 +17,7 @@ import (
 func BenchmarkDo(b *testing.B) {
 	const update = `UPDATE accounts SET n = n + 1 WHERE id = 1`
 	for _, name := range drivers {
-		url := testservices.NewPostgresDatabase(b)
+		url := testkit.NewPostgresDatabase(b)
 		db := open(b, name, url)
 		if _, err := db.Exec(`CREATE TABLE accounts (id INT PRIMARY KEY, n INT); INSERT INTO accounts VALUES (1, 0)`); err != nil {
 			b.Fatal(err)

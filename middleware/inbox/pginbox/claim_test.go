@@ -11,7 +11,7 @@ import (
 
 	"github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -36,7 +36,7 @@ func refusedClaim(t *testing.T, box *inbox.Inbox, key string, want inbox.Outcome
 func TestTableLockedByDDL(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		url := testservices.NewPostgresDatabase(t)
+		url := testkit.NewPostgresDatabase(t)
 		short := boxOn(t, name, url, pginbox.Config{Config: inbox.Config{LockWait: 50 * time.Millisecond}})
 		limited := boxOn(t, name, withOption(url, "-cstatement_timeout=1s"), pginbox.Config{})
 		tx, err := open(t, name, url).BeginTx(t.Context(), nil)
@@ -60,7 +60,7 @@ func TestTableLockedByDDL(t *testing.T) {
 func TestMissingPartition(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		url := testservices.NewPostgresDatabase(t)
+		url := testkit.NewPostgresDatabase(t)
 		db := open(t, name, url)
 		exec(t, db, `CREATE TABLE processed_messages (consumer_name VARCHAR(100) COLLATE "C" NOT NULL, message_key VARCHAR(200) COLLATE "C" NOT NULL,
 			processed_at TIMESTAMPTZ NOT NULL DEFAULT now(), fingerprint BYTEA, PRIMARY KEY (consumer_name, message_key)) PARTITION BY LIST (consumer_name)`)
@@ -79,7 +79,7 @@ func TestMissingPartition(t *testing.T) {
 // did before.
 func TestDroppedTableIsCreatedAgain(t *testing.T) {
 	t.Parallel()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	boxOn(t, "postgres", url, pginbox.Config{})
 	exec(t, open(t, "postgres", url), "DROP TABLE processed_messages")
 	boxOn(t, "postgres", url, pginbox.Config{})
@@ -90,7 +90,7 @@ func TestDroppedTableIsCreatedAgain(t *testing.T) {
 func TestConnectionLeftInATransaction(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		url := testservices.NewPostgresDatabase(t)
+		url := testkit.NewPostgresDatabase(t)
 		db := open(t, name, url)
 		db.SetMaxOpenConns(1)
 		boxOn(t, name, url, pginbox.Config{})
@@ -116,7 +116,7 @@ func TestConnectionLeftInATransaction(t *testing.T) {
 // setting, unless the user accepts a loss.
 func TestCommitIsSynchronous(t *testing.T) {
 	t.Parallel()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	for _, name := range drivers {
 		for _, c := range []struct {
 			session string
@@ -165,7 +165,7 @@ func (c wrappedConn) BeginTx(ctx context.Context, o driversql.TxOptions) (driver
 // TestWrappedDriver checks a driver around lib/pq that cannot do all that lib/pq can.
 func TestWrappedDriver(t *testing.T) {
 	t.Parallel()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	boxOn(t, "postgres", url, pginbox.Config{})
 	connector, err := pq.NewConnector(url)
 	if err != nil {

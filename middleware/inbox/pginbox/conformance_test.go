@@ -11,7 +11,7 @@ import (
 	_ "github.com/lib/pq"              // driver "postgres"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -53,7 +53,7 @@ func conforms(t *testing.T, driver string, c pginbox.Config) {
 // newDatabase makes an empty database with the tables, and once more in the schema elsewhere.
 func newDatabase(t *testing.T, driver string, c pginbox.Config) inboxtest.Database {
 	t.Helper()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	db := open(t, driver, url)
 	exec(t, db, "CREATE SCHEMA elsewhere")
 	for _, c.Table = range []string{"elsewhere.processed_messages", ""} {
@@ -86,7 +86,7 @@ func database(db *sql.DB, driver, url string, c pginbox.Config) inboxtest.Databa
 
 func open(t testing.TB, driver, url string) *sql.DB {
 	t.Helper()
-	db := testservices.StrictPool(t, driver, url)
+	db := testkit.StrictPool(t, driver, url)
 	db.SetMaxIdleConns(10)
 	return db
 }
@@ -94,4 +94,4 @@ func open(t testing.TB, driver, url string) *sql.DB {
 // patience limits what the tests themselves ask.
 const patience = 2 * time.Minute
 
-var exec = testservices.Exec
+var exec = testkit.Exec

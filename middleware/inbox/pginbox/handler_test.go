@@ -12,7 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -51,7 +51,7 @@ func TestClasses(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
 		t.Run(name, func(t *testing.T) {
-			url := testservices.NewPostgresDatabase(t)
+			url := testkit.NewPostgresDatabase(t)
 			admin := open(t, name, url)
 			exec(t, admin, `CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(3) NOT NULL, r INT REFERENCES t)`, `INSERT INTO t VALUES (1, 'a'), (9, 'x')`)
 			box := boxOn(t, name, url, pginbox.Config{})
@@ -133,7 +133,7 @@ func TestIgnoredErrorsAreNotCommitted(t *testing.T) {
 		},
 	}
 	for _, name := range drivers {
-		box := boxOn(t, name, testservices.NewPostgresDatabase(t), pginbox.Config{})
+		box := boxOn(t, name, testkit.NewPostgresDatabase(t), pginbox.Config{})
 		for what, fn := range handlers {
 			if out, err := box.Do(t.Context(), claim(what), fn); out != inbox.Failed || err == nil || errors.Is(err, inbox.ErrSplit) {
 				t.Errorf("%s, %s: %s, %v", name, what, out, err)
@@ -155,7 +155,7 @@ func TestIgnoredErrorsAreNotCommitted(t *testing.T) {
 func TestHandlerWithAnotherRole(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		box := boxOn(t, name, testservices.NewPostgresDatabase(t), pginbox.Config{})
+		box := boxOn(t, name, testkit.NewPostgresDatabase(t), pginbox.Config{})
 		out, err := box.Do(t.Context(), claim("k"), func(ctx context.Context) error {
 			tx, err := inbox.SQLTx(ctx)
 			if err != nil {
@@ -176,7 +176,7 @@ func TestHandlerWithAnotherRole(t *testing.T) {
 func TestIdleInTransactionTimeout(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		url := testservices.NewPostgresDatabase(t)
+		url := testkit.NewPostgresDatabase(t)
 		box := boxOn(t, name, url, pginbox.Config{})
 		db := open(t, name, url)
 		out, err := box.Do(t.Context(), claim("k"), func(ctx context.Context) error {
@@ -203,7 +203,7 @@ func TestIdleInTransactionTimeout(t *testing.T) {
 // in the end.
 func TestDeadlock(t *testing.T) {
 	t.Parallel()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	admin := open(t, "pgx", url)
 	exec(t, admin, `CREATE TABLE t (id INT PRIMARY KEY, n INT)`, `INSERT INTO t VALUES (1, 0), (2, 0)`)
 	box := boxOn(t, "pgx", url, pginbox.Config{})
@@ -246,7 +246,7 @@ func TestDeadlock(t *testing.T) {
 // context, and that their open results do not block the next message.
 func TestPreparedStatementsEnd(t *testing.T) {
 	t.Parallel()
-	box := boxOn(t, "postgres", testservices.NewPostgresDatabase(t), pginbox.Config{Config: inbox.Config{Deadline: 3 * time.Second, LockWait: 500 * time.Millisecond}})
+	box := boxOn(t, "postgres", testkit.NewPostgresDatabase(t), pginbox.Config{Config: inbox.Config{Deadline: 3 * time.Second, LockWait: 500 * time.Millisecond}})
 	for what, statement := range map[string]string{"left open": "SELECT generate_series(1, 10)", "endless": "SELECT pg_sleep(1000)"} {
 		out, err := box.Do(t.Context(), claim(what), func(ctx context.Context) error {
 			tx, err := inbox.Tx(ctx)
@@ -276,7 +276,7 @@ func TestPreparedStatementsEnd(t *testing.T) {
 func TestArgumentPanics(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		db := open(t, name, testservices.NewPostgresDatabase(t))
+		db := open(t, name, testkit.NewPostgresDatabase(t))
 		sqltest.Panics(t, db, boxIn(t, db, pginbox.Config{}), "SELECT $1::bigint")
 	}
 }
@@ -284,7 +284,7 @@ func TestArgumentPanics(t *testing.T) {
 func TestPreparedOnThePool(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		db := open(t, name, testservices.NewPostgresDatabase(t))
+		db := open(t, name, testkit.NewPostgresDatabase(t))
 		sqltest.Prepared(t, db, boxIn(t, db, pginbox.Config{}))
 	}
 }
@@ -293,7 +293,7 @@ func TestPreparedOnThePool(t *testing.T) {
 func TestPreparedStatementFails(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
-		db := open(t, name, testservices.NewPostgresDatabase(t))
+		db := open(t, name, testkit.NewPostgresDatabase(t))
 		box := boxIn(t, db, pginbox.Config{})
 		fails, undo := sqltest.Prepare(t, db, "SELECT 1/0"), sqltest.Prepare(t, db, "ROLLBACK TO SAVEPOINT s")
 		for undoes, want := range map[bool]inbox.Outcome{false: inbox.Failed, true: inbox.Processed} {
@@ -348,7 +348,7 @@ func TestMigrationWithPreparedStatements(t *testing.T) {
 				return tx.StmtContext(ctx, stmt).QueryContext, nil
 			},
 		} {
-			db := open(t, name, testservices.NewPostgresDatabase(t))
+			db := open(t, name, testkit.NewPostgresDatabase(t))
 			if _, err := db.ExecContext(t.Context(), "CREATE TABLE orders (id INT)"); err != nil {
 				t.Fatal(err)
 			}
@@ -383,7 +383,7 @@ func TestMigrationWithPreparedStatements(t *testing.T) {
 // TestArgumentsKeepTheirType checks a day in a zone whose midnight is another day in UTC. pgx knows what to do with its type.
 func TestArgumentsKeepTheirType(t *testing.T) {
 	t.Parallel()
-	db := open(t, "pgx", testservices.NewPostgresDatabase(t)+"&default_query_exec_mode=exec")
+	db := open(t, "pgx", testkit.NewPostgresDatabase(t)+"&default_query_exec_mode=exec")
 	day := pgtype.Date{Time: time.Date(2024, 3, 1, 2, 0, 0, 0, time.FixedZone("WIB", 7*3600)), Valid: true}
 	var got string
 	out, err := boxIn(t, db, pginbox.Config{}).Do(t.Context(), claim("k"), func(ctx context.Context) error {

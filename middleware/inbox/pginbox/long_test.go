@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
@@ -28,7 +28,7 @@ func TestInboxWithOtherIsolation(t *testing.T) {
 // a message without the mark would count as processed.
 func TestAllClaimsOfABatchAreMarkedAsSplit(t *testing.T) {
 	t.Parallel()
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	box, db := boxOn(t, "postgres", url, pginbox.Config{}), open(t, "postgres", url)
 	exec(t, db, `CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.03); RETURN NEW; END'`,
 		`CREATE TRIGGER slow BEFORE UPDATE ON processed_messages FOR EACH ROW EXECUTE FUNCTION slow()`)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -25,7 +25,7 @@ func TestOpenRefuses(t *testing.T) {
 	t.Parallel()
 	const full = `CREATE TABLE processed_messages (consumer_name VARCHAR(100) NOT NULL, message_key VARCHAR(200) NOT NULL,
 		processed_at TIMESTAMPTZ NOT NULL DEFAULT now(), fingerprint BYTEA`
-	shared := testservices.NewPostgresDatabase(t)
+	shared := testkit.NewPostgresDatabase(t)
 	admin := open(t, "postgres", shared)
 	var icu bool // some builds of the server are without it
 	if err := admin.QueryRowContext(t.Context(), "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'").Scan(&icu); err != nil {
@@ -69,7 +69,7 @@ func TestOpenRefuses(t *testing.T) {
 				t.Skip("needs a server with ICU")
 			}
 			// A schema each: a database each takes its time.
-			schema := testservices.Name(t)
+			schema := testkit.Name(t)
 			exec(t, admin, `CREATE SCHEMA `+schema)
 			dsn := withOption(shared, "-csearch_path="+schema)
 			db := open(t, "postgres", dsn)
@@ -102,7 +102,7 @@ const registryTable = `CREATE TABLE sekali_consumers (name TEXT PRIMARY KEY, ser
 // plainUser gives the store's tables to a role that is not a superuser, and returns a URL that uses it.
 func plainUser(t *testing.T, db *sql.DB, dsn string) string {
 	t.Helper()
-	role := testservices.Name(t)
+	role := testkit.Name(t)
 	exec(t, db, `CREATE ROLE `+role+` LOGIN`, `GRANT `+role+` TO CURRENT_USER`, `GRANT USAGE ON SCHEMA `+currentSchema(t, db)+` TO `+role)
 	for _, table := range []string{"processed_messages", "sekali_consumers", "sekali_actions"} {
 		exec(t, db, `ALTER TABLE `+table+` OWNER TO `+role)
@@ -137,7 +137,7 @@ func withOption(raw, option string) string {
 // TestOpenNamesMissingPrivileges checks that the error names the statement that gives the privilege.
 func TestOpenNamesMissingPrivileges(t *testing.T) {
 	t.Parallel()
-	dsn := testservices.NewPostgresDatabase(t)
+	dsn := testkit.NewPostgresDatabase(t)
 	admin := open(t, "postgres", dsn)
 	exec(t, admin, plainTable, registryTable)
 	db := open(t, "postgres", plainUser(t, admin, dsn))
@@ -163,7 +163,7 @@ func TestPlainTableIsAdopted(t *testing.T) {
 	t.Parallel()
 	for _, name := range drivers {
 		t.Run(name, func(t *testing.T) {
-			db := open(t, name, testservices.NewPostgresDatabase(t))
+			db := open(t, name, testkit.NewPostgresDatabase(t))
 			exec(t, db, plainTable, `INSERT INTO processed_messages VALUES ('stock', 'old')`)
 			if err := pginbox.Migrate(t.Context(), db, pginbox.Config{}); err != nil {
 				t.Fatal(err)
@@ -206,7 +206,7 @@ func TestPlainTableIsAdopted(t *testing.T) {
 // TestTableNames checks names that need quotes, another schema, and several tables in one database.
 func TestTableNames(t *testing.T) {
 	t.Parallel()
-	db := open(t, "postgres", testservices.NewPostgresDatabase(t))
+	db := open(t, "postgres", testkit.NewPostgresDatabase(t))
 	exec(t, db, `CREATE SCHEMA "Odd Schema"`)
 	for _, table := range []string{"", "Claims of Stock", `Odd Schema.say "hi"`, "public.user"} {
 		c := pginbox.Config{Table: table}
@@ -237,7 +237,7 @@ func TestTableNames(t *testing.T) {
 // TestSchemaIsComplete checks that Schema creates tables that Open accepts without a warning.
 func TestSchemaIsComplete(t *testing.T) {
 	t.Parallel()
-	db := open(t, "postgres", testservices.NewPostgresDatabase(t))
+	db := open(t, "postgres", testkit.NewPostgresDatabase(t))
 	exec(t, db, pginbox.Schema())
 	var log bytes.Buffer
 	if _, err := pginbox.Open(t.Context(), db, pginbox.Config{AllowLossOnCrash: true, Config: inbox.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}}); err != nil {
@@ -251,7 +251,7 @@ func TestSchemaIsComplete(t *testing.T) {
 // TestOpenWithoutADatabase checks that the error says what is wrong, and does not show the password.
 func TestOpenWithoutADatabase(t *testing.T) {
 	t.Parallel()
-	addr := testservices.ClosedAddress(t)
+	addr := testkit.ClosedAddress(t)
 	for _, name := range drivers {
 		for what, c := range map[string]struct {
 			url   string
@@ -283,7 +283,7 @@ func TestOpenWithoutADatabase(t *testing.T) {
 // configuration error.
 func TestOpenWithWrongCredentials(t *testing.T) {
 	t.Parallel()
-	dsn := testservices.Postgres(t)
+	dsn := testkit.Postgres(t)
 	for _, name := range drivers {
 		db := open(t, name, strings.Replace(dsn, "/sekali?", "/no_such_database?", 1))
 		_, err := pginbox.Open(t.Context(), db, pginbox.Config{})
@@ -297,7 +297,7 @@ func TestOpenWithWrongCredentials(t *testing.T) {
 func TestServerWithoutTLS(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"postgres", "pgx"} {
-		db := open(t, name, strings.Replace(testservices.NewPostgresDatabase(t), "sslmode=disable", "sslmode=require", 1))
+		db := open(t, name, strings.Replace(testkit.NewPostgresDatabase(t), "sslmode=disable", "sslmode=require", 1))
 		if err := pginbox.Migrate(t.Context(), db, pginbox.Config{}); inbox.ClassOf(err) != driver.Config || !strings.Contains(err.Error(), "add sslmode=disable to the URL") {
 			t.Errorf("%s: %v", name, err)
 		}

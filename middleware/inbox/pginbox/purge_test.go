@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -39,7 +39,7 @@ func TestPurgeReadsPagesWhereThatIsShorter(t *testing.T) {
 		CREATE TABLE part0 PARTITION OF processed_messages FOR VALUES WITH (MODULUS 2, REMAINDER 0);
 		CREATE TABLE part1 PARTITION OF processed_messages FOR VALUES WITH (MODULUS 2, REMAINDER 1)`
 
-	url := testservices.NewPostgresDatabase(t)
+	url := testkit.NewPostgresDatabase(t)
 	db := open(t, "postgres", url)
 	boxIn(t, db, pginbox.Config{})
 	noRangeScans := selectNumber(t, db, "current_setting('server_version_num')::int") < 140000
@@ -91,7 +91,7 @@ func TestPurgeReadsPagesWhereThatIsShorter(t *testing.T) {
 // that a claim which is marked split after it was read stays.
 func TestPurgeOfPagesIsBounded(t *testing.T) {
 	t.Parallel()
-	db := open(t, "pgx", testservices.NewPostgresDatabase(t))
+	db := open(t, "pgx", testkit.NewPostgresDatabase(t))
 	boxIn(t, db, pginbox.Config{})
 	exec(t, db, "ALTER TABLE processed_messages SET (fillfactor = 80)") // an updated claim stays in its page
 	fillClaims(t, db, 5000, "true", "n > 2000")

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
 
 // localCommits checks the warning about commits that do not wait for the synchronous standby.
-func localCommits(t *testing.T, server *testservices.Server) {
+func localCommits(t *testing.T, server *testkit.Server) {
 	t.Helper()
 	dsn := server.NewDatabase()
 	admin := open(t, "postgres", dsn)

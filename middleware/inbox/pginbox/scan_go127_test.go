@@ -12,7 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
@@ -61,7 +61,7 @@ func scanAll(ctx context.Context, db *sql.DB) (all []scanned, err error) {
 
 func TestTheJoiningPoolScansAsPgxDoes(t *testing.T) {
 	t.Parallel()
-	db := open(t, "pgx", testservices.NewPostgresDatabase(t))
+	db := open(t, "pgx", testkit.NewPostgresDatabase(t))
 	box := boxIn(t, db, pginbox.Config{})
 	want, err := scanAll(t.Context(), db)
 	if err != nil || len(want) != 3 {

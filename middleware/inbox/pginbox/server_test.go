@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
@@ -28,8 +28,8 @@ import (
 // TestOnAServerOfItsOwn has the tests that stop the server or change its settings.
 func TestOnAServerOfItsOwn(t *testing.T) {
 	t.Parallel()
-	testservices.Postgres(t) // the same condition
-	server := testservices.Start(t, "postgres")
+	testkit.Postgres(t) // the same condition
+	server := testkit.Start(t, "postgres")
 	for _, name := range drivers {
 		t.Run("faults/"+name, func(t *testing.T) { underFaults(t, server, name) })
 	}
@@ -39,7 +39,7 @@ func TestOnAServerOfItsOwn(t *testing.T) {
 	t.Run("standby", func(t *testing.T) { standby(t, server) })
 }
 
-func underFaults(t *testing.T, server *testservices.Server, name string) {
+func underFaults(t *testing.T, server *testkit.Server, name string) {
 	t.Helper()
 	direct := server.NewDatabase()
 	proxy, proxied := proxyTo(t, direct)
@@ -71,7 +71,7 @@ func proxyTo(t *testing.T, direct string) (proxy *inboxtest.Proxy, proxied strin
 }
 
 type postgres struct {
-	server *testservices.Server
+	server *testkit.Server
 	db     *sql.DB
 }
 
@@ -148,7 +148,7 @@ func loseStandby(t *testing.T, admin *sql.DB) (back func()) {
 // synchronousReplication checks a claim whose COMMIT waits for a standby that is away. Copies of the
 // message find the claim, but must not be duplicates before the standby has it: after a failover, it
 // would be lost. They are no failed attempts either. This works for a user without privileges.
-func synchronousReplication(t *testing.T, server *testservices.Server) {
+func synchronousReplication(t *testing.T, server *testkit.Server) {
 	t.Helper()
 	dsn := server.NewDatabase()
 	admin := open(t, "postgres", dsn)
@@ -224,7 +224,7 @@ func poolBoxOn(t *testing.T, url string, c inbox.Config) *inbox.Inbox {
 }
 
 // fsyncOff checks that a server which can lose commits is refused, unless the user accepts that.
-func fsyncOff(t *testing.T, server *testservices.Server) {
+func fsyncOff(t *testing.T, server *testkit.Server) {
 	t.Helper()
 	db := open(t, "postgres", server.NewDatabase())
 	if err := pginbox.Migrate(t.Context(), db, pginbox.Config{}); err != nil {
@@ -249,9 +249,9 @@ func (m *moving) Connect(ctx context.Context) (driversql.Conn, error) {
 func (m *moving) Driver() driversql.Driver { return m.to.Load().Driver() }
 
 // standby checks that connections which lead to a standby do not stay in the pool after a failover.
-func standby(t *testing.T, server *testservices.Server) {
+func standby(t *testing.T, server *testkit.Server) {
 	t.Helper()
-	primary, err := pq.NewConnector(testservices.NewPostgresDatabase(t))
+	primary, err := pq.NewConnector(testkit.NewPostgresDatabase(t))
 	if err != nil {
 		t.Fatal(err)
 	}

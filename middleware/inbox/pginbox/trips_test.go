@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -24,7 +24,7 @@ func TestRoundTrips(t *testing.T) {
 		{"pgx", "", 4, 1},                            // BEGIN; settings; claim; COMMIT
 	} {
 		t.Run(c.driver+c.parameters, func(t *testing.T) {
-			direct := testservices.NewPostgresDatabase(t)
+			direct := testkit.NewPostgresDatabase(t)
 			proxy, proxied := proxyTo(t, direct)
 			boxOn(t, c.driver, direct, pginbox.Config{})
 			db := open(t, c.driver, proxied+c.parameters)

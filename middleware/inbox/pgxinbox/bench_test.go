@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
@@ -16,7 +16,7 @@ import (
 // batch, UPDATE, COMMIT.
 func BenchmarkDo(b *testing.B) {
 	const update = "UPDATE accounts SET n = n + $1 WHERE id = $2"
-	pool := connect(b, testservices.NewPostgresDatabase(b), modes[0], 1)
+	pool := connect(b, testkit.NewPostgresDatabase(b), modes[0], 1)
 	migrate(b, pool, pgxinbox.Config{})
 	box := openOn(b, pool, pgxinbox.Config{})
 	if err := box.Register(b.Context(), inbox.Consumer{Name: "c", Service: "shop"}); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -28,7 +28,7 @@ func conforms(t *testing.T, mode pgx.QueryExecMode, c pgxinbox.Config) {
 	t.Parallel()
 	inboxtest.Run(t, inboxtest.Config{
 		Database: func(t *testing.T) inboxtest.Database {
-			url := testservices.NewPostgresDatabase(t)
+			url := testkit.NewPostgresDatabase(t)
 			pool := connect(t, url, mode, 0)
 			if _, err := pool.Exec(t.Context(), "CREATE SCHEMA elsewhere"); err != nil {
 				t.Fatal(err)

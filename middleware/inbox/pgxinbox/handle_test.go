@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -28,7 +28,7 @@ type bench struct {
 
 func newBench(t *testing.T, c inbox.Config) *bench {
 	t.Helper()
-	b := &bench{T: t, url: testservices.NewPostgresDatabase(t)}
+	b := &bench{T: t, url: testkit.NewPostgresDatabase(t)}
 	b.pool = connect(t, b.url, modes[0], 2)
 	migrate(t, b.pool, pgxinbox.Config{})
 	b.open(c)

@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -65,7 +65,7 @@ func TestBehindPgBouncerRunsRecoverFromAnAddedColumn(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			database := testservices.NewPostgresDatabase(t)
+			database := testkit.NewPostgresDatabase(t)
 			admin := pooled(t, database, "simple_protocol")
 			must(pgxinbox.Migrate(t.Context(), admin, pgxinbox.Config{}))
 			_, err := admin.Exec(t.Context(), "CREATE TABLE orders AS SELECT 1 AS id, 'lamp' AS item")

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -17,7 +17,7 @@ import (
 // pooled returns a pool behind PgBouncer, in an exec mode of pgx.
 func pooled(t *testing.T, database, mode string) *pgxpool.Pool {
 	t.Helper()
-	pool, err := pgxpool.New(t.Context(), testservices.BehindPgBouncer(t, database, "default_query_exec_mode="+mode))
+	pool, err := pgxpool.New(t.Context(), testkit.BehindPgBouncer(t, database, "default_query_exec_mode="+mode))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func TestBehindPgBouncerEachModeWorksOrIsRefusedWithTheFix(t *testing.T) {
 			return pginbox.Open(t.Context(), db, pginbox.Config{Config: config})
 		},
 	} {
-		database := testservices.NewPostgresDatabase(t)
+		database := testkit.NewPostgresDatabase(t)
 		if err := pgxinbox.Migrate(t.Context(), pooled(t, database, "cache_describe"), pgxinbox.Config{}); err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
@@ -24,8 +24,8 @@ import (
 
 func TestInboxUnderFaults(t *testing.T) {
 	t.Parallel()
-	testservices.Postgres(t) // the same condition: a server of this test's own
-	server := testservices.Start(t, "postgres")
+	testkit.Postgres(t) // the same condition: a server of this test's own
+	server := testkit.Start(t, "postgres")
 	direct := server.NewDatabase()
 	u, err := url.Parse(direct)
 	if err != nil {
@@ -49,7 +49,7 @@ func TestInboxUnderFaults(t *testing.T) {
 }
 
 type postgres struct {
-	server *testservices.Server
+	server *testkit.Server
 	pool   *pgxpool.Pool
 }
 
@@ -118,7 +118,7 @@ func TestPlainTableIsAdopted(t *testing.T) {
 // the same check of the tables, and more tests of it.
 func TestOpenRefuses(t *testing.T) {
 	t.Parallel()
-	pool := connect(t, testservices.NewPostgresDatabase(t), modes[0], 1)
+	pool := connect(t, testkit.NewPostgresDatabase(t), modes[0], 1)
 	for want, c := range map[string]pgxinbox.Config{
 		"pgxinbox.Migrate": {},
 		"at most one dot":  {Table: "a.b.c"},
@@ -128,7 +128,7 @@ func TestOpenRefuses(t *testing.T) {
 			t.Errorf("error %v, want one with %q", err, want)
 		}
 	}
-	addr := testservices.ClosedAddress(t)
+	addr := testkit.ClosedAddress(t)
 	pool = connect(t, "postgres://user:secret@"+addr+"/db?sslmode=disable", modes[0], 1)
 	_, err := pgxinbox.Open(t.Context(), pool, pgxinbox.Config{})
 	for what, err := range map[string]error{"open": err, "migrate": pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{})} {

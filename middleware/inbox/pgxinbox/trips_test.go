@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -57,7 +57,7 @@ func three(ctx context.Context) error {
 // throughProxy returns an inbox that reaches its database through one connection.
 func throughProxy(t *testing.T, mode pgx.QueryExecMode) (*inboxtest.Proxy, *inbox.Inbox) {
 	t.Helper()
-	u, err := url.Parse(testservices.NewPostgresDatabase(t))
+	u, err := url.Parse(testkit.NewPostgresDatabase(t))
 	if err != nil {
 		t.Fatal("parse the server's URL")
 	}

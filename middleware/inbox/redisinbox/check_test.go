@@ -11,7 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/redisinbox"
@@ -59,7 +59,7 @@ func TestPermissionsWorkOrAreRefused(t *testing.T) {
 
 func TestClusterModeIsRefused(t *testing.T) {
 	t.Parallel()
-	testservices.Program(t, "redis-server")
+	testkit.Program(t, "redis-server")
 	port, bus := freePorts(t)
 
 	server := exec.CommandContext(t.Context(), "redis-server", "--bind", "127.0.0.1", "--port", port,

@@ -15,7 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
@@ -57,7 +57,7 @@ const effects = "effects" // a list of names
 
 func newDatabase(t *testing.T) inboxtest.Database {
 	t.Helper()
-	url := testservices.Start(t, "redis").URL()
+	url := testkit.Start(t, "redis").URL()
 	client := connect(t, url, 0)
 	return inboxtest.Database{
 		Open: func(t *testing.T, c inbox.Config, maxConns int) *inbox.Inbox {
@@ -117,9 +117,9 @@ func connect(t *testing.T, url string, maxConns int) *redis.Client {
 }
 
 // rig has an inbox with the consumer "mails".
-func rig(t *testing.T, c redisinbox.Config) (*testservices.Server, *redis.Client, *inbox.Inbox) {
+func rig(t *testing.T, c redisinbox.Config) (*testkit.Server, *redis.Client, *inbox.Inbox) {
 	t.Helper()
-	server := testservices.Start(t, "redis")
+	server := testkit.Start(t, "redis")
 	client := connect(t, server.URL(), 0)
 	c.Service, c.Logger = "shop", slog.New(slog.DiscardHandler)
 	box, err := redisinbox.Open(t.Context(), client, c)
@@ -161,9 +161,9 @@ func TestClaimsExpire(t *testing.T) {
 	if out, err := box.Do(t.Context(), claim, none); out != inbox.Processed {
 		t.Fatalf("%s, %v", out, err)
 	}
-	testservices.Until(t, "the claim expires", func() bool {
+	testkit.Until(t, "the claim expires", func() bool {
 		n, err := client.Exists(t.Context(), "sekali:claim:mails:k").Result()
-		testservices.Must(t, err)
+		testkit.Must(t, err)
 		return n == 0
 	})
 	now, err := box.Clock(t.Context())
@@ -238,7 +238,7 @@ func TestLongCommand(t *testing.T) {
 // If the answer to a commit is lost, the client sends the commit again. It must not execute the commands
 // twice, and must not take those that failed for executed.
 func TestLostAnswer(t *testing.T) {
-	server := testservices.Start(t, "redis")
+	server := testkit.Start(t, "redis")
 	u, err := url.Parse(server.URL())
 	if err != nil {
 		t.Fatal(err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -24,10 +24,10 @@ func TestMain(m *testing.M) {
 }
 
 func TestEveryOrderTakesEffectOnceAlthoughProcessesAreKilled(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
-	n := testservices.Size(120, 400)
-	for _, driver := range testservices.Size([]string{"pq"}, []string{"pq", "pgx"}) {
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
+	n := testkit.Size(120, 400)
+	for _, driver := range testkit.Size([]string{"pq"}, []string{"pq", "pgx"}) {
 		t.Run(driver, func(t *testing.T) {
 			r, err := sell(t.Context(), options{messages: n, kills: 3, processes: 2, driver: driver, timeout: 100 * time.Second})
 			if err != nil {
@@ -45,7 +45,7 @@ func TestEveryOrderTakesEffectOnceAlthoughProcessesAreKilled(t *testing.T) {
 
 // Whatever happens to the connection, each service handles the order once.
 func TestServicesHandleAnOrderOnce(t *testing.T) {
-	shop := sekalitest.New(t, testservices.Postgres(t), pginbox.Migrate, pginbox.Open, tables+"; INSERT INTO stock VALUES ('item-00', 10)")
+	shop := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, tables+"; INSERT INTO stock VALUES ('item-00', 10)")
 	msg := message.NewMessage("order-0", []byte(`{"id": 0, "item": "item-00"}`))
 	for service := range handlers {
 		t.Run(service, func(t *testing.T) {

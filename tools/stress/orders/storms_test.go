@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestBatchesOfOrdersTakeEffectOnce(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	n, kills := 2000, 3
 	r, err := sell(t.Context(), options{messages: n, kills: kills, poison: 20, processes: 2, driver: "pgx", batch: true, timeout: 100 * time.Second})
 	if err != nil {
@@ -26,8 +26,8 @@ func TestBatchesOfOrdersTakeEffectOnce(t *testing.T) {
 // Orders that failed are dead letters, whatever was killed meanwhile. After the fix, each of them takes effect
 // once.
 func TestOrdersThatFailedAreRedrivenAfterTheFix(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	for _, o := range []options{{messages: 100, driver: "pq"}, {messages: 200, kills: 2, driver: "pgx"}} {
 		t.Run(fmt.Sprint(o.kills, " kills"), func(t *testing.T) {
 			o.poison, o.processes, o.timeout = 10, 2, 100*time.Second
@@ -47,8 +47,8 @@ func TestOrdersThatFailedAreRedrivenAfterTheFix(t *testing.T) {
 
 // Old and new processes run side by side, and no order takes effect twice.
 func TestHandWrittenServicesAreSwitchedUnderLoad(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	o := options{messages: 400, kills: 5, processes: 2}
 	o.driver, o.adopt, o.timeout = "pq", true, 110*time.Second
 	r, err := sell(t.Context(), o)

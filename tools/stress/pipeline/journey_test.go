@@ -20,8 +20,8 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/dlq/erase"
-	"github.com/sekali-mq/sekali/internal/courier"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -72,10 +72,10 @@ type brokenShop struct {
 	letters   *dlq.Letters
 }
 
-func (s *brokenShop) must(err error) { s.Helper(); testservices.Must(s, err) }
+func (s *brokenShop) must(err error) { s.Helper(); testkit.Must(s, err) }
 
 func startShop(t *testing.T) *brokenShop {
-	s := &brokenShop{T: t, broker: testservices.NewVirtualHost(t)}
+	s := &brokenShop{T: t, broker: testkit.NewVirtualHost(t)}
 	company := httptest.NewServer(courier.New(courier.Config{Remembers: time.Hour}))
 	t.Cleanup(company.Close)
 
@@ -93,7 +93,7 @@ func startShop(t *testing.T) *brokenShop {
 }
 
 func (s *brokenShop) start(name string, client courier.Client) *inbox.Inbox {
-	db := testservices.Pool(s, "postgres", testservices.NewPostgresDatabase(s.T))
+	db := testkit.Pool(s, "postgres", testkit.NewPostgresDatabase(s.T))
 	_, err := db.Exec("CREATE TABLE stock AS SELECT 9 AS n; CREATE TABLE reservations (id INT); CREATE TABLE shipments (id INT)")
 	s.must(err)
 
@@ -170,8 +170,8 @@ func (s *brokenShop) orderAndCollect(ids ...int) {
 	}
 
 	for _, db := range s.databases { // a relay deletes a row after sending it
-		testservices.Until(s, "an empty outbox", func() bool {
-			return testservices.Count(s, db, "SELECT count(*) FROM sekali_outbox") == 0
+		testkit.Until(s, "an empty outbox", func() bool {
+			return testkit.Count(s, db, "SELECT count(*) FROM sekali_outbox") == 0
 		})
 	}
 }

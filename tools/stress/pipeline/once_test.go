@@ -10,8 +10,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/courier"
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -23,7 +23,7 @@ func TestHandlersTakeEffectOnce(t *testing.T) {
 	migrate := func(ctx context.Context, db *sql.DB, c pginbox.Config) error {
 		return errors.Join(pginbox.Migrate(ctx, db, c), outbox.Migrate(ctx, db), calls.Migrate(ctx, db))
 	}
-	shop := sekalitest.New(t, testservices.Postgres(t), migrate, pginbox.Open, `
+	shop := sekalitest.New(t, testkit.Postgres(t), migrate, pginbox.Open, `
 		CREATE TABLE stock AS SELECT 10 AS n;
 		CREATE TABLE reservations (order_id INTEGER NOT NULL);
 		CREATE TABLE shipments (order_id INTEGER NOT NULL);

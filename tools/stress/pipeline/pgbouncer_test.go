@@ -6,13 +6,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func sellBehindPgBouncer(t *testing.T, driver string, orders, kills int) {
-	testservices.Postgres(t)
-	testservices.PgBouncer(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.PgBouncer(t)
+	testkit.RabbitMQ(t)
 
 	r, err := sell(t.Context(), options{
 		messages: orders, kills: kills, pieces: orders, courier: "keys", timeout: 8 * time.Minute,

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
@@ -23,8 +23,8 @@ func TestMain(m *testing.M) {
 // TestEveryOrderGoesThroughOnce checks the outbox where it matters: processes die between the commit of a
 // message and its delivery.
 func TestEveryOrderGoesThroughOnce(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	r, err := sell(t.Context(), options{messages: 200, kills: 4, pieces: 200, courier: "keys", timeout: 100 * time.Second})
 	if err != nil {
 		t.Fatal(err)
@@ -36,9 +36,9 @@ func TestEveryOrderGoesThroughOnce(t *testing.T) {
 
 // TestOneOrderIsOneTrace checks that the spans of an order lead through all services, and that the dashboard has data.
 func TestOneOrderIsOneTrace(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
-	testservices.Program(t, "prometheus")
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
+	testkit.Program(t, "prometheus")
 	file := filepath.Join(t.TempDir(), "dashboard.svg")
 	r, err := sell(t.Context(), options{messages: 30, pieces: 30, courier: "keys", timeout: 100 * time.Second, observe: file})
 	if err != nil {
@@ -63,8 +63,8 @@ func TestOneOrderIsOneTrace(t *testing.T) {
 
 // TestOnePieceForFiveOrders checks that the courier is called only for a decision that was committed.
 func TestOnePieceForFiveOrders(t *testing.T) {
-	testservices.Postgres(t)
-	testservices.RabbitMQ(t)
+	testkit.Postgres(t)
+	testkit.RabbitMQ(t)
 	r, err := sell(t.Context(), options{messages: 5, pieces: 1, courier: "nothing", timeout: 100 * time.Second})
 	if err != nil {
 		t.Fatal(err)

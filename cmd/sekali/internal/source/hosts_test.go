@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAFrozenFirstHostIsPassedOver(t *testing.T) {
@@ -18,7 +18,7 @@ func TestAFrozenFirstHostIsPassedOver(t *testing.T) {
 	}
 	defer frozen.Close()
 
-	s, err := Parse("--db", strings.Replace(testservices.Postgres(t), "@", "@"+frozen.Addr().String()+",", 1))
+	s, err := Parse("--db", strings.Replace(testkit.Postgres(t), "@", "@"+frozen.Addr().String()+",", 1))
 	if err != nil {
 		t.Fatal(err)
 	}

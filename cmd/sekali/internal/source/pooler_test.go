@@ -3,11 +3,11 @@ package source
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
-	s, err := Parse("--db", testservices.BehindPgBouncer(t, testservices.NewPostgresDatabase(t)))
+	s, err := Parse("--db", testkit.BehindPgBouncer(t, testkit.NewPostgresDatabase(t)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -30,7 +30,7 @@ var topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duratio
 func (s *Shop) Connect(virtualHost string) {
 	t := s.t
 	t.Helper()
-	s.URL = alias(t, testservices.NewVirtualHost(t), virtualHost)
+	s.URL = alias(t, testkit.NewVirtualHost(t), virtualHost)
 
 	raw, err := amqp.Dial(s.URL)
 	Must(t, err)

@@ -8,7 +8,7 @@ import (
 
 	_ "github.com/lib/pq" // driver "postgres"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -30,9 +30,9 @@ func NewDatabase(t testing.TB, driver string) Database {
 	var dsn string
 	switch driver {
 	case "postgres":
-		dsn = testservices.NewPostgresDatabase(t)
+		dsn = testkit.NewPostgresDatabase(t)
 	case "mysql":
-		dsn = testservices.NewMariaDBDatabase(t)
+		dsn = testkit.NewMariaDBDatabase(t)
 	default:
 		dsn = sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db"))
 	}

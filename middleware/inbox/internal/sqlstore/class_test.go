@@ -10,14 +10,14 @@ import (
 	"net"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // TestLost checks that lost connections are known by type or value, wrapped or not, and that the end
 // of a context is not a lost connection.
 func TestLost(t *testing.T) {
-	addr := testservices.ClosedAddress(t)
+	addr := testkit.ClosedAddress(t)
 	_, refused := net.Dial("tcp", addr)
 	db := sql.OpenDB(noConnector{})
 	if err := db.Close(); err != nil {

@@ -1,4 +1,4 @@
-package testservices_test
+package testkit_test
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func connectPostgres(t *testing.T, url string) *pgx.Conn {
@@ -57,7 +57,7 @@ func openChannel(t *testing.T, url string) *amqp.Channel {
 func TestEachTestHasAPostgresDatabaseOfItsOwn(t *testing.T) {
 	t.Parallel()
 	for range 2 {
-		conn := connectPostgres(t, testservices.NewPostgresDatabase(t))
+		conn := connectPostgres(t, testkit.NewPostgresDatabase(t))
 		execPostgres(t, conn, "CREATE TABLE same_name (id int)")
 	}
 }
@@ -65,7 +65,7 @@ func TestEachTestHasAPostgresDatabaseOfItsOwn(t *testing.T) {
 func TestEachTestHasAMariaDBDatabaseOfItsOwn(t *testing.T) {
 	t.Parallel()
 	for range 2 {
-		db := openMariaDB(t, testservices.NewMariaDBDatabase(t))
+		db := openMariaDB(t, testkit.NewMariaDBDatabase(t))
 		if _, err := db.ExecContext(t.Context(), "CREATE TABLE same_name (id int)"); err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +75,7 @@ func TestEachTestHasAMariaDBDatabaseOfItsOwn(t *testing.T) {
 func TestEachTestHasAVirtualHostOfItsOwn(t *testing.T) {
 	t.Parallel()
 	for _, durable := range []bool{true, false} {
-		channel := openChannel(t, testservices.NewVirtualHost(t))
+		channel := openChannel(t, testkit.NewVirtualHost(t))
 		// The second declaration would be refused if the queue were there with the first one's arguments.
 		if _, err := channel.QueueDeclare("same-name", durable, false, false, false, nil); err != nil {
 			t.Fatal(err)
@@ -85,10 +85,10 @@ func TestEachTestHasAVirtualHostOfItsOwn(t *testing.T) {
 
 func TestDatabasesGoWithTheirTest(t *testing.T) {
 	t.Parallel()
-	server := connectPostgres(t, testservices.Postgres(t))
+	server := connectPostgres(t, testkit.Postgres(t))
 	var name string
 	t.Run("inner", func(t *testing.T) {
-		conn := connectPostgres(t, testservices.NewPostgresDatabase(t))
+		conn := connectPostgres(t, testkit.NewPostgresDatabase(t))
 		name = conn.Config().Database
 		// A connection that the test forgot must not keep the database.
 		if _, err := pgx.Connect(t.Context(), conn.Config().ConnString()); err != nil {
@@ -108,7 +108,7 @@ func TestNamesFitEveryServer(t *testing.T) {
 	t.Parallel()
 	fits := regexp.MustCompile(`^[a-z0-9_]{1,48}$`)
 	t.Run("a rather long name/with Odd Ünïcode characters, which servers would quote", func(t *testing.T) {
-		one, other := testservices.Name(t), testservices.Name(t)
+		one, other := testkit.Name(t), testkit.Name(t)
 		if !fits.MatchString(one) {
 			t.Errorf("name %q", one)
 		}

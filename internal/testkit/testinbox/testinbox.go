@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq" // driver "postgres"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -27,11 +27,11 @@ var Databases = map[string]func(t testing.TB) (*sql.DB, *inbox.Inbox, error){
 	"sqlite":  onDriver("sqlite"),
 	"pgx": func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
 		pool, err := pgxpool.New(t.Context(), NewSource(t, "pgx"))
-		testservices.Must(t, err)
+		testkit.Must(t, err)
 		t.Cleanup(pool.Close)
 		db := stdlib.OpenDBFromPool(pool)
-		t.Cleanup(func() { testservices.Must(t, db.Close()) })
-		testservices.Must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
+		t.Cleanup(func() { testkit.Must(t, db.Close()) })
+		testkit.Must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
 		box, err := pgxinbox.Open(t.Context(), pool, pgxinbox.Config{Config: shop})
 		return db, box, err
 	},
@@ -40,7 +40,7 @@ var Databases = map[string]func(t testing.TB) (*sql.DB, *inbox.Inbox, error){
 func onDriver(driver string) func(testing.TB) (*sql.DB, *inbox.Inbox, error) {
 	return func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
 		db := Open(t, driver, NewSource(t, driver))
-		testservices.Must(t, Migrate(t, driver, db))
+		testkit.Must(t, Migrate(t, driver, db))
 		box, err := Inbox(t, driver, db, shop)
 		return db, box, err
 	}
@@ -60,7 +60,7 @@ func Each(t *testing.T, test func(t *testing.T, database string)) {
 func New(t testing.TB, database string) (*sql.DB, *inbox.Inbox) {
 	t.Helper()
 	db, box, err := Databases[database](t)
-	testservices.Must(t, err)
+	testkit.Must(t, err)
 	return db, box
 }
 
@@ -69,17 +69,17 @@ func NewSource(t testing.TB, driver string) string {
 	t.Helper()
 	switch driver {
 	case "mysql":
-		return testservices.NewMariaDBDatabase(t)
+		return testkit.NewMariaDBDatabase(t)
 	case "sqlite":
 		return sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db"))
 	}
-	return testservices.NewPostgresDatabase(t)
+	return testkit.NewPostgresDatabase(t)
 }
 
 // Open returns a pool that keeps enough connections for many workers, and is closed at the end of the test.
 func Open(t testing.TB, driver, dsn string) *sql.DB {
 	t.Helper()
-	db := testservices.StrictPool(t, driver, dsn)
+	db := testkit.StrictPool(t, driver, dsn)
 	db.SetMaxIdleConns(32)
 	return db
 }

@@ -1,6 +1,6 @@
 //go:build long
 
-package testservices_test
+package testkit_test
 
 import (
 	"os"
@@ -10,12 +10,12 @@ import (
 	"github.com/jackc/pgx/v5"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testservices"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestKilledPostgresKeepsWhatWasCommitted(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "postgres")
+	server := testkit.Start(t, "postgres")
 	url := server.NewDatabase()
 	conn := connectPostgres(t, url)
 	execPostgres(t, conn, "CREATE TABLE kept (id int)")
@@ -48,7 +48,7 @@ func TestKilledPostgresKeepsWhatWasCommitted(t *testing.T) {
 
 func TestStoppedPostgresRefusesConnectionsUntilItIsStarted(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "postgres")
+	server := testkit.Start(t, "postgres")
 	server.Stop()
 	if _, err := pgx.Connect(t.Context(), server.URL()); err == nil {
 		t.Error("the stopped server took a connection")
@@ -61,7 +61,7 @@ func TestStoppedPostgresRefusesConnectionsUntilItIsStarted(t *testing.T) {
 
 func TestKilledMariaDBKeepsWhatWasCommitted(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "mariadb")
+	server := testkit.Start(t, "mariadb")
 	dsn := server.NewDatabase()
 	db := openMariaDB(t, dsn)
 	for _, statement := range []string{"CREATE TABLE kept (id int) ENGINE=InnoDB", "INSERT INTO kept VALUES (1)"} {
@@ -85,7 +85,7 @@ func TestKilledMariaDBKeepsWhatWasCommitted(t *testing.T) {
 
 func TestKilledRabbitMQKeepsConfirmedMessages(t *testing.T) {
 	t.Parallel()
-	server := testservices.Start(t, "rabbitmq")
+	server := testkit.Start(t, "rabbitmq")
 	channel := openChannel(t, server.URL())
 	if _, err := channel.QueueDeclare("kept", true, false, false, false, amqp.Table{"x-queue-type": "quorum"}); err != nil {
 		t.Fatal(err)

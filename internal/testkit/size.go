@@ -1,4 +1,4 @@
-package testservices
+package testkit
 
 // Size returns quick, or long if the tests were built with the tag "long". A stress test uses it for its number of
 // messages, kills or variants, so that "make test" runs a small version of it.

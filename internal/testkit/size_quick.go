@@ -1,5 +1,5 @@
 //go:build !long
 
-package testservices
+package testkit
 
 const isLong = false
