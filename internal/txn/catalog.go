@@ -1,7 +1,9 @@
 package txn
 
 import (
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
@@ -82,4 +84,40 @@ func (j *Join) mayRead(s *statement, t *Nested) (bool, error) {
 		}
 	}
 	return s.names(j.hidden), err
+}
+
+// lockingObjects are the stored functions of MySQL, and the tables with triggers, whose body has a locking read or is
+// hidden from this user.
+type lockingObjects struct {
+	names map[string]bool
+	read  time.Time
+}
+
+const findLocking = `SELECT CAST(name AS BINARY) FROM (
+	SELECT routine_name AS name, routine_definition AS body FROM information_schema.routines WHERE routine_schema = DATABASE()
+	UNION ALL SELECT event_object_table, action_statement FROM information_schema.triggers WHERE event_object_schema = DATABASE()
+	) o WHERE body IS NULL OR LOWER(body) REGEXP 'for[[:space:]]+(update|share)|share[[:space:]]+mode'`
+
+// locksInside reports whether a statement runs one of the lockingObjects. Every run needs them, so the answer of the
+// server is kept for a minute.
+func (j *Join) locksInside(s *statement) (bool, error) {
+	if len(s.calls)+len(s.changed) == 0 || j.conn.Failure() != nil {
+		return false, nil
+	}
+
+	known := j.rules.locking.Load()
+	if known == nil || time.Since(known.read) > time.Minute {
+		names, err := j.conn.Strings(findLocking)
+		if err != nil {
+			return false, err
+		}
+		known = &lockingObjects{map[string]bool{}, time.Now()}
+		for _, name := range names {
+			known.names[lower(name)] = true
+		}
+		j.rules.locking.Store(known)
+	}
+
+	locks := func(name string) bool { return known.names[name] }
+	return slices.ContainsFunc(s.calls, locks) || slices.ContainsFunc(s.changed, locks), nil
 }

@@ -90,7 +90,15 @@ func (j *Join) checkIsolation(t *Nested, s *statement) error {
 		return j.tx.Owner.Raise(levels.Pool, "a repository expects the default level of the pool, "+levels.Pool.String())
 	case expected == sql.LevelRepeatableRead:
 		// MySQL. At REPEATABLE READ, the run's snapshot would be older than the repository's.
-		if reason := t.reliesOnRepeatableRead(s); reason != "" {
+		reason := t.reliesOnRepeatableRead(s)
+		if reason == "" {
+			if locks, err := j.locksInside(s); err != nil {
+				return err
+			} else if locks {
+				reason = "a repository ran a function or trigger with a locking read"
+			}
+		}
+		if reason != "" {
 			return j.tx.Owner.Raise(sql.LevelSerializable, reason+", which is weaker at READ COMMITTED than at the pool's default")
 		}
 	}

@@ -197,3 +197,25 @@ func TestInTxOnMySQLWarnsOrNamesItsLevel(t *testing.T) {
 		r.wantError(r.box.InTxAt(r.Context(), sql.LevelSnapshot, nil), "use READ COMMITTED")
 	})
 }
+
+func TestALockingReadInAFunctionOrTriggerRaisesTheLevelOnMySQL(t *testing.T) {
+	const next = "BEGIN DECLARE v INT; SELECT count(*) + 1 INTO v FROM facts FOR UPDATE; INSERT INTO facts VALUES (v); "
+	for name, c := range map[string]struct{ create, insert string }{
+		"function": {"CREATE FUNCTION next_no() RETURNS INT DETERMINISTIC " + next + "RETURN v; END", "SELECT next_no()"},
+		"trigger":  {"CREATE TRIGGER numbered BEFORE INSERT ON orders FOR EACH ROW " + next + "END", "INSERT INTO orders VALUES (0)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			on(t, []string{"mariadb"}, options{}, func(r *rig) {
+				r.setUp("CREATE TABLE orders (n INT)", c.create)
+				r.ok(r.do("other", func(ctx context.Context) error { return r.exec(ctx, debit) }))
+				r.wantLogged(0, "runs at")
+
+				ways["handlers"](r, 12, func(ctx context.Context, _ int) error {
+					return r.inTx(ctx, func(tx sender) error { return tx.all(ctx, c.insert, "DO SLEEP(0.005)") }) // invites the others
+				})
+				r.want(12, "SELECT count(DISTINCT n) FROM facts")
+				r.wantLogged(1, "function or trigger")
+			})
+		})
+	}
+}

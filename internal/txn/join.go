@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
@@ -23,6 +24,7 @@ type Rules struct {
 	State     func(err error) string
 	Isolation Isolation
 
+	locking atomic.Pointer[lockingObjects]
 	emptied sync.Map // the temporary tables with ON COMMIT DELETE ROWS: their spelling, by their name
 }
 
@@ -146,7 +148,8 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 	if err := j.admit(ctx, by, &s); err != nil {
 		return j.Refuse(err)
 	}
-	if failure := j.conn.Failure(); t != nil && failure != nil && !s.undoes {
+	failure := j.conn.Failure()
+	if t != nil && failure != nil && !s.undoes {
 		return abortedError{failure.Error()}
 	}
 	for i := 0; s.locks != 0 && i < len(batch); i++ {
@@ -171,6 +174,13 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 		return j.Refuse(fmt.Errorf("SET TRANSACTION cannot change the claim's transaction: set Config.Isolation of the inbox: %w", err))
 	case j.isFatal(t, &s, err):
 		return j.Refuse(err)
+	case t != nil && t.hasMarked(&s):
+		return j.Refuse(fmt.Errorf("the end of an older transaction or savepoint has dropped this savepoint: "+
+			"end them in the reverse order of their beginning: %w", err))
+	}
+
+	if both, ok := err.(interface{ Unwrap() []error }); ok && t != nil && failure != nil { //nolint:errorlint // the session's own
+		return both.Unwrap()[len(both.Unwrap())-1] // without the earlier failure, see abortedError
 	}
 	return err
 }
@@ -296,10 +306,6 @@ func (j *Join) isFatal(t *Nested, s *statement, err error) bool {
 		case activeTransaction, duplicateCursor, objectInUse:
 			return true
 		}
-	}
-	if t != nil && s.effect == movesSavepoint { // the end of an older savepoint has dropped this one
-		_, marked := t.marks[s.savepoint()]
-		return marked
 	}
 	return j.rules.Class(err) == driver.Transient
 }

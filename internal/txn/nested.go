@@ -29,6 +29,7 @@ type Nested struct {
 	tables map[string]bool // that it has changed
 	opaque bool            // it may have changed other tables, too
 	seen   bool            // another goroutine may have read its writes
+	kept   bool            // an older transaction has set a savepoint since, which its release would drop
 	marks  map[string]mark // its own savepoints
 
 	leftovers
@@ -93,11 +94,7 @@ func (t *Nested) Commit(rolledBack error) error {
 		j := t.join
 		failure := j.conn.Failure()
 		if failure == nil {
-			j.last = t
-			if j.stack[len(j.stack)-1] == t { // the rollback of an older one may undo them now
-				t.writes, j.writes = t.writes-t.brief, j.writes-t.brief
-			}
-			return j.Fail(t.removeLeftovers())
+			return t.finish()
 		}
 
 		if j.last != t || !j.abortsOnPool(failure) { // on a plain pool, it would have been committed
@@ -105,6 +102,15 @@ func (t *Nested) Commit(rolledBack error) error {
 		}
 		return errors.Join(fmt.Errorf("%w: %s", rolledBack, failure.Error()), t.undo())
 	})
+}
+
+// finish does what the end of a real transaction does beside its writes.
+func (t *Nested) finish() error {
+	j := t.join
+	if j.last = t; j.stack[len(j.stack)-1] == t { // the rollback of an older one may undo them now
+		t.writes, j.writes = t.writes-t.brief, j.writes-t.brief
+	}
+	return j.Fail(t.removeLeftovers())
 }
 
 // Rollback ends t, and undoes its writes and its failure. If that would undo more, the run fails.
@@ -130,7 +136,10 @@ func (t *Nested) end(fn func() error) (err error) {
 
 	var oldest *Nested
 	for n := len(j.stack); n > 0 && j.stack[n-1].ended; n-- {
-		oldest, j.stack = j.stack[n-1], j.stack[:n-1]
+		if !j.stack[n-1].kept {
+			oldest = j.stack[n-1]
+		}
+		j.stack = j.stack[:n-1]
 	}
 	if oldest != nil && j.failed == nil && j.conn.Failure() == nil {
 		err = cmp.Or(err, j.Fail(j.conn.Control("RELEASE "+oldest.savepoint)))
@@ -158,8 +167,8 @@ func (t *Nested) undo() error {
 			_ = j.Fail(fmt.Errorf("%w: %w", errOverlap, failure))
 		}
 		return nil
-	case failure == nil && t.others() > 0 && (t.writes == 0 || t.options.ReadOnly):
-		return j.Fail(t.removeLeftovers())
+	case failure == nil && t.others() > 0 && (t.writes == t.brief || t.options.ReadOnly):
+		return t.finish()
 	case t.others() > 0:
 		return j.Fail(errOverlap)
 	case t.seen:
@@ -232,6 +241,9 @@ func (t *Nested) markSavepoint(s *statement) {
 			t.marks = map[string]mark{}
 		}
 		t.marks[s.savepoint()] = mark{t.writes, t.others()}
+		for _, newer := range t.join.stack[slices.Index(t.join.stack, t)+1:] {
+			newer.kept = true
+		}
 	}
 }
 
@@ -242,6 +254,12 @@ func (t *Nested) qualify(query string, s *statement) string {
 		name.at++
 	}
 	return query[:name.at] + t.prefix + query[name.at:]
+}
+
+// hasMarked reports whether a statement names a savepoint that t has set.
+func (t *Nested) hasMarked(s *statement) bool {
+	_, marked := t.marks[s.savepoint()]
+	return marked && s.effect == movesSavepoint
 }
 
 // wouldUndoOthers reports whether others have written since the savepoint of a ROLLBACK TO.

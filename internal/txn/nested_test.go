@@ -143,3 +143,24 @@ func TestARollbackMayUndoWhatACommitHasEnded(t *testing.T) {
 		r.want(100, "SELECT sum(n) FROM accounts")
 	})
 }
+
+func TestARollbackOfOnlyLocksKeepsAnEvent(t *testing.T) {
+	on(t, onServers, options{}, func(r *rig) {
+		out := r.outbox()
+		r.ok(r.do("k", func(ctx context.Context) error {
+			tx := must(r.begin(ctx))
+			return errors.Join(tx.exec(ctx, "SELECT n FROM accounts FOR UPDATE"), publish(ctx, out), tx.rollback())
+		}))
+		r.want(1, "SELECT count(*) FROM sekali_outbox")
+	})
+}
+
+func TestTheEndOfANewerTransactionKeepsTheSavepointOfAnOlderOne(t *testing.T) {
+	on(t, everywhere, options{}, func(r *rig) {
+		r.ok(r.do("k", func(ctx context.Context) error {
+			older, newer := must(r.begin(ctx)), must(r.begin(ctx))
+			return errors.Join(older.exec(ctx, "SAVEPOINT a"), newer.commit(), older.all(ctx, debit, "ROLLBACK TO a"), older.commit())
+		}))
+		r.want(100, "SELECT sum(n) FROM accounts")
+	})
+}

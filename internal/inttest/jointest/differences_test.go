@@ -50,7 +50,7 @@ var differences = []difference{{
 	example:  func(g *generator) { g.localOutside(pool()) },
 }, {
 	name: "One goroutine, two transactions",
-	sentence: "A statement or a second transaction of the same goroutine sees the uncommitted writes of its open transaction, " +
+	sentence: "A statement, `db.Conn` or second transaction of the same goroutine sees the uncommitted writes of its open transaction, " +
 		"and shares its locks. That transaction sees their writes at any isolation level. A goroutine that it waits for " +
 		"can read its uncommitted writes, too, and it may then only commit. A warning is logged.",
 	allow: shareWithinGoroutine,

@@ -90,7 +90,7 @@ func (tg *target) judge(p program, got result, allowed []difference) (v verdict)
 }
 
 // mostSchedules bounds the search. Nearly every result is found with one of the first three.
-const mostSchedules = 400
+const mostSchedules = 3000
 
 // search looks for a schedule under which the plain pool gives a result. If there is none, it describes the first try.
 func (tg *target) search(p program, got result) (mismatch string) {
@@ -113,31 +113,52 @@ func (tg *target) search(p program, got result) (mismatch string) {
 		}
 	}
 
-	// All others, depth first. A run ends at its first mismatch, which excludes all schedules that begin like it.
+	// Goroutines take turns by transaction, and such schedules are few.
+	if found, _ := tg.searchAll(p, got, true); found {
+		return ""
+	}
+	found, tries := tg.searchAll(p, got, false)
+	switch {
+	case found:
+		return ""
+	case tries > mostSchedules:
+		return mismatch + fmt.Sprintf(" (the search gave up after %d schedules)", mostSchedules)
+	case len(p.actors) > 1:
+		return mismatch + fmt.Sprintf(" (and none of the %d other ways to interleave fits)", tries)
+	}
+	return mismatch
+}
+
+// searchAll tries schedules depth first. A run ends at its first mismatch, which excludes all that begin like it.
+// With whole, nothing comes between the statements of a transaction.
+func (tg *target) searchAll(p program, got result, whole bool) (found bool, tries int) {
 	type fork struct{ taken, of int }
 	var path []fork
-	for tries := 1; tries <= mostSchedules; tries++ {
-		depth := 0
-		if tg.runPlain(p, got, func(ready []int, _ []step) int {
+	for tries = 1; tries <= mostSchedules; tries++ {
+		depth, last := 0, ""
+		if tg.runPlain(p, got, func(ready []int, next []step) int {
+			if i := slices.IndexFunc(ready, func(i int) bool { return next[i].on == last }); whole && i >= 0 && strings.HasPrefix(last, "tx") {
+				return ready[i]
+			}
 			if depth++; depth > len(path) {
 				path = append(path, fork{0, len(ready)})
 			}
-			return ready[path[depth-1].taken%len(ready)]
+			chosen := ready[path[depth-1].taken%len(ready)]
+			last = next[chosen].on
+			return chosen
 		}) == "" {
-			return ""
+			return true, tries
 		}
+
 		for path = path[:depth]; len(path) > 0 && path[len(path)-1].taken+1 >= path[len(path)-1].of; {
 			path = path[:len(path)-1]
 		}
 		if len(path) == 0 {
-			if len(p.actors) > 1 {
-				mismatch += fmt.Sprintf(" (and none of the %d other ways to interleave fits)", tries)
-			}
-			return mismatch
+			break
 		}
 		path[len(path)-1].taken++
 	}
-	return mismatch + fmt.Sprintf(" (the search gave up after %d schedules)", mostSchedules)
+	return false, tries
 }
 
 // runPlain runs a program on the plain pool, one step at a time, until it differs from got. A step that would wait
