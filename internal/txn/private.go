@@ -4,15 +4,24 @@ import (
 	"database/sql"
 	"reflect"
 	"runtime"
+	"strconv"
 	"strings"
+	"sync/atomic"
 )
 
 // This file reads what the standard library keeps private, see ADR 19.
 
-// goroutineID returns the beginning of a stack trace, such as "goroutine 7".
+// unknownGoroutines counts the traces that name no goroutine.
+var unknownGoroutines atomic.Uint64
+
+// goroutineID returns the beginning of a stack trace, such as "goroutine 7". Should Go change that, each call gets
+// another ID: callers then wait for themselves and fail, instead of overlapping.
 func goroutineID() string {
 	var trace [32]byte
 	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
+	if !strings.HasPrefix(id, "goroutine ") {
+		return strconv.FormatUint(unknownGoroutines.Add(1), 10)
+	}
 	return id
 }
 
