@@ -45,6 +45,12 @@ var (
 
 // awaitState makes a sender the owner of the state that it sets up, once no other goroutine needs that any more.
 func (j *Join) awaitState(ctx context.Context, by *Sender, s *statement) error {
+	if s.tokens.is(0, "drop") {
+		maps.DeleteFunc(j.owners, func(own state, owner *Sender) bool {
+			return owner == by && own.isTable && s.names(map[string]bool{own.name: true})
+		})
+	}
+
 	for _, wanted := range j.statesOf(s) {
 		for owner := j.owners[wanted]; owner != nil && owner != by; owner = j.owners[wanted] {
 			if owner.goroutine == goroutineID() {

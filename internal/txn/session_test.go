@@ -184,6 +184,14 @@ func TestTemporaryTablesAreNotShared(t *testing.T) {
 				return nil
 			})
 		}), "give the tables different names")
+
+		r.ok(r.do("dropped", func(ctx context.Context) error {
+			drop := map[bool]string{true: "DROP TEMPORARY TABLE staged", false: "DROP TABLE staged"}[r.store == "mariadb"]
+			return r.inTx(ctx, func(tx sender) error {
+				r.ok(tx.all(ctx, create, drop))
+				return r.inTx(ctx, func(tx sender) error { return tx.all(ctx, create, drop) })
+			})
+		}))
 		if r.joined == nil {
 			return
 		}
