@@ -29,8 +29,11 @@ type Nested struct {
 	tables map[string]bool // that it has changed
 	opaque bool            // it may have changed other tables, too
 	seen   bool            // another goroutine may have read its writes
-	kept   bool            // an older transaction has set a savepoint since, which its release would drop
 	marks  map[string]mark // its own savepoints
+
+	// crossed says that an older transaction has set a savepoint since, which the release of t's would drop, or has
+	// ended one, which may have dropped t's.
+	crossed bool
 
 	leftovers
 	snapshot
@@ -136,7 +139,7 @@ func (t *Nested) end(fn func() error) (err error) {
 
 	var oldest *Nested
 	for n := len(j.stack); n > 0 && j.stack[n-1].ended; n-- {
-		if !j.stack[n-1].kept {
+		if !j.stack[n-1].crossed {
 			oldest = j.stack[n-1]
 		}
 		j.stack = j.stack[:n-1]
@@ -161,7 +164,7 @@ func (t *Nested) undo() error {
 
 	switch {
 	case j.failed != nil: // nothing will be committed, and the failure must stay visible
-		return nil
+		return nil //nolint:nilerr // Verdict reports it
 	case failure != nil && j.last != t: // only its author may undo a failure
 		if t.writes > 0 || len(t.calls) > 0 {
 			_ = j.Fail(fmt.Errorf("%w: %w", errOverlap, failure))
@@ -234,16 +237,20 @@ func (j *Join) resolveCalls() error {
 	return nil
 }
 
-// markSavepoint remembers a SAVEPOINT of the repository.
+// markSavepoint remembers a SAVEPOINT of the repository, or its end.
 func (t *Nested) markSavepoint(s *statement) {
-	if s.effect == movesSavepoint && (s.undoes || s.tokens.is(0, "savepoint")) {
+	if s.effect != movesSavepoint {
+		return
+	}
+
+	for _, newer := range t.join.stack[slices.Index(t.join.stack, t)+1:] {
+		newer.crossed = true
+	}
+	if s.undoes || s.tokens.is(0, "savepoint") {
 		if t.marks == nil {
 			t.marks = map[string]mark{}
 		}
 		t.marks[s.savepoint()] = mark{t.writes, t.others()}
-		for _, newer := range t.join.stack[slices.Index(t.join.stack, t)+1:] {
-			newer.kept = true
-		}
 	}
 }
 

@@ -164,3 +164,22 @@ func TestTheEndOfANewerTransactionKeepsTheSavepointOfAnOlderOne(t *testing.T) {
 		r.want(100, "SELECT sum(n) FROM accounts")
 	})
 }
+
+func TestAReleaseInAnOlderTransactionLetsANewerOneCommit(t *testing.T) {
+	on(t, everywhere, options{}, func(r *rig) {
+		cross := func(end func(newer transaction) error) func(context.Context) error {
+			return func(ctx context.Context) error {
+				older := must(r.begin(ctx))
+				r.ok(older.exec(ctx, "SAVEPOINT a"))
+				newer := must(r.begin(ctx))
+				r.ok(older.exec(ctx, "RELEASE SAVEPOINT a"))
+				return errors.Join(newer.exec(ctx, debit), end(newer), older.commit())
+			}
+		}
+
+		r.wantError(r.do("undone", cross(func(newer transaction) error { return newer.rollback() })), "from outside of its transaction")
+		r.want(100, "SELECT sum(n) FROM accounts")
+		r.ok(r.do("committed", cross(func(newer transaction) error { return newer.commit() })))
+		r.want(70, "SELECT sum(n) FROM accounts")
+	})
+}
