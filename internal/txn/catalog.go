@@ -102,7 +102,7 @@ const findLocking = `SELECT CAST(name AS BINARY) FROM (
 // server is kept for a minute.
 func (j *Join) locksInside(s *statement) (bool, error) {
 	if len(s.calls)+len(s.changed) == 0 || j.conn.Failure() != nil {
-		return false, nil
+		return false, nil //nolint:nilerr // the session keeps it
 	}
 
 	known := j.rules.locking.Load()

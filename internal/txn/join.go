@@ -179,7 +179,7 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 			"end them in the reverse order of their beginning: %w", err))
 	}
 
-	if both, ok := err.(interface{ Unwrap() []error }); ok && t != nil && failure != nil { //nolint:errorlint // the session's own
+	if both, ok := err.(interface{ Unwrap() []error }); ok && t != nil && failure != nil {
 		return both.Unwrap()[len(both.Unwrap())-1] // without the earlier failure, see abortedError
 	}
 	return err
@@ -282,7 +282,7 @@ func (j *Join) prepare(t *Nested, s *statement) error {
 		return errDirtyRead
 	}
 	if j.conn.Failure() != nil { // only a rollback to a savepoint is sent
-		return nil
+		return nil //nolint:nilerr // the session keeps it
 	}
 
 	j.warnOfUncommitted(t, s)

@@ -87,7 +87,7 @@ func FuzzRead(f *testing.F) {
 			s := rules.Words.read(Statement{SQL: text})
 			for _, p := range s.parts {
 				p.assignments()
-				p.at(1).onServer()
+				_ = p.at(1).onServer()
 			}
 			rules.noteTemporaryTables(new(Nested), &s)
 

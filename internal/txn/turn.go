@@ -70,7 +70,7 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 		return obstacle{}, nil
 	}
 	if s == nil || s.effect > reads || j.conn.Failure() != nil || j.conn.Streaming() {
-		return obstacle{done: t.done}, nil
+		return obstacle{done: t.done}, nil //nolint:nilerr // the failure is t's, which may undo it
 	}
 
 	if e, err := j.effectOf(s.calls); e > reads || err != nil {

@@ -75,6 +75,6 @@ func (e *resultError) Unwrap() error        { return e.err }
 func (e *resultError) Is(target error) bool { return target == naming(e.result) }
 
 // naming matches, in errors.Is, all errors of one result.
-type naming Result //nolint:errname // never returned
+type naming Result
 
 func (n naming) Error() string { return Result(n).String() }

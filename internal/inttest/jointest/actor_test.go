@@ -98,7 +98,7 @@ func (a *actor) call(s step) (result string, err error) {
 	case peek:
 		result, err = a.outside.query(context.Background(), s.sql)
 	case begin:
-		a.contexts[s.opens], a.cancels[s.opens] = context.WithCancel(ctx)
+		a.contexts[s.opens], a.cancels[s.opens] = context.WithCancel(ctx) //nolint:fatcontext // each derives from the handler's
 		err = a.keep(s.opens)(on.begin(a.contexts[s.opens], s.readOnly))
 	case acquire:
 		err = a.keep(s.opens)(on.acquire(ctx))

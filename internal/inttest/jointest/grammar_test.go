@@ -190,7 +190,7 @@ func (g *generator) transaction(on *scope, body func(tx *scope)) {
 	}
 	if outlives {
 		g.uses("*transactions that end in the order of their beginning")
-		g.late = append(late, end)
+		g.late = slices.Concat(late, []func(){end})
 		return
 	}
 	end()

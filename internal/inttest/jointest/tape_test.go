@@ -31,12 +31,12 @@ func (t *tape) choose(n int, draw func() int) int {
 func (t *tape) pick(n int) int { return t.choose(n, func() int { return t.random.IntN(n) }) }
 
 func (t *tape) chance(percent int) bool {
-	return 1 == t.choose(2, func() int {
+	return t.choose(2, func() int {
 		if t.random.IntN(100) < percent {
 			return 1
 		}
 		return 0
-	})
+	}) == 1
 }
 
 // An option is one production of the grammar.

@@ -102,7 +102,7 @@ func (c *Courier) Forget() {
 
 // Start serves at an address, and returns it. Use it again after Stop to restart.
 func (c *Courier) Start(addr string) (string, error) {
-	l, err := net.Listen("tcp", cmp.Or(addr, "127.0.0.1:0")) //nolint:noctx // it is at once
+	l, err := net.Listen("tcp", cmp.Or(addr, "127.0.0.1:0"))
 	if err != nil {
 		return "", err
 	}

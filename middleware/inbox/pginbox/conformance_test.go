@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"fmt"
 	"testing"
-	"time"
 
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
 	_ "github.com/lib/pq"              // driver "postgres"
@@ -90,8 +89,5 @@ func open(t testing.TB, driver, url string) *sql.DB {
 	db.SetMaxIdleConns(10)
 	return db
 }
-
-// patience limits what the tests themselves ask.
-const patience = 2 * time.Minute
 
 var exec = testkit.Exec

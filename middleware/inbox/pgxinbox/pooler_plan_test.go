@@ -77,7 +77,7 @@ func TestBehindPgBouncerRunsRecoverFromAnAddedColumn(t *testing.T) {
 			if err != nil {
 				box, exec, err = open(t, pooled(t, database, "simple_protocol"))
 				read = func(ctx context.Context) error {
-					prepare := "DO $$ BEGIN PREPARE orders AS " + all + "; EXCEPTION WHEN duplicate_prepared_statement THEN END $$"
+					prepare := "DO $$ BEGIN PREPARE orders AS " + all + "; EXCEPTION WHEN duplicate_prepared_statement THEN END $$" //nolint:unqueryvet // its columns must change
 					return cmp.Or(exec(ctx, prepare), exec(ctx, "EXECUTE orders"))
 				}
 			}

@@ -59,12 +59,12 @@ func NewPlace(ctx context.Context, driver string) (*Place, error) {
 
 // manage calls RabbitMQ's management API.
 func manage(ctx context.Context, method, path, body string) error {
-	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(os.Getenv(variables["management"]), "/")+path, strings.NewReader(body)) //nolint:gosec // the user gives the URL
+	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(os.Getenv(variables["management"]), "/")+path, strings.NewReader(body))
 	if err != nil {
 		return fmt.Errorf("%s is no URL", variables["management"])
 	}
 	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request) //nolint:gosec // the user gives the URL
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return fmt.Errorf("call RabbitMQ's management API: %w", err)
 	}
