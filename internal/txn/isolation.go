@@ -59,8 +59,8 @@ func (j *Join) checkLevel(named Level) error {
 		available = max(available, cmp.Or(j.rules.Isolation.Declared, j.rules.Isolation.Pool))
 	}
 	if named > available {
-		return fmt.Errorf("BeginTx asks for %s inside a transaction that is %s: set Config.Isolation of the inbox "+
-			"(for one InTx, use InTxAt)", named, j.level)
+		return fmt.Errorf("BeginTx asks for %s inside a transaction that is %s: set Isolation for the inbox "+
+			"(Config.Isolation) or for one InTx (InTxAt)", named, j.level)
 	}
 	return nil
 }

@@ -84,7 +84,7 @@ func (j *Join) Tx() *Tx { return j.tx }
 func (j *Join) Conn() Conn { return j.conn }
 
 var (
-	errLeftOpen = errors.New("the handler left a transaction open: call its Commit or Rollback before the handler returns")
+	errLeftOpen = errors.New("the handler left a transaction open: call Commit or Rollback before it returns")
 	errOverlap  = errors.New("a Rollback would also undo a statement from outside of its transaction: send that " +
 		"statement before Begin, after Rollback, or through the transaction (publish with outbox.In(tx))")
 	errReadOnly = errors.New("cannot write in a read-only transaction: remove ReadOnly from its options")
@@ -152,6 +152,9 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 	if t != nil && failure != nil && !s.undoes {
 		return abortedError{failure.Error()}
 	}
+	if t != nil && t.options.ReadOnly && !j.postgres() && s.effect == changesData {
+		return j.rejectWrite(&s)
+	}
 	for i := 0; s.locks != 0 && i < len(batch); i++ {
 		batch[i].SQL = j.rules.Rewrite(batch[i].SQL)
 	}
@@ -183,6 +186,15 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 		return both.Unwrap()[len(both.Unwrap())-1] // without the earlier failure, see abortedError
 	}
 	return err
+}
+
+// rejectWrite answers a write in a read-only transaction, which only PostgreSQL can enforce in a savepoint. The run
+// fails, too, if a plain pool might have accepted it: on SQLite, in a procedure, or into a temporary table.
+func (j *Join) rejectWrite(s *statement) error {
+	if j.rules.Words.Dialect == sqldb.MySQL && !s.opaque && !j.altered && len(s.parts) == 1 {
+		return errReadOnly
+	}
+	return j.Refuse(errReadOnly)
 }
 
 // abortedError is what PostgreSQL would answer in a failed transaction. It does not wrap the failure, or a repository
@@ -238,9 +250,6 @@ func (j *Join) admit(ctx context.Context, by *Sender, s *statement) error {
 	}
 	if err := j.checkUsable(t); err != nil {
 		return err
-	}
-	if t != nil && t.options.ReadOnly && !j.postgres() && s.effect == changesData {
-		return errReadOnly
 	}
 	return j.checkIsolation(t, s)
 }

@@ -203,12 +203,14 @@ var habits = []habit{
 		check(tx.Commit())
 		put(ctx, db, text(ctx, db, both))
 	}},
-	{name: "statement beside SET LOCAL", only: onPostgres, refused: "SET LOCAL of an open",
+	{name: "statement beside SET LOCAL", only: onPostgres,
 		run: func(ctx context.Context, db *sql.DB) {
+			const tenant = "SELECT 'tenant:' || coalesce(current_setting('app.tenant', true), '')"
 			tx := must(db.BeginTx(ctx, nil))
 			defer tx.Rollback()
 			must(tx.Exec("SET LOCAL app.tenant = 'seven'"))
-			put(ctx, db, "a")
+			put(ctx, db, text(ctx, db, tenant))
+			put(ctx, db, text(ctx, tx, tenant))
 		}},
 	{name: "write beside a read-only transaction", run: func(ctx context.Context, db *sql.DB) {
 		tx := must(db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true}))

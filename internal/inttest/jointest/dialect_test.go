@@ -172,6 +172,8 @@ func errorKind(err error) string {
 		return "error: rolled back"
 	case errors.As(err, &postgres):
 		return "error: " + postgres.SQLState()
+	case strings.Contains(err.Error(), "remove ReadOnly"):
+		return "error: 1792" // what MySQL answers; on SQLite, the run fails
 	case errors.As(err, &maria):
 		return fmt.Sprint("error: ", maria.Number)
 	case errors.As(err, &sqlite):
