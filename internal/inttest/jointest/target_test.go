@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/url"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -186,9 +187,14 @@ func (c *connections) each(fn func(conn handle)) {
 		}
 		return
 	}
-	for range c.sql.Stats().Idle {
+	for held := 0; held < c.sql.Stats().OpenConnections; {
+		if c.sql.Stats().Idle == 0 { // an inbox uses one in the background, or package sql is still ending a transaction
+			runtime.Gosched()
+			continue
+		}
 		conn := must(c.sql.Conn(ctx))
 		defer conn.Close()
+		held++
 		fn(sqlHandle{conn})
 	}
 }
