@@ -237,6 +237,7 @@ func bench(ctx context.Context, t *tool) {
 // prepare makes empty tables and a full queue. Each measurement begins after a checkpoint.
 func prepare(ctx context.Context, t *tool, pool *pgxpool.Pool, conn *amqp.Connection, queue string, messages, apart int) {
 	for _, statement := range []string{
+		"TRUNCATE sekali_consumers, sekali_actions, sekali_processes", // the systems register one name with different rules
 		"TRUNCATE effects, by_hand, processed_messages, sekali_outbox", "DELETE FROM sekali_outbox_relay WHERE id = 1",
 		fmt.Sprintf("INSERT INTO effects SELECT id, 0 FROM generate_series(0, %d) id", max(messages, slowly)-1),
 		"VACUUM ANALYZE effects", "CHECKPOINT",
