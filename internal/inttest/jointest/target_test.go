@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net/url"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -150,6 +149,7 @@ func onSQLite(t *testing.T) *target {
 type connections struct {
 	handle
 
+	t   *testing.T
 	sql *sql.DB
 	pgx *pgxpool.Pool
 }
@@ -160,7 +160,7 @@ func (tg *target) pool(l level, plain bool) *connections {
 		return tg.pools[source]
 	}
 
-	c := &connections{}
+	c := &connections{t: tg.t}
 	if tg.driver == "" {
 		c.pgx = must(pgxpool.New(context.Background(), source+"&pool_max_conns=8"))
 		c.handle = pgxHandle{c.pgx}
@@ -178,23 +178,26 @@ func (c *connections) each(fn func(conn handle)) {
 	ctx := context.Background()
 	if c.pgx != nil {
 		// A connection that is being closed or reset counts as acquired.
-		for end := time.Now().Add(time.Second); c.pgx.Stat().AcquiredConns() > 0 && time.Now().Before(end); {
-			time.Sleep(time.Millisecond)
-		}
+		testkit.Poll(time.Second, func() bool { return c.pgx.Stat().AcquiredConns() == 0 })
 		for _, conn := range c.pgx.AcquireAllIdle(ctx) {
 			defer conn.Release()
 			fn(pgxHandle{conn})
 		}
 		return
 	}
-	for held := 0; held < c.sql.Stats().OpenConnections; {
-		if c.sql.Stats().Idle == 0 { // an inbox uses one in the background, or package sql is still ending a transaction
-			runtime.Gosched()
-			continue
+	for held := 0; ; held++ {
+		var stats sql.DBStats
+		// An inbox may use one in the background, or package sql may still be ending a transaction.
+		testkit.Until(c.t, "a connection to return to the pool", func() bool {
+			stats = c.sql.Stats()
+			return stats.Idle > 0 || stats.OpenConnections <= held
+		})
+		if stats.OpenConnections <= held {
+			return
 		}
+
 		conn := must(c.sql.Conn(ctx))
 		defer conn.Close()
-		held++
 		fn(sqlHandle{conn})
 	}
 }
