@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 
-	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -56,17 +53,10 @@ func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
 
 // Message encodes v as Publish does. Use it to add headers, to schedule a message, or in calls.Config.Find.
 func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
-	codec := t.codec()
-	body, err := codec.Encode(v)
+	msg, err := t.encode(ctx, v)
 	if err != nil {
-		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
+		return nil, err
 	}
-
-	msg := message.NewMessageWithContext(ctx, watermill.NewUUID(), body)
-	if kind := codec.ContentType(); kind != "" {
-		msg.Metadata.Set(rabbit.MetadataContentType, kind)
-	}
-	maps.Copy(msg.Metadata, t.Metadata)
 	outbox.Declare(msg, rabbit.MetadataExpiration, delay.DelayedUntilKey)
 
 	if t.Group != nil {
@@ -80,35 +70,5 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 		msg.Metadata.Set(order.StreamHeader, t.Stream)
 	}
 
-	if t.EventID != nil {
-		id := t.EventID(v)
-		if strings.TrimSpace(id) == "" {
-			return nil, fmt.Errorf("encode %T for %q: EventID returned nothing: give every value an ID", v, t.Name)
-		}
-		msg.Metadata.Set("event_id", id)
-		outbox.Declare(msg, "event_id")
-	}
-
 	return msg, nil
-}
-
-// decode fails permanently, because a retry would get the same body.
-func (t Topic[T]) decode(msg *message.Message) (T, error) {
-	v, err := t.codec().Decode(msg.Payload)
-	if err != nil {
-		return v, inbox.Permanent(fmt.Errorf("decode the body as %T: %w", v, err))
-	}
-
-	return v, nil
-}
-
-func (t Topic[T]) codec() Codec[T] {
-	if t.Codec != nil {
-		return t.Codec
-	}
-	if raw, ok := any(rawCodec{}).(Codec[T]); ok {
-		return raw
-	}
-
-	return jsonCodec[T]{}
 }
