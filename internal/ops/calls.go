@@ -225,7 +225,7 @@ func (s *System) undecided(ctx context.Context, f dlq.Filter) (warnings []string
 	}
 	if n > 0 {
 		warnings = append(warnings, Plural(n, "letter")+" of uncertain calls: a redrive decides nothing, so expect them "+
-			"to die again. Resolving a call sends its letter, see sekali calls list")
+			"to die again, unless their handler has MayRepeat. Resolving a call sends its letter, see sekali calls list")
 	}
 
 	return warnings, nil

@@ -74,8 +74,8 @@ func (a *attempt) end(err error) result {
 	switch {
 	case a.refusal != nil:
 		err = a.refusal
-	case err == nil && a.readRepeated && len(a.sends) == 0: // if the call had an effect, then by that GET
-		err = errReadRepeated
+	case err == nil && a.readRepeated && len(a.sends) == 0 && !a.caller.config.MayRepeat:
+		err = errReadRepeated // if the call had an effect, then by that GET
 	}
 	own, _ := inbox.RetryDelay(err)
 	if wait := time.Until(a.retryAt); wait > own {
@@ -96,6 +96,7 @@ func (a *attempt) noteKeys(err error, notMade bool) {
 	sent := len(a.sends) > 0
 	unseen := !sent && (a.strayed.Load() || a.foreignRead) // its effect may have left with another key
 
+	j.Refused = m.config.MayRepeat && errors.Is(err, errUnknownKey)
 	switch {
 	case errors.Is(err, errChanged):
 		j.Changed = true
@@ -109,7 +110,7 @@ func (a *attempt) noteKeys(err error, notMade bool) {
 		j.Keyed = true // it did not get to its request
 	default:
 		j.Unkeyed = true
-		if !m.sawUnkeyed.Swap(true) && (m.config.Remembers > 0 || m.config.Find != nil) {
+		if !m.sawUnkeyed.Swap(true) && !m.config.MayRepeat && (m.config.Remembers > 0 || m.config.Find != nil) {
 			m.config.Logger.WarnContext(a.ctx, "the handler of a call used no key, so a lost answer makes it uncertain: "+
 				"use calls.Transport with the handler's context, send calls.Key, or set StableKey; "+
 				"if some messages need no request, set OnlyTransport", "consumer", a.consumer)

@@ -58,7 +58,14 @@ type Config struct {
 	// before its first request is then made again, whatever the service promises. Defaults to false: a handler that
 	// ends without a request may have made one in another way.
 	OnlyTransport bool
+	// MayRepeat declares that a second effect is better than asking an operator, as with a mail. The call is made at
+	// least once, and never becomes uncertain. Remembers and Find still prevent the repeats that they can. Defaults
+	// to false: it takes effect at most once.
+	MayRepeat bool
 }
+
+// sendsOnce reports whether a request that may have taken effect must not be sent again.
+func (c Config) sendsOnce() bool { return c.Remembers == 0 && !c.MayRepeat }
 
 func (c Config) withDefaults() (Config, error) {
 	c.Timeout = cmp.Or(c.Timeout, DefaultTimeout)
@@ -111,9 +118,9 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 		return nil, driver.ConfigErrorf("inbox for calls", "%w", err)
 	}
 
-	if c.Find != nil && c.FindAfter == 0 {
+	if c.Find != nil && c.FindAfter == 0 && !c.MayRepeat {
 		c.Logger.Warn("Find is believed right after Timeout, so a search that lags repeats a call that took effect: " +
-			"set FindAfter to the longest lag of the search")
+			"set FindAfter to the longest lag of the search, or to time.Millisecond if it has none")
 	}
 
 	m := &caller{ledger: l, config: c, outbox: outbox, answers: answers, firstUndecided: sync.OnceValue(time.Now)}

@@ -34,6 +34,8 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 	found, err := r.find(ctx, r.row.began)
 	switch {
+	case r.config.MayRepeat && (err != nil || found == nil && !r.findable(r.row)):
+		return r.repeatUnfound(ctx, err)
 	case err != nil:
 		r.result.Failed = true
 		return inbox.Failed, r.failure(driver.Plain, fmt.Errorf("find out whether the call took effect: %w", err))
@@ -49,7 +51,8 @@ func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 	return r.advance(ctx)
 }
 
-// conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain.
+// conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain. With
+// MayRepeat, it stays open for a redrive.
 func (r *run) conclude(ctx context.Context, reason error) error {
 	if r.config.Find != nil {
 		wait := time.Until(r.row.quiet) + r.config.FindAfter
@@ -67,6 +70,9 @@ func (r *run) conclude(ctx context.Context, reason error) error {
 		}
 	}
 
+	if r.config.MayRepeat {
+		return reason
+	}
 	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
 	return fmt.Errorf("%w; %w", uncertain(r.row), reason)
 }

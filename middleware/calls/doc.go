@@ -5,7 +5,7 @@
 // Such a request cannot be part of a transaction. So a handler of its own makes it, while no transaction is open. A
 // row in the ledger keeps other copies of the message away. Afterwards, the answer is written to the outbox, in one
 // transaction with the claim of the message. The request is made again only if the first one has certainly not taken
-// effect, or if the service recognises it.
+// effect, if the service recognises it, or if [Config.MayRepeat] allows it.
 //
 // # Smallest use
 //
@@ -19,7 +19,8 @@
 //
 //	the service remembers keys (Remembers)  the request is made again with the same key, as long as that lasts
 //	the service can be searched (Find)      it is asked first
-//	neither                                 the call is uncertain: it is not repeated, and an operator decides
+//	a repeat does no harm (MayRepeat)       the request is made again with the same key
+//	none of these                           the call is uncertain: it is not repeated, and an operator decides
 //
 // See the [guide]. Operators use the command "sekali calls".
 //

@@ -35,6 +35,8 @@ type journal struct {
 	Steps   []string `json:"steps,omitempty"`   // the keys of steps that the handler has read
 	Idle    bool     `json:"idle,omitempty"`    // no request has left, see Config.OnlyTransport
 	Changed bool     `json:"changed,omitempty"` // the last attempt had a request that may or may not be a stored one
+	Refused bool     `json:"refused,omitempty"` // with MayRepeat: the stored keys do not fit, so the call begins anew
+	Unfound bool     `json:"unfound,omitempty"` // with MayRepeat: Find has not found the last request
 
 	Sent []sentKey `json:"sent,omitempty"`
 }
@@ -124,7 +126,7 @@ const learnTimeouts = 3
 // undecided returns how long a call should still wait for a run that decides keyed, or at most 0. After a restart,
 // the interrupted calls come first.
 func (m *caller) undecided(j journal) time.Duration {
-	if j.Keyed || j.Unkeyed || j.Doubted || m.sawKeyed.Load() || m.sawUnkeyed.Load() {
+	if m.config.MayRepeat || j.Keyed || j.Unkeyed || j.Doubted || m.sawKeyed.Load() || m.sawUnkeyed.Load() {
 		return 0
 	}
 	return learnTimeouts*m.config.Timeout - time.Since(m.firstUndecided())

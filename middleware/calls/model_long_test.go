@@ -12,7 +12,8 @@ func TestModelOfCallsWithManySeeds(t *testing.T) {
 	for part := range uint64(parts) {
 		t.Run(fmt.Sprint(part), func(t *testing.T) {
 			t.Parallel()
-			checkModel(t, (part+1)*seeds, seeds)
+			checkModel(t, (part+1)*seeds, seeds, false)
+			checkModel(t, (part+1)*seeds, seeds/2, true)
 		})
 	}
 }

@@ -24,14 +24,23 @@ import (
 // effects, and a handler that has declared enough must finish without an operator.
 func TestModelOfCalls(t *testing.T) {
 	t.Parallel()
-	checkModel(t, 0, 200)
+	checkModel(t, 0, 200, false)
 }
 
-func checkModel(t *testing.T, firstSeed, seeds uint64) {
+// With MayRepeat, every call must finish with all its effects. Only a fault may repeat one, and not even that if the
+// handler has declared enough.
+func TestModelOfCallsThatMayRepeat(t *testing.T) {
+	t.Parallel()
+	checkModel(t, 0, 100, true)
+}
+
+func checkModel(t *testing.T, firstSeed, seeds uint64, mayRepeat bool) {
 	r := newRig(t, "sqlite", courier.Config{})
 	finished, faulty := 0, 0
 	for seed := firstSeed; seed < firstSeed+seeds; seed++ {
 		w := drawWorld(r, seed)
+		w.handler.MayRepeat = mayRepeat
+		w.handler.Remembers = w.handler.Remembers && (!mayRepeat || seed%2 == 0)
 		err := w.run()
 		if problem := w.judge(err); problem != "" {
 			t.Errorf("seed %d: %s\n%+v\n%s", seed, problem, w.handler, strings.Join(w.history, "\n"))
@@ -76,7 +85,7 @@ type drawnHandler struct {
 	GoesOn      bool // after an error, to the next request
 	Retries     bool // its client does, once
 
-	Remembers, Find, OneRequest, OnlyTransport bool
+	Remembers, Find, OneRequest, OnlyTransport, MayRepeat bool
 }
 
 // world is one call, its provider and its processes.
@@ -90,6 +99,7 @@ type world struct {
 
 	answers map[string]string // of the provider, by key
 	charges map[string]int
+	keys    map[string]bool // that the call has had
 	clock   int
 	crashed *snapshot
 
@@ -124,7 +134,7 @@ func drawWorld(r *rig, seed uint64) *world {
 
 	return &world{
 		rig: r, rand: random, key: fmt.Sprint("seed-", seed), handler: h,
-		answers: make(map[string]string), charges: make(map[string]int),
+		answers: make(map[string]string), charges: make(map[string]int), keys: make(map[string]bool),
 	}
 }
 
@@ -145,6 +155,7 @@ func (w *world) fault(oneIn int) bool {
 func (w *world) start() {
 	h := w.handler
 	c := calls.Config{Timeout: time.Hour, StableKey: h.Keys == declaredKey, OneRequest: h.OneRequest, OnlyTransport: h.OnlyTransport}
+	c.MayRepeat = h.MayRepeat
 	if h.Remembers {
 		c.Remembers = 24 * time.Hour
 	}
@@ -209,6 +220,10 @@ func (w *world) crash() error {
 func (w *world) handle(ctx context.Context) error {
 	h := w.handler
 	w.otherFinal = ""
+	rows, err := w.ledger.List(w.Context(), calls.Filter{Key: w.key})
+	testkit.Must(w, err)
+	w.keys[rows[0].CallKey] = true
+
 	switch {
 	case w.fault(8):
 		return w.crash()
@@ -363,22 +378,30 @@ func (w *world) find(context.Context, string) (*message.Message, error) {
 // judge returns what is wrong with the end of a call, or "".
 func (w *world) judge(err error) string {
 	h := w.handler
+	named := h.OneRequest || h.Keys == stepKey || h.Keys == stepKeyByHand || h.Keys == sdkKeyInStep || h.Keys == declaredKey
+	declared := named && h.Remembers && h.OnlyTransport && !w.forgot
+	once := !h.MayRepeat || w.faults == 0 || declared
 	for _, name := range h.Requests {
-		if n := w.charges[name]; n > 1 || n == 0 && err == nil {
+		if n := w.charges[name]; n > 1 && once || n == 0 && err == nil {
 			return fmt.Sprintf("%s was charged %d times, and the call ended with %v", name, n, err)
 		}
 	}
 
-	named := h.OneRequest || h.Keys == stepKey || h.Keys == stepKeyByHand || h.Keys == sdkKeyInStep || h.Keys == declaredKey
 	refused := h.Keys == noKey && len(h.Requests) > 1 && h.Remembers
+	uncertain, countErr := w.ledger.CountUncertain(w.Context())
+	testkit.Must(w, countErr)
 	switch {
+	case h.MayRepeat && (uncertain > 0 || err != nil && !refused):
+		return fmt.Sprintf("the call may repeat, but ended with %v, and %d are uncertain", err, uncertain)
+	case h.MayRepeat && !h.Remembers && len(w.keys) > 1:
+		return fmt.Sprintf("the call had %d keys", len(w.keys))
 	case err == nil && w.otherFinal != "":
 		return w.otherFinal + " got the answer of another request"
 	case err == nil:
 		return ""
 	case w.faults == 0 && !refused:
 		return fmt.Sprintf("without a fault, the call ended with %v", err)
-	case named && h.Remembers && h.OnlyTransport && !w.forgot:
+	case declared:
 		return fmt.Sprintf("everything is declared, but the call ended with %v", err)
 	case !errors.Is(err, calls.ErrUncertain) && !errors.Is(err, calls.ErrSecondRequest) && !h.Find:
 		return fmt.Sprintf("the call is neither done nor uncertain: %v", err)

@@ -37,7 +37,7 @@ type row struct {
 	home     string // its message_key
 	located  string // that of the pointer to it, or else home
 	key      string // for the provider
-	first    bool   // no earlier request can have taken effect, so the key is new
+	first    bool   // the call begins anew: no earlier request counts
 	answer   []byte
 	metadata map[string]string // of an operator's answer
 	until    time.Time
@@ -95,7 +95,8 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 			next = throttled
 		default:
 			if next == request {
-				r.quiet, r.journal.Changed = r.began.Add(m.config.Timeout), false
+				r.quiet = r.began.Add(m.config.Timeout)
+				r.journal.Changed, r.journal.Unfound = false, false
 			}
 			m.reserve(q, c, key, &r)
 		}
@@ -123,8 +124,14 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 
 	neverMade := r.first && s.state == "open" && r.requests > 0 // so its message may have been edited
 	remembered := m.config.Remembers > 0 && late.Add(m.config.Timeout).Before(r.firstAt.Add(r.journal.Remembers))
+	differs := identity.Compare(s.prints, identity.Prints{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict()
+	failed := (s.state == "open" || s.state == "uncertain") && r.requests > 0 && !early.Before(r.until)
+	anew := m.config.MayRepeat && r.journal.Refused
 	switch {
-	case !neverMade && identity.Compare(s.prints, identity.Prints{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict():
+	case differs && failed && m.config.MayRepeat: // an edited mail must not pass for a copy of the first one
+		r.first, r.key = true, ""
+		return request
+	case differs && !neverMade:
 		return conflict
 	case s.state == "done":
 		return settled
@@ -135,11 +142,14 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 	case r.first, r.journal.Idle:
 		r.first = true
 		return request
+	case m.config.MayRepeat && (m.config.Find == nil || r.journal.Unfound):
+		r.first = anew
+		return request
 	case s.state == "open" && (remembered || r.journal.Searchable) && m.undecided(r.journal) > 0:
 		r.until = early.Add(m.undecided(r.journal))
 		return wait
-	case remembered && m.keyed(r.journal) && (!r.journal.Changed || s.state == "uncertain"): // a redrive may have the fix
-		return request
+	case remembered && !anew && m.keyed(r.journal) && (!r.journal.Changed || s.state == "uncertain"):
+		return request // a redrive may have the fix for a changed request
 	case m.config.Find == nil:
 		return lost
 	case early.Before(r.until.Add(m.config.FindAfter)):
@@ -154,7 +164,10 @@ func (m *caller) reserve(q *sqldb.Tx, c inbox.Claim, key string, r *row) {
 	r.requests++
 	set, values := "state = ?, requests = ?, until_at = ?, ahead = ?, ", []any{"open", r.requests, m.config.Timeout, r.ahead()}
 	if r.first {
-		r.key, r.firstAt = uuid.NewString(), r.at
+		if r.key == "" || !m.config.MayRepeat || m.config.Remembers > 0 { // a provider can remember a refusal, too
+			r.key = uuid.NewString()
+		}
+		r.firstAt = r.at
 		r.journal = journal{Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys()}
 		r.journal.Doubted, r.journal.Idle = m.sawUnkeyed.Load(), m.config.OnlyTransport
 		set += "call_key = ?, first_at = ?, fingerprint = ?, "
@@ -178,6 +191,10 @@ const unchanged = "id = ? AND call_key = ? AND requests = ? AND state IN ('open'
 
 // giveUp notes that only an operator can find out whether a request took effect. quiet means that none still can.
 func (m *caller) giveUp(ctx context.Context, r row, quiet bool) error {
+	if m.config.MayRepeat {
+		return nil
+	}
+
 	set := "state = 'uncertain'"
 	if quiet {
 		set += ", until_at = now()"

@@ -139,12 +139,13 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 		return r.write(ctx, r.box, r.claim, r.row, parts...)
 	case errors.Is(res.err, inbox.Skip):
 		return r.write(ctx, r.box, r.claim, r.row)
+	case errors.Is(res.err, errUnknownKey) && r.config.MayRepeat && r.row.first: // it costs an attempt, or it could loop
 	case errors.Is(res.err, errUnknownKey):
-		if errors.Is(res.err, errChanged) {
+		if errors.Is(res.err, errChanged) && !r.config.MayRepeat {
 			r.config.Logger.WarnContext(ctx, "a call is not repeated, because its request has changed: "+changedAdvice,
 				"consumer", r.claim.Consumer, "key", r.claim.Key)
 		}
-		return r.advance(ctx) // Find, or else uncertain
+		return r.advance(ctx) // Find, or else uncertain or repeated
 	case inbox.ClassOf(res.err) == driver.Permanent:
 		if r.open { // a loop of the user's own does not conclude
 			r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
@@ -152,7 +153,8 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 		return inbox.Failed, r.failure(driver.Permanent, res.err)
 	}
 
-	r.result.Costly = !res.notMade && !r.findable(r.row) && (r.config.Remembers == 0 || r.row.journal.Unkeyed)
+	r.result.Costly = !r.config.MayRepeat && !res.notMade && !r.findable(r.row) &&
+		(r.config.Remembers == 0 || r.row.journal.Unkeyed)
 	if res.heldUp && !r.result.Costly { // if the database is down, the next run pauses the consumer
 		return inbox.Later, r.failure(driver.Transient, res.err)
 	}
@@ -166,9 +168,11 @@ func (r *run) attempt(ctx context.Context, published *answer) (res result) {
 	limited, cancel := r.callContext(ctx, r.claim, r.row.began)
 	a := &attempt{caller: r.caller, consumer: r.claim.Consumer, ctx: limited, row: r.row, earlier: r.row.journal.Sent}
 	a.watch()
+	stopRenewing := r.renew(ctx, r.row)
 
 	res.err = errLeft
 	defer func() {
+		stopRenewing()
 		a.unwatch()
 		cancel()
 		res = a.end(res.err)
@@ -192,7 +196,10 @@ func (r *run) recordFailure(ctx context.Context, notMade bool) {
 		})
 	}
 
-	if notMade {
+	switch {
+	case notMade:
 		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, !r.row.first) })
+	case r.config.MayRepeat && r.config.Remembers == 0 && r.config.Find == nil: // waiting for Timeout would decide nothing
+		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, true) })
 	}
 }

@@ -80,7 +80,8 @@ func (a *attempt) admit(req *http.Request, body []byte, s *send) error {
 	s.declared = a.isDeclared(s.own)
 	if config.Remembers > 0 {
 		s.key, a.refusal = a.chooseKey(s)
-	} else if !isIdempotent(req) && slices.ContainsFunc(a.sends, func(e *send) bool { return s.mayRetry(e) && e.inDoubt() }) {
+	} else if config.sendsOnce() && !isIdempotent(req) &&
+		slices.ContainsFunc(a.sends, func(e *send) bool { return s.mayRetry(e) && e.inDoubt() }) {
 		a.refusal = errNoPromise
 	}
 	if a.refusal != nil {
@@ -115,7 +116,7 @@ func (a *attempt) admitRead(req *http.Request, s *send) error {
 	for _, e := range a.reads {
 		switch {
 		case !s.mayRetry(e) || !e.inDoubt() || s.key != "" && s.key == e.key:
-		case e.unanswered && config.Remembers == 0:
+		case e.unanswered && config.sendsOnce():
 			return errReadRepeated
 		default:
 			a.readRepeated = true

@@ -14,7 +14,7 @@ import (
 var unseen sync.Map
 
 // expectsKeys reports whether a call may be repeated only with keys that the ledger knows.
-func (c Config) expectsKeys() bool { return c.Remembers > 0 && !c.StableKey }
+func (c Config) expectsKeys() bool { return c.Remembers > 0 && !c.StableKey && !c.MayRepeat }
 
 func (a *attempt) watch() {
 	if config := a.caller.config; config.expectsKeys() || config.OnlyTransport {

@@ -17,7 +17,7 @@ import (
 //
 // If the service ignores keys, Transport lets neither the client nor net/http repeat a request that may have taken
 // effect. Without a Base, each request has a connection of its own then, because a kept one can be closed just when
-// the request is sent.
+// the request is sent. Config.MayRepeat lifts both restrictions.
 //
 // An error is marked with NotMade if none of the handler's requests has had a connection. If the handler fails after
 // a response with Retry-After, the next attempt waits so long.
@@ -61,7 +61,7 @@ func (t Transport) base(s scope) http.RoundTripper {
 	if s.nested {
 		base = initialTransport
 	}
-	if standard, ok := base.(*http.Transport); ok && s.attempt != nil && s.attempt.caller.config.Remembers == 0 {
+	if standard, ok := base.(*http.Transport); ok && s.attempt != nil && s.attempt.caller.config.sendsOnce() {
 		standard = standard.Clone()
 		standard.DisableKeepAlives = true
 		return standard
@@ -96,7 +96,7 @@ func (t Transport) roundTrip(req *http.Request, adopted bool) (*http.Response, e
 	if err := x.prepare(req, &send{step: s.key, adopted: adopted}); err != nil {
 		return nil, unsent(req, a.unconnected(err))
 	}
-	req.Close = req.Close || t.Base == nil && a.caller.config.Remembers == 0
+	req.Close = req.Close || t.Base == nil && a.caller.config.sendsOnce()
 	return x.run(base, req)
 }
 
@@ -122,7 +122,7 @@ type exchange struct {
 	send      *send // nil for a harmless request
 	read      bool
 	harmless  bool
-	once      bool // the provider would not recognise a repeat
+	once      bool // it must not be repeated
 	announced bool // it counts for attempt.announced
 }
 
@@ -140,7 +140,7 @@ func (x *exchange) prepare(req *http.Request, s *send) error {
 	}
 
 	a := x.attempt
-	x.send, x.read, x.once = s, isRead(req), a.caller.config.Remembers == 0 && !isIdempotent(req)
+	x.send, x.read, x.once = s, isRead(req), a.caller.config.sendsOnce() && !isIdempotent(req)
 	if x.read {
 		return a.admitRead(req, s)
 	}

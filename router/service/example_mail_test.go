@@ -1,0 +1,28 @@
+package service_test
+
+import (
+	"context"
+	"fmt"
+	"mime"
+	"net/smtp"
+
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+type Mail struct{ To, Subject, Text string }
+
+var mails = service.Topic[Mail]{Name: "mail.send"}
+
+// A mail is sent at least once, and never needs an operator.
+func ExampleHandleCall_mail() {
+	_ = sendMails
+}
+
+func sendMails(app *service.App, server string, auth smtp.Auth) {
+	service.HandleCall(app, mails, service.Topic[any]{}, func(ctx context.Context, m Mail) (any, error) {
+		text := fmt.Sprintf("Message-ID: <%s@shop.example>\nFrom: shop@shop.example\nTo: %s\nSubject: %s\n"+
+			"Content-Type: text/plain; charset=utf-8\n\n%s", calls.Key(ctx), m.To, mime.QEncoding.Encode("utf-8", m.Subject), m.Text)
+		return nil, smtp.SendMail(server, auth, "shop@shop.example", []string{m.To}, []byte(text))
+	}, calls.Config{MayRepeat: true}, service.Options{})
+}
