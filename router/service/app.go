@@ -1,7 +1,6 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -86,51 +85,6 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 	}
 
 	return a, nil
-}
-
-func migrate(ctx context.Context, db inbox.Database) error {
-	if err := db.Migrate(ctx); err != nil {
-		return err
-	}
-
-	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool),
-		order.Migrate(ctx, db.Pool))
-}
-
-func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
-	c := db.Config
-	c.Service, c.Hooks, c.Logger = a.config.Name, c.Hooks.And(a.config.Hooks), cmp.Or(c.Logger, a.config.Logger)
-	if a.inbox, err = db.Open(ctx, c); err != nil {
-		return err
-	}
-
-	if a.db, err = a.inbox.DB(a.config.DB); err != nil {
-		a.db = sql.OpenDB(unusable{err}) // a service on native pgx does not need it
-	}
-	a.closers = append(a.closers, a.db)
-
-	a.config.Outbox.AllowLossOnCrash = a.config.Outbox.AllowLossOnCrash || db.AllowLossOnCrash
-	if a.outbox, err = outbox.Open(ctx, db.Pool, a.config.Outbox); err != nil {
-		return err
-	}
-
-	a.ledger, a.ledgerErr = calls.Open(ctx, db.Pool)
-	if a.ledgerErr != nil && !errors.Is(a.ledgerErr, calls.ErrNoTable) {
-		return a.ledgerErr
-	}
-
-	a.order, a.orderErr = order.Open(ctx, db.Pool)
-	if a.orderErr != nil && !errors.Is(a.orderErr, order.ErrNoTable) {
-		return a.orderErr
-	}
-
-	a.letters, err = dlq.Open(ctx, db.Pool, dlq.Config{
-		Inboxes:          map[string]*inbox.Inbox{a.config.Name: a.inbox},
-		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash,
-		Logger:           a.config.Logger,
-	})
-
-	return err
 }
 
 // Close releases what Open made. Call it after Run has returned. Your own pool stays open.
