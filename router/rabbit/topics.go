@@ -1,6 +1,7 @@
 package rabbit
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -16,13 +17,12 @@ import (
 //	PubSub(service)               fanout "<topic>"    -                  "<topic>_<service>"                 -
 //	TopicExchange(ex, service)    topic exchange ex   topic              "<service>.<topic>@<exchange>"      topic (may contain * and #)
 //
-// Two topics must never share a queue: half of the messages of each would go to the handler
-// of the other. So the presets have no queue for services and exchanges whose names contain
-// their separators.
+// Two topics must never share a queue: half of the messages of each would go to the handler of the other. So a
+// separator inside a name becomes "~": PubSub("order_service") reads "orders" from "orders_order~service". The same
+// goes for "." in the service of TopicExchange, and "@" in its exchange.
 //
-// The names of Queues and PubSub are those of watermill-amqp's durable queue, and of its
-// durable Pub/Sub with GenerateQueueNameTopicNameWithSuffix(service). Each library finds
-// what the other one declared.
+// Otherwise, the names of Queues and PubSub are those of watermill-amqp's durable queue, and of its durable Pub/Sub
+// with GenerateQueueNameTopicNameWithSuffix(service). Each library finds what the other one declared.
 type Topics struct {
 	// Exchange that a topic is published to. Empty is the default exchange.
 	Exchange func(topic string) string
@@ -49,12 +49,7 @@ func Queues() Topics {
 func PubSub(service string) Topics {
 	return Topics{
 		Exchange: same, ExchangeKind: "fanout", RoutingKey: none, BindingKey: none,
-		Queue: func(topic string) string {
-			if strings.Contains(service, "_") {
-				return "" // see queue
-			}
-			return topic + "_" + service
-		},
+		Queue: func(topic string) string { return topic + "_" + escape(service, "_") },
 	}
 }
 
@@ -63,13 +58,29 @@ func PubSub(service string) Topics {
 func TopicExchange(exchange, service string) Topics {
 	return Topics{
 		Exchange: func(string) string { return exchange }, ExchangeKind: "topic", RoutingKey: same, BindingKey: same,
-		Queue: func(topic string) string {
-			if strings.Contains(service, ".") || strings.Contains(exchange, "@") {
-				return "" // see queue
-			}
-			return service + "." + topic + "@" + exchange
-		},
+		Queue: func(topic string) string { return escape(service, ".") + "." + topic + "@" + escape(exchange, "@") },
 	}
+}
+
+func escape(name, separator string) string { return strings.ReplaceAll(name, separator, "~") }
+
+// checkUnescaped refuses to create a queue of PubSub beside the one that watermill-amqp has for the same service. The
+// old one would keep its messages, and consumers of both would handle each new event.
+func (l *link) checkUnescaped(ctx context.Context, topic, queue string) error {
+	service, ok := strings.CutPrefix(queue, topic+"_")
+	if !ok || !strings.Contains(service, "~") {
+		return nil
+	}
+	if _, err := l.declared(ctx, queue); !errors.Is(err, ErrNoQueue) {
+		return nil
+	}
+
+	other := topic + "_" + strings.ReplaceAll(service, "~", "_")
+	if _, err := l.declared(ctx, other); err == nil {
+		return fmt.Errorf("topic %q would get the new queue %q, but %q exists: if that is this service's, "+
+			"return its name from Topics.Queue; otherwise create the new queue yourself", topic, queue, other)
+	}
+	return nil
 }
 
 var errNoName = broker.Refused.Errorf("has no queue")
@@ -78,7 +89,7 @@ var errNoName = broker.Refused.Errorf("has no queue")
 func (t Topics) queue(topic string) (string, error) {
 	name := t.Queue(topic)
 	if name == "" {
-		return "", fmt.Errorf("topic %q %w: two topics could share one if the service of PubSub contained \"_\", or the service of TopicExchange \".\", or its exchange \"@\": choose other names, or set Topics.Queue", topic, errNoName)
+		return "", fmt.Errorf("topic %q %w: return a name from Topics.Queue", topic, errNoName)
 	}
 	return name, checkName("queue", name)
 }

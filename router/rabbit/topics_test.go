@@ -2,11 +2,13 @@ package rabbit_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -21,19 +23,23 @@ func TestTopicsNeverShareAQueue(t *testing.T) {
 	} {
 		for _, topic := range []string{"orders", "orders_eu", "eu.orders", "orders@a", "orders.*"} {
 			name := topics.Queue(topic)
-			if other := names[name]; name != "" && other != "" {
+			if other := names[name]; name == "" || other != "" {
 				t.Errorf("%s, topic %q has the queue %q of %s", preset, topic, name, other)
 			}
 			names[name] = preset + ", topic " + topic
 		}
 	}
-	r := newRig(t)
+}
+
+// watermill-amqp has another name for the queue of such a service.
+func TestPubSubDoesNotReplaceTheQueueOfWatermillSilently(t *testing.T) {
+	t.Parallel()
+	url := testkit.NewVirtualHost(t)
+	testkit.Declare(t, testkit.Channel(t, url), nil, "orders_eu_stock")
+
+	r := newRigAt(t, url)
 	sub := r.subscriber(rabbit.SubscriberConfig{Topics: rabbit.PubSub("eu_stock"), Topology: &rabbit.Topology{}})
-	if err := sub.SubscribeInitialize("orders"); err == nil {
-		t.Error("a name that is not clear was accepted")
-	} else {
-		r.says(err.Error(), `"orders"`, "PubSub", "choose other names", "Topics.Queue")
-	}
+	r.says(fmt.Sprint(sub.SubscribeInitialize("orders")), `"orders_eu_stock"`, `"orders_eu~stock"`, "Topics.Queue")
 }
 
 // One service consumes the same routing key of two exchanges.

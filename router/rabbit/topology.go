@@ -160,6 +160,9 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 	if name == "" {
 		return nil
 	}
+	if err := l.checkUnescaped(ctx, topic, name); err != nil {
+		return err
+	}
 	if err := t.declareQueues(ctx, l, name); err != nil {
 		return err
 	}

@@ -50,6 +50,10 @@ func (a *App) onBroker(b broker.Broker) error {
 		return errors.New("NoDeclare applies only to an AMQP URL: remove it, and configure the broker itself")
 	}
 
+	if a.config.PubSub {
+		return errors.New("PubSub applies only to an AMQP URL: remove it, and configure the broker itself")
+	}
+
 	r, err := router.NewOn(b, a.inbox, a.config.Router)
 	a.broker, a.newRouter = b, func() (*router.Router, error) { return r, nil }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Day is the unit for Config.Keep.
@@ -26,6 +27,9 @@ type Config struct {
 	Keep time.Duration
 	// Hooks see every outcome, for metrics and traces. Defaults to none.
 	Hooks inbox.Hooks
+	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
+	// and consumers. It is short for rabbit.PubSub(Name) in Router.Topics. Defaults to false: a topic is one queue.
+	PubSub bool
 	// NoDeclare leaves queues and exchanges to operators. Defaults to false: missing ones are declared.
 	NoDeclare bool
 	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
@@ -58,6 +62,9 @@ func (c Config) check(db inbox.Database) error {
 	if c.DB.MaxBuffer < 0 {
 		errs = append(errs, fmt.Errorf("DB.MaxBuffer is %d: must not be negative", c.DB.MaxBuffer))
 	}
+	if c.PubSub && c.Router.Topics.Queue != nil {
+		errs = append(errs, errors.New("PubSub and Router.Topics contradict each other: remove one"))
+	}
 	if c.NoDeclare && c.Router.Topology != nil {
 		errs = append(errs, errors.New("NoDeclare and Router.Topology contradict each other: remove one"))
 	}
@@ -76,6 +83,9 @@ func (c Config) withDefaults() Config {
 	c.Outbox.AllowUnroutable = c.Outbox.AllowUnroutable || c.Router.AllowUnroutable
 
 	r := &c.Router
+	if c.PubSub {
+		r.Topics = rabbit.PubSub(c.Name)
+	}
 	r.Logger = cmp.Or(r.Logger, c.Logger)
 	r.Stack.Logger = cmp.Or(r.Stack.Logger, r.Logger)
 
