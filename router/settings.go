@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -13,6 +15,8 @@ import (
 type HandlerConfig struct {
 	// Key gives the idempotency key. Defaults to that of Config.Stack.
 	Key inbox.Key
+	// Fingerprint identifies the content of a message. Defaults to that of Config.Stack.
+	Fingerprint Fingerprinter
 	// MaxAttempts before a message becomes a dead letter. Defaults to that of Config.Stack.
 	MaxAttempts int
 	// Concurrency is the number of messages or calls at once. A batch handler cannot have one. Defaults to
@@ -21,6 +25,11 @@ type HandlerConfig struct {
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// Defaults to that of Config.Stack.
 	Order middleware.Ordering
+}
+
+// Fingerprinter is middleware.Config.Fingerprint for one handler.
+type Fingerprinter interface {
+	Fingerprint(msg *message.Message) []byte
 }
 
 // Configure changes the settings of a topic's handler. Call it after the handler was added, and before Run.
@@ -76,6 +85,9 @@ func (r *Router) stackConfig(queue string) middleware.StackConfig {
 		c.Order = cmp.Or(h.config.Order, c.Order)
 		if h.config.Key != nil {
 			c.Key = h.config.Key
+		}
+		if h.config.Fingerprint != nil {
+			c.Fingerprint = h.config.Fingerprint.Fingerprint
 		}
 	}
 

@@ -51,6 +51,12 @@ func ContentPrint(m Message, custom bool) []byte {
 	return AppendTypes(out, m)
 }
 
+// ValueHash returns a hash of a body in which JSON counts by value.
+func ValueHash(body []byte) []byte {
+	sum := valueHash(body)
+	return sum[:]
+}
+
 var canonicals = sync.Pool{New: func() any { return new(canonical) }}
 
 func valueHash(body []byte) [sha256.Size]byte {

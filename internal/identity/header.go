@@ -133,3 +133,8 @@ func MediaType(m Headers) string {
 	}
 	return ""
 }
+
+// KeyChooser is a key rule that stands for another one, depending on the message. M is inbox.Message and K inbox.Key.
+type KeyChooser[M, K any] interface {
+	KeyFor(m M) (K, error)
+}

@@ -15,10 +15,12 @@ type Message struct {
 	AMQP any
 	// Redelivered is that of the Delivery.
 	Redelivered bool
-	// Metadata as it arrived. It is nil until the handler runs, and must not be changed.
+	// Metadata as it arrived. It must not be changed. For a message of package rabbit it is nil until the handler runs.
 	Metadata map[string]string
 	// Editable is the handler's own copy of Metadata.
 	Editable map[string]string
+	// Outgoing has the headers of service.WithHeader, also outside of a delivery. It must not be changed.
+	Outgoing map[string]string
 }
 
 // From returns the message of a context.

@@ -39,7 +39,7 @@ func SetDelivery(msg *message.Message, d Delivery) {
 		d.Route = msg.Metadata[firstRoute]
 	}
 
-	msg.SetContext(inbound.With(msg.Context(), inbound.Message{Delivery: &d, Redelivered: d.Redelivered}))
+	msg.SetContext(inbound.With(msg.Context(), inbound.Message{Delivery: &d, Redelivered: d.Redelivered, Metadata: msg.Metadata}))
 }
 
 // DeliveryOf returns the Delivery in the context of a message or a handler. ok is false if its subscriber sets none.

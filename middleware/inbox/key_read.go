@@ -48,6 +48,11 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 	if call, ok := rule.(callKey); ok {
 		rule = call.Key
 	}
+	if chooser, ok := rule.(identity.KeyChooser[Message, Key]); ok {
+		if rule, err = chooser.KeyFor(m); err != nil {
+			return Reading{}, err
+		}
+	}
 
 	r := keyReader{m: m}
 	list, several := rule.(*firstOf)

@@ -30,6 +30,11 @@ type Config struct {
 	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
 	// and consumers. It is short for rabbit.PubSub(Name) in Router.Topics. Defaults to false: a topic is one queue.
 	PubSub bool
+	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.
+	Middleware []Middleware
+	// Propagate names headers, such as a tenant's, that follow from a message to all messages that its handler causes,
+	// see [Header] and [WithHeader]. They are no part of a key. Defaults to none.
+	Propagate []string
 	// NoDeclare leaves queues and exchanges to operators. Defaults to false: missing ones are declared.
 	NoDeclare bool
 	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
@@ -72,6 +77,12 @@ func (c Config) check(db inbox.Database) error {
 		errs = append(errs, errors.New("Router has an Outbox or Calls: remove them, the service opens its own"))
 	}
 
+	for _, name := range c.Propagate {
+		if err := checkShared(name); err != nil {
+			errs = append(errs, fmt.Errorf("Propagate: %w", err))
+		}
+	}
+
 	return errors.Join(errs...)
 }
 
@@ -81,6 +92,7 @@ func (c Config) withDefaults() Config {
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
 	c.Outbox.AllowUnroutable = c.Outbox.AllowUnroutable || c.Router.AllowUnroutable
+	c.Outbox.Hooks.Write = propagating(c.Propagate, c.Outbox.Hooks.Write)
 
 	r := &c.Router
 	if c.PubSub {

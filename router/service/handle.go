@@ -9,7 +9,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,6 +21,15 @@ type Options struct {
 	// Key is the rule for the idempotency key, such as "json:/id", see docs/keys.md. Defaults to the header event_id,
 	// then source and id of a CloudEvent, then the message ID.
 	Key string
+	// KeyFunc is a rule in code, in place of Key: [Topic.KeyBy], or inbox.KeyFunc. Defaults to none.
+	KeyFunc inbox.Key
+	// Fingerprint tells a copy from another message with the same key, see [Topic.FingerprintBy]. Defaults to the body.
+	Fingerprint *Fingerprint
+	// Middleware runs inside that of the Config. [Chain] joins several. Defaults to none.
+	Middleware Middleware
+	// IgnoreOtherTypes acknowledges a message whose type has no handler. A message without a type is never ignored.
+	// Defaults to false: it becomes a dead letter.
+	IgnoreOtherTypes bool
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
 	// Concurrency is the number of messages that one instance handles at once. A batch handler cannot have one.
@@ -32,7 +40,7 @@ type Options struct {
 	Order *order.Config
 }
 
-// route is a handler without its types. It has one of the three funcs.
+// route is the consumer of one topic. It has one of the three funcs.
 type route struct {
 	topic  string
 	config router.HandlerConfig
@@ -42,27 +50,40 @@ type route struct {
 
 	callConfig calls.Config
 	answers    string
+
+	queue *queue
 }
 
 // Handle sets the handler of a topic. What fn writes and publishes with its context takes effect once for each key.
 // After an error, that is rolled back and retried. A body that cannot be decoded becomes a dead letter.
 //
+// Topics with one Name and different Types can each have a handler. These share a queue, its claims and its ordering,
+// so their Options must agree, except for Middleware, Fingerprint and the func of KeyBy.
+//
 // [App.Run] reports wrong arguments. Handle panics if Run was called already.
 func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) error, o Options) {
-	app.add(o, fn == nil, route{topic: topic.Name, single: func(msg *message.Message) error {
-		v, err := topic.decode(msg)
+	q := app.newQueue(topic.Name)
+	single := func(msg *message.Message) error {
+		_, err := q.handle(msg)
+		return err
+	}
+
+	add(app, topic, o, fn == nil, route{queue: q, single: single}, func(ctx context.Context, msgs []*message.Message) error {
+		v, err := topic.decode(msgs[0])
 		if err != nil {
 			return err
 		}
 
-		return fn(msg.Context(), v)
-	}})
+		return fn(ctx, v)
+	})
 }
 
 // HandleBatch is Handle for many messages in one transaction, see docs/batches.md. fn can name those that fail with
-// inbox.Failures.
+// inbox.Failures. The values of one call agree in the headers of Config.Propagate.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {
-	app.add(o, fn == nil, route{topic: topic.Name, batch: func(ctx context.Context, msgs []*message.Message) error {
+	q := app.newQueue(topic.Name)
+
+	add(app, topic, o, fn == nil, route{queue: q, batch: q.handleBatch}, func(ctx context.Context, msgs []*message.Message) error {
 		values, failures := make([]T, len(msgs)), inbox.Failures{}
 		for i, msg := range msgs {
 			var err error
@@ -74,74 +95,110 @@ func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, v
 			return failures
 		}
 
-		return fn(ctx, values)
-	}})
+		return withoutSuccesses(fn(ctx, values))
+	})
 }
 
 // HandleCall is Handle for a request to another service, see docs/calls.md. No transaction is open while fn runs.
-// Its result is published to answers, unless that topic has no Name.
+// Its result is published to answers, unless that topic has no Name. A call has its queue to itself.
 func HandleCall[T, A any](
 	app *App, topic Topic[T], answers Topic[A], fn func(ctx context.Context, v T) (A, error), c calls.Config, o Options,
 ) {
-	call := func(msg *message.Message) ([]*message.Message, error) {
-		v, err := topic.decode(msg)
-		if err != nil {
-			return nil, calls.NotMade(err)
+	c.Logger = cmp.Or(c.Logger, app.config.Logger)
+	r := route{queue: app.newQueue(topic.Name), callConfig: c, answers: answers.Name}
+	r.call = func(msg *message.Message) ([]*message.Message, error) {
+		began, err := r.queue.handle(msg)
+		if !began {
+			err = calls.NotMade(err)
 		}
 
-		result, err := fn(msg.Context(), v)
-		if err != nil || answers.Name == "" {
-			return nil, err
-		}
-
-		answer, err := answers.Message(msg.Context(), result)
-		if err != nil {
-			return nil, err
-		}
-
-		return []*message.Message{answer}, nil
+		return nil, err
 	}
 
-	c.Logger = cmp.Or(c.Logger, app.config.Logger)
-	app.add(o, fn == nil, route{topic: topic.Name, call: call, callConfig: c, answers: answers.Name})
+	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
+		v, err := topic.decode(msgs[0])
+		if err != nil {
+			return calls.NotMade(err)
+		}
+
+		result, err := fn(ctx, v)
+		if err != nil || answers.Name == "" {
+			return err
+		}
+
+		return answers.Publish(ctx, app, result)
+	})
 }
 
-func (a *App) add(o Options, isNil bool, r route) {
+func (a *App) newQueue(topic string) *queue {
+	return &queue{topic: topic, propagate: a.config.Propagate, fallback: a.config.Router.Stack.Fingerprint}
+}
+
+// add gives a handler to the queue of its topic, or records why it cannot.
+func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func(context.Context, []*message.Message) error) {
 	if a.ran.Load() {
-		panic(fmt.Sprintf("handle %q: Run was called already: add all handlers before", r.topic))
+		panic(fmt.Sprintf("handle %q: Run was called already: add all handlers before", topic.Name))
 	}
 
-	var err error
-	r.config = router.HandlerConfig{MaxAttempts: o.MaxAttempts, Concurrency: o.Concurrency}
+	h := &handler{kind: topic.declaredType(), optional: topic.Type == "", fingerprint: o.Fingerprint, run: run}
+	h.envelope, _ = topic.codec().(typeReader)
+	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
+
+	var keyErr, typeErr error
+	h.key, keyErr = o.keyOf()
+	h.typeFrom, typeErr = topic.typeRule()
+
+	r.topic = topic.Name
+	err := cmp.Or(a.checkRoute(r, o, isNil), keyErr, typeErr)
+	if err == nil {
+		err = a.addRoute(r, h, o)
+	}
+	if err != nil {
+		a.refused = append(a.refused, fmt.Errorf("handle %q: %w", topic.Name, err))
+	}
+}
+
+func (a *App) checkRoute(r route, o Options, isNil bool) error {
+	switch {
+	case r.topic == "":
+		return errors.New("the topic has no Name: set it")
+	case isNil:
+		return errors.New("the handler is nil")
+	case r.call != nil && a.ledgerErr != nil:
+		return a.ledgerErr
+	case o.Order != nil && r.single == nil:
+		return errors.New("batches and calls cannot have an Order: use Handle")
+	case o.Order != nil:
+		return a.orderErr
+	}
+
+	return nil
+}
+
+func (a *App) addRoute(added route, h *handler, o Options) error {
+	i := slices.IndexFunc(a.routes, func(r route) bool { return r.topic == added.topic })
+	if i < 0 {
+		i, a.routes = len(a.routes), append(a.routes, added)
+	} else if r := a.routes[i]; (r.single == nil || added.single == nil) && (r.batch == nil || added.batch == nil) {
+		return errors.New("the topic already has a handler, and only those of Handle, or of HandleBatch, can share " +
+			"a queue: use another topic")
+	}
+
+	r := &a.routes[i]
+	if err := r.queue.add(h, o); err != nil {
+		return err
+	}
+
+	r.config.MaxAttempts, r.config.Concurrency, r.config.Key = o.MaxAttempts, o.Concurrency, h.key
 	if o.Order != nil {
 		r.config.Order = a.order.By(*o.Order)
 	}
-
-	switch {
-	case r.topic == "":
-		err = errors.New("the topic has no Name: set it")
-	case isNil:
-		err = errors.New("the handler is nil")
-	case slices.ContainsFunc(a.routes, func(other route) bool { return other.topic == r.topic }):
-		err = errors.New("the topic already has a handler: call both functions from one")
-	case r.call != nil && a.ledgerErr != nil:
-		err = a.ledgerErr
-	case o.Order != nil && r.single == nil:
-		err = errors.New("batches and calls cannot have an Order: use Handle")
-	case o.Order != nil && a.orderErr != nil:
-		err = a.orderErr
-	case o.Key != "":
-		r.config.Key, err = inbox.ParseKey(o.Key)
+	if r.queue.typed() {
+		r.config.Key = keyByType{Key: cmp.Or(h.key, a.config.Router.Stack.Key, inbox.DefaultKey), queue: r.queue}
+	}
+	if h.fingerprint != nil || h.typeFrom != nil {
+		r.config.Fingerprint = r.queue
 	}
 
-	if err != nil {
-		a.refused = append(a.refused, fmt.Errorf("handle %q: %w", r.topic, err))
-	}
-	a.routes = append(a.routes, r)
-}
-
-// Metadata returns the headers and AMQP properties of the message, in a handler of Handle or HandleCall.
-// Elsewhere it returns nil.
-func Metadata(ctx context.Context) message.Metadata {
-	return inbound.From(ctx).Editable
+	return nil
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -20,6 +22,13 @@ import (
 type Topic[T any] struct {
 	// Name of the topic. Config.Router.Topics maps it to an exchange and a queue. Required.
 	Name string
+	// Type tells this Topic's messages from others with the same Name. It is published as the AMQP property, and a
+	// handler gets only messages that have it. Defaults to rabbit.MetadataType in Metadata; without both, a topic's
+	// only handler gets every message.
+	Type string
+	// TypeFrom says where other producers put the type, as a key rule, such as "header:__TypeId__" or "json:/pattern".
+	// Defaults to the type of a CloudEvent with that codec, and to the AMQP property.
+	TypeFrom string
 	// Codec reads and writes the body. Defaults to JSON; a Topic[[]byte] has the body as it is.
 	Codec Codec[T]
 	// EventID returns the event_id to publish a value with. Consumers take equal IDs on one topic for duplicates.
@@ -36,14 +45,7 @@ type Topic[T any] struct {
 
 // Publish writes v to the outbox, in the transaction of a handler or of [App.InTx]. It is sent after the commit.
 func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
-	if t.Name == "" {
-		return errors.New("publish: the topic has no Name: set it")
-	}
-	if scope := txn.ScopeOf(ctx); scope.Later == nil && scope.Tx == nil {
-		return driver.ConfigErrorf("publish", "the context for %q has no transaction: pass that of the handler, or use app.InTx", t.Name)
-	}
-
-	msg, err := t.Message(ctx, v)
+	msg, err := t.publishable(ctx, v)
 	if err != nil {
 		return err
 	}
@@ -51,11 +53,35 @@ func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
 	return app.outbox.Publish(t.Name, msg)
 }
 
-// Message encodes v as Publish does. Use it to add headers, to schedule a message, or in calls.Config.Find.
+// publishable is Message for a topic and a context that can publish.
+func (t Topic[T]) publishable(ctx context.Context, v T) (*message.Message, error) {
+	if t.Name == "" {
+		return nil, errors.New("publish: the topic has no Name: set it")
+	}
+	if err := checkScope(ctx, "publish", t.Name); err != nil {
+		return nil, err
+	}
+
+	return t.Message(ctx, v)
+}
+
+// checkScope refuses a context that belongs to no handler and no transaction.
+func checkScope(ctx context.Context, op, name string) error {
+	if scope := txn.ScopeOf(ctx); scope.Later == nil && scope.Tx == nil {
+		return driver.ConfigErrorf(op, "the context for %q has no transaction: pass that of the handler, or use app.InTx", name)
+	}
+
+	return nil
+}
+
+// Message encodes v as Publish does. Use it in calls.Config.Find, or for the outbox in a transaction of your own.
 func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 	msg, err := t.encode(ctx, v)
 	if err != nil {
 		return nil, err
+	}
+	if err := cmp.Or(t.setType(msg), addOutgoing(ctx, msg)); err != nil {
+		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
 	}
 	outbox.Declare(msg, rabbit.MetadataExpiration, delay.DelayedUntilKey)
 
@@ -71,4 +97,45 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 	}
 
 	return msg, nil
+}
+
+func (t Topic[T]) declaredType() string { return cmp.Or(t.Type, t.Metadata[rabbit.MetadataType]) }
+
+// typeRule returns TypeFrom, or nil for the default.
+func (t Topic[T]) typeRule() (inbox.Key, error) {
+	if other := t.Metadata[rabbit.MetadataType]; other != "" && other != t.declaredType() {
+		return nil, fmt.Errorf("Type is %q, but Metadata has the type %q: set only Type", t.Type, other)
+	}
+	if t.TypeFrom == "" {
+		return nil, nil
+	}
+
+	rule, err := inbox.ParseKey(t.TypeFrom)
+	if err != nil {
+		return nil, fmt.Errorf("TypeFrom: %w", err)
+	}
+
+	return rule, nil
+}
+
+// setType writes the type where a handler of this topic reads it.
+func (t Topic[T]) setType(msg *message.Message) error {
+	rule, err := t.typeRule()
+	if err != nil || t.Type == "" {
+		return err
+	}
+
+	msg.Metadata.Set(rabbit.MetadataType, t.Type)
+	if rule == nil {
+		return nil
+	}
+
+	if name, ok := strings.CutPrefix(rule.String(), "header:"); ok && !strings.ContainsAny(name, `,"`) {
+		setDefault(msg, name, t.Type)
+	}
+	if found, _ := inbox.ReadKey(rule, view{msg}); found.Key != t.Type {
+		return fmt.Errorf("Type is %q, but %s has %q: put the type there, in the value or in Metadata", t.Type, rule, found.Key)
+	}
+
+	return nil
 }

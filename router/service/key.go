@@ -1,0 +1,157 @@
+package service
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// KeyBy returns a rule for Options.KeyFunc that takes the idempotency key from the decoded value. Build a key of several
+// parts with inbox.FrameKey. If the topic has a Type, the key begins with it, so the types of a queue need not differ in
+// their IDs.
+//
+// The database records the name. If you change f so that it returns other keys, change the name.
+func (t Topic[T]) KeyBy(name string, f func(v T) string) inbox.Key {
+	kind := t.declaredType()
+	if name == "" || f == nil {
+		return inbox.KeyFunc(name, nil) // Run reports it
+	}
+	if kind != "" {
+		name += " by type"
+	}
+
+	return inbox.KeyFunc(name, func(m inbox.Message) (string, error) {
+		v, err := t.decode(forCodec(m))
+		if err != nil {
+			return "", err
+		}
+
+		key := f(v)
+		if kind == "" || strings.TrimSpace(key) == "" {
+			return key, nil
+		}
+
+		return inbox.FrameKey(kind, key), nil
+	})
+}
+
+// Fingerprint says what copies of a message have in common, see [Topic.FingerprintBy].
+type Fingerprint struct {
+	of func(msg *message.Message) ([]byte, error)
+}
+
+// FingerprintBy returns a value for Options.Fingerprint. Two messages with one key are copies if the results of f are
+// equal as JSON, and otherwise a conflict. Leave out what the producer changes on each send, such as a timestamp.
+func (t Topic[T]) FingerprintBy(f func(v T) any) *Fingerprint {
+	if f == nil {
+		return nil
+	}
+
+	return &Fingerprint{of: func(msg *message.Message) ([]byte, error) {
+		v, err := t.decode(msg)
+		if err != nil {
+			return nil, err
+		}
+
+		return json.Marshal(f(v))
+	}}
+}
+
+// keyOf returns the rule that the options name, or nil.
+func (o Options) keyOf() (inbox.Key, error) {
+	switch {
+	case o.Key != "" && o.KeyFunc != nil:
+		return nil, errors.New("Key and KeyFunc: set only one of them")
+	case o.Key != "":
+		return inbox.ParseKey(o.Key)
+	}
+
+	return o.KeyFunc, inbox.CheckKey(o.KeyFunc)
+}
+
+// keyByType is the key rule of a queue whose handlers have types. Their rules have the same registered form.
+type keyByType struct {
+	inbox.Key
+
+	queue *queue
+}
+
+var _ identity.KeyChooser[inbox.Message, inbox.Key] = keyByType{}
+
+// KeyFor implements identity.KeyChooser.
+func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
+	h, err := k.queue.handlerFor(m)
+	switch {
+	case err == nil && h.key != nil:
+		return h.key, nil
+	case err == nil:
+		return k.Key, nil
+	case errors.Is(err, inbox.Skip):
+		return nil, err
+	}
+
+	// With its key, the dead letter of an unknown type is safe to redrive. A func may give that type another key.
+	if _, noKey := inbox.ReadKey(k.Key, m); noKey != nil || k.queue.options.KeyFunc != nil {
+		return nil, err
+	}
+
+	return k.Key, nil
+}
+
+// Fingerprint implements router.Fingerprinter. It covers the type, wherever that stands, and the handler's Fingerprint or
+// else the body.
+func (q *queue) Fingerprint(msg *message.Message) []byte {
+	content := identity.ValueHash(msg.Payload)
+	if q.fallback != nil {
+		content = q.fallback(msg)
+	}
+
+	if h, err := q.handlerFor(view{msg}); err == nil && h.fingerprint != nil {
+		if chosen, err := h.fingerprint.of(msg); err == nil {
+			content = chosen
+		}
+	}
+	kind, _ := q.typeOf(view{msg})
+
+	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, content))
+}
+
+// view is a Watermill message as key rules read it.
+type view struct{ msg *message.Message }
+
+var _ identity.HeaderLister = view{}
+
+func (v view) MessageID() string { return v.msg.UUID }
+func (v view) Body() []byte      { return v.msg.Payload }
+
+func (v view) Header(name string) (any, bool) {
+	text, ok := v.msg.Metadata[name]
+	return text, ok
+}
+
+func (v view) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(v.msg.Metadata, want, match)
+}
+
+// forCodec returns what a codec reads of a message.
+func forCodec(m inbox.Message) *message.Message {
+	if v, ok := m.(view); ok {
+		return v.msg
+	}
+
+	msg := &message.Message{UUID: m.MessageID(), Payload: m.Body(), Metadata: message.Metadata{}}
+	if lister, ok := m.(identity.HeaderLister); ok {
+		for _, name := range lister.HeaderNames("", func(string, string) bool { return true }) {
+			value, _ := m.Header(name)
+			msg.Metadata[name], _ = inbox.HeaderText(value)
+		}
+	}
+
+	return msg
+}

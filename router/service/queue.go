@@ -1,0 +1,150 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// queue passes each message of a topic to the handler of its type.
+type queue struct {
+	topic     string
+	options   Options // of the first handler; the others agree
+	handlers  []*handler
+	propagate []string
+	fallback  func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
+}
+
+// handler is a user's func without its type parameters.
+type handler struct {
+	kind     string     // the declared type, or ""
+	optional bool       // only Topic.Metadata declares it, so a message need not have it
+	typeFrom inbox.Key  // nil for the default
+	envelope typeReader // nil unless the codec has the type
+
+	key         inbox.Key // nil for the default
+	fingerprint *Fingerprint
+	middleware  chain
+
+	// run decodes and handles. Only a batch has several messages.
+	run func(ctx context.Context, msgs []*message.Message) error
+}
+
+// add refuses a handler that cannot share the queue with the others.
+func (q *queue) add(h *handler, o Options) error {
+	if len(q.handlers) == 0 {
+		q.options, q.handlers = o, []*handler{h}
+		return nil
+	}
+
+	first, shared := q.handlers[0], q.options
+	sameOrder := o.Order == shared.Order || o.Order != nil && shared.Order != nil && *o.Order == *shared.Order
+	switch {
+	case slices.ContainsFunc(q.handlers, func(other *handler) bool { return other.kind == h.kind }):
+		return errors.New("the topic already has a handler: call both functions from one, or give each Topic its own Type")
+	case ruleText(h.typeFrom) != ruleText(first.typeFrom):
+		return errors.New("its handlers share a queue: give their Topics the same TypeFrom")
+	case ruleText(h.key) != ruleText(first.key):
+		return fmt.Errorf("its handlers share their claims, but have the key rules %q and %q: give them the same Key, "+
+			"or the same name in KeyBy and each a Type", ruleText(first.key), ruleText(h.key))
+	case !sameOrder || o.MaxAttempts != shared.MaxAttempts || o.Concurrency != shared.Concurrency ||
+		o.IgnoreOtherTypes != shared.IgnoreOtherTypes:
+		return errors.New("its handlers share a queue: give them the same Order, MaxAttempts, Concurrency and IgnoreOtherTypes")
+	}
+	q.handlers = append(q.handlers, h)
+
+	return nil
+}
+
+func ruleText(k inbox.Key) string {
+	if k == nil {
+		return ""
+	}
+
+	return k.String()
+}
+
+// typed reports whether the type of a message matters.
+func (q *queue) typed() bool { return len(q.handlers) > 1 || q.handlers[0].kind != "" }
+
+// typeOf returns "" for a message without a type.
+func (q *queue) typeOf(m inbox.Message) (string, error) {
+	if rule := q.handlers[0].typeFrom; rule != nil {
+		found, err := inbox.ReadKey(rule, m)
+		if errors.Is(err, inbox.ErrUnreadable) {
+			return "", inbox.Permanent(fmt.Errorf("read the type of the message from %s: it is damaged or ambiguous: "+
+				"correct the producer", rule))
+		}
+
+		return found.Key, nil
+	}
+
+	for _, h := range q.handlers {
+		if h.envelope == nil {
+			continue
+		}
+		if kind := h.envelope.messageType(forCodec(m)); kind != "" {
+			return kind, nil
+		}
+	}
+
+	value, _ := m.Header(rabbit.MetadataType)
+	kind, _ := inbox.HeaderText(value)
+
+	return kind, nil
+}
+
+// handlerFor returns inbox.Skip for a type that is ignored, and a permanent error for any other without a handler.
+func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
+	if !q.typed() {
+		return q.handlers[0], nil
+	}
+
+	kind, err := q.typeOf(m)
+	if err != nil {
+		return nil, err
+	}
+
+	known := make([]string, 0, 4)
+	for _, h := range q.handlers {
+		if h.kind == kind || kind == "" && h.optional && len(q.handlers) == 1 {
+			return h, nil
+		}
+		known = append(known, h.kind)
+	}
+
+	switch {
+	case kind == "":
+		return nil, inbox.Permanent(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
+			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
+			cmp.Or(ruleText(q.handlers[0].typeFrom), "the AMQP property"), q.topic, known))
+	case q.options.IgnoreOtherTypes:
+		return nil, inbox.Skip
+	}
+
+	return nil, inbox.Permanent(fmt.Errorf("the message has the type %.200q, and the handlers of %q take %q: add a "+
+		"handler for it, or set Options.IgnoreOtherTypes", kind, q.topic, known))
+}
+
+// handle runs the handler of one message. began is false if the message did not reach it.
+func (q *queue) handle(msg *message.Message) (began bool, err error) {
+	h, err := q.handlerFor(view{msg})
+	if err != nil {
+		return false, err
+	}
+
+	return q.run(msg.Context(), h, []*message.Message{msg})
+}
+
+func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (began bool, err error) {
+	return h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
+		return h.run(ctx, msgs)
+	})
+}
