@@ -52,3 +52,9 @@ func New(c Config) (*Telemetry, error) {
 
 // Hooks returns the hooks for inbox.Config. Add your own with And.
 func (t *Telemetry) Hooks() inbox.Hooks { return t.metrics.hooks().And(inbox.Hooks{Done: annotate}) }
+
+// Tracer returns the tracer of Sekali's spans.
+func (t *Telemetry) Tracer() trace.Tracer { return t.tracer }
+
+// Propagator returns the one of the Config, or its default. Give it to your HTTP instrumentation, too.
+func (t *Telemetry) Propagator() propagation.TextMapPropagator { return t.propagator }
