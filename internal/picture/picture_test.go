@@ -52,7 +52,7 @@ var imports = map[string][]string{
 		"internal/ops", "internal/inprocess",
 		"internal/port",
 		"middleware/broker", "internal/inbound",
-		"internal/txn", "middleware/order",
+		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
 		"internal/drain",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
 		"internal/backoff", "internal/identity", "internal/letter", "internal/wire",
@@ -71,6 +71,9 @@ var imports = map[string][]string{
 	"middleware/order": {
 		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/sqldb",
 		"internal/identity", "internal/letter", "internal/wire", "internal/settle", "dlq",
+	},
+	"middleware/endpoint": {
+		"internal/backoff", "internal/identity", "internal/sqldb", "internal/txn", "internal/wire", "middleware/inbox", "middleware/inbox/driver",
 	},
 	"middleware/calls": {
 		"internal/txn", "internal/identity",
@@ -166,6 +169,7 @@ var linked = map[string][]string{
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text"),
 	"middleware/broker":            watermill,
+	"middleware/endpoint":          {"github.com/cenkalti/backoff/v5"},
 	"middleware/broker/brokertest": watermill,
 	"middleware/calls":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"middleware/order":             and(watermill, "github.com/cenkalti/backoff/v5"),

@@ -28,6 +28,7 @@ var configurations = []struct{ file, name string }{
 	{"middleware/outbox/open.go", "Config"},
 	{"middleware/calls/calls.go", "Config"},
 	{"middleware/order/config.go", "Config"},
+	{"middleware/endpoint/config.go", "Config"},
 	{"router/rabbit/connection.go", "ConnectionConfig"},
 	{"router/rabbit/subscriber.go", "SubscriberConfig"},
 	{"router/rabbit/publisher.go", "PublisherConfig"},

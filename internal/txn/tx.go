@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // Tx is one open transaction. One without an Owner is a producer's own, of which we see neither begin nor end.
@@ -23,6 +24,8 @@ type Tx struct {
 	Service string
 	// Isolation is the level to begin with. sql.LevelDefault leaves the choice to the store.
 	Isolation sql.IsolationLevel
+	// ClaimWait limits the wait for the claim, but not for the handler's locks. Zero leaves it to the wait of Begin.
+	ClaimWait time.Duration
 	// Repeatable reports that the owner can run the handler again. InTx cannot.
 	Repeatable bool
 	// Observing is true in mode Observe.
@@ -45,6 +48,14 @@ type Tx struct {
 	messages  []context.Context
 	bound     []any
 	ended     bool
+}
+
+// ClaimWait returns how long the transaction of ctx waits for its claim, if it waits so long for other locks.
+func ClaimWait(ctx context.Context, lockWait time.Duration) time.Duration {
+	if tx := From(ctx); tx != nil && tx.ClaimWait != 0 {
+		return tx.ClaimWait
+	}
+	return lockWait
 }
 
 // Owner is a run of an inbox, and the context of its handler.

@@ -107,7 +107,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 
 // join adds a claim to the batch, unless another copy of the message runs in this process.
 func (r *run) join(index int, c Claim) {
-	t, err := r.inbox.copies.enter(r.caller, c, 0)
+	t, err := r.inbox.copies.enter(r.caller, c, 0, 0)
 	if err == nil && t.split != nil { // Do marks it first
 		r.inbox.copies.leave(c, t)
 	} else if err == nil {

@@ -17,6 +17,9 @@ func (r *run) describeTx() {
 	if tx.Repeatable = r.claim.Consumer != ""; tx.Repeatable {
 		tx.Isolation = b.levels.of(r.claim.Consumer)
 	}
+	if r.request && r.claim.Key != "" {
+		tx.ClaimWait = r.claimWait()
+	}
 	r.scope.Tx = tx
 }
 

@@ -3,6 +3,7 @@ package inbox
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -22,14 +23,17 @@ type turn struct {
 	running chan struct{} // capacity 1
 	users   int           // running or waiting; guarded by copies.mu
 
+	// committed: a copy has found the claim, so those that wait will not run their handlers.
+	committed atomic.Bool
+
 	// split is a claim that may have been committed without its writes, see run.split.
 	// The turn stays in the map until that is settled. Only the running copy uses it.
 	split *driver.Record
 }
 
-// enter waits until no other copy runs. It returns ErrBusy after wait, or the cause
-// of ctx if that ends first. The caller must call leave.
-func (c *copies) enter(ctx context.Context, claim Claim, wait time.Duration) (*turn, error) {
+// enter waits until no other copy runs. It returns ErrBusy after wait, or after waitCommitted if the claim is known
+// to be committed, or the cause of ctx if that ends first. The caller must call leave.
+func (c *copies) enter(ctx context.Context, claim Claim, wait, waitCommitted time.Duration) (*turn, error) {
 	id := copyID{claim.Consumer, claim.Key}
 	c.mu.Lock()
 	if c.m == nil {
@@ -53,16 +57,23 @@ func (c *copies) enter(ctx context.Context, claim Claim, wait time.Duration) (*t
 	}
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
-	err := driver.ErrBusy
-	select {
-	case t.running <- struct{}{}:
-		return t, nil
-	case <-timer.C:
-	case <-ctx.Done():
-		err = context.Cause(ctx)
+	for {
+		err := driver.ErrBusy
+		select {
+		case t.running <- struct{}{}:
+			return t, nil
+		case <-timer.C:
+			if wait < waitCommitted && t.committed.Load() {
+				timer.Reset(waitCommitted - wait)
+				wait = waitCommitted
+				continue
+			}
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		}
+		c.drop(id, t)
+		return nil, err
 	}
-	c.drop(id, t)
-	return nil, err
 }
 
 // leave lets the next copy run. t is nil for a message without a key.
@@ -80,6 +91,7 @@ func (c *copies) drop(id copyID, t *turn) {
 	t.users--
 	if t.users == 0 && t.split == nil {
 		delete(c.m, id)
+		t.committed.Store(false)
 		c.free = append(c.free, t)
 	}
 }

@@ -22,7 +22,7 @@ func TestCopiesTakeTurns(t *testing.T) {
 		for range 50 {
 			wg.Go(func() {
 				claim := Claim{Consumer: "c", Key: "k"}
-				turn, err := c.enter(t.Context(), claim, time.Minute)
+				turn, err := c.enter(t.Context(), claim, time.Minute, time.Minute)
 				if err != nil {
 					t.Error(err)
 					return
@@ -36,7 +36,7 @@ func TestCopiesTakeTurns(t *testing.T) {
 		synctest.Wait()
 		start := time.Now()
 		for _, other := range []Claim{{Consumer: "c", Key: "l"}, {Consumer: "d", Key: "k"}} {
-			turn, err := c.enter(t.Context(), other, time.Minute)
+			turn, err := c.enter(t.Context(), other, time.Minute, time.Minute)
 			if err != nil || time.Since(start) != 0 {
 				t.Errorf("%s waited %s: %v", other, time.Since(start), err)
 			}
@@ -55,22 +55,22 @@ func TestCopiesWaitNoLonger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var c copies
 		claim := Claim{Consumer: "c", Key: "k"}
-		turn, err := c.enter(t.Context(), claim, time.Second)
+		turn, err := c.enter(t.Context(), claim, time.Second, time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
 		start := time.Now()
-		if _, err := c.enter(t.Context(), claim, time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) != time.Second {
+		if _, err := c.enter(t.Context(), claim, time.Second, time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) != time.Second {
 			t.Errorf("%v after %s", err, time.Since(start))
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		defer cancel()
-		if _, err := c.enter(ctx, claim, time.Second); !errors.Is(err, context.DeadlineExceeded) {
+		if _, err := c.enter(ctx, claim, time.Second, time.Second); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%v", err)
 		}
 		turn.split = &driver.Record{Claim: claim}
 		c.leave(claim, turn)
-		turn, err = c.enter(t.Context(), claim, time.Second)
+		turn, err = c.enter(t.Context(), claim, time.Second, time.Second)
 		if err != nil || turn.split == nil {
 			t.Errorf("the next copy does not know of the mark: %v", err)
 		}

@@ -33,6 +33,7 @@ type run struct {
 	checked   *identity.KeyState // nil for most, see checkKey
 	wouldBe   Outcome            // of Enforce, in mode Observe
 	unclaimed bool               // a blank key is allowed
+	request   bool               // of an HTTP client, see request.go
 	tx        txn.Tx
 	scope     txn.Scope   // has tx
 	open      bool        // the transaction is neither committed nor rolled back
@@ -102,7 +103,7 @@ func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx con
 func (r *run) again() *run {
 	return &run{
 		caller: r.caller, began: r.began, inbox: r.inbox, outer: r.outer,
-		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked, unclaimed: r.unclaimed,
+		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked, unclaimed: r.unclaimed, request: r.request,
 	}
 }
 
@@ -126,6 +127,7 @@ func (r *run) enter() (err error) {
 			return err
 		}
 	}
+	r.request = r.inbox.registry.servesRequests(r.claim.Consumer)
 	if isBlank(r.claim.Key) {
 		r.claim.Key = ""
 		if !r.unclaimed {
@@ -134,7 +136,7 @@ func (r *run) enter() (err error) {
 		return nil
 	}
 	r.claim.Key = StoredKey(r.claim.Key)
-	if r.turn, err = r.inbox.copies.enter(r.caller, r.claim, r.inbox.config.LockWait); err != nil {
+	if r.turn, err = r.inbox.copies.enter(r.caller, r.claim, r.claimWait(), r.inbox.config.LockWait); err != nil {
 		return err
 	}
 	if r.turn.split != nil {
@@ -190,6 +192,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 		return r.notBegun(context.Cause(r.caller))
 	}
 	if r.turn != nil && !record.New {
+		r.turn.committed.Store(r.record.Found)
 		out, err = r.judge()
 		if r.mode == Enforce || out == Failed {
 			return r.finish(session, out, err)

@@ -81,6 +81,7 @@ type Purged struct {
 // them, so that handlers can work beside it. After an error, or when ctx ended, what
 // it deleted stays deleted. You can call it again at any time. Of two runs at once, one
 // is Busy. Claims stay while an ordered consumer holds a message with their key.
+// The stored responses of an HTTP endpoint are deleted after their claims.
 //
 // A copy of a message whose claim was deleted runs again. The horizon says so: before
 // it, the absence of a claim proves nothing.
@@ -105,7 +106,9 @@ func (b *Inbox) Purge(ctx context.Context, consumer string, o PurgeOptions) (p P
 		if o.Note != (Note{}) {
 			r.step.Actions = []Action{o.Note.action("purge", consumer, fmt.Sprintf("older than %s: cut-off %s", o.Keep, r.step.Cutoff.UTC().Format(time.RFC3339)))}
 		}
-		err = r.run(ctx)
+		if err = r.run(ctx); err == nil && !r.done.Busy {
+			err = r.deleteResponses(ctx)
+		}
 		p = r.done
 		return err
 	})

@@ -10,15 +10,19 @@ import (
 )
 
 // checkSkip replaces a Skip by the failure of the transaction, if there is one. The handler may have taken that
-// failure for "no such row", and an acknowledgement would lose the message. Other errors stay as they are.
+// failure for "no such row", and an acknowledgement would lose the message. Other errors stay as they are,
+// unless they stand for an HTTP status, which hides the cause.
 func (r *run) checkSkip(session driver.Session, err error) error {
-	if !errors.Is(err, Skip) {
+	if !errors.Is(err, Skip) && (!r.request || r.tx.Aborted() != nil) {
 		return err
 	}
 
 	cause := session.Check(r)
 	if cause == nil || r.rejectsData(cause) {
 		return err
+	}
+	if r.request {
+		return fmt.Errorf("the transaction of the request failed: %w", cause)
 	}
 	return fmt.Errorf("the handler returned Skip after its transaction failed "+
 		"(skip only on the error that you expect, such as sql.ErrNoRows): %w", cause)

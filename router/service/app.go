@@ -25,6 +25,7 @@ type App struct {
 	config    Config
 	inbox     *inbox.Inbox
 	db        *sql.DB
+	pool      *sql.DB // of our own tables
 	outbox    *outbox.Outbox
 	letters   *dlq.Letters
 	ledger    *calls.Ledger
@@ -35,9 +36,10 @@ type App struct {
 	console   *console.Handler
 	closers   []io.Closer
 
-	routes  []route
-	refused []error // of handlers, for Run
-	ran     atomic.Bool
+	routes    []route
+	endpoints []string // consumers of Idempotent
+	refused   []error  // of handlers, for Run
+	ran       atomic.Bool
 
 	newRouter func() (*router.Router, error)
 	router    atomic.Pointer[router.Router] // nil before Run, and without handlers
@@ -61,7 +63,7 @@ func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (
 }
 
 func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) error) (*App, error) {
-	a := &App{config: c.withDefaults()}
+	a := &App{config: c.withDefaults(), pool: db.Pool}
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)
 	}
@@ -89,6 +91,10 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 
 // Close releases what Open made. Call it after Run has returned. Your own pool stays open.
 func (a *App) Close() error {
+	if a.closers != nil {
+		a.endEndpoints()
+	}
+
 	var errs []error
 	for _, closer := range slices.Backward(a.closers) {
 		errs = append(errs, closer.Close())

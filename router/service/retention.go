@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -49,8 +50,11 @@ func (a *App) purge(ctx context.Context) error {
 	history := max(a.config.Keep, minHistory)
 	done, err := a.letters.Retain(ctx, dlq.RetainConfig{
 		Claims: a.config.Keep, Letters: history,
-		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" },
+		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" || slices.Contains(a.endpoints, c.Name) },
 		Uncollected: func(ctx context.Context, c inbox.Consumer) (int64, error) {
+			if c.Queue == "" {
+				return 0, nil
+			}
 			return a.uncollected(ctx, queues[c.Name])
 		},
 	})

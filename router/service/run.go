@@ -29,7 +29,13 @@ func (a *App) Run(ctx context.Context) error {
 		a.relaying.Store(true)
 		defer a.relaying.Store(false)
 
-		return a.outbox.Relay(ctx, port.Topics(a.broker))
+		group, ctx := errgroup.WithContext(ctx)
+		group.Go(func() error { return a.outbox.Relay(ctx, port.Topics(a.broker)) })
+		if len(a.endpoints) > 0 {
+			group.Go(func() error { a.retain(ctx); return nil })
+		}
+
+		return group.Wait()
 	}
 
 	r, err := a.newRouter()

@@ -19,7 +19,7 @@ func migrate(ctx context.Context, db inbox.Database) error {
 	}
 
 	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool),
-		order.Migrate(ctx, db.Pool))
+		order.Migrate(ctx, db.Pool), migrateResponses(ctx, db.Pool))
 }
 
 func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -77,8 +78,23 @@ func (c *claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim
 		_, err := tx.ExecContext(ctx, savepoint)
 		return i, err
 	}
-	i.At, err = c.insert(ctx, tx, t, []driver.Claim{claim}, wait)
+
+	claimWait := txn.ClaimWait(ctx, wait)
+	limited := !c.mariaDB && seconds(claimWait) != seconds(wait) // MySQL has no limit for one statement
+	if limited {
+		if err := limitSession(ctx, tx, claimWait); err != nil {
+			return i, err
+		}
+	}
+	if i.At, err = c.insert(ctx, tx, t, []driver.Claim{claim}, claimWait); err == nil && limited {
+		err = limitSession(ctx, tx, wait) // after an error, the connection is discarded
+	}
 	return i, err
+}
+
+func limitSession(ctx context.Context, tx *sql.Tx, wait time.Duration) error {
+	_, err := tx.ExecContext(ctx, "SET SESSION innodb_lock_wait_timeout = "+strconv.Itoa(seconds(wait)))
+	return err
 }
 
 // claimAll inserts nothing if one of the claims exists. On MariaDB, it waits a second for those of other

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -46,11 +47,12 @@ func (c claimer) bind() *sqlstore.Binder {
 // result, so the only result is the claim's.
 func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim driver.Claim, wait time.Duration) (i sqlstore.Inserted, err error) {
 	var limit string
+	claimWait := txn.ClaimWait(ctx, wait)
 	if c.pq {
-		limits := c.idle.Limits(ctx, wait)
+		limits := c.idle.Limits(ctx, claimWait)
 		limit = limits.Locks + limits.Idle
 		ctx = sqlstore.Unwatched(ctx, ctx)
-	} else if _, err := tx.ExecContext(ctx, c.idle.LimitWithLocks(ctx, wait)); err != nil {
+	} else if _, err := tx.ExecContext(ctx, c.idle.LimitWithLocks(ctx, claimWait)); err != nil {
 		return i, err
 	}
 	if claim.Key == "" {
@@ -62,7 +64,13 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 	var micros int64
 	var commit, readOnly string
 	err = tx.QueryRowContext(ctx, limit+statement, b.Args...).Scan(&micros, &i.Transaction, &commit, &readOnly)
-	if errors.Is(err, sql.ErrNoRows) {
+	exists := errors.Is(err, sql.ErrNoRows)
+	if claimWait != wait && (err == nil || exists) {
+		if _, err := tx.ExecContext(ctx, postgres.Limit(postgres.Locks, wait)); err != nil {
+			return i, err
+		}
+	}
+	if exists {
 		return i, nil
 	}
 	if readOnly == "on" { // lib/pq overrides it

@@ -68,7 +68,8 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	conn := s.conn.Conn().PgConn()
 	prepared, _ := conn.CustomData()[s.store.id].([]*pgconn.StatementDescription)
 	var batch pgconn.Batch
-	limits := s.store.idle.Limits(s.ctx, wait)
+	claimWait := txn.ClaimWait(s.ctx, wait)
+	limits := s.store.idle.Limits(s.ctx, claimWait)
 	texts := s.store.texts
 	texts[textBegin], texts[textLocks], texts[textIdle] = begins[s.level], limits.Locks, limits.Idle
 	add := func(n int, values ...[]byte) {
@@ -91,6 +92,9 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 		add(textClaim, values...)
 	} else {
 		batch.ExecParams(s.store.commit.Unclaimed(), nil, nil, nil, nil)
+	}
+	if claimWait != wait {
+		batch.ExecParams(postgres.Limit(postgres.Locks, wait), nil, nil, nil, nil)
 	}
 	missing := ""
 	results := conn.ExecBatch(s.own, &batch)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -68,6 +69,9 @@ func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsume
 		moved, err = a.exec(ctx, tx, func(b *Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "consumer_name = " + b.Text(row.Name) + " WHERE consumer_name = " + b.Text(name)
 		})
+		if err == nil && row.KeyRule == identity.RequestRule {
+			err = a.renameResponses(ctx, tx, name, row.Name)
+		}
 		if also := driver.RenameOf(ctx); also != nil && err == nil {
 			err = also(ctx, tx)
 		}

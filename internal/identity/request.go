@@ -1,0 +1,13 @@
+package identity
+
+// RequestRule is the key rule of a consumer that serves HTTP requests. It is stored in the registry.
+const RequestRule = "http:idempotency-key"
+
+// JSONHash returns a hash that is equal for equal JSON documents. Any other body counts as bytes.
+func JSONHash(body []byte) []byte {
+	var c canonical
+	if c.document(body) {
+		return append(Fingerprint(c.out), 'j')
+	}
+	return Fingerprint(body)
+}

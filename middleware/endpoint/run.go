@@ -1,0 +1,82 @@
+package endpoint
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"sync/atomic"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// run is one call of the handler.
+type run struct {
+	*exchange
+
+	keepRefusal atomic.Bool
+}
+
+type runKey struct{}
+
+func runOf(ctx context.Context) *run {
+	r, _ := ctx.Value(runKey{}).(*run)
+	return r
+}
+
+// KeepRefusal makes a status from 400 to 499 final, as for a declined payment: the response is replayed, and the
+// handler's writes and events are committed. Use [inbox.Savepoint] to undo some of them. A status of 500 or above still
+// rolls back. Outside of the middleware, KeepRefusal does nothing.
+func KeepRefusal(ctx context.Context) {
+	if r := runOf(ctx); r != nil {
+		r.keepRefusal.Store(true)
+		inbox.NoWrites(ctx)
+	}
+}
+
+var errServerError = errors.New("the handler answered with a server error")
+
+// handle calls the handler in the transaction of ctx, and stores the response. An error rolls back.
+func (x *exchange) handle(ctx context.Context) (err error) {
+	current := &run{exchange: x}
+	if x.response, err = current.record(ctx); err != nil {
+		return err
+	}
+
+	switch status := x.response.status; {
+	case x.r.Context().Err() != nil:
+		return fmt.Errorf("the request ended before the commit: %w", context.Cause(x.r.Context()))
+	case status >= http.StatusInternalServerError:
+		return fmt.Errorf("%w: status %d", errServerError, status)
+	case status >= http.StatusBadRequest && !current.keepRefusal.Load():
+		return inbox.Skip
+	case x.claim.Key == "":
+		return nil
+	}
+
+	return x.store.save(ctx, x.claim, x.response)
+}
+
+// record gives the handler a copy of the request, so that nothing remains of an earlier run.
+func (r *run) record(ctx context.Context) (*response, error) {
+	// It ends with the request or the transaction. Ending it earlier could close the connection under an open result.
+	ctx, cancel := context.WithCancelCause(context.WithValue(ctx, runKey{}, r))
+	stop := context.AfterFunc(r.r.Context(), func() { cancel(context.Cause(r.r.Context())) })
+	defer stop()
+
+	request := r.r.Clone(ctx)
+	request.Body = io.NopCloser(bytes.NewReader(r.body))
+	request.Header.Set("Accept-Encoding", "identity") // the retry may not accept what this request does
+	defer func() {
+		if r.r.MultipartForm == nil && request.MultipartForm != nil {
+			_ = request.MultipartForm.RemoveAll() // the server does that only for its own request
+		}
+	}()
+
+	w := newRecorder(r.w, r.MaxResponse)
+	r.next.ServeHTTP(w, request)
+
+	return w.result()
+}

@@ -1,0 +1,155 @@
+package endpoint
+
+import (
+	"context"
+	"database/sql"
+	"embed"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// ErrNoTable means that the database has no table for responses.
+var ErrNoTable = errors.New("there is no table " + sqldb.ResponsesTable)
+
+//go:embed schema
+var schema embed.FS
+
+var migrations = sqldb.NewTables("endpoint", schema, nil)
+
+// Store has the responses. [inbox.Inbox.Purge] deletes them with their claims. It is safe for concurrent use.
+type Store struct {
+	db    *sqldb.DB
+	table string // with its schema
+}
+
+// Open returns the store in db, which must be the database of the inbox. With pgxinbox, make db with
+// stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
+func Open(ctx context.Context, db *sql.DB) (*Store, error) {
+	const op = "open responses"
+	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, slog.Default())
+	switch {
+	case errors.Is(err, sqldb.ErrNoTable):
+		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate endpoint --apply", ErrNoTable)
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", op, err)
+	}
+
+	return &Store{db: found, table: found.Schema + sqldb.ResponsesTable}, nil
+}
+
+// Migrate creates or upgrades the table that Open needs. It is safe to call from several processes at once.
+func Migrate(ctx context.Context, db *sql.DB) error {
+	if err := migrations.Migrate(ctx, db); err != nil {
+		return fmt.Errorf("migrate responses: %w", err)
+	}
+
+	return nil
+}
+
+// Schema returns the statements that create the table. The dialect is "postgres", "mysql" or "sqlite".
+func Schema(dialect string) (string, error) {
+	text, err := migrations.Text(dialect)
+	if err != nil {
+		return "", fmt.Errorf("schema of responses: %w", err)
+	}
+
+	return text, nil
+}
+
+// save writes a response in the transaction of ctx. It replaces one whose claim was forgotten.
+func (s *Store) save(ctx context.Context, c inbox.Claim, r *response) error {
+	replace := "ON CONFLICT (message_key, consumer) DO UPDATE SET fingerprint = excluded.fingerprint, " +
+		"status = excluded.status, header = excluded.header, body = excluded.body, stored_at = excluded.stored_at"
+	if s.db.MySQL() {
+		replace = "ON DUPLICATE KEY UPDATE fingerprint = VALUES(fingerprint), " +
+			"status = VALUES(status), header = VALUES(header), body = VALUES(body), stored_at = VALUES(stored_at)"
+	}
+
+	text, args := s.db.Compose("INSERT INTO "+s.table+" (message_key, consumer, fingerprint, status, header, body, stored_at) "+
+		"VALUES (?, ?, ?, ?, ?, ?, now()) "+replace,
+		sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint, r.status, r.edits.encode(), r.body)
+
+	tx := txn.From(ctx)
+	err := tx.Closing(func() error {
+		_, err := tx.WithCommit(ctx, text, args...)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("store the response: %w", err)
+	}
+
+	return nil
+}
+
+// load returns the response to a committed claim, or nil if it is gone.
+func (s *Store) load(ctx context.Context, c inbox.Claim) (*response, error) {
+	var r response
+	var header []byte
+	var found bool
+	err := s.db.Poll(ctx, func(q *sqldb.Tx) {
+		found = q.One([]any{&r.status, &header, &r.body},
+			"SELECT status, header, body FROM "+s.table+" WHERE message_key = ? AND consumer = ? AND fingerprint = ?",
+			sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint)
+	})
+	if err == nil {
+		r.edits, err = decodeEdits(header)
+	}
+
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("read the stored response: %w", err)
+	case !found:
+		return nil, nil
+	}
+
+	return &r, nil
+}
+
+// Count returns how many responses Erase would delete.
+func (s *Store) Count(ctx context.Context, key string) (n int64, err error) {
+	err = s.db.Read(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&n}, "SELECT count(*) FROM "+s.table+" WHERE message_key IN ?", wire.StoredForms(key))
+	})
+	if err != nil {
+		return 0, fmt.Errorf("count the responses to %q: %w", key, err)
+	}
+
+	return n, nil
+}
+
+// Erase deletes the responses to a [Key], of all consumers. The claims stay, so a retry gets status 410.
+func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
+	if key == "" || strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
+		return 0, errors.New("erase responses: pass a key, and a note with Who and Why")
+	}
+
+	actions, err := s.db.Beside(ctx, "sekali_actions")
+	if err != nil {
+		return 0, fmt.Errorf("erase the responses to %q: find the list of changes: %w", key, err)
+	}
+
+	forms := wire.StoredForms(key)
+	err = s.db.Write(ctx, func(q *sqldb.Tx) (err error) {
+		deleted = 0
+		if result := q.Exec("DELETE FROM "+s.table+" WHERE message_key IN ?", forms); q.Err == nil {
+			deleted, err = result.RowsAffected()
+		}
+		if deleted > 0 {
+			q.Action(actions.Schema, n.Who, n.Why, "erase", "", forms[0], fmt.Sprintf("HTTP responses: %d", deleted))
+		}
+		return err
+	})
+	if err != nil {
+		return 0, fmt.Errorf("erase the responses to %q: %w", key, err)
+	}
+
+	return deleted, nil
+}

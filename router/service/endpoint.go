@@ -1,0 +1,75 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"net/http"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
+)
+
+// Idempotent returns net/http middleware for the header Idempotency-Key, see docs/http.md. With the context of the
+// request, repositories and [Topic.Publish] work as in a message handler, and commit with the key and the response.
+//
+// [App.Run] reports a wrong Config or a missing table, and requests then get status 500. Idempotent panics if Run was
+// called already.
+func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
+	if a.ran.Load() {
+		panic("make an idempotent endpoint: Run was called already: call Idempotent before")
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), sqldb.ServiceTimeout)
+	defer cancel()
+
+	c.Name, c.Logger = cmp.Or(c.Name, a.config.Name+".http"), cmp.Or(c.Logger, a.config.Logger)
+	middleware, err := a.addEndpoint(ctx, c)
+	if err == nil {
+		return middleware
+	}
+
+	a.refused = append(a.refused, err)
+	return func(http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			c.Logger.ErrorContext(r.Context(), "an idempotent endpoint could not be started", "err", err)
+			http.Error(w, "the endpoint is not configured: see the log", http.StatusInternalServerError)
+		})
+	}
+}
+
+func (a *App) addEndpoint(ctx context.Context, c endpoint.Config) (func(http.Handler) http.Handler, error) {
+	store, err := endpoint.Open(ctx, a.pool)
+	if err != nil {
+		return nil, err
+	}
+	middleware, err := store.Middleware(ctx, a.inbox, c)
+	if err != nil {
+		return nil, err
+	}
+
+	a.endpoints = append(a.endpoints, c.Name)
+	return middleware, nil
+}
+
+// endEndpoints tells operators that this process serves no more requests. The HTTP server can outlive Run.
+func (a *App) endEndpoints() {
+	const limit = 2 * time.Second
+	if len(a.endpoints) == 0 {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	a.inbox.Ended(ctx, a.endpoints...)
+}
+
+// migrateResponses lets a service start whose user may not create tables. Only Idempotent needs this one.
+func migrateResponses(ctx context.Context, pool *sql.DB) error {
+	if err := endpoint.Migrate(ctx, pool); !sqldb.IsDenied(err) {
+		return err
+	}
+
+	return nil
+}

@@ -1,0 +1,105 @@
+package service_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+var asAlice = endpoint.Config{Caller: func(*http.Request) string { return "alice" }}
+
+func postWithKey(h http.Handler, key string) string {
+	r, w := httptest.NewRequest(http.MethodPost, "/orders", nil), httptest.NewRecorder()
+	r.Header.Set("Idempotency-Key", key)
+	h.ServeHTTP(w, r)
+
+	return fmt.Sprint(w.Code, " ", w.Header().Get("Idempotent-Replayed"))
+}
+
+func TestEndpointCommitsItsEventsWithTheResponse(t *testing.T) {
+	db, log := sqlite(t), &testkit.Log{Level: slog.LevelWarn}
+	app := open(t, db, service.InProcess, service.Config{Name: "shop", Keep: service.Day, Logger: log.Logger()})
+	testkit.Exec(t, db.Pool, "CREATE TABLE steps (step TEXT)")
+	step := func(ctx context.Context, name string) error {
+		_, err := app.DB().ExecContext(ctx, "INSERT INTO steps VALUES (?)", name)
+		return err
+	}
+
+	placed, status := service.Topic[string]{Name: "placed"}, http.StatusConflict
+	service.Handle(app, placed, step, service.Options{})
+	h := app.Idempotent(asAlice)(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		testkit.Must(t, step(r.Context(), "posted"))
+		testkit.Must(t, placed.Publish(r.Context(), app, "handled"))
+		w.WriteHeader(status)
+		status = http.StatusCreated
+	}))
+
+	for _, want := range []string{"409 ", "201 ", "201 true"} {
+		if got := postWithKey(h, "k"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	if events, steps := count(t, db.Pool, "sekali_outbox"), count(t, db.Pool, "steps"); events != 1 || steps != 1 {
+		t.Errorf("%d events and %d writes, want one of each", events, steps)
+	}
+
+	start(t, app)
+	until(t, "the event is handled", func() bool { return count(t, db.Pool, "steps WHERE step = 'handled'") == 1 })
+	if log.String() != "" {
+		t.Errorf("the log is not empty:\n%s", log)
+	}
+}
+
+func TestServiceWithOnlyEndpointsPurges(t *testing.T) {
+	db, log, purged := sqlite(t), &testkit.Log{Level: slog.LevelWarn}, make(chan error, 1)
+	app := open(t, db, service.InProcess, service.Config{
+		Name: "shop", Keep: service.Day, Logger: log.Logger(),
+		Hooks: inbox.Hooks{Purged: func(_ context.Context, e inbox.Event) { purged <- e.Err }},
+	})
+	h := app.Idempotent(asAlice)(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { inbox.NoWrites(r.Context()) }))
+	postWithKey(h, "old")
+	testkit.Exec(t, db.Pool, "UPDATE sekali_responses SET stored_at = 1", "UPDATE processed_messages SET processed_at = 1")
+	postWithKey(h, "new")
+
+	start(t, app)
+	until(t, "the purge has ended", func() bool { return len(purged) > 0 })
+	testkit.Must(t, <-purged)
+	if n := count(t, db.Pool, "sekali_responses"); n != 1 {
+		t.Errorf("%d responses are left, want 1", n)
+	}
+	if got := postWithKey(h, "old") + ", " + postWithKey(h, "new"); got != "200 , 200 true" {
+		t.Errorf("after the purge: %s", got)
+	}
+	if log.String() != "" {
+		t.Errorf("the log is not empty:\n%s", log)
+	}
+}
+
+func TestRunReportsAnEndpointThatCannotWork(t *testing.T) {
+	for fix, c := range map[string]endpoint.Config{"Caller is nil": {}, "sekali migrate endpoint": asAlice} {
+		db, config := sqlite(t), service.Config{Name: "shop", Logger: new(testkit.Log).Logger()}
+		open(t, db, service.InProcess, config)
+		if c.Caller != nil {
+			testkit.Exec(t, db.Pool, "DROP TABLE sekali_responses")
+		}
+
+		app, err := service.Open(t.Context(), db, service.InProcess, config) // it does not need the table
+		testkit.Must(t, err)
+		if got := postWithKey(app.Idempotent(c)(http.NotFoundHandler()), "k"); got != "500 " {
+			t.Errorf("the request got %q", got)
+		}
+		if err := app.Run(t.Context()); err == nil || !strings.Contains(err.Error(), fix) {
+			t.Errorf("Run: %v, want %q", err, fix)
+		}
+		testkit.Must(t, app.Close())
+	}
+}
