@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -85,7 +86,8 @@ func (s *Status) Uncollected() int {
 }
 
 // Status returns the state of each queue that has a registered consumer or dead letters, ordered
-// by name. Without a broker (nil), it says nothing about messages in queues.
+// by name. Without a broker (nil), it says nothing about messages in queues. An HTTP endpoint is listed only while it
+// is paused.
 func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error) {
 	defer explainf(&err, "read the status")
 	consumers, err := l.consumers(ctx)
@@ -170,6 +172,10 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 	}
 
 	for _, c := range consumers {
+		if c.KeyRule == identity.RequestRule && !c.Paused() { // nothing waits for an HTTP endpoint that is absent
+			continue
+		}
+
 		s := Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
 		if err := v.ask(ctx, &s, topologies[c.name][c.Name]); err != nil {
 			return nil, v, err

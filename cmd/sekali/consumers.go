@@ -245,6 +245,9 @@ message takes effect twice.`,
 			return "", nil
 		},
 		next: func(after inbox.Consumer) []string {
+			if servesHTTP(after) {
+				return []string{"Paused " + after.Name + ". Its requests get status 503 within 10 s. To continue: " + ops.SuggestResume(after.Name)}
+			}
 			return []string{
 				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",
 				"Next: messages wait in queue " + report.Printable(after.Queue) + ". To continue: " + ops.SuggestResume(after.Name),
@@ -272,6 +275,9 @@ To continue a redrive that stopped, use sekali dlq redrive --resume RUN.`,
 			return "", nil
 		},
 		next: func(after inbox.Consumer) []string {
+			if servesHTTP(after) {
+				return []string{"Resumed " + after.Name + ". It serves requests again within 10 s."}
+			}
 			return []string{"Resumed " + after.Name + ". It takes messages from queue " + after.Queue + " again within 10 s."}
 		},
 	})

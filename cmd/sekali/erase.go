@@ -2,12 +2,19 @@ package main
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -19,6 +26,8 @@ func (a *app) eraseCommand() *cobra.Command {
 in any service: dead letters in every state with their history, timers, unsent and held messages,
 and answers that operators gave to calls. It cannot be undone. The list of changes
 keeps the key, your name and the reason.
+
+The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 
 Messages that only share a correlation id may be another customer's: it names them and
 exits with status 3. If a database is unreachable, it erases the rest and exits with 1.
@@ -43,11 +52,12 @@ collect dead letters first. Your own tables are yours.`,
 
 func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.Note) error {
 	system := a.system(ctx, l)
+	a.addResponses(ctx, system, l)
 	would, err := system.PlanErase(ctx, key)
 	if err != nil {
 		return l.explain(err)
 	}
-	if err := a.final(ctx, would.Letters+would.Unsent+would.Held, false, "This deletes "+would.String()); err != nil {
+	if err := a.final(ctx, would.Letters+would.Unsent+would.Held+would.Responses, false, "This deletes "+would.String()); err != nil {
 		return err
 	}
 	done, err := system.Erase(ctx, would, note)
@@ -92,3 +102,22 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	}
 	return err
 }
+
+// addResponses opens the responses of each inbox that has an HTTP endpoint. The others need no privilege on that table.
+func (a *app) addResponses(ctx context.Context, s *ops.System, l *openLetters) {
+	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout*time.Duration(len(l.inboxes)))
+	defer cancel()
+
+	for i, o := range l.inboxes {
+		consumers, err := o.box.Consumers(ctx)
+		if slices.ContainsFunc(consumers, servesHTTP) {
+			s.Databases[i].Responses, err = endpoint.Open(ctx, o.db)
+			err = o.unlessHidden(ctx, err, endpoint.ErrNoTable, "endpoint", sqldb.ResponsesTable)
+		}
+		if err != nil && !errors.Is(err, endpoint.ErrNoTable) {
+			s.Unknown = append(s.Unknown, ops.Unknown{What: "HTTP responses " + o.name, Err: o.source.Explain(err)})
+		}
+	}
+}
+
+func servesHTTP(c inbox.Consumer) bool { return c.KeyRule == identity.RequestRule }

@@ -11,7 +11,7 @@ import (
 )
 
 // components have tables, each with a schema version of its own.
-var components = []string{"inbox", "outbox", "calls", "dlq", "order"}
+var components = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint"}
 
 // migration is what "sekali migrate" was asked to do.
 type migration struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -25,6 +26,8 @@ type Service struct {
 	Calls *calls.Ledger
 	// Order has the held messages of ordered consumers. Defaults to none.
 	Order *order.Store
+	// Responses of its HTTP endpoints, whose keys endpoint.Key builds. Defaults to none.
+	Responses *endpoint.Store
 }
 
 // Result of Message.
@@ -35,6 +38,8 @@ type Result struct {
 	Kept int64
 	// Held messages that were deleted. Their groups wait until their numbers are skipped.
 	Held int64
+	// Responses of HTTP endpoints that were deleted.
+	Responses int64
 }
 
 // Message erases the message with a key. If a service is unreachable, it erases the rest and returns an error.
@@ -45,7 +50,7 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 
 	system := ops.System{Letters: letters}
 	for _, s := range services {
-		d := ops.Database{Name: s.Name, Calls: s.Calls, Order: s.Order}
+		d := ops.Database{Name: s.Name, Calls: s.Calls, Order: s.Order, Responses: s.Responses}
 		if s.Outbox != nil {
 			d.Outbox = s.Outbox
 		}
@@ -58,5 +63,5 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 	}
 	done, err := system.Erase(ctx, plan, n)
 
-	return Result{done.Letters, done.Unsent, done.Answers, done.Kept, done.Held}, errors.Join(err, done.Unreached())
+	return Result{done.Letters, done.Unsent, done.Answers, done.Kept, done.Held, done.Responses}, errors.Join(err, done.Unreached())
 }

@@ -24,6 +24,8 @@ type Erased struct {
 	Processed []string `json:"processed"` // by these consumers: their claims stay
 	// Held counts messages that waited for their turn. Their groups then wait for a skip.
 	Held int64 `json:"held,omitempty"`
+	// Responses counts the stored responses of HTTP endpoints.
+	Responses int64 `json:"responses,omitempty"`
 	// Caused are the keys of the messages that it led to.
 	Caused []string `json:"caused,omitempty"`
 	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
@@ -38,6 +40,9 @@ func (e Erased) String() string {
 	text := Plural(e.Letters, "dead letter") + ", " + Plural(e.Unsent, "unsent message")
 	if e.Held > 0 {
 		text += ", " + Plural(e.Held, "held message")
+	}
+	if e.Responses > 0 {
+		text += ", " + Plural(e.Responses, "HTTP response")
 	}
 
 	return text
@@ -75,7 +80,7 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	}
 
 	for _, d := range s.Databases {
-		if err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d)); err != nil {
+		if err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d), plan.countResponses(ctx, d)); err != nil {
 			plan.Unknown = append(plan.Unknown, d.unknown("database", err))
 		}
 	}
@@ -140,9 +145,9 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 // fails does not stop the others: see Erased.Unreached.
 func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done Erased, err error) {
 	done = plan
-	done.Unsent, done.Held = 0, 0
+	done.Unsent, done.Held, done.Responses = 0, 0, 0
 	for _, d := range s.Databases {
-		if err := errors.Join(done.erase(ctx, d, note), done.eraseHeld(ctx, d, note)); err != nil {
+		if err := errors.Join(done.erase(ctx, d, note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note)); err != nil {
 			done.Unknown = addUnknown(done.Unknown, d.unknown("database", err))
 		}
 	}
@@ -172,6 +177,28 @@ func (e *Erased) erase(ctx context.Context, d Database, note inbox.Note) error {
 	}
 	n, err := box.EraseCaused(ctx, e.Key, note)
 	e.Unsent += n
+
+	return err
+}
+
+func (e *Erased) countResponses(ctx context.Context, d Database) error {
+	if d.Responses == nil {
+		return nil
+	}
+
+	n, err := d.Responses.Count(ctx, e.Key)
+	e.Responses += n
+
+	return err
+}
+
+func (e *Erased) eraseResponses(ctx context.Context, d Database, note inbox.Note) error {
+	if d.Responses == nil {
+		return nil
+	}
+
+	n, err := d.Responses.Erase(ctx, e.Key, note)
+	e.Responses += n
 
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -40,6 +41,8 @@ type Database struct {
 	Outbox Outbox
 	Calls  *calls.Ledger
 	Order  *order.Store
+	// Responses is needed only to erase.
+	Responses *endpoint.Store
 	// Explain adds the server's name and the likely fix to an error of its driver.
 	Explain func(error) error
 }

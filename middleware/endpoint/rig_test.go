@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
@@ -41,6 +42,23 @@ func newDatabase(t *testing.T, store string) *database {
 	testkit.Exec(t, d.pool, "CREATE TABLE orders (item VARCHAR(100) PRIMARY KEY)", "CREATE TABLE effects (item VARCHAR(100))",
 		"CREATE TABLE stock (id INT PRIMARY KEY, n INT)", "INSERT INTO stock VALUES (1, 0), (2, 0)")
 	return d
+}
+
+// unprepared returns the database as a service sees it without prepared statements, and behind a pooler if there is one.
+func (d *database) unprepared(t *testing.T) *database {
+	other := *d
+	if drivers[d.store] == "postgres" {
+		other.source = testkit.BehindPgBouncer(t, d.source)
+	}
+
+	separator := "?"
+	if strings.Contains(other.source, "?") {
+		separator = "&"
+	}
+	other.source += separator + map[string]string{
+		"pq": "binary_parameters=yes", "pgx": "default_query_exec_mode=simple_protocol", "mariadb": "interpolateParams=true",
+	}[d.store]
+	return &other
 }
 
 // rig is one process of a service.
@@ -77,14 +95,13 @@ func (d *database) start(t *testing.T) *rig {
 		defer r.mu.Unlock()
 		r.outcomes = append(r.outcomes, e.Outcome.String())
 	}}}
+	open := r.openSQL
 	if d.store == "pgx" {
-		r.openPgx(config)
-	} else {
-		r.openSQL(config)
+		open = r.openPgx
 	}
 
 	var err error
-	r.responses, err = endpoint.Open(t.Context(), d.pool)
+	r.responses, err = endpoint.Open(t.Context(), open(config))
 	testkit.Must(t, err)
 
 	t.Cleanup(func() {
@@ -97,9 +114,10 @@ func (d *database) start(t *testing.T) *rig {
 
 const poolSize = 4
 
-func (r *rig) openSQL(c inbox.Config) {
+func (r *rig) openSQL(c inbox.Config) *sql.DB {
 	var err error
-	r.box, err = testinbox.Inbox(r.t, drivers[r.store], testkit.PoolOf(r.t, poolSize, drivers[r.store], r.source), c)
+	pool := testkit.PoolOf(r.t, poolSize, drivers[r.store], r.source)
+	r.box, err = testinbox.Inbox(r.t, drivers[r.store], pool, c)
 	testkit.Must(r.t, err)
 	db, err := r.box.DB(inbox.DBConfig{Strict: true})
 	testkit.Must(r.t, err)
@@ -116,9 +134,10 @@ func (r *rig) openSQL(c inbox.Config) {
 		}
 		return err
 	}
+	return pool
 }
 
-func (r *rig) openPgx(c inbox.Config) {
+func (r *rig) openPgx(c inbox.Config) *sql.DB {
 	pool, err := pgxpool.New(r.t.Context(), r.source)
 	testkit.Must(r.t, err)
 	r.t.Cleanup(pool.Close)
@@ -137,6 +156,10 @@ func (r *rig) openPgx(c inbox.Config) {
 		}
 		return err
 	}
+
+	tables := stdlib.OpenDBFromPool(pool)
+	r.t.Cleanup(func() { tables.Close() })
+	return tables
 }
 
 // logged requires a text in the log, and allows warnings.

@@ -45,6 +45,9 @@ func TestOnEveryStore(t *testing.T) {
 			for name, test := range tests {
 				t.Run(name, func(t *testing.T) { test(t, newRig(t, d)) })
 			}
+			if store != "sqlite" {
+				t.Run("without prepared statements", func(t *testing.T) { retryIsReplayed(t, newRig(t, d.unprepared(t))) })
+			}
 		})
 	}
 }
@@ -103,9 +106,6 @@ func inFlight(t *testing.T, r *rig) {
 	want(t, <-first, 201, "1 alice {}", false)
 	want(t, send(other.shop(), request("k", "{}")), 201, "1 alice {}", true)
 	r.has(1, 1)
-	if err := r.box.Ready(); err != nil {
-		t.Error(err)
-	}
 }
 
 func keyReused(t *testing.T, r *rig) {

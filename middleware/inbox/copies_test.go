@@ -81,3 +81,26 @@ func TestCopiesWaitNoLonger(t *testing.T) {
 		}
 	})
 }
+
+// Retries of a finished request are not in flight, even if they wait for each other.
+func TestCopiesOfACommittedClaimWaitLonger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var c copies
+		claim := Claim{Consumer: "shop.http", Key: "alice/k"}
+		for _, want := range []time.Duration{time.Minute, time.Second} { // the second turn is the first one, reused
+			turn, err := c.enter(t.Context(), claim, time.Second, time.Minute)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if want == time.Minute {
+				turn.committed.Store(true)
+			}
+
+			start := time.Now()
+			if _, err := c.enter(t.Context(), claim, time.Second, time.Minute); !errors.Is(err, driver.ErrBusy) || time.Since(start) != want {
+				t.Errorf("after %s, want %s: %v", time.Since(start), want, err)
+			}
+			c.leave(claim, turn)
+		}
+	})
+}

@@ -60,10 +60,12 @@ func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) er
 }
 
 func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx context.Context) error) (out Outcome, err error) {
-	meter := b.stalls.begin(c.Consumer)
-	defer func() { meter.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
-
 	r := &run{caller: ctx, inbox: b, claim: c, unclaimed: unclaimed, began: time.Now()}
+	if r.request = b.registry.servesRequests(c.Consumer); !r.request { // a slow request holds up no queue
+		meter := b.stalls.begin(c.Consumer)
+		defer func() { meter.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
+	}
+
 	if b.around != nil {
 		if r.outer = b.outer(ctx, c.Consumer); r.outer == nil {
 			return b.doAround(ctx, c, fn)
@@ -127,7 +129,6 @@ func (r *run) enter() (err error) {
 			return err
 		}
 	}
-	r.request = r.inbox.registry.servesRequests(r.claim.Consumer)
 	if isBlank(r.claim.Key) {
 		r.claim.Key = ""
 		if !r.unclaimed {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -133,5 +135,30 @@ func TestProcessedAtIdentifiesAClaim(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestARequestWaitsLessForItsClaimThanForOtherLocks(t *testing.T) {
+	t.Parallel()
+	for _, v := range claimVariants {
+		t.Run(v.name, func(t *testing.T) {
+			t.Parallel()
+			const lockWait = 50 * time.Second
+			v.config.LockWait = lockWait
+			_, _, dsn := stock(t, v, v.config)
+			store := openStore(t, v, dsn)
+			ctx := context.WithValue(t.Context(), txn.Key{}, &txn.Scope{Tx: &txn.Tx{ClaimWait: time.Millisecond}})
+
+			holder, _, err := store.Begin(ctx, claim("k"), lockWait)
+			testkit.Must(t, err)
+			defer holder.Rollback(ctx)
+			var seconds int
+			testkit.Must(t, holder.Handle().(driver.DBTX).QueryRowContext(ctx, "SELECT @@innodb_lock_wait_timeout").Scan(&seconds))
+
+			start := time.Now()
+			if _, _, err := store.Begin(ctx, claim("k"), lockWait); !errors.Is(err, driver.ErrBusy) || time.Since(start) >= lockWait || seconds != 50 {
+				t.Errorf("after %s: %v; the handler waits for %d s", time.Since(start), err, seconds)
+			}
+		})
 	}
 }
