@@ -3,6 +3,7 @@ package sekaliotel
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"strings"
 	"time"
 
@@ -33,3 +34,9 @@ func isolated(what string, observe metric.Callback) metric.Callback {
 
 // validText replaces invalid UTF-8, for which OTLP drops a whole batch.
 func validText(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
+
+// absent reports whether v is nil, also as a pointer: a service has no ledger or store without their tables.
+func absent(v any) bool {
+	value := reflect.ValueOf(v)
+	return v == nil || value.Kind() == reflect.Pointer && value.IsNil()
+}

@@ -101,13 +101,17 @@ func outcome(o inbox.Outcome) attribute.KeyValue { return attribute.String("outc
 func cause(word string) attribute.KeyValue { return attribute.String("cause", word) }
 
 // Outbox adds the metrics of an *outbox.Outbox. Each collection asks its database. If that does not answer, only
-// sekali.outbox.sent is there.
+// sekali.outbox.sent is there. A nil outbox has no metrics.
 func (t *Telemetry) Outbox(o interface {
 	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
 	CountAside(ctx context.Context) (int64, error)
 	Sent() int64
 },
 ) error {
+	if absent(o) {
+		return nil
+	}
+
 	var errs [5]error
 	sent, err := t.meter.Int64ObservableCounter("sekali.outbox.sent", metric.WithDescription("Messages that the relay of this process sent."))
 	errs[0] = err
@@ -138,11 +142,15 @@ func (t *Telemetry) Outbox(o interface {
 	return errors.Join(errs[:]...)
 }
 
-// Calls adds the metric of a *calls.Ledger. Each collection asks its database.
+// Calls adds the metric of a *calls.Ledger. Each collection asks its database. A nil ledger has none.
 func (t *Telemetry) Calls(l interface {
 	CountUncertain(ctx context.Context) (int64, error)
 },
 ) error {
+	if absent(l) {
+		return nil
+	}
+
 	uncertain, err := t.meter.Int64ObservableGauge("sekali.uncertain_calls", metric.WithDescription("Calls of which an operator has to find out whether they took effect."))
 	if err != nil {
 		return err

@@ -8,11 +8,15 @@ import (
 	"go.opentelemetry.io/otel/metric"
 )
 
-// Order adds the metrics of an *order.Store. Each collection asks its database.
+// Order adds the metrics of an *order.Store. Each collection asks its database. A nil store has none.
 func (t *Telemetry) Order(s interface {
 	CountWaiting(ctx context.Context) (groups, held int64, oldest time.Time, err error)
 },
 ) error {
+	if absent(s) {
+		return nil
+	}
+
 	groups, groupsErr := t.meter.Int64ObservableGauge("sekali.order.waiting_groups",
 		metric.WithDescription("Groups that wait for a missing number."))
 	held, heldErr := t.meter.Int64ObservableGauge("sekali.order.held",

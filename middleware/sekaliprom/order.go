@@ -8,7 +8,7 @@ import (
 )
 
 // Order returns the metrics of an *order.Store. Each scrape asks its database. If that does not answer, they are
-// not there.
+// not there, nor for a nil store.
 func Order(s interface {
 	CountWaiting(ctx context.Context) (groups, held int64, oldest time.Time, err error)
 },
@@ -32,5 +32,5 @@ func Order(s interface {
 		set(age, prometheus.GaugeValue, seconds)
 	}
 
-	return reader{[]*prometheus.Desc{groups, held, age}, read}
+	return reader{s, []*prometheus.Desc{groups, held, age}, read}
 }

@@ -2,6 +2,7 @@ package sekaliprom
 
 import (
 	"context"
+	"reflect"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -11,7 +12,7 @@ import (
 const readTimeout = 3 * time.Second
 
 // Outbox returns the metrics of an *outbox.Outbox. Each scrape asks its database. If that does not answer, only
-// sekali_outbox_sent_total is there.
+// sekali_outbox_sent_total is there. A nil outbox has no metrics.
 func Outbox(o interface {
 	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
 	CountAside(ctx context.Context) (int64, error)
@@ -22,7 +23,7 @@ func Outbox(o interface {
 	age := describe("sekali_outbox_age_seconds", "Age of the oldest message that is not sent yet.")
 	aside := describe("sekali_outbox_aside", "Messages that the broker refused, and that wait for an operator.")
 	sent := describe("sekali_outbox_sent_total", "Messages that the relay of this process sent.")
-	return reader{[]*prometheus.Desc{waiting, age, aside, sent}, func(ctx context.Context, set func(d *prometheus.Desc, t prometheus.ValueType, v float64)) {
+	return reader{o, []*prometheus.Desc{waiting, age, aside, sent}, func(ctx context.Context, set func(d *prometheus.Desc, t prometheus.ValueType, v float64)) {
 		set(sent, prometheus.CounterValue, float64(o.Sent()))
 		if n, oldest, err := o.Waiting(ctx); err == nil {
 			set(waiting, prometheus.GaugeValue, float64(n))
@@ -39,13 +40,13 @@ func Outbox(o interface {
 }
 
 // Calls returns the metric of a *calls.Ledger. Each scrape asks its database. If that does not answer, the
-// metric is not there.
+// metric is not there, nor for a nil ledger.
 func Calls(l interface {
 	CountUncertain(ctx context.Context) (int64, error)
 },
 ) prometheus.Collector {
 	uncertain := describe("sekali_uncertain_calls", "Calls of which an operator has to find out whether they took effect.")
-	return reader{[]*prometheus.Desc{uncertain}, func(ctx context.Context, set func(d *prometheus.Desc, t prometheus.ValueType, v float64)) {
+	return reader{l, []*prometheus.Desc{uncertain}, func(ctx context.Context, set func(d *prometheus.Desc, t prometheus.ValueType, v float64)) {
 		if n, err := l.CountUncertain(ctx); err == nil {
 			set(uncertain, prometheus.GaugeValue, float64(n))
 		}
@@ -56,6 +57,7 @@ func describe(name, help string) *prometheus.Desc { return prometheus.NewDesc(na
 
 // reader is a collector that reads its values at each scrape.
 type reader struct {
+	source       any // of the values
 	descriptions []*prometheus.Desc
 	read         func(ctx context.Context, set func(d *prometheus.Desc, t prometheus.ValueType, v float64))
 }
@@ -69,9 +71,19 @@ func (r reader) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (r reader) Collect(ch chan<- prometheus.Metric) {
+	if absent(r.source) {
+		return
+	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), readTimeout)
 	defer cancel()
 	r.read(ctx, func(d *prometheus.Desc, t prometheus.ValueType, v float64) {
 		ch <- prometheus.MustNewConstMetric(d, t, v)
 	})
+}
+
+// absent reports whether v is nil, also as a pointer: a service has no ledger or store without their tables.
+func absent(v any) bool {
+	value := reflect.ValueOf(v)
+	return v == nil || value.Kind() == reflect.Pointer && value.IsNil()
 }
