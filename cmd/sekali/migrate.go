@@ -111,6 +111,9 @@ func (a *app) migrateCommand(c *cobra.Command, sources func() ([]openInbox, erro
 	c.Flags().BoolVar(&printOnly, "print", false, "print the statements instead of running them")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		all, err := sources()
+		if err != nil && printOnly {
+			return suggestDialect(err)
+		}
 		if err != nil {
 			return err
 		}

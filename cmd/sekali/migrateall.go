@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,7 +18,8 @@ var components = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint"
 type migration struct {
 	apply, print bool
 	from         int
-	offline      bool // from was given
+	dialect      string
+	offline      bool // from or dialect was given
 }
 
 // schemaReport is the result for one component in one database.
@@ -45,16 +47,24 @@ include it although it has no tables yet.
 upgrade from version 1 needs the services stopped, and cannot be rolled back. It never touches your own tables.`,
 		Example: `  sekali migrate
   sekali migrate --apply
-  sekali migrate inbox outbox --print --from 2 > migrations/0012_sekali.sql`,
+  sekali migrate --print --dialect postgres > migrations/0007_sekali.sql
+  sekali migrate inbox outbox --print --dialect postgres --from 2 > migrations/0012_sekali.sql`,
 	}
 	c.Flags().BoolVar(&m.apply, "apply", false, "run the migrations that are due")
 	c.Flags().BoolVar(&m.print, "print", false, "print their SQL, for your own migration tool")
 	c.Flags().IntVar(&m.from, "from", 0, "with --print: start at this `version`, without connecting; 0 has no tables")
+	c.Flags().StringVar(&m.dialect, "dialect", "", "with --print: the `database`, in place of a DSN: postgres, mysql or sqlite")
 
 	c.RunE = func(c *cobra.Command, named []string) error {
-		m.offline = c.Flags().Changed("from")
+		m.offline = c.Flags().Changed("from") || m.dialect != ""
+		if m.dialect != "" && m.from == 0 && len(named) == 0 {
+			named = components
+		}
 		if err := m.check(named); err != nil {
 			return err
+		}
+		if m.dialect != "" {
+			return a.printMigrations(c.Context(), m, named)
 		}
 		return a.migrateDatabases(c.Context(), m, named)
 	}
@@ -72,9 +82,55 @@ func (m migration) check(named []string) error {
 	case m.apply && m.print:
 		return usagef("--apply and --print: give only one of them")
 	case m.offline && (!m.print || len(named) == 0):
-		return usagef("--from needs --print and a component, as in: sekali migrate inbox --print --from 2")
+		return usagef("--from needs --print and a component, and --dialect needs --print, as in: " +
+			"sekali migrate inbox --print --dialect postgres --from 2")
+	case !m.offline:
+		return nil
+	}
+
+	latest := 0 // the same in all dialects
+	for _, name := range named {
+		if set, err := sqldb.FindMigrations(name, sqldb.Postgres.Name, ""); err == nil {
+			latest = max(latest, set.Version())
+		}
+	}
+	if m.from < 0 || m.from > latest {
+		return usagef("--from %d: %s has the versions 0 to %d", m.from, strings.Join(named, " or "), latest)
 	}
 	return nil
+}
+
+// printMigrations needs no database.
+func (a *app) printMigrations(ctx context.Context, m migration, named []string) error {
+	if _, err := oneOf("--dialect", m.dialect, slices.Sorted(maps.Values(dialects))); err != nil {
+		return err
+	}
+
+	left := false
+	for _, component := range components {
+		if !slices.Contains(named, component) {
+			continue
+		}
+
+		r, err := a.migrateComponent(ctx, m, openInbox{}, component, true)
+		if err != nil {
+			return err
+		}
+		left = left || r.left
+		a.out.Object(r, func() { a.printSchemaReport(r, true) })
+	}
+
+	if left {
+		return leftf(incompleteScript)
+	}
+	return nil
+}
+
+const incompleteScript = "SQL cannot express all steps: after the script, run: sekali migrate --apply"
+
+// suggestDialect adds to the error of a command that prints SQL, and has no database.
+func suggestDialect(err error) error {
+	return usagef("%s. To print SQL without a database, use sekali migrate --print with --dialect postgres, mysql or sqlite", err)
 }
 
 // migrationTargets returns the databases of the inboxes, and that of --db, which has no name.
@@ -97,6 +153,9 @@ func (a *app) migrationTargets() (all []openInbox, err error) {
 
 func (a *app) migrateDatabases(ctx context.Context, m migration, named []string) error {
 	targets, err := a.migrationTargets()
+	if err != nil && m.print {
+		return suggestDialect(err)
+	}
 	if err != nil {
 		return err
 	}
@@ -138,7 +197,7 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 	case !found:
 		return failf("there are no tables of Sekali: check the DSN, or create them: sekali migrate inbox --apply")
 	case left && m.print:
-		return leftf("SQL cannot express all steps: after the script, run: sekali migrate --apply")
+		return leftf(incompleteScript)
 	case left:
 		return leftf("migrations are due: add --apply to run them, or --print for your migration tool")
 	}
@@ -148,15 +207,16 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 // migrateComponent returns nil for a component that is not named and has no tables.
 func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, name string, named bool) (*schemaReport, error) {
 	table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
-	set, err := sqldb.FindMigrations(name, dialects[o.source.Kind], table)
+	dialect, database := m.dialect, m.dialect
+	if dialect == "" {
+		dialect, database = dialects[o.source.Kind], o.source.String()
+	}
+	set, err := sqldb.FindMigrations(name, dialect, table)
 	if err != nil {
 		return nil, usagef("%s", err)
 	}
-	if m.from < 0 || m.from > set.Version() {
-		return nil, usagef("--from %d: %s has the versions 0 to %d", m.from, name, set.Version())
-	}
 
-	state := sqldb.SchemaState{Version: m.from, Due: set.Since(m.from)}
+	state := sqldb.SchemaState{Version: min(m.from, set.Version()), Due: set.Since(m.from)}
 	if !m.offline {
 		if state, err = set.Inspect(ctx, o.db); err != nil {
 			return nil, o.source.Explain(err)
@@ -172,7 +232,7 @@ func (a *app) migrateComponent(ctx context.Context, m migration, o openInbox, na
 		state = sqldb.SchemaState{Version: max(state.Version, set.Version())}
 	}
 
-	r := &schemaReport{Database: o.source.String(), Component: name, Version: state.Version, Latest: set.Version()}
+	r := &schemaReport{Database: database, Component: name, Version: state.Version, Latest: set.Version()}
 	r.Due, r.left = make([]string, len(state.Due)), len(state.Due) > 0
 	for i, step := range state.Due {
 		r.Due[i] = step.Name

@@ -53,7 +53,7 @@ var imports = map[string][]string{
 		"internal/port",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
-		"internal/drain",
+		"internal/drain", "internal/shell",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
 		"internal/backoff", "internal/identity", "internal/letter", "internal/wire",
 		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup",

@@ -14,6 +14,8 @@ type Database struct {
 	OwnsPool bool
 	// Config is what the user has set. The receiver completes it, and passes it to Open.
 	Config Config
+	// Table is the user's name for the table of claims, or empty.
+	Table string
 	// AllowLossOnCrash reports that the store accepts a database that can lose commits. The receiver then accepts it
 	// for its other tables, too.
 	AllowLossOnCrash bool

@@ -73,7 +73,9 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 		err = migrate(ctx, db)
 	}
 	if err == nil {
-		err = a.openTables(ctx, db)
+		if err = a.openTables(ctx, db); err != nil && !c.Migrate {
+			err = explainTables(ctx, db, err)
+		}
 	}
 	if err == nil {
 		a.config.Router.Outbox, a.config.Router.Calls = a.outbox, a.ledger

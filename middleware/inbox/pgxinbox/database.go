@@ -12,7 +12,7 @@ import (
 // Database describes the store for service.Open. The caller keeps pool and closes it.
 func Database(pool *pgxpool.Pool, c Config) inbox.Database {
 	return inbox.Database{
-		Pool: stdlib.OpenDBFromPool(pool), OwnsPool: true, Config: c.Config, AllowLossOnCrash: c.AllowLossOnCrash,
+		Pool: stdlib.OpenDBFromPool(pool), OwnsPool: true, Config: c.Config, Table: c.Table, AllowLossOnCrash: c.AllowLossOnCrash,
 		Migrate: func(ctx context.Context) error { return Migrate(ctx, pool, c) },
 		Open: func(ctx context.Context, completed inbox.Config) (*inbox.Inbox, error) {
 			c := c

@@ -1,0 +1,35 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+)
+
+// Lag describes a component whose tables need a migration.
+type Lag struct {
+	Component string
+	// Version is 0 without tables.
+	Version, Latest int
+	// Usable reports that only additions are due.
+	Usable bool
+}
+
+// Survey returns the dialect of pool, and the components whose tables are missing or outdated. It leaves out those that
+// the program does not link, or whose state it cannot read. table is the inbox's Config.Table.
+func Survey(ctx context.Context, pool *sql.DB, table string, components ...string) (dialect string, lags []Lag) {
+	d, err := detect(ctx, pool)
+	if err != nil {
+		return "", nil
+	}
+
+	for _, component := range components {
+		s, err := FindMigrations(component, d.Name, table)
+		if err != nil {
+			continue
+		}
+		if state, err := s.inspect(ctx, pool, true); err == nil && (!state.usable() || state.Version < s.Version()) {
+			lags = append(lags, Lag{Component: component, Version: state.Version, Latest: s.Version(), Usable: state.usable()})
+		}
+	}
+	return d.Name, lags
+}
