@@ -31,7 +31,8 @@ type StackConfig struct {
 	// still fails after InPlace, it becomes a dead letter.
 	Delayer Delayer
 	// Delays of the Delayer, in rising order. Each is used for two attempts in a row, the
-	// last one for all others. Defaults to 5 s, 30 s, 2 min, 10 min, 1 h.
+	// last one for all others. An empty list without a Delayer declares that there is no delayed
+	// retry, so no warning says it. Defaults to 5 s, 30 s, 2 min, 10 min, 1 h.
 	Delays []time.Duration
 	// MaxAttempts of a handler over all deliveries of a message. Waits do not count: a
 	// database that is away or undid the transaction, a copy that is running elsewhere, a
@@ -114,7 +115,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
 		PublishTimeout: c.PublishTimeout, Logger: c.Logger,
 	})
-	if c.Delayer == nil {
+	if c.Delayer == nil && c.Delays == nil {
 		c.Logger.Warn("delayed retry is off: a message that still fails after InPlace becomes a dead letter; set a Delayer to try it again later", "in_place", c.InPlace)
 	}
 	return s, nil

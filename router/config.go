@@ -2,6 +2,7 @@ package router
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -71,7 +72,10 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	if _, ok := c.Stack.Delayer.(middleware.Outbox); ok && c.AllowUnroutable {
 		err = errors.Join(err, errors.New("AllowUnroutable could drop retries that wait in the outbox: unset Stack.Delayer"))
 	}
-	c.Concurrency = cmp.Or(c.Concurrency, 32)
+	lowered := slog.LevelWarn
+	if c.Concurrency == 0 { // the limit of the pool is then the user's only choice
+		c.Concurrency, lowered = 32, slog.LevelInfo
+	}
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
 	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
 	c.CloseTimeout = cmp.Or(c.CloseTimeout, 25*time.Second)
@@ -85,7 +89,8 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	if b == nil {
 		err = errors.Join(err, errors.New("inbox is nil: open one first, for instance with pginbox.Open"))
 	} else if n := b.MaxConnections(); n > 0 && n < c.Concurrency {
-		c.Logger.Warn("concurrency lowered to the connections of the pool: raise db.SetMaxOpenConns and db.SetMaxIdleConns, or MaxConns of a pgxpool",
+		c.Logger.Log(context.Background(), lowered, "concurrency lowered to the connections of the pool: "+
+			"for more, raise db.SetMaxOpenConns and db.SetMaxIdleConns, or MaxConns of a pgxpool",
 			"concurrency", c.Concurrency, "connections", n)
 		c.Concurrency = n
 	}

@@ -225,6 +225,7 @@ func (m *caller) done(ctx context.Context, b *inbox.Inbox, c inbox.Claim, r row)
 		", until_at = now() WHERE message_key IN (?, ?) AND consumer = ?",
 		sqldb.UTF8(cmp.Or(r.located, inbox.StoredKey(c.Key))), sqldb.UTF8(cmp.Or(r.home, inbox.StoredKey(c.Key))),
 		sqldb.UTF8(c.Consumer))
+	inbox.NoWrites(ctx) // of the handler
 	res, err := txn.From(ctx).Exec(ctx, text, args...)
 	if err != nil {
 		if errors.Is(err, txn.ErrNoSQL) {

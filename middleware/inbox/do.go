@@ -274,7 +274,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 	err = session.Commit(r)
 	if err == nil {
 		r.tx.Committed()
-		r.warnUnused(out)
+		r.reportUnused(out)
 		return out, nil
 	}
 	if ended := r.split(err); ended != nil {
@@ -416,14 +416,6 @@ func (r *run) mark(ctx context.Context, record *driver.Record, t *turn) (marked 
 			"consumer", record.Claim.Consumer, "key", record.Claim.Key, "err", err)
 	}
 	return marked, err
-}
-
-// warnUnused warns once about a consumer whose handler does not use the transaction.
-func (r *run) warnUnused(out Outcome) {
-	if out == Processed && !r.tx.TakeUsed() && r.inbox.registry.unused(r.claim.Consumer) {
-		r.inbox.config.Logger.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere can be lost or doubled by a crash; give repositories Inbox.DB, use inbox.Tx(ctx) (pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes",
-			"consumer", r.claim.Consumer, "key", r.claim.Key)
-	}
 }
 
 var errLeft = errors.New("handler panicked or left its goroutine")

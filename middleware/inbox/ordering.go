@@ -139,7 +139,8 @@ func (b *Inbox) warnUnrecorded(ctx context.Context, consumer, rule string, hasGr
 	}
 
 	claims, _ := b.store.PurgeWindow(ctx, driver.PurgeWindow{Consumer: consumer, First: true, Limit: 1})
-	if len(claims) > 0 || len(others) > 0 {
+	recorded, _ := b.ordering(ctx, consumer) // by another instance of the same first deploy
+	if recorded == "" && (len(claims) > 0 || len(others) > 0) {
 		log.WarnContext(ctx, "the consumer may have run without ordering so far, which leaves gaps: "+
 			"stop all instances without an Order, and continue groups that have begun with sekali order start")
 	}

@@ -34,7 +34,7 @@ type entry struct {
 	readAt  time.Time
 	triedAt time.Time
 	reading chan struct{} // closed when the row was read; nil while nothing reads it
-	warned  bool          // see unused
+	unused  int           // see countUnused
 	handler string        // see Owner
 	stopped string        // see Stopped
 	ended   bool          // see Ended
@@ -149,7 +149,7 @@ func (g *registry) set(row Consumer) {
 	}
 	e := &entry{row: row, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {
-		e.handler, e.warned, e.stopped = was.handler, was.warned, was.stopped
+		e.handler, e.unused, e.stopped = was.handler, was.unused, was.stopped
 	}
 	g.m[row.Name] = e
 }
@@ -161,19 +161,6 @@ func (g *registry) end(consumer string) {
 	if e := g.m[consumer]; e != nil {
 		e.ended = true
 	}
-}
-
-// unused reports whether no warning has said yet that the consumer's handler does not
-// use the transaction.
-func (g *registry) unused(consumer string) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	e := g.m[consumer]
-	if e == nil || e.warned {
-		return false
-	}
-	e.warned = true
-	return true
 }
 
 func pausedError(row Consumer) error {

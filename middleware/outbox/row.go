@@ -2,7 +2,7 @@ package outbox
 
 import (
 	"crypto/sha256"
-	"fmt"
+	"errors"
 	"net/url"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -91,4 +91,5 @@ func decode(text string) string {
 }
 
 // errNoTx is for a publish without a transaction.
-var errNoTx = fmt.Errorf("the context of the message has no transaction: make it with message.NewMessageWithContext and the context of the handler, or publish with outbox.In(tx)")
+var errNoTx = errors.New("the context of the message has no transaction: make it with message.NewMessageWithContext " +
+	"and the context of the handler; outside a handler, publish in InTx or with outbox.In(tx)")

@@ -95,7 +95,7 @@ func (b *Broker) Delays(ctx context.Context, queue string, wanted []time.Duratio
 		wanted = t.RetrySteps
 	}
 	if wanted != nil && len(wanted) == 0 {
-		return nil, nil
+		return wanted, nil
 	}
 
 	delayer, err := NewDelayer(b.publisher, wanted)

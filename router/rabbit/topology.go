@@ -223,7 +223,7 @@ func (c *Connection) differs(queue string, err error) {
 	}
 	_, argument, _ := strings.Cut(err.Error(), "inequivalent arg '") // RabbitMQ names the first one
 	argument, _, _ = strings.Cut(argument, "'")
-	c.config.Logger.Warn("the queue exists with other arguments, and is used as it is: sekali inbox check --management URL shows whether it can lose messages, and the policy that prevents it", "queue", queue, "argument", cmp.Or(argument, err.Error()))
+	c.config.Logger.Warn("the queue exists with other arguments, and is used as it is: sekali inbox check --management URL shows whether it can lose messages, and the policy that prevents it; if it is as you want it, set NoDeclare or remove Topology", "queue", queue, "argument", cmp.Or(argument, err.Error()))
 }
 
 // find looks for a queue to publish to. One that the user may not see is assumed to exist: publishing needs no
@@ -231,7 +231,7 @@ func (c *Connection) differs(queue string, err error) {
 func (l *link) find(ctx context.Context, name string) error {
 	_, err := l.declared(ctx, name)
 	if errors.Is(err, errHidden) {
-		l.owner.config.Logger.Warn("cannot check that the queue exists, assuming it does", "queue", name, "err", err)
+		l.owner.config.Logger.Info("cannot check that the queue exists, assuming it does", "queue", name, "err", err)
 		return nil
 	}
 	return err

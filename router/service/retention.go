@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -63,11 +65,43 @@ func (a *App) purge(ctx context.Context) error {
 		err = errors.Join(err, callsErr)
 	}
 
+	err = errors.Join(err, a.reportRemoved(ctx, queues))
+
 	if len(done.Claims) > 0 || len(done.Kept) > 0 {
 		a.config.Logger.InfoContext(ctx, "purged old claims", "deleted", done.Claims[a.config.Name], "kept", done.Kept)
 	}
 
 	return err
+}
+
+// reportRemoved logs the consumers of this service that have claims, but no handler in any process. Their claims are not
+// purged: a rollback or a stopped worker may bring the handler back, with a backlog of duplicates.
+func (a *App) reportRemoved(ctx context.Context, queues map[string]string) error {
+	consumers, err := a.inbox.Consumers(ctx)
+	processes, processesErr := a.inbox.Processes(ctx)
+	if err := errors.Join(err, processesErr); err != nil {
+		return err
+	}
+
+	for _, c := range consumers {
+		runs := func(p inbox.Process) bool { return p.Consumer == c.Name && inbox.Running(p) }
+		if c.Service != a.config.Name || queues[c.Name] != "" || slices.ContainsFunc(processes, runs) {
+			continue
+		}
+
+		stats, err := a.inbox.Stats(ctx, c.Name)
+		if err != nil {
+			return err
+		}
+		if stats.Claims > 0 {
+			flags := fmt.Sprintf(`--keep %dd --why "its handler was removed"`, (a.config.Keep+Day-1)/Day)
+			a.config.Logger.InfoContext(ctx, "a consumer has no handler, so its claims are not purged: "+
+				"if it was removed for good, run the command", "consumer", c.Name, "claims", stats.Claims,
+				"command", shell.Command("sekali inbox purge", flags, shell.Quote(c.Name)))
+		}
+	}
+
+	return nil
 }
 
 // uncollected counts the dead letters of a queue that are still in the broker. A broker that cannot count has none.

@@ -64,9 +64,7 @@ func openStore(ctx context.Context, db *sql.DB, c Config, plain bool) (driver.St
 		err = store.Ready(ctx, "mysqlinbox")
 	}
 	if err == nil {
-		err = sqlstore.CheckPool(ctx, db, c.Logger, func(any) {})
-	}
-	if err == nil {
+		store.WatchPool(c.Logger)
 		err = sqldb.MySQL.CheckDriver(ctx, db, c.Logger)
 	}
 	if err != nil {

@@ -56,9 +56,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pginbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
 	claims := claimer{commit: server.Commit}
 	if err == nil {
-		err = sqlstore.CheckPool(ctx, db, c.Logger, func(conn any) {
-			claims.pq, claims.reportsRollback = isPQ(conn), sqldb.ReportsRollback(conn)
-		})
+		err = claims.learnDriver(ctx, db)
 	}
 	if err == nil {
 		err = sqldb.Postgres.CheckDriver(ctx, db, c.Logger)
@@ -70,6 +68,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 		err = postgres.CheckPooler(ctx, db)
 	}
 	store := sqlstore.New(db, claims.backend(), t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
+	store.WatchPool(c.Logger)
 	if err == nil {
 		err = store.Ready(ctx, "pginbox")
 	}
@@ -101,4 +100,18 @@ func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 		return sqlstore.OpenError(op, postgres.Class, fmt.Errorf("create the tables: %w", err))
 	}
 	return nil
+}
+
+// learnDriver looks at a connection of db.
+func (c *claimer) learnDriver(ctx context.Context, db *sql.DB) error {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+
+	return conn.Raw(func(raw any) error {
+		c.pq, c.reportsRollback = isPQ(raw), sqldb.ReportsRollback(raw)
+		return nil
+	})
 }

@@ -1,39 +1,45 @@
 package sqlstore
 
 import (
-	"context"
 	"database/sql"
 	"log/slog"
+	"sync"
 )
 
-// CheckPool passes a connection of the driver to look, and warns if the pool keeps so few
-// idle connections that most messages need a new one. database/sql does not say how many it
+// The pool is too small if it closes churnLimit idle connections during churnWindow transactions.
+const (
+	churnWindow = 500
+	churnLimit  = 100
+)
+
+// churn warns once about a pool that keeps too few idle connections for its load. database/sql does not say how many it
 // keeps, but it counts those that it closes.
-func CheckPool(ctx context.Context, db *sql.DB, log *slog.Logger, look func(conn any)) error {
-	const enough = 4
-	before := db.Stats()
-	n := enough
-	if limit := before.MaxOpenConnections; limit > 0 {
-		n = max(1, min(n, limit-before.InUse))
+type churn struct {
+	log *slog.Logger // nil if the pool is not watched
+
+	mu     sync.Mutex
+	begun  int
+	closed int64 // when the window began
+	warned bool
+}
+
+// WatchPool makes the store warn if many of its transactions need a new connection. Call it before the first one.
+func (s *Store) WatchPool(log *slog.Logger) { s.churn.log = log }
+
+// observe takes the pool's statistics before a transaction.
+func (c *churn) observe(stats sql.DBStats) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if c.begun%churnWindow == 0 {
+		c.closed = stats.MaxIdleClosed
 	}
-	conns := make([]*sql.Conn, 0, n)
-	defer func() {
-		for _, c := range conns {
-			_ = c.Close()
-		}
-		if closed := db.Stats().MaxIdleClosed - before.MaxIdleClosed; closed > 0 {
-			log.Warn("the pool keeps too few idle connections, so most messages need a new one: call db.SetMaxIdleConns(32), or with more if more messages are handled at once", "kept", int64(n)-closed)
-		}
-	}()
-	for range n {
-		c, err := db.Conn(ctx)
-		if err != nil {
-			return err
-		}
-		conns = append(conns, c)
+	c.begun++
+
+	if c.log != nil && !c.warned && c.begun%churnWindow == 0 && stats.MaxIdleClosed-c.closed >= churnLimit {
+		c.warned = true
+		c.log.Warn("the pool keeps too few idle connections, so many messages need a new one: "+
+			"call db.SetMaxIdleConns with the number of messages that are handled at once, 32 for each queue by default",
+			"transactions", churnWindow, "closed", stats.MaxIdleClosed-c.closed)
 	}
-	return conns[0].Raw(func(conn any) error {
-		look(conn)
-		return nil
-	})
 }

@@ -19,6 +19,7 @@ type Store struct {
 
 	db    *sql.DB
 	rules *txn.Rules
+	churn churn
 }
 
 var _ driver.Store = (*Store)(nil)
@@ -76,7 +77,10 @@ func (s *Store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Dur
 
 // begin begins a transaction, and calls claim in it.
 func (s *Store) begin(ctx context.Context, wait time.Duration, isolation sql.IsolationLevel, claim func(*session) error) (driver.Session, error) {
-	for left := s.db.Stats().Idle; ; left-- {
+	stats := s.db.Stats()
+	s.churn.observe(stats)
+
+	for left := stats.Idle; ; left-- {
 		session, err := s.try(ctx, wait, isolation, claim)
 		if err == nil {
 			return session, nil
