@@ -37,10 +37,12 @@ type Tx struct {
 	// Published belongs to the outbox.
 	Published Published
 
-	used, closing atomic.Bool
-	aborted       atomic.Pointer[error]
-	savepoints    atomic.Int64
-	innermost     atomic.Pointer[savepoint]
+	used, published, mayIdle atomic.Bool // see Usage
+
+	closing    atomic.Bool
+	aborted    atomic.Pointer[error]
+	savepoints atomic.Int64
+	innermost  atomic.Pointer[savepoint]
 
 	mu        sync.Mutex
 	committed []func()
@@ -97,12 +99,6 @@ type Prober interface {
 	// Probe returns nil if the table accepts rows. It needs a connection, so it is called after the rollback.
 	Probe(ctx context.Context) error
 }
-
-// MarkUsed records that the handler writes through the transaction, or has declared that it need not.
-func (tx *Tx) MarkUsed() { tx.used.Store(true) }
-
-// TakeUsed reports whether MarkUsed was called since the last TakeUsed.
-func (tx *Tx) TakeUsed() bool { return tx.used.Swap(false) }
 
 // Abort fails the run even if the handler drops or replaces err, which it returns. It does nothing with nil.
 func (tx *Tx) Abort(err error) error {

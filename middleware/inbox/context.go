@@ -95,8 +95,8 @@ func noTx(handle any) error {
 	return errors.New("this store has its own handle: use the Tx function of its package (pgxinbox.Tx)")
 }
 
-// NoWrites declares that the handler of ctx needs no transaction. It turns off the warning about a handler that
-// neither writes nor publishes in it.
+// NoWrites declares that the handler of ctx writes nothing, or only publishes to the outbox. It turns off the
+// warning about a handler that does not use its transaction.
 func NoWrites(ctx context.Context) {
 	if tx := txn.From(ctx); tx != nil {
 		tx.MarkUsed()

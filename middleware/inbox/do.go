@@ -206,7 +206,7 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	out, err = Processed, r.already()
 	if err == nil {
 		r.called = time.Now()
-		r.tx.TakeUsed() // that of Already
+		r.tx.TakeUsage() // that of Already
 		err = r.unlessAborted(r.callStrictly(fn))
 		r.took = time.Since(r.called)
 	} else if errors.Is(err, errAlready) {

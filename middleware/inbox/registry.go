@@ -34,7 +34,7 @@ type entry struct {
 	readAt  time.Time
 	triedAt time.Time
 	reading chan struct{} // closed when the row was read; nil while nothing reads it
-	unused  int           // see countUnused
+	unused  unused        // see reportUnused
 	handler string        // see Owner
 	stopped string        // see Stopped
 	ended   bool          // see Ended

@@ -1,10 +1,16 @@
 package inbox
 
-import "log/slog"
+import "github.com/sekali-mq/sekali/internal/txn"
 
-// unusedLimit is how many messages a handler can process without ever using its transaction, before that is a warning.
-// A correct one may ignore most of its messages.
-const unusedLimit = 1000
+// idleLimit is how many messages a handler of package service can process without any effect in its transaction, before
+// that is a warning. A correct one may ignore most of its messages.
+const idleLimit = 1000
+
+// unused is what is known about a consumer's use of its transactions.
+type unused struct {
+	ran, acted, warned bool
+	idle               int // runs before the first write or publish
+}
 
 // reportUnused logs that a consumer's handler does not use the transaction, so it may write past it.
 func (r *run) reportUnused(out Outcome) {
@@ -12,34 +18,34 @@ func (r *run) reportUnused(out Outcome) {
 		return
 	}
 
-	n := r.inbox.registry.countUnused(r.claim.Consumer, r.tx.TakeUsed())
-	if n != 1 && n != unusedLimit {
-		return
+	log := r.inbox.config.Logger
+	switch hint, warn := r.inbox.registry.noteUsage(r.claim.Consumer, r.tx.TakeUsage()); {
+	case warn:
+		log.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere "+
+			"can be lost or doubled by a crash; give repositories App.DB or Inbox.DB, use inbox.Tx(ctx) (pgxinbox.Tx with "+
+			"pgx), or call inbox.NoWrites(ctx) if it only publishes", "consumer", r.claim.Consumer, "key", r.claim.Key)
+	case hint:
+		log.InfoContext(r.caller, "the handler has not used App.DB for its first message: "+
+			"if it has repositories, build them on that pool, and pass its context", "consumer", r.claim.Consumer)
 	}
-
-	level := slog.LevelInfo
-	if n == unusedLimit {
-		level = slog.LevelWarn
-	}
-	r.inbox.config.Logger.Log(r.caller, level, "the handler wrote nothing through the claim's transaction so far, and "+
-		"what it writes elsewhere can be lost or doubled: give repositories App.DB or Inbox.DB, use inbox.Tx(ctx) "+
-		"(pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it needs none",
-		"consumer", r.claim.Consumer, "key", r.claim.Key, "messages", n)
 }
 
-// countUnused returns how many runs a consumer has had, or -1 if one of them has used its transaction.
-func (g *registry) countUnused(consumer string, used bool) int {
+// noteUsage counts a run. Each result is true at most once for a consumer.
+func (g *registry) noteUsage(consumer string, usage txn.Usage) (hint, warn bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-
 	e := g.m[consumer]
-	switch {
-	case e == nil:
-		return -1
-	case used:
-		e.unused = -1
-	case e.unused >= 0:
-		e.unused++
+	if e == nil {
+		return false, false
 	}
-	return e.unused
+
+	u := &e.unused
+	if u.acted = u.acted || usage.Used || usage.Published; !u.acted {
+		u.idle++
+	}
+	hint = !usage.Used && !u.ran
+	warn = !usage.Used && !u.warned && (!usage.MayIdle || u.idle == idleLimit)
+	u.ran, u.warned = true, u.warned || warn
+
+	return hint, warn
 }

@@ -33,7 +33,7 @@ func (t *Tx) bound() (_ *Tx, release func()) {
 
 	if b.tx.Owner != nil { // the caller does not see the commit
 		b.tx.AfterCommit(t.outbox.Wake)
-		b.tx.MarkUsed()
+		b.tx.MarkPublished()
 	}
 	if b.exec != txn.Executor(b.tx) { // a transaction of a repository has its turn already
 		return &b, func() {}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -144,6 +145,8 @@ func (q *queue) handle(msg *message.Message) (began bool, err error) {
 }
 
 func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (began bool, err error) {
+	txn.From(ctx).AllowIdle()
+
 	return h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
 		return h.run(ctx, msgs)
 	})

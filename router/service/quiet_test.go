@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -166,6 +167,7 @@ func TestAHandlerThatNeverUsesItsTransactionIsReported(t *testing.T) {
 		app, log := loggedInbox(t, sqliteinbox.Database(memory, sqliteinbox.Config{AllowLossOnPowerFailure: true}))
 		for i := range 1001 {
 			_, err := app.Inbox().Do(t.Context(), inbox.Claim{Consumer: "stock", Key: fmt.Sprint(i)}, func(ctx context.Context) error {
+				txn.From(ctx).AllowIdle() // as Handle does
 				if publishes && i == 0 {
 					return placed.Publish(ctx, app, Order{})
 				}
@@ -174,10 +176,9 @@ func TestAHandlerThatNeverUsesItsTransactionIsReported(t *testing.T) {
 			testkit.Must(t, err)
 		}
 
-		for _, level := range []string{"INFO", "WARN"} {
-			if n := log.Count(level + ` msg="the handler wrote nothing`); n != want {
-				t.Errorf("publishes %t: %d lines at %s, want %d", publishes, n, level, want)
-			}
+		hints, warnings := log.Count(`INFO msg="the handler has not used App.DB`), log.Count(`WARN msg="the handler wrote nothing`)
+		if hints != 1 || warnings != want {
+			t.Errorf("publishes %t: %d hints and %d warnings, want 1 and %d", publishes, hints, warnings, want)
 		}
 	}
 }

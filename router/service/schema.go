@@ -14,7 +14,7 @@ import (
 // components have tables. A service starts without those of optionalFor.
 var (
 	components  = []string{"inbox", "outbox", "dlq", "calls", "order", "endpoint"}
-	optionalFor = map[string]string{"calls": "HandleCall", "order": "Options.Order", "endpoint": "idempotent HTTP endpoints"}
+	optionalFor = map[string]string{"calls": "HandleCall", "order": "Options.Order", "endpoint": "App.Idempotent"}
 )
 
 // explainTables adds to err everything that needs a migration, if the service cannot start without one.

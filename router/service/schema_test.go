@@ -16,7 +16,7 @@ func TestOpenNamesAllMissingTables(t *testing.T) {
 	for name, dialect := range map[string]string{"postgres": "postgres", "pgx": "postgres", "mariadb": "mysql", "sqlite": "sqlite"} {
 		_, err := service.Open(t.Context(), untunedStores[name](t), service.InProcess, service.Config{Name: "shop"})
 		mentions(t, err, "inbox (missing), outbox (missing), dlq (missing), calls (missing, only for HandleCall)",
-			"sekali migrate inbox outbox dlq calls order", "--print --dialect "+dialect)
+			"sekali migrate inbox outbox dlq calls order endpoint --print --dialect "+dialect)
 	}
 }
 
