@@ -40,6 +40,15 @@ func explainTables(ctx context.Context, db inbox.Database, err error) error {
 		"sekali migrate %s --print %s\n%w", strings.Join(states, ", "), strings.Join(names, " "), source, err)
 }
 
+// explainOptional adds the command to the error of a component without tables. Nil stays nil.
+func explainOptional(component string, err error) error {
+	if err == nil {
+		return nil
+	}
+
+	return fmt.Errorf("%w; or set Config.Migrate, or print them with: sekali migrate %s --print", err, component)
+}
+
 func describeLag(l sqldb.Lag) string {
 	state := "incomplete"
 	switch {

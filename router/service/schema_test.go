@@ -5,8 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -33,4 +35,17 @@ func TestOpenNamesOutdatedTablesWithTheMissingOnes(t *testing.T) {
 	if !errors.Is(err, outbox.ErrNoTable) || strings.Contains(err.Error(), "inbox (") {
 		t.Errorf("the error is: %v", err)
 	}
+}
+
+func TestRunNamesTheOptionalTablesThatItsHandlersNeed(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+	testkit.Must(t, errors.Join(db.Migrate(t.Context()), outbox.Migrate(t.Context(), db.Pool), dlq.Migrate(t.Context(), db.Pool)))
+	app, err := service.Open(t.Context(), db, service.InProcess, service.Config{Name: "shop"})
+	testkit.Must(t, err)
+	t.Cleanup(func() { app.Close() })
+
+	sendMails(app, testkit.ClosedAddress(t), nil)
+	service.Handle(app, placed, ignore, service.Options{Order: &order.Config{}})
+	mentions(t, app.Run(t.Context()), "sekali migrate calls --print", "sekali migrate order --print")
 }

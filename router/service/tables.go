@@ -49,6 +49,8 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 		return a.orderErr
 	}
 
+	a.ledgerErr, a.orderErr = explainOptional("calls", a.ledgerErr), explainOptional("order", a.orderErr)
+
 	a.letters, err = dlq.Open(ctx, db.Pool, dlq.Config{
 		Inboxes:          map[string]*inbox.Inbox{a.config.Name: a.inbox},
 		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash,
