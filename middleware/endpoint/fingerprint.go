@@ -62,9 +62,12 @@ func sortedForm(query string) string {
 }
 
 // digest hashes a sequence of fields, so that no two sequences run together.
-type digest struct{ hash hash.Hash }
+type digest struct {
+	hash   hash.Hash
+	buffer []byte // for all parts, of which there can be thousands
+}
 
-func newDigest() digest { return digest{sha256.New()} }
+func newDigest() digest { return digest{sha256.New(), make([]byte, 1024)} }
 
 func (d digest) field(b []byte) {
 	fmt.Fprintf(d.hash, "%d:", len(b))
@@ -80,7 +83,7 @@ func (d digest) text(fields ...string) {
 // part adds the headers and content of a part or file.
 func (d digest) part(header map[string][]string, content io.Reader) error {
 	sum := sha256.New()
-	_, err := io.Copy(sum, content)
+	_, err := io.CopyBuffer(sum, content, d.buffer)
 	d.text(url.Values(header).Encode())
 	d.field(sum.Sum(nil))
 

@@ -230,7 +230,10 @@ func TestOversizeIsRefusedWithBoundedMemory(t *testing.T) {
 	r.logged("raise Config.MaxResponse")
 	r.has(0, 0)
 
-	want(t, send(r.serve(endpoint.Config{MaxBody: 2}, r.created), request("k", "{}")), 201, "3 alice {}", false)
+	parts := strings.Repeat("--b\r\n\r\n\r\n", 2000) + "--b--"
+	refused("parts", request("k", parts, "Content-Type", "multipart/mixed; boundary=b"), 500, 8*mebibyte)
+
+	want(t, send(r.serve(endpoint.Config{MaxBody: 2}, r.created), request("k", "{}")), 201, "4 alice {}", false)
 }
 
 func TestNestedMiddlewareSharesTheClaim(t *testing.T) {

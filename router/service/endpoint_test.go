@@ -35,13 +35,18 @@ func TestEndpointCommitsItsEventsWithTheResponse(t *testing.T) {
 	}
 
 	placed, status := service.Topic[string]{Name: "placed"}, http.StatusConflict
-	service.Handle(app, placed, step, service.Options{})
-	h := app.Idempotent(asAlice)(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	service.Handle(app, placed, func(ctx context.Context, name string) error {
+		return step(ctx, name+" for "+service.Header(ctx, "tenant"))
+	}, service.Options{})
+	inner := app.Idempotent(asAlice)(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		testkit.Must(t, step(r.Context(), "posted"))
 		testkit.Must(t, placed.Publish(r.Context(), app, "handled"))
 		w.WriteHeader(status)
 		status = http.StatusCreated
 	}))
+	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		inner.ServeHTTP(w, r.WithContext(service.WithHeader(r.Context(), "tenant", "acme")))
+	})
 
 	for _, want := range []string{"409 ", "201 ", "201 true"} {
 		if got := postWithKey(h, "k"); got != want {
@@ -53,7 +58,7 @@ func TestEndpointCommitsItsEventsWithTheResponse(t *testing.T) {
 	}
 
 	start(t, app)
-	until(t, "the event is handled", func() bool { return count(t, db.Pool, "steps WHERE step = 'handled'") == 1 })
+	until(t, "the event is handled", func() bool { return count(t, db.Pool, "steps WHERE step = 'handled for acme'") == 1 })
 	if log.String() != "" {
 		t.Errorf("the log is not empty:\n%s", log)
 	}
