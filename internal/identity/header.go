@@ -119,21 +119,6 @@ func plain(value any) string {
 // https://github.com/cloudevents/spec/blob/main/cloudevents/bindings/amqp-protocol-binding.md
 var EventPrefixes = []string{"cloudEvents:", "cloudEvents_", "ce-", "ce_"}
 
-// contentTypeHeaders has the AMQP property, as our marshaler names it, before headers that a producer set.
-var contentTypeHeaders = []string{"amqp-content-type", "content-type", "Content-Type", "content_type", "contentType"}
-
-// MediaType returns the content type in lower case, without parameters.
-func MediaType(m Headers) string {
-	for _, name := range contentTypeHeaders {
-		v, _, _ := Header(m, name)
-		if text := plain(v); strings.Trim(text, " \t") != "" {
-			media, _, _ := strings.Cut(text, ";")
-			return strings.ToLower(strings.TrimSpace(media))
-		}
-	}
-	return ""
-}
-
 // KeyChooser is a key rule that stands for another one, depending on the message. M is inbox.Message and K inbox.Key.
 type KeyChooser[M, K any] interface {
 	KeyFor(m M) (K, error)

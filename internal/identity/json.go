@@ -46,6 +46,9 @@ func convert(body []byte) ([]byte, error) {
 	}
 
 	text, notDeflate := expand(flate.NewReader(bytes.NewReader(body)), nil)
+	if notDeflate == nil {
+		text, notDeflate = UTF8(text)
+	}
 	switch {
 	case errors.Is(notDeflate, ErrTooLarge):
 		return nil, notDeflate

@@ -5,9 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"math/big"
-	"strconv"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/identity"
@@ -54,7 +51,31 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 		}
 	}
 
-	r := keyReader{m: m}
+	r := keyReader{m: m, declared: true}
+	found, err = r.reading(rule)
+	if !r.decoded {
+		return found, err
+	}
+
+	// Some releases ignored what the headers declare of the body, and their claims must be found. A message has room for
+	// one alias, so one that had two keys keeps them.
+	former, formerErr := (&keyReader{m: m}).reading(rule)
+	switch {
+	case errors.Is(formerErr, ErrNoKey), errors.Is(formerErr, Skip):
+		return found, err
+	case formerErr != nil, err != nil, former.Alias != "":
+		return former, formerErr
+	}
+
+	found.Alias, found.sources.AliasSource = "", former.sources.Source
+	if former.Key != found.Key {
+		found.Alias = former.Key
+	}
+	return found, nil
+}
+
+// reading returns the key, and that of Key.Of as its alias.
+func (r *keyReader) reading(rule Key) (found Reading, err error) {
 	list, several := rule.(*firstOf)
 	if several {
 		found.Key, found.sources.Source, err = r.first(list.keys)
@@ -73,9 +94,9 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 
 	var old string
 	if several {
-		old, found.sources.AliasSource, err = list.find(m)
+		old, found.sources.AliasSource, err = list.find(r.m)
 	} else {
-		old, err = rule.Of(m)
+		old, err = rule.Of(r.m)
 	}
 	switch {
 	case errors.Is(err, ErrNoKey), errors.Is(err, Skip):
@@ -89,9 +110,11 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 
 // keyReader reads one message.
 type keyReader struct {
-	m    Message
-	json []byte // the body, once it is known to be valid
+	m        Message
+	declared bool   // read the body in its declared charset, and as a section of AMQP 1.0
+	json     []byte // the body, once it is known to be valid
 
+	decoded   bool // declared made a difference
 	converted bool // Key.Of may give another key
 	shared    bool // see identity.Keys
 	warning   string
@@ -192,7 +215,7 @@ func (r *keyReader) headerText(name string) (text string, err error) {
 // value returns the string or number at path in the body.
 func (r *keyReader) value(k Key, path []string) (string, error) {
 	if r.json == nil {
-		text, converted, err := identity.ConvertJSON(r.m.Body())
+		text, converted, err := r.body()
 		if errors.Is(err, identity.ErrNotJSON) {
 			return "", r.passOver(k, err.Error())
 		}
@@ -205,7 +228,7 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 	text, isString, why := jsonValue(r.json, path)
 	switch why {
 	case "":
-	case jsonTwice, jsonBroken:
+	case identity.Twice, jsonBroken:
 		return "", fmt.Errorf("%s: %s: %w", k, why, ErrUnreadable)
 	case jsonObject, jsonArray, jsonBoolean, jsonNotFinite:
 		return "", r.passOver(k, why)
@@ -216,26 +239,29 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 		return text, nil
 	}
 
-	digits := wholeNumber(text)
+	digits := identity.WholeNumber(text)
 	r.converted = r.converted || digits != text || k == Key(cloudEventsKey{}) // whose Of takes only strings
 	return digits, nil
 }
 
-// wholeNumber writes 17.0 and 1.7E1 as 17, without rounding. Other numbers stay as they are.
-func wholeNumber(number string) string {
-	const maxLength, largest = 64, 1e40 // they limit the work
-	if !strings.ContainsAny(number, ".eE") || len(number) > maxLength {
-		return number
+// body returns the JSON text of the body, and whether Key.Of sees another one.
+func (r *keyReader) body() (text []byte, converted bool, err error) {
+	body := r.m.Body()
+	if !r.declared {
+		return identity.ConvertJSON(body)
 	}
 
-	f, _ := strconv.ParseFloat(number, 64) // infinite if out of range
-	if math.Abs(f) > largest || f == 0 && strings.ContainsAny(number, "eE") {
-		return number
+	property, _ := r.m.Header("amqp-type")
+	kind, _ := property.(string)
+	if value, ok, _ := identity.AMQPValue(kind, body); ok {
+		body, r.decoded = value, true
 	}
-	if exact, ok := new(big.Rat).SetString(number); ok && exact.IsInt() {
-		return exact.Num().String()
+	if text, converted, err = identity.ConvertJSON(body); err == nil {
+		if decoded, ok := identity.Transcode(r.m, text, identity.Western); ok {
+			text, r.decoded = decoded, true
+		}
 	}
-	return number
+	return text, converted || r.decoded, err
 }
 
 func (r *keyReader) event(k cloudEventsKey) (string, error) {
