@@ -56,8 +56,10 @@ var imports = map[string][]string{
 		"internal/drain", "internal/shell",
 		"dlq/...", "router/...", "middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "middleware/outbox",
 		"internal/backoff", "internal/identity", "internal/letter", "internal/wire",
-		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup",
+		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup", "golang.org/x/text/encoding/...",
+		"github.com/google/uuid",
 	},
+	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
 		"internal/port",
@@ -162,6 +164,7 @@ var linked = map[string][]string{
 	"router/service": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/sync", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
+	"router/service/protobuf": {"google.golang.org/protobuf"},
 	"dlq/erase": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),

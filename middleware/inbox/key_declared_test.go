@@ -23,7 +23,7 @@ func TestADeclaredFormHasTheKeyOfItsTextAndKeepsItsFormerKey(t *testing.T) {
 		{"the bytes without the type", "json:/id, message-id", text, nil, "m", ""},
 		{"Latin-1", "json:/id", "{\"id\":\"K\xe4se\"}", latin, "Käse", ""},
 		{"Latin-1 elsewhere", "json:/id, message-id", "{\"id\":7,\"a\":\"\xe4\"}", latin, "7", ""},
-		{"a name in Latin-1", "json:/größe, message-id", "{\"gr\xf6\xdfe\":7}", latin, "7", "m"},
+		{"a name in Latin-1", `json:"/größe", message-id`, "{\"gr\xf6\xdfe\":7}", latin, "7", "m"},
 		{"a key that was read as UTF-8", "json:/id", "{\"id\":\"ä\",\"a\":\"\xe4\"}", latin, "Ã¤", "ä"},
 		{"UTF-8 with a wrong label", "json:/id", `{"id":"Käse"}`, latin, "Käse", ""},
 	} {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -40,6 +41,7 @@ type App struct {
 	endpoints []string // consumers of Idempotent
 	refused   []error  // of handlers, for Run
 	ran       atomic.Bool
+	misread   sync.Map // topics and types whose codec has warned
 
 	newRouter func() (*router.Router, error)
 	router    atomic.Pointer[router.Router] // nil before Run, and without handlers

@@ -1,15 +1,11 @@
 package service
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
-
 	"github.com/sekali-mq/sekali/internal/identity"
 )
 
-// Codec converts between values and message bodies, for instance with Protocol Buffers. It must be safe for
-// concurrent use. An error of Decode makes the message a dead letter.
+// Codec converts between values and message bodies, see docs/codecs.md. It must be safe for concurrent use. An error of
+// Decode makes the message a dead letter.
 type Codec[T any] interface {
 	Encode(v T) ([]byte, error)
 	Decode(body []byte) (T, error)
@@ -17,23 +13,68 @@ type Codec[T any] interface {
 	ContentType() string
 }
 
-// jsonCodec reads the same encodings and compressions as key rules do.
-type jsonCodec[T any] struct{}
+// ContentDecoder is a Codec that needs the content type of a message. DecodeContent is called in place of Decode.
+type ContentDecoder[T any] interface {
+	// DecodeContent gets the content type as it was sent, with its parameters, or "".
+	DecodeContent(body []byte, contentType string) (T, error)
+}
 
-func (jsonCodec[T]) ContentType() string        { return "application/json" }
-func (jsonCodec[T]) Encode(v T) ([]byte, error) { return json.Marshal(v) }
+// reader is a codec of this package. Its warning is about a value that may not be what the producer meant.
+type reader[T any] interface {
+	read(body []byte, h headers) (v T, warning string, err error)
+}
 
-func (jsonCodec[T]) Decode(body []byte) (v T, err error) {
-	text, err := identity.JSON(body)
-	if err != nil {
-		return v, err
+// writer is a codec whose envelope says more than the value.
+type writer[T any] interface {
+	write(v T, e event) ([]byte, error)
+}
+
+// event is what a topic knows about a message besides its value.
+type event struct {
+	topic, kind, typeFrom string
+	// metadata of the message. A writer may add to it.
+	metadata map[string]string
+}
+
+// headers is metadata as package identity reads it.
+type headers map[string]string
+
+func (h headers) Header(name string) (any, bool) {
+	if text, ok := h[name]; ok {
+		return text, true
 	}
-	if string(bytes.TrimSpace(text)) == "null" { // Unmarshal would report success, and leave the zero value
-		return v, errors.New("the body is null")
+
+	return nil, false
+}
+
+func (h headers) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(h, want, match)
+}
+
+// orDefault returns c, or else the codec of a topic that has none.
+func orDefault[T any](c Codec[T]) Codec[T] {
+	if c != nil {
+		return c
+	}
+	if raw, ok := any(rawCodec{}).(Codec[T]); ok {
+		return raw
 	}
 
-	err = json.Unmarshal(text, &v)
-	return v, err
+	return jsonCodec[T]{}
+}
+
+// readWith gives a codec as much of a message as it can take.
+func readWith[T any](c Codec[T], body []byte, h headers) (v T, warning string, err error) {
+	switch c := c.(type) {
+	case ContentDecoder[T]:
+		v, err = c.DecodeContent(body, identity.ContentType(h))
+	case reader[T]:
+		return c.read(body, h)
+	default:
+		v, err = c.Decode(body)
+	}
+
+	return v, "", err
 }
 
 type rawCodec struct{}

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"reflect"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -19,18 +21,14 @@ type typeReader interface {
 	messageType(msg *message.Message) string
 }
 
-// codecHeaders are all the headers that a codec may read.
-var codecHeaders = []string{rabbit.MetadataContentType}
+const eventIDHeader = "event_id"
+
+func (t Topic[T]) codec() Codec[T] { return orDefault(t.Codec) }
 
 // encode returns a message with the body, the content type, the Metadata and the EventID of the topic.
-func (t Topic[T]) encode(ctx context.Context, v T) (*message.Message, error) {
+func (t Topic[T]) encode(ctx context.Context, v T) (_ *message.Message, err error) {
 	codec := t.codec()
-	body, err := codec.Encode(v)
-	if err != nil {
-		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
-	}
-
-	msg := message.NewMessageWithContext(ctx, watermill.NewUUID(), body)
+	msg := message.NewMessageWithContext(ctx, watermill.NewUUID(), nil)
 	if kind := codec.ContentType(); kind != "" {
 		msg.Metadata.Set(rabbit.MetadataContentType, kind)
 	}
@@ -41,30 +39,65 @@ func (t Topic[T]) encode(ctx context.Context, v T) (*message.Message, error) {
 		if strings.TrimSpace(id) == "" {
 			return nil, fmt.Errorf("encode %T for %q: EventID returned nothing: give every value an ID", v, t.Name)
 		}
-		msg.Metadata.Set("event_id", id)
-		outbox.Declare(msg, "event_id")
+		msg.Metadata.Set(eventIDHeader, id)
+		outbox.Declare(msg, eventIDHeader)
+	}
+
+	if w, ok := codec.(writer[T]); ok {
+		msg.Payload, err = w.write(v, event{topic: t.Name, kind: t.declaredType(), typeFrom: t.TypeFrom, metadata: msg.Metadata})
+	} else {
+		msg.Payload, err = codec.Encode(v)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
 	}
 
 	return msg, nil
 }
 
-// decode fails permanently, because a retry would get the same body.
+// decode is read without its warning.
 func (t Topic[T]) decode(msg *message.Message) (T, error) {
-	v, err := t.codec().Decode(msg.Payload)
-	if err != nil {
-		return v, inbox.Permanent(fmt.Errorf("decode the body as %T: %w", v, err))
+	v, _, err := t.read(msg)
+	return v, err
+}
+
+// receive decodes a message for a handler. It logs the first warning of each topic and type.
+func (t Topic[T]) receive(app *App, msg *message.Message) (T, error) {
+	v, warning, err := t.read(msg)
+	if warning == "" || err != nil {
+		return v, err
+	}
+
+	if _, logged := app.misread.LoadOrStore([2]string{t.Name, t.declaredType()}, true); !logged {
+		app.config.Logger.WarnContext(msg.Context(), "a handler may not get the value that was sent",
+			"topic", t.Name, "why", warning)
 	}
 
 	return v, nil
 }
 
-func (t Topic[T]) codec() Codec[T] {
-	if t.Codec != nil {
-		return t.Codec
-	}
-	if raw, ok := any(rawCodec{}).(Codec[T]); ok {
-		return raw
+// read fails permanently, because a retry would get the same body.
+func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
+	codec, h := t.codec(), headers(msg.Metadata)
+
+	value, unwrapped, notText := identity.AMQPValue(h[rabbit.MetadataType], msg.Payload)
+	if unwrapped {
+		v, warning, err = readWith(codec, value, h)
+	} else {
+		v, warning, err = readWith(codec, msg.Payload, h)
 	}
 
-	return jsonCodec[T]{}
+	if _, ours := codec.(reader[T]); err != nil && unwrapped && !ours { // the user's codec may read AMQP 1.0 itself
+		if whole, _, again := readWith(codec, msg.Payload, h); again == nil {
+			return whole, "", nil
+		}
+	}
+	if err != nil && notText != nil {
+		err = notText
+	}
+	if err != nil {
+		return v, "", inbox.Permanent(fmt.Errorf("decode the body as %s: %w", reflect.TypeFor[T](), err))
+	}
+
+	return v, warning, nil
 }

@@ -69,7 +69,7 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 	}
 
 	add(app, topic, o, fn == nil, route{queue: q, single: single}, func(ctx context.Context, msgs []*message.Message) error {
-		v, err := topic.decode(msgs[0])
+		v, err := topic.receive(app, msgs[0])
 		if err != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, v
 		values, failures := make([]T, len(msgs)), inbox.Failures{}
 		for i, msg := range msgs {
 			var err error
-			if values[i], err = topic.decode(msg); err != nil {
+			if values[i], err = topic.receive(app, msg); err != nil {
 				failures[i] = err
 			}
 		}
@@ -116,7 +116,7 @@ func HandleCall[T, A any](
 	}
 
 	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
-		v, err := topic.decode(msgs[0])
+		v, err := topic.receive(app, msgs[0])
 		if err != nil {
 			return calls.NotMade(err)
 		}

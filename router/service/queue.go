@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -97,9 +98,11 @@ func (q *queue) typeOf(m inbox.Message) (string, error) {
 	}
 
 	value, _ := m.Header(rabbit.MetadataType)
-	kind, _ := inbox.HeaderText(value)
+	if kind, _ := inbox.HeaderText(value); kind != identity.AMQP10Type {
+		return kind, nil
+	}
 
-	return kind, nil
+	return "", nil
 }
 
 // handlerFor returns inbox.Skip for a type that is ignored, and a permanent error for any other without a handler.

@@ -48,7 +48,13 @@ func forms(t *testing.T, name string) []sent {
 		{name + "2", nil, zipped.Bytes()},
 		{name + "3", nil, []byte(`{"total":NaN,"order":{"id":"n` + name + `"}}`)},
 		{name + "4", structured, []byte("\ufeff" + `{"source":"/shop","id":"` + name + `"}`)},
+		{name + "5", map[string]string{"amqp-type": "amqp-1.0"}, amqpString(`{"order":{"id":"j` + name + `"}}`)},
 	}
+}
+
+// amqpString is the body that RabbitMQ delivers for a short string of AMQP 1.0.
+func amqpString(text string) []byte {
+	return append([]byte{0, 'S', 'w', 0xa1, byte(len(text))}, text...)
 }
 
 func (s sent) message() *message.Message {

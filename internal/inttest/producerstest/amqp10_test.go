@@ -27,25 +27,32 @@ func lampEvent(w *world) event.Event {
 	return e
 }
 
-// RabbitMQ makes headers of the application properties that clients of AMQP 1.0 send, such as Qpid JMS.
-func TestAMQP10(t *testing.T) {
-	w := newWorld(t, testkit.NewVirtualHost(t))
-	old, err := amqp.Dial(w.broker)
-	w.must(err)
+// amqp10Sender sends to the queue, which must exist.
+func amqp10Sender(t *testing.T, broker string) *amqp10.Sender {
+	t.Helper()
+	old, err := amqp.Dial(broker)
+	testkit.Must(t, err)
 	version, _ := old.Properties["version"].(string)
-	w.must(old.Close())
+	testkit.Must(t, old.Close())
 	if strings.HasPrefix(version, "3.") {
 		t.Skipf("RabbitMQ %s hides application properties from clients of AMQP 0-9-1", version)
 	}
-	u, err := url.Parse(w.broker)
-	w.must(err)
-	conn, err := amqp10.Dial(t.Context(), w.broker, &amqp10.ConnOptions{HostName: "vhost:" + strings.TrimPrefix(u.Path, "/")})
-	w.must(err)
+	u, err := url.Parse(broker)
+	testkit.Must(t, err)
+	conn, err := amqp10.Dial(t.Context(), broker, &amqp10.ConnOptions{HostName: "vhost:" + strings.TrimPrefix(u.Path, "/")})
+	testkit.Must(t, err)
 	t.Cleanup(func() { _ = conn.Close() })
 	session, err := conn.NewSession(t.Context(), nil)
-	w.must(err)
+	testkit.Must(t, err)
 	sender, err := session.NewSender(t.Context(), "/queues/"+queue, nil)
-	w.must(err)
+	testkit.Must(t, err)
+	return sender
+}
+
+// RabbitMQ makes headers of the application properties that clients of AMQP 1.0 send, such as Qpid JMS.
+func TestAMQP10(t *testing.T) {
+	w := newWorld(t, testkit.NewVirtualHost(t))
+	sender := amqp10Sender(t, w.broker)
 	send := func(properties map[string]any) func() {
 		return func() {
 			w.must(sender.Send(t.Context(), &amqp10.Message{
@@ -65,8 +72,9 @@ func TestAMQP10(t *testing.T) {
 			e.SetSource("/shop/" + prefix)
 			for _, a := range spec.New().Latest().Attributes() {
 				if v := a.Get(e.Context); v != nil {
-					properties[prefix+a.Name()], err = types.Format(v)
+					text, err := types.Format(v)
 					w.must(err)
+					properties[prefix+a.Name()] = text
 				}
 			}
 			w.twice("/shop/"+prefix+"|order-1", lamp, send(properties))

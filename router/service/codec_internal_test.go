@@ -1,0 +1,40 @@
+package service
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// BenchmarkDecode compares the default codec with json.Unmarshal alone.
+func BenchmarkDecode(b *testing.B) {
+	type order struct {
+		ID, Customer, Currency, Note string
+		Lines                        []struct {
+			Item         string
+			Count, Cents int
+		}
+	}
+	const fields = `"id":"o-1","customer":"Käthe","currency":"EUR","address":{"city":"Bandung","street":"Jalan Braga 7"},`
+	lines := `"lines":[` + strings.Repeat(`{"item":"lamp","count":2,"cents":1999},`, 9) + `{"item":"desk"}]}`
+
+	for _, c := range [][2]string{{"all fields", `{"note":"ring",` + fields + lines}, {"one absent", `{` + fields + lines}} {
+		msg := message.NewMessage("1", []byte(c[1]))
+		b.Run(c[0]+"/json", func(b *testing.B) {
+			for b.Loop() {
+				if err := json.Unmarshal(msg.Payload, new(order)); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+		b.Run(c[0]+"/codec", func(b *testing.B) {
+			for b.Loop() {
+				if _, err := (Topic[order]{}).decode(msg); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,70 @@
+package service
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/text/encoding/ianaindex"
+
+	"github.com/sekali-mq/sekali/internal/identity"
+)
+
+const noTombstones = "if it is a tombstone of Debezium, set tombstones.on.delete=false there"
+
+// jsonText returns a body as JSON in UTF-8. Text that is invalid in its charset stays, since it may not reach the value.
+func jsonText(body []byte, h headers) ([]byte, error) {
+	text, err := identity.JSON(body)
+	if errors.Is(err, identity.ErrNotJSON) {
+		return nil, fmt.Errorf("%w: %s", err, otherFormat(body, identity.MediaType(h)))
+	}
+	if err != nil { // in Shift JIS and GBK, half a character can look like a backslash
+		text, _ = identity.Decompress(body)
+	}
+
+	if decoded, ok := identity.Transcode(h, text, transcode); ok {
+		return identity.JSON(decoded)
+	}
+
+	return text, err
+}
+
+// transcode is the identity.Transcoder of all charsets.
+func transcode(charset string, text []byte) ([]byte, bool) {
+	if decoded, ok := identity.Western(charset, text); ok {
+		return decoded, true
+	}
+
+	encoding, _ := ianaindex.IANA.Encoding(charset)
+	if encoding == nil && charset != "ascii" { // browsers read that as Windows-1252
+		encoding, _ = htmlindex.Get(charset)
+	}
+	if encoding == nil {
+		return nil, false
+	}
+
+	// A wrong label such as UTF-16 changes the first character, too.
+	decoded, err := encoding.NewDecoder().Bytes(text)
+	return decoded, err == nil && !bytes.ContainsRune(decoded, utf8.RuneError) && bytes.HasPrefix(decoded, text[:1])
+}
+
+// otherFormat names the fix for a body that is not JSON.
+func otherFormat(body []byte, media string) string {
+	switch {
+	case len(body) == 0, string(body) == "default": // what Debezium Server sends for null
+		return "it has no value; " + noTombstones
+	case bytes.HasPrefix(body, []byte("\xac\xed\x00\x05")):
+		return "it is a serialized Java object, which no Codec reads; give the producer a JSON message converter"
+	case media == "application/x-python-serialize":
+		return `it is a Python pickle, which no Codec reads; set the producer's serializer to "json"`
+	case strings.Contains(media, "protobuf"):
+		return "it is declared as Protocol Buffers; set the Codec to protobuf.Codec"
+	case media != "" && !strings.HasSuffix(media, "json"):
+		return fmt.Sprintf("its content type is %.100q; send JSON, or give the topic a Codec for that format", media)
+	}
+
+	return "send JSON, or give the topic a Codec for its format, such as protobuf.Codec"
+}

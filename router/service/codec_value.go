@@ -1,0 +1,115 @@
+package service
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/identity"
+)
+
+// errLost means that a value would not be the one in the body.
+var errLost = errors.New("the value would differ from the body")
+
+// unmarshal is json.Unmarshal for all that key rules accept: NaN, whole numbers such as 17.0, and invalid text. It
+// fails if the value would have a substitute for any of them.
+func unmarshal[T any](text []byte) (T, error) {
+	v, err := unmarshalNumbers[T](text)
+	if err == nil && !identity.ValidText(text) && lostText(reflect.ValueOf(&v), make(map[reference]bool)) {
+		return v, fmt.Errorf("%w: it has text that is invalid in its charset, or half a surrogate pair: send UTF-8, or "+
+			`name the right charset in the content type, as in "application/json; charset=ISO-8859-1"`, errLost)
+	}
+
+	return v, err
+}
+
+func unmarshalNumbers[T any](text []byte) (v T, err error) {
+	if json.Valid(text) {
+		return unmarshalFinite[T](text)
+	}
+
+	// NaN and Infinity reach the value exactly if it depends on the number that stands in for them.
+	with := func(number string) (T, error) {
+		return unmarshalFinite[T](identity.ReplaceLiterals(text, func(literal string) string {
+			if strings.ContainsAny(literal, "NI") {
+				return number
+			}
+			return literal
+		}))
+	}
+	if v, err = with("1"); err != nil {
+		return v, err
+	}
+	if other, err := with("2"); err != nil || !reflect.DeepEqual(v, other) {
+		return v, fmt.Errorf("%w: it has NaN or Infinity for a field of the type: send null or a number", errLost)
+	}
+
+	return v, nil
+}
+
+// unmarshalFinite rewrites whole numbers only if it must, because a decimal type may keep their scale.
+func unmarshalFinite[T any](text []byte) (v T, err error) {
+	err = json.Unmarshal(text, &v)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && strings.HasPrefix(wrong.Value, "number ") {
+		v = *new(T)
+		err = json.Unmarshal(identity.ReplaceLiterals(text, func(literal string) string {
+			if literal == "true" || literal == "false" {
+				return literal
+			}
+			return identity.WholeNumber(literal)
+		}), &v)
+	}
+
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Value == "string" && wrong.Field != "" {
+		if zero := reflect.Zero(wrong.Type); zero.CanInt() || zero.CanUint() || zero.CanFloat() {
+			err = fmt.Errorf(`%w: if the producer quotes this number, add ",string" to the field's tag`, err)
+		}
+	}
+
+	return v, err
+}
+
+// reference identifies a pointer, map or slice, to end cycles.
+type reference struct {
+	kind    reflect.Type
+	address uintptr
+}
+
+// lostText reports whether v shows the traces of invalid text: U+FFFD in a string, or an empty field whose name is not
+// ASCII. json.RawMessage keeps the bytes, and loses nothing.
+func lostText(v reflect.Value, seen map[reference]bool) bool {
+	if k := v.Kind(); k == reflect.Pointer || k == reflect.Map || k == reflect.Slice {
+		r := reference{v.Type(), v.Pointer()}
+		if seen[r] {
+			return false
+		}
+		seen[r] = true
+	}
+
+	lost := false
+	switch v.Kind() {
+	case reflect.String:
+		return strings.Contains(v.String(), "\ufffd")
+	case reflect.Pointer, reflect.Interface:
+		return lostText(v.Elem(), seen)
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < v.Len() && !lost; i++ {
+			lost = lostText(v.Index(i), seen)
+		}
+	case reflect.Map:
+		for entry := v.MapRange(); !lost && entry.Next(); {
+			lost = lostText(entry.Key(), seen) || lostText(entry.Value(), seen)
+		}
+	case reflect.Struct:
+		for i := 0; i < v.NumField() && !lost; i++ {
+			name, _ := jsonName(v.Type().Field(i))
+			lost = utf8.RuneCountInString(name) < len(name) && v.Field(i).IsZero() || lostText(v.Field(i), seen)
+		}
+	default:
+	}
+
+	return lost
+}
