@@ -84,8 +84,9 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",
 	},
 	// The test kit works with every SQL driver, and links none of them.
-	"middleware/sekalitest": {
-		"internal/txn", "internal/identity",
+	"middleware/sekalitest": {"internal/faults", "middleware/calls", "middleware/inbox"},
+	"internal/faults": {
+		"internal/txn", "internal/identity", "internal/inbound", "internal/letter",
 		"middleware/calls", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message",
 		"github.com/rabbitmq/amqp091-go",
 	},

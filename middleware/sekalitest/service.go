@@ -3,12 +3,10 @@ package sekalitest
 import (
 	"context"
 	"database/sql"
-	"fmt"
-	"log/slog"
-	"reflect"
 	"sync"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/faults"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -16,10 +14,13 @@ import (
 type Service[DB any] struct {
 	// Key is the rule that gives the idempotency key. Defaults to inbox.DefaultKey.
 	Key inbox.Key
+	// Metadata is what service.Metadata returns in a handler that takes a value of your own type. A message or an AMQP
+	// delivery has its own. Defaults to none.
+	Metadata map[string]string
 
 	t         testing.TB
 	url, seed string
-	connect   func(d *database, w *wire) (DB, error)
+	connect   func(p *faults.Place) (DB, error)
 	store     func(ctx context.Context, db DB) (*inbox.Inbox, error)
 
 	boxes sync.Map // *inbox.Inbox by *sql.DB, for Join
@@ -37,27 +38,20 @@ type Service[DB any] struct {
 // and then runs your own migrations. seed is SQL that creates more tables, or the rows that the handlers
 // need.
 func New[C any](t testing.TB, url string, migrate func(ctx context.Context, db *sql.DB, c C) error, open func(ctx context.Context, db *sql.DB, c C) (*inbox.Inbox, error), seed string) *Service[*sql.DB] {
-	return &Service[*sql.DB]{t: t, url: url, seed: seed, store: store(migrate, open), connect: func(d *database, w *wire) (*sql.DB, error) {
-		db, err := d.pool(w)
-		if err == nil {
-			t.Cleanup(func() { _ = db.Close() })
-		}
-		return db, err
-	}}
+	return &Service[*sql.DB]{t: t, url: url, seed: seed, store: store(migrate, open), connect: (*faults.Place).SQL}
 }
 
 // NewPool is New for a service that uses pgx without database/sql. Its connect is pgxpool.New, and the store
 // is pgxinbox. The test server must accept connections without TLS.
 func NewPool[DB, C any](t testing.TB, connect func(ctx context.Context, url string) (DB, error), url string, migrate func(ctx context.Context, db DB, c C) error, open func(ctx context.Context, db DB, c C) (*inbox.Inbox, error), seed string) *Service[DB] {
-	return &Service[DB]{t: t, url: url, seed: seed, store: store(migrate, open), connect: func(d *database, w *wire) (DB, error) {
-		return connectPool(t.Context(), t, connect, w, d.dsn)
+	return &Service[DB]{t: t, url: url, seed: seed, store: store(migrate, open), connect: func(p *faults.Place) (DB, error) {
+		return faults.Pool(p, connect)
 	}}
 }
 
 func store[DB, C any](migrate func(ctx context.Context, db DB, c C) error, open func(ctx context.Context, db DB, c C) (*inbox.Inbox, error)) func(ctx context.Context, db DB) (*inbox.Inbox, error) {
 	return func(ctx context.Context, db DB) (*inbox.Inbox, error) {
-		var c C
-		configure(reflect.ValueOf(&c).Elem())
+		c := faults.StoreConfig[C]("sekalitest")
 		if err := migrate(ctx, db, c); err != nil {
 			return nil, err
 		}
@@ -65,27 +59,13 @@ func store[DB, C any](migrate func(ctx context.Context, db DB, c C) error, open 
 	}
 }
 
-// configure sets what a test needs in the Config of a store. Each store has its own type for it.
-func configure(c reflect.Value) {
-	if f := c.FieldByName("Config"); f.IsValid() && f.Type() == reflect.TypeFor[inbox.Config]() {
-		f.Set(reflect.ValueOf(inbox.Config{Service: "sekalitest", LockWait: 2 * lockWait, Deadline: 4 * lockWait, Logger: slog.New(slog.DiscardHandler)}))
-	}
-	for _, name := range []string{"AllowLossOnCrash", "AllowLossOnPowerFailure"} { // many test servers do not sync
-		if f := c.FieldByName(name); f.Kind() == reflect.Bool {
-			f.SetBool(true)
-		}
-	}
-}
-
 // place is a database with an inbox. One test at a time uses it.
 type place[DB any] struct {
-	database *database
-	wire     *wire
-	db       DB
-	box      *inbox.Inbox
-}
+	*faults.Place
 
-const consumer = "sekalitest"
+	db  DB
+	box *inbox.Inbox
+}
 
 // take returns a place that no other test uses.
 func (s *Service[DB]) take() (*place[DB], error) {
@@ -106,27 +86,22 @@ func (s *Service[DB]) leave(p *place[DB]) {
 }
 
 func (s *Service[DB]) create() (p *place[DB], err error) {
-	ctx := s.t.Context()
-	p = &place[DB]{wire: &wire{}}
-	if p.database, err = create(s.t, s.url); err != nil {
+	p = &place[DB]{}
+	if p.Place, err = faults.NewPlace(s.t, s.url); err != nil {
 		return nil, err
 	}
-	if p.db, err = s.connect(p.database, p.wire); err != nil {
-		return nil, err
-	}
-	if p.box, err = s.store(ctx, p.db); err != nil {
-		return nil, err
-	}
-	if db, ok := any(p.db).(*sql.DB); ok {
-		s.boxes.Store(db, p.box)
-	}
-	if s.seed != "" {
-		if _, err := p.database.direct.ExecContext(ctx, s.seed); err != nil {
-			return nil, fmt.Errorf("run the seed: %w", err)
+
+	return p, p.Prepare(s.seed, func(ctx context.Context) (err error) {
+		if p.db, err = s.connect(p.Place); err != nil {
+			return err
 		}
-	}
-	if err := p.box.Register(ctx, inbox.Consumer{Name: consumer}); err != nil {
-		return nil, err
-	}
-	return p, p.database.remember(ctx)
+		if p.box, err = s.store(ctx, p.db); err != nil {
+			return err
+		}
+		if db, ok := any(p.db).(*sql.DB); ok {
+			s.boxes.Store(db, p.box)
+		}
+
+		return p.box.Register(ctx, inbox.Consumer{Name: faults.Consumer})
+	})
 }

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"context"
@@ -10,19 +10,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Handler is what Once can test: a handler of Watermill with or without messages that it returns, a
-// handler of plain AMQP, and a func for inbox.Do with an event of your own. For a handler of batches, M is
-// []*message.Message or []amqp.Delivery.
-type Handler[M any] interface {
-	~func(msg M) error | ~func(msg M) ([]M, error) | ~func(ctx context.Context, msg M) error |
-		~func(ctx context.Context, msgs M, each []context.Context) error
-}
-
 // function is the one form of all handlers.
 type function[M any] = func(ctx context.Context, msg M, each []context.Context) ([]M, error)
 
 // uniform returns a handler in this form. It is nil if the handler is nil.
-func uniform[M any, H Handler[M]](h H) function[M] {
+func uniform[M any](h any) function[M] {
 	if v := reflect.ValueOf(h); !v.IsValid() || v.IsNil() {
 		return nil
 	}
@@ -49,13 +41,13 @@ func as[F any](h any) (fn F, ok bool) {
 }
 
 // call calls the handler. here looks for it on the stack.
-func call[M any](ctx context.Context, fn function[M], msg M, each []context.Context) (produced []M, err error) {
+func call(ctx context.Context, fn func(ctx context.Context) error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("panic at %s: %v", here(), v)
 		}
 	}()
-	return fn(ctx, msg, each)
+	return fn(ctx)
 }
 
 // watched is the context of a handler. It notes the first statement that fails.

@@ -1,10 +1,8 @@
-package sekalitest
+package faults
 
 import "sync"
 
-// Counter counts effects outside of the database: mails, calls to other services, messages that are not
-// sent through an outbox. Let the fake that your test gives to the handler call Add. The zero value is
-// ready for use. Tests that run in parallel need one each.
+// Counter counts effects outside of the database. It is public as sekalitest.Counter.
 type Counter struct {
 	mu   sync.Mutex
 	wire *wire // of the test

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 // origin is where requests come from.
 type origin struct {

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"bytes"
@@ -162,7 +162,8 @@ func (c *proxied) sender(statement string) site {
 	if strings.Contains(statement, "processed_messages") || c.link.claimed && (strings.EqualFold(statement, commit) || strings.EqualFold(statement, rollback)) {
 		return site{}
 	}
-	if strings.Contains(statement, heartbeats) || strings.Contains(statement, "sekali_consumers") { // on a timer
+	if strings.Contains(statement, heartbeats) || strings.Contains(statement, "sekali_consumers") ||
+		strings.Contains(statement, heldMessages) { // on a timer
 		return site{}
 	}
 	return c.wire.sender()
@@ -186,19 +187,19 @@ func (c *proxied) answers() error {
 	}
 }
 
-// connectPool opens a pool with the func of its package.
-func connectPool[DB any](ctx context.Context, t testing.TB, connect func(ctx context.Context, url string) (DB, error), w *wire, dsn string) (DB, error) {
+// Pool is [Place.SQL] for a pool that is not database/sql's. connect is the func of its package.
+func Pool[DB any](p *Place, connect func(ctx context.Context, url string) (DB, error)) (DB, error) {
 	var none DB
-	dsn, err := through(t, w, dsn)
+	dsn, err := through(p.owner, p.wire, p.database.dsn)
 	if err != nil {
 		return none, err
 	}
-	db, err := connect(ctx, dsn)
+	db, err := connect(p.owner.Context(), dsn)
 	if err != nil {
 		return none, fmt.Errorf("connect: %w", err)
 	}
 	if c, ok := any(db).(poolCloser); ok {
-		t.Cleanup(c.Close)
+		p.owner.Cleanup(c.Close)
 	}
 	return db, nil
 }

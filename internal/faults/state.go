@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"database/sql"
@@ -180,7 +180,19 @@ func (n nature) String() string {
 	return strings.Join(tables, ", ")
 }
 
-func isOurs(table string) bool { return slices.Contains(ours, table[strings.LastIndex(table, ".")+1:]) }
+// isOurs reports whether a table is Sekali's bookkeeping, which differs after each run. The outbox has effects.
+func isOurs(table string) bool {
+	name := table[strings.LastIndex(table, ".")+1:]
+	if strings.HasPrefix(name, outboxTable) {
+		return name == outboxTable+"_relay"
+	}
 
-// ours are the tables of the inbox and of the calls. They differ after each run.
-var ours = []string{"processed_messages", "sekali_consumers", "sekali_actions", "sekali_calls"}
+	return name == "processed_messages" || strings.HasPrefix(name, "sekali_")
+}
+
+// The tables of Sekali that the kit reads.
+const (
+	outboxTable  = "sekali_outbox"
+	timersTable  = "sekali_outbox_later"
+	heldMessages = "sekali_order_held"
+)

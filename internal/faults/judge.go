@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 )
 
 // test returns what is wrong, or "". It begins again if a story changed a table that was not compared.
-func (b *bench[DB, M]) test() string {
+func (b *bench) test() string {
 	for {
 		b.clean, b.vary = nil, make(nature)
 		failure := b.playAll()
@@ -28,7 +28,7 @@ func (b *bench[DB, M]) test() string {
 }
 
 // playAll plays all stories. It returns what is wrong, or "".
-func (b *bench[DB, M]) playAll() string {
+func (b *bench) playAll() string {
 	var err error
 	if b.clean, err = b.run(story{}); err != nil {
 		return err.Error()
@@ -68,7 +68,7 @@ func (b *bench[DB, M]) playAll() string {
 }
 
 // fails tests that nothing stays of a message whose commit failed.
-func (b *bench[DB, M]) fails() *finding {
+func (b *bench) fails() *finding {
 	s := story{fate: loseRequest, fails: true}
 	r, f := b.runToFault(s)
 	if f != nil {
@@ -92,7 +92,7 @@ func (b *bench[DB, M]) fails() *finding {
 
 // refuses tests that the handler does not ignore the error of a statement. PostgreSQL then refuses to go on
 // with the transaction, but other databases commit the rest.
-func (b *bench[DB, M]) refuses(undisturbed *result) *finding {
+func (b *bench) refuses(undisturbed *result) *finding {
 	if !b.database.goesOn {
 		return nil
 	}
@@ -121,7 +121,7 @@ func (b *bench[DB, M]) refuses(undisturbed *result) *finding {
 }
 
 // copies tests what happens without any fault of a connection to the database.
-func (b *bench[DB, M]) copies() string {
+func (b *bench) copies() string {
 	stories := []story{{copies: 2, again: true}}
 	if b.calls != nil {
 		stories = append(stories, story{silent: true, again: true})
@@ -135,11 +135,15 @@ func (b *bench[DB, M]) copies() string {
 }
 
 // play runs a story and judges it.
-func (b *bench[DB, M]) play(s story) (*result, string) {
+func (b *bench) play(s story) (*result, string) {
 	r, err := b.run(s)
 	if err != nil {
 		return r, err.Error()
 	}
+	if b.judge(s, r) != nil && b.subject.restartAlways() { // the instances may remember earlier stories
+		return b.play(s)
+	}
+
 	r, f := b.confirm(s, r)
 	if f == nil {
 		return r, ""
@@ -152,7 +156,7 @@ const chanceRuns = 12
 
 // confirm judges a run, and rules out that a column differs only because the clock went on, or by chance. A
 // difference within a varying column must show in three runs.
-func (b *bench[DB, M]) confirm(s story, r *result) (*result, *finding) {
+func (b *bench) confirm(s story, r *result) (*result, *finding) {
 	for round := 1; ; round++ {
 		f := b.judge(s, r)
 		for runs := 0; f != nil && (runs < 3 || f.unexplained && round == 1 && runs < chanceRuns); runs++ {
@@ -176,12 +180,12 @@ func (b *bench[DB, M]) confirm(s story, r *result) (*result, *finding) {
 }
 
 // undisturbed judges the first run.
-func (b *bench[DB, M]) undisturbed(r *result) *finding {
+func (b *bench) undisturbed(r *result) *finding {
 	if f := b.manners(r); f != nil {
 		return f
 	}
 	for _, q := range r.requests {
-		if q.err != nil && !q.claimed && q.site.file != "" && q.writes("") {
+		if q.err != nil && !q.claimed && q.site.file != "" && q.writes("") && !b.producer {
 			return b.outside(q, "", fmt.Sprintf("It failed already in an undisturbed run, probably because it waits for a lock that the message's transaction has: %v.", q.err))
 		}
 	}
@@ -192,21 +196,18 @@ func (b *bench[DB, M]) undisturbed(r *result) *finding {
 		}
 		return f
 	}
-	effects := 0
-	for _, done := range r.effects {
-		effects += len(done)
+	effects := len(slices.Concat(r.effects...))
+	if b.calls != nil && effects == 0 && (!b.service || len(b.effects) == 0) {
+		return &finding{headline: "No Counter has seen a call in an undisturbed run, so there is nothing to test.", advice: "Let your fake of the other service count the calls, with the key that it gets: booked.Add(key). Pass &booked to " + b.say("OnceCall.", "servicetest.New.")}
 	}
-	if b.calls != nil && effects == 0 {
-		return &finding{headline: "No Counter has seen a call in an undisturbed run, so there is nothing to test.", advice: "Let your fake of the other service count the calls, with the key that it gets: booked.Add(key). Pass &booked to OnceCall."}
-	}
-	if len(b.vary.compare(b.database.seed, r.state)) == 0 && effects == 0 {
+	if !b.service && len(b.vary.compare(b.database.seed, r.state)) == 0 && effects == 0 {
 		return &finding{headline: "The handler changed nothing in an undisturbed run, so there is nothing to test.", advice: "Does the seed have the rows that the message is about? If the handler has effects only outside of the database, count them with a Counter.\nIf it collects messages in memory and writes them later, a crash loses them: write each message at once. If it returns inbox.Skip, its writes are undone."}
 	}
 	return nil
 }
 
 // manners finds mistakes that need no comparison.
-func (b *bench[DB, M]) manners(r *result) *finding {
+func (b *bench) manners(r *result) *finding {
 	for _, q := range r.requests {
 		if q.late {
 			return &finding{headline: q.site.withCaller() + " uses the message's transaction on a goroutine, after the handler has returned.", statement: q.statement, advice: "This statement is lost. Wait for the goroutine before the handler returns, or do without one."}
@@ -237,7 +238,7 @@ func (b *bench[DB, M]) manners(r *result) *finding {
 }
 
 // judge compares a run with the undisturbed one.
-func (b *bench[DB, M]) judge(s story, r *result) *finding {
+func (b *bench) judge(s story, r *result) *finding {
 	f := b.manners(r)
 	changes := b.vary.compare(b.clean.state, r.state)
 	if f == nil && r.err != nil {
@@ -250,12 +251,15 @@ func (b *bench[DB, M]) judge(s story, r *result) *finding {
 		}
 	}
 	for i := 0; f == nil && i < len(r.effects); i++ {
-		if want, got := b.clean.effects[i], r.effects[i]; len(got) > len(want) || len(got) < len(want) && !r.uncertain {
+		if want, got := b.clean.effects[i], r.effects[i]; len(got) > len(want) && !b.mayRepeat() || len(got) < len(want) && !r.uncertain {
 			f = b.again(want, got)
 		}
 	}
 	if f == nil {
 		f = b.lostAnswer(r)
+	}
+	if f == nil && len(changes) > 0 && b.producer {
+		f = retried(r, changes)
 	}
 	if f == nil && len(changes) > 0 {
 		if f = b.blame(r, changes); f == nil {
@@ -270,19 +274,23 @@ func (b *bench[DB, M]) judge(s story, r *result) *finding {
 }
 
 // remembers is the finding if only something in memory explains the changes.
-func (b *bench[DB, M]) remembers(s story) *finding {
+func (b *bench) remembers(s story) *finding {
 	if s == (story{}) {
 		return &finding{headline: "The handler does not write the same with the same message and the same tables.", advice: "It uses a value that lives longer than the handler, for example a variable of the package. Let the handler read it from the database."}
 	}
 	f := &finding{headline: "The handler does not write the same when it runs again.", advice: "No statement outside of the message's transaction explains it. So the handler uses a value that does not come from the message or the database: a counter, a cache or a list in memory, or the number of the attempt. Read it from the database. If a query takes any row with LIMIT, give it an ORDER BY."}
-	if len(b.msgs) > 1 {
+	if b.batch {
 		f.advice = "After a failure, the messages come alone or in another batch. What a message writes must not depend on the others: no row for each batch, no value from the first message for all, and no total in memory."
 	}
 	return f
 }
 
 // blame finds the statement outside of the message's transaction that explains the changes.
-func (b *bench[DB, M]) blame(r *result, changes []change) *finding {
+func (b *bench) blame(r *result, changes []change) *finding {
+	if b.producer { // it begins its transactions itself
+		return nil
+	}
+
 	others := slices.DeleteFunc(slices.Clone(r.requests), func(q *request) bool { return q.claimed || q.site.file == "" })
 	for _, c := range changes {
 		for _, q := range others {
@@ -310,7 +318,7 @@ func (b *bench[DB, M]) blame(r *result, changes []change) *finding {
 }
 
 // outside is the finding for a write outside of the message's transaction.
-func (b *bench[DB, M]) outside(q *request, table, more string) *finding {
+func (b *bench) outside(q *request, table, more string) *finding {
 	what := "writes"
 	if table != "" {
 		what += " to " + table
@@ -319,7 +327,9 @@ func (b *bench[DB, M]) outside(q *request, table, more string) *finding {
 	if q.site.goroutine {
 		f.headline += " It is on a goroutine."
 	}
-	f.advice = "The write stays if something fails afterwards, and happens again with the next delivery. Write through the transaction of the message: tx, err := inbox.Tx(ctx), or pgxinbox.Tx(ctx) with pgx."
+	f.advice = "The write stays if something fails afterwards, and happens again with the next delivery. " + b.say(
+		"Write through the transaction of the message: tx, err := inbox.Tx(ctx), or pgxinbox.Tx(ctx) with pgx.",
+		"Build the repository on app.DB(), and pass it the context of the handler.")
 	if b.calls != nil {
 		f.advice = "It happens again if the call is repeated. A handler of calls has no transaction. Let it return the answer as a message, and write in the handler of that message."
 	}
@@ -330,19 +340,32 @@ func (b *bench[DB, M]) outside(q *request, table, more string) *finding {
 }
 
 // again is the finding for effects that a Counter has seen too often, or too rarely.
-func (b *bench[DB, M]) again(want, got []effect) *finding {
+func (b *bench) again(want, got []effect) *finding {
 	all := got
 	if len(all) == 0 {
 		all = want
 	}
 	last := all[len(all)-1]
-	f := &finding{headline: fmt.Sprintf("%s has %d effects outside of the database instead of %d.", last.withCaller(), len(got), len(want)), advice: "What a handler does outside of the database happens again with the next delivery. Send messages with an outbox. Give another service a key by which it recognises the repetition: claim, _ := inbox.Current(ctx), then claim.Key."}
+	f := &finding{headline: fmt.Sprintf("%s has %d effects outside of the database instead of %d.", last.withCaller(), len(got), len(want)), advice: "What a handler does outside of the database happens again with the next delivery. " + b.say(
+		"Send messages with an outbox. Give another service a key by which it recognises the repetition: claim, _ := inbox.Current(ctx), then claim.Key.",
+		"Publish a message instead, and make the call in service.HandleCall, which gives it a key.")}
 	if b.calls != nil {
 		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport, and set Config.Header to the header that the service reads. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key: set FindAfter if its search lags."
+	}
+	if len(got) > len(want) && last.key == "" {
+		f.advice += "\nThe call had no key."
 	}
 	first := all[slices.IndexFunc(all, func(e effect) bool { return e.site == last.site })]
 	if len(got) > len(want) && first.key != last.key {
 		f.advice += fmt.Sprintf("\nThe key was not the same each time: first %q, then %q.", first.key, last.key)
 	}
 	return f
+}
+
+// say chooses the words for a user of Once, or of package service.
+func (b *bench) say(once, service string) string {
+	if b.service {
+		return service
+	}
+	return once
 }

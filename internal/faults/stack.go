@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"reflect"
@@ -21,10 +21,8 @@ func here() site {
 		switch {
 		case strings.HasPrefix(f.Function, kit+"call"): // the handler was called here
 			return t.inHandler()
-		case strings.HasPrefix(f.Function, kit+"Once"):
+		case isEntry(f.Function), t.user.file == "" && isOwnSender(f.Function):
 			return site{} // the inbox
-		case t.user.file == "" && strings.HasPrefix(f.Function, module+"middleware/calls."):
-			return site{} // the ledger, which records a request of the handler
 		}
 		t.add(f.Function, f.File+":"+strconv.Itoa(f.Line))
 	}
@@ -32,6 +30,18 @@ func here() site {
 		t.add(creator())
 	}
 	return t.onGoroutine()
+}
+
+// isEntry reports whether a func is where a test enters the kit. The frames beyond it are not the handler's.
+func isEntry(function string) bool {
+	name, ok := strings.CutPrefix(function, kit)
+	return ok && (strings.HasPrefix(name, "Once") || strings.HasPrefix(name, "(*App)") || strings.HasPrefix(name, "(*Place)"))
+}
+
+// isOwnSender reports whether a func sends statements of Sekali's own: the ledger, which records a request of the handler,
+// and the stack, which runs on a goroutine of Watermill.
+func isOwnSender(function string) bool {
+	return strings.HasPrefix(function, module+"middleware/calls.") || strings.HasPrefix(function, module+"middleware.(*Stack)")
 }
 
 // creator returns the func that started this goroutine, and its line.
@@ -78,8 +88,10 @@ func siteIn(stack string) (s site, ok bool) {
 		switch {
 		case strings.HasPrefix(function, kit+"call"):
 			return t.inHandler(), true
-		case strings.HasPrefix(function, kit+"Once"): // which makes the handler
+		case isEntry(function): // which makes the handler
 			return t.user, t.user.file != ""
+		case t.user.file == "" && isOwnSender(function):
+			return site{}, false
 		}
 		t.add(function, at)
 	}

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"fmt"
@@ -40,8 +40,8 @@ func sharedEventID[M any](incoming []parcel, produced []M) *finding {
 
 // sharedKey finds two requests with one idempotency key in both undisturbed runs. In only one of them, it is a
 // retry after a failure of the fake. The messages of a batch may share a key on purpose.
-func (b *bench[DB, M]) sharedKey(second *result) *finding {
-	if b.clean.repeated == nil || second.repeated == nil || len(b.msgs) > 1 {
+func (b *bench) sharedKey(second *result) *finding {
+	if b.clean.repeated == nil || second.repeated == nil || b.batch {
 		return nil
 	}
 
@@ -54,7 +54,7 @@ func (b *bench[DB, M]) sharedKey(second *result) *finding {
 }
 
 // lostAnswer judges how a handler of calls dealt with an answer that did not come.
-func (b *bench[DB, M]) lostAnswer(r *result) *finding {
+func (b *bench) lostAnswer(r *result) *finding {
 	if r.unanswered != nil && len(b.vary.compare(state{messages: b.clean.state[messages]}, state{messages: r.unanswered})) > 0 {
 		return &finding{
 			headline: "The handler ignores the error of a call.",
@@ -62,8 +62,8 @@ func (b *bench[DB, M]) lostAnswer(r *result) *finding {
 		}
 	}
 
-	if r.uncertain && b.calls != nil && b.calls.resolves {
-		return &finding{
+	if r.uncertain && b.resolves() {
+		f := &finding{
 			headline: "The call becomes uncertain, although Remembers or Find is set.",
 			advice: "The ledger repeats only a request whose key it knows. Send it calls.Key(ctx), or use calls.Transport " +
 				"and give the request the context of the handler. If it has a stable key of its own, set StableKey. " +
@@ -71,6 +71,10 @@ func (b *bench[DB, M]) lostAnswer(r *result) *finding {
 				"Do not return inbox.Permanent after a timeout. " +
 				"If there is a Find, it must find each request by its key.",
 		}
+		if all := slices.Concat(r.effects...); len(all) > 0 && all[len(all)-1].key == "" {
+			f.headline = all[len(all)-1].withCaller() + " gets a call without a key. " + f.headline
+		}
+		return f
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"context"
@@ -27,39 +27,55 @@ func withUnrelated(n int) string {
 	return seed.String()
 }
 
-func takeThree(*sql.DB) func(context.Context, string) error {
-	return func(ctx context.Context, _ string) error {
-		tx, err := inbox.Tx(ctx)
-		for i := 0; i < 3 && err == nil; i++ {
-			_, err = tx.ExecContext(ctx, "UPDATE stock SET n = n - 1")
-		}
-		return err
+func takeThree(ctx context.Context, _ string) error {
+	tx, err := inbox.Tx(ctx)
+	for i := 0; i < 3 && err == nil; i++ {
+		_, err = tx.ExecContext(ctx, "UPDATE stock SET n = n - 1")
 	}
+	return err
+}
+
+// prepared returns a place with an inbox, and takeThree as its handler.
+func prepared[C any](
+	t testing.TB, url string, migrate func(context.Context, *sql.DB, C) error,
+	open func(context.Context, *sql.DB, C) (*inbox.Inbox, error), seed string,
+) (*Place, Handler) {
+	p, err := NewPlace(t, url)
+	testkit.Must(t, err)
+	db, err := p.SQL()
+	testkit.Must(t, err)
+
+	h, c := Handler{Key: inbox.DefaultKey, New: func() any { return takeThree }}, StoreConfig[C]("test")
+	testkit.Must(t, p.Prepare(seed, func(ctx context.Context) (err error) {
+		testkit.Must(t, migrate(ctx, db, c))
+		h.Inbox, err = open(ctx, db, c)
+		testkit.Must(t, err)
+		return h.Inbox.Register(ctx, inbox.Consumer{Name: Consumer})
+	}))
+
+	return p, h
 }
 
 func TestUnrelatedTablesAreReadTwice(t *testing.T) {
 	t.Parallel()
-	s := New(t, "sqlite", sqliteinbox.Migrate, sqliteinbox.Open, withUnrelated(100))
-	p, err := s.take()
-	if err != nil {
-		t.Fatal(err)
-	}
+	p, h := prepared(t, "sqlite", sqliteinbox.Migrate, sqliteinbox.Open, withUnrelated(100))
 
 	counting := &wire{}
 	counting.arm(story{}, false)
 	_ = p.database.direct.Close()
 	p.database.dsn += "&_pragma=busy_timeout(10000)"
+	var err error
 	if p.database.direct, err = p.database.pool(counting); err != nil {
 		t.Fatal(err)
 	}
-	s.leave(p)
 	starts := 0
-	Once(t, s, "order", func(db *sql.DB) func(context.Context, string) error {
+	h.New = func() any {
 		if starts++; starts == 5 {
-			p.box.Ended(t.Context()) // a heartbeat after the first run, as on a slow machine
+			h.Inbox.Ended(t.Context()) // a heartbeat after the first run, as on a slow machine
 		}
-		return takeThree(db)
-	})
+		return takeThree
+	}
+	Once(t, p, "order", h)
 
 	requests, _ := counting.disarm()
 	n := 0
@@ -74,17 +90,18 @@ func TestUnrelatedTablesAreReadTwice(t *testing.T) {
 }
 
 // BenchmarkUnrelatedTables reports how many times as long a test takes with 100 unrelated tables: the first one of
-// a Service, which also creates them, and the next one.
+// a Place, which also creates them, and the next one.
 func BenchmarkUnrelatedTables(b *testing.B) {
 	url := testkit.Postgres(b)
 	var first, next [2]time.Duration
 	for b.Loop() {
 		for i, tables := range []int{0, 100} {
-			s := New(b, url, pginbox.Migrate, pginbox.Open, withUnrelated(tables))
+			began := time.Now()
+			p, h := prepared(b, url, pginbox.Migrate, pginbox.Open, withUnrelated(tables))
 			for _, sum := range []*time.Duration{&first[i], &next[i]} {
-				began := time.Now()
-				Once(b, s, "order", takeThree)
+				Once(b, p, "order", h)
 				*sum += time.Since(began)
+				began = time.Now()
 			}
 		}
 	}

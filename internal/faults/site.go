@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"cmp"
@@ -48,7 +48,7 @@ func short(file string) string {
 
 const (
 	module = "github.com/sekali-mq/sekali/"
-	kit    = module + "middleware/sekalitest."
+	kit    = module + "internal/faults."
 )
 
 // trace finds the site in the frames of one stack.

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -102,25 +104,35 @@ func (d delivery) MessageID() string { return d.MessageId }
 // Body implements inbox.Message.
 func (d delivery) Body() []byte { return d.Delivery.Body }
 
-// receive returns a copy as a broker delivers it. acks notes who settles it.
-func receive(ctx context.Context, msg any, acks *acks, redelivered bool) any {
+// receive returns a copy as a broker delivers it, and its context. metadata is that of an event of the user's own type.
+// acks notes who settles the copy.
+func receive(ctx context.Context, msg any, metadata map[string]string, acks *acks, redelivered bool) (any, context.Context) {
 	switch m := msg.(type) {
 	case *message.Message:
 		received := m.Copy()
 		received.Payload = slices.Clone(m.Payload)
-		received.SetContext(ctx)
-		return received
+		received.SetContext(inbound.WithMetadata(ctx, m.Metadata, received.Metadata))
+		return received, received.Context()
 	case amqp.Delivery:
 		m.Headers, m.Body = maps.Clone(m.Headers), slices.Clone(m.Body)
 		m.Acknowledger, m.Redelivered = acks, redelivered
-		return m
+		msg, metadata = m, make(map[string]string, len(m.Headers))
+		for name, value := range m.Headers {
+			if text, ok := letter.Text(value); ok {
+				metadata[name] = text
+			}
+		}
 	}
+
 	if v := reflect.ValueOf(msg); v.Kind() == reflect.Pointer && !v.IsNil() { // the handler may change it
 		received := reflect.New(v.Type().Elem())
 		received.Elem().Set(v.Elem())
-		return received.Interface()
+		msg = received.Interface()
 	}
-	return msg
+	editable := make(map[string]string, len(metadata))
+	maps.Copy(editable, metadata)
+
+	return msg, inbound.WithMetadata(ctx, metadata, editable)
 }
 
 // acks is the channel of an AMQP delivery.

@@ -1,4 +1,4 @@
-package sekalitest
+package faults
 
 import (
 	"context"
