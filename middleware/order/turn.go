@@ -134,6 +134,8 @@ func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, 
 func (t *turn) advance(q *inboxTx) {
 	was := t.step(q)
 	switch {
+	case q.err != nil: // nothing was read, so it must not stop the group
+		t.timing = unchecked
 	case was == stopped:
 		t.timing = halted
 	case was.excludes(t.counter, t.timing):
