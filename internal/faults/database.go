@@ -33,6 +33,8 @@ type dialect struct {
 	// goesOn: a transaction can go on after an error.
 	goesOn bool
 	insert string // between the columns and SELECT
+	// waiting reports whether a transaction waits for a lock. It is nil if transactions never overlap.
+	waiting func(ctx context.Context, d *database) (bool, error)
 }
 
 // prefix of everything that the kit creates.
@@ -40,7 +42,7 @@ const prefix = "sekalitest_"
 
 var dialects = map[string]dialect{
 	"postgres": {
-		drivers: []string{"pgx", "postgres"}, name: postgresName, drop: " WITH (FORCE)",
+		drivers: []string{"pgx", "postgres"}, name: postgresName, drop: " WITH (FORCE)", waiting: waitsInPostgres,
 		tables: `SELECT quote_ident(n.nspname) || '.' || quote_ident(c.relname), replace(n.nspname || '.', 'public.', '') || c.relname, quote_ident(a.attname),
 			CASE c.relkind WHEN 'r' THEN 'ONLY ' ELSE '' END
 			FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid
@@ -67,7 +69,7 @@ var dialects = map[string]dialect{
 		insert: " OVERRIDING SYSTEM VALUE",
 	},
 	"mysql": {
-		drivers: []string{"mysql"}, goesOn: true, name: mysqlName,
+		drivers: []string{"mysql"}, goesOn: true, name: mysqlName, waiting: waitsInInnoDB,
 		tables: "SELECT concat('`', t.table_name, '`'), t.table_name, concat('`', c.column_name, '`'), '' FROM information_schema.tables t " +
 			"JOIN information_schema.columns c ON c.table_schema = DATABASE() AND c.table_name = t.table_name " +
 			"WHERE t.table_schema = DATABASE() AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') " +
@@ -121,6 +123,7 @@ func mysqlName(dsn, database string) (string, error) {
 type database struct {
 	dialect
 
+	schema string // its name on the server
 	dsn    string
 	driver driver.Driver
 	direct *sql.DB // without the wire
@@ -195,6 +198,7 @@ func (d *database) onServer(t testing.TB, dsn, driver string) error {
 		}
 		_ = server.Close()
 	})
+	d.schema = name
 	d.dsn, err = d.name(dsn, name)
 	return err
 }

@@ -13,6 +13,7 @@ type finding struct {
 	advice    string
 
 	story   *story // nil for the first run
+	found   string // how, if there is no story
 	cut     *request
 	changes []change
 
@@ -29,6 +30,9 @@ func (f *finding) String() string {
 	}
 	if f.story != nil {
 		b.WriteString("\nHow it was found: " + f.how() + "\n")
+	}
+	if f.found != "" {
+		b.WriteString("\nHow it was found: " + f.found + "\n")
 	}
 	for _, c := range f.changes {
 		c.write(&b)

@@ -106,7 +106,8 @@ func (b *bench) refuses(undisturbed *result) *finding {
 			return f
 		}
 		f = b.manners(r)
-		if f == nil && r.err == nil && b.wire.lost() != nil { // it went on without the result of a query
+		retriedAlone := b.batch && b.service
+		if f == nil && r.err == nil && b.wire.lost() != nil && !retriedAlone { // it went on without the result of a query
 			if r, f = b.confirm(s, r); f != nil && f.story != nil {
 				f.headline, f.statement = q.site.String()+" ignores the error of a statement.", q.statement
 				f.advice = "The handler went on without the result. Return every error but sql.ErrNoRows."
@@ -354,6 +355,9 @@ func (b *bench) again(want, got []effect) *finding {
 	}
 	if len(got) > len(want) && last.key == "" {
 		f.advice += "\nThe call had no key."
+	}
+	if b.mayRepeat() {
+		f.advice = "A call with MayRepeat must happen at least once. Return the error of everything that keeps it from being made."
 	}
 	first := all[slices.IndexFunc(all, func(e effect) bool { return e.site == last.site })]
 	if len(got) > len(want) && first.key != last.key {

@@ -39,6 +39,14 @@ func (p *Place) Direct() *sql.DB { return p.database.direct }
 
 // Prepare runs migrate and then the seed. Each run of a test begins with the rows that they leave.
 func (p *Place) Prepare(seed string, migrate func(ctx context.Context) error) error {
+	if err := p.fill(seed, migrate); err != nil {
+		return err
+	}
+
+	return p.database.remember(p.owner.Context())
+}
+
+func (p *Place) fill(seed string, migrate func(ctx context.Context) error) error {
 	ctx := p.owner.Context()
 	if err := migrate(ctx); err != nil {
 		return err
@@ -49,7 +57,7 @@ func (p *Place) Prepare(seed string, migrate func(ctx context.Context) error) er
 		}
 	}
 
-	return p.database.remember(ctx)
+	return nil
 }
 
 // Reusable reports false if a goroutine of a handler may still write to the database.

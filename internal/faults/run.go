@@ -22,6 +22,9 @@ type story struct {
 	again  bool // the broker delivers the message again after a restart of the service
 	fails  bool // the message is not delivered again
 	silent bool // the other service gets a call, and its answer is lost
+
+	gate *gate // in a race
+	warm bool  // an undisturbed run that is not compared, so it needs no new instance
 }
 
 // result is what one run left.

@@ -66,7 +66,7 @@ func (w *wire) goroutines(inside string) (all []site) {
 		if !strings.Contains(group, strconv.Quote(label)+":"+strconv.Quote(w.mark())) || !strings.Contains(group, inside) {
 			continue
 		}
-		if s, ok := siteIn(group); ok {
+		if s, ok := siteIn(group, inside != ""); ok {
 			all = append(all, s)
 		}
 	}
@@ -75,7 +75,8 @@ func (w *wire) goroutines(inside string) (all []site) {
 
 // siteIn reads one stack of a goroutine profile. Goroutines that run only dependencies are left out: drivers and pools
 // start some that outlive a handler.
-func siteIn(stack string) (s site, ok bool) {
+// If it is a stack that sends a statement, so are those of Sekali's own.
+func siteIn(stack string, sends bool) (s site, ok bool) {
 	var t trace
 	for line := range strings.Lines(stack) {
 		// #	0x4a	shop.handle.func1+0x2a	/home/me/shop/stock.go:31
@@ -90,7 +91,7 @@ func siteIn(stack string) (s site, ok bool) {
 			return t.inHandler(), true
 		case isEntry(function): // which makes the handler
 			return t.user, t.user.file != ""
-		case t.user.file == "" && isOwnSender(function):
+		case sends && t.user.file == "" && isOwnSender(function):
 			return site{}, false
 		}
 		t.add(function, at)

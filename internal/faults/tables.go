@@ -79,14 +79,48 @@ func (d *database) remember(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for i, t := range filled {
-		t.copy = prefix + strconv.Itoa(i)
-		if _, err := d.direct.ExecContext(ctx, "CREATE TABLE "+t.copy+" AS "+t.selectAll()); err != nil {
+	for _, t := range filled {
+		if err := d.keep(ctx, t); err != nil {
 			return err
 		}
-		if d.seed[t.plain], err = d.readTable(ctx, t); err != nil {
+	}
+	return nil
+}
+
+// keep makes the rows of a table its seed.
+func (d *database) keep(ctx context.Context, t *table) (err error) {
+	statements := []string{"DELETE FROM " + t.copy, "INSERT INTO " + t.copy + " " + t.selectAll()}
+	if t.copy == "" {
+		t.copy = prefix + strconv.Itoa(slices.Index(d.tables, t))
+		statements = []string{"CREATE TABLE " + t.copy + " AS " + t.selectAll()}
+	}
+
+	for _, statement := range statements {
+		if _, err := d.direct.ExecContext(ctx, statement); err != nil {
 			return err
 		}
+	}
+	d.seed[t.plain], err = d.readTable(ctx, t)
+	return err
+}
+
+// advance makes all tables as they are now the seed of later runs.
+func (d *database) advance(ctx context.Context) error {
+	if _, err := d.findTouched(ctx); err != nil {
+		return err
+	}
+	now, err := d.read(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, t := range d.tables {
+		if t.touched && !now[t.plain].equal(d.seed[t.plain]) {
+			if err := d.keep(ctx, t); err != nil {
+				return err
+			}
+		}
+		t.touched = false
 	}
 	return nil
 }

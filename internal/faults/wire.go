@@ -41,7 +41,9 @@ type request struct {
 	cut       bool
 	err       error
 	point     point // zero if it cannot be cut
-	late      bool  // it is in the transaction of the message, after the handler has returned
+	commits   bool
+	counted   bool // by the gate
+	late      bool // it is in the transaction of the message, after the handler has returned
 }
 
 var (
@@ -127,14 +129,21 @@ func (w *wire) send(l *link, statement string, at site) (*request, fate) {
 		time.Sleep(lateBy)
 	}
 	w.undoes(statement)
+
+	r, fate := w.record(l, statement, at)
+	w.hold(r)
+	return r, fate
+}
+
+func (w *wire) record(l *link, statement string, at site) (*request, fate) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if at.file == "" && strings.Contains(statement, "processed_messages") {
 		l.claimed = true
 	}
 	r := &request{statement: statement, site: at, claimed: l.claimed, late: l.claimed && at.goroutine && w.returned.Load()}
-	commits := strings.EqualFold(statement, commit) || at.file == "" && commitWord.MatchString(statement)
-	if commits || strings.EqualFold(statement, rollback) {
+	r.commits = strings.EqualFold(statement, commit) || at.file == "" && commitWord.MatchString(statement)
+	if r.commits || strings.EqualFold(statement, rollback) {
 		l.claimed = false
 	}
 	if !w.armed {
@@ -147,7 +156,7 @@ func (w *wire) send(l *link, statement string, at site) (*request, fate) {
 
 	from := origin{at.file, r.claimed}
 	w.counts[from]++
-	if r.point = (point{from, w.counts[from]}); w.cut != nil || !w.story.cuts(r.point, commits) {
+	if r.point = (point{from, w.counts[from]}); w.cut != nil || !w.story.cuts(r.point, r.commits) {
 		return r, pass
 	}
 	w.cut, r.cut, r.err, l.dead = r, true, errCut, w.story.fate != refuse
@@ -180,6 +189,9 @@ func (w *wire) forget(r *request) {
 		if r.point.number > 0 {
 			w.counts[r.point.origin]--
 		}
+	}
+	if r.counted {
+		w.story.gate.passed--
 	}
 	if w.cut == r {
 		w.cut = nil

@@ -2,7 +2,10 @@
 // package inbox can read it.
 package inbound
 
-import "context"
+import (
+	"context"
+	"sync"
+)
 
 // Key is the context key of a *Message.
 type Key struct{}
@@ -21,6 +24,8 @@ type Message struct {
 	Editable map[string]string
 	// Outgoing has the headers of service.WithHeader, also outside of a delivery. It must not be changed.
 	Outgoing map[string]string
+	// Batch counts the messages that a test wants in one batch with this one. It is nil in production.
+	Batch *sync.WaitGroup
 }
 
 // From returns the message of a context.

@@ -4,6 +4,7 @@ package inprocess
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -15,6 +16,10 @@ import (
 // local stores nothing, so it confirms only what a handler has acknowledged. It has
 // no name, and a topic is its queue.
 type local struct {
+	routes    Routes
+	logger    *slog.Logger
+	unhandled sync.Map // topics that the log has
+
 	mu     sync.Mutex
 	queues map[string]*localQueue
 	closed bool
@@ -23,22 +28,29 @@ type local struct {
 type localQueue struct {
 	offers  chan offer
 	readers int
+	topic   bool          // it is bound to the topic of its name
 	left    chan struct{} // closed when the last reader has left; open before the first one comes
 }
 
 // offer is a message whose publisher waits for the result.
 type offer struct {
 	msg    *message.Message
+	route  string
 	result chan error
 }
 
 // New returns a broker without queues.
-func New() broker.Broker { return &local{queues: make(map[string]*localQueue)} }
+func New() broker.Broker { return NewRouted(Routes{}, slog.Default()) }
+
+// NewRouted is New with exchanges. The logger is told of topics without a handler.
+func NewRouted(r Routes, logger *slog.Logger) broker.Broker {
+	return &local{routes: r, logger: logger, queues: make(map[string]*localQueue)}
+}
 
 func (l *local) Name() string                           { return "" }
 func (l *local) Queue(topic string) string              { return topic }
 func (l *local) DeadLetterQueues(queue string) []string { return []string{queue + ".dlq"} }
-func (l *local) ToTopics() broker.Publisher             { return l }
+func (l *local) ToTopics() broker.Publisher             { return topics{l} }
 func (l *local) ToQueues() broker.Publisher             { return l }
 func (l *local) Ready() error                           { return nil }
 
@@ -61,6 +73,7 @@ func (l *local) Declare(_ context.Context, topic, queue string) error {
 	for _, name := range append(l.DeadLetterQueues(queue), queue) {
 		l.queue(name)
 	}
+	l.queue(queue).topic = true
 
 	return nil
 }
@@ -79,7 +92,7 @@ func (l *local) queue(name string) *localQueue {
 }
 
 // join adds a reader to a queue.
-func (l *local) join(name string) (offers <-chan offer, leave func()) {
+func (l *local) join(name string, topic bool) (offers <-chan offer, leave func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -90,6 +103,7 @@ func (l *local) join(name string) (offers <-chan offer, leave func()) {
 	default:
 	}
 	q.readers++
+	q.topic = q.topic || topic
 
 	return q.offers, func() {
 		l.mu.Lock()
@@ -103,13 +117,13 @@ func (l *local) join(name string) (offers <-chan offer, leave func()) {
 func (l *local) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
-		errs[i] = l.publish(ctx, topic, msg)
+		errs[i] = l.publish(ctx, topic, offer{msg: msg.Copy(), route: topic})
 	}
 
 	return errs
 }
 
-func (l *local) publish(ctx context.Context, topic string, msg *message.Message) error {
+func (l *local) publish(ctx context.Context, topic string, o offer) error {
 	var q localQueue
 	l.mu.Lock()
 	found, closed := l.queues[topic], l.closed
@@ -120,14 +134,14 @@ func (l *local) publish(ctx context.Context, topic string, msg *message.Message)
 
 	switch {
 	case closed:
-		return broker.NotSent.Errorf("the service was %w", broker.ErrClosed)
+		return errClosed
 	case found == nil:
 		return errNoHandler(topic)
 	case ctx.Err() != nil:
 		return fmt.Errorf("%w: %w", letter.ErrNotBegun, context.Cause(ctx))
 	}
 
-	o := offer{msg.Copy(), make(chan error, 1)}
+	o.result = make(chan error, 1)
 	select {
 	case q.offers <- o:
 	case <-q.left:
@@ -143,6 +157,8 @@ func (l *local) publish(ctx context.Context, topic string, msg *message.Message)
 		return context.Cause(ctx)
 	}
 }
+
+var errClosed = broker.NotSent.Errorf("the service was %w", broker.ErrClosed)
 
 func errStopped(topic string) error {
 	return broker.NotSent.Errorf("the handler of %q has stopped", topic)

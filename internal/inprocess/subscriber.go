@@ -15,6 +15,7 @@ import (
 // localSubscriber delivers one message of each queue at a time.
 type localSubscriber struct {
 	broker       *local
+	topics       bool
 	closeTimeout time.Duration
 
 	mu      sync.Mutex // no subscription begins while Close waits for them
@@ -24,7 +25,7 @@ type localSubscriber struct {
 }
 
 func (l *local) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
-	s := &localSubscriber{broker: l, closeTimeout: cmp.Or(c.CloseTimeout, 25*time.Second)}
+	s := &localSubscriber{broker: l, topics: !c.Queues, closeTimeout: cmp.Or(c.CloseTimeout, 25*time.Second)}
 	s.closing, s.close = context.WithCancel(context.Background())
 
 	return s, nil
@@ -38,7 +39,7 @@ func (s *localSubscriber) Subscribe(ctx context.Context, queue string) (<-chan *
 	}
 
 	out := make(chan *message.Message)
-	offers, leave := s.broker.join(queue)
+	offers, leave := s.broker.join(queue, s.topics)
 	s.running.Go(func() {
 		defer close(out)
 		defer leave()
@@ -50,7 +51,7 @@ func (s *localSubscriber) Subscribe(ctx context.Context, queue string) (<-chan *
 		for stopping.Err() == nil {
 			select {
 			case o := <-offers:
-				o.result <- s.deliver(stopping, queue, o.msg, out)
+				o.result <- s.deliver(stopping, queue, o, out)
 			case <-stopping.Done():
 			}
 		}
@@ -60,11 +61,12 @@ func (s *localSubscriber) Subscribe(ctx context.Context, queue string) (<-chan *
 }
 
 // deliver returns nil if a handler has acknowledged the message.
-func (s *localSubscriber) deliver(stopping context.Context, queue string, msg *message.Message, out chan<- *message.Message) error {
+func (s *localSubscriber) deliver(stopping context.Context, queue string, o offer, out chan<- *message.Message) error {
+	msg := o.msg
 	ctx, abandon := context.WithCancel(context.WithoutCancel(stopping))
 	defer abandon()
 	msg.SetContext(ctx)
-	broker.SetDelivery(msg, broker.Delivery{Queue: queue, Route: queue, Stopping: stopping})
+	broker.SetDelivery(msg, broker.Delivery{Queue: queue, Route: o.route, Stopping: stopping})
 
 	id := msg.UUID
 	select {

@@ -42,5 +42,9 @@ func IsQueue(ctx context.Context, topic string) bool {
 	return topic != "" && ResendOf(ctx).Queue == topic
 }
 
+// ErrNoHandler marks an event that a broker within one process has no use for. It may be meant for another service, so
+// it is set aside without an error in the log.
+var ErrNoHandler = broker.Refused.Errorf("no handler in this process gets it")
+
 // ErrNotBegun marks a message whose turn came after its context had ended. It says nothing about its topic.
 var ErrNotBegun = broker.NotSent.Errorf("the publish did not begin")

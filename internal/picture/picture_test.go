@@ -49,7 +49,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
-		"internal/ops", "internal/inprocess",
+		"internal/ops", "internal/inprocess", "internal/harness",
 		"internal/port",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
@@ -85,8 +85,13 @@ var imports = map[string][]string{
 	},
 	// The test kit works with every SQL driver, and links none of them.
 	"middleware/sekalitest": {"internal/faults", "middleware/calls", "middleware/inbox"},
+	"router/service/servicetest": {
+		"internal/faults", "internal/harness", "middleware", "middleware/inbox", "middleware/sekalitest", "router/service",
+	},
+	"internal/harness": {"middleware/broker", "middleware/calls", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/faults": {
-		"internal/txn", "internal/identity", "internal/inbound", "internal/letter",
+		"internal/txn", "internal/identity", "internal/inbound", "internal/letter", "internal/harness", "internal/sqldb",
+		"internal/wire", "middleware", "middleware/broker",
 		"middleware/calls", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message",
 		"github.com/rabbitmq/amqp091-go",
 	},
@@ -106,7 +111,7 @@ var imports = map[string][]string{
 	"internal/inbound":             {},
 	"middleware/broker":            {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/port":                {"middleware", "middleware/broker", "internal/letter", "internal/wire", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
-	"internal/inprocess":           {"middleware/broker", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/inprocess":           {"router/rabbit", "middleware/broker", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 	"middleware/broker/brokertest": {"middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/testkit/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
@@ -121,7 +126,7 @@ var imports = map[string][]string{
 	"internal/identity":          {"middleware/inbox/driver"},
 	"internal/millguard":         {"internal/inbound", "internal/letter", "internal/wire", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/wire":              {"middleware/inbox", "middleware/inbox/driver"},
-	"internal/settle":            {"middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
+	"internal/settle":            {"internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
 	"internal/shell":             {},
 	"internal/stall":             {},
 	"internal/nodes":             {"github.com/rabbitmq/amqp091-go"},
@@ -166,6 +171,9 @@ var linked = map[string][]string{
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/sync", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
 	"router/service/protobuf": {"google.golang.org/protobuf"},
+	"router/service/servicetest": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
+		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/sync", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
 	"dlq/erase": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),

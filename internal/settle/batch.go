@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -88,23 +89,31 @@ func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 // process reports whether a batch has processed the message. A message that failed before, or that may
 // become a dead letter, is not put into one.
 func (b *Batcher[M]) process(ctx context.Context, consumer string, m M) (done bool, w *member[M]) {
+	w, queued := b.enqueue(ctx, consumer, m)
+	if batch := inbound.From(ctx).Batch; batch != nil {
+		batch.Done()
+	}
+	return queued && <-w.done, w
+}
+
+func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *member[M], queued bool) {
 	w = new(member[M])
 	if b.settler.breaker(consumer).paused() != nil || wire.Before(m).Attempts > 0 || m.Register(ctx) != nil {
-		return false, w // Delivery.Settle meets the error again
+		return w, false // Delivery.Settle meets the error again
 	}
 	claim, ok := b.claim(ctx, consumer, m)
 	if !ok {
-		return false, w // likewise
+		return w, false // likewise
 	}
 	w = &member[M]{ctx: ctx, message: m, claim: claim, done: make(chan bool, 1)}
 	b.mu.Lock()
 	b.waiting = append(b.waiting, w)
 	if !b.running {
 		b.running = true
-		go b.run()
+		go b.run(inbound.From(ctx).Batch)
 	}
 	b.mu.Unlock()
-	return <-w.done, w
+	return w, true
 }
 
 // claim returns the claim of a message. ok is false if there is none, or if a func of the configuration panics.
@@ -127,8 +136,11 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 	return c, true
 }
 
-// run runs one batch after the other, until no message waits.
-func (b *Batcher[M]) run() {
+// run runs one batch after the other, until no message waits. A test can make the first one wait for its messages.
+func (b *Batcher[M]) run(first *sync.WaitGroup) {
+	if first != nil {
+		first.Wait()
+	}
 	for batch := b.next(); len(batch) > 0; batch = b.next() {
 		b.runBatch(batch)
 	}

@@ -169,8 +169,11 @@ func (r *relay) setAside(ctx context.Context, rows []*row, reasons []error, why 
 	if err := r.table.setAside(ctx, rows, reasons); err != nil {
 		return fmt.Errorf("set messages aside: %w", err)
 	}
+	if reasons = slices.DeleteFunc(reasons, func(err error) bool { return errors.Is(err, letter.ErrNoHandler) }); len(reasons) == 0 {
+		return nil
+	}
 	r.outbox.config.Logger.ErrorContext(ctx, "outbox: "+why+", so they were set aside: see sekali outbox list",
-		"messages", len(rows), "err", reasons[0])
+		"messages", len(reasons), "err", reasons[0])
 	return nil
 }
 

@@ -95,6 +95,7 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 	if t.Stream != "" {
 		msg.Metadata.Set(order.StreamHeader, t.Stream)
 	}
+	t.showEncoded(msg, v)
 
 	return msg, nil
 }

@@ -110,16 +110,22 @@ type broken struct {
 	result func(err error) error
 }
 
-func (b *broken) ToTopics() broker.Publisher { return b }
-func (b *broken) ToQueues() broker.Publisher { return b }
+func (b *broken) ToTopics() broker.Publisher { return brokenPublisher{b, b.Broker.ToTopics()} }
+func (b *broken) ToQueues() broker.Publisher { return brokenPublisher{b, b.Broker.ToQueues()} }
 
-func (b *broken) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+type brokenPublisher struct {
+	*broken
+
+	to broker.Publisher
+}
+
+func (b brokenPublisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
 		if msg = msg.Copy(); b.passes != nil && !b.passes(msg) {
 			continue
 		}
-		if errs[i] = b.Broker.ToTopics().PublishEach(ctx, topic, msg)[0]; b.result != nil {
+		if errs[i] = b.to.PublishEach(ctx, topic, msg)[0]; b.result != nil {
 			errs[i] = b.result(errs[i])
 		}
 	}

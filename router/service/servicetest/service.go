@@ -1,0 +1,151 @@
+package servicetest
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"log/slog"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/faults"
+	"github.com/sekali-mq/sekali/internal/harness"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/sekalitest"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// Service is a service under test, with a database of its own. It is not safe for concurrent use.
+type Service struct {
+	t   testing.TB
+	app *faults.App
+}
+
+// New starts a service that uses database/sql. It ends with t.
+//
+// url is that of any database on a test server, where New creates its own, or "sqlite" for a temporary file. store is
+// the func Database of the store, such as pginbox.Database. It is called once, so a func around it can run your
+// migrations, or change the store's Config. seed is SQL for your tables and rows.
+//
+// c is the Config of production. setUp adds the handlers to an App, and returns the service's HTTP handler, or nil. It
+// is called again for each restart. db is the plain pool: build repositories on app.DB().
+//
+// effects are the Counters of your fakes. Without them, only the tables and the published messages are compared.
+func New[C any](
+	t testing.TB, url string, store func(db *sql.DB, c C) inbox.Database, seed string,
+	c service.Config, setUp func(app *service.App, db *sql.DB) http.Handler, effects ...*sekalitest.Counter,
+) *Service {
+	t.Helper()
+	return start(t, (*faults.Place).SQL, url, store, seed, c, setUp, effects)
+}
+
+// NewPool is New for a service that uses pgx without database/sql. Its connect is pgxpool.New, and its store is
+// pgxinbox.Database. The test server must accept connections without TLS.
+func NewPool[DB, C any](
+	t testing.TB, connect func(ctx context.Context, url string) (DB, error), url string,
+	store func(db DB, c C) inbox.Database, seed string,
+	c service.Config, setUp func(app *service.App, db DB) http.Handler, effects ...*sekalitest.Counter,
+) *Service {
+	t.Helper()
+	pool := func(p *faults.Place) (DB, error) { return faults.Pool(p, connect) }
+
+	return start(t, pool, url, store, seed, c, setUp, effects)
+}
+
+func start[DB, C any](
+	t testing.TB, connect func(*faults.Place) (DB, error), url string, store func(DB, C) inbox.Database, seed string,
+	c service.Config, setUp func(*service.App, DB) http.Handler, effects []*sekalitest.Counter,
+) *Service {
+	t.Helper()
+	p, err := faults.NewPlace(t, url)
+	must(t, err)
+	pool, err := connect(p)
+	must(t, err)
+
+	c.Migrate = true
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler)) // it would be full of the faults
+	c.Router.Stack.InPlace = time.Nanosecond                   // a retry goes to the kit's broker, and does not wait there
+
+	var db inbox.Database
+	migrate := func(ctx context.Context) error {
+		if db = store(pool, faults.StoreConfig[C]("")); db.OwnsPool {
+			db.OwnsPool = false
+			t.Cleanup(func() { _ = db.Pool.Close() })
+		}
+
+		app, err := service.Open(ctx, db, service.InProcess, c)
+		if err != nil {
+			return err
+		}
+
+		return app.Close()
+	}
+	open := func(ctx context.Context, b harness.Broker) (faults.Service, error) {
+		app, err := service.OpenOn(ctx, db, b, c)
+		if err != nil {
+			return nil, err
+		}
+		c.Migrate = false // the first setUp has created the tables that are optional
+
+		return instance{app, setUp(app, pool)}, nil
+	}
+
+	s := &Service{t: t}
+	s.app, err = p.Start(faults.AppConfig{Migrate: migrate, Seed: seed, Open: open, Effects: effects})
+	must(t, err)
+	t.Cleanup(func() {
+		if names := s.Unreached(); len(names) > 0 && !t.Failed() {
+			t.Logf("servicetest: not tested, because no message reached them: the handlers of %s", strings.Join(names, ", "))
+		}
+	})
+
+	return s
+}
+
+// instance is an App with its handlers.
+type instance struct {
+	*service.App
+
+	handler http.Handler
+}
+
+// Relay implements faults.Service.
+func (i instance) Relay(ctx context.Context, target middleware.Confirmed) error {
+	return i.Outbox().Relay(ctx, target)
+}
+
+func instanceOf(s faults.Service) instance {
+	i, _ := s.(instance)
+	return i
+}
+
+// Deliver tests the inputs and all that they cause, and ends the test at the first mistake. A dead letter is one, too.
+//
+// The inputs of one call can overlap, so give it two or three that use the same rows. Their effects stay, and the next
+// call goes on from there.
+func (s *Service) Deliver(t testing.TB, inputs ...Input) {
+	t.Helper()
+	all := make([]faults.Input, len(inputs))
+	for i, in := range inputs {
+		all[i] = in.input
+	}
+
+	must(t, s.app.Deliver(t, all))
+}
+
+// Unreached returns the topics of the handlers that no message has reached yet, each followed by its Type in
+// parentheses if it has one. The test also logs them at its end.
+func (s *Service) Unreached() []string { return s.app.Unreached() }
+
+// DB returns a pool for looking at the tables between deliveries, or for changing them.
+func (s *Service) DB() *sql.DB { return s.app.Direct() }
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatalf("servicetest: %v", err)
+	}
+}
