@@ -81,6 +81,7 @@ require (
 	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
 	github.com/rs/xid v1.6.0 // indirect
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.1 // indirect
+	github.com/sekali-mq/sekali/examples/shop v0.1.0
 	github.com/sirupsen/logrus v1.10.1 // indirect
 	github.com/sony/gobreaker v1.0.0 // indirect
 	github.com/stretchr/testify v1.12.1 // indirect
@@ -114,3 +115,5 @@ replace github.com/sekali-mq/sekali => ../..
 replace github.com/sekali-mq/sekali/middleware/sekaliotel => ../../middleware/sekaliotel
 
 replace github.com/sekali-mq/sekali/middleware/sekaliprom => ../../middleware/sekaliprom
+
+replace github.com/sekali-mq/sekali/examples/shop => ../../examples/shop

@@ -14,6 +14,5 @@ func ExampleConfig() {
 		Exchange: func(topic string) string { return topic + "-exchange" },
 		Queue:    func(topic string) string { return topic + "-queue" },
 	}}}
-	shipped := service.Topic[Order]{Name: "shipped", Metadata: map[string]string{rabbit.MetadataType: "order-shipped"}}
-	_, _ = config, shipped
+	_ = config
 }

@@ -1,0 +1,91 @@
+// Shop is an orders API with stock, payment and mail, on package service alone.
+//
+//	go run -C examples/shop .
+//
+// It needs no server, and prints a request to try. These variables replace its stand-ins:
+//
+//	DATABASE_URL  PostgreSQL; the default is a temporary SQLite file
+//	AMQP_URL      RabbitMQ; the default is service.InProcess
+//	PAYMENTS_URL  the payment provider; the default is the one of package fake
+//	SMTP_ADDRESS  the mail server; likewise
+//	TRACE_FILE    where spans are appended as JSON; by default they are dropped
+//	LISTEN        the address of the API; the default is 127.0.0.1:8080
+//	PAY_WITHIN    how long an order waits for its payment; the default is 15m
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+
+	listener, err := net.Listen("tcp", cmp.Or(os.Getenv("LISTEN"), "127.0.0.1:8080"))
+	if err != nil {
+		log.Fatalf("%v: set LISTEN to a free address", err)
+	}
+	if err := run(ctx, listener); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func run(ctx context.Context, listener net.Listener) (err error) {
+	env, err := connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, env.close()) }()
+
+	broker := cmp.Or(os.Getenv("AMQP_URL"), service.InProcess)
+	app, err := service.Open(ctx, env.db, broker, otelservice.Instrument(env.telemetry, config()))
+	if err != nil {
+		return err
+	}
+	defer app.Close()
+
+	mux := http.NewServeMux()
+	mux.Handle("/", otelhttp.NewHandler(newShop(app, env.settings).routes(), "api"))
+	mux.Handle("/sekali/", app.Handler(nil)) // the probe /sekali/ready; pass your login for the web console
+	server := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
+
+	fmt.Printf(`Send this twice. It makes one order, one charge and one mail:
+
+  curl -i http://%s/orders -H 'Tenant: acme' -H 'Idempotency-Key: first' \
+    -d '{"item": "lamp", "quantity": 2, "email": "ana@example.com"}'
+
+`, listener.Addr())
+
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return app.Run(ctx) })
+	group.Go(func() error {
+		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			return err
+		}
+		return nil
+	})
+	group.Go(func() error {
+		<-ctx.Done()
+		limited, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		defer cancel()
+		return server.Shutdown(limited)
+	})
+
+	return group.Wait()
+}
