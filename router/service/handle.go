@@ -149,11 +149,7 @@ func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func
 	h.typeFrom, typeErr = topic.typeRule()
 
 	r.topic = topic.Name
-	err := cmp.Or(a.checkRoute(r, o, isNil), keyErr, typeErr)
-	if err == nil {
-		err = a.addRoute(r, h, o)
-	}
-	if err != nil {
+	if err := cmp.Or(a.checkRoute(r, o, isNil), keyErr, typeErr, a.addRoute(r, h, o)); err != nil {
 		a.refused = append(a.refused, fmt.Errorf("handle %q: %w", topic.Name, err))
 	}
 }
