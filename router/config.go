@@ -34,8 +34,8 @@ type Config struct {
 	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency.
 	Prefetch int
 	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
-	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox sets them
-	// aside, and Publisher returns an error.
+	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox retries them
+	// for a while, and Publisher returns an error.
 	AllowUnroutable bool
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
 	// other. Defaults to nil: no lanes.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -26,7 +27,7 @@ func (s *shop) sentAll(aside int) {
 func (r *rig) sender(c router.Config, h func(*outbox.Outbox, *message.Message) error) *shop {
 	r.Helper()
 	r.must(outbox.Migrate(r.Context(), r.db))
-	out, err := outbox.Open(r.Context(), r.db, outbox.Config{})
+	out, err := outbox.Open(r.Context(), r.db, outbox.Config{UnroutableWait: time.Millisecond})
 	r.must(err)
 
 	c.Outbox, c.Topology = out, quick()

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -57,9 +58,11 @@ func (a *app) outboxSource() (openInbox, error) {
 	return all[0], nil
 }
 
-func (a *app) outbox(ctx context.Context) (*openOutbox, error) { return a.outboxOf(ctx, "") }
+func (a *app) outbox(ctx context.Context) (*openOutbox, error) {
+	return a.outboxOf(ctx, outbox.Config{})
+}
 
-func (a *app) outboxOf(ctx context.Context, owner string) (*openOutbox, error) {
+func (a *app) outboxOf(ctx context.Context, c outbox.Config) (*openOutbox, error) {
 	source, err := a.outboxSource()
 	if err != nil {
 		return nil, err
@@ -70,7 +73,8 @@ func (a *app) outboxOf(ctx context.Context, owner string) (*openOutbox, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	o.Outbox, err = outbox.Open(limited, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger(), Owner: owner})
+	c.AllowLossOnCrash, c.AllowReadOnly, c.Logger = true, true, a.logger()
+	o.Outbox, err = outbox.Open(limited, o.db, c)
 	if errors.Is(err, outbox.ErrNoTable) {
 		return o, failf(`%w in %s: name the database of a service with an outbox, or run "sekali outbox migrate"`, outbox.ErrNoTable, o.source)
 	}
@@ -216,11 +220,16 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 	if err != nil {
 		return o.source.Explain(err)
 	}
+	unrouted, err := o.Unrouted(ctx)
+	if err != nil {
+		return o.source.Explain(err)
+	}
 	a.out.Object(struct {
-		Waiting int64     `json:"waiting"`
-		Oldest  time.Time `json:"oldest,omitzero"`
-		Relay   string    `json:"relay"`
-	}{n, oldest, target}, func() {
+		Waiting  int64     `json:"waiting"`
+		Oldest   time.Time `json:"oldest,omitzero"`
+		Relay    string    `json:"relay"`
+		Unrouted []string  `json:"unrouted,omitempty"`
+	}{n, oldest, target, unrouted}, func() {
 		a.out.Linef("")
 		if n == 0 {
 			a.out.Linef("Waiting to be sent: none.")
@@ -232,6 +241,8 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 			a.out.Linef("No relay runs: start the service that runs it, or sekali outbox relay.")
 		case n == 0:
 			a.out.Linef("A relay runs. It sends to %s.", report.Printable(target))
+		case len(unrouted) > 0:
+			a.out.Linef("A relay runs. It sends to %s.\nBut %s.", report.Printable(target), ops.UnroutedText(unrouted))
 		default:
 			a.out.Linef("A relay runs. It sends to %s.\nIf the messages stay, its log says why.", report.Printable(target))
 		}

@@ -50,9 +50,24 @@ func (s *shop) aside() map[string]string {
 // refused runs a relay until n messages are set aside.
 func (d *desk) refused(n int) {
 	d.t.Helper()
-	p := d.spawn("outbox", "relay")
+	p := d.spawn("outbox", "relay", "--unroutable-wait", "0")
 	d.until("the broker refused them", func() bool { return len(d.aside()) == n })
 	p.interrupt().wants(exitDone)
+}
+
+func TestOperatorsSeeATopicThatWaitsForAQueue(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.call("outbox", "migrate").wants(exitDone)
+	d.write("orders.shipped", "a")
+	relay := d.spawn("outbox", "relay")
+
+	const cause = `no queue takes "orders.shipped" yet`
+	d.until("the topic is named", func() bool { return strings.Contains(d.call("outbox", "list").out, cause) })
+	if status := strings.Join(strings.Fields(d.call("status").out), " "); !strings.Contains(status, cause) {
+		t.Errorf("status does not name the topic: %s", status)
+	}
+	relay.interrupt().wants(exitDone)
 }
 
 func TestMessagesThatTheBrokerRefused(t *testing.T) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync/atomic"
@@ -9,12 +10,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 func (a *app) outboxRelay() *cobra.Command {
 	var pubSub, unroutable bool
 	var exchange, owner string
+	var wait time.Duration
 	c := &cobra.Command{
 		Use:   "relay",
 		Short: "Send messages until it is interrupted",
@@ -33,6 +36,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
 	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is the name of a fanout exchange, as with rabbit.PubSub")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
 	c.Flags().BoolVar(&unroutable, "allow-unroutable", false, "drop messages for which no queue is bound, instead of setting them aside")
+	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")
 	c.Flags().StringVar(&owner, "owner", "", "send the messages of the service with this `name` in outbox.Config.Owner")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		config := rabbit.PublisherConfig{AllowUnroutable: unroutable}
@@ -44,7 +48,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		case exchange != "":
 			config.Topics = rabbit.TopicExchange(exchange, "")
 		}
-		o, err := a.outboxOf(c.Context(), owner)
+		o, err := a.outboxOf(c.Context(), outbox.Config{Owner: owner, UnroutableWait: cmp.Or(wait, -1)})
 		if err != nil {
 			return err
 		}

@@ -199,7 +199,7 @@ func TestReleasedOutputOfOutboxCommands(t *testing.T) {
 	s.writeBinary("nowhere", "binary")
 	s.run("outbox list # waiting", "status # waiting", "explain text")
 
-	relay := s.spawn("outbox", "relay", "--json")
+	relay := s.spawn("outbox", "relay", "--json", "--unroutable-wait", "0")
 	s.until("the broker refused them", func() bool { return len(s.aside()) == 2 })
 	s.record("outbox relay", relay.interrupt())
 

@@ -88,7 +88,7 @@ func TestReleasedRoutesOfAService(t *testing.T) {
 	s.call("outbox", "migrate").wants(exitDone)
 	s.write("nowhere", "retried")
 	s.write("nowhere", "discarded")
-	relay := s.spawn("outbox", "relay")
+	relay := s.spawn("outbox", "relay", "--unroutable-wait", "0")
 	s.until("the broker refused them", func() bool { return len(s.aside()) == 2 })
 	relay.interrupt()
 	s.vars = s.aside()

@@ -186,6 +186,9 @@ func (a *app) outboxStatus(out ops.OutboxHealth) {
 		if out.Relay == "" {
 			text += "; no relay runs"
 		}
+		if len(out.Unrouted) > 0 {
+			text += "; " + ops.UnroutedText(out.Unrouted)
+		}
 		if out.Aside > 0 {
 			text += fmt.Sprintf("; %d were refused by the broker: sekali outbox list", out.Aside)
 		}

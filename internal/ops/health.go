@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -77,6 +79,20 @@ type OutboxHealth struct {
 	Oldest   time.Time `json:"oldest,omitzero"`
 	Aside    int64     `json:"aside"`
 	Relay    string    `json:"relay"`
+	Unrouted []string  `json:"unrouted,omitempty"` // topics that no queue takes yet
+}
+
+// UnroutedText says which topics wait for a queue, or is empty.
+func UnroutedText(topics []string) string {
+	if len(topics) == 0 {
+		return ""
+	}
+
+	quoted := make([]string, len(topics))
+	for i, topic := range topics {
+		quoted[i] = strconv.Quote(topic)
+	}
+	return "no queue takes " + strings.Join(quoted, ", ") + " yet: start the consumer, or bind a queue"
 }
 
 // UncertainCalls of one consumer.
@@ -150,6 +166,11 @@ func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 	}
 	if o.Relay, err = box.Target(ctx); err != nil {
 		return err
+	}
+	if routes, ok := d.Outbox.(OutboxRoutes); ok && o.Waiting > 0 {
+		if o.Unrouted, err = routes.Unrouted(ctx); err != nil {
+			return err
+		}
 	}
 	h.Outboxes = append(h.Outboxes, o)
 

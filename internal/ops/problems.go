@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -79,7 +80,8 @@ func (p *problems) addOutbox(o OutboxHealth) {
 	case o.Relay == "":
 		p.addf(InOutbox, "%s: %s, and no relay runs", name, waiting)
 	case time.Since(o.Oldest) > maxOutboxDelay:
-		p.addf(InOutbox, "%s: %s since %s, see the relay's log", name, waiting, o.Oldest.UTC().Format(time.DateTime+"Z"))
+		cause := cmp.Or(UnroutedText(o.Unrouted), "see the relay's log")
+		p.addf(InOutbox, "%s: %s since %s, %s", name, waiting, o.Oldest.UTC().Format(time.DateTime+"Z"), cause)
 	}
 }
 

@@ -59,6 +59,11 @@ type OutboxMonitor interface {
 	Target(ctx context.Context) (string, error)
 }
 
+// OutboxRoutes names the topics that wait for a queue.
+type OutboxRoutes interface {
+	Unrouted(ctx context.Context) ([]string, error)
+}
+
 // OutboxEraser deletes unsent messages.
 type OutboxEraser interface {
 	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)

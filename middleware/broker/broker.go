@@ -38,7 +38,7 @@ type Broker interface {
 	Subscriber(c SubscriberConfig) (message.Subscriber, error)
 
 	// ToTopics returns the publisher for events. Each queue of the topic must get the message. If the topic has no
-	// queue, the transport must refuse the message, or keep it for the queues to come.
+	// queue, the transport must refuse the message with ErrNoRoute, or keep it for the queues to come.
 	ToTopics() Publisher
 	// ToQueues returns the publisher for retries, dead letters and redrives. Its topics are the names of queues, and
 	// no other queue may get the message.

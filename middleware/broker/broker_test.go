@@ -26,7 +26,7 @@ func TestResultOfAPublish(t *testing.T) {
 			unsent, fmt.Errorf("d: %w", fmt.Errorf("%w: %w", unsent, errors.New("dial"))), errors.Join(refused, unsent),
 			broker.NotSent.Errorf("publisher: %w", broker.ErrClosed),
 		},
-		broker.Refused: {refused, fmt.Errorf("e: %w", refused), broker.ErrFull},
+		broker.Refused: {refused, fmt.Errorf("e: %w", refused), broker.ErrFull, broker.ErrNoRoute},
 	} {
 		for _, err := range errs {
 			if got := broker.ResultOf(err); got != want {

@@ -28,6 +28,7 @@
 // # What happens if something fails
 //
 //	the broker is away                 messages wait in the table, and handlers keep working
+//	no queue takes a message yet       its topic is retried for Config.UnroutableWait, and the others are sent
 //	the broker refuses a message       it is set aside with the reason, and the others are sent
 //	the relay dies                     another one takes over; it can send the last messages again
 //	the outbox is in another database  the first publish returns an error that says so

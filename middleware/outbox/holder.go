@@ -14,9 +14,10 @@ import (
 // The holder of a lease is a query string with these names. They cannot be in its target, which earlier releases
 // compare with their own.
 const (
-	knowsOwners = "owners"
-	sampleRoute = "route"
-	serviceName = "service"
+	knowsOwners   = "owners"
+	sampleRoute   = "route"
+	serviceName   = "service"
+	unroutedTopic = "unrouted" // see Outbox.Unrouted
 )
 
 // routed is a target that maps topics to exchanges, as *rabbit.Publisher.
@@ -37,7 +38,7 @@ func (o *Outbox) newLease(service string, target middleware.Confirmed) lease {
 		holder.Set(sampleRoute, fmt.Sprintf("exchange %q with routing key %q", exchange, key))
 	}
 
-	l := lease{db: o.db, id: o.owner.leaseID(), holder: holder.Encode(), target: nameOf(target)}
+	l := lease{db: o.db, log: o.config.Logger, id: o.owner.leaseID(), holder: holder.Encode(), target: nameOf(target)}
 	if o.owner.name != "" {
 		l.target += ", for " + o.owner.name
 	}
@@ -49,9 +50,23 @@ func parseHolder(holder string) url.Values {
 	return values
 }
 
+// holderNow returns the holder with the topics that wait for a queue.
+func (l *lease) holderNow() string {
+	holder := l.holder
+	for _, topic := range l.unrouted() {
+		holder += fmt.Sprintf("&%s=%s", unroutedTopic, url.QueryEscape(fmt.Sprintf("%.255s", topic)))
+	}
+	return holder
+}
+
+func (l *lease) sameService(leader string) bool {
+	service := parseHolder(leader).Get(serviceName)
+	return service != "" && service == parseHolder(l.holder).Get(serviceName)
+}
+
 // checkRouting refuses to share rows with a leader of another service that sends them elsewhere.
 func (l *lease) checkRouting(leader string) error {
-	if service := parseHolder(leader).Get(serviceName); service != "" && service == parseHolder(l.holder).Get(serviceName) {
+	if l.sameService(leader) {
 		return nil
 	}
 

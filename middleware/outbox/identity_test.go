@@ -59,7 +59,7 @@ func withoutBroker(t *testing.T, database string) *rig {
 
 func (r *rig) ownedBy(owner string) *rig {
 	r.Helper()
-	out, err := outbox.Open(r.Context(), r.db, outbox.Config{Owner: owner})
+	out, err := outbox.Open(r.Context(), r.db, outbox.Config{Owner: owner, UnroutableWait: time.Millisecond})
 	testkit.Must(r, err)
 	other := *r
 	other.outbox = out

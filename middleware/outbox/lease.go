@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/port"
@@ -11,17 +13,29 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 )
 
-// leaseTime is how long a relay may send without a renewal.
-const leaseTime = 5 * time.Second
+const (
+	// leaseTime is how long a relay may send without a renewal.
+	leaseTime = 5 * time.Second
+	// handover is how long a relay that stands by leaves a free lease to the others of the old target. Those of
+	// earlier releases would end if it took the lease from them.
+	handover = 3 * time.Second
+)
 
 // lease chooses one relay. If two of them send for a moment, they send the same messages twice, with the
 // same ids.
 type lease struct {
 	db             *sqldb.DB
+	log            *slog.Logger
 	id             int64
 	holder, target string
 	renewed        time.Time
 	wrapped        bool // the target has no method VirtualHost of its own
+
+	unrouted func() []string // topics, for the holder
+	stored   string          // the holder as it was last written
+
+	standsBy  bool      // the last leader was of this service, and had another target
+	freeSince time.Time // while it stands by; zero if the lease is taken
 }
 
 var errOtherTarget = errors.New("another relay sends the messages of this outbox to another broker")
@@ -33,33 +47,66 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	}
 	began := time.Now()
 	l.renewed = time.Time{}
+	stored := l.holderNow()
 	err = l.db.Write(ctx, func(q *sqldb.Tx) error {
 		var holder, target string
 		var free bool
 		found := q.One([]any{&holder, &target, &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = ? FOR UPDATE", 2*leaseTime, l.id) // the clock may have been wrong
-		leads = !found || free || holder == l.holder
+		free = free || !found
 		if l.wrapped && target == unnamedTarget && !free { // older releases name it so, and accept no other name
 			l.target = target
 		}
-		switch {
-		case q.Err != nil:
+		if q.Err != nil {
 			return q.Err
+		}
+
+		leads = strings.HasPrefix(holder, l.holder) || l.mayTake(free)
+		switch {
+		case !leads && free:
+		case !leads:
+			return l.follow(holder, target)
 		case !found:
-			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)", l.id, l.holder, l.target, leaseTime)
-		case leads:
-			q.Exec("UPDATE sekali_outbox_relay SET holder = ?, target = ?, until = ? WHERE id = ?", l.holder, l.target, leaseTime, l.id)
-		case target != l.target:
-			return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target", errOtherTarget, target, l.target)
+			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)", l.id, stored, l.target, leaseTime)
 		default:
-			return l.checkRouting(holder)
+			q.Exec("UPDATE sekali_outbox_relay SET holder = ?, target = ?, until = ? WHERE id = ?", stored, l.target, leaseTime, l.id)
 		}
 		return nil
 	})
 	if err != nil || !leads {
 		return false, err
 	}
-	l.renewed = began
+	l.renewed, l.stored, l.standsBy = began, stored, false
 	return true, nil
+}
+
+// mayTake reports whether this relay takes the lease.
+func (l *lease) mayTake(free bool) bool {
+	switch {
+	case !free:
+		l.freeSince = time.Time{}
+	case l.freeSince.IsZero():
+		l.freeSince = time.Now()
+	}
+	return free && (!l.standsBy || time.Since(l.freeSince) >= handover)
+}
+
+// follow checks that another relay may send the messages of this one. It may have another target only if both are one
+// service that moves between two known brokers.
+func (l *lease) follow(holder, target string) error {
+	if target == l.target {
+		l.standsBy = false
+		return l.checkRouting(holder)
+	}
+	if !l.sameService(holder) || strings.HasPrefix(target, unnamedTarget) || strings.HasPrefix(l.target, unnamedTarget) {
+		return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target", errOtherTarget, target, l.target)
+	}
+
+	if !l.standsBy {
+		l.log.Warn("outbox: this relay stands by, because another one of the service sends its messages to another broker: "+
+			"stop those instances to finish the move", "other", target, "this", l.target)
+	}
+	l.standsBy = true
+	return nil
 }
 
 // release lets another relay take over at once.
@@ -70,7 +117,7 @@ func (l *lease) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finish)
 	defer cancel()
 	_ = l.db.Write(ctx, func(q *sqldb.Tx) error { // if it fails, the lease ends by itself
-		q.Exec("DELETE FROM sekali_outbox_relay WHERE id = ? AND holder = ?", l.id, l.holder)
+		q.Exec("DELETE FROM sekali_outbox_relay WHERE id = ? AND holder = ?", l.id, l.stored)
 		return nil
 	})
 }
@@ -78,14 +125,9 @@ func (l *lease) release(ctx context.Context) {
 // Target says where the relay that runs now sends messages, as a text for operators. It is empty if no
 // relay runs. If a relay crashed, that is known after a minute.
 func (o *Outbox) Target(ctx context.Context) (target string, err error) {
-	whose := "id > 0"
-	if o.owner.name != "" {
-		whose = fmt.Sprint("id = ", o.owner.leaseID())
-	}
-
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		// While the broker is away, a relay waits for it longer than its lease.
-		q.One([]any{&target}, "SELECT target FROM sekali_outbox_relay WHERE "+whose+" AND until > ? ORDER BY id LIMIT 1", -time.Minute)
+		q.One([]any{&target}, "SELECT target FROM sekali_outbox_relay WHERE "+o.owner.leases()+" AND until > ? ORDER BY id LIMIT 1", -time.Minute)
 	})
 	return target, err
 }

@@ -11,6 +11,7 @@ import (
 	"math"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -46,6 +47,9 @@ type Config struct {
 	// AllowUnroutable lets the relay of another service drop this one's messages if no queue is bound, provided that
 	// relay allows it, too. Defaults to the setting of this outbox's own relay, once it runs.
 	AllowUnroutable bool
+	// UnroutableWait is how long the relay retries a message that no queue takes, as before the first start of its
+	// consumer. Then it is set aside; if this is negative, at once. Defaults to 10 min.
+	UnroutableWait time.Duration
 }
 
 // Hooks observe the messages of an outbox, for traces and metrics. Each one defaults to nil. They must
@@ -95,6 +99,7 @@ var _ middleware.Outbox = (*Outbox)(nil)
 func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	const op = "open outbox"
 	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.UnroutableWait = cmp.Or(c.UnroutableWait, unroutableWait)
 	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):

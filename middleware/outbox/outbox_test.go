@@ -170,7 +170,7 @@ func TestHookPanics(t *testing.T) {
 	r := newRig(t, "sqlite")
 	r.queue("orders")
 	var err error
-	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{Hooks: outbox.Hooks{Publish: func(topics []string, _ []*message.Message) func([]error) {
+	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{UnroutableWait: -1, Hooks: outbox.Hooks{Publish: func(topics []string, _ []*message.Message) func([]error) {
 		if topics[0] == "orders" {
 			panic("no such span")
 		}
@@ -195,7 +195,7 @@ func TestHooks(t *testing.T) {
 	results := make(chan error, 10)
 	type spanKey struct{}
 	var err error
-	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{Hooks: outbox.Hooks{
+	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{UnroutableWait: -1, Hooks: outbox.Hooks{
 		Write: func(topic string, msg *message.Message) {
 			msg.Metadata["traceparent"] = fmt.Sprint(topic, " in ", msg.Context().Value(spanKey{}))
 		},

@@ -69,6 +69,14 @@ func (w owner) leaseID() int64 {
 	return 2 + int64(crc32.ChecksumIEEE([]byte(w.name))>>2)
 }
 
+// leases is a condition: the relays to report.
+func (w owner) leases() string {
+	if w.name == "" {
+		return "id > 0"
+	}
+	return fmt.Sprint("id = ", w.leaseID())
+}
+
 // openOwner checks that Config.Owner can be honoured.
 func (o *Outbox) openOwner(ctx context.Context, op string) error {
 	o.owner = owner{name: o.config.Owner, column: true}

@@ -37,7 +37,8 @@ const (
 // error is marked with inbox.Permanent is set aside.
 //
 // Run it in every instance of the service, or alone. One of them sends, and another one takes over
-// within about 5 s if that one dies. All relays of an outbox must have the same target.
+// within about 5 s if that one dies. All relays of an outbox must have the same target, unless they are of one
+// service that moves: then those of the new target stand by until the others have stopped.
 //
 // The error is nil when ctx has ended. A database or a broker that is away is no error: Relay waits for
 // it, however long that takes.
@@ -47,6 +48,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	}
 	service := port.ServiceOf(ctx)
 	r := &relay{outbox: o, lease: o.newLease(service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
+	r.unrouted = func() []string { return r.table.throttles.unrouted() }
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()
@@ -187,6 +189,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.protect(func() { done = hook(topics, msgs) })
 	}
 	errs := publish(publishing, r.target, topics, msgs)
+	r.resendOvertaken(publishing, topics, msgs, errs)
 	if done != nil {
 		r.protect(func() { done(errs) })
 	}
@@ -199,9 +202,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	// The table gets its own time: if a slow target has used up all of it, what was sent must still be deleted.
 	ctx, cancel = lasting(ctx)
 	defer cancel()
-	var sent, nacked, refused, left []*row
+	var sent, nacked, unrouted, refused, left []*row
 	taken := make(map[string]int64) // the last id by topic
-	var reasons []error
+	var reasons, noRoutes []error
 	var failed, full error
 	for i, err := range errs {
 		switch {
@@ -211,6 +214,8 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		case errors.Is(err, letter.ErrNotBegun): // the next page has it, without the topic that took the time
 		case errors.Is(err, broker.ErrFull):
 			nacked, full = append(nacked, page[i]), err
+		case r.mayWait(err):
+			unrouted, noRoutes = append(unrouted, page[i]), append(noRoutes, err)
 		case broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
 			refused, reasons = append(refused, page[i]), append(reasons, err)
 			taken[page[i].topic] = page[i].id
@@ -218,7 +223,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			left, failed = append(left, page[i]), err
 		}
 	}
-	r.table.full.update(sent, nacked, time.Now())
+	r.table.throttles.update(sent, nacked, time.Now())
 	if full != nil {
 		r.outbox.config.Logger.WarnContext(ctx,
 			"outbox: a topic waits for a full queue: start its consumers, or raise its length limit", "err", full)
@@ -230,6 +235,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
 	if err := r.setAside(ctx, refused, reasons, "the broker refused messages"); err != nil {
+		return err
+	}
+	if err := r.awaitRoute(ctx, unrouted, noRoutes); err != nil {
 		return err
 	}
 	if failed != nil {

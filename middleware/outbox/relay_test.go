@@ -340,7 +340,7 @@ func TestOtherEncoding(t *testing.T) {
 	server.Path = name
 	latin := &rig{TB: t, db: testinbox.Open(t, "postgres", server.String())}
 	testkit.Must(t, outbox.Migrate(t.Context(), latin.db))
-	latin.outbox, err = outbox.Open(t.Context(), latin.db, outbox.Config{})
+	latin.outbox, err = outbox.Open(t.Context(), latin.db, outbox.Config{UnroutableWait: -1})
 	testkit.Must(t, err)
 	latin.write("price in €", "a")
 	stop := latin.relay(r.target)

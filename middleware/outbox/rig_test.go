@@ -55,7 +55,7 @@ func newRigAt(t testing.TB, database, broker string) *rig {
 	r.db, r.box = testinbox.New(t, database)
 	testkit.Must(t, outbox.Migrate(t.Context(), r.db))
 	var err error
-	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
+	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{UnroutableWait: time.Millisecond})
 	testkit.Must(t, err)
 	testkit.Must(t, r.box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 

@@ -41,25 +41,25 @@ const (
 // one's commit never comes first. It does not begin at the first row, because the database reads deleted
 // rows, too, while an old snapshot needs them.
 type table struct {
-	db      *sqldb.DB
-	owner   owner
-	limit   int   // of rows in a page, smaller for a slow target
-	from    int64 // pages have larger ids
-	next    int64 // becomes from at moveAt
-	last    int64 // the largest id that was read
-	moveAt  time.Time
-	skipped map[string]bool // topics, until retryAt
-	late    map[int64]bool  // messages that others of their topic have overtaken, likewise
-	full    throttles
-	retryAt time.Time
-	sweepAt time.Time
-	dueAt   time.Time
+	db        *sqldb.DB
+	owner     owner
+	limit     int   // of rows in a page, smaller for a slow target
+	from      int64 // pages have larger ids
+	next      int64 // becomes from at moveAt
+	last      int64 // the largest id that was read
+	moveAt    time.Time
+	skipped   map[string]bool // topics, until retryAt
+	late      map[int64]bool  // messages that others of their topic have overtaken, likewise
+	throttles throttles
+	retryAt   time.Time
+	sweepAt   time.Time
+	dueAt     time.Time
 }
 
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
 	*t = table{db: t.db, owner: t.owner, limit: cmp.Or(t.limit, firstRows), skipped: make(map[string]bool), late: make(map[int64]bool)}
-	t.full = make(throttles)
+	t.throttles = make(throttles)
 }
 
 // page returns the messages to send now.
@@ -75,14 +75,14 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 	if sweep {
 		from = 0
 	}
-	page, err := t.read(ctx, t.full.rewind(from, now), t.full.paused(now))
+	page, err := t.read(ctx, t.throttles.rewind(from, now), t.throttles.paused(now))
 	if err != nil {
 		return nil, err
 	}
 	if sweep && (len(page) == 0 || page[len(page)-1].id > t.from) {
 		t.sweepAt = now.Add(max(sweepEvery, 20*time.Since(now)))
 	}
-	if page = t.full.trim(page, len(page) < t.limit, now); len(page) == 0 {
+	if page = t.throttles.trim(page, len(page) < t.limit, now); len(page) == 0 {
 		return nil, nil
 	}
 	if t.last == 0 {

@@ -10,12 +10,12 @@ import (
 // exactly one of these, or ErrClosed together with ErrNotSent or ErrUnknown.
 var (
 	// ErrUnroutable: no queue is bound for the message. It is in no queue.
-	ErrUnroutable = broker.Refused.Errorf("no queue is bound for it, so the broker returned the message")
+	ErrUnroutable = newNoRoute("no queue is bound for it, so the broker returned the message")
 	// ErrRefused: the broker refused the message, because a queue is full, a permission is
 	// missing, or a property is not allowed. At least one queue does not have it.
 	ErrRefused = broker.Refused.Errorf("the broker refused the message")
 	// ErrNoExchange: the exchange does not exist.
-	ErrNoExchange = broker.Refused.Errorf("the exchange does not exist")
+	ErrNoExchange = newNoRoute("the exchange does not exist")
 	// ErrTooLarge: headers, properties, a name or the body are larger than the broker allows.
 	ErrTooLarge = broker.Refused.Errorf("larger than the broker allows")
 	// ErrBadHeader: a header has a type that AMQP cannot carry without loss. Nothing was sent.
@@ -31,7 +31,15 @@ var (
 )
 
 // ErrNoQueue means that a queue does not exist.
-var ErrNoQueue = broker.Refused.Errorf("the queue does not exist")
+var ErrNoQueue = newNoRoute("the queue does not exist")
+
+// noRouteError is a broker.ErrNoRoute in other words.
+type noRouteError struct{ text string }
+
+func newNoRoute(text string) error { return &noRouteError{text} }
+
+func (e *noRouteError) Error() string { return e.text }
+func (e *noRouteError) Unwrap() error { return broker.ErrNoRoute }
 
 // orDeclared is the advice where a Topology applies.
 const orDeclared = "create it, or set Topology to have it declared"

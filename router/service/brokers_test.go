@@ -73,11 +73,11 @@ type named struct {
 
 func (n named) Name() string { return n.name }
 
-func TestOneOutboxDoesNotRelayToTwoBrokers(t *testing.T) {
+func TestTwoServicesDoNotRelayOneOutboxToTwoBrokers(t *testing.T) {
 	t.Parallel()
 	db := sqlite(t)
 	openOn := func(name string) *service.App {
-		app, err := service.OpenOn(t.Context(), db, named{inprocess.New(), name}, service.Config{Name: "shop", Migrate: true})
+		app, err := service.OpenOn(t.Context(), db, named{inprocess.New(), name}, service.Config{Name: name, Migrate: true})
 		testkit.Must(t, err)
 		t.Cleanup(func() { testkit.Must(t, app.Close()) })
 		return app

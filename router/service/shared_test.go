@@ -43,7 +43,7 @@ func TestARelayDropsOnlyWhatItsWriterAllows(t *testing.T) {
 	named := func(name string, drops bool) *service.App {
 		c := service.Config{Name: name, Router: fewQueues(), Logger: slog.New(slog.NewTextHandler(watch, nil))}
 		c.Router.Topics, c.Router.AllowUnroutable = rabbit.PubSub(name), drops
-		c.Outbox.SharesWith = []string{"former"}
+		c.Outbox.SharesWith, c.Outbox.UnroutableWait = []string{"former"}, time.Millisecond
 		return open(t, db, broker, c)
 	}
 

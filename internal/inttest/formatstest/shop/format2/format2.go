@@ -4,6 +4,7 @@ package format2
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -34,7 +35,11 @@ type Shop struct {
 // Open starts on the tables as they are.
 func Open(t testing.TB, s *shop.Shop) *Shop {
 	t.Helper()
-	out, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
+	var c outbox.Config
+	if wait := reflect.ValueOf(&c).Elem().FieldByName("UnroutableWait"); wait.IsValid() { // earlier releases do not wait
+		wait.SetInt(-1)
+	}
+	out, err := outbox.Open(t.Context(), s.DB, c)
 	shop.Must(t, err)
 	ledger, err := calls.Open(t.Context(), s.DB)
 	shop.Must(t, err)
