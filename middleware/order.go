@@ -83,7 +83,7 @@ func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
 	}
 	if typed {
 		on := *held.Delivery
-		on.Until, on.VirtualHost, on.Queue = carrier.Until, carrier.VirtualHost, carrier.Queue
+		on.Until, on.VirtualHost, on.Queue, on.Parker = carrier.Until, carrier.VirtualHost, carrier.Queue, carrier.Parker
 		ctx = letter.WithDelivery(ctx, &on)
 	}
 

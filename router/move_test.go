@@ -65,9 +65,7 @@ func TestAQueueIsReplacedUnderTraffic(t *testing.T) {
 	}()
 	send(func() bool { return was.of(inbox.Duplicate) > 50 })
 
-	r.must(r.raw.QueueUnbind(before, "", queue, nil))
-	toOld := sent
-	send(func() bool { return settled(&was) == toOld })
+	r.eventually("the old queue is empty", func() bool { return settled(&was) == sent })
 	stopOld()
 	_, err = r.raw.QueueDelete(before, true, true, false) // fails if a message is left
 	r.must(err)

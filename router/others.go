@@ -85,24 +85,32 @@ func bindingOf(ctx context.Context) binding {
 	return b
 }
 
-// Subscribe implements message.Subscriber. If Run cannot start, it returns no error: Watermill's router
-// would then wait for handlers that it has not started. Instead, it ends Run.
+// Subscribe implements message.Subscriber.
 func (s *subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
 	if bindingOf(ctx).router != s.others.router {
 		return nil, fmt.Errorf("subscribe to %q: the handler would run without a claim: add it to the router that Watermill() returns, before Run", topic)
 	}
-	if s.others.err() == nil { // all handlers before this one could start
-		msgs, err := s.start(ctx, topic)
+	return s.others.subscribe(ctx, topic, s.start), nil
+}
+
+// subscribe ends Run if start fails. It returns no error: Watermill's router would then wait for handlers that it has
+// not started.
+func (o *others) subscribe(
+	ctx context.Context, topic string, start func(context.Context, string) (<-chan *message.Message, error),
+) <-chan *message.Message {
+	if o.err() == nil { // all handlers before this one could start
+		msgs, err := start(ctx, topic)
 		if err == nil {
-			return msgs, nil
+			return msgs
 		}
 		if ctx.Err() == nil {
-			s.others.fail(fmt.Errorf("run: handler of %q: %w", topic, err))
+			o.fail(fmt.Errorf("run: handler of %q: %w", topic, err))
 		}
 	}
+
 	none := make(chan *message.Message)
 	close(none)
-	return none, nil
+	return none
 }
 
 func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.Message, error) {

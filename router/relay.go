@@ -15,7 +15,7 @@ type readyReporter interface{ Ready() error }
 // misses the queues that are not bound yet.
 func (r *Router) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
 	select {
-	case <-r.router.Running(): // also after a start that failed or was interrupted, see subscriber.Subscribe
+	case <-r.router.Running(): // also after a start that failed or was interrupted, see others.subscribe
 		return ctx.Err() == nil && r.others.err() == nil
 	case <-stopped:
 		return false

@@ -20,8 +20,8 @@ import (
 // queues.
 //
 // It returns nil when ctx has ended, even if that was before the first message. It returns an
-// error if it could not start, if all consumers have ended before ctx (the queue is a stream,
-// for instance), or if handlers were still running after CloseTimeout. Their
+// error if it could not start, if all consumers have ended before ctx,
+// or if handlers were still running after CloseTimeout. Their
 // messages are delivered again, and skipped if the handler has committed by then. A Router
 // runs once.
 func (r *Router) Run(ctx context.Context) error {

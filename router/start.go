@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -65,6 +66,7 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 		return err
 	}
 	var added *message.Handler
+	h.sub = failFast{h.sub, r.others}
 	switch {
 	case h.batch != nil:
 		added = r.router.AddConsumerHandler(queue, h.topic, h.sub, stack.Batch(h.batch))
@@ -77,6 +79,25 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	}
 	r.running = append(r.running, consumer{queue, added})
 	return nil
+}
+
+// failFast is the subscriber of a handler. If it cannot subscribe, Run ends at once.
+type failFast struct {
+	message.Subscriber
+
+	others *others
+}
+
+func (s failFast) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
+	return s.others.subscribe(ctx, topic, s.Subscriber.Subscribe), nil
+}
+
+// String returns the name that Watermill would give the subscriber in logs and metrics.
+func (s failFast) String() string {
+	if named, ok := s.Subscriber.(fmt.Stringer); ok {
+		return named.String()
+	}
+	return strings.TrimLeft(fmt.Sprintf("%T", s.Subscriber), "*")
 }
 
 // stack makes the middleware for a queue, and registers its consumer.

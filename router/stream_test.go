@@ -1,6 +1,8 @@
 package router_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -9,26 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// A consumer that has ended for good is an error: a process that ends without one looks as if it
-// had been stopped.
 func TestRunOnAStreamIsAnError(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	r.declare(rabbit.DeadLetterQueue(queue))
-	_, err := r.raw.QueueDeclare(queue, true, false, false, false, amqp.Table{"x-queue-type": "stream"})
-	r.must(err)
-	svc := r.service(r.box("test", 8, &events{}), router.Config{}, effect)
-	sent := make(chan error, 1)
-	go func() {
-		<-svc.Watermill().Running()
-		sent <- r.trySend(event("1", "effect"))
-	}()
-	r.says(r.refused(svc).Error(), queue, "ended")
-	r.must(<-sent)
-}
-
-// A service is not ready if one of its consumers has ended for good.
-func TestReadyWithAStreamBesideAQueue(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.declare("other", rabbit.DeadLetterQueue("other"), rabbit.DeadLetterQueue(queue))
@@ -36,10 +19,21 @@ func TestReadyWithAStreamBesideAQueue(t *testing.T) {
 	r.must(err)
 	svc := r.service(r.box("test", 8, &events{}), router.Config{}, effect)
 	r.must(svc.Handle("other", effect))
+	r.says(r.refused(svc).Error(), queue, "the queue is a stream")
+}
+
+func TestReadyNamesAQueueThatBecameAStream(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.declare(queue, rabbit.DeadLetterQueue(queue))
+	svc := r.service(r.box("test", 8, &events{}), router.Config{}, effect)
 	r.run(svc)
 	r.must(svc.Ready())
-	r.send(event("1", "effect"))
-	r.logged("the queue is a stream")
-	r.eventually("the service says so", func() bool { return svc.Ready() != nil })
-	r.says(svc.Ready().Error(), queue, "ended")
+
+	_, err := r.raw.QueueDelete(queue, false, false, false)
+	r.must(err)
+	_, err = r.raw.QueueDeclare(queue, true, false, false, false, amqp.Table{"x-queue-type": "stream"})
+	r.must(err)
+	r.eventually("the service says so", func() bool { return strings.Contains(fmt.Sprint(svc.Ready()), "is a stream") })
+	r.says(svc.Ready().Error(), queue)
 }

@@ -37,6 +37,15 @@ type Delivery struct {
 	Until context.Context //nolint:containedctx // belongs to the delivery
 	// Passage is nil unless the delivery is one of our Watermill subscriber.
 	Passage *Passage
+	// Parker is nil unless package rabbit consumed the delivery.
+	Parker Parker
+}
+
+// Parker lets other deliveries go on while one waits for the end of a broker alarm.
+type Parker interface {
+	// Park reports whether the broker blocks publishers before ctx ends. The delivery then gives up its worker and its
+	// share of the prefetch, within limits. Its handler must not run again.
+	Park(ctx context.Context) (blocked bool)
 }
 
 // Properties are the AMQP basic properties. An empty value is an absent one, as it is

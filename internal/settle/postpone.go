@@ -20,22 +20,24 @@ func (d *Delivery) notBefore(next decision) time.Time {
 	return time.Now().Add(wait)
 }
 
-// postpone sends a retry that came back early to the next retry queue. That is no attempt. If the queue refuses it,
-// the message is not postponed: it would block those behind it.
-func (d *Delivery) postpone() (postponed, acknowledge bool) {
+// postpone returns the step that sends a retry to the next retry queue if it came back early, or else nil. That is no
+// attempt. If the queue refuses it, the message is not postponed: it would block those behind it.
+func (d *Delivery) postpone() (step func() (postponed, acknowledge bool)) {
 	if d.facts.Attempts == 0 || len(d.config.Policy.Delays) == 0 {
-		return false, false
+		return nil
 	}
 	facts, early := wire.Early(d.message)
 	if !early {
-		return false, false
+		return nil
 	}
 
-	confirmed := d.publish("delayed retry", facts.LastError, publishTries, func(ctx context.Context) error {
-		_, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
-		return err
-	})
-	return confirmed || d.ctx.Err() != nil, confirmed
+	return func() (postponed, acknowledge bool) {
+		confirmed := d.publish("delayed retry", facts.LastError, publishTries, func(ctx context.Context) error {
+			_, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
+			return err
+		})
+		return confirmed || d.ctx.Err() != nil || d.parked, confirmed
+	}
 }
 
 // shutdownWait is the longest that inbox.RetryAfter holds up a shutdown.

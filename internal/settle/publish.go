@@ -112,12 +112,16 @@ func (d *Delivery) publish(what string, reason error, tries int, fn func(ctx con
 			limit = min(limit, firstConfirm)
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(d.ctx), limit)
-		err := fn(ctx)
+		err := d.publishOnce(ctx, fn)
 		cancel()
 		if err == nil {
 			return true
 		}
-		d.log().Error(what+" could not be published, the message is not acknowledged", "try", try, "err", err, "reason", reason)
+		level := slog.LevelError
+		if d.blocked && broker.ResultOf(err) != broker.Refused { // the connection has logged the alarm, once for all
+			level = slog.LevelDebug
+		}
+		d.log().Log(d.ctx, level, what+" could not be published, the message is not acknowledged", "try", try, "err", err, "reason", reason)
 		if broker.ResultOf(err) != broker.NotSent || errors.Is(err, broker.ErrClosed) {
 			failed++
 		}

@@ -37,6 +37,9 @@ type Delivery struct {
 	call      txn.Call // of the last run; nil unless the handler makes calls
 	lastError string   // of the last failed run, see txn.Attempt
 	position  Turn     // in its group; nil unless it is ordered
+
+	blocked bool // a broker alarm held up the last publish
+	parked  bool // one has held up any: the delivery may have no worker
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.
@@ -65,10 +68,11 @@ func (d *Delivery) Settle() {
 			d.settleAborted(recover())
 		}
 	}()
-	if postponed, ack := d.postpone(); postponed {
-		settled = true
-		d.message.Settle(ack)
-		return
+	if step := d.postpone(); step != nil {
+		if settled = true; d.leave(step) {
+			return
+		}
+		settled = false
 	}
 	for {
 		next, entered := decision{action: requeue}, time.Now()
@@ -83,9 +87,12 @@ func (d *Delivery) Settle() {
 		if next.action == retry && d.waitInPlace(next) || next.action == pause {
 			continue
 		}
-		ack := d.apply(next)
-		settled = true
-		d.message.Settle(ack)
+		if settled = true; next.action == ack {
+			d.message.Settle(true)
+		} else {
+			last := next // only this copy escapes
+			d.leave(func() (bool, bool) { return true, d.apply(last) })
+		}
 		return
 	}
 }

@@ -42,21 +42,20 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		return l.batchWithoutChannel(ds, func() error { return fn(ctx, ds, each) })
 	})
 	return func(ch *amqp.Channel) error {
-		const tag = "batch"
 		if err := ch.Qos(BatchPrefetch, 0, false); err != nil {
 			return fmt.Errorf("set prefetch: %w", err)
 		}
-		deliveries, err := ch.Consume(l.config.Queue, tag, false, false, false, false, nil)
-		if err != nil {
+		c := &batchConsumer{ch: ch, queue: l.config.Queue, parking: parking{grown: make(chan struct{}, 1)}}
+		if err := c.start(); err != nil {
 			return fmt.Errorf("consume from %q: %w", l.config.Queue, err)
 		}
 		a := &answers{to: ch}
 		var handling sync.WaitGroup
 		open := l.until(amqp.Delivery{Acknowledger: ch}) // with Config.Recovery, deliveries would go on
-		for d := range receive(open, deliveries) {
+		for d := range c.receive(open) {
 			a.take(d.DeliveryTag)
 			p := l.plain(d)
-			p.answers = a
+			p.answers, p.parking, p.spot.consumer = a, &c.parking, c.parking.consumer
 			handling.Go(func() { batcher.Settle(&p.message, l.config.Consumer, p) })
 		}
 		handling.Wait()
@@ -67,15 +66,35 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 	}, nil
 }
 
-// receive yields deliveries until ctx ends. It does not cancel the consumer, so a single active consumer stays
-// active until its channel is closed.
-func receive(ctx context.Context, deliveries <-chan amqp.Delivery) iter.Seq[amqp.Delivery] {
+// batchConsumer is the consumer of HandleBatch on one channel.
+type batchConsumer struct {
+	ch         *amqp.Channel
+	queue, tag string
+	deliveries <-chan amqp.Delivery
+	parking    parking
+}
+
+func (c *batchConsumer) start() (err error) {
+	c.parking.nextConsumer()
+	c.tag = fmt.Sprint("batch-", c.parking.consumer)
+	c.deliveries, err = c.ch.Consume(c.queue, c.tag, false, false, false, false, nil)
+	return err
+}
+
+// receive yields deliveries until ctx ends. It cancels a consumer only if all its deliveries are parked, so a single
+// active consumer stays active until its channel is closed.
+func (c *batchConsumer) receive(ctx context.Context) iter.Seq[amqp.Delivery] {
 	return func(yield func(amqp.Delivery) bool) {
 		for ctx.Err() == nil {
 			select {
-			case d, ok := <-deliveries:
+			case d, ok := <-c.deliveries:
 				if !ok || !yield(d) {
 					return
+				}
+			case <-c.parking.grown:
+				tag, deliveries := c.tag, c.deliveries
+				if c.parking.holds(BatchPrefetch) && (c.start() != nil || retire(c.ch, tag, deliveries) != nil) {
+					return // the channel is closed
 				}
 			case <-ctx.Done():
 			}

@@ -1,7 +1,6 @@
 package rabbit
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,10 +61,7 @@ func (f *confirmer) prepare(ctx context.Context, topic string, topology *Topolog
 	if exchange == "" && topology == nil {
 		return nil
 	}
-	name := exchange
-	if exchange == "" {
-		name = "queue " + topic
-	}
+	name := declaredName(topic, exchange)
 	if err := checkName("exchange", exchange); err != nil {
 		return err
 	}
@@ -85,9 +81,7 @@ func (f *confirmer) prepare(ctx context.Context, topic string, topology *Topolog
 	if topology != nil {
 		err = f.declareMissing(ctx, topic, topology)
 	} else {
-		err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-			return ch.ExchangeDeclarePassive(exchange, cmp.Or(f.config.Topics.ExchangeKind, "topic"), true, false, false, false, nil)
-		})
+		err = l.findExchange(ctx, exchange)
 	}
 	switch {
 	case isCode(err, amqp.NotFound) && !nodeIsDown(err):
@@ -104,6 +98,22 @@ func (f *confirmer) prepare(ctx context.Context, topic string, topology *Topolog
 	f.declared[name] = conn
 	f.mu.Unlock()
 	return nil
+}
+
+func declaredName(topic, exchange string) string {
+	if exchange == "" {
+		return "queue " + topic
+	}
+	return exchange
+}
+
+// forget makes prepare look again, if a publish has failed because its exchange or its queue was deleted.
+func (f *confirmer) forget(topic, exchange string, err error) {
+	if errors.Is(err, ErrNoExchange) || exchange == "" && errors.Is(err, ErrUnroutable) {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		delete(f.declared, declaredName(topic, exchange))
+	}
 }
 
 // ready returns the channel if a message can be sent at once.

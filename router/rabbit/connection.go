@@ -71,6 +71,8 @@ type Connection struct {
 	subscribers      atomic.Int32 // that are not closed
 	differing        sync.Map     // names of queues that were logged as different
 	subscriptions    sync.Map     // that run, as keys
+	letterQueues     sync.Map     // see findLetterQueue: their owners, by name
+	fanouts          sync.Map     // see sharesExchange: a routing key, by exchange
 	letters          stall.Meter
 }
 

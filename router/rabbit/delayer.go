@@ -54,7 +54,7 @@ var errForeign = broker.Refused.Errorf("it did not come from this package's Subs
 // wraps ErrNoQueue.
 func (d *Delayer) Check(ctx context.Context, queue string) error {
 	for _, step := range d.steps {
-		if err := d.queues.FindTopic(ctx, RetryQueue(queue, step)); err != nil {
+		if err := d.queues.wire.conn.findLetterQueue(ctx, RetryQueue(queue, step), queue); err != nil {
 			return fmt.Errorf("delayed retry of %q needs a retry queue for each step: %w", queue, err)
 		}
 	}

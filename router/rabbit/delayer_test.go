@@ -96,6 +96,13 @@ func TestDelayWithoutItsQueueIsAnError(t *testing.T) {
 	r.send(queue, everything())
 	msg := r.receive(msgs)
 	r.remove(rabbit.RetryQueue(queue, time.Minute))
+	if _, err := delayer.Delay(context.Background(), msg, time.Second); err != nil {
+		t.Errorf("the Topology has this queue: %v", err)
+	}
+	r.eventually("the retry waits", func() bool { return r.ready(rabbit.RetryQueue(queue, time.Minute)) == 1 })
+
+	delayer, err := rabbit.NewDelayer(r.publisher(rabbit.PublisherConfig{}), []time.Duration{time.Hour})
+	r.must(err)
 	if _, err := delayer.Delay(context.Background(), msg, time.Second); !errors.Is(err, rabbit.ErrUnroutable) {
 		t.Errorf("got %v", err)
 	}

@@ -23,6 +23,7 @@
 //
 //	connection lost                 it reconnects without limit; running handlers finish, and their messages come again
 //	queue deleted                   logged; it tries again, and declares the queue if there is a Topology
+//	other queue or exchange deleted declared again if there is a Topology; otherwise Ready names it
 //	handler nacks                   the message returns to its queue after a wait that grows
 //	Close, context cancelled        no new messages; handlers can finish within CloseTimeout
 //	message cannot be read at all   the client closes the connection; the log names the cause
@@ -31,7 +32,8 @@
 //	publish: queue full             ErrRefused
 //	publish: memory or disk alarm   waits for the Timeout, then ErrNotSent or ErrUnknown
 //	publish: connection lost        ErrUnknown if the message was sent already; otherwise the next connection sends it
-//	queue is a stream               refused, because a stream cannot take a message back
+//	alarm, and a message fails      it waits unacknowledged for its retry or dead letter; the others go on
+//	queue is a stream               refused at start, because a stream cannot take a message back
 //
 // See the guides for [Watermill and topologies], and for [a plain AMQP service].
 //

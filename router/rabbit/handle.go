@@ -124,7 +124,8 @@ func (c HandleConfig) topology() *Topology {
 
 // Handle makes the deliveries of your own consume loop idempotent. The returned func runs fn
 // inside a claim, settles the delivery, and returns when that is done. It acknowledges after
-// the commit, or when the broker has confirmed the retry or dead letter.
+// the commit, or when the broker has confirmed the retry or dead letter. While a broker alarm blocks
+// those, it returns early, and the delivery waits in the background. It still counts for the loop's prefetch.
 //
 //	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: "orders", Letters: pub}, pay)
 //	for d := range deliveries {
@@ -186,7 +187,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 		}
 	}
 	deadLetters := c.DeadLetterQueue(c.Queue)
-	switch err := l.letters.FindTopic(start, deadLetters); {
+	switch err := c.Letters.wire.conn.findLetterQueue(start, deadLetters, c.Queue); {
 	case errors.Is(err, ErrNoQueue):
 		return nil, driver.ConfigErrorf("rabbit.Handle", "messages that cannot be handled need a place: create the queue, or name another one in DeadLetterQueue: %w", err)
 	case err != nil:
@@ -205,6 +206,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	if err := l.settler.Register(ctx, consumer, described); err != nil {
 		return nil, err
 	}
+	c.Letters.wire.conn.publish.upkeep.add(l.needs())
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused
 	context.AfterFunc(ctx, func() { b.Ended(context.WithoutCancel(ctx), c.Consumer) })
 	return l, nil
@@ -216,6 +218,7 @@ type loop struct {
 	config  HandleConfig
 	letters *Publisher
 	settler *settle.Settler
+	parked  parking      // of Handle
 	nacks   atomic.Int64 // since the last ack
 	late    atomic.Int64 // answers on a channel that had died
 	left    sync.Once    // logged that deliveries stay unsettled
@@ -227,9 +230,10 @@ type loop struct {
 }
 
 func (l *loop) plain(d amqp.Delivery) *plain {
-	p := &plain{loop: l, d: d}
+	p := &plain{loop: l, d: d, parking: &l.parked, spot: spot{size: len(d.Body)}}
 	p.message.Context = l.until(d) //nolint:fatcontext // each message has a new one
 	p.message.Set(delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d))
+	p.message.Delivery.Parker = p
 	restore(&p.d, &p.message.Delivery)
 	return p
 }
@@ -281,9 +285,16 @@ type plain struct {
 	d       amqp.Delivery
 	message letter.Context
 	answers *answers // of HandleBatch; nil: the delivery is settled alone
+
+	parking  *parking
+	spot     spot
+	detached chan struct{} // see Detached
 }
 
-var _ settle.Message = (*plain)(nil)
+var (
+	_ settle.Message    = (*plain)(nil)
+	_ settle.Detachable = (*plain)(nil)
+)
 
 // forHandler returns a copy for one run: the next run and the dead letter need the delivery as it
 // came.
@@ -361,6 +372,8 @@ func (p *plain) with(ctx context.Context, f wire.Facts) *message.Message {
 // Settle implements settle.Message. After the shutdown nothing goes back to the queue: a loop
 // that still receives would get it again at once.
 func (p *plain) Settle(ack bool) {
+	defer p.parking.leave(&p.spot)
+
 	var err error
 	if ack {
 		p.nacks.Store(0)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // isLetter reports whether a message is a retry, dead letter or redrive. A wrapper may have replaced one context.
@@ -25,9 +26,7 @@ func isRedrive(msg *message.Message) bool {
 }
 
 // noRoute reports whether it is certain that no queue has the message.
-func noRoute(err error) bool {
-	return errors.Is(err, ErrUnroutable) || errors.Is(err, ErrNoExchange) || errors.Is(err, ErrNoQueue)
-}
+func noRoute(err error) bool { return errors.Is(err, broker.ErrNoRoute) }
 
 // reroute sends the letters that reached no queue by their second route, and updates errs.
 func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
@@ -37,6 +36,19 @@ func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*messag
 		}
 		if err := p.send(ctx, topics[i:i+1], msgs[i:i+1], true)[0]; !noRoute(err) {
 			errs[i] = err
+		}
+	}
+}
+
+// redeclare sends the letters again whose queue was deleted, if a consumer's Topology has it, and updates errs.
+func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
+	conn := p.wire.conn
+	for i, msg := range msgs {
+		if !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) {
+			continue
+		}
+		if conn.consume.upkeep.restore(ctx, topics[i]) || conn.publish.upkeep.restore(ctx, topics[i]) {
+			errs[i] = p.send(ctx, topics[i:i+1], msgs[i:i+1], !isRedrive(msg))[0]
 		}
 	}
 }

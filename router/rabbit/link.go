@@ -36,6 +36,7 @@ type link struct {
 	stop      context.CancelFunc
 	dialer    nodes.Dialer
 	outage    stall.Meter
+	upkeep    *upkeep
 
 	mu      sync.Mutex
 	started bool
@@ -50,6 +51,7 @@ type link struct {
 
 func newLink(c *Connection, d Direction) *link {
 	l := &link{owner: c, direction: d, changed: make(chan struct{}), done: make(chan struct{})}
+	l.upkeep = &upkeep{link: l, repairing: make(chan struct{}, 1)}
 	l.dialer = nodes.Dialer{
 		URLs: c.urls, Timeout: c.config.DialTimeout, Config: func() amqp.Config { return c.clientConfig(d) },
 	}

@@ -2,6 +2,7 @@ package rabbit
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -41,7 +42,7 @@ type holdable struct {
 	*plain
 
 	fn    func(ctx context.Context, d amqp.Delivery) error
-	acked bool
+	acked atomic.Bool // a parked delivery is settled after SettleInTurn has returned
 }
 
 // Held implements settle.Holdable.
@@ -73,13 +74,15 @@ func (h *holdable) Revive(held letter.Held) (settle.Holdable, error) {
 func (h *holdable) SettleInTurn(t settle.Turn) bool {
 	handle := func(ctx context.Context) error { return h.fn(ctx, h.forHandler()) }
 	h.settler.Delivery(&h.message, h.config.Consumer, h, handle).SettleInTurn(t)
-	return h.acked
+	return h.acked.Load()
 }
 
 // Settle implements settle.Message.
 func (h *holdable) Settle(ack bool) {
-	h.acked = ack
-	if h.d.Acknowledger != nil {
-		h.plain.Settle(ack)
+	h.acked.Store(ack)
+	if h.d.Acknowledger == nil {
+		h.parking.leave(&h.spot)
+		return
 	}
+	h.plain.Settle(ack)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -120,6 +121,7 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 
 	errs = p.send(ctx, topics, msgs, false)
 	p.reroute(ctx, topics, msgs, errs)
+	p.redeclare(ctx, topics, msgs, errs)
 	return errs
 }
 
@@ -167,6 +169,7 @@ func (p *Publisher) send(ctx context.Context, topics []string, msgs []*message.M
 			p.wire.each(ctx, out[i:i+1], errs[i:i+1])
 		}
 		if errs[i] != nil {
+			p.wire.forget(topics[i], out[i].exchange, errs[i])
 			errs[i] = &PublishError{Topic: topics[i], MessageUUID: msg.UUID, Err: errs[i]}
 		}
 	}
@@ -220,15 +223,23 @@ func (p *Publisher) Shared() *Publisher {
 // that are queues, it looks for the queue. The error then wraps ErrNoQueue. Package middleware
 // finds missing dead letter queues with it.
 func (p *Publisher) FindTopic(ctx context.Context, topic string) error {
-	if p.queues {
-		return p.wire.conn.publish.find(ctx, topic)
+	owner, usual := strings.CutSuffix(topic, DeadLetterQueue(""))
+	if !usual {
+		owner = ""
 	}
 
-	err := p.findRoute(ctx, topic)
-	if noRoute(err) && letter.IsQueue(ctx, topic) && p.wire.conn.publish.find(ctx, topic) == nil {
-		return nil
+	switch deadLetters := letter.IsQueue(ctx, topic); {
+	case p.queues && deadLetters:
+		return p.wire.conn.findLetterQueue(ctx, topic, owner)
+	case p.queues:
+		return p.wire.conn.publish.find(ctx, topic)
+	default:
+		err := p.findRoute(ctx, topic)
+		if noRoute(err) && deadLetters && p.wire.conn.findLetterQueue(ctx, topic, owner) == nil {
+			return nil
+		}
+		return err
 	}
-	return err
 }
 
 func (p *Publisher) findRoute(ctx context.Context, topic string) error {

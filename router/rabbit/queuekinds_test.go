@@ -14,17 +14,18 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-func TestStreamOffsetEndsOnlyTheConsumerOfAStream(t *testing.T) {
+func TestOnlyAStreamIsRefusedAsAStream(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	for _, kind := range []string{"quorum", "classic", "stream"} {
 		q := r.queue(amqp.Table{"x-queue-type": kind})
-		msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), q)
 		r.send(q, amqp.Publishing{Headers: amqp.Table{"x-stream-offset": int64(7)}})
+		msgs, err := r.subscriber(rabbit.SubscriberConfig{}).Subscribe(t.Context(), q)
 
 		if kind == "stream" {
-			r.eventually("it is refused", func() bool { return r.log.Count("the queue is a stream") == 1 })
+			r.says(fmt.Sprint(err), q, "the queue is a stream")
 		} else {
+			r.must(err)
 			r.receive(msgs).Ack()
 		}
 	}

@@ -49,8 +49,15 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		return nil, s.explain(err)
 	}
 	ses.until = whileOpen(s.stopping, ses.ch, nil)
+	if s.isStream(ctx, ses) {
+		go ses.end()
+		return nil, s.explain(errStream)
+	}
 	return ses, nil
 }
+
+var errStream = errors.New("the queue is a stream, and a stream cannot take a message back: " +
+	"use a quorum queue or a classic queue")
 
 var consumerNumber atomic.Uint64
 
@@ -67,9 +74,7 @@ func (s *subscription) startConsumer(ch *amqp.Channel) (tag string, deliveries <
 	return tag, deliveries, err
 }
 
-// widen replaces the consumer by one with another prefetch, see harmless and resize. If the old one gets
-// another delivery meanwhile, that goes back before any of the new consumer is taken: an ack
-// for several deliveries must not include it.
+// widen replaces the consumer by one with a new prefetch, see harmless, resize and parking.
 func (s *subscription) widen(ses *session) error {
 	ctx, cancel := context.WithTimeout(s.stopping, s.owner.config.StartTimeout)
 	defer cancel()
@@ -82,16 +87,11 @@ func (s *subscription) widen(ses *session) error {
 		if tag, deliveries, err = s.startConsumer(ses.ch); err != nil {
 			return err
 		}
-		if err = ses.ch.Cancel(ses.tag, false); err != nil {
-			return err
-		}
-		for d := range ses.deliveries { // closed by Cancel
-			_ = d.Nack(false, true)
-		}
-		return nil
+		return retire(ses.ch, ses.tag, ses.deliveries)
 	}, nil)
 	if err == nil {
 		ses.tag, ses.deliveries = tag, deliveries
+		s.parking.nextConsumer()
 	}
 	return err
 }
@@ -101,11 +101,11 @@ func (s *subscription) widen(ses *session) error {
 //
 // AMQP does not tell the type of a queue. But a stream reports no consumers, although the session is one, and it
 // refuses a consumer without a prefetch limit. The count comes first, because asking for it takes no message.
-func (s *subscription) isStream(ses *session) bool {
+func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 	if ses.noStream {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ses.until, s.owner.config.StartTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.owner.config.StartTimeout)
 	defer cancel()
 
 	err := s.owner.conn.consume.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {

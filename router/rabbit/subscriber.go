@@ -171,7 +171,11 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
 	}
 	sub := newSubscription(ctx, s, topic, queue)
-	ses, err := sub.open(start)
+	var ses *session
+	needs, err := sub.needs(start)
+	if err == nil {
+		ses, err = sub.open(start)
+	}
 	if err != nil {
 		sub.stop()
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
@@ -187,6 +191,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		ses.end()
 		return nil, fmt.Errorf("subscribe to %q: subscriber: %w", topic, ErrClosed)
 	}
+	s.conn.consume.upkeep.add(needs)
 	return sub.out, nil
 }
 

@@ -28,6 +28,7 @@ type subscription struct {
 	out          chan *message.Message
 	items        chan *item
 	lanes        lanes
+	parking      parking
 	workers      sync.WaitGroup
 	sessions     sync.WaitGroup // that are ending
 	running      atomic.Int64   // handlers
@@ -55,13 +56,15 @@ type subscription struct {
 
 // item is one delivery in this process.
 type item struct {
-	session *session
-	tag     uint64
-	msg     *message.Message
-	ctx     letter.Context // of msg
-	cancel  context.CancelFunc
-	lane    string
-	passage letter.Passage
+	subscription *subscription
+	session      *session
+	tag          uint64
+	msg          *message.Message
+	ctx          letter.Context // of msg
+	cancel       context.CancelFunc
+	lane         string
+	passage      letter.Passage
+	spot         spot
 }
 
 func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *subscription {
@@ -69,7 +72,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
 		out: make(chan *message.Message), items: make(chan *item), lanes: lanes{waiting: make(map[string][]*item)},
-		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered,
+		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, parking: parking{grown: make(chan struct{}, 1)},
 		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax),
 	}
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
@@ -102,6 +105,7 @@ func (s *subscription) run(ses *session) {
 // false if the subscription stops.
 func (s *subscription) consume(ses *session) (lost bool) {
 	s.alive.Note(nil)
+	s.parking.nextConsumer()
 	go s.probe(ses)
 
 	for {
@@ -112,13 +116,16 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			if s.careful && s.widen(ses) != nil {
 				return s.stopping.Err() == nil
 			}
+		case <-s.parking.grown:
+			if s.crowded() && s.widen(ses) != nil {
+				return s.stopping.Err() == nil
+			}
 		case d, ok := <-ses.deliveries:
 			if !ok {
 				return true
 			}
-			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses) {
-				s.log.Error("the queue is a stream, and a stream cannot take a message back: use a quorum queue or a classic queue")
-				return false
+			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses.until, ses) {
+				return true // open did not find it out, and will now
 			}
 			it := s.take(ses, &d)
 			if resized := s.resize(len(d.Body)); s.careful && s.harmless(&it.ctx.Delivery) || !s.careful && resized {
@@ -133,7 +140,7 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			select {
 			case s.items <- it:
 			case <-ses.until.Done():
-				s.inOrder(it, func(it *item) { s.settle(it, false) })
+				s.inOrder(it, func(it *item) bool { s.settle(it, false); return true })
 			}
 		}
 	}
@@ -144,9 +151,10 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	ses.take(d.DeliveryTag)
 	ses.active.Store(true)
 	s.alive.Note(nil)
-	it := &item{session: ses, tag: d.DeliveryTag}
+	it := &item{subscription: s, session: ses, tag: d.DeliveryTag, spot: spot{consumer: s.parking.consumer, size: len(d.Body)}}
 	it.ctx.Set(delivered(ses.until, s.owner.conn.vhost, s.queue, d))
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
+	it.ctx.Delivery.Parker = it
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {
@@ -176,23 +184,38 @@ func protect(f func() error) (err error) {
 
 func (s *subscription) work() {
 	for it := range s.items {
-		s.inOrder(it, s.handle)
-	}
-}
-
-// inOrder calls f for an item, and then for those behind it in its lane.
-func (s *subscription) inOrder(it *item, f func(*item)) {
-	for it != nil {
-		f(it)
-		if s.owner.config.OrderBy == nil {
+		if !s.inOrder(it, s.handle) {
 			return
 		}
-		it = s.lanes.next(it)
 	}
 }
 
-// handle delivers one message, and settles it as its handler says.
-func (s *subscription) handle(it *item) {
+// inOrder calls f for an item, and then for those behind it in its lane. It returns false as soon as f does.
+func (s *subscription) inOrder(it *item, f func(*item) bool) bool {
+	for ; it != nil; it = s.behind(it) {
+		if !f(it) {
+			return false
+		}
+	}
+	return true
+}
+
+// behind returns the next item of a lane, or nil.
+func (s *subscription) behind(it *item) *item {
+	if s.owner.config.OrderBy == nil {
+		return nil
+	}
+	return s.lanes.next(it)
+}
+
+// handle returns false if the item was parked meanwhile: another worker has then replaced this one.
+func (s *subscription) handle(it *item) bool {
+	s.deliver(it)
+	return !s.parking.leave(&it.spot)
+}
+
+// deliver delivers one message, and settles it as its handler says.
+func (s *subscription) deliver(it *item) {
 	until := it.session.until
 	if until.Err() != nil {
 		s.settle(it, false)

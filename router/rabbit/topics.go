@@ -26,8 +26,8 @@ import (
 type Topics struct {
 	// Exchange that a topic is published to. Empty is the default exchange.
 	Exchange func(topic string) string
-	// ExchangeKind for declaring: fanout, topic, direct or headers. Empty for the default
-	// exchange.
+	// ExchangeKind for declaring: fanout, topic, direct or headers. An exchange that exists with another kind is used
+	// as it is, unless that would misroute messages. Empty declares no exchange.
 	ExchangeKind string
 	// RoutingKey that a topic is published with.
 	RoutingKey func(topic string) string

@@ -27,7 +27,8 @@ import (
 //	orders.retry.5s    quorum, for each step: waits that long, then back to orders, at least once
 //
 // Dead letters go through the default exchange, so no exchange or binding can be missing.
-// Queues that exist are never changed. If one has other arguments, that is logged once.
+// Queues and exchanges that exist are never changed. If a queue has other arguments, that is logged once. What is
+// deleted while a consumer runs is declared again within about 10 s, and so is its binding.
 //
 // With RabbitMQ 3.10 to 3.13, dead letters are safe only with the feature flag stream_queue:
 // rabbitmqctl enable_feature_flag stream_queue. New clusters have it. See
@@ -120,6 +121,14 @@ func (t *Topology) queues(name string, server int) []queue {
 	return qs
 }
 
+// letterQueues names the dead letter queue and the retry queues of a queue.
+func (t *Topology) letterQueues(name string) (names []string) {
+	for _, q := range t.queues(name, 0)[1:] {
+		names = append(names, q.name)
+	}
+	return names
+}
+
 // limit sets a delivery limit. Brokers before 4.0 have none by default. They accept -1, and
 // then drop a message at its first return.
 func limit(args amqp.Table, n int, server int) {
@@ -149,12 +158,11 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 			return err
 		}
 	}
+	var key string
 	if exchange != "" {
-		err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-			return ch.ExchangeDeclare(exchange, topics.ExchangeKind, true, false, false, false, nil)
-		})
-		if err != nil {
-			return fmt.Errorf("declare exchange %q as %s: %w", exchange, topics.ExchangeKind, err)
+		var err error
+		if key, err = l.declareExchange(ctx, topics, topic, consume); err != nil {
+			return err
 		}
 	}
 	if name == "" {
@@ -170,7 +178,7 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 		return nil
 	}
 	err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-		return ch.QueueBind(name, topics.BindingKey(topic), exchange, false, nil)
+		return ch.QueueBind(name, key, exchange, false, nil)
 	})
 	if err != nil {
 		return fmt.Errorf("bind queue %q to exchange %q: %w", name, exchange, err)
@@ -178,7 +186,8 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 	return nil
 }
 
-func (t *Topology) declareQueues(ctx context.Context, l *link, name string) error {
+// declareQueues declares a queue with its dead letter queue and its retry queues, or only some of them.
+func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only ...string) error {
 	var server int
 	if err := l.onChannel(ctx, func(conn *amqp.Connection, _ *amqp.Channel) error {
 		server = majorOf(conn.Properties["version"])
@@ -186,7 +195,7 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string) erro
 	}); err != nil {
 		return fmt.Errorf("declare queue %q: %w", name, err)
 	}
-	all := t.queues(name, server)
+	all := slices.DeleteFunc(t.queues(name, server), func(q queue) bool { return len(only) > 0 && !slices.Contains(only, q.name) })
 	for _, q := range all {
 		if err := checkName("queue", q.name); err != nil {
 			return err
@@ -233,6 +242,16 @@ func (l *link) find(ctx context.Context, name string) error {
 	if errors.Is(err, errHidden) {
 		l.owner.config.Logger.Info("cannot check that the queue exists, assuming it does", "queue", name, "err", err)
 		return nil
+	}
+	return err
+}
+
+// findLetterQueue is find for the retries or dead letters of owner, which is empty if that queue is not known. Ready
+// reports it if it is deleted later.
+func (c *Connection) findLetterQueue(ctx context.Context, name, owner string) error {
+	err := c.publish.find(ctx, name)
+	if err == nil {
+		c.letterQueues.Store(name, owner)
 	}
 	return err
 }

@@ -1,0 +1,104 @@
+package rabbit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+// otherKind reads the kind of an existing exchange from the broker's refusal to declare it. AMQP cannot ask for it.
+var otherKind = regexp.MustCompile(`^PRECONDITION_FAILED - inequivalent arg 'type'(?:.* but current is '([^']+)'$)?`)
+
+// declareExchange declares the exchange of a topic, or accepts the one that exists. It returns the key with which a
+// consumer binds to it.
+func (l *link) declareExchange(ctx context.Context, topics Topics, topic string, consume bool) (key string, err error) {
+	name := topics.Exchange(topic)
+	if consume {
+		key = topics.BindingKey(topic)
+	}
+
+	if topics.ExchangeKind == "" { // the broker would close the connection
+		if err = l.findExchange(ctx, name); isCode(err, amqp.NotFound) {
+			err = fmt.Errorf("exchange %q: %w: create it, or set Topics.ExchangeKind to have it declared", name, ErrNoExchange)
+		}
+		return key, err
+	}
+
+	err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+		return ch.ExchangeDeclare(name, topics.ExchangeKind, true, false, false, false, nil)
+	})
+	if err == nil {
+		return key, nil
+	}
+
+	refusal, _ := errors.AsType[*amqp.Error](err)
+	if (isCode(err, amqp.PreconditionFailed) || isCode(err, amqp.AccessRefused)) && l.findExchange(ctx, name) == nil {
+		switch kind := otherKind.FindStringSubmatch(refusal.Reason); {
+		case kind == nil: // it has other arguments, or another owner
+			return key, nil
+		case kind[1] != "": // or the broker cut off its text
+			return l.owner.adapt(topics, topic, kind[1], key, consume)
+		}
+	}
+	return "", fmt.Errorf("declare exchange %q as %s: %w", name, topics.ExchangeKind, err)
+}
+
+func (l *link) findExchange(ctx context.Context, name string) error {
+	return l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error { return lookForExchange(ch, name) })
+}
+
+func lookForExchange(ch *amqp.Channel, name string) error {
+	return ch.ExchangeDeclarePassive(name, amqp.ExchangeTopic, true, false, false, false, nil) // only the name counts
+}
+
+// adapt returns the binding key for an exchange of another kind than ExchangeKind. It refuses one that would give a
+// queue other messages than Topics says.
+func (c *Connection) adapt(topics Topics, topic, kind, key string, consume bool) (string, error) {
+	wanted := topics.ExchangeKind
+	wantsAll := wanted == amqp.ExchangeFanout && key == "" || wanted == amqp.ExchangeTopic && key == "#"
+	pattern := slices.ContainsFunc(strings.Split(key, "."), func(word string) bool { return word == "*" || word == "#" })
+
+	var fault string
+	switch {
+	case kind == amqp.ExchangeFanout:
+		if !wantsAll && c.sharesExchange(topics, topic) {
+			fault = "its queues would get the messages of other topics, too: give each topic its own exchange in Topics.Exchange"
+		}
+	case !consume: // the broker returns what it cannot route
+	case kind == amqp.ExchangeTopic && wantsAll:
+		key = "#"
+	case kind != amqp.ExchangeTopic && kind != amqp.ExchangeDirect:
+		fault = "a key does not say which messages the queue gets: bind it yourself, and declare nothing (NoDeclare, or no Topology)"
+	case wantsAll:
+		fault = "the queue would miss messages that have a routing key: set Topics.BindingKey to that of the producers"
+	case pattern && (kind == amqp.ExchangeTopic) != (wanted == amqp.ExchangeTopic):
+		fault = fmt.Sprintf("%q is a pattern for only one of them: use keys without * and #", key)
+	}
+	if fault == "" {
+		return key, nil
+	}
+
+	return "", fmt.Errorf("exchange %q exists as %s, not %s, and %s; if its routing is right, set Topics.ExchangeKind to %[2]q",
+		topics.Exchange(topic), kind, wanted, fault)
+}
+
+// sharesExchange reports whether only routing keys tell the topic from others on its exchange: from one that this
+// connection has used, or from one with a similar name.
+func (c *Connection) sharesExchange(topics Topics, topic string) (shared bool) {
+	exchange, key := topics.Exchange(topic), topics.RoutingKey(topic)
+	if first, _ := c.fanouts.LoadOrStore(exchange, key); first != key {
+		return true
+	}
+
+	_ = protect(func() error { // the user's funcs may know only real topics
+		other := topic + "2"
+		shared = topics.Exchange(other) == exchange && topics.RoutingKey(other) != key
+		return nil
+	})
+	return shared
+}

@@ -1,0 +1,110 @@
+package rabbit
+
+import (
+	"context"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+// repairTimeout limits the declaring of what was deleted.
+const repairTimeout = 30 * time.Second
+
+// needs is what one consumer needs on the broker besides its queue, see upkeep.
+type needs struct {
+	until         context.Context // ends with the consumer
+	queue         string
+	exchange, key string // of its binding; empty if it has none, or if the exchange was never seen
+
+	// Only with a Topology:
+	queues  []string // for its retries and dead letters
+	declare func(ctx context.Context) error
+}
+
+// needs returns those of a subscription that was prepared.
+func (s *subscription) needs(ctx context.Context) (n *needs, err error) {
+	l, topics, t := s.owner.conn.consume, s.owner.config.Topics, s.owner.config.Topology
+	n = &needs{until: s.stopping, queue: s.queue, exchange: topics.Exchange(s.topic)}
+	if t == nil {
+		if n.exchange != "" && l.findExchange(ctx, n.exchange) != nil { // operators have bound the queue elsewhere
+			n.exchange = ""
+		}
+		return n, nil
+	}
+
+	n.queues = t.letterQueues(s.queue)
+	n.declare = func(ctx context.Context) error { return t.declare(ctx, l, topics, s.topic, true) }
+	if n.exchange != "" {
+		n.key, err = l.declareExchange(ctx, topics, s.topic, true)
+	}
+	return n, err
+}
+
+// needs returns those of a consume loop. Its own queue is left to it: it may declare that with other arguments.
+func (l *loop) needs() *needs {
+	n := &needs{until: l.ctx, queue: l.config.Queue}
+	if t := l.config.topology(); t != nil {
+		n.queues = t.letterQueues(n.queue)
+		n.declare = func(ctx context.Context) error {
+			return t.declareQueues(ctx, l.letters.wire.conn.publish, n.queue, n.queues...)
+		}
+	}
+	return n
+}
+
+// deleted names something that Topology has declared and is gone, or returns "". AMQP cannot ask for a binding, so
+// that is always declared again.
+func (n *needs) deleted(in *inspection) string {
+	for _, name := range n.queues {
+		if in.lacksQueue(name) {
+			return name
+		}
+	}
+
+	bind := func(ch *amqp.Channel) error { return ch.QueueBind(n.queue, n.key, n.exchange, false, nil) }
+	switch {
+	case n.exchange == "" || n.until.Err() != nil || !in.notFound(bind):
+		return ""
+	case in.lacksQueue(n.queue): // the subscription declares it when it opens its consumer again
+		return ""
+	}
+	return n.exchange
+}
+
+// inspection asks one connection for queues and exchanges, on one channel as long as all exist.
+type inspection struct {
+	conn    *amqp.Connection
+	ch      *amqp.Channel
+	present map[string]bool // queues
+}
+
+// notFound reports whether the broker answers that something does not exist. Other failures prove nothing.
+func (in *inspection) notFound(ask func(ch *amqp.Channel) error) bool {
+	if in.ch == nil {
+		var err error
+		if in.ch, err = in.conn.Channel(); err != nil {
+			return false
+		}
+	}
+
+	err := ask(in.ch)
+	if err != nil {
+		in.close()
+	}
+	return isCode(err, amqp.NotFound) && !nodeIsDown(err)
+}
+
+func (in *inspection) lacksQueue(name string) bool {
+	in.present[name] = in.present[name] || !in.notFound(func(ch *amqp.Channel) error {
+		_, err := ch.QueueDeclarePassive(name, true, false, false, false, nil)
+		return err
+	})
+	return !in.present[name]
+}
+
+func (in *inspection) close() {
+	if in.ch != nil {
+		_ = in.ch.Close()
+		in.ch = nil
+	}
+}

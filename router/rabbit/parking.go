@@ -1,0 +1,171 @@
+package rabbit
+
+import (
+	"context"
+	"sync"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+// The limits of the parked deliveries of one queue. Each has goroutines, besides its body.
+const (
+	parkedMessages = 5000
+	parkedBytes    = 64 << 20
+)
+
+// parking counts the deliveries of a queue that wait for the end of a broker alarm, to publish their retry or dead
+// letter. They stay unacknowledged, but give up their worker and their share of the prefetch: it is draining that ends
+// an alarm.
+//
+// The broker limits the prefetch of each consumer. So a consumer that is full of them is replaced, on the same channel.
+type parking struct {
+	grown chan struct{} // has a place for one signal
+
+	mu              sync.Mutex
+	messages, bytes int
+	consumer        int // numbers the consumers; only the goroutine that takes deliveries changes it
+	held            int // of the messages, those of the present consumer
+}
+
+// spot is the state of one delivery in a parking.
+type spot struct {
+	consumer, size int
+
+	mu           sync.Mutex
+	parked, left bool
+}
+
+// enter parks a delivery and calls free, unless it is settled or parked already, or a limit is reached.
+func (p *parking) enter(s *spot, free func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if s.parked || s.left || p.messages >= parkedMessages || p.bytes >= parkedBytes {
+		return
+	}
+	s.parked = true
+	p.count(s, 1)
+	free()
+
+	select {
+	case p.grown <- struct{}{}:
+	default:
+	}
+}
+
+// leave ends the time in which a delivery can be parked, and reports whether it was.
+func (p *parking) leave(s *spot) (parked bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if s.left = true; s.parked {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.count(s, -1)
+	}
+	return s.parked
+}
+
+func (p *parking) count(s *spot, n int) {
+	p.messages, p.bytes = p.messages+n, p.bytes+n*s.size
+	if s.consumer == p.consumer {
+		p.held += n
+	}
+}
+
+// holds reports whether at least n deliveries of the present consumer are parked.
+func (p *parking) holds(n int) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.held >= n
+}
+
+// nextConsumer notes that further deliveries come from a new consumer.
+func (p *parking) nextConsumer() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.consumer, p.held = p.consumer+1, 0
+}
+
+// retire cancels a consumer that has a successor on its channel. What it got meanwhile goes back, before any delivery
+// of the successor is taken: an ack for several deliveries must not include it.
+func retire(ch *amqp.Channel, tag string, deliveries <-chan amqp.Delivery) error {
+	if err := ch.Cancel(tag, false); err != nil {
+		return err
+	}
+	for d := range deliveries { // closed by Cancel
+		_ = d.Nack(false, true)
+	}
+	return nil
+}
+
+// awaitBlocked reports whether the broker blocks this link before ctx ends. It does not connect.
+func (l *link) awaitBlocked(ctx context.Context) bool {
+	for {
+		l.mu.Lock()
+		blocked, changed := l.blocked != "", l.changed
+		l.mu.Unlock()
+		if blocked {
+			return true
+		}
+
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// Park implements letter.Parker. A new worker takes the place of this one, and its lane.
+func (it *item) Park(ctx context.Context) bool {
+	s := it.subscription
+	if !s.owner.conn.publish.awaitBlocked(ctx) {
+		return false
+	}
+
+	s.parking.enter(&it.spot, func() {
+		s.workers.Go(func() {
+			if s.inOrder(s.behind(it), s.handle) {
+				s.work()
+			}
+		})
+	})
+	return true
+}
+
+// crowded reports whether parked deliveries leave the consumer too little of its prefetch. An ordered one is replaced
+// only when it has no others, which could be overtaken.
+func (s *subscription) crowded() bool {
+	switch {
+	case s.careful:
+		return s.parking.holds(1)
+	case s.ordered:
+		return s.parking.holds(s.prefetch)
+	}
+	return s.parking.holds((s.prefetch + 1) / 2)
+}
+
+// Park implements letter.Parker. The func of Handle returns then.
+func (p *plain) Park(ctx context.Context) bool {
+	if !p.letters.wire.conn.publish.awaitBlocked(ctx) {
+		return false
+	}
+
+	p.parking.enter(&p.spot, func() {
+		if p.detached != nil {
+			close(p.detached)
+		}
+	})
+	return true
+}
+
+// Detached implements settle.Detachable. In HandleBatch, each delivery has a goroutine already.
+func (p *plain) Detached() <-chan struct{} {
+	if p.answers == nil && p.detached == nil {
+		p.detached = make(chan struct{})
+	}
+	return p.detached
+}

@@ -1,0 +1,148 @@
+package rabbit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
+)
+
+// upkeepEvery is how often a link looks for what its consumers need.
+const upkeepEvery = 8 * time.Second
+
+// upkeep notices queues, exchanges and bindings that are deleted while consumers run. It declares those of a Topology
+// again, and keeps the others for Ready.
+type upkeep struct {
+	link      *link
+	repairing chan struct{} // a semaphore
+	start     sync.Once
+
+	mu        sync.Mutex
+	consumers []*needs
+	missing   error
+}
+
+// add watches the needs of a consumer until it ends.
+func (u *upkeep) add(n *needs) {
+	u.mu.Lock()
+	u.consumers = append(u.consumers, n)
+	u.mu.Unlock()
+
+	context.AfterFunc(n.until, func() {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		u.consumers = slices.DeleteFunc(u.consumers, func(other *needs) bool { return other == n })
+	})
+	u.start.Do(func() { go u.run() })
+}
+
+func (u *upkeep) running() []*needs {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return slices.Clone(u.consumers)
+}
+
+// fault returns what was missing at the last check.
+func (u *upkeep) fault() error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.missing
+}
+
+func (u *upkeep) run() {
+	for backoff.Sleep(u.link.ctx, upkeepEvery) == nil {
+		if !u.link.open() {
+			continue
+		}
+		conn, err := u.link.get(u.link.ctx)
+		if err != nil {
+			continue
+		}
+
+		missing := u.check(conn)
+		if missing != nil && u.fault() == nil {
+			u.link.owner.config.Logger.Error("consumers need what is missing on the broker", "err", missing)
+		}
+
+		u.mu.Lock()
+		u.missing = missing
+		u.mu.Unlock()
+	}
+}
+
+// check repairs what it may, and returns what is still missing.
+func (u *upkeep) check(conn *amqp.Connection) error {
+	in := &inspection{conn: conn, present: make(map[string]bool)}
+	defer in.close()
+
+	var errs []error
+	consumers := u.running()
+	for _, n := range consumers {
+		if n.declare != nil {
+			if name := n.deleted(in); name != "" {
+				errs = append(errs, u.repair(n.until, n, name))
+			}
+		} else if n.exchange != "" && in.notFound(func(ch *amqp.Channel) error { return lookForExchange(ch, n.exchange) }) {
+			errs = append(errs, fmt.Errorf("exchange %q was deleted: create it again, and bind %q to it", n.exchange, n.queue))
+		}
+	}
+
+	found := make(map[string]bool)
+	for name, owner := range u.link.owner.letterQueues.Range {
+		if slices.ContainsFunc(consumers, func(n *needs) bool { return owner == n.queue || owner == "" }) {
+			found[fmt.Sprint(name)] = true
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(found)) {
+		if in.lacksQueue(name) {
+			errs = append(errs, fmt.Errorf("queue %q for retries or dead letters was deleted: create it again", name))
+		}
+	}
+
+	return errors.Join(errs...)
+}
+
+// repair declares all that a consumer needs, because name was deleted.
+func (u *upkeep) repair(ctx context.Context, n *needs, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
+	defer cancel()
+
+	if err := n.declare(ctx); err != nil {
+		if n.until.Err() != nil {
+			return nil
+		}
+		return fmt.Errorf("%q was deleted, and cannot be declared again: %w", name, err)
+	}
+
+	u.link.owner.config.Logger.Warn("a queue or exchange was deleted, and is declared again", "name", name, "queue", n.queue)
+	return nil
+}
+
+// restore declares a consumer's queue for retries or dead letters at once, and reports whether it exists now.
+func (u *upkeep) restore(ctx context.Context, name string) bool {
+	consumers := u.running()
+	i := slices.IndexFunc(consumers, func(n *needs) bool { return slices.Contains(n.queues, name) })
+	if i < 0 {
+		return false
+	}
+
+	select {
+	case u.repairing <- struct{}{}:
+		defer func() { <-u.repairing }()
+	case <-ctx.Done():
+		return false
+	}
+
+	_, err := u.link.declared(ctx, name)
+	if errors.Is(err, ErrNoQueue) {
+		err = u.repair(ctx, consumers[i], name)
+	}
+	return err == nil
+}
