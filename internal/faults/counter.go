@@ -2,7 +2,7 @@ package faults
 
 import "sync"
 
-// Counter counts effects outside of the database. It is public as sekalitest.Counter.
+// Counter counts effects outside of the database. It is the underlying type of sekalitest.Counter.
 type Counter struct {
 	mu   sync.Mutex
 	wire *wire // of the test

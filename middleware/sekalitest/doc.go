@@ -1,5 +1,5 @@
 // Package sekalitest tests that a handler takes effect once, whatever happens to its connection and
-// however often its message is delivered. The test needs no assertion:
+// however often its message is delivered. For a service.App, use package servicetest. The test needs no assertion:
 //
 //	func TestStockTakesEffectOnce(t *testing.T) {
 //		shop := sekalitest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Migrate, pginbox.Open, `
@@ -26,7 +26,7 @@
 // # Limits
 //
 // The kit sees one database, and one message or batch. It does not find a mistake that shows only when different
-// messages are handled at the same time.
+// messages are handled at the same time. Package servicetest does.
 //
 // See the [guide].
 //

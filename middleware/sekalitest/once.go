@@ -18,13 +18,6 @@ type Handler[M any] interface {
 		~func(ctx context.Context, msgs M, each []context.Context) error
 }
 
-// Counter counts effects outside of the database: mails, calls to other services, messages that are not sent through an
-// outbox. The zero value is ready for use. Tests that run in parallel need one each.
-//
-// Let the fake that your test gives to the handler call Add(key). If the other service recognises requests that are sent
-// again, pass the key by which it does that: effects with the same key count once. Otherwise pass "".
-type Counter = faults.Counter
-
 // Once tests that the message takes effect once, whatever happens to the connection and however often
 // the broker delivers the message. It needs no assertion. For a handler of batches, msg is a batch.
 //
@@ -57,8 +50,13 @@ func test[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, c *calls
 		}
 	}()
 
+	counters := make([]*faults.Counter, len(effects))
+	for i, e := range effects {
+		counters[i] = (*faults.Counter)(e)
+	}
+
 	faults.Once(t, p.Place, msg, faults.Handler{
-		Inbox: p.box, Key: cmp.Or(s.Key, inbox.DefaultKey), Metadata: s.Metadata, Calls: c, Effects: effects,
+		Inbox: p.box, Key: cmp.Or(s.Key, inbox.DefaultKey), Metadata: s.Metadata, Calls: c, Effects: counters,
 		New: func() any { return handler(p.db) },
 	})
 }

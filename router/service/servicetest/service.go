@@ -93,8 +93,13 @@ func start[DB, C any](
 		return instance{app, setUp(app, pool)}, nil
 	}
 
+	counters := make([]*faults.Counter, len(effects))
+	for i, e := range effects {
+		counters[i] = (*faults.Counter)(e)
+	}
+
 	s := &Service{t: t}
-	s.app, err = p.Start(faults.AppConfig{Migrate: migrate, Seed: seed, Open: open, Effects: effects})
+	s.app, err = p.Start(faults.AppConfig{Migrate: migrate, Seed: seed, Open: open, Effects: counters})
 	must(t, err)
 	t.Cleanup(func() {
 		if names := s.Unreached(); len(names) > 0 && !t.Failed() {
