@@ -94,6 +94,23 @@ func TestTheDefaultCodecReadsWhatMayBeRight(t *testing.T) {
 	})
 }
 
+func TestAnOrdinaryErrorIsNotBlamedOnAWrapper(t *testing.T) {
+	type numbered struct{ ID int }
+	const plain = "numbered: json: cannot unmarshal"
+
+	checkReadings(t, []reading{
+		{name: "an ID in another object", body: `{"id":"x","customer":{"id":5}}`, handler: as[numbered](nil), refused: plain},
+		{
+			name: "in the envelope as a type", body: "{" + attributes + `,"data":{"id":7,"item":"lamp"}}`,
+			handler: as[struct {
+				ID   string
+				Data Order
+			}](nil), refused: "}: json: cannot unmarshal",
+		},
+		{name: "beside a wrapper", body: `{"id":"x","data":{"id":5}}`, handler: as[numbered](nil), refused: `("/data") (json: cannot unmarshal`},
+	})
+}
+
 func TestATopicWarnsOnce(t *testing.T) {
 	t.Parallel()
 	var log testkit.Log

@@ -31,7 +31,7 @@ func inspect(text []byte, v reflect.Value, pointer string, failed bool) doubt {
 	}
 
 	top := newSurvey(s, v, text, pointer, failed)
-	if !failed && top.modelsEnvelope() {
+	if top.modelsEnvelope() {
 		return doubt{}
 	}
 
@@ -116,7 +116,10 @@ func newSurvey(s *shape, v reflect.Value, text []byte, pointer string, failed bo
 
 // modelsEnvelope reports whether the type has a field for the payload of a well-known envelope.
 func (s *survey) modelsEnvelope() bool {
-	return s.envelope != nil && slices.ContainsFunc(s.envelope.payload, func(name string) bool { return s.find(name) >= 0 })
+	return s.envelope != nil && slices.ContainsFunc(s.envelope.payload, func(name string) bool {
+		i := s.find(name)
+		return i >= 0 && (!s.failed || s.origins[i] != missing)
+	})
 }
 
 // judge weighs the best place against the top level.
@@ -128,7 +131,7 @@ func (s *survey) judge(p place) doubt {
 		return doubt{s.explain(p), true}
 	case s.envelope != nil && p.matched == 0 && s.emptyEnvelope():
 		return doubt{s.explain(p), true}
-	case s.failed && len(s.members) == 0:
+	case s.failed && len(s.members) == 0 && !s.custom:
 		return doubt{"it is no object: set the Codec to service.JSONAt with the pointer to the value, such as \"/0\" with a " +
 			"slice type for the arguments of a Celery task, or correct the producer", true}
 	case p.gained > 0, s.envelope != nil && p.named && p.matched >= s.filled && !s.custom:
@@ -160,7 +163,7 @@ func (s *survey) judge(p place) doubt {
 func (s *survey) evident(p place) bool {
 	switch {
 	case s.failed:
-		return p.named || s.business == 0
+		return p.named || s.business == 0 && p.gained > 1
 	case p.named && s.filled == 0:
 		return true
 	case p.named && s.envelope != nil: // the type may be meant for the attributes, of which some are optional

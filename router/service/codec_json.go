@@ -77,8 +77,10 @@ func (c jsonCodec[T]) read(body []byte, h headers) (v T, warning string, err err
 
 	d := inspect(text, reflect.ValueOf(&v).Elem(), c.pointer, err != nil)
 	switch {
-	case d.refuse && !errors.Is(err, errLost):
+	case d.refuse && err == nil:
 		return v, "", errors.New(d.text)
+	case d.refuse && !errors.Is(err, errLost):
+		return v, "", fmt.Errorf("%s (%w)", d.text, err)
 	case err != nil:
 		return v, "", err
 	}
