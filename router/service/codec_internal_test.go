@@ -8,6 +8,17 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
+// A search that is quadratic in the members would take minutes.
+func TestAWideObjectIsSearchedInOnePass(t *testing.T) {
+	t.Parallel()
+	body := `{"data":{` + strings.Repeat(`"a":1,`, 100_000) + `"item":"lamp"}}`
+
+	_, err := jsonCodec[struct{ Item string }]{}.Decode([]byte(body))
+	if err == nil || !strings.Contains(err.Error(), `"/data"`) {
+		t.Errorf("the error is %v", err)
+	}
+}
+
 // BenchmarkDecode compares the default codec with json.Unmarshal alone.
 func BenchmarkDecode(b *testing.B) {
 	type order struct {

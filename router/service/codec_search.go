@@ -55,7 +55,7 @@ func (s *survey) search(text []byte) (best place) {
 			continue
 		}
 
-		p := place{member: m.name, named: s.holdsPayload(m.name, s.members)}
+		p := place{member: m.name, named: s.holdsPayload(m.name, s.envelope, len(s.members))}
 		if !p.named && s.business > 0 {
 			continue
 		}
@@ -71,13 +71,14 @@ func (s *survey) search(text []byte) (best place) {
 
 func mayWrap(value []byte) bool { return value[0] == '{' || value[0] == '[' || embedded(value) != nil }
 
-func (s *survey) holdsPayload(name string, siblings []member) bool {
-	if e := envelopeOf(siblings); e != nil {
+// holdsPayload judges a member by its name. Its object is the envelope e, or nil, and has size members.
+func (s *survey) holdsPayload(name string, e *envelope, size int) bool {
+	if e != nil {
 		return slices.Contains(e.payload, name)
 	}
 
 	name = fold(name)
-	return len(siblings) == 1 || payloadNames[name] || name == s.name
+	return size == 1 || payloadNames[name] || name == s.name
 }
 
 // visit returns the best place in a value that stands at p.
@@ -115,9 +116,11 @@ func (s *survey) visit(value []byte, p place, depth int) (best place) {
 	if found := s.score(members, p); found.beats(best) {
 		best = found
 	}
+
+	e := envelopeOf(members)
 	for _, m := range members {
 		if s.failed || s.find(m.name) < 0 {
-			descend(m.name, m.value, s.holdsPayload(m.name, members))
+			descend(m.name, m.value, s.holdsPayload(m.name, e, len(members)))
 		}
 	}
 
