@@ -165,6 +165,8 @@ func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []jo
 	case r.err != nil && mayWait:
 		return nil, true, nil
 	}
+
+	j.handlers = slices.Compact(slices.Sorted(slices.Values(r.reached)))
 	if f := b.undisturbed(r); f != nil && (r.err != nil || len(r.reached) > 0) {
 		return nil, false, mistake(j, f.String())
 	}
@@ -213,6 +215,7 @@ func (a *App) testFaults(b *bench, j job, undisturbed *result) error {
 		return mistake(j, failure)
 	}
 	a.tested[way] = true
+	b.vary.forgetOurs()
 	b.logGaps("servicetest: " + j.String())
 
 	switch {

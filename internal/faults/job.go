@@ -1,10 +1,12 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -12,6 +14,7 @@ import (
 type job struct {
 	posts    []post
 	producer *Producer
+	handlers []string // that it has reached, for reports
 }
 
 func (j job) String() string {
@@ -19,7 +22,7 @@ func (j job) String() string {
 		return j.producer.Name
 	}
 
-	return fmt.Sprintf("the handler of %q", j.posts[0].queue)
+	return fmt.Sprintf("the handler of %q", cmp.Or(strings.Join(j.handlers, ", "), j.posts[0].queue))
 }
 
 // describe also tells the job from others of its handler.

@@ -34,7 +34,7 @@ func (a *App) testRaces(t testing.TB, j job, others []job) error {
 	if j.producer == nil {
 		own = nil
 		for _, p := range j.posts {
-			own = append(own, job{posts: []post{p}})
+			own = append(own, job{posts: []post{p}, handlers: j.handlers})
 		}
 	}
 

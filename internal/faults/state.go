@@ -171,6 +171,18 @@ func (n nature) allows(table string, got *content) bool {
 	return true
 }
 
+// forgetOurs removes the IDs and times that Sekali gives to messages. They say nothing about a handler.
+func (n nature) forgetOurs() {
+	for _, table := range []string{outboxTable, timersTable, messages} {
+		for _, column := range []string{"id", "event_id", "uuid", "created_at"} {
+			delete(n[table], column)
+		}
+		if len(n[table]) == 0 {
+			delete(n, table)
+		}
+	}
+}
+
 // String lists the columns by their tables.
 func (n nature) String() string {
 	var tables []string

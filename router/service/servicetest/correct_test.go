@@ -47,7 +47,7 @@ func TestACallThatMayRepeatPasses(t *testing.T) {
 	}
 }
 
-// The two types give another result in each order, so only the ordering keeps them from racing.
+// A cut at the group's first statement must not stop the group. The two types give another result in each order, so only the ordering keeps them from racing.
 func TestTypesAndOrderApply(t *testing.T) {
 	t.Parallel()
 	group := func(o Order) string { return o.Item }

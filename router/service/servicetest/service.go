@@ -80,6 +80,7 @@ func start[DB, C any](
 		if err != nil {
 			return err
 		}
+		c.Keep = 0 // it was checked; a purge at each start would run between the statements of handlers
 
 		return app.Close()
 	}
