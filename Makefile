@@ -34,7 +34,7 @@ QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off -gcflags=
 	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali middleware/sekalitest router dlq middleware/outbox internal/inttest/consoletest \
+LONGEST := cmd/sekali middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/inttest/consoletest \
 	internal/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
 	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash
 
