@@ -3,6 +3,7 @@ package inprocess
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -33,6 +34,11 @@ func (t topics) fanOut(ctx context.Context, topic string, msg *message.Message) 
 	delivered := false
 	for _, queue := range subscribed {
 		routed := t.routes.Route(queue, topic, msg)
+		if routed == nil && queue == topic { // a test feeds its handler so, whatever the producers in production use
+			routed = msg.Copy()
+			t.logOnce(ctx, slog.LevelWarn, topic, "on RabbitMQ, this topic would not reach its own handler: if it should, "+
+				"let RoutingKey of the Topics match BindingKey, or Queue on the default exchange")
+		}
 		if routed == nil {
 			continue
 		}
@@ -46,20 +52,18 @@ func (t topics) fanOut(ctx context.Context, topic string, msg *message.Message) 
 		delivered = true
 	}
 
-	switch {
-	case delivered:
+	if delivered {
 		return nil
-	case slices.Contains(subscribed, topic):
-		return broker.Refused.Errorf("on RabbitMQ, topic %q would not reach its handler: let RoutingKey of the Topics "+
-			"match BindingKey, or Queue on the default exchange", topic)
 	}
-
-	if _, logged := t.unhandled.LoadOrStore(topic, true); !logged {
-		t.logger.InfoContext(ctx, "a topic has no handler in this process, so its events are kept: see sekali outbox list",
-			"topic", topic)
-	}
+	t.logOnce(ctx, slog.LevelInfo, topic, "a topic has no handler in this process, so its events are kept: see sekali outbox list")
 
 	return fmt.Errorf("topic %q: %w", topic, letter.ErrNoHandler)
+}
+
+func (t topics) logOnce(ctx context.Context, level slog.Level, topic, text string) {
+	if _, logged := t.unhandled.LoadOrStore(topic, true); !logged {
+		t.logger.Log(ctx, level, text, "topic", topic)
+	}
 }
 
 func (t topics) subscribed() (queues []string, closed bool) {

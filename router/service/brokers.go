@@ -5,17 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // InProcess in place of the broker's URL runs a service without RabbitMQ, for demos and tests. The outbox is the
 // queue: its relay passes each message to the handlers that would get it on RabbitMQ, one at a time. A message without
-// a handler is set aside in the outbox. Settings that RabbitMQ refuses are refused. Give it a database of its own.
+// a handler is set aside in the outbox. Settings that RabbitMQ refuses cause a warning, and fail a test of package
+// servicetest. Give it a database of its own.
 const InProcess = "in-process"
 
 // onRabbitMQ gives the router a connection of its own, so that collectors and the console do not affect its readiness.
@@ -69,42 +72,54 @@ func (a *App) onBroker(b broker.Broker) error {
 }
 
 func (a *App) inProcess() error {
-	b := inprocess.NewRouted(a.localRoutes(), a.config.Logger)
-	a.closers = append(a.closers, b)
+	routes := a.withoutRabbitMQ(func(err error) error {
+		a.config.Logger.Warn("this service runs in process, but must be corrected for production", "err", err)
+		return nil
+	})
+	a.broker = inprocess.NewRouted(routes, a.config.Logger)
+	a.closers = append(a.closers, a.broker)
 
-	return a.withoutRabbitMQ(b)
+	return nil
 }
 
-func (a *App) localRoutes() inprocess.Routes {
-	return inprocess.Routes{Topics: a.config.Router.Topics, Undeclared: a.config.NoDeclare}
-}
+// closeTimeout is the default of router.Config.CloseTimeout.
+const closeTimeout = 25 * time.Second
 
-// withoutRabbitMQ lets a test keep the Config of production. A router for RabbitMQ checks the settings, and never
-// connects. The one that runs ignores names and concurrency.
-func (a *App) withoutRabbitMQ(b broker.Broker) error {
-	production, routes := a.rabbitConfig(), a.localRoutes()
+// withoutRabbitMQ lets a test keep the Config of production. The router that runs on a.broker ignores names and
+// concurrency. judge gets what RabbitMQ would refuse, and returns the error of Run, if any.
+func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
+	production := a.rabbitConfig()
 	production.Logger = slog.New(slog.DiscardHandler)
-	unused, err := router.New("amqps://in-process.invalid", a.inbox, production)
-	if err != nil {
-		return err
+	unused, refused := router.New("amqps://in-process.invalid", a.inbox, production) // it never connects
+
+	var routes inprocess.Routes
+	if refused == nil {
+		routes = inprocess.Routes{Topics: production.Topics, Undeclared: a.config.NoDeclare}
 	}
 
 	c := &a.config.Router
 	c.Topics, c.Topology, c.Connection, c.AllowUnroutable = rabbit.Topics{}, nil, rabbit.ConnectionConfig{}, false
 	c.Concurrency, c.Stack.Consumer, c.Stack.Queue, c.Stack.Delayer, c.Stack.DeadLetterTopic = 1, "", "", nil, nil
 
-	a.broker = b
 	a.newRouter = func() (*router.Router, error) {
 		for i, r := range a.routes {
-			r.callConfig.Logger = production.Logger
-			if err := cmp.Or(routes.Check(r.topic), r.addTo(unused)); err != nil {
-				return nil, fmt.Errorf("on RabbitMQ, this service would not start: %w", err)
+			if r.callConfig.Logger = production.Logger; refused == nil {
+				refused = cmp.Or(routes.Check(r.topic), r.addTo(unused))
 			}
+
 			a.routes[i].config.Concurrency = 0
+			if r.call != nil { // the router refuses a call that a shutdown would interrupt
+				c.CloseTimeout = max(cmp.Or(c.CloseTimeout, closeTimeout), cmp.Or(r.callConfig.Timeout, calls.DefaultTimeout)+time.Second)
+			}
+		}
+		if refused != nil {
+			if err := judge(fmt.Errorf("on RabbitMQ, this service would not start: %w", refused)); err != nil {
+				return nil, err
+			}
 		}
 
-		return router.NewOn(b, a.inbox, *c)
+		return router.NewOn(a.broker, a.inbox, *c)
 	}
 
-	return nil
+	return routes
 }

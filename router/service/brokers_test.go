@@ -23,7 +23,6 @@ func TestInProcessKeepsItsStoredNames(t *testing.T) {
 	t.Parallel()
 	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", Router: router.Config{
 		Topics: rabbit.PubSub("shop"), Stack: middleware.StackConfig{Config: middleware.Config{Consumer: "other"}},
-		CloseTimeout: 2 * time.Minute,
 	}})
 	service.Handle(app, service.Topic[[]byte]{Name: "orders"}, func(context.Context, []byte) error {
 		return inbox.Permanent(context.Canceled)

@@ -21,11 +21,8 @@ const testAttempts = 100
 
 // onHarness is inProcess with a test in the place of the relay.
 func (a *App) onHarness(b harness.Broker) error {
-	routes := a.localRoutes()
-	if err := a.withoutRabbitMQ(b); err != nil {
-		return err
-	}
-	a.config.Router.Outbox = unrelayed{a.config.Router.Outbox}
+	routes := a.withoutRabbitMQ(func(err error) error { return err })
+	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox}
 
 	newRouter := a.newRouter
 	a.newRouter = func() (*router.Router, error) {

@@ -1,16 +1,18 @@
 package service_test
 
 import (
-	"bytes"
 	"context"
-	"log/slog"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/harness"
+	"github.com/sekali-mq/sekali/internal/inprocess"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -54,9 +56,9 @@ func TestInProcessRoutesAsRabbitMQDoes(t *testing.T) {
 	}
 }
 
-func TestInProcessRefusesWhatRabbitMQRefuses(t *testing.T) {
+func TestInProcessWarnsOfWhatRabbitMQRefusesAndTheHarnessRefusesIt(t *testing.T) {
 	t.Parallel()
-	db, orders := sqlite(t), service.Topic[Order]{Name: "orders"}
+	orders := service.Topic[Order]{Name: "orders"}
 	topics := func(change func(*rabbit.Topics)) router.Config {
 		topics := rabbit.PubSub("shop")
 		change(&topics)
@@ -84,54 +86,54 @@ func TestInProcessRefusesWhatRabbitMQRefuses(t *testing.T) {
 				calls.Config{Timeout: time.Minute}, service.Options{})
 		}},
 	} {
-		app, err := service.Open(t.Context(), db, service.InProcess, service.Config{Name: "shop", Migrate: true, Router: c.router})
-		if err == nil {
+		addHandlers := func(app *service.App) {
 			service.Handle(app, service.Topic[Order]{Name: "a"}, ignore, service.Options{})
 			service.Handle(app, service.Topic[Order]{Name: "b"}, ignore, service.Options{})
 			if c.add != nil {
 				c.add(app)
 			}
+		}
+		ended, cancel := context.WithCancel(t.Context())
+		cancel() // Run checks the settings all the same
 
-			ended, cancel := context.WithCancel(t.Context())
-			cancel() // Run reports a wrong setting all the same
-			err = app.Run(ended)
-			testkit.Must(t, app.Close())
-		}
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want an error with %q", err, want)
-		}
+		db, log := sqlite(t), new(testkit.Log)
+		config := service.Config{Name: "shop", Router: c.router, Logger: log.Logger()}
+		app := open(t, db, service.InProcess, config)
+		addHandlers(app)
+		testkit.Must(t, app.Run(ended))
+		log.Line(t, "level=WARN", "would not start", want)
+
+		tested, err := service.OpenOn(t.Context(), db, idleHarness{inprocess.New()}, config)
+		testkit.Must(t, err)
+		addHandlers(tested)
+		mentions(t, errors.Join(tested.Run(ended), tested.Close()), want)
 	}
 }
 
-func TestInProcessKeepsAnEventWithoutAHandler(t *testing.T) {
+// idleHarness is the broker of a test harness that delivers nothing.
+type idleHarness struct{ broker.Broker }
+
+func (idleHarness) Consumes(harness.Consumer) {}
+
+func TestInProcessKeepsAnEventWithoutAHandlerAndWarnsOfABindingThatMissesItsTopic(t *testing.T) {
 	t.Parallel()
 	misbound := rabbit.TopicExchange("events", "shop")
 	misbound.BindingKey = func(topic string) string { return topic + "-key" }
 
-	for topic, want := range map[string]string{"for.others": "level=INFO", "orders": "level=ERROR"} {
-		var log bytes.Buffer // read after Run has returned
-		db := sqlite(t)
-		app := open(t, db, service.InProcess, service.Config{
-			Name: "shop", Keep: service.Day, Router: router.Config{Topics: misbound}, Logger: slog.New(slog.NewTextHandler(&log, nil)),
-		})
-		service.Handle(app, service.Topic[[]byte]{Name: "orders"}, func(context.Context, []byte) error { return nil }, service.Options{})
-		stop := start(t, app)
+	log := new(testkit.Log)
+	e := openEffects(t, service.InProcess, service.Config{Router: router.Config{Topics: misbound}, Logger: log.Logger()})
+	service.Handle(e.App, placed, e.writes("ship"), service.Options{})
+	start(t, e.App)
 
-		send(t, app, topic, "x")
-		until(t, "the event has left", func() bool { return count(t, db.Pool, "sekali_outbox") == 0 })
-		stop()
+	for _, id := range []string{"1", "2"} {
+		e.raw("for.others", `{}`)
+		e.raw("placed", `{"id":"`+id+`"}`)
+	}
+	e.ends(0, "ship 1", "ship 2")
 
-		if n := count(t, db.Pool, "sekali_outbox_aside"); n != 1 {
-			t.Errorf("%s: %d events are kept", topic, n)
-		}
-		var levels []string
-		for line := range strings.Lines(log.String()) {
-			if strings.Contains(line, "outbox") {
-				levels = append(levels, strings.Fields(line)[1])
-			}
-		}
-		if !slices.Equal(levels, []string{want}) {
-			t.Errorf("%s: want one line with %s:\n%s", topic, want, &log)
-		}
+	log.Line(t, "level=INFO", "no handler", "for.others")
+	log.Line(t, "level=WARN", "would not reach", "placed")
+	if kept := count(t, e.db, "sekali_outbox_aside"); kept != 2 || log.Count("level=WARN") != 1 || log.Count("level=ERROR") > 0 {
+		t.Errorf("%d events are kept, want 2, and one warning:\n%s", kept, log)
 	}
 }
