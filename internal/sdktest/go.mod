@@ -17,6 +17,7 @@ require (
 	github.com/go-sql-driver/mysql v1.10.1 // indirect
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/jackc/pgx/v5 v5.13.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
 )
 
@@ -30,7 +31,7 @@ require (
 	github.com/sekali-mq/sekali v0.1.0
 	github.com/sekali-mq/sekali/internal/inttest v0.0.0
 	github.com/sony/gobreaker v1.0.0 // indirect
-	golang.org/x/text v0.44.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )
 
 replace github.com/sekali-mq/sekali => ../..
