@@ -34,6 +34,9 @@ func (r *Router) Run(ctx context.Context) error {
 	closeRouter := sync.OnceValue(r.router.Close)
 	r.others.end = closeRouter
 	err := r.start(ctx)
+	if err != nil { // Watermill's Close would wait for handlers that it has not started
+		closeRouter = func() error { return nil }
+	}
 	stopRelay := func() error { return nil }
 	switch {
 	case err == nil:

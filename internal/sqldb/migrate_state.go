@@ -34,7 +34,13 @@ func (s Migrations) Inspect(ctx context.Context, db *sql.DB) (SchemaState, error
 	}
 
 	found, err := s.inspect(ctx, db, true)
-	state.Shadowed = found.Version
+	if err != nil || found.Version == 0 {
+		return state, err
+	}
+
+	if state, err = s.inspect(ctx, db, false); state.Version == 0 { // or another process has just created them
+		state.Shadowed = found.Version
+	}
 	return state, err
 }
 

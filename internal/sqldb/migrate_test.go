@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	_ "github.com/sekali-mq/sekali/middleware/endpoint" // its migrations
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
@@ -178,4 +179,31 @@ func TestTablesThatNeedALaterReleaseAreRefused(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTablesThatAnotherProcessIsCreatingHideNothing(t *testing.T) {
+	t.Parallel()
+	db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
+	set, err := sqldb.FindMigrations("endpoint", sqldb.Postgres.Name, "")
+	testkit.Must(t, err)
+
+	for range 10 {
+		var inspecting sync.WaitGroup
+		for range 3 {
+			inspecting.Go(func() {
+				var state sqldb.SchemaState
+				for err := error(nil); state.Version == 0 && !t.Failed(); {
+					if state, err = set.Inspect(t.Context(), db); err != nil || state.Shadowed > 0 {
+						t.Errorf("tables of version %d count as hidden: %v", state.Shadowed, err)
+					}
+				}
+			})
+		}
+
+		if err := set.Apply(t.Context(), db); err != nil {
+			t.Error(err)
+		}
+		inspecting.Wait()
+		testkit.Exec(t, db, "DROP TABLE "+sqldb.ResponsesTable)
+	}
 }

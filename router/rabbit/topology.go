@@ -210,7 +210,7 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 		if isCode(err, amqp.PreconditionFailed) { // the queue has other arguments, or the broker will not create it
 			switch _, found := l.declared(ctx, q.name); {
 			case found == nil:
-				l.owner.differs(q.name, err)
+				l.differs(ctx, q, server, err)
 				continue
 			case errors.Is(found, ErrNoQueue):
 				err = fmt.Errorf("%w: if a limit is reached, raise the broker's max-queues limit, or delete queues", err)
@@ -226,13 +226,40 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 }
 
 // differs logs, once for each queue, that it exists with other arguments.
-func (c *Connection) differs(queue string, err error) {
-	if _, said := c.differing.LoadOrStore(queue, true); said {
+func (l *link) differs(ctx context.Context, q queue, server int, err error) {
+	c := l.owner
+	if _, said := c.differing.LoadOrStore(q.name, true); said {
 		return
 	}
+
+	if _, waits := q.args["x-message-ttl"]; !waits && l.isPlain(ctx, q.name, server) {
+		c.config.Logger.InfoContext(ctx, "the queue exists without arguments, and is used as it is: "+
+			"sekali inbox check --management URL shows whether a policy lets it lose messages", "queue", q.name)
+		return
+	}
+
 	_, argument, _ := strings.Cut(err.Error(), "inequivalent arg '") // RabbitMQ names the first one
 	argument, _, _ = strings.Cut(argument, "'")
-	c.config.Logger.Warn("the queue exists with other arguments, and is used as it is: sekali inbox check --management URL shows whether it can lose messages, and the policy that prevents it; if it is as you want it, set NoDeclare or remove Topology", "queue", queue, "argument", cmp.Or(argument, err.Error()))
+	c.config.Logger.WarnContext(ctx, "the queue exists with other arguments, and is used as it is: "+
+		"sekali inbox check --management URL shows whether it can lose messages, and the policy that prevents it; "+
+		"if it is as you want it, set NoDeclare from now on, or with package router remove Topology",
+		"queue", q.name, "argument", cmp.Or(argument, err.Error()))
+}
+
+// isPlain reports whether an existing queue is durable, and has no argument that drops or dead-letters a message. From
+// RabbitMQ 4 on, a quorum queue has a delivery limit by default. AMQP shows arguments only by comparing them.
+func (l *link) isPlain(ctx context.Context, name string, server int) bool {
+	plain := []amqp.Table{{"x-queue-type": "classic"}}
+	if server < 4 {
+		plain = append(plain, nil, amqp.Table{"x-queue-type": "quorum"})
+	}
+
+	return slices.ContainsFunc(plain, func(args amqp.Table) bool {
+		return l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+			_, err := ch.QueueDeclare(name, true, false, false, false, args)
+			return err
+		}) == nil
+	})
 }
 
 // find looks for a queue to publish to. One that the user may not see is assumed to exist: publishing needs no

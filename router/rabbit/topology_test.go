@@ -103,7 +103,7 @@ func TestLostConnectionWithoutSubscribersIsNoError(t *testing.T) {
 func TestQueueWithOtherArgumentsIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	q := r.queue(nil)
+	q := r.queue(amqp.Table{"x-max-length": 100})
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
 	sub := r.subscriber(rabbit.SubscriberConfig{Topology: topology})
 	r.must(sub.SubscribeInitialize(q))

@@ -1,0 +1,42 @@
+package service_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+func TestARefusedStartDoesNotWaitForHandlersThatNeverRan(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+	release := func(second service.Options) *service.App {
+		app := open(t, db, service.InProcess, service.Config{Name: "shop", Logger: new(testkit.Log).Logger()})
+		service.Handle(app, placed, ignore, service.Options{})
+		service.Handle(app, orderPaid, ignore, second)
+		return app
+	}
+
+	start(t, release(service.Options{}))()
+	err := release(byID).Run(t.Context())
+	if mentions(t, err, "accept-key-rule"); err != nil && strings.Contains(err.Error(), "close timeout") {
+		t.Errorf("Run has waited: %v", err)
+	}
+}
+
+func TestAServiceAdoptsAPlainQueueWithoutAWarning(t *testing.T) {
+	t.Parallel()
+	broker, log := testkit.NewVirtualHost(t), new(testkit.Log)
+	testkit.Declare(t, testkit.Channel(t, broker), nil, "placed")
+
+	e := openEffects(t, broker, service.Config{Router: fewQueues(), Logger: log.Logger()})
+	service.Handle(e.App, placed, e.writes("ship"), service.Options{})
+	start(t, e.App)
+	e.raw("placed", `{"id":"1"}`)
+	e.ends(0, "ship 1")
+
+	if log.Count("level=WARN") > 0 {
+		t.Error(log)
+	}
+}
