@@ -42,3 +42,32 @@ func RefusedSince(mark uint64) bool {
 	defer refusals.mu.Unlock()
 	return max(refusals.recent[id], refusals.older[id]) > mark
 }
+
+// Runners knows which goroutines run the handler of a transaction. It costs a stack trace for each.
+type Runners struct {
+	count atomic.Int64
+	txs   sync.Map // by goroutine
+}
+
+// Enter notes that the caller runs the handler of tx, until leave.
+func (r *Runners) Enter(tx *Tx) (leave func()) {
+	id := goroutineID()
+	r.txs.Store(id, tx)
+	r.count.Add(1)
+
+	return func() {
+		r.txs.Delete(id)
+		r.count.Add(-1)
+	}
+}
+
+// Own returns the transaction whose handler the caller runs, or nil.
+func (r *Runners) Own() *Tx {
+	if r.count.Load() == 0 {
+		return nil
+	}
+
+	found, _ := r.txs.Load(goroutineID())
+	tx, _ := found.(*Tx)
+	return tx
+}

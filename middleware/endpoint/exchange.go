@@ -28,6 +28,7 @@ type exchange struct {
 	claim inbox.Claim // without a key if the request has none
 	body  []byte
 
+	first    *run      // nil before the handler has run
 	response *response // of the last attempt; nil if its handler gave none
 }
 
@@ -65,8 +66,10 @@ func (x *exchange) answer(outcome inbox.Outcome, err error) {
 		x.refuse(x.w, inFlight)
 	case errors.Is(err, inbox.ErrConflict) && outcome == inbox.Conflict:
 		x.refuse(x.w, keyReused)
-	case errors.Is(err, inbox.ErrPaused):
+	case errors.Is(err, inbox.ErrPaused), errors.Is(err, errNoRoute):
 		x.refuse(x.w, unavailable)
+	case errors.Is(err, errOtherRoute):
+		x.fail(x.w, x.r, unavailable, err)
 	default:
 		x.answerFailure(err)
 	}

@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -25,6 +26,11 @@ type recorder struct {
 }
 
 var errHandlerReturned = errors.New("write the response: the handler has returned")
+
+// errNoResponse takes the place of net/http's implicit 200. The adapter of a framework looks the same when it has kept an
+// error of the handler for later, or has given it another ResponseWriter.
+var errNoResponse = errors.New("the handler returned without a status or a body, so it is not known to have succeeded: " +
+	"call WriteHeader; with Echo or Gin, put the middleware around the whole engine")
 
 func newRecorder(w http.ResponseWriter, limit int64) *recorder {
 	return &recorder{
@@ -98,8 +104,9 @@ func (r *recorder) EnableFullDuplex() error { return nil }
 func (r *recorder) result() (*response, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.writeHeader(http.StatusOK)
-	r.done = true
+	if r.done = true; r.status == 0 {
+		return nil, cmp.Or(r.err, errNoResponse)
+	}
 
 	all := append(headerEdits(r.outer, r.sent), trailerEdits(r.sent, r.header)...)
 	if !r.fits(all.size()) {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -17,6 +18,7 @@ type run struct {
 	*exchange
 
 	keepRefusal atomic.Bool
+	pattern     string // of the request, as a router inside has left it
 }
 
 type runKey struct{}
@@ -36,18 +38,37 @@ func KeepRefusal(ctx context.Context) {
 	}
 }
 
-var errServerError = errors.New("the handler answered with a server error")
+var (
+	errServerError = errors.New("the handler answered with a server error")
+
+	// A router such as chi keeps its position in the request's context, so a second run can end elsewhere. The client's
+	// retry has a new one.
+	errNoRoute    = errors.New("a second run of the request found nothing")
+	errOtherRoute = errors.New("a second run of the request took another route, so the client must retry: " +
+		"put the middleware on single routes, as with chi's With, or around the whole router")
+)
 
 // handle calls the handler in the transaction of ctx, and stores the response. An error rolls back.
 func (x *exchange) handle(ctx context.Context) (err error) {
+	txn.From(ctx).AllowIdle()
 	current := &run{exchange: x}
-	if x.response, err = current.record(ctx); err != nil {
+	x.response, err = current.record(ctx)
+	if x.first == nil {
+		x.first = current
+	}
+
+	switch {
+	case x.r.Context().Err() != nil:
+		return fmt.Errorf("the request ended before the commit: %w", context.Cause(x.r.Context()))
+	case current.pattern != x.first.pattern:
+		return errOtherRoute
+	case err != nil:
 		return err
 	}
 
 	switch status := x.response.status; {
-	case x.r.Context().Err() != nil:
-		return fmt.Errorf("the request ended before the commit: %w", context.Cause(x.r.Context()))
+	case current != x.first && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
+		return errNoRoute
 	case status >= http.StatusInternalServerError:
 		return fmt.Errorf("%w: status %d", errServerError, status)
 	case status >= http.StatusBadRequest && !current.keepRefusal.Load():
@@ -77,6 +98,7 @@ func (r *run) record(ctx context.Context) (*response, error) {
 
 	w := newRecorder(r.w, r.MaxResponse)
 	r.next.ServeHTTP(w, request)
+	r.pattern = request.Pattern
 
 	return w.result()
 }

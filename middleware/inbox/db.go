@@ -81,6 +81,9 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 				"call the function directly, or use BeginTx of Inbox.DB for a savepoint")
 		}
 	}
+	if err := b.refuseBesideRequest(ctx); err != nil {
+		return err
+	}
 
 	var returned error
 	r := &run{caller: ctx, inbox: b, mode: Enforce, began: time.Now()}
@@ -103,6 +106,10 @@ var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was ref
 // callStrictly calls fn, and aborts the run if a strict pool refused one of its statements. Such a statement has no
 // context that leads here, so it is known by its goroutine.
 func (r *run) callStrictly(fn func(ctx context.Context) error) error {
+	if r.request {
+		defer r.inbox.requests.Enter(&r.tx)()
+	}
+
 	mark := txn.RefusalMark()
 	err := fn(r)
 	if txn.RefusedSince(mark) && acknowledges(err) {

@@ -2,10 +2,12 @@ package inbox
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/txn"
 )
 
 // A consumer with identity.RequestRule serves HTTP requests. Its client waits, and its handler returns no errors.
@@ -26,6 +28,18 @@ func (r *run) claimWait() time.Duration {
 		return min(requestWait, r.inbox.config.LockWait)
 	}
 	return r.inbox.config.LockWait
+}
+
+var errBesideRequest = fmt.Errorf("InTx in the handler of an idempotent request would commit by itself, and again with each "+
+	"retry: call the function directly with the request's r.Context(), or pass inbox.OnPool(ctx) if that is meant: %w",
+	ErrNoTransaction)
+
+// refuseBesideRequest fails the request whose handler calls InTx with another context, such as that of a framework.
+func (b *Inbox) refuseBesideRequest(ctx context.Context) error {
+	if tx := b.requests.Own(); tx != nil && !txn.ScopeOf(ctx).OnPool {
+		return tx.Abort(errBesideRequest)
+	}
+	return nil
 }
 
 // deleteResponses follows the claims. A response is younger than its claim, so it is never deleted before that is due.

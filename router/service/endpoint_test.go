@@ -70,7 +70,7 @@ func TestServiceWithOnlyEndpointsPurges(t *testing.T) {
 		Name: "shop", Keep: service.Day, Logger: log.Logger(),
 		Hooks: inbox.Hooks{Purged: func(_ context.Context, e inbox.Event) { purged <- e.Err }},
 	})
-	h := app.Idempotent(asAlice)(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { inbox.NoWrites(r.Context()) }))
+	h := app.Idempotent(asAlice)(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }))
 	postWithKey(h, "old")
 	testkit.Exec(t, db.Pool, "UPDATE sekali_responses SET stored_at = 1", "UPDATE processed_messages SET processed_at = 1")
 	postWithKey(h, "new")
