@@ -223,6 +223,7 @@ func TestCheckLooksAtTheQueuesOfAllConsumers(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.call("inbox", "check").wants(exitDone, "broker", "answers", "queue orders.stock")
+	d.stop() // or it would declare the queue again
 	if _, err := d.channel.QueueDelete("orders.stock.dlq", false, false, false); err != nil {
 		t.Fatal(err)
 	}
