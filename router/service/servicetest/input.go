@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -51,7 +52,8 @@ func Job(name string, fn func(ctx context.Context, app *service.App) error) Inpu
 }
 
 // Request is [Job] for a request to the handler that setUp returns, as httptest.NewRequest makes it. A status of
-// 400 or above is a failure. w gets the response of the run whose effects stay; it may be nil.
+// 500 or above is a failure, and so are 400, 401, 403, 404, 405 and 415, and any refusal with Retry-After. Other
+// refusals are answers. w gets the response of the run whose effects stay; it may be nil.
 func Request(w http.ResponseWriter, r *http.Request) Input {
 	body := sync.OnceValues(func() ([]byte, error) {
 		if r.Body == nil {
@@ -89,17 +91,25 @@ func Request(w http.ResponseWriter, r *http.Request) Input {
 	return Input{faults.Input{Producer: &faults.Producer{Name: r.Method + " " + r.URL.Path, Run: run, Done: done}}}
 }
 
+// wrongRequest has the statuses with which a request hardly reaches its business logic.
+var wrongRequest = []int{
+	http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusMethodNotAllowed,
+	http.StatusUnsupportedMediaType,
+}
+
+// failure returns nil for a final answer, which may be a refusal such as "sold out".
 func failure(response *httptest.ResponseRecorder) error {
-	if response.Code < http.StatusBadRequest {
-		return nil
-	}
-
 	err := fmt.Errorf("status %d: %.300s", response.Code, bytes.TrimSpace(response.Body.Bytes()))
-	if response.Code == http.StatusConflict {
+
+	switch retry := response.Header().Get("Retry-After") != ""; {
+	case response.Code == http.StatusConflict && retry:
 		return fmt.Errorf("%w, or else: %w", faults.ErrInFlight, err)
+	case response.Code >= http.StatusInternalServerError, response.Code >= http.StatusBadRequest && retry,
+		slices.Contains(wrongRequest, response.Code):
+		return err
 	}
 
-	return err
+	return nil
 }
 
 // withValues is the context of a run with the values of the user's request, such as its caller.

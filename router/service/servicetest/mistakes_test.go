@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 	"github.com/sekali-mq/sekali/router/service"
 	"github.com/sekali-mq/sekali/router/service/servicetest"
@@ -112,4 +113,32 @@ func TestWrongInputsAreExplained(t *testing.T) {
 	mentions(t, reported(t, shop, servicetest.Send(paid, Order{})), "fails in an undisturbed run", "json:/number")
 	mentions(t, reported(t, shop, twoOrders()[0]), "fails in an undisturbed run", "context")
 	mentions(t, reported(t, shop, servicetest.Request(nil, httptest.NewRequest(http.MethodGet, "/", nil))), "no HTTP handler")
+}
+
+func TestARefusalIsAnAnswerUnlessTheRequestIsWrong(t *testing.T) {
+	t.Parallel()
+	shop := on(t, "sqlite", func(app *service.App, _ *sql.DB) http.Handler {
+		once := app.Idempotent(endpoint.Config{Caller: func(*http.Request) string { return "ana" }})
+		return once(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if decrement(r.Context(), app.DB()) != nil {
+				w.WriteHeader(http.StatusInternalServerError)
+				return
+			}
+			if r.URL.Path == "/declined" {
+				endpoint.KeepRefusal(r.Context())
+			}
+			w.WriteHeader(http.StatusConflict)
+		}))
+	})
+
+	for _, path := range []string{"/declined", "/sold-out"} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, path, http.NoBody)
+		r.Header.Set("Idempotency-Key", path)
+		if shop.Deliver(t, servicetest.Request(w, r)); w.Code != http.StatusConflict {
+			t.Errorf("%s: status %d", path, w.Code)
+		}
+	}
+	wantStock(t, shop, 9)
+
+	mentions(t, reported(t, shop, servicetest.Request(nil, httptest.NewRequest(http.MethodPost, "/", http.NoBody))), "status 400")
 }
