@@ -44,11 +44,16 @@ func (s *Stack) Batch(fn BatchHandler) message.NoPublishHandlerFunc {
 }
 
 func (s *Stack) batch(fn BatchHandler) message.HandlerFunc {
-	return s.wrap(nil, settle.NewBatcher(s.settler, func(ctx context.Context, ds []*delivery, each []context.Context) error {
+	batcher := settle.NewBatcher(s.settler, func(ctx context.Context, ds []*delivery, each []context.Context) error {
 		msgs := make([]*message.Message, len(ds))
 		for i, d := range ds {
 			msgs[i] = d.forHandler(each[i])
 		}
 		return fn(ctx, msgs)
-	}))
+	})
+	if by := s.config.BatchBy; by != nil {
+		batcher.Partition = func(d *delivery) string { return by(d.msg) }
+	}
+
+	return s.wrap(nil, batcher)
 }

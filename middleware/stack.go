@@ -45,6 +45,9 @@ type StackConfig struct {
 	PublishTimeout time.Duration
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+	// BatchBy names the messages that may share the transaction of a batch, such as those of one tenant. Defaults to
+	// nil: all of a queue.
+	BatchBy func(msg *message.Message) string
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// It needs Stack.StartOrder, which package router calls. Defaults to none.
 	Order Ordering

@@ -30,6 +30,9 @@ const (
 // A batch only ever succeeds. Every message that cannot be processed in one runs alone, in
 // Delivery.Settle: so all rules for outcomes, retries and dead letters are there.
 type Batcher[M Message] struct {
+	// Partition names the messages that may share a batch. If it is nil, all do.
+	Partition func(m M) string
+
 	settler   *Settler
 	handle    func(ctx context.Context, msgs []M, each []context.Context) error
 	semaphore chan struct{} // see batchAlone
@@ -44,6 +47,7 @@ type member[M Message] struct {
 	ctx        context.Context //nolint:containedctx // of the message
 	message    M
 	claim      inbox.Claim
+	partition  string
 	done       chan bool    // whether the batch has processed it
 	ran        bool         // the handler got it in the last run
 	blamed     bool         // see Delivery.blamed
@@ -101,11 +105,11 @@ func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *memb
 	if b.settler.breaker(consumer).paused() != nil || wire.Before(m).Attempts > 0 || m.Register(ctx) != nil {
 		return w, false // Delivery.Settle meets the error again
 	}
-	claim, ok := b.claim(ctx, consumer, m)
+	claim, partition, ok := b.claim(ctx, consumer, m)
 	if !ok {
 		return w, false // likewise
 	}
-	w = &member[M]{ctx: ctx, message: m, claim: claim, done: make(chan bool, 1)}
+	w = &member[M]{ctx: ctx, message: m, claim: claim, partition: partition, done: make(chan bool, 1)}
 	b.mu.Lock()
 	b.waiting = append(b.waiting, w)
 	if !b.running {
@@ -116,8 +120,8 @@ func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *memb
 	return w, true
 }
 
-// claim returns the claim of a message. ok is false if there is none, or if a func of the configuration panics.
-func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.Claim, ok bool) {
+// claim returns the claim and the partition of a message. ok is false if there is none, or if a func of the configuration panics.
+func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.Claim, partition string, ok bool) {
 	defer func() {
 		if recover() != nil {
 			ok = false
@@ -126,14 +130,17 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 	found, err := b.settler.key(ctx, consumer, m)
 	key := found.Key
 	if err != nil || found.Alias != "" { // DoBatch cannot claim an alias
-		return c, false
+		return c, "", false
 	}
 
 	c = claimOf(consumer, key, m)
 	if p := identity.KeysOf(found.Context(ctx), inbox.StoredKey(key)); p != nil {
 		c.Content = p.Origin(p.Key).Stamp(c.Content)
 	}
-	return c, true
+	if b.Partition != nil {
+		partition = b.Partition(m)
+	}
+	return c, partition, true
 }
 
 // run runs one batch after the other, until no message waits. A test can make the first one wait for its messages.
@@ -146,15 +153,20 @@ func (b *Batcher[M]) run(first *sync.WaitGroup) {
 	}
 }
 
+// next takes the oldest message, and those that may join it.
 func (b *Batcher[M]) next() (batch []*member[M]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	n := 0
-	for size := 0; n < min(len(b.waiting), BatchMessages) && size < batchBytes; n++ {
-		size += len(b.waiting[n].message.Body())
-	}
-	batch = slices.Clone(b.waiting[:n])
-	b.waiting = slices.Delete(b.waiting, 0, n) // and forget their bodies
-	b.running = n > 0
+
+	size := 0
+	batch = make([]*member[M], 0, min(len(b.waiting), BatchMessages))
+	b.waiting = slices.DeleteFunc(b.waiting, func(w *member[M]) bool {
+		joins := len(batch) == 0 || len(batch) < BatchMessages && size < batchBytes && w.partition == batch[0].partition
+		if joins {
+			batch, size = append(batch, w), size+len(w.message.Body())
+		}
+		return joins
+	})
+	b.running = len(batch) > 0
 	return batch
 }

@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -11,11 +10,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// batchPart is what one call of a batch handler gets: messages of one type that agree in the propagated headers.
+// batchPart is what one call of a batch handler gets: consecutive messages of one type.
 type batchPart struct {
 	handler *handler
 	msgs    []*message.Message
-	indexes []int // in the whole batch
+	first   int // index in the whole batch
 }
 
 // handleBatch runs the parts of a batch, in its one transaction.
@@ -37,10 +36,9 @@ func (q *queue) handleBatch(ctx context.Context, msgs []*message.Message) error 
 	return nil
 }
 
-// split keeps the order of the messages that agree in the propagated headers.
-func (q *queue) split(msgs []*message.Message) ([]*batchPart, error) {
-	var parts []*batchPart
-	latest, failures := map[string]*batchPart{}, inbox.Failures{}
+func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
+	var parts []batchPart
+	failures := inbox.Failures{}
 
 	for i, msg := range msgs {
 		h, err := q.handlerFor(view{msg})
@@ -49,17 +47,11 @@ func (q *queue) split(msgs []*message.Message) ([]*batchPart, error) {
 			continue
 		}
 
-		var headers []byte
-		for _, name := range q.propagate {
-			headers = fmt.Appendf(headers, "%q", Header(msg.Context(), name))
+		if len(parts) == 0 || parts[len(parts)-1].handler != h || h.middleware.oneByOne() {
+			parts = append(parts, batchPart{handler: h, first: i})
 		}
-
-		p := latest[string(headers)]
-		if p == nil || p.handler != h || h.middleware.oneByOne() {
-			p = &batchPart{handler: h}
-			parts, latest[string(headers)] = append(parts, p), p
-		}
-		p.msgs, p.indexes = append(p.msgs, msg), append(p.indexes, i)
+		last := &parts[len(parts)-1]
+		last.msgs = msgs[last.first : i+1 : i+1]
 	}
 	if len(failures) > 0 {
 		return nil, failures
@@ -68,7 +60,8 @@ func (q *queue) split(msgs []*message.Message) ([]*batchPart, error) {
 	return parts, nil
 }
 
-func (q *queue) contextOf(batch context.Context, p *batchPart) context.Context {
+// contextOf adds the propagated headers, in which all messages of a batch agree.
+func (q *queue) contextOf(batch context.Context, p batchPart) context.Context {
 	first := p.msgs[0].Context()
 	if p.handler.middleware.oneByOne() {
 		return first
@@ -82,18 +75,18 @@ func (q *queue) contextOf(batch context.Context, p *batchPart) context.Context {
 }
 
 // blame names the messages of the whole batch that an error of this part concerns.
-func (p *batchPart) blame(err error) inbox.Failures {
+func (p batchPart) blame(err error) inbox.Failures {
 	named, _ := errors.AsType[inbox.Failures](err)
 
 	failures := inbox.Failures{}
-	for n, i := range p.indexes {
+	for n := range p.msgs {
 		if named[n] != nil {
-			failures[i] = named[n]
+			failures[p.first+n] = named[n]
 		}
 	}
 	if len(failures) == 0 {
-		for _, i := range p.indexes {
-			failures[i] = err
+		for n := range p.msgs {
+			failures[p.first+n] = err
 		}
 	}
 

@@ -95,6 +95,7 @@ func (c Config) withDefaults() Config {
 	c.Outbox.Hooks.Write = propagating(c.Propagate, c.Outbox.Hooks.Write)
 
 	r := &c.Router
+	r.Stack.BatchBy = batchingBy(c.Propagate, r.Stack.BatchBy)
 	if c.PubSub {
 		r.Topics = rabbit.PubSub(c.Name)
 	}

@@ -28,7 +28,7 @@ type Options struct {
 	// Middleware runs inside that of the Config. [Chain] joins several. Defaults to none.
 	Middleware Middleware
 	// IgnoreOtherTypes acknowledges a message whose type has no handler. A message without a type is never ignored.
-	// Defaults to false: it becomes a dead letter.
+	// Deploy a new handler before its producer. Defaults to false: it becomes a dead letter.
 	IgnoreOtherTypes bool
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
@@ -79,7 +79,7 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 }
 
 // HandleBatch is Handle for many messages in one transaction, see docs/batches.md. fn can name those that fail with
-// inbox.Failures. The values of one call agree in the headers of Config.Propagate.
+// inbox.Failures. The messages of one transaction agree in the headers of Config.Propagate.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {
 	q := app.newQueue(topic.Name)
 
@@ -131,7 +131,7 @@ func HandleCall[T, A any](
 }
 
 func (a *App) newQueue(topic string) *queue {
-	return &queue{topic: topic, propagate: a.config.Propagate, fallback: a.config.Router.Stack.Fingerprint}
+	return &queue{topic: topic, propagate: a.config.Propagate, fallback: a.config.Router.Stack.Fingerprint, logger: a.config.Logger}
 }
 
 // add gives a handler to the queue of its topic, or records why it cannot.

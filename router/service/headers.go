@@ -110,6 +110,27 @@ func propagating(names []string, then func(string, *message.Message)) func(strin
 	}
 }
 
+// batchingBy keeps messages that differ in these headers out of one transaction, whose settings and context they
+// would share.
+func batchingBy(names []string, own func(*message.Message) string) func(*message.Message) string {
+	if len(names) == 0 {
+		return own
+	}
+
+	return func(msg *message.Message) string {
+		var values []byte
+		ctx := inbound.WithMetadata(msg.Context(), msg.Metadata, nil)
+		for _, name := range names {
+			values = fmt.Appendf(values, "%q", Header(ctx, name))
+		}
+		if own != nil {
+			values = append(values, own(msg)...)
+		}
+
+		return string(values)
+	}
+}
+
 // checkShared refuses a header that several messages must not have in common.
 func checkShared(name string) error {
 	lower := strings.ToLower(name)

@@ -1,9 +1,11 @@
 package service
 
 import (
+	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -14,7 +16,7 @@ import (
 
 // KeyBy returns a rule for Options.KeyFunc that takes the idempotency key from the decoded value. Build a key of several
 // parts with inbox.FrameKey. If the topic has a Type, the key begins with it, so the types of a queue need not differ in
-// their IDs.
+// their IDs. A Type that is renamed is a new one.
 //
 // The database records the name. If you change f so that it returns other keys, change the name.
 func (t Topic[T]) KeyBy(name string, f func(v T) string) inbox.Key {
@@ -59,8 +61,34 @@ func (t Topic[T]) FingerprintBy(f func(v T) any) *Fingerprint {
 			return nil, err
 		}
 
-		return json.Marshal(f(v))
+		chosen := f(v)
+		if field := hiddenField(chosen); field != "" {
+			panic(fmt.Sprintf("FingerprintBy of %q returns a struct that JSON does not show: export the field %q", t.Name, field))
+		}
+
+		return json.Marshal(chosen)
 	}}
+}
+
+// hiddenField names an unexported field of a struct that is evidently meant to be compared: the struct has no name, or
+// no other kind of field.
+func hiddenField(v any) (name string) {
+	switch v.(type) {
+	case nil, json.Marshaler, encoding.TextMarshaler:
+		return ""
+	}
+
+	t := elem(reflect.TypeOf(v))
+	if t.Kind() != reflect.Struct || t.Name() != "" && len(shapeOf(t).fields) > 0 {
+		return ""
+	}
+	for f := range t.Fields() {
+		if !f.IsExported() && !f.Anonymous {
+			return f.Name
+		}
+	}
+
+	return ""
 }
 
 // keyOf returns the rule that the options name, or nil.

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	mill "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -176,9 +178,14 @@ func TestABatchNeverMixesTenantsOrTypes(t *testing.T) {
 				Router: fewQueues(), Propagate: []string{"tenant"}, Middleware: []service.Middleware{middleware},
 			})
 			var largest atomic.Int64
+			var tenants sync.Map // by transaction
 			for _, topic := range []service.Topic[Order]{orderPaid, orderCancelled} {
 				service.HandleBatch(e.App, topic, func(ctx context.Context, all []Order) error {
 					largest.Store(max(largest.Load(), int64(len(all))))
+					if first, _ := tenants.LoadOrStore(txn.From(ctx), service.Header(ctx, "tenant")); first != service.Header(ctx, "tenant") {
+						t.Errorf("one transaction has the tenants %q and %q", first, service.Header(ctx, "tenant"))
+					}
+
 					failures := inbox.Failures{}
 					for i, o := range all {
 						failures[i] = errors.Join(outcomeOf(o), e.write(ctx, topic.Type, service.Header(ctx, "tenant"), o.ID, trail(ctx)))

@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -22,6 +25,10 @@ type queue struct {
 	handlers  []*handler
 	propagate []string
 	fallback  func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
+
+	logger       *slog.Logger
+	ignored      sync.Map // the types that the log has
+	ignoredTypes atomic.Int32
 }
 
 // handler is a user's func without its type parameters.
@@ -130,11 +137,26 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
 			cmp.Or(ruleText(q.handlers[0].typeFrom), "the AMQP property"), q.topic, known))
 	case q.options.IgnoreOtherTypes:
+		q.noteIgnored(kind)
 		return nil, inbox.Skip
 	}
 
 	return nil, inbox.Permanent(fmt.Errorf("the message has the type %.200q, and the handlers of %q take %q: add a "+
 		"handler for it, or set Options.IgnoreOtherTypes", kind, q.topic, known))
+}
+
+// noteIgnored logs each of the first types that are ignored, so that one which should have a handler can be found.
+func (q *queue) noteIgnored(kind string) {
+	const most = 100
+	if q.ignoredTypes.Load() >= most {
+		return
+	}
+
+	kind = fmt.Sprintf("%.200s", kind)
+	if _, logged := q.ignored.LoadOrStore(kind, true); !logged {
+		q.ignoredTypes.Add(1)
+		q.logger.Info("messages of a type without a handler are ignored", "topic", q.topic, "type", kind)
+	}
 }
 
 // handle runs the handler of one message. began is false if the message did not reach it.

@@ -38,6 +38,9 @@ func (a *App) Run(ctx context.Context) error {
 		return group.Wait()
 	}
 
+	if err := a.checkPubSub(ctx); err != nil {
+		return err
+	}
 	r, err := a.newRouter()
 	if err != nil {
 		return err

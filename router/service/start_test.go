@@ -1,10 +1,13 @@
 package service_test
 
 import (
+	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -39,4 +42,32 @@ func TestAServiceAdoptsAPlainQueueWithoutAWarning(t *testing.T) {
 	if log.Count("level=WARN") > 0 {
 		t.Error(log)
 	}
+}
+
+func TestTurningPubSubOnDoesNotForgetTheClaims(t *testing.T) {
+	t.Parallel()
+	db, broker := sqlite(t), testkit.NewVirtualHost(t)
+	release := func(pubSub bool) *service.App {
+		app := open(t, db, broker, service.Config{Name: "shop", PubSub: pubSub, Router: fewQueues(), Logger: new(testkit.Log).Logger()})
+		service.Handle(app, placed, ignore, service.Options{})
+		return app
+	}
+
+	old := release(false)
+	start(t, old)()
+
+	limited, cancel := context.WithTimeout(t.Context(), 20*time.Second) // of a service that starts
+	defer cancel()
+	mentions(t, release(true).Run(limited), `queue "placed_shop"`, "sekali inbox rename")
+
+	note, row := inbox.Note{Who: "ana", Why: "fan-out", Stopped: true}, inbox.Consumer{}
+	_, err := old.Inbox().Rename(t.Context(), "placed", "placed_shop", note)
+	if err == nil {
+		row, _, err = old.Inbox().Consumer(t.Context(), "placed_shop")
+	}
+	testkit.Must(t, err)
+	queue := row.Queue + "_shop"
+	_, err = old.Inbox().Change(t.Context(), row.Name, inbox.Change{Queue: &queue}, note)
+	testkit.Must(t, err)
+	start(t, release(true))
 }

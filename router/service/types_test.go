@@ -67,6 +67,8 @@ func TestAHandlerWithoutATypeGetsOnlyMessagesWithoutOneBesideTypedHandlers(t *te
 
 func TestIgnoredTypesNeedNoKeyAndUseUpTheirNumber(t *testing.T) {
 	onEachBroker(t, func(t *testing.T, broker string, c service.Config) {
+		log := new(testkit.Log)
+		c.Logger = log.Logger()
 		e := openEffects(t, broker, c)
 		o := service.Options{Key: "json:/id", IgnoreOtherTypes: true, Order: &order.Config{FromZero: true}}
 		service.Handle(e.App, orderPaid, e.writes("ship"), o)
@@ -84,6 +86,7 @@ func TestIgnoredTypesNeedNoKeyAndUseUpTheirNumber(t *testing.T) {
 			t.Errorf("effects %q, want %q", got, want)
 		}
 		testkit.Says(t, causes, "has no type")
+		log.Line(t, "are ignored", "type=viewed")
 	})
 }
 
@@ -177,4 +180,16 @@ func TestHandlersThatCannotShareAQueueAreRefused(t *testing.T) {
 
 	mentions(t, e.Run(t.Context()), "its own Type", "the same Key", "the same Order, MaxAttempts", "the same TypeFrom",
 		`"rule": TypeFrom`, "set only one", "name is empty", "use another topic")
+}
+
+func TestAFingerprintThatJSONCannotSeeIsRefused(t *testing.T) {
+	t.Parallel()
+	e := openEffects(t, service.InProcess, service.Config{})
+	service.Handle(e.App, placed, e.writes("ship"), service.Options{
+		Key: "json:/id", MaxAttempts: 1, Fingerprint: placed.FingerprintBy(func(o Order) any { return struct{ item string }{o.Item} }),
+	})
+	start(t, e.App)
+
+	e.raw("placed", `{"id":"1","item":"lamp"}`)
+	testkit.Says(t, e.ends(1), `export the field "item"`)
 }
