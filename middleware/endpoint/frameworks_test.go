@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -11,12 +12,37 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// An adapter of a framework keeps the handler's error, and writes its response after the middleware has returned.
-func TestARunWithoutAResponseIsNotCommitted(t *testing.T) {
+type (
+	likeEcho struct{ http.ResponseWriter }
+	likeGin  struct{ http.ResponseWriter }
+	wrapping struct{ http.ResponseWriter }
+)
+
+func (likeEcho) Before(func())                 {}
+func (likeEcho) After(func())                  {}
+func (likeGin) WriteHeaderNow()                {}
+func (w wrapping) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// The adapter of a framework keeps the handler's error, and writes its response after the middleware has returned.
+func TestInsideAFrameworkARunWithoutAResponseIsNotCommitted(t *testing.T) {
 	r := sqliteRig(t)
-	wantProblem(t, send(r.serve(endpoint.Config{}, func(http.ResponseWriter, *http.Request) {}), request("k", "{}")), 500)
+	var kept http.ResponseWriter
+	h := r.serve(endpoint.Config{}, func(w http.ResponseWriter, _ *http.Request) { kept = w })
+
+	for _, outer := range []func(http.ResponseWriter) http.ResponseWriter{
+		func(w http.ResponseWriter) http.ResponseWriter { return likeEcho{w} },
+		func(w http.ResponseWriter) http.ResponseWriter { return wrapping{likeGin{w}} },
+	} {
+		w := httptest.NewRecorder()
+		h.ServeHTTP(outer(w), request("k", "{}"))
+		wantProblem(t, w, 500)
+	}
 	r.has(0, 0)
-	r.logged("call WriteHeader")
+	r.logged("around the whole engine")
+
+	want(t, send(h, request("k", "{}")), 200, "", false)
+	kept.WriteHeader(http.StatusUnprocessableEntity) // as a framework does that is not known
+	r.logged("may have committed after a failure")
 }
 
 // A router that keeps its position in the request's context goes on from there in a second run.

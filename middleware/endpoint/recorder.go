@@ -17,24 +17,24 @@ type recorder struct {
 	header http.Header
 	limit  int64
 
+	framework bool // see insideFramework
+
 	mu     sync.Mutex  // the handler may leave a goroutine behind
 	sent   http.Header // at WriteHeader
 	status int
 	body   []byte
 	err    error // why the response must not be committed
 	done   bool
+
+	onWrite func() // see result; it may be nil
 }
 
 var errHandlerReturned = errors.New("write the response: the handler has returned")
 
-// errNoResponse takes the place of net/http's implicit 200. The adapter of a framework looks the same when it has kept an
-// error of the handler for later, or has given it another ResponseWriter.
-var errNoResponse = errors.New("the handler returned without a status or a body, so it is not known to have succeeded: " +
-	"call WriteHeader; with Echo or Gin, put the middleware around the whole engine")
-
 func newRecorder(w http.ResponseWriter, limit int64) *recorder {
 	return &recorder{
 		client: http.NewResponseController(w), outer: w.Header(), header: w.Header().Clone(), limit: limit, body: []byte{},
+		framework: insideFramework(w),
 	}
 }
 
@@ -50,6 +50,8 @@ func (r *recorder) WriteHeader(status int) {
 
 func (r *recorder) writeHeader(status int) {
 	switch {
+	case r.onWrite != nil:
+		r.onWrite()
 	case r.status != 0:
 	case status < 100 || status > 999: // net/http would panic after the commit, and at each replay
 		panic(fmt.Sprintf("invalid WriteHeader code %d", status))
@@ -100,12 +102,17 @@ func (r *recorder) SetWriteDeadline(t time.Time) error { return r.client.SetWrit
 // EnableFullDuplex is for http.ResponseController. The body is in memory, so it can be read at any time.
 func (r *recorder) EnableFullDuplex() error { return nil }
 
-// result ends the recording.
-func (r *recorder) result() (*response, error) {
+// result ends the recording. late is called if the handler wrote nothing, and something is written afterwards.
+func (r *recorder) result(late func()) (*response, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.done = true; r.status == 0 {
+	r.done = true
+	if r.status == 0 && r.framework {
 		return nil, cmp.Or(r.err, errNoResponse)
+	}
+	if r.status == 0 {
+		r.writeHeader(http.StatusOK)
+		r.onWrite = sync.OnceFunc(late)
 	}
 
 	all := append(headerEdits(r.outer, r.sent), trailerEdits(r.sent, r.header)...)

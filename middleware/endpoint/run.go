@@ -100,5 +100,8 @@ func (r *run) record(ctx context.Context) (*response, error) {
 	r.next.ServeHTTP(w, request)
 	r.pattern = request.Pattern
 
-	return w.result()
+	return w.result(func() {
+		r.Logger.Error("an idempotent request may have committed after a failure",
+			"consumer", r.Name, "method", request.Method, "path", request.URL.Path, "err", errLateResponse)
+	})
 }

@@ -61,7 +61,7 @@ func retryIsReplayed(t *testing.T, r *rig) {
 		t.Errorf("Location is %q", got)
 	}
 
-	empty := r.serve(endpoint.Config{}, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) })
+	empty := r.serve(endpoint.Config{}, func(http.ResponseWriter, *http.Request) {})
 	want(t, send(empty, request("empty", "")), 200, "", false)
 	want(t, send(empty, request("empty", "")), 200, "", true)
 	r.has(2, 2)
@@ -258,7 +258,6 @@ func handlerLocksWait(t *testing.T, r *rig) {
 		if err := r.direct(req.Context(), "SELECT 1 / (current_setting('lock_timeout') = '10s')::int"); err != nil {
 			http.Error(w, "lock_timeout is not LockWait", http.StatusInternalServerError)
 		}
-		w.WriteHeader(http.StatusOK)
 	})
 	want(t, send(h, request("k", "{}")), 200, "", false)
 }

@@ -1,0 +1,41 @@
+package endpoint
+
+import (
+	"errors"
+	"net/http"
+)
+
+// In net/http, a handler that writes nothing has answered 200. Behind the adapter of a framework, it may have failed: the
+// adapter keeps its error until the middleware has returned, or has given it another ResponseWriter.
+
+var errNoResponse = errors.New("the handler returned without a status or a body, and its framework may have kept an error: " +
+	"put the middleware around the whole engine, not into an adapter such as echo.WrapMiddleware")
+
+var errLateResponse = errors.New("a response was written after the handler had returned, and its result was taken for " +
+	"status 200: put the middleware around the whole framework, and wait for the handler's goroutines")
+
+// The ResponseWriters of Echo and Gin.
+type (
+	echoWriter interface {
+		Before(fn func())
+		After(fn func())
+	}
+	ginWriter interface{ WriteHeaderNow() }
+)
+
+// wrapper is a ResponseWriter of other middleware, as http.ResponseController knows it.
+type wrapper interface{ Unwrap() http.ResponseWriter }
+
+// insideFramework reports whether the middleware was called by Echo or Gin.
+func insideFramework(w http.ResponseWriter) bool {
+	for {
+		switch outer := w.(type) {
+		case echoWriter, ginWriter:
+			return true
+		case wrapper:
+			w = outer.Unwrap()
+		default:
+			return false
+		}
+	}
+}
