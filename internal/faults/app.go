@@ -86,8 +86,8 @@ func (a *App) Unreached() (names []string) {
 	return names
 }
 
-// note logs a line once.
-func (a *App) note(t testing.TB, format string, args ...any) {
+// notef logs a line once.
+func (a *App) notef(t testing.TB, format string, args ...any) {
 	t.Helper()
 	if line := fmt.Sprintf(format, args...); !a.noted[line] {
 		a.noted[line] = true

@@ -221,9 +221,9 @@ func (a *App) testFaults(b *bench, j job, undisturbed *result) error {
 	switch {
 	case b.calls == nil:
 	case len(slices.Concat(undisturbed.effects...)) == 0:
-		a.note(b.t, "%s: not checked: no Counter has seen a call", j)
+		a.notef(b.t, "%s: not checked: no Counter has seen a call", j)
 	case !b.resolves():
-		a.note(b.t, "%s: a lost response needs an operator, because the call has no Remembers, Find or MayRepeat", j)
+		a.notef(b.t, "%s: a lost response needs an operator, because the call has no Remembers, Find or MayRepeat", j)
 	}
 
 	return nil

@@ -44,7 +44,7 @@ func (a *App) testRaces(t testing.TB, j job, others []job) error {
 				continue
 			}
 			if a.database.waiting == nil {
-				a.note(t, "not checked: races between messages. SQLite runs one transaction at a time, so it has none; "+
+				a.notef(t, "not checked: races between messages. SQLite runs one transaction at a time, so it has none; "+
 					"if the service runs on PostgreSQL or MySQL, test it there")
 				return nil
 			}

@@ -71,7 +71,8 @@ func WholeNumber(number string) string {
 // ReplaceLiterals returns a copy of JSON in which f has replaced each number and word, such as true or NaN.
 func ReplaceLiterals(text []byte, f func(literal string) string) []byte {
 	out := make([]byte, 0, len(text))
-	for i, end := 0, 0; i < len(text); i = end {
+	var end int
+	for i := 0; i < len(text); i = end {
 		switch c := text[i]; {
 		case c <= ' ', strings.IndexByte("{}[],:", c) >= 0:
 			end, out = i+1, append(out, c)

@@ -192,7 +192,8 @@ func TestTablesThatAnotherProcessIsCreatingHideNothing(t *testing.T) {
 		for range 3 {
 			inspecting.Go(func() {
 				var state sqldb.SchemaState
-				for err := error(nil); state.Version == 0 && !t.Failed(); {
+				var err error
+				for state.Version == 0 && !t.Failed() {
 					if state, err = set.Inspect(t.Context(), db); err != nil || state.Shadowed > 0 {
 						t.Errorf("tables of version %d count as hidden: %v", state.Shadowed, err)
 					}

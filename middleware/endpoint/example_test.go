@@ -12,7 +12,10 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-type Order struct{ ID, Item string }
+type Order struct {
+	ID   string `json:"id"`
+	Item string `json:"item"`
+}
 
 type Shop struct {
 	app    *service.App

@@ -95,7 +95,7 @@ func (d digest) multipart(body []byte, boundary string) {
 	parts, reader := newDigest(), multipart.NewReader(bytes.NewReader(body), boundary)
 	for {
 		part, err := reader.NextRawPart()
-		if err == io.EOF { //nolint:errorlint // a truncated body gives an error that wraps it
+		if err == io.EOF { // a truncated body gives an error that wraps it
 			d.text("parts", string(parts.hash.Sum(nil)))
 			return
 		}

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -60,7 +61,7 @@ func TestSafeMethodsPassThrough(t *testing.T) {
 	r := sqliteRig(t)
 	for _, method := range []string{"GET", "HEAD", "OPTIONS", "TRACE", "PUT", "PATCH", "DELETE"} {
 		w := send(r.middleware(endpoint.Config{})(http.NotFoundHandler()), httptest.NewRequest(method, "/orders", nil))
-		if safe := !strings.Contains("PUT PATCH DELETE", method); safe != (w.Code == http.StatusNotFound) {
+		if safe := !slices.Contains([]string{"PUT", "PATCH", "DELETE"}, method); safe != (w.Code == http.StatusNotFound) {
 			t.Errorf("%s without a key: %d", method, w.Code)
 		}
 	}

@@ -45,7 +45,7 @@ func TestAReplayHasTheHandlersHeadersAndNewOnesFromOutside(t *testing.T) {
 		h["Date"] = nil
 		h.Set("Trailer", "Sum")
 		http.SetCookie(w, &http.Cookie{Name: "session", Value: "s3cret"})
-		h["set-cookie"] = []string{"other=s3cret"} //nolint:staticcheck // net/http sends it all the same
+		h["set-cookie"] = []string{"other=s3cret"} // net/http sends it all the same
 
 		io.WriteString(w, "done")
 		h.Set("Late", "ignored")

@@ -260,8 +260,9 @@ func want(t *testing.T, w *httptest.ResponseRecorder, status int, body string, r
 func wantProblem(t *testing.T, w *httptest.ResponseRecorder, status int) {
 	t.Helper()
 	var p struct {
-		Title, Detail string
-		Status        int
+		Title  string `json:"title"`
+		Detail string `json:"detail"`
+		Status int    `json:"status"`
 	}
 	err := json.Unmarshal(w.Body.Bytes(), &p)
 	kind, wait := w.Header().Get("Content-Type"), w.Header().Get("Retry-After")

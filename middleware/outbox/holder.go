@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -52,11 +53,11 @@ func parseHolder(holder string) url.Values {
 
 // holderNow returns the holder with the topics that wait for a queue.
 func (l *lease) holderNow() string {
-	holder := l.holder
+	parts := []string{l.holder}
 	for _, topic := range l.unrouted() {
-		holder += fmt.Sprintf("&%s=%s", unroutedTopic, url.QueryEscape(fmt.Sprintf("%.255s", topic)))
+		parts = append(parts, unroutedTopic+"="+url.QueryEscape(fmt.Sprintf("%.255s", topic)))
 	}
-	return holder
+	return strings.Join(parts, "&")
 }
 
 func (l *lease) sameService(leader string) bool {

@@ -34,7 +34,9 @@ type (
 func (c *checked) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, (*Order)(c)) }
 
 func (u *unwrapping) UnmarshalJSON(text []byte) error {
-	return json.Unmarshal(text, &struct{ Data *Order }{(*Order)(u)})
+	return json.Unmarshal(text, &struct {
+		Data *Order `json:"data"`
+	}{(*Order)(u)})
 }
 
 func TestTheDefaultCodecRefusesEveryWrapper(t *testing.T) {
@@ -150,8 +152,8 @@ func TestTextIsDecodedByItsCharsetOrRefused(t *testing.T) {
 		{name: "Windows-1252", body: item("5 \x80"), headers: in("windows-1252"), gets: item("5 €")},
 		{name: "ISO-8859-15", body: item("5 \xa4"), headers: in("ISO-8859-15"), gets: item("5 €")},
 		{name: "Windows-1251", body: item("\xf1\xfb\xf0"), headers: in("cp1251"), gets: item("сыр")},
-		{name: "GB2312", body: item("\xb5\xc6"), headers: in("gb2312"), gets: item("灯")},
-		{name: "Shift JIS with a backslash", body: item("\x95\x5c"), headers: in("Shift_JIS"), gets: item("表")},
+		{name: "GB2312", body: item("\xb5\xc6"), headers: in("gb2312"), gets: item("\u706f")},
+		{name: "Shift JIS with a backslash", body: item("\x95\x5c"), headers: in("Shift_JIS"), gets: item("\u8868")},
 		{name: "UTF-8 with a wrong label", body: cheese, headers: in("ISO-8859-1"), gets: cheese},
 		{name: "UTF-8 with an unknown label", body: cheese, headers: in("klingon"), gets: cheese},
 		{name: "U+FFFD that was sent", body: item("\ufffd"), gets: item("\ufffd")},
@@ -165,7 +167,10 @@ func TestTextIsDecodedByItsCharsetOrRefused(t *testing.T) {
 		{name: "an unassigned byte", body: item("\x81"), headers: in("windows-1252"), refused: invalid},
 		{name: "half a surrogate pair", body: item(`lamp \ud83d`), refused: invalid},
 		{name: "in the key of a map", body: "{\"K\xe4se\":1}", handler: as[map[string]int](nil), refused: invalid},
-		{name: "in the name of a field", body: "{\"id\":\"1\",\"gr\xf6\xdfe\":1}", handler: as[struct{ ID, Größe any }](nil), refused: invalid},
+		{name: "in the name of a field", body: "{\"id\":\"1\",\"gr\xf6\xdfe\":1}", handler: as[struct {
+			ID   any
+			Size any `json:"größe"`
+		}](nil), refused: invalid},
 		{name: "in a string of JSON", body: "{\"data\":\"{\\\"item\\\":\\\"K\xe4se\\\"}\"}", refused: "JSONAt"},
 		{name: "in a string of JSON, with the codec", body: "{\"data\":\"{\\\"item\\\":\\\"K\xe4se\\\"}\"}", handler: at("/data"), refused: invalid},
 

@@ -22,11 +22,15 @@ func TestAWideObjectIsSearchedInOnePass(t *testing.T) {
 // BenchmarkDecode compares the default codec with json.Unmarshal alone.
 func BenchmarkDecode(b *testing.B) {
 	type order struct {
-		ID, Customer, Currency, Note string
-		Lines                        []struct {
-			Item         string
-			Count, Cents int
-		}
+		ID       string `json:"id"`
+		Customer string `json:"customer"`
+		Currency string `json:"currency"`
+		Note     string `json:"note"`
+		Lines    []struct {
+			Item  string `json:"item"`
+			Count int    `json:"count"`
+			Cents int    `json:"cents"`
+		} `json:"lines"`
 	}
 	const fields = `"id":"o-1","customer":"Käthe","currency":"EUR","address":{"city":"Bandung","street":"Jalan Braga 7"},`
 	lines := `"lines":[` + strings.Repeat(`{"item":"lamp","count":2,"cents":1999},`, 9) + `{"item":"desk"}]}`

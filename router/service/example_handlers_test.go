@@ -12,10 +12,11 @@ import (
 
 // Logging for all handlers, and Watermill's rate limit for one.
 func ExampleMiddleware() {
+	logger := slog.Default()
 	logging := service.MiddlewareFunc(func(ctx context.Context, in service.Incoming, next func(context.Context) error) error {
 		began := time.Now()
 		err := next(ctx)
-		slog.InfoContext(ctx, "handled", "topic", in.Topic, "tenant", service.Header(ctx, "Tenant"), "took", time.Since(began), "err", err)
+		logger.InfoContext(ctx, "handled", "topic", in.Topic, "tenant", service.Header(ctx, "Tenant"), "took", time.Since(began), "err", err)
 		return err
 	})
 	config := service.Config{Name: "shop", Middleware: []service.Middleware{logging}, Propagate: []string{"Tenant"}}

@@ -202,9 +202,10 @@ func TestABatchNeverMixesTenantsOrTypes(t *testing.T) {
 					topic := []service.Topic[Order]{orderPaid, orderCancelled}[random.IntN(2)]
 					tenant := []string{"acme", "globex", ""}[random.IntN(3)]
 					o := Order{ID: strconv.Itoa(i), Item: map[int]string{0: "bad", 1: "skip"}[random.IntN(40)]}
-					if o.Item == "" {
+					switch o.Item {
+					case "":
 						want = append(want, fmt.Sprint(topic.Type, " ", tenant, " ", o.ID, " w"))
-					} else if o.Item == "bad" {
+					case "bad":
 						bad++
 					}
 					err = errors.Join(err, topic.Publish(service.WithHeader(ctx, "tenant", tenant), e.App, o))

@@ -122,7 +122,7 @@ func runOrdinaryService(t *testing.T, db inbox.Database, app *service.App, earli
 	}, defaults)
 
 	stop := start(t, app)
-	for _, name := range strings.Fields(strings.Repeat("publishes schedules cancels ignores writes ", 2)) {
+	for name := range strings.FieldsSeq(strings.Repeat("publishes schedules cancels ignores writes ", 2)) {
 		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error {
 			return topic(name).Publish(ctx, app, Order{ID: fmt.Sprint("order-", earlier)})
 		}))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -253,7 +254,7 @@ func TestAProducerMayStartBeforeItsConsumer(t *testing.T) {
 			stock := listen(t, url, c.consumer, "orders")
 			start(t, stock.App)
 			send(t, producer.App, "orders", "last")
-			stock.gets(append(events, "last")...)
+			stock.gets(slices.Concat(events, []string{"last"})...)
 
 			if log := producer.log.String(); strings.Contains(log, "level=ERROR") || strings.Contains(log, "level=WARN") {
 				t.Errorf("the producer complains:\n%s", log)
