@@ -72,7 +72,8 @@ func newRig(t *testing.T, beforeAnswer func(r *rig, p fake.Payment), env ...stri
 	testkit.Must(t, err)
 	t.Cleanup(func() { smtp.Close() })
 
-	r.env = append(env, "DATABASE_URL="+proxied.String(), "AMQP_URL="+testkit.NewVirtualHost(t), "PAYMENTS_URL="+provider.URL,
+	r.env = env
+	r.env = append(r.env, "DATABASE_URL="+proxied.String(), "AMQP_URL="+testkit.NewVirtualHost(t), "PAYMENTS_URL="+provider.URL,
 		"SMTP_ADDRESS="+smtp.Addr().String(), "LISTEN=127.0.0.1:0")
 	t.Cleanup(func() {
 		r.kill(0)

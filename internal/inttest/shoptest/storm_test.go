@@ -136,8 +136,10 @@ func (r *rig) checkTraces() {
 		testkit.Must(r.t, err)
 		for line := range bytes.Lines(text[:bytes.LastIndexByte(text, '\n')+1]) {
 			var span struct {
-				Name        string                   `json:"Name"`
-				SpanContext struct{ TraceID string } `json:"SpanContext"`
+				Name        string `json:"Name"`
+				SpanContext struct {
+					TraceID string `json:"TraceID"`
+				} `json:"SpanContext"`
 			}
 			testkit.Must(r.t, json.Unmarshal(line, &span))
 			names[span.SpanContext.TraceID] += span.Name + "\n"
