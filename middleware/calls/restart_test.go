@@ -55,6 +55,15 @@ func TestRestartedProcessLearnsWhetherItsHandlerUsesKeys(t *testing.T) {
 	for name, test := range map[string]func(r *rig){
 		"it does":            func(r *rig) { repeated(r, keys) },
 		"it does, with Find": func(r *rig) { repeated(r, calls.Config{Find: r.client.Find, Timeout: time.Minute}) },
+		"it does, and an older release gave up on the call": func(r *rig) {
+			r.crashBeforeKey(r.process(keys), "a")
+			testkit.Exec(r, r.db, "UPDATE sekali_calls SET state = 'uncertain'")
+			next := r.process(keys)
+			r.delivers(next, "a", inbox.Later)
+			r.delivers(next, "b", inbox.Processed)
+			r.delivers(next, "a", inbox.Processed)
+			r.labels("a", 1, 2)
+		},
 		"it does not": func(r *rig) {
 			r.crashBeforeKey(r.process(keys), "a")
 			next := r.process(keys)

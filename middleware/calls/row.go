@@ -145,7 +145,7 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 	case m.config.MayRepeat && (m.config.Find == nil || r.journal.Unfound):
 		r.first = anew
 		return request
-	case s.state == "open" && (remembered || r.journal.Searchable) && m.undecided(r.journal) > 0:
+	case (remembered || s.state == "open" && r.journal.Searchable) && m.undecided(r.journal) > 0:
 		r.until = early.Add(m.undecided(r.journal))
 		return wait
 	case remembered && !anew && m.keyed(r.journal) && (!r.journal.Changed || s.state == "uncertain"):
