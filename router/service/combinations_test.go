@@ -41,7 +41,7 @@ func TestFeaturesTogetherKeepEffectTypeAndTenant(t *testing.T) {
 	}
 }
 
-// play publishes each event twice. One fails once, and one until it is redriven.
+// play publishes copies of each event. One fails once, and one until it is redriven.
 func (f features) play(t *testing.T) {
 	broker := testkit.NewVirtualHost(t)
 	e := openEffects(t, broker, service.Config{PubSub: f.routing == "pubsub", Router: fewQueues(), Propagate: []string{"tenant"}})
@@ -68,23 +68,25 @@ func (f features) play(t *testing.T) {
 	}
 	start(t, e.App)
 
-	var want []string
-	for n := range 4 {
-		for _, topic := range topics {
-			o, tenant := Order{ID: fmt.Sprint(topic.Type, "-", n), Item: "lamp"}, fmt.Sprint("tenant-", n%2)
-			want = append(want, strings.Join([]string{o.ID, topic.Type, "w", tenant}, " "))
-			for range 2 {
-				e.inTx(func(ctx context.Context) error {
-					return topic.Publish(service.WithHeader(ctx, "tenant", tenant), e.App, o)
-				})
+	publishAll := func(withBroken bool) (want []string) {
+		for n := range 4 {
+			for _, topic := range topics {
+				o, tenant := Order{ID: fmt.Sprint(topic.Type, "-", n), Item: "lamp"}, fmt.Sprint("tenant-", n%2)
+				if want = append(want, strings.Join([]string{o.ID, topic.Type, "w", tenant}, " ")); withBroken || o.ID != "cancelled-2" {
+					e.inTx(func(ctx context.Context) error { return topic.Publish(service.WithHeader(ctx, "tenant", tenant), e.App, o) })
+				}
 			}
 		}
+		return want
 	}
 
+	publishAll(true)
+	publishAll(false)
 	e.settled(1, 1)
+
 	repaired.Store(true)
 	redrive(t, e.App, broker)
-	e.ends(1, want...)
+	e.ends(1, publishAll(true)...)
 }
 
 func (f features) topic(kind string) service.Topic[Order] {
@@ -143,9 +145,8 @@ func redrive(t *testing.T, app *service.App, broker string) {
 	testkit.Must(t, err)
 	defer publisher.Close()
 
-	until(t, "the letter is sent", func() bool { // it stays if its second copy joins it during the run
-		run, err := app.Letters().Redrive(t.Context(), publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{Error: "broken"}})
-		testkit.Must(t, err)
-		return run.Sent == 1
-	})
+	run, err := app.Letters().Redrive(t.Context(), publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{Error: "broken"}})
+	if err != nil || run.Sent != 1 {
+		t.Fatalf("redrive: %+v, %v", run, err)
+	}
 }
