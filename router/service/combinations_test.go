@@ -73,7 +73,9 @@ func (f features) play(t *testing.T) {
 			for _, topic := range topics {
 				o, tenant := Order{ID: fmt.Sprint(topic.Type, "-", n), Item: "lamp"}, fmt.Sprint("tenant-", n%2)
 				if want = append(want, strings.Join([]string{o.ID, topic.Type, "w", tenant}, " ")); withBroken || o.ID != "cancelled-2" {
-					e.inTx(func(ctx context.Context) error { return topic.Publish(service.WithHeader(ctx, "tenant", tenant), e.App, o) })
+					e.inTx(func(ctx context.Context) error {
+						return topic.Publish(service.WithHeader(ctx, "tenant", tenant), e.App, o)
+					})
 				}
 			}
 		}
