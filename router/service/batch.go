@@ -41,7 +41,7 @@ func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
 	failures := inbox.Failures{}
 
 	for i, msg := range msgs {
-		h, err := q.handlerFor(view{msg})
+		h, err := q.handlerFor(viewOf(msg))
 		if err != nil {
 			failures[i] = err
 			continue

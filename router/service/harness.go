@@ -135,7 +135,7 @@ func (t Topic[T]) decodeOwn(msg *message.Message) (v any, ok bool, err error) {
 	}
 
 	q := queue{topic: t.Name, handlers: []*handler{h}}
-	if found, _ := q.handlerFor(view{msg}); found == nil {
+	if found, _ := q.handlerFor(viewOf(msg)); found == nil {
 		return nil, false, nil
 	}
 	v, err = t.decode(msg)

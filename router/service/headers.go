@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -141,8 +142,8 @@ func checkShared(name string) error {
 		return fmt.Errorf("the name %q is blank: name a header", name)
 	case lower == rabbit.MetadataCorrelationID, lower == rabbit.MetadataReplyTo, lower == rabbit.MetadataPriority:
 		return nil
-	case lower == "event_id", lower == "jmsmessageid", wire.Ours(lower), wire.Broker(name), hasPrefix("sekali_"),
-		hasPrefix("amqp-"), hasPrefix("_watermill_"), isEventIdentity(lower):
+	case lower == eventIDHeader, lower == "jmsmessageid", wire.Ours(lower), wire.Broker(name), hasPrefix("sekali_"),
+		hasPrefix("amqp-"), hasPrefix("_watermill_"), isEventIdentity(name):
 		return fmt.Errorf("header %q describes one message, and cannot be passed on: use a header of your own, or a "+
 			"field of the Topic", name)
 	}
@@ -150,10 +151,10 @@ func checkShared(name string) error {
 	return nil
 }
 
-// isEventIdentity reports whether a header in lower case is the id or the type of a CloudEvent.
+// isEventIdentity reports whether a header is the id or the type of a CloudEvent.
 func isEventIdentity(name string) bool {
-	for _, prefix := range [...]string{"ce-", "ce_", "cloudevents:", "cloudevents_"} {
-		if name == prefix+"id" || name == prefix+"type" {
+	for _, prefix := range identity.EventPrefixes {
+		if strings.EqualFold(name, prefix+"id") || strings.EqualFold(name, prefix+"type") {
 			return true
 		}
 	}

@@ -125,47 +125,49 @@ func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
 	}
 
 	// With its key, the dead letter of an unknown type is safe to redrive. A func may give that type another key.
-	if _, noKey := inbox.ReadKey(k.Key, m); noKey != nil || k.queue.options.KeyFunc != nil {
+	if k.queue.options.KeyFunc != nil {
+		return nil, err
+	}
+	if _, noKey := inbox.ReadKey(k.Key, m); noKey != nil {
 		return nil, err
 	}
 
 	return k.Key, nil
 }
 
-// Fingerprint implements router.Fingerprinter. It covers the type, wherever that stands, and the handler's Fingerprint or
-// else the body.
+// Fingerprint implements router.Fingerprinter. It covers the type, wherever that stands, and the content.
 func (q *queue) Fingerprint(msg *message.Message) []byte {
-	content := identity.ValueHash(msg.Payload)
-	if q.fallback != nil {
-		content = q.fallback(msg)
-	}
+	kind, _ := q.typeOf(viewOf(msg))
+	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, q.content(msg)))
+}
 
-	if h, err := q.handlerFor(view{msg}); err == nil && h.fingerprint != nil {
+// content returns what the handler's Fingerprint chooses, or else that of the Config, or else a hash of the body.
+func (q *queue) content(msg *message.Message) []byte {
+	if h, err := q.handlerFor(viewOf(msg)); err == nil && h.fingerprint != nil {
 		if chosen, err := h.fingerprint.of(msg); err == nil {
-			content = chosen
+			return chosen
 		}
 	}
-	kind, _ := q.typeOf(view{msg})
+	if q.fallback != nil {
+		return q.fallback(msg)
+	}
 
-	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, content))
+	return identity.ValueHash(msg.Payload)
 }
 
 // view is a Watermill message as key rules read it.
-type view struct{ msg *message.Message }
+type view struct {
+	headers
+
+	msg *message.Message
+}
 
 var _ identity.HeaderLister = view{}
 
+func viewOf(msg *message.Message) view { return view{headers(msg.Metadata), msg} }
+
 func (v view) MessageID() string { return v.msg.UUID }
 func (v view) Body() []byte      { return v.msg.Payload }
-
-func (v view) Header(name string) (any, bool) {
-	text, ok := v.msg.Metadata[name]
-	return text, ok
-}
-
-func (v view) HeaderNames(want string, match identity.HeaderMatch) []string {
-	return identity.HeaderNames(v.msg.Metadata, want, match)
-}
 
 // forCodec returns what a codec reads of a message.
 func forCodec(m inbox.Message) *message.Message {

@@ -123,26 +123,32 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 		return nil, err
 	}
 
-	known := make([]string, 0, 4)
 	for _, h := range q.handlers {
 		if h.kind == kind || kind == "" && h.optional && len(q.handlers) == 1 {
 			return h, nil
 		}
-		known = append(known, h.kind)
 	}
 
 	switch {
 	case kind == "":
 		return nil, inbox.Permanent(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
-			cmp.Or(ruleText(q.handlers[0].typeFrom), "the AMQP property"), q.topic, known))
+			cmp.Or(ruleText(q.handlers[0].typeFrom), "the AMQP property"), q.topic, q.kinds()))
 	case q.options.IgnoreOtherTypes:
 		q.noteIgnored(kind)
 		return nil, inbox.Skip
 	}
 
 	return nil, inbox.Permanent(fmt.Errorf("the message has the type %.200q, and the handlers of %q take %q: add a "+
-		"handler for it, or set Options.IgnoreOtherTypes", kind, q.topic, known))
+		"handler for it, or set Options.IgnoreOtherTypes", kind, q.topic, q.kinds()))
+}
+
+func (q *queue) kinds() (all []string) {
+	for _, h := range q.handlers {
+		all = append(all, h.kind)
+	}
+
+	return all
 }
 
 // noteIgnored logs each of the first types that are ignored, so that one which should have a handler can be found.
@@ -161,7 +167,7 @@ func (q *queue) noteIgnored(kind string) {
 
 // handle runs the handler of one message. began is false if the message did not reach it.
 func (q *queue) handle(msg *message.Message) (began bool, err error) {
-	h, err := q.handlerFor(view{msg})
+	h, err := q.handlerFor(viewOf(msg))
 	if err != nil {
 		return false, err
 	}

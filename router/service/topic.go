@@ -134,7 +134,7 @@ func (t Topic[T]) setType(msg *message.Message) error {
 	if name, ok := strings.CutPrefix(rule.String(), "header:"); ok && !strings.ContainsAny(name, `,"`) {
 		setDefault(msg, name, t.Type)
 	}
-	if found, _ := inbox.ReadKey(rule, view{msg}); found.Key != t.Type {
+	if found, _ := inbox.ReadKey(rule, viewOf(msg)); found.Key != t.Type {
 		return fmt.Errorf("Type is %q, but %s has %q: put the type there, in the value or in Metadata", t.Type, rule, found.Key)
 	}
 
