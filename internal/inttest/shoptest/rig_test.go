@@ -138,7 +138,8 @@ func tenantOf(order int) string { return [...]string{"acme", "globex"}[order%2] 
 
 // post sends an order to an instance as a client should: again after status 409 or 5xx, or without a response.
 func (r *rig) post(ctx context.Context, instance, order int, conflicts *atomic.Int64) (body string) {
-	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) { // the client's backoff
+	body = "no response"
+	testkit.Poll(10*time.Minute, func() (final bool) {
 		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, *r.addresses[instance].Load()+"/orders",
 			strings.NewReader(fmt.Sprintf(`{"item": "lamp", "quantity": 1, "email": "%d@example.com"}`, order)))
 		req.Header.Set("Tenant", tenantOf(order))
@@ -147,7 +148,7 @@ func (r *rig) post(ctx context.Context, instance, order int, conflicts *atomic.I
 
 		res, err := http.DefaultClient.Do(req)
 		if err != nil {
-			continue
+			return ctx.Err() != nil
 		}
 		text, err := io.ReadAll(res.Body)
 		res.Body.Close()
@@ -156,9 +157,10 @@ func (r *rig) post(ctx context.Context, instance, order int, conflicts *atomic.I
 		case res.StatusCode == http.StatusConflict:
 			conflicts.Add(1)
 		case err == nil && res.StatusCode < http.StatusInternalServerError:
-			return fmt.Sprint(res.Status, " ", res.Header.Get("Content-Type"), " ", string(text))
+			body, final = fmt.Sprint(res.Status, " ", res.Header.Get("Content-Type"), " ", string(text)), true
 		}
-	}
+		return final
+	})
 
-	return "no response"
+	return body
 }
