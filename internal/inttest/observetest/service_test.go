@@ -70,7 +70,13 @@ func traceAService(t *testing.T, broker string) {
 	root.End()
 
 	const want = 9 // the request, and a publish and a delivery for each of four messages
-	testkit.Until(t, "all spans have ended", func() bool { return len(spans.Ended()) >= want })
+	testkit.Until(t, "all spans have ended", func() bool {
+		ended := map[string]int{} // in process, the call's retry has a publish, too
+		for _, s := range spans.Ended() {
+			ended[s.Name()]++
+		}
+		return len(spans.Ended()) >= want && ended["handle placed"] >= 2 && ended["publish booked"] > 0 && ended["handle booked"] > 0
+	})
 
 	var names []string
 	for _, s := range spans.Ended() {
