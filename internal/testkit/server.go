@@ -20,20 +20,25 @@ type Server struct {
 	env      map[string]string
 }
 
-// Start starts a private "postgres", "mariadb", "rabbitmq" or "redis" and ends it, with its data, at the end of the test. A PostgreSQL or MariaDB takes one to
-// three seconds, a RabbitMQ eight. It skips the test when the environment does not name a shared server of the kind: without
-// services no test starts one.
+// Start starts a private "postgres", "mariadb", "rabbitmq", "activemq" or "redis" and ends it, with its data, at the end
+// of the test. A PostgreSQL or MariaDB takes one to three seconds, an ActiveMQ four, a RabbitMQ eight. It skips the test
+// when the environment does not name a shared server of the kind: without services no test starts one.
 func Start(t testing.TB, service string) *Server {
+	t.Helper()
+	return start(t, service, "t"+token())
+}
+
+func start(t testing.TB, service, instance string) *Server {
 	t.Helper()
 	variable, known := variables[service]
 	if !known {
-		t.Fatalf("start a private %q: there are postgres, mariadb, rabbitmq and redis", service)
+		t.Fatalf("start a private %q: there are postgres, mariadb, rabbitmq, activemq and redis", service)
 	}
 	if service == redis { // it starts in no time, so there is no shared one
 		variable = variables[postgres]
 	}
 	need(t, variable)
-	s := &Server{t: t, service: service, instance: "t" + token(), env: map[string]string{}}
+	s := &Server{t: t, service: service, instance: instance, env: map[string]string{}}
 	t.Cleanup(func() { s.script("down") })
 	// Should this process die before its cleanup, "scripts/services down" ends the server all the same.
 	s.script("up", "--owner", strconv.Itoa(os.Getpid()), service)

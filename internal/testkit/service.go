@@ -14,6 +14,7 @@ const (
 	mariaDB  = "mariadb"
 	rabbitMQ = "rabbitmq"
 	redis    = "redis"
+	activeMQ = "activemq"
 )
 
 // variables name the URLs in the environment.
@@ -22,6 +23,7 @@ var variables = map[string]string{
 	mariaDB:  "SEKALI_MARIADB_DSN",
 	rabbitMQ: "SEKALI_RABBITMQ_URL",
 	redis:    "SEKALI_REDIS_URL",
+	activeMQ: "SEKALI_ACTIVEMQ_URL",
 }
 
 // managementVariable holds the URL of RabbitMQ's management API, with the credentials in it.
@@ -59,13 +61,18 @@ func need(t testing.TB, variable string) string {
 	t.Helper()
 	value := os.Getenv(variable)
 	if value == "" {
-		missing := t.Skipf
-		if os.Getenv("SEKALI_SERVICES") == "required" {
-			missing = t.Fatalf
-		}
-		missing(`%s is not set: run "make test", or scripts/services up && eval "$(scripts/services env)"`, variable)
+		Missing(t, `%s is not set: run "make test", or scripts/services up && eval "$(scripts/services env)"`, variable)
 	}
 	return value
+}
+
+// Missing skips a test that lacks a server or a program, or fails it if SEKALI_SERVICES=required.
+func Missing(t testing.TB, format string, args ...any) {
+	t.Helper()
+	if os.Getenv("SEKALI_SERVICES") == "required" {
+		t.Fatalf(format, args...)
+	}
+	t.Skipf(format, args...)
 }
 
 // Name returns a name that no other test and no other run uses: for queues, exchanges, databases and consumers. It begins with

@@ -1,0 +1,60 @@
+<!-- The broker for tests, local or in a container. Address, ports and password come from the environment. -->
+<beans xmlns="http://www.springframework.org/schema/beans" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
+    http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
+
+  <bean class="org.springframework.beans.factory.config.PropertyPlaceholderConfigurer"/>
+  <bean id="forbidden" class="Forbidden"/>
+
+  <broker xmlns="http://activemq.apache.org/schema/core" brokerName="sekali" dataDirectory="data" useJmx="false"
+    schedulerSupport="false">
+
+    <destinationPolicy>
+      <policyMap>
+        <policyEntries>
+          <!-- All other queues share ActiveMQ.DLQ. -->
+          <policyEntry queue="individual.>">
+            <deadLetterStrategy>
+              <individualDeadLetterStrategy queuePrefix="DLQ." useQueueForQueueMessages="true"/>
+            </deadLetterStrategy>
+          </policyEntry>
+          <!-- Full after one message: the next send fails with ResourceAllocationException. -->
+          <policyEntry queue="full.>" memoryLimit="1kb" producerFlowControl="true">
+            <pendingQueuePolicy><vmQueueCursor/></pendingQueuePolicy>
+          </policyEntry>
+        </policyEntries>
+      </policyMap>
+    </destinationPolicy>
+
+    <persistenceAdapter>
+      <kahaDB directory="data/kahadb" journalMaxFileLength="8mb"/>
+    </persistenceAdapter>
+
+    <plugins>
+      <statisticsBrokerPlugin/>
+      <authorizationPlugin map="#forbidden"/>
+      <simpleAuthenticationPlugin>
+        <users><authenticationUser username="sekali" password="${PASSWORD}" groups="users"/></users>
+      </simpleAuthenticationPlugin>
+    </plugins>
+
+    <sslContext>
+      <sslContext keyStore="file:keystore.p12" keyStoreType="PKCS12" keyStorePassword="${PASSWORD}"/>
+    </sslContext>
+
+    <systemUsage>
+      <systemUsage sendFailIfNoSpace="true">
+        <memoryUsage><memoryUsage percentOfJvmHeap="60"/></memoryUsage>
+        <storeUsage><storeUsage limit="4gb"/></storeUsage>
+        <tempUsage><tempUsage limit="1gb"/></tempUsage>
+      </systemUsage>
+    </systemUsage>
+
+    <!-- They open in this order, so the broker is ready when the last one answers. -->
+    <transportConnectors>
+      <transportConnector name="openwire" uri="tcp://${ADDRESS}:${OPENWIRE_PORT}"/>
+      <transportConnector name="tls" uri="stomp+ssl://${ADDRESS}:${TLS_PORT}"/>
+      <transportConnector name="stomp" uri="stomp://${ADDRESS}:${STOMP_PORT}"/>
+    </transportConnectors>
+  </broker>
+</beans>
