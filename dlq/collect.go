@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
@@ -131,7 +132,8 @@ func (l *Letters) putAside(ctx context.Context, msg *message.Message, c Collecto
 	if c.Unstorable == nil {
 		return fmt.Errorf("the database cannot keep it: set CollectorConfig.Unstorable to put it aside: %w", cause)
 	}
-	out, queue := msg.Copy(), c.unstorableTopic(source)
+	out, queue := letter.Copy(msg), c.unstorableTopic(source)
+	firstid.Renew(out)
 	out.SetContext(ctx) // which has the typed headers
 	if err := c.Unstorable.PublishEach(ctx, queue, out)[0]; err != nil {
 		return fmt.Errorf("the database cannot keep it (%w), and queue %q does not accept it: %w", cause, queue, err)

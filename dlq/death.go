@@ -15,6 +15,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -58,6 +59,8 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 	} else {
 		on, _ := broker.DeliveryOf(msg.Context())
 		d.VirtualHost, d.Source = on.Broker, cmp.Or(on.Queue, message.SubscribeTopicFromCtx(msg.Context()))
+		msg = letter.Copy(msg)
+		firstid.Restore(msg) // if the subscriber is no Broker's
 		headers := make(map[string]any, len(msg.Metadata))
 		for name, v := range msg.Metadata {
 			headers[name] = v

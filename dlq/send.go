@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -234,6 +235,10 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		ctx = letter.WithDelivery(ctx, &letter.Delivery{Queue: it.Queue, RoutingKey: it.Queue, Properties: m.Properties, Headers: headers, Body: m.Body})
 	} else if route := m.header(wire.HeaderRoutingKey); route != "" { // see broker.SetDelivery
 		out.Metadata[wire.HeaderQueue], out.Metadata[wire.HeaderRoutingKey] = it.Queue, route
+	}
+	if !it.amqp && (m.header(firstid.Header) != "" || it.VirtualHost != "") { // a broker.Broker has delivered it
+		firstid.Mark(out)
+		firstid.Renew(out)
 	}
 	out.SetContext(letter.ToQueue(ctx, it.Queue))
 	return out

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
@@ -50,6 +51,15 @@ type handler struct {
 	prepare func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error
 	ready   atomic.Bool
 	guard   *millguard.Guard
+}
+
+// arrive prepares a message for its claim. While a service moves to a Broker, another subscriber may get the copies
+// that its new instances made. Its own copies keep their UUID.
+func (h *handler) arrive(msg *message.Message) {
+	h.guard.Arrive(msg)
+	if queueOf(msg.Context()) == "" && firstid.Restore(msg) {
+		delete(msg.Metadata, firstid.Header)
+	}
 }
 
 // Register implements settle.Message.
@@ -119,6 +129,7 @@ func withoutRoute(msg *message.Message) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
+	delete(out.Metadata, firstid.Header)
 
 	for _, name := range [...]string{wire.MetadataExchange, wire.MetadataRoutingKey} {
 		delete(out.Metadata, name)
@@ -155,9 +166,10 @@ func (d *delivery) with(ctx context.Context, f wire.Facts) *message.Message {
 	} else if on, ok := broker.DeliveryOf(d.msg.Context()); ok {
 		f.RoutingKey = on.Route
 	}
-	m := d.msg.Copy()
+	m := letter.Copy(d.msg)
 	m.SetContext(ctx)
 	f.Write(m.Metadata)
+	firstid.Renew(m)
 	return m
 }
 

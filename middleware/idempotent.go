@@ -138,7 +138,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	}}
 	h.guard = millguard.New(slog.Default())
 	return func(msg *message.Message) ([]*message.Message, error) {
-		h.guard.Arrive(msg)
+		h.arrive(msg)
 		consumer, err := i.config.consumer(msg.Context())
 		if err != nil {
 			return nil, err

@@ -3,9 +3,11 @@ package middleware
 import (
 	"cmp"
 	"context"
+	"maps"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -32,7 +34,8 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 		for i, h := range held {
 			released, metadata := h.Release(ctx, queue)
 			msgs[i] = message.NewMessageWithContext(released, h.UUID, h.Payload)
-			msgs[i].Metadata = metadata
+			maps.Copy(msgs[i].Metadata, metadata)
+			firstid.Renew(msgs[i])
 		}
 		return s.letters.PublishEach(letter.ToQueue(ctx, queue), queue, msgs...)
 	}
@@ -71,7 +74,7 @@ type holdable struct {
 // Held implements settle.Holdable.
 func (h holdable) Held() letter.Held {
 	on, _ := letter.FromContext(h.msg.Context())
-	return letter.Held{UUID: h.msg.UUID, Metadata: h.msg.Metadata, Payload: h.msg.Payload, Delivery: on}
+	return letter.Held{UUID: h.msg.UUID, Metadata: letter.Copy(h.msg).Metadata, Payload: h.msg.Payload, Delivery: on}
 }
 
 // Revive implements settle.Holdable.

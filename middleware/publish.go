@@ -7,8 +7,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/millguard"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Confirmed publishes messages and reports for each whether the broker has stored it.
@@ -37,18 +39,34 @@ type Delayer interface {
 
 // Trust makes a Confirmed of any publisher. By that you promise that its Publish returns
 // nil only if the message is stored. With any other publisher, dead letters can be lost.
+//
+// Retries, dead letters and redrives keep their UUID, so the broker must not drop a UUID that it knows. They are
+// refused on watermill-nats with TrackMsgId. Package router/pubsub works with it.
 func Trust(p message.Publisher) Confirmed {
 	millguard.WarnLossy(p)
-	return trusted{p}
+	return trusted{p, millguard.DropsKnownIDs(p)}
 }
 
-type trusted struct{ message.Publisher }
+type trusted struct {
+	message.Publisher
+
+	dropsKnownIDs bool
+}
+
+var errDropsCopies = broker.Refused.Errorf("with TrackMsgId, JetStream drops retries, dead letters and redrives as " +
+	"duplicates: turn it off, or use the publisher through package router/pubsub")
 
 func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
 		if cause := context.Cause(ctx); cause != nil {
 			errs[i] = fmt.Errorf("%w: %w", letter.ErrNotBegun, cause)
+			continue
+		}
+
+		isCopy := letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
+		if t.dropsKnownIDs && isCopy && msg.Metadata[firstid.Header] == "" {
+			errs[i] = errDropsCopies
 			continue
 		}
 

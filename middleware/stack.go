@@ -108,6 +108,9 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	if letters == nil {
 		err = errors.Join(err, errors.New("letters is nil: pass the publisher for dead letters (Trust adapts any message.Publisher)"))
 	}
+	if p, ok := PublisherAs[message.Publisher](letters); ok && millguard.DropsKnownIDs(p) {
+		err = errors.Join(err, errDropsCopies)
+	}
 	if err != nil {
 		return nil, driver.ConfigErrorf("new stack", "%w", err)
 	}
@@ -136,7 +139,7 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()
 		}
-		h.guard.Arrive(msg)
+		h.arrive(msg)
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()
 		consumer, _ := s.config.consumer(ctx) // delivery.Register returns the error

@@ -3,6 +3,10 @@ package letter
 import (
 	"context"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/firstid"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -40,6 +44,17 @@ func ToQueue(ctx context.Context, queue string) context.Context {
 // IsQueue reports whether ToQueue has marked ctx for this topic.
 func IsQueue(ctx context.Context, topic string) bool {
 	return topic != "" && ResendOf(ctx).Queue == topic
+}
+
+// Copy returns a copy of a consumed message. Unless that came from RabbitMQ or from a subscriber that is no Broker's,
+// the copy is marked for firstid.Renew.
+func Copy(consumed *message.Message) *message.Message {
+	msg := consumed.Copy()
+	if on := inbound.From(consumed.Context()); on.Delivery != nil && on.AMQP == nil {
+		firstid.Mark(msg)
+	}
+
+	return msg
 }
 
 // ErrNoHandler marks an event that a broker within one process has no use for. It may be meant for another service, so

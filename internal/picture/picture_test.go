@@ -32,7 +32,7 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"internal/txn", "internal/identity", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
-		"internal/millguard", "middleware/broker", "internal/inbound",
+		"internal/millguard", "middleware/broker", "internal/inbound", "internal/firstid",
 		"internal/txn", "internal/identity", "internal/shell",
 		"middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
@@ -62,7 +62,7 @@ var imports = map[string][]string{
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"internal/port",
+		"internal/port", "internal/firstid",
 		"middleware/broker", "internal/inbound",
 		"internal/sqldb", "internal/stall", "internal/identity",
 		"internal/txn", "github.com/ThreeDotsLabs/watermill/components/delay",
@@ -97,7 +97,7 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
-		"internal/port",
+		"internal/port", "internal/firstid",
 		"middleware/broker",
 		"internal/drain",
 		"internal/sqldb", "internal/identity",
@@ -109,7 +109,8 @@ var imports = map[string][]string{
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},
-	"middleware/broker":            {"internal/inbound", "github.com/ThreeDotsLabs/watermill/message"},
+	"middleware/broker":            {"internal/inbound", "internal/firstid", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/firstid":             {"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/port":                {"middleware", "middleware/broker", "internal/letter", "internal/wire", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/inprocess":           {"router/rabbit", "middleware/broker", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 	"middleware/broker/brokertest": {"middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
@@ -122,7 +123,7 @@ var imports = map[string][]string{
 	"internal/txn":               {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/sqldb":             {"middleware/inbox/driver"},
 	"internal/backoff":           {"github.com/cenkalti/backoff/v5"},
-	"internal/letter":            {"internal/wire", "middleware/broker", "internal/inbound", "middleware/inbox", "middleware/inbox/driver"},
+	"internal/letter":            {"internal/wire", "middleware/broker", "internal/inbound", "internal/firstid", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/identity":          {"middleware/inbox/driver"},
 	"internal/millguard":         {"internal/inbound", "internal/letter", "internal/wire", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/wire":              {"middleware/inbox", "middleware/inbox/driver"},

@@ -39,9 +39,13 @@ type Broker interface {
 
 	// ToTopics returns the publisher for events. Each queue of the topic must get the message. If the topic has no
 	// queue, the transport must refuse the message with ErrNoRoute, or keep it for the queues to come.
+	//
+	// A handler may forward a message with its UUID. So the broker may drop an event as a duplicate only if topic,
+	// metadata and payload are the same, too.
 	ToTopics() Publisher
 	// ToQueues returns the publisher for retries, dead letters and redrives. Its topics are the names of queues, and
-	// no other queue may get the message.
+	// no other queue may get the message. The broker may drop one whose UUID it knows: Sekali gives each copy a new
+	// one, and SetDelivery restores the first.
 	ToQueues() Publisher
 
 	// Ready returns what keeps messages from flowing, or nil. It must not wait for the broker.
@@ -50,8 +54,8 @@ type Broker interface {
 	Close() error
 }
 
-// Publisher sends messages. Their UUID, metadata and payload must arrive unchanged; metadata may be added. A message
-// must not be dropped because its UUID was seen before: retries and redrives keep theirs.
+// Publisher sends messages. Their UUID, metadata and payload must arrive unchanged; metadata may be added. If the
+// broker assigns IDs itself, carry the UUID in a header. A message that cannot arrive unchanged must be Refused.
 type Publisher interface {
 	// PublishEach returns one error for each message, in order, see Result. Nil must mean that the message can no
 	// longer be lost. It must return when ctx ends, and must not change the messages.

@@ -2,9 +2,11 @@ package broker
 
 import (
 	"context"
+	"maps"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/inbound"
 )
 
@@ -33,8 +35,15 @@ const (
 )
 
 // SetDelivery adds d to the context of msg. A transport calls it last, before it delivers the message. A retry or
-// redrive gets its first Route back.
+// redrive gets its first UUID and its first Route back.
 func SetDelivery(msg *message.Message, d Delivery) {
+	before := len(msg.Metadata)
+	firstid.Restore(msg)
+	if len(msg.Metadata) < before { // a new message with the metadata of a copy
+		d.Headers = maps.Clone(d.Headers)
+		maps.DeleteFunc(d.Headers, func(name string, _ any) bool { return firstid.Identifies(name) })
+	}
+
 	if msg.Metadata[firstQueue] == d.Queue {
 		d.Route = msg.Metadata[firstRoute]
 	}

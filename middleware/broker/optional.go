@@ -26,7 +26,8 @@ type Delayer interface {
 
 // Counter is a Broker that can tell what is in a queue.
 type Counter interface {
-	// Count must not create the queue. A missing queue is no error. A number that is not known must be one.
+	// Count must not create the queue. A missing queue is no error. A number that is not known must be one. If this
+	// broker can never tell, the error must wrap errors.ErrUnsupported: Sekali then treats it as no Counter.
 	Count(ctx context.Context, queue string) (Count, error)
 }
 

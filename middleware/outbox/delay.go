@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -35,6 +36,9 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 	if topic == "" {
 		return 0, errors.New("delay a message: it does not say which queue it came from: set Queue in middleware.Config")
 	}
+
+	msg = msg.Copy()
+	firstid.Restore(msg) // operators see the row, and an older relay may send it
 	metadata := make(url.Values, len(msg.Metadata))
 	for name, value := range msg.Metadata {
 		if name != eventID && name != wire.HeaderSendExpiration {

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware"
@@ -147,6 +148,7 @@ func (r *relay) dispatch(ctx context.Context, page []*row) error {
 	var reasons []error
 	for _, row := range page {
 		topic, msg := row.message()
+		firstid.Renew(msg) // of a delayed retry
 		if err := r.respect(ctx, row.writer, topic, msg); err != nil {
 			misrouted, reasons = append(misrouted, row), append(reasons, err)
 			continue
