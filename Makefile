@@ -20,7 +20,7 @@ GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1
 LICENCES := MIT,BSD-2-Clause,BSD-3-Clause,Apache-2.0,ISC,MPL-2.0
 # The published modules, and all modules: also those for tests, tools and examples with other dependencies.
 PUBLISHED := . middleware/sekaliprom middleware/sekaliotel
-MODULES := $(PUBLISHED) examples/more examples/shop internal/apicheck internal/inttest internal/sdktest tools
+MODULES := $(PUBLISHED) examples/brokers examples/more examples/shop internal/apicheck internal/inttest internal/sdktest tools
 
 .PHONY: help
 help: ## List the targets

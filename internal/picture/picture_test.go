@@ -59,6 +59,10 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...", "golang.org/x/sync/errgroup", "golang.org/x/text/encoding/...",
 		"github.com/google/uuid",
 	},
+	"router/pubsub": {
+		"middleware/broker", "internal/backoff", "internal/pump", "internal/wire",
+		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill/pubsub/gochannel",
+	},
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
@@ -167,6 +171,7 @@ var linked = map[string][]string{
 	"middleware/inbox/mysqlinbox": {"filippo.io/edwards25519", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/redisinbox": {"github.com/cespare/xxhash/v2", "github.com/redis/go-redis/v9", "go.uber.org/atomic", "golang.org/x/sys"},
 	"middleware":                  and(watermill, "github.com/cenkalti/backoff/v5"),
+	"router/pubsub":               and(watermill, "github.com/cenkalti/backoff/v5"),
 	"router/rabbit":               and(watermill, "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 	"router/service": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",

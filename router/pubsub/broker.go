@@ -1,0 +1,138 @@
+package pubsub
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Config of a Broker. Name and Service are stored with claims and dead letters, so they must never change.
+type Config struct {
+	// Name tells this broker from others that use the same database, as in "kafka" or "kafka:eu". Required.
+	Name string
+	// Service names the queues and consumer groups. It has letters, digits, '-' and '_'. Required.
+	Service string
+	// CreateTopic creates a topic if it is missing. It is called before each subscription, before the first publish
+	// to a topic, and after a failed one. Defaults to nil: topics exist, or the Pub/Sub creates them.
+	CreateTopic func(ctx context.Context, topic string) error
+	// Classify says what an error of the Pub/Sub means. Return broker.Refused for one that would come again, such as
+	// an oversize message: the outbox then sets the message aside. Return broker.NotSent only if no attempt can have
+	// reached the broker. Errors of [broker.Result.Errorf] need no Classify. Defaults to broker.Unknown for all.
+	Classify func(err error) broker.Result
+	// Logger defaults to slog.Default().
+	Logger *slog.Logger
+}
+
+// Subscription says what a Watermill subscriber will read.
+type Subscription struct {
+	// Topic that Subscribe will get.
+	Topic string
+	// Group names the consumer group, durable consumer or subscription. All instances of a service have the same
+	// one, and no other topic or service has it. It has at most 49 lower-case letters, digits and '-'.
+	Group string
+	// Concurrency is how many unacked messages are of use. The subscriber may deliver fewer. It is 1 if the order of
+	// arrival matters.
+	Concurrency int
+}
+
+// Broker is a broker.Broker on a Watermill Pub/Sub. To add an ability such as broker.Counter, embed it in a type of
+// your own.
+type Broker struct {
+	config        Config
+	publisher     message.Publisher
+	newSubscriber func(Subscription) (message.Subscriber, error)
+
+	lifetime   context.Context // ends at Close
+	end        context.CancelFunc
+	close      func() error
+	publishing chan struct{} // has one entry for each Publish that has not returned
+	created    sync.Map      // the topics to which the last publish succeeded
+	health     health
+}
+
+var _ broker.Broker = (*Broker)(nil)
+
+// New returns a broker that owns publisher, and closes it. newSubscriber must return a new subscriber each time: the
+// broker subscribes it to one topic, and closes it.
+func New(publisher message.Publisher, newSubscriber func(Subscription) (message.Subscriber, error), c Config) (*Broker, error) {
+	var errs []error
+	if _, inMemory := publisher.(*gochannel.GoChannel); inMemory {
+		errs = append(errs, errors.New("GoChannel loses its messages with the process, after the outbox has deleted them: "+
+			"use service.InProcess"))
+	}
+	if publisher == nil || newSubscriber == nil {
+		errs = append(errs, errors.New("publisher or newSubscriber is nil: pass both"))
+	}
+	if c.Name == "" || len(c.Name) > 255 {
+		errs = append(errs, errors.New(`Name is empty or has more than 255 bytes: name the broker, as in "kafka"`))
+	}
+	if err := errors.Join(append(errs, checkService(c.Service))...); err != nil {
+		return nil, fmt.Errorf("new pubsub broker: %w", err)
+	}
+
+	c.Logger = cmp.Or(c.Logger, slog.Default()).With("broker", c.Name)
+	b := &Broker{config: c, publisher: publisher, newSubscriber: newSubscriber}
+	b.lifetime, b.end = context.WithCancel(context.Background())
+	b.publishing, b.close = make(chan struct{}, maxPublishing), sync.OnceValue(b.closePublisher)
+
+	return b, nil
+}
+
+// Name implements broker.Broker.
+func (b *Broker) Name() string { return b.config.Name }
+
+// Queue returns "<topic>.<service>".
+func (b *Broker) Queue(topic string) string { return topic + "." + b.config.Service }
+
+// DeadLetterQueues returns "<queue>.dlq".
+func (b *Broker) DeadLetterQueues(queue string) []string { return []string{queue + deadLetters} }
+
+// Ready reports a publish that has just failed, and subscriptions that have ended. It cannot see an outage during
+// which the Pub/Sub reconnects by itself and nothing is published.
+func (b *Broker) Ready() error {
+	if b.lifetime.Err() != nil {
+		return fmt.Errorf("broker %q: %w", b.config.Name, broker.ErrClosed)
+	}
+
+	return b.health.err()
+}
+
+// Close stops the subscribers that still run, and closes the publisher.
+func (b *Broker) Close() error { return b.close() }
+
+// createTopic calls Config.CreateTopic.
+func (b *Broker) createTopic(ctx context.Context, topic string) error {
+	if b.config.CreateTopic == nil {
+		return nil
+	}
+	if err := b.config.CreateTopic(ctx, topic); err != nil {
+		return fmt.Errorf("create topic %q: %w", topic, err)
+	}
+
+	return nil
+}
+
+// classify adds the result of Config.Classify to an error that has none.
+func (b *Broker) classify(err error) error {
+	if b.config.Classify == nil || broker.ResultOf(err) != broker.Unknown {
+		return err
+	}
+
+	return withResult(b.config.Classify(err), err)
+}
+
+func withResult(r broker.Result, err error) error {
+	if r == broker.Refused || r == broker.NotSent {
+		return r.Errorf("%w", err)
+	}
+
+	return err
+}

@@ -1,0 +1,127 @@
+package pubsub
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// link is one Watermill subscriber with its one subscription.
+type link struct {
+	subscriber message.Subscriber
+	messages   <-chan *message.Message
+	ctx        context.Context // outlives the feed's, so that the acks of running handlers count
+	cancel     context.CancelFunc
+	unsettled  sync.WaitGroup
+	logger     *slog.Logger
+}
+
+// newLink returns when ctx ends, even if the Pub/Sub does not.
+func (r *reader) newLink(ctx context.Context) (*link, error) {
+	l := &link{logger: r.broker.config.Logger.With("topic", r.subscription.Topic)}
+	l.ctx, l.cancel = context.WithCancel(context.WithoutCancel(ctx))
+
+	result := make(chan error)
+	go func() {
+		err := r.subscribe(l)
+		if err != nil {
+			l.close()
+		}
+
+		select {
+		case result <- err:
+		case <-ctx.Done():
+			if err == nil {
+				l.close()
+			}
+		}
+	}()
+
+	select {
+	case err := <-result:
+		return l, err
+	case <-ctx.Done():
+		l.cancel()
+		return nil, fmt.Errorf("topic %q: the Pub/Sub has not answered: %w", r.subscription.Topic, context.Cause(ctx))
+	}
+}
+
+func (r *reader) subscribe(l *link) error {
+	topic := r.subscription.Topic
+	if err := r.broker.createTopic(l.ctx, topic); err != nil {
+		return err
+	}
+
+	subscriber, err := r.broker.newSubscriber(r.subscription)
+	if err != nil {
+		return fmt.Errorf("new subscriber for topic %q: %w", topic, err)
+	}
+
+	l.subscriber = subscriber
+	if l.messages, err = subscriber.Subscribe(l.ctx, topic); err != nil {
+		return fmt.Errorf("topic %q: %w", topic, err)
+	}
+
+	return nil
+}
+
+// release gives a message back when the subscription ends. An earlier nack would only bring it here again.
+func (l *link) release(msg *message.Message) { context.AfterFunc(l.ctx, func() { msg.Nack() }) }
+
+// close waits for the messages in the feed, and ends the subscription. Close comes before the end of the context, at
+// which watermill-sql would roll back the acks of its batch.
+func (l *link) close() {
+	defer l.cancel()
+	if l.subscriber == nil {
+		return
+	}
+
+	l.drainWhile(l.unsettled.Wait)
+
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		if err := l.subscriber.Close(); err != nil {
+			l.logger.Warn("cannot close a subscriber, so its last messages may come again", "err", err)
+		}
+	}()
+	if !await(closed, closeWait) {
+		l.cancel()
+		if !await(closed, closeWait) {
+			l.logger.Warn("a subscriber does not close, so its last messages may come again")
+		}
+	}
+}
+
+// drainWhile takes what still comes: watermill-nats closes its channel while a send may be waiting on it.
+func (l *link) drainWhile(wait func()) {
+	done := make(chan struct{})
+	go func() { wait(); close(done) }()
+
+	for messages := l.messages; ; {
+		select {
+		case msg, open := <-messages:
+			if open {
+				l.release(msg)
+			} else {
+				messages = nil
+			}
+		case <-done:
+			return
+		}
+	}
+}
+
+// await reports whether done was closed in time.
+func await(done <-chan struct{}, limit time.Duration) bool {
+	select {
+	case <-done:
+		return true
+	case <-time.After(limit):
+		return false
+	}
+}
