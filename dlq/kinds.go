@@ -19,6 +19,8 @@ type Kind struct {
 	ID string `json:"kind"`
 	// Queue they died in.
 	Queue string `json:"queue"`
+	// Broker of the queue, unless it is RabbitMQ or has no name.
+	Broker string `json:"broker,omitempty"`
 	// Reason in one word.
 	Reason Reason `json:"reason"`
 	// Shape of their error: without ids, numbers, addresses and quoted values.
@@ -62,6 +64,9 @@ func (l *Letters) Kinds(ctx context.Context, f Filter) (kinds []Kind, err error)
 		q.Each(func(scan func(...any)) {
 			var k Kind
 			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, sqldb.Micros{Into: &k.Since}, sqldb.Micros{Into: &k.Last}, &k.Example)
+			if !k.amqp {
+				k.Broker = k.virtualHost
+			}
 			if found[k.ID] == nil {
 				found[k.ID] = &k
 			} else {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -127,7 +128,7 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 		return Run{}, err
 	}
 	c.Filter.VirtualHost = cmp.Or(c.Filter.VirtualHost, virtualHost(pub))
-	r := &runner{l: l, pub: pub, owner: rand.Text(), config: c}
+	r := &runner{l: l, config: c}
 	r.run = Run{ID: runID(), State: Running, Who: clean(c.Note.Who, maxText), Why: clean(c.Note.Why, maxText)}
 	r.run.fillDeprecated()
 	err = l.write(ctx, func(q *tx) error {
@@ -139,6 +140,7 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 			scan(&queue)
 			r.run.Queues = append(r.run.Queues, queue)
 		}, "SELECT DISTINCT queue FROM sekali_dead_letters"+where+" AND queue <> '' ORDER BY queue", args...)
+		r.use(pub)
 		if err := r.reserve(q); err != nil {
 			return err
 		}
@@ -148,6 +150,24 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 	})
 	if err != nil {
 		return Run{}, err
+	}
+	return r.finish(ctx)
+}
+
+// use makes pub the publisher of the run, and names the owner of its leases.
+func (r *runner) use(pub middleware.Confirmed) {
+	_, toService := pub.(port.Service)
+	r.pub, r.owner = pub, rand.Text()
+	r.run.Broker, r.run.HandedOver = cmp.Or(port.BrokerOf(pub), r.run.Broker), toService && len(r.run.Queues) > 0
+	if r.run.HandedOver {
+		r.owner = redriveJob
+	}
+}
+
+// finish works on the run, or follows the service that does.
+func (r *runner) finish(ctx context.Context) (Run, error) {
+	if service, ok := r.pub.(port.Service); ok && r.run.HandedOver {
+		return r.follow(ctx, service.Wait)
 	}
 	return r.drive(ctx)
 }
@@ -207,24 +227,33 @@ func (l *Letters) Resume(ctx context.Context, pub middleware.Confirmed, id strin
 		if host, now := r.config.Filter.VirtualHost, virtualHost(pub); host != "" && now != "" && host != now {
 			return fmt.Errorf("it sends to virtual host %q, and this publisher to %q: connect to the first one", host, now)
 		}
-		r.l, r.pub, r.owner = l, pub, rand.Text()
+		attended := r.run.HandedOver && r.run.State == Running && !r.run.Stale
+		r.l = l
+		if r.use(pub); attended && r.run.HandedOver && c.Rate == 0 && !c.KeepGoing {
+			return nil // there is nothing to do but to follow it
+		}
+		r.config.KeepGoing, r.config.Rate = r.config.KeepGoing || c.KeepGoing, cmp.Or(c.Rate, r.config.Rate)
 		if r.config.Note = c.Note; c.Note == (Note{}) {
 			r.config.Note = Note{Who: r.run.Who, Why: r.run.Why}
 		}
 		q.act(&action{what: "resume redrive", note: r.config.Note, detail: "run " + id}, 0)
-		if err := r.reserve(q); err != nil {
-			return err
-		}
-		r.run.count(q)
-		r.run.State, r.run.Reason, r.run.Stale, r.run.Unconfirmed = Running, "", false, 0 // it sends those again
-		return r.save(q)
+		return r.restart(q)
 	})
 	if err != nil {
 		return Run{}, err
 	}
-	r.config.KeepGoing = r.config.KeepGoing || c.KeepGoing
-	r.config.Progress, r.config.Rate, r.config.DeadLetters = c.Progress, cmp.Or(c.Rate, r.config.Rate), c.DeadLetters
-	return r.drive(ctx)
+	r.config.Progress, r.config.DeadLetters = c.Progress, c.DeadLetters
+	return r.finish(ctx)
+}
+
+// restart takes a run that has no process.
+func (r *runner) restart(q *tx) error {
+	if err := r.reserve(q); err != nil {
+		return err
+	}
+	r.run.count(q)
+	r.run.State, r.run.Reason, r.run.Stale, r.run.Unconfirmed = Running, "", false, 0 // it sends those again
+	return r.save(q)
 }
 
 // Plan is what a redrive would do now.

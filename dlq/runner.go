@@ -312,12 +312,20 @@ func (r *runner) end(ctx context.Context, cause error) error {
 	if errors.Is(ctx.Err(), context.Canceled) && (errors.Is(cause, context.Canceled) || errors.Is(cause, context.Cause(ctx))) {
 		r.run.Reason = clean(context.Cause(ctx).Error(), maxText) // wherever it was interrupted
 	}
+	passOn := r.run.HandedOver && cause != nil && ctx.Err() != nil && !errors.Is(cause, ErrPaused) // the instance stops
+	if passOn {
+		r.run.State, r.run.Reason = Running, ""
+	}
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
 	err := r.l.write(ctx, func(q *tx) error {
 		if err := r.keep(q); err != nil {
 			return err
+		}
+		if passOn {
+			r.offer(q)
+			return r.save(q)
 		}
 		q.Exec("DELETE FROM sekali_run_leases WHERE run_id = ?", r.run.ID)
 		r.run.count(q)

@@ -18,10 +18,11 @@ type details struct {
 	Last   *int64         `json:"last"`
 	Newest *int64         `json:"newest"`
 	Bound  *int64         `json:"bound"`
+	Note   *Note          `json:"note,omitempty"` // for the service that sends the run
 }
 
 func (r *runner) details() details {
-	return details{Run: &r.run, Config: &r.config, Last: &r.last, Newest: &r.newest, Bound: &r.bound}
+	return details{Run: &r.run, Config: &r.config, Last: &r.last, Newest: &r.newest, Bound: &r.bound, Note: &r.config.Note}
 }
 
 // save stores the progress of a run, unless it was cancelled.
@@ -114,7 +115,7 @@ func (l *Letters) Cancel(ctx context.Context, id string, n Note) (run Run, err e
 var errLostQueues = errors.New("another process has taken over the queues of this run")
 
 // reserve takes the queues of the run for this process. A process that died loses them when its
-// lease ends.
+// lease ends. A run that was handed over keeps them, because it continues by itself.
 func (r *runner) reserve(q *tx) error {
 	if len(r.run.Queues) == 0 {
 		return nil
@@ -134,9 +135,13 @@ func (r *runner) reserve(q *tx) error {
 		}
 		return fmt.Errorf("run %s of %s sends to queue %q; if its process is gone, the queue is free in %s: %w", run, who, queue, until.Sub(now).Round(time.Second), ErrBusy)
 	}
+	if q.One([]any{&queue, &run}, "SELECT queue, run_id FROM sekali_run_leases WHERE queue IN ? AND run_id <> ? "+
+		"AND instr(owner, ?) = 1 LIMIT 1", r.run.Queues, r.run.ID, redriveJob) {
+		return fmt.Errorf("run %s sends to queue %q as soon as an instance of its service takes it: %w", run, queue, ErrBusy)
+	}
 	q.Exec("DELETE FROM sekali_run_leases WHERE queue IN ?", r.run.Queues)
 	for _, queue := range r.run.Queues {
-		q.Exec("INSERT INTO sekali_run_leases (queue, run_id, owner, until) VALUES (?, ?, ?, ?)", queue, r.run.ID, r.owner, r.config.Lease)
+		q.Exec("INSERT INTO sekali_run_leases (queue, run_id, owner, until) VALUES (?, ?, ?, ?)", queue, r.run.ID, r.owner, r.lease())
 	}
 	return nil
 }
@@ -152,7 +157,7 @@ func (r *runner) keep(q *tx) error {
 	if n < len(r.run.Queues) {
 		return errLostQueues
 	}
-	q.Exec("UPDATE sekali_run_leases SET until = ? WHERE run_id = ? AND owner = ?", r.config.Lease, r.run.ID, r.owner)
+	q.Exec("UPDATE sekali_run_leases SET until = ? WHERE run_id = ? AND owner = ?", r.lease(), r.run.ID, r.owner)
 	return nil
 }
 
@@ -181,6 +186,10 @@ type Run struct {
 	Reason string `json:"reason,omitempty"`
 	// Stale: it is Running, but its process is gone.
 	Stale bool `json:"stale,omitempty"`
+	// Broker names that of its queues, if it is a broker.Broker other than RabbitMQ.
+	Broker string `json:"broker,omitempty"`
+	// HandedOver: a service sends it, see Letters.Serve. If it is Stale, it waits for an instance.
+	HandedOver bool `json:"handed_over,omitempty"`
 	// Who began it, and Why.
 	Who string `json:"who,omitempty"`
 	Why string `json:"why,omitempty"`

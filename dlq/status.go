@@ -5,10 +5,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -50,6 +53,8 @@ type Status struct {
 	// consumer, Inbox is empty.
 	Queue string `json:"queue"`
 	Inbox string `json:"inbox,omitempty"`
+	// BrokerName is that of the queue's broker, unless it is RabbitMQ. A broker without a name has "(unnamed)".
+	BrokerName string `json:"broker_name,omitempty"`
 	// Consumer of the queue.
 	Consumer string `json:"consumer,omitempty"`
 	// State of the consumer, Why it is in it, and Since when.
@@ -113,6 +118,7 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 			i, all = len(all), append(all, s)
 		}
 		s := &all[i]
+		s.BrokerName = cmp.Or(s.BrokerName, k.Broker)
 		s.Letters += k.Count
 		s.Kinds = append(s.Kinds, k)
 		if s.Top == nil {
@@ -163,7 +169,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 	processes := make(map[string][]inbox.Process) // of each inbox
 	topologies := make(map[string]map[string]driver.Topology)
 	for name, box := range l.config.Inboxes {
-		if processes[name], err = box.Processes(ctx); err == nil && b != nil {
+		if processes[name], err = box.Processes(ctx); err == nil {
 			topologies[name], err = box.Topologies(ctx)
 		}
 		if err != nil {
@@ -176,8 +182,11 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 			continue
 		}
 
-		s := Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
-		if err := v.ask(ctx, &s, topologies[c.name][c.Name]); err != nil {
+		s, t := Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}, topologies[c.name][c.Name]
+		if t.Broker == port.Unnamed || strings.HasPrefix(c.Queue, wire.QueueName(t.Broker, "")) { // or it has moved since
+			s.BrokerName = t.Broker
+		}
+		if err := v.ask(ctx, &s, t); err != nil {
 			return nil, v, err
 		}
 		s.judge(c.Consumer, processes[c.name])

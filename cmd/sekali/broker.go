@@ -30,11 +30,35 @@ func (a *app) brokerURL() (url, from string) {
 	return a.either("--amqp", a.flags.amqp, "SEKALI_AMQP_URL")
 }
 
+var errWhichBroker = usagef("which broker? Give --amqp URL, or set SEKALI_AMQP_URL")
+
 // broker connects. The error says what is wrong with the URL or the server.
 func (a *app) broker(ctx context.Context) (*broker, error) {
+	b, err := a.namedBroker()
+	if b == nil {
+		return nil, cmp.Or(err, errWhichBroker)
+	}
+
+	return b, b.connect(ctx)
+}
+
+// name is the virtual host, or "" without a broker.
+func (b *broker) name() string {
+	if b == nil {
+		return ""
+	}
+
+	return b.host
+}
+
+// connect finds faults first, because the connection would try again and again.
+func (b *broker) connect(ctx context.Context) error { return b.look(ctx, nil) }
+
+// namedBroker does not connect yet. It returns nil if no broker is named.
+func (a *app) namedBroker() (*broker, error) {
 	url, from := a.brokerURL()
 	if url == "" {
-		return nil, usagef("which broker? Give --amqp URL, or set SEKALI_AMQP_URL")
+		return nil, nil
 	}
 	a.secrets.Add(url)
 	for _, node := range nodes.Split(url) {
@@ -51,8 +75,7 @@ func (a *app) broker(ctx context.Context) (*broker, error) {
 	if b.port, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{}); err != nil {
 		return nil, err
 	}
-	// The connection would try again and again, so this finds faults first.
-	return b, b.look(ctx, nil)
+	return b, nil
 }
 
 func (b *broker) explain(err error) error {

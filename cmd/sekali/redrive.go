@@ -126,14 +126,13 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	if err != nil {
 		return err
 	}
-	var b *broker
-	if url, _ := a.brokerURL(); url != "" || !f.dryRun {
-		if b, err = a.broker(ctx); err != nil {
-			return err
-		}
-		f.config.Filter.VirtualHost = b.host // the publisher reaches no other queues
+	via, err := a.sender(ctx, l, f.config.Filter, f.dryRun)
+	if err != nil {
+		return err
 	}
-	if f.config.Ramp && !f.dryRun && len(f.IDs) == 0 {
+	b := via.broker
+	f.config.Filter.VirtualHost = via.host() // the publisher reaches no other queues
+	if f.config.Ramp && !f.dryRun && len(f.IDs) == 0 && b != nil {
 		if err := a.collectFirst(ctx, l, b, f.Filter); err != nil {
 			return err
 		}
@@ -143,7 +142,7 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	}
 	show, end := a.stderr.Progress("looking up what was processed")
 	f.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
-	system := a.redriveSystem(ctx, l, b)
+	system := via.of(a.redriveSystem(ctx, l, b))
 	preflight := system.Preflight
 	if f.config.Ramp && f.dryRun && len(f.IDs) == 0 {
 		preflight = system.PreflightCollecting
@@ -157,12 +156,12 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	if err != nil {
 		return l.explain(err)
 	}
-	if plan.Looked+checked.Uncollected == 0 {
+	if plan.Looked+checked.Uncollected == 0 && via.service.Broker == "" { // a service collects by itself
 		if err := a.left(ctx, l, f.Filter); err != nil {
 			return l.explain(err)
 		}
 	}
-	if b == nil && plan.Sent > 0 {
+	if via.host() == "" && plan.Sent > 0 {
 		checked.Warnings = append(checked.Warnings, "no broker was named, so this counts the letters of all virtual hosts: "+
 			"a redrive sends only those of its own")
 	}
@@ -181,19 +180,20 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 		}
 		return err
 	}
-	pub := port.Queues(b.port)
 	show, end = a.stderr.Progress("letters")
 	f.config.Progress = a.results(dlq.Run{}, func(r dlq.Run) { show(r.Looked, plan.Looked) })
-	if f.config.Ramp {
+	if f.config.Ramp && b != nil {
 		sub, err := b.letters()
 		if err != nil {
 			return err
 		}
 		defer func() { _ = sub.Close() }()
 		f.config.DeadLetters = sub
+	}
+	if f.config.Ramp || b == nil {
 		f.config.Progress = a.sayWhyItWaits(ctx, system, f.config.Progress)
 	}
-	run, err := l.Redrive(ctx, pub, f.config)
+	run, err := l.Redrive(ctx, via.publisher(), f.config)
 	end()
 	if err = a.ended(ctx, l, run, err); err == nil && checked.Incomplete {
 		err = leftf("some letters stay, see the warnings above")
@@ -267,27 +267,33 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	if a.flags.why == "" {
 		f.config.Note.Why = run.Why
 	}
-	b, err := a.broker(ctx)
+	b, err := a.namedBroker()
 	if err != nil {
 		return err
 	}
-	warnings, err := a.lettersSystem(l, b).Waits(ctx, run)
+	via, err := a.senderOn(ctx, run.Broker, b)
+	if err != nil {
+		return err
+	}
+	system := via.of(a.lettersSystem(l, via.broker))
+	warnings, err := system.Waits(ctx, run)
 	if err != nil {
 		return l.explain(err)
 	}
 	for _, warning := range warnings {
 		a.stderr.Linef("sekali: warning: %s", warning)
 	}
-	pub := port.Queues(b.port)
-	sub, err := b.letters() // if it is a ramp
-	if err != nil {
-		return err
+	var sub message.Subscriber // if it is a ramp
+	if via.broker != nil {
+		if sub, err = b.letters(); err != nil {
+			return err
+		}
+		defer func() { _ = sub.Close() }()
 	}
-	defer func() { _ = sub.Close() }()
 	show, end := a.stderr.Progress("letters")
-	run, err = l.Resume(ctx, pub, f.resume, dlq.ResumeConfig{
+	run, err = l.Resume(ctx, via.publisher(), f.resume, dlq.ResumeConfig{
 		Note: f.config.Note, Rate: f.config.Rate, KeepGoing: f.config.KeepGoing, DeadLetters: sub,
-		Progress: a.sayWhyItWaits(ctx, a.lettersSystem(l, b), a.results(run, func(r dlq.Run) { show(r.Looked, 0) })),
+		Progress: a.sayWhyItWaits(ctx, system, a.results(run, func(r dlq.Run) { show(r.Looked, 0) })),
 	})
 	end()
 	return a.ended(ctx, l, run, err)
@@ -338,6 +344,8 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 		return leftf("interrupted before anything was sent")
 	case run.ID == "":
 		return l.explain(err)
+	case run.HandedOver && run.State == dlq.Running:
+		return a.unattended(l, run, err)
 	case !expected:
 		a.stderr.Linef("sekali: run %s stopped; to continue: sekali dlq redrive --resume %s", run.ID, run.ID)
 		return l.explain(err)

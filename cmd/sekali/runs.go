@@ -172,7 +172,9 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 				{run.Other, "parked, discarded, deleted or sent by another run since", ""},
 			})
 		}
-		if run.State == dlq.Paused || run.Stale {
+		if run.Stale && run.HandedOver {
+			a.out.Linef("\nTo continue: start its service. To end it: sekali dlq redrive --cancel %s --why ...", run.ID)
+		} else if run.State == dlq.Paused || run.Stale {
 			a.out.Linef("\nTo continue: sekali dlq redrive --resume %s", run.ID)
 		}
 	})
@@ -182,6 +184,10 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 // state of a run, with the reason.
 func state(r dlq.Run) string {
 	switch {
+	case r.Stale && r.HandedOver:
+		return string(r.State) + " (it waits for an instance of its service)"
+	case r.State == dlq.Running && r.HandedOver:
+		return string(r.State) + " (its service sends it)"
 	case r.Stale:
 		return string(r.State) + " (its process is gone)"
 	case r.State == dlq.Running && r.Silent > 5*time.Second:
@@ -204,7 +210,7 @@ func (a *app) sayWhyItWaits(ctx context.Context, system *ops.System, show func(d
 		if now := r.Looked + r.Processed + r.Back; now != progress {
 			progress, since = now, time.Now()
 		}
-		if time.Since(since) < stalledAfter {
+		if time.Since(since) < stalledAfter || r.Stale {
 			return
 		}
 

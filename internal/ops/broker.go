@@ -55,11 +55,15 @@ func (s *System) broker() dlq.Broker {
 
 // registryName returns the name of one of the broker's queues in the registry of consumers.
 func (s *System) registryName(queue string) string {
-	if s.Broker == nil {
+	host := s.Host
+	if s.Broker != nil {
+		host = s.Broker.VirtualHost()
+	}
+	if host == "" || host == port.Unnamed {
 		return queue
 	}
 
-	return wire.QueueName(s.Broker.VirtualHost(), queue)
+	return wire.QueueName(host, queue)
 }
 
 // Backlog is the dead letters that are still in the broker. A queue that consumers share counts once.
@@ -122,9 +126,12 @@ func (s *System) Backlog(ctx context.Context, f dlq.Filter) (Backlog, error) {
 
 	all, err := s.Letters.Status(ctx, s.broker())
 
-	return backlogOf(slices.DeleteFunc(s.named(all), func(q Queue) bool {
-		return f.Consumer != "" && q.Consumer != f.Consumer || f.Queue != "" && q.Queue != f.Queue && q.Name != f.Queue
-	})), err
+	return backlogOf(slices.DeleteFunc(s.named(all), func(q Queue) bool { return !q.matches(f) })), err
+}
+
+// matches looks only at the queue and the consumer of f.
+func (q Queue) matches(f dlq.Filter) bool {
+	return (f.Consumer == "" || q.Consumer == f.Consumer) && (f.Queue == "" || q.Queue == f.Queue || q.Name == f.Queue)
 }
 
 // Uncollected is that part of Backlog.
@@ -139,6 +146,9 @@ const Nameless = "(unknown queue)"
 func (s *System) named(all []dlq.Status) (queues []Queue) {
 	for _, status := range all {
 		name := strings.TrimPrefix(status.Queue, s.registryName(""))
+		if status.BrokerName != "" {
+			name = strings.TrimPrefix(status.Queue, wire.QueueName(status.BrokerName, ""))
+		}
 		if status.Top != nil && status.Top.Queue == "" {
 			name = ""
 		}

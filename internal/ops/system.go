@@ -22,6 +22,8 @@ type System struct {
 	Databases []Database
 	// Broker is nil if none was named.
 	Broker dlq.Broker
+	// Host names the virtual host or broker that is meant while Broker is nil, if any.
+	Host string
 	// Unknown lists what could not be opened.
 	Unknown []Unknown
 	// Timeout limits the wait for one server that may be unavailable.

@@ -2,6 +2,7 @@
 package port
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -32,17 +33,62 @@ func Topics(b broker.Broker) middleware.Confirmed {
 		return topics
 	}
 
-	return withName(b, relayed{topics, b.ToQueues()})
+	target := relayed{topics, b.ToQueues()}
+	if name := b.Name(); name != "" {
+		return Named{target, name}
+	}
+
+	return target
 }
 
 // Queues returns the publisher for retries, dead letters and redrives.
 func Queues(b broker.Broker) middleware.Confirmed {
-	queues := b.ToQueues()
-	if isRabbitMQ(queues) {
-		return queues
+	to := b.ToQueues()
+	if isRabbitMQ(to) {
+		return to
+	}
+	if name := b.Name(); name != "" {
+		return namedQueues{queues{to, b}}
 	}
 
-	return withName(b, queues)
+	return queues{to, b}
+}
+
+// Unnamed is stored in the place of an empty Name.
+const Unnamed = "(unnamed)"
+
+// queues publishes to those of another broker than RabbitMQ.
+type queues struct {
+	broker.Publisher
+
+	broker broker.Broker
+}
+
+// Describe implements settle.Describer.
+func (q queues) Describe(queue string) (name string, deadLetterQueues []string) {
+	return q.name(), q.broker.DeadLetterQueues(queue)
+}
+
+func (q queues) name() string { return cmp.Or(q.broker.Name(), Unnamed) }
+
+type namedQueues struct{ queues }
+
+// VirtualHost implements middleware.VirtualHoster, as Named does.
+func (q namedQueues) VirtualHost() string { return q.broker.Name() }
+
+// BrokerOf returns the name of the broker of a Service, or of a publisher from Queues. It is "" for RabbitMQ and for
+// publishers of other origin.
+func BrokerOf(p middleware.Confirmed) string {
+	switch p := p.(type) {
+	case Service:
+		return p.Broker
+	case queues:
+		return p.name()
+	case namedQueues:
+		return p.name()
+	}
+
+	return ""
 }
 
 // isRabbitMQ reports whether a publisher needs no adapter: it names its host, and routes retries itself.
@@ -51,15 +97,7 @@ func isRabbitMQ(p broker.Publisher) bool {
 	return ok
 }
 
-func withName(b broker.Broker, p broker.Publisher) middleware.Confirmed {
-	if name := b.Name(); name != "" {
-		return Named{p, name}
-	}
-
-	return p
-}
-
-// Named is a publisher to another broker than RabbitMQ.
+// Named is the target of a relay on another broker than RabbitMQ.
 type Named struct {
 	broker.Publisher
 

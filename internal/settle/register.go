@@ -55,6 +55,12 @@ func (s *Settler) rule(consumer string) inbox.Key {
 // Stepper is a delayer that has a retry queue for each of its steps.
 type Stepper interface{ Steps() []time.Duration }
 
+// Describer is the publisher of another broker than RabbitMQ. It returns the broker's name, and where it has the dead
+// letters of a queue.
+type Describer interface {
+	Describe(queue string) (broker string, deadLetterQueues []string)
+}
+
 // Describe returns what Register records of a queue.
 func Describe(host, queue, deadLetterQueue string, steps []time.Duration) inbox.QueueInfo {
 	return inbox.QueueInfo{

@@ -14,6 +14,10 @@ type QueueInfo struct {
 	VirtualHost string
 	// DeadLetterQueue is where the operators' tools count its dead letters. Defaults to none: nothing is recorded.
 	DeadLetterQueue string
+	// OtherDeadLetterQueues are those to which the broker itself moves messages. Defaults to none.
+	OtherDeadLetterQueues []string
+	// Broker names the broker, unless it is RabbitMQ. Defaults to none.
+	Broker string
 	// RetrySteps are the delays that have a retry queue. Defaults to none.
 	RetrySteps []time.Duration
 	// Default says that both are the stack's defaults, which the tools find without a record.
@@ -59,15 +63,16 @@ func updateTopology(ctx context.Context, store driver.TopologyStore, consumer st
 		return err
 	}
 
-	queues := []string{q.DeadLetterQueue}
+	queues := append([]string{q.DeadLetterQueue}, q.OtherDeadLetterQueues...)
 	for _, former := range before.DeadLetterQueues {
-		if former != q.DeadLetterQueue {
+		if before.Broker == q.Broker && !slices.Contains(queues, former) {
 			queues = append(queues, former)
 		}
 	}
-	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) {
+	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) &&
+		q.Broker == before.Broker {
 		return nil
 	}
 
-	return store.SetTopology(ctx, consumer, driver.Topology{DeadLetterQueues: queues, RetrySteps: q.RetrySteps})
+	return store.SetTopology(ctx, consumer, driver.Topology{DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker})
 }

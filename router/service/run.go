@@ -10,13 +10,14 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/drain"
+	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/router"
 )
 
 // Run handles messages until ctx ends, and lets running handlers finish. It also relays the outbox, moves dead letters
-// to their table, and purges old claims. It returns the errors of [Handle] and its siblings before it starts anything.
-// An App runs once.
+// to their table, sends the redrives that the CLI hands over, and purges old claims. It returns the errors of [Handle]
+// and its siblings before it starts anything. An App runs once.
 func (a *App) Run(ctx context.Context) error {
 	if a.ran.Swap(true) {
 		return errors.New("run: this service has been started before: open a new one")
@@ -67,6 +68,7 @@ func (a *App) Run(ctx context.Context) error {
 			})
 		}
 		group.Go(func() error { a.retain(ctx); return nil })
+		group.Go(func() error { a.serveRedrives(ctx); return nil })
 	}
 
 	return group.Wait()
@@ -117,6 +119,19 @@ func (a *App) allDeadLetterQueues() (queues []string) {
 	slices.Sort(queues)
 
 	return slices.Compact(queues)
+}
+
+// serveRedrives sends what the CLI records for the queues of this service.
+func (a *App) serveRedrives(ctx context.Context) {
+	if _, inTest := a.broker.(harness.Broker); inTest { // the test decides what is delivered
+		return
+	}
+
+	var queues []string
+	for _, r := range a.routes {
+		queues = append(queues, a.broker.Queue(r.topic))
+	}
+	a.letters.Serve(ctx, a.broker, queues...)
 }
 
 // collect moves dead letters to their table. It always returns why it has ended.

@@ -11,6 +11,8 @@ type Topology struct {
 	DeadLetterQueues []string `json:"dead_letter_queues"`
 	// RetrySteps are the delays that have a retry queue.
 	RetrySteps []time.Duration `json:"retry_steps"`
+	// Broker names the broker of these queues. It is empty for RabbitMQ, and without a broker.Broker.
+	Broker string `json:"broker,omitempty"`
 }
 
 // TopologyStore is a Store that keeps topologies. With other stores, the operators' tools know only default names.

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware"
+)
+
+// sender is who publishes the letters of a redrive: this process, or their service. A dry run may have neither.
+type sender struct {
+	broker  *broker // nil if the service does
+	service port.Service
+}
+
+// sender chooses it for the letters of f.
+func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun bool) (sender, error) {
+	b, err := a.namedBroker()
+	if err != nil {
+		return sender{}, err
+	}
+
+	name, err := a.lettersSystem(l, nil).HandOver(ctx, f, b.name())
+	if err != nil {
+		return sender{}, l.explain(err)
+	}
+	if name == "" && b == nil && dryRun {
+		return sender{}, nil
+	}
+
+	return a.senderOn(ctx, name, b)
+}
+
+// senderOn returns the service on the broker of this name, unless that is b. "" stands for RabbitMQ.
+func (a *app) senderOn(ctx context.Context, name string, b *broker) (sender, error) {
+	switch {
+	case name != "" && name != b.name():
+		return sender{service: port.Service{Broker: name, Wait: a.flags.timeout}}, nil
+	case b == nil:
+		return sender{}, errWhichBroker
+	}
+
+	return sender{broker: b}, b.connect(ctx)
+}
+
+// host is the virtual host or broker whose letters it can send, or "".
+func (s sender) host() string {
+	if s.broker != nil {
+		return s.broker.name()
+	}
+
+	return s.service.Broker
+}
+
+func (s sender) publisher() middleware.Confirmed {
+	if s.broker != nil {
+		return port.Queues(s.broker.port)
+	}
+
+	return s.service
+}
+
+// of lets a system find the queues of the sender.
+func (s sender) of(system *ops.System) *ops.System {
+	system.Host = s.host()
+	return system
+}
+
+// unattended ends the command for a run that is still recorded for its service.
+func (a *app) unattended(l *openLetters, run dlq.Run, err error) error {
+	const next = "To follow it: sekali dlq redrive --resume %[1]s; to end it: sekali dlq redrive --cancel %[1]s --why ..."
+	if !errors.Is(err, port.ErrNotTaken) {
+		a.stderr.Linef("sekali: run %[1]s was not stopped: its service goes on with it. "+next, run.ID)
+		return l.explain(err)
+	}
+
+	a.out.Object(run, func() {
+		a.out.Linef("Run %s: not finished, %s sent so far.", run.ID, plural(run.Sent, "letter"))
+	})
+
+	return leftf("no instance of the service on broker %[2]q has taken run %[1]s within %[3]s (--timeout). It stays recorded, "+
+		"and is sent as soon as one runs that handles all of these queues: %[4]q. "+next,
+		run.ID, run.Broker, a.flags.timeout, run.Queues)
+}

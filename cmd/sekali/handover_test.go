@@ -1,0 +1,135 @@
+package main
+
+import (
+	"context"
+	"testing"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
+
+func TestAServiceSendsTheRedrivesOfItsBroker(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, s *shop) {
+		r := newBranch(s, &memory{name: "nats"}, "stock", 12)
+		r.call("dlq", "redrive", "--queue", "stock", "--dry-run").wants(exitDone, "12 would be sent")
+
+		paused := r.call("dlq", "redrive", "--queue", "stock", "--ramp", "-y", "--why", "a try", "--json").
+			wants(exitLeft, "the run paused: 10 of 10 letters came back, the last one with:", "--resume").line()
+		r.fixed.Store(true)
+		r.call("dlq", "redrive", "--resume", paused["run"].(string), "--why", "fixed").
+			wants(exitDone, "done, looked at 12 letters", "12 processed, 0 came back")
+		r.hasHandled(12)
+
+		r.call("dlq", "show", "12").wants(exitDone, "ada", "fixed")
+		r.call("dlq", "redrive", "--queue", "stock", "--why", "again").wants(exitDone, "nothing to redrive")
+	})
+}
+
+func TestAServiceOnABrokerWithoutANameSendsRedrives(t *testing.T) {
+	t.Parallel()
+	r := newBranch(newShop(t, places[0]), &memory{}, "stock", 1)
+	r.fixed.Store(true)
+	r.call("dlq", "redrive", "1", "--as-new", "--why", "fixed").wants(exitDone, "1 sent")
+	r.hasHandled(1)
+	r.call("dlq", "show", "1").wants(exitDone, "#redrive-")
+}
+
+func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, s *shop) {
+		r := newBranch(s, &memory{name: "nats"}, "stock", 2)
+		r.stop()
+		r.fixed.Store(true)
+		newBranch(s, r.broker, "mail", 0) // it does not own the queue
+
+		redrive := []string{"dlq", "redrive", "--queue", "stock", "--why", "fixed", "--timeout", "2500ms", "--json"}
+		run := r.call(redrive...).wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
+		if run["state"] != "running" || run["stale"] != true || run["sent"] != 0.0 {
+			t.Errorf("%v", run)
+		}
+		r.call("dlq", "runs").wants(exitDone, "it waits for an instance of its service")
+		r.call(redrive...).wants(exitFailed, "as soon as an instance of its service takes it", "--cancel")
+
+		r.start()
+		r.hasHandled(2)
+		r.call("dlq", "redrive", "--resume", run["run"].(string)).wants(exitDone, "done")
+	})
+}
+
+// redriving starts a redrive, and returns when its service publishes.
+func (r *branch) redriving(ctx context.Context) (ended <-chan result, release func()) {
+	r.fixed.Store(true)
+	held, release := r.broker.(*memory).hold(r.t)
+	results := make(chan result, 1)
+	go func() { results <- r.callContext(ctx, "dlq", "redrive", "--queue", r.service, "--why", "fixed") }()
+	receive(r.t, "the service publishes", held)
+
+	return results, release
+}
+
+func (r *branch) lastRun() string {
+	runs, err := r.app.Letters().Runs(r.t.Context(), 1)
+	testkit.Must(r.t, err)
+
+	return runs[0].ID
+}
+
+func TestAnotherInstanceContinuesARedrive(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, s *shop) {
+		r := newBranch(s, &memory{name: "nats"}, "stock", 3)
+		ended, release := r.redriving(t.Context())
+		r.stop()
+		release()
+
+		r.start()
+		receive(t, "the command ends", ended).wants(exitDone, "done, looked at 3 letters", "3 sent")
+		r.hasHandled(3)
+	})
+}
+
+func TestAnOperatorStopsARedriveOfAService(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, s *shop) {
+		r := newBranch(s, &memory{name: "nats"}, "stock", 3)
+		ctx, interrupt := context.WithCancel(t.Context())
+		ended, release := r.redriving(ctx)
+		interrupt()
+		receive(t, "the command ends", ended).wants(exitLeft, "paused", "interrupted", "--resume")
+
+		release()
+		r.until("the batch is stored", func() bool { return r.count(dlq.Sending) == 0 })
+		r.call("dlq", "runs").wants(exitDone, "paused (interrupted)")
+		r.call("dlq", "redrive", "--cancel", r.lastRun(), "--why", "no").wants(exitDone)
+
+		r = newBranch(s, r.broker, "mail", 1)
+		ended, _ = r.redriving(t.Context())
+		r.call("dlq", "redrive", "--cancel", r.lastRun(), "--why", "not now").wants(exitDone)
+		receive(t, "the command ends", ended).wants(exitLeft, "another operator cancelled", "not now")
+	})
+}
+
+func TestLettersOfSeveralServicesAreRedrivenSeparately(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.publish(d.queue, "order-1", "x")
+	d.until("it is dead", func() bool { return d.depth(d.queue+".dlq") == 1 })
+	d.call("dlq", "collect", d.queue+".dlq", "--until-empty").wants(exitDone)
+	stock, mail := newBranch(d.shop, &memory{name: "nats"}, "stock", 1), newBranch(d.shop, &memory{name: "kafka"}, "mail", 1)
+	stock.fixed.Store(true)
+	mail.fixed.Store(true)
+	d.fix()
+	noURL := caller{t: t, env: d.env[:2]}
+
+	noURL.call("dlq", "redrive", "1", "--why", "fixed").wants(exitUsage, "which broker? Give --amqp URL, or set SEKALI_AMQP_URL")
+	noURL.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitUsage, "which broker?")
+	noURL.call("dlq", "redrive", "2", "3", "--why", "fixed").
+		wants(exitFailed, "nothing was sent", `--queue mail (service "mail" on broker "kafka"); --queue stock`)
+	caller{t: t}.call("dlq", "redrive", "2", "--db", d.dsn, "--why", "fixed").wants(exitFailed, "--inbox")
+
+	d.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitLeft, "1 sent")
+	d.call("dlq", "redrive", "--queue", "mail", "--why", "fixed").wants(exitDone, "1 sent")
+	mail.hasHandled(1)
+	stock.hasHandled(0)
+}

@@ -1,0 +1,226 @@
+package dlq
+
+// A run that is handed over to a service begins like one whose process died: it is Running, and its leases have ended.
+// Their owner names the job, so that an instance takes only the kinds of runs that it knows.
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+const (
+	// redriveJob begins the owner of each lease of a redrive that was handed over. Alone, it means that nobody has it.
+	redriveJob = "redrive:"
+	// serveEvery is how often an instance looks for runs.
+	serveEvery = time.Second
+	// handedLease is short, because nobody is there to resume the run. The instance renews it in the background.
+	handedLease = 10 * time.Second
+	// followEvery is how often the process that handed a run over reads its progress.
+	followEvery = 200 * time.Millisecond
+)
+
+// Serve sends the redrives that the CLI records because it has no connection to b. It takes only runs whose letters all
+// died in these queues of b, and looks for them once a second until ctx ends. Any number of instances may call it: if
+// one stops or dies, another continues its runs. Package service calls it. On RabbitMQ it returns at once.
+func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
+	pub := port.Queues(b)
+	if port.BrokerOf(pub) == "" || len(queues) == 0 {
+		return
+	}
+
+	var running sync.WaitGroup
+	defer running.Wait()
+
+	foreign, failed := make(map[string]bool), false
+	for ; ctx.Err() == nil; _ = backoff.Sleep(ctx, serveEvery) {
+		offered, err := l.offered(ctx, queues)
+		for _, id := range offered {
+			if foreign[id] {
+				continue
+			}
+
+			r := &runner{l: l, pub: pub}
+			switch takeErr := r.take(ctx, id, queues); {
+			case takeErr == nil:
+				running.Go(func() { r.serve(ctx) })
+			case errors.Is(takeErr, errForeign):
+				foreign[id] = true
+			case !errors.Is(takeErr, ErrBusy):
+				err = takeErr
+			}
+		}
+
+		if err != nil && !failed && ctx.Err() == nil {
+			l.config.Logger.WarnContext(ctx, "cannot look for redrives to send, and will keep trying", "err", err)
+		}
+		failed = err != nil
+	}
+}
+
+// offered returns the runs that wait for an instance with one of these queues.
+func (l *Letters) offered(ctx context.Context, queues []string) (runs []string, err error) {
+	err = l.read(ctx, func(q *tx) {
+		q.Each(func(scan func(...any)) {
+			var id string
+			scan(&id)
+			runs = append(runs, id)
+		}, "SELECT DISTINCT run_id FROM sekali_run_leases WHERE queue IN ? AND until <= now() AND instr(owner, ?) = 1",
+			queues, redriveJob)
+	})
+
+	return runs, err
+}
+
+var errForeign = errors.New("the run is for another broker or service")
+
+// take makes r the runner of a run that was handed over. The error is ErrBusy if another process was faster.
+func (r *runner) take(ctx context.Context, id string, queues []string) error {
+	l, pub := r.l, r.pub
+
+	return l.write(ctx, func(q *tx) error {
+		runs := q.runs(" WHERE id = ? FOR UPDATE", id)
+		if len(runs) == 0 || runs[0].run.State != Running || !runs[0].run.HandedOver {
+			return ErrBusy
+		}
+
+		*r = *runs[0]
+		notOurs := func(queue string) bool { return !slices.Contains(queues, queue) }
+		if r.run.Broker != port.BrokerOf(pub) || slices.ContainsFunc(r.run.Queues, notOurs) {
+			return errForeign
+		}
+		r.l, r.pub, r.owner = l, pub, redriveJob+rand.Text()
+
+		return r.restart(q)
+	})
+}
+
+// serve works on a run that this instance has taken. It stops soon after an operator has paused or cancelled it.
+func (r *runner) serve(ctx context.Context) {
+	log := r.l.config.Logger.With("run", r.run.ID)
+	log.InfoContext(ctx, "sending a redrive", "queues", r.run.Queues, "who", r.run.Who, "why", r.run.Why)
+
+	working, stop := context.WithCancelCause(ctx)
+	keeper := *r // the run changes r
+	var keeping sync.WaitGroup
+	keeping.Go(func() {
+		for backoff.Sleep(working, keeper.lease()/5) == nil {
+			if err := keeper.l.write(working, keeper.keep); errors.Is(err, errLostQueues) {
+				stop(err)
+			}
+		}
+	})
+
+	run, err := r.drive(working)
+	stop(nil)
+	keeping.Wait()
+
+	log.InfoContext(ctx, "stopped sending a redrive", "state", run.State, "sent", run.Sent, "err", err)
+}
+
+// lease is how long the queues stay reserved after this process was last heard of.
+func (r *runner) lease() time.Duration {
+	switch {
+	case r.owner == redriveJob:
+		return 0
+	case r.run.HandedOver:
+		return min(r.config.Lease, handedLease)
+	}
+
+	return r.config.Lease
+}
+
+// offer leaves the run to the next instance.
+func (r *runner) offer(q *tx) {
+	q.Exec("UPDATE sekali_run_leases SET owner = ?, until = now() WHERE run_id = ?", redriveJob, r.run.ID)
+}
+
+// follow reports the progress of a run that was handed over, and returns what its runner would.
+func (r *runner) follow(ctx context.Context, wait time.Duration) (Run, error) {
+	for attended, took := time.Now(), time.Duration(0); r.run.State == Running; {
+		if r.config.Progress != nil {
+			r.config.Progress(r.run)
+		}
+		if backoff.Sleep(ctx, max(followEvery, 5*took)) != nil {
+			return r.interrupt(ctx)
+		}
+
+		began := time.Now()
+		run, err := r.l.Run(ctx, r.run.ID)
+		if err == nil {
+			r.run, took = run, time.Since(began)
+		}
+
+		switch {
+		case ctx.Err() != nil:
+		case err == nil && !run.Stale:
+			attended = time.Now()
+		case time.Since(attended) < wait:
+		case err == nil:
+			return r.run, port.ErrNotTaken
+		default:
+			return r.run, err
+		}
+	}
+
+	return r.run, r.run.cause()
+}
+
+// interrupt pauses the run, as the end of its context would if this process sent it.
+func (r *runner) interrupt(ctx context.Context) (Run, error) {
+	cause := context.Cause(ctx)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
+	defer cancel()
+
+	var run Run
+	err := r.l.write(ctx, func(q *tx) error {
+		q.Exec("DELETE FROM sekali_run_leases WHERE run_id = ?", r.run.ID)
+		runs := q.runs(" WHERE id = ? FOR UPDATE", r.run.ID)
+		if len(runs) == 0 {
+			return ErrNoRun
+		}
+
+		now := runs[0]
+		if now.run.State == Running {
+			now.run.State, now.run.Reason, now.run.Stale = Paused, clean(cause.Error(), maxText), false
+		}
+		now.run.count(q)
+		run = now.run
+
+		return now.save(q)
+	})
+	switch {
+	case err != nil:
+		return r.run, fmt.Errorf("pause the run: %w", err)
+	case run.State == Done:
+		return run, nil
+	}
+
+	return run, cause
+}
+
+// cause returns the error with which another process ended the run.
+func (r *Run) cause() error {
+	switch r.State {
+	case Cancelled:
+		return ErrCancelled
+	case Paused:
+		for _, known := range []error{ErrPaused} {
+			if before, ok := strings.CutSuffix(r.Reason, known.Error()); ok {
+				return fmt.Errorf("%s%w", before, known)
+			}
+		}
+		return errors.New(r.Reason)
+	default:
+		return nil
+	}
+}

@@ -1,0 +1,33 @@
+package port
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Service takes the place of a publisher in a process that cannot reach the broker. A run that gets it is recorded, and
+// sent by an instance of the service that owns its queues. The caller follows it, and pauses it when its context ends.
+type Service struct {
+	// Broker is the name of the broker, or Unnamed.
+	Broker string
+	// Wait is how long the caller follows a run that no instance works on.
+	Wait time.Duration
+}
+
+// ErrNotTaken means that a run is still recorded, and waits for an instance of its service.
+var ErrNotTaken = errors.New("no instance of its service works on it")
+
+// VirtualHost implements middleware.VirtualHoster. It is never empty, so that no other broker's publisher resumes the run.
+func (s Service) VirtualHost() string { return s.Broker }
+
+// PublishEach implements middleware.Confirmed.
+func (s Service) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
+	err := broker.NotSent.Errorf("only a service can publish to broker %q: %w", s.Broker, broker.ErrClosed)
+	return slices.Repeat([]error{err}, len(msgs))
+}
