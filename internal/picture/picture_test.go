@@ -138,6 +138,7 @@ var imports = map[string][]string{
 	"internal/picture":           {},
 	"internal/testkit/pinned":    {},
 	"internal/testkit/dashboard": {},
+	"internal/testkit/jms":       {"internal/testkit"},
 	"internal/testkit":           {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5", "github.com/rabbitmq/amqp091-go"},
 	"internal/testkit/testinbox": {
 		"internal/testkit", "middleware/inbox", "middleware/inbox/mysqlinbox", "middleware/inbox/pginbox", "middleware/inbox/pgxinbox",
