@@ -119,7 +119,7 @@ bench: ## Measure Sekali beside its peers; BENCHFLAGS='-h' lists the choices
 	scripts/services run --instance bench postgres rabbitmq -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
 
 .PHONY: services-up
-services-up: ## Start PostgreSQL, PgBouncer, MariaDB and RabbitMQ for tests: then eval "$(scripts/services env)"
+services-up: ## Start PostgreSQL, PgBouncer, MariaDB, RabbitMQ and ActiveMQ for tests: then eval "$(scripts/services env)"
 	scripts/services up
 
 .PHONY: services-down

@@ -7,6 +7,10 @@
 #   SEKALI_RABBITMQ_MANAGEMENT_URL='http://sekali:sekali@127.0.0.1:25673'
 #   SEKALI_REDIS_URL='redis://:sekali@127.0.0.1:26379/0'
 #   SEKALI_PGBOUNCER_URL='postgres://sekali:sekali@127.0.0.1:26432/sekali?sslmode=disable'
+#   SEKALI_ACTIVEMQ_URL='stomp://sekali:sekali@127.0.0.1:21613'
+#   SEKALI_ACTIVEMQ_OPENWIRE_URL='tcp://sekali:sekali@127.0.0.1:21616'
+#   SEKALI_ACTIVEMQ_TLS_URL='stomp+ssl://sekali:sekali@127.0.0.1:21612'
+#   SEKALI_ACTIVEMQ_CA=/tmp/activemq.pem   after: docker compose cp activemq:/sekali/certificate.pem /tmp/activemq.pem
 #
 # No server keeps data of its own: the volumes are anonymous and go with the container.
 services:
@@ -81,6 +85,27 @@ services:
       interval: 3s
       timeout: 20s
       retries: 40
+
+  # Not tested with a Docker engine yet.
+  activemq:
+    build:
+      context: scripts/activemq
+      args:
+        IMAGE: ${SEKALI_ACTIVEMQ_IMAGE:-apache/activemq-classic:5.18.3}
+    environment:
+      PASSWORD: ${SEKALI_ACTIVEMQ_PASSWORD:-sekali}
+      # If set, the broker has neither the statistics plug-in nor XStream.
+      STOCK: ${SEKALI_ACTIVEMQ_STOCK:-}
+    ports:
+      - "127.0.0.1:${SEKALI_ACTIVEMQ_PORT:-21613}:61613"
+      - "127.0.0.1:${SEKALI_ACTIVEMQ_OPENWIRE_PORT:-21616}:61616"
+      - "127.0.0.1:${SEKALI_ACTIVEMQ_TLS_PORT:-21612}:61612"
+    healthcheck:
+      # The STOMP port opens last.
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/61613"]
+      interval: 1s
+      timeout: 5s
+      retries: 60
 
   redis:
     image: redis:8

@@ -41,6 +41,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: "**/go.sum" }
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
       - run: make test
 
   mysql:
@@ -61,4 +62,5 @@ jobs:
           docker run --detach --name mysql --publish 127.0.0.1:3306:3306 --env MYSQL_ROOT_PASSWORD=sekali --env MYSQL_DATABASE=sekali \
             mysql:${{ matrix.mysql }} --max-connections=300 --max-connect-errors=1000000000 --skip-name-resolve
           timeout 120 sh -c 'until docker exec mysql mysqladmin ping --host=127.0.0.1 --password=sekali; do sleep 1; done'
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
       - run: make test

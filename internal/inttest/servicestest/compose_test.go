@@ -42,6 +42,7 @@ var services = map[string]map[uint32]string{
 	"mariadb":  {3306: "SEKALI_MARIADB_PORT"},
 	"rabbitmq": {5672: "SEKALI_RABBITMQ_PORT", 15672: "SEKALI_RABBITMQ_MANAGEMENT_PORT"},
 	"redis":    {6379: "SEKALI_REDIS_PORT"},
+	"activemq": {61613: "SEKALI_ACTIVEMQ_PORT", 61616: "SEKALI_ACTIVEMQ_OPENWIRE_PORT", 61612: "SEKALI_ACTIVEMQ_TLS_PORT"},
 }
 
 func TestComposeFileServesTheScript(t *testing.T) {
@@ -50,7 +51,7 @@ func TestComposeFileServesTheScript(t *testing.T) {
 	for name, ports := range services {
 		env["SEKALI_"+strings.ToUpper(name)+"_PASSWORD"] = "secret-of-" + name
 		for inside, variable := range ports {
-			published[variable] = fmt.Sprint(30000 + inside)
+			published[variable] = fmt.Sprint(1000 + inside)
 			env[variable] = published[variable]
 		}
 	}
