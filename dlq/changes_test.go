@@ -89,7 +89,7 @@ func TestALetterIsSentOnceIfNoConsumerRecognisesCopies(t *testing.T) {
 		r.pub.answer = func(string, *message.Message) error { tries.Add(1); return errLost }
 		c := all()
 		c.AcceptUnknown, c.Note = true, note
-		run := r.redrive(c)
+		run := r.unconfirmed(c)
 		if tries.Load() != 1 || run.Unconfirmed != 1 {
 			r.Errorf("%d tries, %+v", tries.Load(), run.Counts)
 		}
@@ -121,7 +121,7 @@ func TestALetterWithANewKeyKeepsItIfTheRunCrashes(t *testing.T) {
 		r.process("k", "x")
 		r.pub.answer = func(string, *message.Message) error { return errLost }
 		c := dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{l.ID}}, AsNew: true, Note: note, Lease: time.Second}
-		first := r.redrive(c)
+		first := r.unconfirmed(c)
 		r.want(l.ID, dlq.Sending)
 		r.pub.answer = nil
 		run := r.redrive(all())

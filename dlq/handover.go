@@ -214,7 +214,7 @@ func (r *Run) cause() error {
 	case Cancelled:
 		return ErrCancelled
 	case Paused:
-		for _, known := range []error{ErrPaused} {
+		for _, known := range []error{ErrPaused, port.ErrUnconfirmed} {
 			if before, ok := strings.CutSuffix(r.Reason, known.Error()); ok {
 				return fmt.Errorf("%s%w", before, known)
 			}

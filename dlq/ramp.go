@@ -110,7 +110,7 @@ func (r *runner) collectFrom(ctx context.Context, source string, running *sync.W
 func (r *runner) prove(ctx context.Context) error {
 	before := r.run.Fates
 	for len(r.trial) > 0 {
-		open, failed, err := r.results(ctx, before)
+		open, sending, failed, err := r.results(ctx, before)
 		if err != nil {
 			return err
 		}
@@ -125,8 +125,8 @@ func (r *runner) prove(ctx context.Context) error {
 		if open == 0 {
 			break
 		}
-		if int64(open) == r.run.Unconfirmed { // only Resume sends these again
-			return fmt.Errorf("the broker did not confirm %d letters", open)
+		if sending == open { // only Resume sends these again
+			return r.unconfirmed()
 		}
 		if err := backoff.Sleep(ctx, proofEvery); err != nil {
 			return err
@@ -140,21 +140,21 @@ func (r *runner) prove(ctx context.Context) error {
 }
 
 // results counts the results of this step. failed is the error of a letter that came back.
-func (r *runner) results(ctx context.Context, before Fates) (open int, failed string, err error) {
+func (r *runner) results(ctx context.Context, before Fates) (open, sending int, failed string, err error) {
 	if err := r.l.resolveSent(ctx, Filter{IDs: r.trial}); err != nil {
-		return 0, "", err
+		return 0, 0, "", err
 	}
 	page, err := r.l.page(ctx, withoutMessage, " WHERE id IN ? ORDER BY id", []any{r.trial})
 	if err != nil {
-		return 0, "", err
+		return 0, 0, "", err
 	}
 	judged, err := r.l.judge(ctx, page)
 	if err != nil {
-		return 0, "", err
+		return 0, 0, "", err
 	}
 	all, err := r.l.consumers(ctx)
 	if err != nil {
-		return 0, "", err
+		return 0, 0, "", err
 	}
 	var paused error
 	var sent []*Letter
@@ -173,6 +173,8 @@ func (r *runner) results(ctx context.Context, before Fates) (open int, failed st
 			open++
 			if l.State == Sent {
 				sent = append(sent, l)
+			} else {
+				sending++
 			}
 			if c, err := consumerOf(all, l.Consumer, l.queueAmong(all), "", l.amqp); err == nil && c.Paused() {
 				paused = fmt.Errorf("consumer %q is paused, so letters get no result: resume the consumer, then this run", c.Name)
@@ -181,7 +183,7 @@ func (r *runner) results(ctx context.Context, before Fates) (open int, failed st
 	}
 	held, err := r.l.countHeld(ctx, all, sent)
 	if err != nil {
-		return 0, "", err
+		return 0, 0, "", err
 	}
 	open, r.run.Held = open-int(held), r.run.Held+held
 	err = r.l.write(ctx, func(q *tx) error { // which renews the lease
@@ -190,5 +192,5 @@ func (r *runner) results(ctx context.Context, before Fates) (open int, failed st
 		}
 		return r.save(q)
 	})
-	return open, failed, cmp.Or(err, paused)
+	return open, sending, failed, cmp.Or(err, paused)
 }

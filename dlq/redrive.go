@@ -54,7 +54,8 @@ type RedriveConfig struct {
 	DeadLetters message.Subscriber `json:"-"`
 	// KeepGoing: do not pause if 20 letters in a row came back. Defaults to false.
 	KeepGoing bool
-	// Lease is how long the queues of a process that died stay reserved. Defaults to 1 min.
+	// Lease is how long the queues of a process that died stay reserved. A publisher whose errors do not say
+	// whether it has sent anything is retried for half as long. Defaults to 1 min.
 	Lease time.Duration
 	// Progress is called when the run has begun, and after each batch, also by Plan. It must not
 	// block. Defaults to nil.
@@ -115,6 +116,8 @@ var (
 // If ctx ends or the process dies, Resume continues the run. No letter is lost or marked as
 // sent without a confirm. A letter that was just published may be sent again, under the
 // same key.
+//
+// A run is not done while the broker has not answered for one of its letters: it ends as Paused, with an error.
 //
 // ErrPaused means that 20 letters in a row came back. With every error, the Run is valid if
 // it has an ID.

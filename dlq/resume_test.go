@@ -162,7 +162,7 @@ func TestALetterLeftInSendingIsNotSentAgainWhenItsClaimMayBePurged(t *testing.T)
 		}
 		c := all()
 		c.AcceptUnknown, c.Note = true, note
-		r.redrive(c)
+		r.unconfirmed(c)
 		r.pub.answer = nil
 		r.want(l.ID, dlq.Sending)
 		cs, err := r.box.Consumers(r.Context())

@@ -304,6 +304,17 @@ func (r *rig) redrive(c dlq.RedriveConfig) dlq.Run {
 	return run
 }
 
+// unconfirmed is redrive for a run that leaves letters in Sending.
+func (r *rig) unconfirmed(c dlq.RedriveConfig) dlq.Run {
+	r.Helper()
+	c.Lease = time.Second
+	run, err := r.letters.Redrive(r.Context(), r.pub, c)
+	if err == nil || !strings.Contains(err.Error(), "resume the run") || run.State != dlq.Paused || run.Unconfirmed == 0 {
+		r.Fatalf("%+v, %v", run, err)
+	}
+	return run
+}
+
 var note = dlq.Note{Who: "ops", Why: "test"}
 
 // publisher keeps the messages that it confirms. The test decides what becomes of each one.

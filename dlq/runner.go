@@ -36,13 +36,13 @@ type runner struct {
 	age    time.Duration // of the run, when this process began to work on it
 	begun  time.Time     // for the rate
 	sent   int64         // since then
-	silent int           // batches in a row without any answer
 	looked time.Time     // when it looked for letters that came back
 
 	step  int     // letters that a ramp sends before the next proof
 	trial []int64 // those of this step that were sent
 
-	warnedHost bool // see warnHiddenHost
+	unanswered error // of the last publish that left a letter in Sending
+	warnedHost bool  // see warnHiddenHost
 }
 
 // drive works until the run is done or cannot continue.
@@ -74,18 +74,8 @@ func (r *runner) work(ctx context.Context) error {
 			return err
 		}
 	}
-	// Letters that an earlier process of this run left in Sending come first.
-	for more, after := true, int64(0); more; {
-		page, err := r.l.page(ctx, withoutMessage, " WHERE state = ? AND run_id = ? AND id > ? ORDER BY id LIMIT ?", []any{Sending, r.run.ID, after, r.config.Batch})
-		if err != nil {
-			return err
-		}
-		if page, more = fit(page, r.config.Batch); len(page) > 0 {
-			after = page[len(page)-1].ID
-		}
-		if err := r.batch(ctx, page, r.last); err != nil {
-			return err
-		}
+	if err := r.resend(ctx); err != nil { // an earlier process of this run may have left some
+		return err
 	}
 	for more := true; more; {
 		if r.config.Ramp && len(r.trial) >= r.step {
@@ -106,8 +96,42 @@ func (r *runner) work(ctx context.Context) error {
 		}
 		r.last, r.newest, more = last, max(r.newest, last), left
 	}
+	return r.conclude(ctx)
+}
+
+// conclude returns nil if the run is done. It is not while it has letters in Sending.
+func (r *runner) conclude(ctx context.Context) (err error) {
 	if r.config.Ramp {
-		return r.proveLast(ctx)
+		err = r.proveLast(ctx)
+	} else if r.unanswered != nil { // an outage may have begun in the middle of a batch
+		err = r.resend(ctx)
+	}
+	if err != nil {
+		return err
+	}
+
+	left, err := r.l.Count(ctx, Filter{Run: r.run.ID, States: []State{Sending}})
+	if left > 0 {
+		return r.unconfirmed()
+	}
+	return err
+}
+
+// resend sends the letters that this run has left in Sending.
+func (r *runner) resend(ctx context.Context) error {
+	r.run.Unconfirmed = 0
+	for more, after := true, int64(0); more; {
+		page, err := r.l.page(ctx, withoutMessage, " WHERE state = ? AND run_id = ? AND id > ? ORDER BY id LIMIT ?",
+			[]any{Sending, r.run.ID, after, r.config.Batch})
+		if err != nil {
+			return err
+		}
+		if page, more = fit(page, r.config.Batch); len(page) > 0 {
+			after = page[len(page)-1].ID
+		}
+		if err := r.batch(ctx, page, r.last); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -22,8 +24,6 @@ const (
 	publishTimeout = 30 * time.Second
 	// sendTries of a letter whose publish gets no answer, while others get one.
 	sendTries = 3
-	// silentLimit batches in a row without any answer pause a run.
-	silentLimit = 3
 	// The waits while the broker is away.
 	awayFirst = 200 * time.Millisecond
 	awayLimit = 15 * time.Second
@@ -46,29 +46,29 @@ func letters(items []*item) []*Letter {
 }
 
 // send publishes letters that are marked, until the broker has answered for each. If it has to
-// stop, they stay in Sending.
+// stop, they stay in Sending. If it answers for none, that is taken for an outage.
 func (r *runner) send(ctx context.Context, items []*item) error {
 	waits := backoff.New(awayFirst, awayLimit)
-	answered := len(items) == 0
-	var unknown error
+	answered, giveUp := len(items) == 0, time.Now().Add(r.config.Lease/2)
 	for try := 1; len(items) > 0; try++ {
 		if err := r.publish(ctx, items); err != nil {
 			return err
 		}
+		answered = answered || slices.ContainsFunc(items, (*item).answered)
+		enough := try >= sendTries && (answered || time.Now().After(giveUp))
 		var done, again []*item
 		closed := false
 		for _, it := range items {
 			switch result := broker.ResultOf(it.err); {
-			case result == broker.Confirmed, result == broker.Refused:
-				answered = true
+			case it.answered():
 				done = append(done, it)
 			case result == broker.NotSent && errors.Is(it.err, broker.ErrClosed):
 				closed = true
 			case result == broker.NotSent:
 				again = append(again, it)
-				try = 0 // the letters are not at fault
-			case it.Key == "" && it.given == "" || try >= sendTries: // without a key, no consumer recognises a copy
-				unknown = it.err
+				try, giveUp = 0, time.Now().Add(r.config.Lease/2) // the letters are not at fault
+			case it.Key == "" && it.given == "" || enough: // without a key, no consumer recognises a copy
+				r.unanswered = it.err
 				done = append(done, it)
 			default:
 				again = append(again, it)
@@ -83,7 +83,7 @@ func (r *runner) send(ctx context.Context, items []*item) error {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case len(again) == 0:
-		case try == 0:
+		case try == 0, try == sendTries:
 			r.l.config.Logger.Warn("the broker accepts no letters, so the redrive waits for it", "run", r.run.ID, "letters", len(again), "err", again[0].err)
 			fallthrough
 		default:
@@ -93,13 +93,23 @@ func (r *runner) send(ctx context.Context, items []*item) error {
 		}
 		items = again
 	}
-	if r.silent++; answered {
-		r.silent = 0
-	}
-	if r.silent >= silentLimit {
-		return fmt.Errorf("the publisher confirms nothing: %w", unknown)
+	if !answered {
+		return r.unconfirmed()
 	}
 	return nil
+}
+
+func (it *item) answered() bool {
+	result := broker.ResultOf(it.err)
+	return result == broker.Confirmed || result == broker.Refused
+}
+
+// unconfirmed is the error of a run that has letters in Sending.
+func (r *runner) unconfirmed() error {
+	if r.unanswered == nil {
+		return port.ErrUnconfirmed
+	}
+	return fmt.Errorf("%w: %w", r.unanswered, port.ErrUnconfirmed)
 }
 
 // publish sends letters to their queues, many at once. Each item gets its error.

@@ -55,7 +55,7 @@ func TestAnUnknownConfirmIsSentAgainAndNeverMarkedAsSent(t *testing.T) {
 			}
 			return nil
 		}
-		run := r.redrive(all())
+		run := r.unconfirmed(all())
 		if run.Sent != 1 || run.Unconfirmed != 1 || tries.Load() < 2 {
 			r.Errorf("%+v after %d tries", run.Counts, tries.Load())
 		}
@@ -68,6 +68,47 @@ func TestAnUnknownConfirmIsSentAgainAndNeverMarkedAsSent(t *testing.T) {
 			r.Errorf("%d sent", len(sent))
 		}
 	})
+}
+
+// The errors of a publisher behind middleware.Trust do not say that the broker is unavailable.
+func TestARunWaitsOutAnOutageWhoseErrorsAreUnknown(t *testing.T) {
+	t.Parallel()
+	for name, confirmed := range map[string]int{"from the start": 0, "from the middle of the last batch": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t, databases[3], dlq.Config{})
+			r.fill(4)
+			n := 0
+			r.pub.answer = func(string, *message.Message) error {
+				if n++; n > confirmed && n <= confirmed+4*(4-confirmed) { // four tries fail
+					return errLost
+				}
+				return nil
+			}
+			if run := r.redrive(all()); run.Looked != 4 || run.Sent != 4 || run.Unconfirmed != 0 {
+				t.Errorf("%+v", run.Counts)
+			}
+		})
+	}
+}
+
+func TestARunStopsAtTheFirstBatchWithoutAnyAnswer(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	r.fill(6)
+	r.pub.answer = func(string, *message.Message) error { return errLost }
+	c := all()
+	c.Batch = 2
+	run := r.unconfirmed(c)
+	if got := r.states(); got[dlq.Sending] != 2 || got[dlq.Waiting] != 4 {
+		t.Errorf("%v", got)
+	}
+
+	r.pub.answer = nil
+	run, err := r.letters.Resume(r.Context(), r.pub, run.ID, dlq.ResumeConfig{})
+	if err != nil || run.State != dlq.Done || run.Sent != 6 || run.Looked != 6 {
+		t.Errorf("%+v, %v", run, err)
+	}
 }
 
 func TestARunWaitsForTheBroker(t *testing.T) {

@@ -338,7 +338,8 @@ func became(run dlq.Run) string {
 // ended prints what a run did, and what is left to do.
 func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error) error {
 	interrupted := err != nil && ctx.Err() != nil
-	expected := err == nil || interrupted || errors.Is(err, dlq.ErrPaused) || errors.Is(err, dlq.ErrCancelled)
+	expected := err == nil || interrupted || errors.Is(err, dlq.ErrPaused) || errors.Is(err, dlq.ErrCancelled) ||
+		errors.Is(err, port.ErrUnconfirmed)
 	switch {
 	case run.ID == "" && interrupted:
 		return leftf("interrupted before anything was sent")
@@ -363,6 +364,8 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 		return leftf("interrupted: run %s stopped, nothing is lost or doubled. To continue: sekali dlq redrive --resume %s; to end it: sekali dlq redrive --cancel %s --why ...", run.ID, run.ID, run.ID)
 	case errors.Is(err, dlq.ErrPaused):
 		return leftf("the run paused: %s. Next: sekali dlq kinds; fix the cause; then sekali dlq redrive --resume %s", strings.TrimSuffix(run.Reason, ": "+dlq.ErrPaused.Error()), run.ID)
+	case errors.Is(err, port.ErrUnconfirmed):
+		return leftf("the run paused: %s. To continue: sekali dlq redrive --resume %s", run.Reason, run.ID)
 	case errors.Is(err, dlq.ErrCancelled):
 		return leftf("another operator cancelled run %s: %s", run.ID, run.Reason)
 	case left > 0:

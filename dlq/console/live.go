@@ -50,8 +50,11 @@ type progress struct {
 
 // Quiet reports that its process may have ended.
 func (p *progress) Quiet() bool {
-	return p.State == dlq.Running && !p.Stale && p.Silent > 10*time.Second
+	return p.State == dlq.Running && !p.Stale && !p.HandedOver && p.Silent > 10*time.Second
 }
+
+// Abandoned reports that its process is gone, and that no other continues it by itself.
+func (p *progress) Abandoned() bool { return p.Stale && !p.HandedOver }
 
 // Cause returns why it paused.
 func (p *progress) Cause() string {
@@ -135,7 +138,7 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 		if text := "data: " + strings.ReplaceAll(html.String(), "\n", "\ndata: ") + "\n\n"; text != sent {
 			sent, event = text, text
 		}
-		done := p.State != dlq.Running || p.Stale
+		done := p.State != dlq.Running || p.Abandoned()
 		if done {
 			event += "event: done\ndata:\n\n"
 		}

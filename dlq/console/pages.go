@@ -103,7 +103,7 @@ func (h *Handler) redrive(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	return view{Name: "redrive", Title: "Redrive", Data: p, Refresh: p.State == dlq.Running && !p.Stale}, nil
+	return view{Name: "redrive", Title: "Redrive", Data: p, Refresh: p.State == dlq.Running && !p.Abandoned()}, nil
 }
 
 func (h *Handler) actions(ctx context.Context, _ *http.Request) (view, error) {

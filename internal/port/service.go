@@ -23,6 +23,10 @@ type Service struct {
 // ErrNotTaken means that a run is still recorded, and waits for an instance of its service.
 var ErrNotTaken = errors.New("no instance of its service works on it")
 
+// ErrUnconfirmed means that a run is paused, because the broker has not answered for some of its letters.
+var ErrUnconfirmed = errors.New("letters stay in sending, because the broker did not confirm them: " +
+	"resume the run when it is available; look for letters without a key first, then reopen, park or discard them")
+
 // VirtualHost implements middleware.VirtualHoster. It is never empty, so that no other broker's publisher resumes the run.
 func (s Service) VirtualHost() string { return s.Broker }
 
