@@ -1,37 +1,7 @@
-// Package nodes reads the nodes of a RabbitMQ cluster from a URL, and connects to one that answers.
+// Package nodes connects to a node of a RabbitMQ cluster that answers.
 package nodes
 
-import (
-	"regexp"
-	"strings"
-)
+import "github.com/sekali-mq/sekali/internal/hostlist"
 
-var (
-	nextURL   = regexp.MustCompile(`,\s*(amqps?://)`)
-	authority = regexp.MustCompile(`^(amqps?://(?:[^/?#]*@)?)([^/?#@,]+(?:,[^/?#@,]+)+)([/?][^@]*)?$`)
-)
-
-// Split returns one URL for each node, and at least one. It takes amqp://user@a,b/vhost, and whole URLs separated by
-// commas. It validates nothing.
-func Split(list string) []string {
-	var urls []string
-	start := 0
-	for _, at := range nextURL.FindAllStringSubmatchIndex(list, -1) {
-		urls, start = append(urls, splitHosts(list[start:at[0]])...), at[2]
-	}
-
-	return append(urls, splitHosts(list[start:])...)
-}
-
-func splitHosts(url string) (urls []string) {
-	parts := authority.FindStringSubmatch(url)
-	if parts == nil {
-		return []string{url}
-	}
-
-	for host := range strings.SplitSeq(parts[2], ",") {
-		urls = append(urls, parts[1]+strings.TrimSpace(host)+parts[3])
-	}
-
-	return urls
-}
+// Split is hostlist.Split.
+func Split(list string) []string { return hostlist.Split(list) }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -48,11 +49,14 @@ type App struct {
 	relaying  atomic.Bool                   // without handlers
 }
 
-// Open opens the inbox, the outbox, the calls and the dead letters in db. broker is an AMQP URL, or [InProcess].
-// Open does not connect to it yet.
+// Open opens the inbox, the outbox, the calls and the dead letters in db. broker is the URL of RabbitMQ (amqp) or
+// of ActiveMQ (stomp, see package activemq), or [InProcess]. Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
-	if broker == InProcess {
+	switch {
+	case broker == InProcess:
 		return open(ctx, db, c, (*App).inProcess)
+	case strings.HasPrefix(broker, "stomp"):
+		return open(ctx, db, c, func(a *App) error { return a.onActiveMQ(broker) })
 	}
 
 	return open(ctx, db, c, func(a *App) error { return a.onRabbitMQ(broker) })

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -52,17 +53,38 @@ func (a *App) rabbitConfig() router.Config {
 	return c
 }
 
+func (a *App) onActiveMQ(url string) error {
+	c := &a.config
+	b, err := activemq.New(url, activemq.Config{Service: c.Name, PubSub: c.PubSub, Logger: c.Logger})
+	if err != nil {
+		return err
+	}
+	a.closers = append(a.closers, b)
+
+	if c.PubSub {
+		c.Router.Topics = rabbit.Topics{}
+	}
+
+	return a.route(b)
+}
+
 func (a *App) onBroker(b broker.Broker) error {
 	if h, ok := b.(harness.Broker); ok {
 		return a.onHarness(h)
 	}
 
-	if a.config.NoDeclare {
-		return errors.New("NoDeclare applies only to an AMQP URL: remove it, and configure the broker itself")
-	}
 
 	if a.config.PubSub {
-		return errors.New("PubSub applies only to an AMQP URL: remove it, and configure the broker itself")
+		return errors.New("PubSub applies only to a URL: remove it, and configure the broker itself")
+	}
+
+	return a.route(b)
+}
+
+// route puts the router on another broker than RabbitMQ.
+func (a *App) route(b broker.Broker) error {
+	if a.config.NoDeclare {
+		return errors.New("NoDeclare applies only to an AMQP URL: remove it, and configure the broker itself")
 	}
 
 	r, err := router.NewOn(b, a.inbox, a.config.Router)

@@ -28,7 +28,8 @@ type Config struct {
 	// Hooks see every outcome, for metrics and traces. Defaults to none.
 	Hooks inbox.Hooks
 	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
-	// and consumers. It is short for rabbit.PubSub(Name) in Router.Topics. Defaults to false: a topic is one queue.
+	// and consumers. On RabbitMQ it is short for rabbit.PubSub(Name) in Router.Topics, and on ActiveMQ it makes virtual
+	// topics. Defaults to false: a topic is one queue.
 	PubSub bool
 	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.
 	Middleware []Middleware

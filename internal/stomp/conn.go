@@ -1,0 +1,296 @@
+package stomp
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+)
+
+// Node says how to connect. All fields but Login, Passcode and TLS are required.
+type Node struct {
+	Address         string
+	Login, Passcode string
+	TLS             *tls.Config
+	// Timeout limits connecting, and how long either side may be silent.
+	Timeout time.Duration
+	// MaxBody limits the body of a received frame.
+	MaxBody int
+}
+
+// beats is the number of heartbeats in one Timeout.
+const beats = 3
+
+// ErrUnsent marks a frame that has certainly not left.
+var ErrUnsent = errors.New("not sent")
+
+// Conn is one connection. It is safe for concurrent use, and does not reconnect.
+type Conn struct {
+	socket  net.Conn
+	timeout time.Duration
+	ended   context.Context // with the cause
+	end     context.CancelCauseFunc
+	wake    chan struct{}
+	loops   sync.WaitGroup
+
+	mu        sync.Mutex
+	unwritten []byte
+	last      int // of the IDs of receipts and subscriptions
+	receipts  map[string]chan<- error
+	receivers map[string]func(Frame)
+}
+
+// Dial connects and logs in. If the broker refuses that, the error is an *Error.
+func Dial(ctx context.Context, n Node) (*Conn, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, n.Timeout, fmt.Errorf("no answer within %s", n.Timeout))
+	defer cancel()
+
+	dial := new(net.Dialer).DialContext
+	if n.TLS != nil {
+		dial = (&tls.Dialer{Config: n.TLS}).DialContext
+	}
+	socket, err := dial(ctx, "tcp", n.Address)
+	if err != nil {
+		return nil, err
+	}
+
+	in := &watched{Conn: socket}
+	frames := newReader(in, n.MaxBody)
+	unlink := context.AfterFunc(ctx, func() { socket.Close() })
+	err = logIn(in, frames, n)
+	if !unlink() {
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		socket.Close()
+		return nil, err
+	}
+
+	c := &Conn{
+		socket: socket, timeout: n.Timeout, wake: make(chan struct{}, 1),
+		receipts: make(map[string]chan<- error), receivers: make(map[string]func(Frame)),
+	}
+	c.ended, c.end = context.WithCancelCause(context.Background())
+	c.loops.Go(func() { c.Fail(c.read(frames)) })
+	c.loops.Go(func() { c.Fail(c.write()) })
+
+	return c, nil
+}
+
+// logIn promises fewer heartbeats than it sends, because ActiveMQ allows no delay.
+func logIn(in *watched, frames *reader, n Node) error {
+	host, _, _ := net.SplitHostPort(n.Address)
+	connect := Frame{Command: "CONNECT", Header: Header{
+		"accept-version": "1.2", "host": host,
+		"heart-beat": fmt.Sprintf("%d,%d", n.Timeout.Milliseconds(), (n.Timeout / beats).Milliseconds()),
+	}}
+	if n.Login != "" {
+		connect.Header["login"], connect.Header["passcode"] = n.Login, n.Passcode
+	}
+	if _, err := in.Write(connect.appendTo(nil)); err != nil {
+		return err
+	}
+
+	answer, err := frames.next()
+	switch server := answer.Header["server"]; {
+	case err != nil:
+		return fmt.Errorf("log in: %w", err)
+	case answer.Command == "ERROR":
+		return errorOf(answer)
+	case answer.Header["version"] != "1.2" || !strings.HasPrefix(server, "ActiveMQ/"):
+		return &Error{Message: fmt.Sprintf("I am %.40q, with STOMP %.10q (only ActiveMQ Classic with STOMP 1.2 works)",
+			server, answer.Header["version"])}
+	}
+
+	if sends, _, _ := strings.Cut(answer.Header["heart-beat"], ","); sends != "0" && sends != "" {
+		in.silence = n.Timeout
+	}
+
+	return nil
+}
+
+// watched is a socket whose reads fail if nothing arrives for a while.
+type watched struct {
+	net.Conn
+
+	silence time.Duration // 0 is no limit
+}
+
+func (w *watched) Read(p []byte) (int, error) {
+	if w.silence > 0 {
+		_ = w.SetReadDeadline(time.Now().Add(w.silence))
+	}
+
+	n, err := w.Conn.Read(p)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		err = fmt.Errorf("no heartbeat for %s", w.silence)
+	}
+
+	return n, err
+}
+
+func (c *Conn) read(frames *reader) error {
+	for {
+		f, err := frames.next()
+		if err != nil {
+			return err
+		}
+
+		c.mu.Lock()
+		receive, receipt := c.receivers[f.Header["subscription"]], c.receipts[f.Header["receipt-id"]]
+		if f.Command != "MESSAGE" {
+			delete(c.receipts, f.Header["receipt-id"])
+		}
+		c.mu.Unlock()
+
+		switch {
+		case f.Command == "MESSAGE" && f.Header["subscription"] == "":
+			return errors.New("a message names no subscription: the name of one of its properties has line ends")
+		case f.Command == "MESSAGE" && receive != nil:
+			receive(f)
+		case f.Command == "RECEIPT" && receipt != nil:
+			receipt <- nil
+		case f.Command == "ERROR" && receipt != nil:
+			receipt <- errorOf(f)
+		case f.Command == "ERROR" && f.Header["receipt-id"] == "":
+			return fmt.Errorf("%v", errorOf(f)) //nolint:errorlint // it must not pass for the answer to a frame
+		}
+	}
+}
+
+// write sends what has gathered with one call, so that acks share a packet.
+func (c *Conn) write() error {
+	const part = 256 << 10 // the deadline is for progress
+
+	beat := time.NewTicker(c.timeout / beats)
+	defer beat.Stop()
+
+	for out := []byte(nil); ; out = out[:0] {
+		select {
+		case <-c.ended.Done():
+			return nil
+		case <-beat.C:
+			out = append(out, '\n')
+		case <-c.wake:
+			c.mu.Lock()
+			out, c.unwritten = c.unwritten, out
+			c.mu.Unlock()
+		}
+
+		for p := range slices.Chunk(out, part) {
+			_ = c.socket.SetWriteDeadline(time.Now().Add(c.timeout))
+			if _, err := c.socket.Write(p); err != nil {
+				return err
+			}
+		}
+		if cap(out) > part {
+			out = nil
+		}
+	}
+}
+
+// Fail ends the connection at once.
+func (c *Conn) Fail(err error) {
+	c.end(fmt.Errorf("the connection has ended: %w", err))
+	c.socket.Close()
+}
+
+// Ended ends with the connection, and has the cause.
+func (c *Conn) Ended() context.Context { return c.ended }
+
+// Send does not wait. If the broker refuses the frame, the connection ends.
+func (c *Conn) Send(frames ...Frame) {
+	c.mu.Lock()
+	for _, f := range frames {
+		c.unwritten = f.appendTo(c.unwritten)
+	}
+	c.mu.Unlock()
+
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+// NewID returns a name that is unique in this connection.
+func (c *Conn) NewID() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last++
+
+	return strconv.Itoa(c.last)
+}
+
+// Ask sends frames, to whose headers it adds a receipt, and returns the answer to each: nil, an *Error, ErrUnsent, or
+// why there is none.
+func (c *Conn) Ask(ctx context.Context, frames ...Frame) []error {
+	for _, ctx := range [...]context.Context{ctx, c.ended} {
+		if ctx.Err() != nil {
+			return slices.Repeat([]error{fmt.Errorf("%w: %w", ErrUnsent, context.Cause(ctx))}, len(frames))
+		}
+	}
+
+	answers := make([]chan error, len(frames))
+	for i, f := range frames {
+		answers[i], f.Header["receipt"] = make(chan error, 1), c.NewID()
+		c.mu.Lock()
+		c.receipts[f.Header["receipt"]] = answers[i]
+		c.mu.Unlock()
+	}
+	c.Send(frames...)
+
+	errs := make([]error, len(frames))
+	for i, answer := range answers {
+		select {
+		case errs[i] = <-answer:
+			continue
+		case <-ctx.Done():
+			errs[i] = fmt.Errorf("no receipt: %w", context.Cause(ctx))
+		case <-c.ended.Done():
+			errs[i] = context.Cause(c.ended)
+		}
+
+		c.mu.Lock()
+		delete(c.receipts, frames[i].Header["receipt"])
+		c.mu.Unlock()
+		if len(answer) > 0 {
+			errs[i] = <-answer
+		}
+	}
+
+	return errs
+}
+
+// Subscription returns the SUBSCRIBE frame for these headers. receive gets its messages, one at a time; meanwhile,
+// nothing else is read. forget ends that.
+func (c *Conn) Subscription(h Header, receive func(Frame)) (subscribe Frame, forget func()) {
+	id := c.NewID()
+	h["id"] = id
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.receivers[id] = receive
+
+	return Frame{Command: "SUBSCRIBE", Header: h}, func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.receivers, id)
+	}
+}
+
+// Close waits up to a second until the broker has read all that was sent. Unacknowledged messages return to their
+// queues. A receiver must not call it.
+func (c *Conn) Close() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+
+	c.Ask(ctx, Frame{Command: "DISCONNECT", Header: Header{}})
+	c.Fail(net.ErrClosed)
+	c.loops.Wait()
+}

@@ -1,0 +1,143 @@
+package activemq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/pump"
+	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+var (
+	_ broker.Broker  = (*Broker)(nil)
+	_ broker.Counter = (*Broker)(nil)
+)
+
+// Broker is a service's access to ActiveMQ. It has one connection for events, one for retries and dead letters, and
+// one for each subscription. Each reconnects by itself.
+type Broker struct {
+	location
+
+	config         Config
+	closing        context.Context
+	close          context.CancelFunc
+	topics, queues *link
+	node           atomic.Int64 // the one that answered last
+
+	mu     sync.Mutex
+	faults map[*fault]string
+}
+
+// New checks the URL and the configuration. It does not connect yet.
+func New(url string, c Config) (*Broker, error) {
+	c, err := c.withDefaults()
+	l, urlErr := parseURL(url, c)
+	if err := errors.Join(urlErr, err); err != nil {
+		return nil, fmt.Errorf("new ActiveMQ broker: %w", err)
+	}
+
+	b := &Broker{location: l, config: c, faults: make(map[*fault]string)}
+	b.closing, b.close = context.WithCancel(context.Background())
+	b.topics, b.queues = newLink(b, "publishing events"), newLink(b, "publishing to queues")
+
+	return b, nil
+}
+
+// Name implements broker.Broker: "activemq", and after a colon the path of the URL, if it has one.
+func (b *Broker) Name() string { return b.name }
+
+// Subscriber implements broker.Broker.
+func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	return pump.New(b.closing, c, b.config.Logger, func(ctx context.Context, name string, feed *pump.Feed) (func(), error) {
+		return b.subscribe(ctx, name, c, feed)
+	}), nil
+}
+
+// ToTopics implements broker.Broker.
+func (b *Broker) ToTopics() broker.Publisher { return publisher{b, b.topics} }
+
+// ToQueues implements broker.Broker.
+func (b *Broker) ToQueues() broker.Publisher { return publisher{b, b.queues} }
+
+// Ready implements broker.Broker.
+func (b *Broker) Ready() error {
+	if b.closing.Err() != nil {
+		return fmt.Errorf("the connection to ActiveMQ is %w", broker.ErrClosed)
+	}
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if len(b.faults) == 0 {
+		return nil
+	}
+
+	return errors.New(strings.Join(slices.Sorted(maps.Values(b.faults)), "\n"))
+}
+
+// Close implements broker.Broker.
+func (b *Broker) Close() error {
+	b.close()
+	b.topics.wait()
+	b.queues.wait()
+
+	return nil
+}
+
+// dial tries each node once, beginning with the one that answered last. A standby does not listen.
+func (b *Broker) dial(ctx context.Context) (*stomp.Conn, error) {
+	var errs []error
+	first := int(b.node.Load())
+	for i := range b.nodes {
+		i = (first + i) % len(b.nodes)
+		conn, err := stomp.Dial(ctx, b.nodes[i])
+		if err == nil {
+			b.node.Store(int64(i))
+			return conn, nil
+		}
+		errs = append(errs, fmt.Errorf("connect to ActiveMQ at %s: %w", b.nodes[i].Address, err))
+	}
+
+	return nil, errors.Join(errs...)
+}
+
+// fault is the state of one connection. It logs changes, and tells Ready.
+type fault struct {
+	broker *Broker
+	what   string
+	minor  bool // Ready is not told
+	last   string
+}
+
+func (f *fault) set(err error) {
+	if text := fmt.Sprintf("ActiveMQ, %s: %v", f.what, err); text != f.last {
+		f.broker.config.Logger.Warn("the connection to ActiveMQ does not work, and is made again", "for", f.what, "err", err)
+		f.tell(text)
+	}
+}
+
+func (f *fault) mended() {
+	if f.last != "" {
+		f.broker.config.Logger.Info("connected to ActiveMQ again", "for", f.what)
+		f.tell("")
+	}
+}
+
+// tell replaces the fault. An empty text removes it.
+func (f *fault) tell(text string) {
+	f.broker.mu.Lock()
+	defer f.broker.mu.Unlock()
+	if f.last = text; text == "" || f.minor {
+		delete(f.broker.faults, f)
+	} else {
+		f.broker.faults[f] = text
+	}
+}

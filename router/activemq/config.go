@@ -1,0 +1,115 @@
+package activemq
+
+import (
+	"cmp"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/hostlist"
+	"github.com/sekali-mq/sekali/internal/stomp"
+)
+
+// Config of a Broker. The zero value works for queues.
+type Config struct {
+	// Service names the queues through which this service reads virtual topics, as in
+	// Consumer.stock.VirtualTopic.orders. It must never change. Defaults to none: it can only publish to them.
+	Service string
+	// PubSub makes every topic a virtual topic, so that each service gets every event. The broker needs its
+	// statisticsBrokerPlugin. Defaults to false: only topics that begin with "VirtualTopic." are, and others are queues.
+	PubSub bool
+	// TLS for stomp+ssl URLs. Defaults to the system's certificate authorities.
+	TLS *tls.Config
+	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
+	Timeout time.Duration
+	// MaxMessageSize limits the body of a message in bytes. A larger one is not sent, or stays in the broker. Keep it below
+	// the broker's maxFrameSize, and the same in all services. Defaults to 32 MiB.
+	MaxMessageSize int
+	// Logger defaults to slog.Default().
+	Logger *slog.Logger
+}
+
+// maxDataLength is the largest body that ActiveMQ reads by default.
+const maxDataLength = 100 << 20
+
+func (c Config) withDefaults() (Config, error) {
+	c.Timeout = cmp.Or(c.Timeout, 15*time.Second)
+	c.MaxMessageSize = cmp.Or(c.MaxMessageSize, 32<<20)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+
+	var errs []error
+	if c.Timeout < 100*time.Millisecond {
+		errs = append(errs, fmt.Errorf("Timeout is %s: set at least 100 ms", c.Timeout))
+	}
+	if c.MaxMessageSize < 0 || c.MaxMessageSize > maxDataLength {
+		errs = append(errs, fmt.Errorf("MaxMessageSize is %d: set 1 to %d bytes", c.MaxMessageSize, maxDataLength))
+	}
+
+	return c, errors.Join(errs...)
+}
+
+// location is what a URL says.
+type location struct {
+	nodes []stomp.Node
+	name  string
+	dlq   string
+}
+
+// parseURL does not quote the URL in its errors, because of the password.
+func parseURL(list string, c Config) (l location, err error) {
+	for i, raw := range hostlist.Split(strings.TrimSpace(list)) {
+		u, err := url.Parse(raw)
+		if err != nil || u.Scheme != "stomp" && u.Scheme != "stomp+ssl" || u.Hostname() == "" ||
+			u.Fragment != "" || strings.Contains(u.Path+u.RawQuery, "@") {
+			return l, errors.New("the URL is not valid: write stomp://user:password@host:61613 or stomp+ssl://..., " +
+				"with the port of a STOMP connector, and percent-encode the password")
+		}
+
+		name, dlq, err := settingsOf(u)
+		switch {
+		case err != nil:
+			return l, err
+		case i > 0 && (name != l.name || dlq != l.dlq):
+			return l, errors.New("the URLs of the nodes differ in their path or parameters: make those equal")
+		case c.TLS != nil && u.Scheme == "stomp":
+			return l, errors.New("TLS is set, but the URL is not encrypted: begin it with stomp+ssl://")
+		}
+
+		n := stomp.Node{Login: u.User.Username(), Timeout: c.Timeout, MaxBody: c.MaxMessageSize}
+		n.Passcode, _ = u.User.Password()
+		port := "61613"
+		if u.Scheme == "stomp+ssl" {
+			port, n.TLS = "61614", cmp.Or(c.TLS, &tls.Config{MinVersion: tls.VersionTLS12})
+		}
+		n.Address = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
+		l = location{append(l.nodes, n), name, dlq}
+	}
+
+	return l, nil
+}
+
+func settingsOf(u *url.URL) (name, dlq string, err error) {
+	name = "activemq"
+	if path := strings.Trim(u.Path, "/"); path != "" {
+		name += ":" + path
+	}
+
+	query, err := url.ParseQuery(u.RawQuery)
+	dlq = cmp.Or(query.Get("dlq"), "ActiveMQ.DLQ")
+	query.Del("dlq")
+	switch {
+	case err != nil || len(query) > 0:
+		return "", "", errors.New("the URL has an unknown parameter: there is only dlq")
+	case checkName(strings.Replace(dlq, "*", "queue", 1)) != nil:
+		return "", "", fmt.Errorf("dlq is %q: name one queue, or each one's as in DLQ.*, or write none", dlq)
+	case checkName(name) != nil:
+		return "", "", errors.New("the path of the URL names the broker: keep it short, and to letters and digits")
+	}
+
+	return name, dlq, nil
+}

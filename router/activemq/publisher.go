@@ -1,0 +1,234 @@
+package activemq
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// publisher sends events, or copies: its link says which.
+type publisher struct {
+	broker *Broker
+	link   *link
+}
+
+func (p publisher) sendsCopies() bool { return p.link == p.broker.queues }
+
+// PublishEach implements broker.Publisher.
+func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+	errs := make([]error, len(msgs))
+	c, err := p.link.get(ctx)
+
+	var frames []stomp.Frame
+	var indexes []int // of the frames' messages
+	for i, msg := range msgs {
+		var f stomp.Frame
+		if errs[i] = err; err == nil {
+			f, errs[i] = p.frame(ctx, c, topic, msg)
+		}
+		if errs[i] == nil {
+			frames, indexes = append(frames, f), append(indexes, i)
+		}
+	}
+
+	if len(frames) > 0 {
+		send := c.send
+		if virtual := p.broker.virtual(topic); virtual != "" && !p.sendsCopies() && !isAddress(topic) {
+			send = func(ctx context.Context, frames []stomp.Frame) []error { return c.sendVirtual(ctx, virtual, frames) }
+		}
+		for i, err := range send(ctx, frames) {
+			errs[indexes[i]] = err
+		}
+	}
+
+	for i, err := range errs {
+		if requesterLeft(topic, err) {
+			errs[i] = nil
+		} else if err != nil {
+			errs[i] = fmt.Errorf("publish to %q: %w", topic, err)
+		}
+	}
+
+	return errs
+}
+
+// requesterLeft reports whether a reply went to a temporary destination that is gone. No one can ever read it.
+func requesterLeft(topic string, err error) bool {
+	answer, ok := errors.AsType[*stomp.Error](err)
+	return ok && strings.HasPrefix(topic, "/remote-temp-") && strings.Contains(answer.Trace, "InvalidDestinationException")
+}
+
+func (p publisher) destination(topic string, msg *message.Message) (string, error) {
+	switch virtual := p.broker.virtual(topic); {
+	case p.sendsCopies():
+	case isAddress(topic) && msg.Metadata[wire.HeaderReply] == topic:
+		return topic, nil
+	case virtual != "":
+		return "/topic/" + virtual, checkName(topic)
+	}
+
+	return "/queue/" + topic, checkName(topic)
+}
+
+func (p publisher) frame(ctx context.Context, c *client, topic string, msg *message.Message) (stomp.Frame, error) {
+	f := stomp.Frame{Command: "SEND", Body: msg.Payload}
+	destination, err := p.destination(topic, msg)
+	if err == nil {
+		f.Header, err = outgoing(msg, p.sendsCopies())
+	}
+	if err != nil {
+		return f, broker.Refused.Errorf("%w", err)
+	}
+	f.Header["destination"] = destination
+
+	if !isText(msg) {
+		f.Header["content-length"] = strconv.Itoa(len(f.Body))
+	} else if f.Body, err = c.text(ctx, f.Body); err != nil {
+		return f, unsent(err)
+	}
+
+	if limit := p.broker.config.MaxMessageSize; len(f.Body) > limit {
+		return f, broker.Refused.Errorf("the body has %d bytes, and MaxMessageSize is %d: send less, or raise it in all services",
+			len(f.Body), limit)
+	}
+
+	return f, nil
+}
+
+// isText reports whether a message becomes a TextMessage. An empty one would look like a message that did not arrive
+// whole.
+func isText(msg *message.Message) bool {
+	media, _, _ := strings.Cut(strings.ToLower(msg.Metadata[metadataContentType]), ";")
+	media = strings.TrimSpace(media)
+	declared := strings.HasPrefix(media, "text/") || strings.HasSuffix(media, "json") || strings.HasSuffix(media, "xml") ||
+		msg.Metadata[metadataText] != ""
+
+	return declared && len(msg.Payload) > 0 && utf8.Valid(msg.Payload) && bytes.IndexByte(msg.Payload, 0) < 0
+}
+
+// send puts several messages into one transaction, so that they share a write to the broker's disk.
+func (c *client) send(ctx context.Context, frames []stomp.Frame) []error {
+	if len(frames) == 1 {
+		return []error{resultOf(c.Ask(ctx, frames[0])[0])}
+	}
+
+	id := c.NewID()
+	control := func(command string) stomp.Frame {
+		return stomp.Frame{Command: command, Header: stomp.Header{"transaction": id}}
+	}
+	for _, f := range frames {
+		f.Header["transaction"] = id
+	}
+
+	// COMMIT waits for the receipts, because it would overtake a message that flow control holds back.
+	errs := c.Ask(ctx, append([]stomp.Frame{control("BEGIN")}, frames...)...)
+	begun, errs := errs[0], errs[1:]
+	committed := begun
+	if begun == nil {
+		committed = c.Ask(ctx, control("COMMIT"))[0]
+	}
+	if !errors.Is(begun, stomp.ErrUnsent) && (begun != nil || errors.Is(committed, stomp.ErrUnsent)) {
+		abort := control("ABORT")
+		abort.Header["receipt"] = c.NewID() // so that an error does not end the connection
+		c.Send(abort)
+	}
+
+	for i, err := range errs {
+		switch {
+		case err != nil:
+			errs[i] = resultOf(err)
+		case errors.Is(committed, stomp.ErrUnsent):
+			errs[i] = broker.Unknown.Errorf("another message of its transaction got no receipt: %w", committed)
+		case committed != nil:
+			errs[i] = broker.Unknown.Errorf("commit: %w", committed)
+		}
+	}
+
+	return errs
+}
+
+// sendVirtual looks at the queues before and after, because a virtual topic confirms what it drops.
+func (c *client) sendVirtual(ctx context.Context, topic string, frames []stomp.Frame) []error {
+	all := func(err error) []error { return slices.Repeat([]error{err}, len(frames)) }
+	queues := "Consumer.*." + topic
+
+	before, err := c.statistics(ctx, queues)
+	switch {
+	case errors.Is(err, errors.ErrUnsupported):
+		return all(fmt.Errorf("%w, as far as is known: %w", broker.ErrNoRoute, err))
+	case err != nil:
+		return all(unsent(err))
+	case len(before) == 0:
+		return all(fmt.Errorf("%w: start a service that reads it, or create a queue named %s", broker.ErrNoRoute, queues))
+	}
+
+	errs := c.send(ctx, frames)
+	if !slices.Contains(errs, nil) {
+		return errs
+	}
+
+	after, err := c.statistics(ctx, queues)
+	if err != nil {
+		err = broker.Unknown.Errorf("check that it has arrived: %w", err)
+	} else if !slices.ContainsFunc(after, func(s statistics) bool { return grew(before, s) }) {
+		err = fmt.Errorf("%w: the broker did not pass it to %s: define virtual topics with that prefix, "+
+			"and without selectorAware", broker.ErrNoRoute, queues)
+	}
+	for i := range errs {
+		if errs[i] == nil {
+			errs[i] = err
+		}
+	}
+
+	return errs
+}
+
+func grew(before []statistics, now statistics) bool {
+	if i := slices.IndexFunc(before, func(s statistics) bool { return s.Name == now.Name }); i >= 0 {
+		return now.Enqueued != before[i].Enqueued // it also restarts at 0
+	}
+
+	return now.Enqueued > 0
+}
+
+// resultOf classifies the answer to a SEND. A failure of the broker's store, for instance, is Unknown.
+func resultOf(err error) error {
+	answer, _ := errors.AsType[*stomp.Error](err)
+	switch {
+	case errors.Is(err, stomp.ErrUnsent):
+		return broker.NotSent.Errorf("%w", err)
+	case answer == nil:
+		return err
+	case strings.Contains(answer.Trace, "ResourceAllocationException"):
+		return fmt.Errorf("%w: %w", broker.ErrFull, err)
+	case forbidden(err):
+		return broker.Refused.Errorf("%w", err)
+	}
+
+	return err
+}
+
+// unsent classifies an error from before a SEND.
+func unsent(err error) error {
+	if forbidden(err) {
+		return broker.Refused.Errorf("%w", err)
+	}
+
+	return broker.NotSent.Errorf("%w", err)
+}
+
+func forbidden(err error) bool {
+	answer, ok := errors.AsType[*stomp.Error](err)
+	return ok && strings.Contains(answer.Message, "not authorized")
+}

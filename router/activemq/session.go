@@ -1,0 +1,161 @@
+package activemq
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/pump"
+	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// session is one connection of a subscription. It never sends NACK for a message that was delivered, because that
+// makes a dead letter. What is not acknowledged returns to the queue when the session ends.
+type session struct {
+	*subscription
+
+	conn        *stomp.Conn
+	transformed bool // as transforms was at its start
+	// stopping ends when the connection breaks, the feed stops, or the next session needs other settings.
+	stopping context.Context
+	stop     context.CancelFunc
+
+	// Only receive uses these.
+	side     *stomp.Conn // for browsing
+	browsed  int         // maps that were read that way
+	overflow fault       // too many messages cannot be read
+	renewal  *time.Timer
+
+	mu      sync.Mutex
+	pending int           // items that are not done
+	idle    chan struct{} // gets a signal when that becomes 0
+}
+
+func (s *subscription) open(ctx context.Context) (*session, error) {
+	conn, err := s.broker.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	n := &session{subscription: s, conn: conn, transformed: s.transforms, idle: make(chan struct{}, 1)}
+	n.overflow = fault{broker: s.broker, minor: s.fault.minor}
+	n.stopping, n.stop = context.WithCancel(s.feed.Stopping)
+	context.AfterFunc(conn.Ended(), n.stop)
+
+	h := stomp.Header{
+		"destination": "/queue/" + s.queue, "ack": "client-individual", "activemq.prefetchSize": strconv.Itoa(s.prefetch),
+	}
+	if s.transforms {
+		h["transformation"] = transformation
+	}
+	conditions := s.conditions()
+	if len(s.passedOver) > 0 {
+		conditions = append(conditions, "JMSMessageID NOT IN ("+strings.Join(s.passedOver, ",")+")")
+	}
+	if len(conditions) > 0 {
+		h["selector"] = strings.Join(conditions, " AND ")
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, s.broker.config.Timeout)
+	defer cancel()
+	subscribe, _ := conn.Subscription(h, n.receive)
+	if err := conn.Ask(ctx, subscribe)[0]; err != nil {
+		n.stop()
+		_ = n.wait()
+		return nil, fmt.Errorf("read queue %q: %w", s.queue, err)
+	}
+
+	return n, nil
+}
+
+func (n *session) receive(f stomp.Frame) {
+	if !n.enter() {
+		return
+	}
+
+	payload, isText, err := n.content(f)
+	if err != nil {
+		if n.stopping.Err() == nil {
+			n.giveBack(f, err)
+		}
+		n.leave()
+		return
+	}
+
+	msg := incoming(f.Header, n.source)
+	if msg.Payload = payload; isText && msg.Metadata[metadataContentType] == "" {
+		msg.Metadata[metadataText] = "true"
+	}
+	ack := stomp.Frame{Command: "ACK", Header: stomp.Header{"id": f.Header["ack"]}}
+	n.feed.Push(pump.Item{
+		Message: msg,
+		Delivery: broker.Delivery{
+			Broker: n.broker.name, Queue: n.name, Route: n.topic,
+			Redelivered: f.Header["redelivered"] == "true", Stopping: n.stopping,
+		},
+		Done: func(acked bool) {
+			if acked {
+				n.conn.Send(ack)
+			}
+			n.leave()
+		},
+	})
+}
+
+// enter counts a message, unless the session stops.
+func (n *session) enter() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.stopping.Err() != nil {
+		return false
+	}
+	n.pending++
+
+	return true
+}
+
+func (n *session) leave() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.pending--; n.pending == 0 && len(n.idle) == 0 {
+		n.idle <- struct{}{}
+	}
+}
+
+func (n *session) busy() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	return n.pending > 0
+}
+
+// wait ends the session when it stops and all acks are sent. It returns why the connection broke, if it did.
+func (n *session) wait() error {
+	<-n.stopping.Done()
+	for n.conn.Ended().Err() == nil && n.busy() {
+		select {
+		case <-n.idle:
+		case <-n.conn.Ended().Done():
+		}
+	}
+
+	broken := context.Cause(n.conn.Ended())
+	n.conn.Close()
+	if n.side != nil {
+		n.side.Close()
+	}
+	if n.renewal != nil {
+		n.renewal.Stop()
+	}
+	if n.overflow.last != "" { // some may be gone by now
+		n.overflow.tell("")
+		n.passedOver = nil
+	}
+	n.transforms = n.transforms && broken == nil
+
+	return broken
+}

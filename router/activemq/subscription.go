@@ -1,0 +1,132 @@
+package activemq
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/pump"
+	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// maxPrefetch is the most that ActiveMQ takes.
+const maxPrefetch = 32766
+
+// subscription reads one queue, through one session after the other.
+type subscription struct {
+	source
+
+	broker   *Broker
+	feed     *pump.Feed
+	prefetch int
+	fault    fault
+
+	// A session changes these for the next one.
+	transforms bool     // the broker is asked to write maps as XML, see session.content
+	passedOver []string // IDs of messages that stay in the queue, see session.giveBack
+}
+
+// subscribe is a pump.Source.
+func (b *Broker) subscribe(ctx context.Context, name string, c broker.SubscriberConfig, feed *pump.Feed) (func(), error) {
+	from, err := b.sourceOfTopic(name)
+	if c.Queues {
+		from, err = sourceOfQueue(name)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	concurrency := max(1, c.Concurrency)
+	s := &subscription{source: from, broker: b, feed: feed, prefetch: min(max(c.Prefetch, 2*concurrency), maxPrefetch)}
+	if c.Prefetch >= concurrency {
+		s.prefetch = min(c.Prefetch, maxPrefetch)
+	}
+	s.fault = fault{broker: b, what: fmt.Sprintf("reading %q", from.name), minor: c.Queues}
+
+	first, err := s.start(ctx)
+	if err != nil {
+		s.fault.tell("")
+		return nil, err
+	}
+
+	return func() { s.run(first) }, nil
+}
+
+// start tries until ctx ends, unless the broker refuses.
+func (s *subscription) start(ctx context.Context) (*session, error) {
+	var last error
+	for waits := backoff.New(reconnectFirst, reconnectLimit); ; {
+		err := s.checkPubSub(ctx)
+		if err == nil {
+			var first *session
+			if first, err = s.open(ctx); err == nil {
+				return first, nil
+			}
+		}
+
+		_, refused := errors.AsType[*stomp.Error](err)
+		_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+		switch {
+		case ctx.Err() != nil:
+			return nil, errors.Join(context.Cause(ctx), last)
+		case forbidden(err) && s.topic == "":
+			return nil, fmt.Errorf("%w: grant that; the URL's parameter dlq names the broker's dead letter queue, or none", err)
+		case untrusted:
+			return nil, fmt.Errorf("%w: put its authority into activemq.Config.TLS, or into the file SSL_CERT_FILE", err)
+		case refused || errors.Is(err, errors.ErrUnsupported):
+			return nil, err
+		}
+
+		last = err
+		s.fault.set(err)
+		_ = backoff.Sleep(ctx, waits.Next())
+	}
+}
+
+// checkPubSub refuses at start what would otherwise show only with the first event.
+func (s *subscription) checkPubSub(ctx context.Context) error {
+	if !s.broker.config.PubSub || s.topic == "" {
+		return nil
+	}
+
+	c, err := s.broker.topics.get(ctx)
+	if err == nil {
+		_, err = c.statistics(ctx, s.queue)
+	}
+	if errors.Is(err, errors.ErrUnsupported) {
+		return fmt.Errorf("PubSub could lose events: %w; if this service only consumes, remove PubSub, and name the topic %q",
+			errNoStatistics, s.broker.virtual(s.topic))
+	}
+
+	return err
+}
+
+// run reconnects until the feed stops.
+func (s *subscription) run(current *session) {
+	defer s.fault.tell("")
+
+	waits := backoff.New(reconnectFirst, reconnectLimit)
+	for {
+		s.fault.mended()
+		began := time.Now()
+		err := current.wait()
+		if time.Since(began) > reconnectLimit {
+			waits.Reset()
+		}
+
+		for current = nil; current == nil; {
+			if s.feed.Stopping.Err() != nil {
+				return
+			}
+			if err != nil {
+				s.fault.set(err)
+				_ = backoff.Sleep(s.feed.Stopping, waits.Next())
+			}
+			current, err = s.open(s.feed.Stopping)
+		}
+	}
+}
