@@ -124,7 +124,7 @@ var imports = map[string][]string{
 	"internal/firstid":             {"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/port":                {"middleware", "middleware/broker", "internal/letter", "internal/wire", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/inprocess":           {"router/rabbit", "middleware/broker", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
-	"middleware/broker/brokertest": {"middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
+	"middleware/broker/brokertest": {"middleware/broker", "internal/firstid", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/testkit/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.

@@ -13,10 +13,19 @@ import (
 
 func TestConformance(t *testing.T) {
 	t.Parallel()
-	url := testkit.NewVirtualHost(t)
+
+	c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: 100 * time.Millisecond}
+	switch {
+	case c.Address != "":
+	case testkit.Size(false, true): // a server of its own takes too long for each run
+		server := testkit.Start(t, "rabbitmq")
+		c.Address, c.Stop, c.Start, c.Timeout = server.URL(), server.Stop, server.Start, patience
+	default:
+		c.Address = testkit.NewVirtualHost(t)
+	}
 
 	brokertest.Run(t, func(t *testing.T, service string) broker.Broker {
-		conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+		conn, err := rabbit.NewConnection(c.Address, rabbit.ConnectionConfig{Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,5 +41,5 @@ func TestConformance(t *testing.T) {
 		}
 
 		return b
-	}, brokertest.Config{})
+	}, c)
 }

@@ -40,7 +40,7 @@ func TestBrokenTransportsFail(t *testing.T) {
 				return err
 			}}
 		}},
-		"drops known IDs": {want: "CopiesReachTheirQueues: waited 30s for the retry", open: func() *broken {
+		"drops known IDs": {want: "EventsMayShareAUUID: waited 30s", open: func() *broken {
 			var seen sync.Map
 			return &broken{passes: func(msg *message.Message) bool {
 				_, known := seen.LoadOrStore(msg.UUID, true)

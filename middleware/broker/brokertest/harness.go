@@ -2,10 +2,11 @@ package brokertest
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
+	"io"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -29,13 +31,14 @@ type harness struct {
 
 	config Config
 	open   func(service string) broker.Broker
+	start  func(h *harness) (out io.Reader, kill func()) // see startProcess
 	broker broker.Broker
 	topic  string
 	queue  string
 }
 
 func newHarness(t testing.TB, open func(service string) broker.Broker, c Config) *harness {
-	h := &harness{TB: t, config: c, open: open, topic: "sekali-test." + strings.ToLower(rand.Text())}
+	h := &harness{TB: t, config: c, open: open, start: startProcess, topic: "sekali-test." + strings.ToLower(rand.Text())}
 	h.broker = h.connect("stock")
 	h.queue = h.broker.Queue(h.topic)
 
@@ -75,114 +78,69 @@ func await[T any](h *harness, what string, c <-chan T) (v T, ok bool) {
 }
 
 // send publishes in the background until the broker confirms, because a broker may confirm only after the ack.
-func (h *harness) send(p broker.Publisher, topic string, msg *message.Message) (confirmed func()) {
+func (h *harness) send(p broker.Publisher, topic string, msgs ...*message.Message) (confirmed func()) {
 	ctx, cancel := context.WithCancel(h.Context())
 	result := make(chan error, 1)
 	var sending sync.WaitGroup
-	sending.Go(func() { result <- repeat(ctx, p, topic, msg) })
+	sending.Go(func() { result <- repeat(ctx, p, topic, msgs...) })
 	h.Cleanup(func() { cancel(); sending.Wait() })
 
 	return func() {
 		h.Helper()
-		err, _ := await(h, "the confirm of message "+msg.UUID, result)
-		h.must("publish message "+msg.UUID, err)
+		err, _ := await(h, "the confirm of message "+msgs[0].UUID, result)
+		h.must("publish message "+msgs[0].UUID, err)
 	}
 }
 
-func repeat(ctx context.Context, p broker.Publisher, topic string, msg *message.Message) error {
+// repeat returns when all messages are confirmed, one is refused, or ctx ends.
+func repeat(ctx context.Context, p broker.Publisher, topic string, msgs ...*message.Message) error {
 	for {
-		errs := p.PublishEach(ctx, topic, msg)
-		if len(errs) != 1 {
-			return fmt.Errorf("%d results for one message", len(errs))
+		out := make([]*message.Message, len(msgs))
+		for i, msg := range msgs {
+			out[i] = msg.CopyWithContext()
+			firstid.Renew(out[i])
 		}
-		if errs[0] == nil || broker.ResultOf(errs[0]) == broker.Refused {
-			return errs[0]
+		errs := p.PublishEach(ctx, topic, out...)
+		if len(errs) != len(msgs) {
+			return fmt.Errorf("%d results for %d messages", len(errs), len(msgs))
+		}
+
+		var left []*message.Message
+		var last error
+		for i, err := range errs {
+			switch broker.ResultOf(err) {
+			case broker.Confirmed:
+			case broker.Refused:
+				return err
+			default:
+				left, last = append(left, msgs[i]), err
+			}
+		}
+		if msgs = left; len(msgs) == 0 {
+			return nil
 		}
 
 		select {
 		case <-ctx.Done():
-			return errs[0]
+			return last
 		case <-time.After(pause):
 		}
 	}
 }
 
+// numbered returns n messages with the UUIDs "name-0", "name-1" and so on.
+func numbered(name string, n int) []*message.Message {
+	msgs := make([]*message.Message, n)
+	for i := range msgs {
+		msgs[i] = message.NewMessage(name+"-"+strconv.Itoa(i), []byte(name))
+	}
+
+	return msgs
+}
+
 // event sends a message to the topic.
 func (h *harness) event(id string) (confirmed func()) {
 	return h.send(h.broker.ToTopics(), h.topic, message.NewMessage(id, []byte("body of "+id)))
-}
-
-// subscription has a subscriber of its own.
-type subscription struct {
-	h          *harness
-	subscriber message.Subscriber
-	messages   <-chan *message.Message
-	cancel     context.CancelFunc
-}
-
-// valueKey is in the context of each Subscribe.
-type valueKey struct{}
-
-// subscribe reads the topic.
-func (h *harness) subscribe(c broker.SubscriberConfig) *subscription {
-	h.Helper()
-	return h.subscribeOn(h.broker, h.topic, c)
-}
-
-func (h *harness) subscribeOn(b broker.Broker, name string, c broker.SubscriberConfig) *subscription {
-	h.Helper()
-	if d, ok := b.(broker.Declarer); ok && !c.Queues {
-		h.must("declare", d.Declare(h.Context(), name, b.Queue(name)))
-	}
-
-	c.Concurrency, c.CloseTimeout = max(1, c.Concurrency), cmp.Or(c.CloseTimeout, quiet)
-	subscriber, err := b.Subscriber(c)
-	h.must("new subscriber", err)
-
-	ctx, cancel := context.WithCancel(context.WithValue(h.Context(), valueKey{}, name))
-	h.Cleanup(func() { cancel(); _ = subscriber.Close() })
-	messages, err := subscriber.Subscribe(ctx, name)
-	h.must("subscribe", err)
-
-	return &subscription{h, subscriber, messages, cancel}
-}
-
-func (s *subscription) next(what string) *message.Message {
-	s.h.Helper()
-	msg, open := await(s.h, what, s.messages)
-	if !open {
-		s.h.Fatalf("the subscription ended before %s", what)
-	}
-
-	return msg
-}
-
-// expect returns the next message, which must have this UUID.
-func (s *subscription) expect(id, what string) *message.Message {
-	s.h.Helper()
-	msg := s.next(what)
-	if msg.UUID != id {
-		s.h.Fatalf("got message %q instead of %s", msg.UUID, what)
-	}
-
-	return msg
-}
-
-func (s *subscription) expectEnd() {
-	s.h.Helper()
-	if msg, open := await(s.h, "the end of the channel", s.messages); open {
-		s.h.Fatalf("got message %q after the subscription was stopped", msg.UUID)
-	}
-}
-
-func (s *subscription) close() {
-	s.h.Helper()
-	closed := make(chan error, 1)
-	go func() { closed <- s.subscriber.Close() }()
-
-	err, _ := await(s.h, "Close to return", closed)
-	s.h.must("close the subscriber", err)
-	s.expectEnd()
 }
 
 func deliveryOf(h *harness, msg *message.Message) broker.Delivery {
@@ -198,12 +156,15 @@ func deliveryOf(h *harness, msg *message.Message) broker.Delivery {
 // sameAs compares a message that arrived with the one that was sent.
 func (h *harness) sameAs(sent, got *message.Message) {
 	h.Helper()
+	if got.UUID != sent.UUID {
+		h.Fatalf("message %.40q has the UUID %q, want %q", sent.Payload, got.UUID, sent.UUID)
+	}
 	if !bytes.Equal(got.Payload, sent.Payload) {
 		h.Fatalf("message %q has the payload %.40q, want %.40q", got.UUID, got.Payload, sent.Payload)
 	}
 	for name, want := range sent.Metadata {
-		if value := got.Metadata[name]; value != want {
-			h.Fatalf("message %q has the metadata %s = %q, want %q", got.UUID, name, value, want)
+		if value, found := got.Metadata[name]; value != want || !found {
+			h.Fatalf("message %.40q has the metadata %q = %.80q (found: %t), want %.80q", sent.Payload, name, value, found, want)
 		}
 	}
 }

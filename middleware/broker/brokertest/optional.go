@@ -1,6 +1,7 @@
 package brokertest
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -46,6 +47,9 @@ func countsAreTrue(h *harness) {
 			got, err := counter.Count(h.Context(), h.queue)
 			if err == nil && got == want {
 				return
+			}
+			if errors.Is(err, errors.ErrUnsupported) {
+				h.Skip("this broker cannot count")
 			}
 			if time.Now().After(deadline) {
 				h.Fatalf("the count is %+v (%v), want %+v", got, err, want)

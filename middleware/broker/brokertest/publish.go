@@ -3,10 +3,13 @@ package brokertest
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -25,13 +28,25 @@ func namesAreStable(h *harness) {
 	}
 }
 
-// copyOf makes a retry or dead letter as the stack does: with the UUID and the context of the delivery.
+// copyOf makes a retry or dead letter as the stack does. Each publish gives it a new UUID, see repeat.
 func copyOf(msg *message.Message, attempt string) *message.Message {
-	c := msg.Copy()
+	c := letter.Copy(msg)
 	c.SetContext(context.WithoutCancel(msg.Context()))
-	c.Metadata["sekali-attempt"] = attempt
+	c.Metadata[wire.HeaderAttempt] = attempt
 
 	return c
+}
+
+// essence returns a copy with the metadata that the test sent, and that which gives a message its key. Whatever else a
+// transport has added may differ in the next delivery.
+func essence(c *message.Message, sent ...string) *message.Message {
+	want := c.Copy()
+	maps.DeleteFunc(want.Metadata, func(name, _ string) bool {
+		return !slices.Contains(sent, name) && !slices.Contains([]string{"JMSMessageID", "amqp-message-id"}, name) &&
+			name != wire.HeaderAttempt && name != wire.HeaderLastError && name != wire.HeaderHistory
+	})
+
+	return want
 }
 
 func copiesReachTheirQueues(h *harness) {
@@ -46,17 +61,17 @@ func copiesReachTheirQueues(h *harness) {
 		sub                  *subscription
 	}{
 		{"1", "the retry", h.queue, work},
+		{"1", "the same retry again", h.queue, work},
 		{"2", "the dead letter", deadQueue, dead},
 		{"0", "the redrive", h.queue, work},
 	} {
 		sent := copyOf(got, step.attempt)
-		want := &message.Message{Payload: sent.Payload, Metadata: message.Metadata{"sekali-attempt": step.attempt}}
 		got.Ack()
 		confirmed()
 
 		confirmed = h.send(h.broker.ToQueues(), step.queue, sent)
 		got = step.sub.expect("1", step.what+", which has the UUID of its original")
-		h.sameAs(want, got)
+		h.sameAs(essence(sent), got)
 		if d := deliveryOf(h, got); d.Queue != step.queue {
 			h.Fatalf("the Delivery of %s names queue %q, want %q", step.what, d.Queue, step.queue)
 		}
@@ -83,23 +98,27 @@ func publishEndsWithItsContext(h *harness) {
 	ended, cancel := context.WithCancel(h.Context())
 	cancel()
 
-	results := make(chan []error, 1)
+	sent, results := numbered("event", 2), make(chan []error, 1)
 	go func() {
-		results <- h.broker.ToTopics().PublishEach(ended, h.topic, message.NewMessage("1", nil), message.NewMessage("1", nil))
+		results <- h.broker.ToTopics().PublishEach(ended, h.topic, sent...)
 	}()
 	errs, _ := await(h, "PublishEach to return after its context had ended", results)
 	if len(errs) != 2 {
 		h.Fatalf("%d results for 2 messages", len(errs))
 	}
 
-	for _, err := range errs {
+	var confirmed []*message.Message
+	for i, err := range errs {
 		switch broker.ResultOf(err) {
 		case broker.Confirmed:
-			sub.expect("1", "the message that was confirmed").Ack()
+			confirmed = append(confirmed, sent[i])
 		case broker.Refused:
 			h.Fatalf("an ended context is a refusal, so the outbox would set a good message aside: %v", err)
 		default:
 		}
+	}
+	if len(confirmed) > 0 {
+		sub.drain("the messages that were confirmed", confirmed...)
 	}
 }
 
