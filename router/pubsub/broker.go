@@ -50,12 +50,13 @@ type Broker struct {
 	publisher     message.Publisher
 	newSubscriber func(Subscription) (message.Subscriber, error)
 
-	lifetime   context.Context // ends at Close
-	end        context.CancelFunc
-	close      func() error
-	publishing chan struct{} // has one entry for each Publish that has not returned
-	created    sync.Map      // the topics to which the last publish succeeded
-	health     health
+	lifetime    context.Context // ends at Close
+	end         context.CancelFunc
+	close       func() error
+	publishing  chan struct{} // has one entry for each Publish that has not returned
+	created     sync.Map      // the topics to which the last publish succeeded
+	subscribers sync.Map      // those that are in use
+	health      health
 }
 
 var _ broker.Broker = (*Broker)(nil)

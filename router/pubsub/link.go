@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // link is one Watermill subscriber with its one subscription.
@@ -61,12 +64,29 @@ func (r *reader) subscribe(l *link) error {
 		return fmt.Errorf("new subscriber for topic %q: %w", topic, err)
 	}
 
+	if subscriber == nil || !r.broker.own(subscriber, l) {
+		return broker.Refused.Errorf("newSubscriber returned nil, or a subscriber that is in use: make a new one each time")
+	}
+
 	l.subscriber = subscriber
 	if l.messages, err = subscriber.Subscribe(l.ctx, topic); err != nil {
 		return fmt.Errorf("topic %q: %w", topic, err)
 	}
 
 	return nil
+}
+
+// own reports whether a subscriber is the link's alone. One that is shared would be closed under the other's handlers.
+func (b *Broker) own(s message.Subscriber, l *link) bool {
+	if !reflect.ValueOf(s).Comparable() {
+		return true
+	}
+	if _, inUse := b.subscribers.LoadOrStore(s, true); inUse {
+		return false
+	}
+	context.AfterFunc(l.ctx, func() { b.subscribers.Delete(s) })
+
+	return true
 }
 
 // release gives a message back when the subscription ends. An earlier nack would only bring it here again.
