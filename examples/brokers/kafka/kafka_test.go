@@ -3,21 +3,68 @@ package kafka
 import (
 	"testing"
 
+	"github.com/IBM/sarama"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/examples/brokers/internal/recipetest"
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/brokertest"
 )
 
-func TestConformance(t *testing.T) {
+func start(t *testing.T) (address string, open func(*testing.T, string) broker.Broker) {
+	t.Parallel()
 	server, err := servers.StartKafka()
 	testkit.Must(t, err)
 	t.Cleanup(server.Stop)
-	address := server.Address()
 
-	brokertest.Run(t, func(t *testing.T, service string) broker.Broker {
-		b, err := Open(address, service)
-		testkit.Must(t, err)
-		return b
-	}, brokertest.Config{})
+	return server.Address(), recipetest.Opener(server.Address(), Open)
+}
+
+func TestConformance(t *testing.T) {
+	_, open := start(t)
+	brokertest.Run(t, open, brokertest.Config{})
+}
+
+func TestService(t *testing.T) {
+	_, open := start(t)
+	recipetest.Service(t, open(t, "stock"))
+}
+
+func TestAwkwardMessages(t *testing.T) {
+	_, open := start(t)
+	recipetest.AwkwardMessages(t, open(t, "stock"))
+}
+
+func TestSimilarTopics(t *testing.T) {
+	_, open := start(t)
+	recipetest.SimilarTopics(t, open(t, "stock"), "a.b", "a-b", "A.b")
+}
+
+func TestWhatKafkaNeverTakesIsRefused(t *testing.T) {
+	_, open := start(t)
+	b := open(t, "stock")
+	recipetest.Refuses(t, b, "orders", message.NewMessage("1", make([]byte, 2<<20)))
+
+	testkit.Must(t, recipetest.Publish(t, b.ToTopics(), "a.b", message.NewMessage("1", nil)))
+	recipetest.Refuses(t, b, "a_b", message.NewMessage("1", nil)) // Kafka has only one of the two
+}
+
+func TestRecordOfAnotherProducerArrivesWithoutUUID(t *testing.T) {
+	address, open := start(t)
+	testkit.Must(t, createTopic([]string{address}, "billing.invoices"))
+	producer, err := sarama.NewSyncProducer([]string{address}, newConfig())
+	testkit.Must(t, err)
+	defer producer.Close()
+	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
+		Topic: "billing.invoices", Key: sarama.StringEncoder("customer"), Value: sarama.StringEncoder("{}"),
+		Headers: []sarama.RecordHeader{{Key: []byte("event_id"), Value: []byte("7")}},
+	})
+	testkit.Must(t, err)
+
+	got := recipetest.Subscribe(t, open(t, "stock"), "billing.invoices", 1).Next()
+	if got.Ack(); got.UUID != "" || got.Metadata["event_id"] != "7" { // an invented UUID would hide that there is no key
+		t.Errorf("got %q with %q", got.UUID, got.Metadata)
+	}
 }
