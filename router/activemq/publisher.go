@@ -66,7 +66,7 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 // requesterLeft reports whether a reply went to a temporary destination that is gone. No one can ever read it.
 func requesterLeft(topic string, err error) bool {
 	answer, ok := errors.AsType[*stomp.Error](err)
-	return ok && strings.HasPrefix(topic, "/remote-temp-") && strings.Contains(answer.Trace, "InvalidDestinationException")
+	return ok && strings.HasPrefix(topic, "/remote-temp-") && strings.Contains(answer.Trace, "DestinationDoesNotExist")
 }
 
 func (p publisher) destination(topic string, msg *message.Message) (string, error) {
