@@ -100,8 +100,9 @@ func TestMessageThatOutlastsTheAckWaitComesAgain(t *testing.T) {
 	held := sub.Next()
 	d, _ := broker.DeliveryOf(held.Context())
 	<-d.Stopping.Done()
-	held.Nack()
+	testkit.Must(t, sub.Close())
 
+	sub = recipetest.Subscribe(t, b, "orders", 4)
 	for len(missing) > 0 {
 		msg := sub.Next()
 		delete(missing, msg.UUID)
