@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"testing"
+	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -23,8 +24,16 @@ func start(t *testing.T) (address string, open func(*testing.T, string) broker.B
 }
 
 func TestConformance(t *testing.T) {
-	_, open := start(t)
-	brokertest.Run(t, open, brokertest.Config{})
+	t.Parallel()
+	c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: time.Second}
+	if c.Address == "" {
+		server, err := servers.StartKafkaIn(t.TempDir())
+		testkit.Must(t, err)
+		t.Cleanup(server.Stop)
+		c.Address, c.Stop, c.Start = server.Address(), server.Stop, func() { testkit.Must(t, server.Start()) }
+	}
+
+	brokertest.Run(t, recipetest.Opener(c.Address, Open), testkit.Size(brokertest.Config{}, c))
 }
 
 func TestService(t *testing.T) {

@@ -22,15 +22,15 @@ import (
 
 const ackWait = 3 * time.Second
 
+func openQuick(address, service string) (broker.Broker, error) { return open(address, service, ackWait) }
+
 func start(t *testing.T) (*servers.NATS, func(*testing.T, string) broker.Broker) {
 	t.Parallel()
 	server, err := servers.StartNATS(t.TempDir())
 	testkit.Must(t, err)
 	t.Cleanup(server.Stop)
 
-	return server, recipetest.Opener(server.Address(), func(address, service string) (broker.Broker, error) {
-		return open(address, service, ackWait)
-	})
+	return server, recipetest.Opener(server.Address(), openQuick)
 }
 
 func jetStream(t *testing.T, server *servers.NATS) nats.JetStreamContext {
@@ -44,8 +44,13 @@ func jetStream(t *testing.T, server *servers.NATS) nats.JetStreamContext {
 }
 
 func TestConformance(t *testing.T) {
-	_, open := start(t)
-	brokertest.Run(t, open, brokertest.Config{})
+	c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: ackWait}
+	if c.Address == "" {
+		server, _ := start(t)
+		c.Address, c.Stop, c.Start = server.Address(), server.Stop, func() { testkit.Must(t, server.Start()) }
+	}
+
+	brokertest.Run(t, recipetest.Opener(c.Address, openQuick), c)
 }
 
 func TestService(t *testing.T) {

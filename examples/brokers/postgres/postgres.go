@@ -22,6 +22,11 @@ import (
 
 // Open connects a service to the database that has the topics. address is a PostgreSQL URL.
 func Open(address, service string) (broker.Broker, error) {
+	return open(address, service, time.Minute)
+}
+
+// open has the time after which an unacked message comes again. Its transaction is open for that long.
+func open(address, service string, ackDeadline time.Duration) (broker.Broker, error) {
 	// A pool of its own, without a limit: each subscription holds a connection while a handler runs.
 	db, err := sql.Open("pgx", address)
 	if err != nil {
@@ -37,7 +42,7 @@ func Open(address, service string) (broker.Broker, error) {
 
 	b, err := pubsub.New(publisher, func(s pubsub.Subscription) (message.Subscriber, error) {
 		return wsql.NewSubscriber(wsql.BeginnerFromStdSQL(db), wsql.SubscriberConfig{
-			SchemaAdapter: schema, OffsetsAdapter: offsets, PollInterval: 100 * time.Millisecond,
+			SchemaAdapter: schema, OffsetsAdapter: offsets, PollInterval: 100 * time.Millisecond, AckDeadline: &ackDeadline,
 			ConsumerGroup: s.Group, // without a group, all services would share one position
 		}, logger)
 	}, pubsub.Config{

@@ -3,6 +3,7 @@ package postgres
 import (
 	"strings"
 	"testing"
+	"time"
 
 	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -15,11 +16,20 @@ import (
 
 // The server is a private one, because a transaction that another test leaves open would hold up all topics.
 func TestRecipe(t *testing.T) {
-	server := testkit.Start(t, "postgres")
-	address := server.URL()
-	open := recipetest.Opener(address, Open)
+	address, c := brokertest.ParentAddress(), brokertest.Config{AckTimeout: 2 * time.Second}
+	if address == "" {
+		server := testkit.Start(t, "postgres")
+		address, c.Stop, c.Start = server.URL(), server.Stop, server.Start
+	}
+	c.Address = address
 
-	t.Run("Conformance", func(t *testing.T) { brokertest.Run(t, open, brokertest.Config{}) })
+	t.Run("Conformance", func(t *testing.T) {
+		brokertest.Run(t, recipetest.Opener(address, func(address, service string) (broker.Broker, error) {
+			return open(address, service, c.AckTimeout)
+		}), testkit.Size(brokertest.Config{}, c))
+	})
+
+	open := recipetest.Opener(address, Open)
 	t.Run("Service", func(t *testing.T) { recipetest.Service(t, open(t, "stock")) })
 	t.Run("AwkwardMessages", func(t *testing.T) { recipetest.AwkwardMessages(t, open(t, "stock")) })
 

@@ -4,29 +4,42 @@ package servers
 
 import (
 	"fmt"
-	"strings"
+	"net/netip"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// Kafka is franz-go's fake, which speaks Kafka's protocol and keeps its topics in memory.
+// Kafka is franz-go's fake, which speaks Kafka's protocol. Its methods are for one goroutine at a time.
 type Kafka struct {
-	// Cluster lets a test inject faults.
+	// Cluster lets a test inject faults. Start replaces it.
 	Cluster *kfake.Cluster
+
+	folder string
+	port   int
 }
 
-// StartKafka starts one broker on a free port.
-func StartKafka() (*Kafka, error) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+// StartKafka starts one broker on a free port, with its topics in memory.
+func StartKafka() (*Kafka, error) { return StartKafkaIn("") }
+
+// StartKafkaIn is StartKafka with the data in folder, where it survives Stop.
+func StartKafkaIn(folder string) (*Kafka, error) {
+	k := &Kafka{folder: folder}
+	return k, k.Start()
+}
+
+// Address returns "host:port". It stays the same over restarts.
+func (k *Kafka) Address() string { return fmt.Sprintf("127.0.0.1:%d", k.port) }
+
+// Start starts a stopped broker on the same port.
+func (k *Kafka) Start() error {
+	cluster, err := kfake.NewCluster(kfake.Ports(k.port), kfake.DataDir(k.folder))
 	if err != nil {
-		return nil, fmt.Errorf("start the Kafka fake: %w", err)
+		return fmt.Errorf("start the Kafka fake: %w", err)
 	}
+	k.Cluster, k.port = cluster, int(netip.MustParseAddrPort(cluster.ListenAddrs()[0]).Port())
 
-	return &Kafka{cluster}, nil
+	return nil
 }
 
-// Address returns "host:port".
-func (k *Kafka) Address() string { return strings.Join(k.Cluster.ListenAddrs(), ",") }
-
-// Stop ends the broker, and its topics with it.
+// Stop shuts the broker down, if it runs.
 func (k *Kafka) Stop() { k.Cluster.Close() }
