@@ -121,14 +121,16 @@ func (r *reader) connect(ctx context.Context, start bool) (*link, error) {
 	var last error
 	for waits := backoff.New(subscribeFirst, subscribeLimit); ; {
 		l, err := r.newLink(ctx)
-		switch {
-		case err == nil:
+		if err == nil {
 			return l, nil
+		}
+
+		switch err = r.broker.classify(err); {
 		case ctx.Err() != nil:
 			return nil, errors.Join(last, err)
 		case !start:
 			r.report(err)
-		case broker.ResultOf(r.broker.classify(err)) == broker.Refused:
+		case broker.ResultOf(err) == broker.Refused:
 			return nil, err
 		}
 

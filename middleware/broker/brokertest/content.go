@@ -123,6 +123,20 @@ func (s *subscription) exchange(
 	return arrived
 }
 
+// refusesTopic reports whether Subscribe fails with an error that is broker.Refused.
+func (h *harness) refusesTopic(topic string) bool {
+	if _, declares := h.broker.(broker.Declarer); declares {
+		return false
+	}
+
+	subscriber, err := h.broker.Subscriber(broker.SubscriberConfig{})
+	h.must("new subscriber", err)
+	defer func() { _ = subscriber.Close() }()
+	_, err = subscriber.Subscribe(h.Context(), topic)
+
+	return broker.ResultOf(err) == broker.Refused
+}
+
 func similarNamesStayApart(h *harness) {
 	type route struct {
 		by   broker.Publisher
@@ -132,6 +146,9 @@ func similarNamesStayApart(h *harness) {
 	var routes []route
 	for _, suffix := range []string{"", ".a", "-a", "_a"} {
 		topic := h.topic + suffix
+		if suffix == "_a" && h.refusesTopic(topic) { // as Kafka does beside ".a"
+			continue
+		}
 		routes = append(routes, route{h.broker.ToTopics(), topic, h.subscribeOn(h.broker, topic, broker.SubscriberConfig{})})
 	}
 
