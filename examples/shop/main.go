@@ -5,7 +5,7 @@
 // It needs no server, and prints a request to try. These variables replace its stand-ins:
 //
 //	DATABASE_URL  PostgreSQL; the default is a temporary SQLite file
-//	AMQP_URL      RabbitMQ; the default is service.InProcess
+//	BROKER_URL    RabbitMQ (amqp://) or ActiveMQ (stomp://); the default is AMQP_URL, or else service.InProcess
 //	PAYMENTS_URL  the payment provider; the default is the one of package fake
 //	SMTP_ADDRESS  the mail server; likewise
 //	TRACE_FILE    where spans are appended as JSON; by default they are dropped
@@ -53,7 +53,7 @@ func run(ctx context.Context, listener net.Listener) (err error) {
 	}
 	defer func() { err = errors.Join(err, env.close()) }()
 
-	broker := cmp.Or(os.Getenv("AMQP_URL"), service.InProcess)
+	broker := cmp.Or(os.Getenv("BROKER_URL"), os.Getenv("AMQP_URL"), service.InProcess)
 	app, err := service.Open(ctx, env.db, broker, otelservice.Instrument(env.telemetry, config()))
 	if err != nil {
 		return err

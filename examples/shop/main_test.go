@@ -38,6 +38,7 @@ func start(t *testing.T) running {
 	t.Cleanup(func() { mails.Close() })
 
 	t.Setenv("DATABASE_URL", "")
+	t.Setenv("BROKER_URL", "")
 	t.Setenv("AMQP_URL", "")
 	t.Setenv("PAYMENTS_URL", payments.URL)
 	t.Setenv("SMTP_ADDRESS", mails.Addr().String())

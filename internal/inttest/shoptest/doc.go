@@ -1,2 +1,2 @@
-// Package shoptest runs examples/shop as processes on PostgreSQL and RabbitMQ, under kills and cut connections.
+// Package shoptest runs examples/shop as processes on PostgreSQL and each broker, under kills and cut connections.
 package shoptest

@@ -27,13 +27,14 @@ import (
 
 // rig is two instances of the shop, whose database is behind a proxy.
 type rig struct {
-	t      *testing.T
-	db     *sql.DB
-	proxy  *faultproxy.Proxy
-	log    *testkit.Log
-	dir    string
-	env    []string
-	starts int
+	t       *testing.T
+	db      *sql.DB
+	proxy   *faultproxy.Proxy
+	log     *testkit.Log
+	dir     string
+	program string
+	env     []string
+	starts  int
 
 	processes [2]*exec.Cmd
 	addresses [2]atomic.Pointer[string]
@@ -43,12 +44,21 @@ type rig struct {
 	mails    []fake.Mail
 }
 
-// newRig calls beforeAnswer while the provider has a payment, and has not responded.
-func newRig(t *testing.T, beforeAnswer func(r *rig, p fake.Payment), env ...string) *rig {
-	r := &rig{t: t, dir: t.TempDir(), log: new(testkit.Log)}
-	if out, err := exec.Command("go", "build", "-C", folder, "-o", filepath.Join(r.dir, "shop"), ".").CombinedOutput(); err != nil {
+// compile returns the path of the shop's program. The flags are those of go build.
+func compile(t *testing.T, env []string, flags ...string) string {
+	program := filepath.Join(t.TempDir(), "shop")
+	cmd := exec.Command("go", append([]string{"build", "-C", folder, "-o", program}, flags...)...)
+	cmd.Env = append(os.Environ(), env...)
+	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+
+	return program
+}
+
+// newRig calls beforeAnswer while the provider has a payment, and has not responded. env names the broker.
+func newRig(t *testing.T, program string, beforeAnswer func(r *rig, p fake.Payment), env ...string) *rig {
+	r := &rig{t: t, program: program, dir: t.TempDir(), log: new(testkit.Log)}
 
 	direct := testkit.NewPostgresDatabase(t)
 	r.db = testkit.PoolOf(t, 2, "postgres", direct)
@@ -73,7 +83,7 @@ func newRig(t *testing.T, beforeAnswer func(r *rig, p fake.Payment), env ...stri
 	t.Cleanup(func() { smtp.Close() })
 
 	r.env = env
-	r.env = append(r.env, "DATABASE_URL="+proxied.String(), "AMQP_URL="+testkit.NewVirtualHost(t), "PAYMENTS_URL="+provider.URL,
+	r.env = append(r.env, "DATABASE_URL="+proxied.String(), "PAYMENTS_URL="+provider.URL,
 		"SMTP_ADDRESS="+smtp.Addr().String(), "LISTEN=127.0.0.1:0")
 	t.Cleanup(func() {
 		r.kill(0)
@@ -96,7 +106,7 @@ func (r *rig) start(i int) {
 func (r *rig) try(i int) (ready bool) {
 	r.starts++
 	out := new(testkit.Log)
-	cmd := exec.Command(filepath.Join(r.dir, "shop"))
+	cmd := exec.Command(r.program)
 	cmd.Env = append([]string{"TRACE_FILE=" + filepath.Join(r.dir, fmt.Sprint(r.starts, ".spans"))}, r.env...)
 	cmd.Stdout, cmd.Stderr = out, r.log
 	testkit.Must(r.t, cmd.Start())

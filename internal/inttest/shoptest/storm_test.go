@@ -18,12 +18,15 @@ import (
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
-const orders, kills = 1000, 20
-
 func TestOrdersThatArePostedTwiceSurviveKillsAndCuts(t *testing.T) {
-	r := newRig(t, func(*rig, fake.Payment) {})
+	storm(t, compile(t, nil), "AMQP_URL="+testkit.NewVirtualHost(t), 1000, 20)
+}
 
-	var responses [orders][2]string
+// storm posts each order twice, kills instances and cuts their commits meanwhile, and checks all effects.
+func storm(t *testing.T, program, broker string, orders, kills int) {
+	r := newRig(t, program, func(*rig, fake.Payment) {}, broker)
+
+	responses := make([][2]string, orders)
 	var conflicts atomic.Int64
 	var clients sync.WaitGroup
 	cuts := 0
@@ -56,9 +59,9 @@ func TestOrdersThatArePostedTwiceSurviveKillsAndCuts(t *testing.T) {
 	}
 
 	ids := r.checkResponses(responses)
-	r.checkTables()
+	r.checkTables(orders)
 	r.checkCharges(ids)
-	r.checkTraces()
+	r.checkTraces(orders)
 	t.Logf("%d orders, %d kills, %d cuts at COMMIT, %d responses with status 409, %d mails", orders, kills, cuts, conflicts.Load(), len(r.mails))
 }
 
@@ -79,7 +82,7 @@ func (r *rig) mailed() map[string]string {
 }
 
 // checkResponses returns the number of each order by its ID.
-func (r *rig) checkResponses(responses [orders][2]string) map[string]int {
+func (r *rig) checkResponses(responses [][2]string) map[string]int {
 	ids := map[string]int{}
 	for order, both := range responses {
 		var id string
@@ -93,7 +96,7 @@ func (r *rig) checkResponses(responses [orders][2]string) map[string]int {
 	return ids
 }
 
-func (r *rig) checkTables() {
+func (r *rig) checkTables(orders int) {
 	for from, want := range map[string]int{
 		"orders": orders, "orders WHERE state = 'paid'": orders,
 		"reservations": orders, "(SELECT DISTINCT order_id FROM reservations) r": orders,
@@ -119,14 +122,14 @@ func (r *rig) checkCharges(ids map[string]int) {
 		}
 		charged[p.Order] = true
 	}
-	if len(charged) != orders {
+	if len(charged) != len(ids) {
 		r.t.Errorf("%d orders were charged", len(charged))
 	}
 }
 
 // checkTraces wants each step of an order in the trace of its client, and no other trace. A kill can lose the span of a
 // request, which ends after the commit.
-func (r *rig) checkTraces() {
+func (r *rig) checkTraces(orders int) {
 	files, err := filepath.Glob(filepath.Join(r.dir, "*.spans"))
 	testkit.Must(r.t, err)
 
@@ -155,9 +158,9 @@ func (r *rig) checkTraces() {
 }
 
 func TestAChargeThatComesAfterTheTimeoutIsRefunded(t *testing.T) {
-	r := newRig(t, func(r *rig, _ fake.Payment) {
+	r := newRig(t, compile(t, nil), func(r *rig, _ fake.Payment) {
 		testkit.Poll(time.Minute, func() bool { return r.count("orders WHERE state = 'expired'") == 1 })
-	}, "PAY_WITHIN=1ms")
+	}, "PAY_WITHIN=1ms", "BROKER_URL="+testkit.NewVirtualHost(t))
 
 	r.post(t.Context(), 0, 0, new(atomic.Int64))
 	testkit.Until(t, "the order is refunded", func() bool {
