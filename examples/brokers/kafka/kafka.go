@@ -58,6 +58,9 @@ func newConfig() *sarama.Config {
 	c.Producer.Return.Successes, c.Consumer.Return.Errors = true, true // as Watermill needs them
 	c.Consumer.Group.Heartbeat.Interval = time.Second                  // for quick rebalances
 
+	// By default, a rebalance may outlast Net.ReadTimeout. Members then give up and join again, which prolongs it.
+	c.Consumer.Group.Rebalance.Timeout = 20 * time.Second
+
 	return c
 }
 
