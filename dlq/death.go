@@ -66,6 +66,9 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 			headers[name] = v
 		}
 		d.Message = &Message{UUID: msg.UUID, Headers: headers, Body: msg.Payload}
+		if on.Broker != "" {
+			d.Message.Properties.CorrelationID = msg.Metadata[wire.MetadataCorrelation]
+		}
 	}
 	d.Source = cmp.Or(source, d.Source)
 	d.origin(queue)

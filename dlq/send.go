@@ -217,8 +217,10 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 	for _, name := range []string{poisonReason, poisonTopic, poisonHandler, poisonSubscriber} {
 		delete(headers, name)
 	}
+	ported := !it.amqp && (m.header(firstid.Header) != "" || it.VirtualHost != "") // see letter.Ported
 	for name, v := range headers {
-		if text, ok := letter.Text(v); ok && !wire.Ours(name) && !wire.Broker(name) && name != "_watermill_message_uuid" {
+		ofDelivery := wire.Broker(name) && (!ported || !wire.Routing(name))
+		if text, ok := letter.Text(v); ok && !wire.Ours(name) && !ofDelivery && name != "_watermill_message_uuid" {
 			out.Metadata[name] = text
 		}
 	}
@@ -249,7 +251,7 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 	} else if route := m.header(wire.HeaderRoutingKey); route != "" { // see broker.SetDelivery
 		out.Metadata[wire.HeaderQueue], out.Metadata[wire.HeaderRoutingKey] = it.Queue, route
 	}
-	if !it.amqp && (m.header(firstid.Header) != "" || it.VirtualHost != "") { // a broker.Broker has delivered it
+	if ported {
 		firstid.Mark(out)
 		firstid.Renew(out)
 	}

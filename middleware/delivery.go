@@ -104,6 +104,9 @@ func (d *delivery) MessageID() string {
 	if on, ok := letter.FromContext(d.msg.Context()); ok && on.MessageID() != "" {
 		return on.MessageID()
 	}
+	if on, _ := broker.DeliveryOf(d.msg.Context()); on.Broker != "" && letter.Ported(d.msg.Context()) && d.msg.UUID != "" {
+		return d.msg.UUID // the metadata may be copied from another message
+	}
 	return cmp.Or(d.msg.Metadata[amqpMessageID], d.msg.Metadata[jmsMessageID], d.msg.UUID)
 }
 
@@ -129,7 +132,9 @@ func withoutRoute(msg *message.Message) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
-	delete(out.Metadata, firstid.Header)
+	if letter.Ported(msg.Context()) { // a copy has the fingerprint of its original
+		maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Ours(name) })
+	}
 
 	for _, name := range [...]string{wire.MetadataExchange, wire.MetadataRoutingKey} {
 		delete(out.Metadata, name)
@@ -169,6 +174,11 @@ func (d *delivery) with(ctx context.Context, f wire.Facts) *message.Message {
 	m := letter.Copy(d.msg)
 	m.SetContext(ctx)
 	f.Write(m.Metadata)
+	for name, value := range d.msg.Metadata {
+		if wire.Routing(name) && letter.Ported(d.msg.Context()) {
+			m.Metadata[name] = value
+		}
+	}
 	firstid.Renew(m)
 	return m
 }

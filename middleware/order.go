@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -74,7 +75,11 @@ type holdable struct {
 // Held implements settle.Holdable.
 func (h holdable) Held() letter.Held {
 	on, _ := letter.FromContext(h.msg.Context())
-	return letter.Held{UUID: h.msg.UUID, Metadata: letter.Copy(h.msg).Metadata, Payload: h.msg.Payload, Delivery: on}
+	metadata := letter.Copy(h.msg).Metadata
+	if d, _ := broker.DeliveryOf(h.msg.Context()); letter.Ported(h.msg.Context()) { // see broker.SetDelivery
+		metadata[wire.HeaderQueue], metadata[wire.HeaderRoutingKey] = d.Queue, d.Route
+	}
+	return letter.Held{UUID: h.msg.UUID, Metadata: metadata, Payload: h.msg.Payload, Delivery: on}
 }
 
 // Revive implements settle.Holdable.

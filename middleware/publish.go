@@ -64,8 +64,10 @@ func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message
 			continue
 		}
 
-		isCopy := letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
-		if t.dropsKnownIDs && isCopy && msg.Metadata[firstid.Header] == "" {
+		switch isCopy := letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic); {
+		case !t.dropsKnownIDs:
+			msg = firstid.Plain(msg)
+		case isCopy && msg.Metadata[firstid.Header] == "":
 			errs[i] = errDropsCopies
 			continue
 		}

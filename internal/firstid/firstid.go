@@ -6,7 +6,9 @@
 package firstid
 
 import (
-	"maps"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
 	"net/url"
 	"strings"
 
@@ -18,8 +20,8 @@ import (
 // its first UUID. It is stored.
 const Header = "sekali-first-id"
 
-// Identifies reports whether a header gives a copy its identity: the mark, and wire.HeaderKey.
-func Identifies(name string) bool { return name == Header || name == "sekali-key" }
+// GivenKey is wire.HeaderKey. Like the mark, it gives a copy its identity.
+const GivenKey = "sekali-key"
 
 // Mark says that the copies of msg get new UUIDs. msg must have its first one.
 func Mark(msg *message.Message) {
@@ -32,9 +34,40 @@ func Mark(msg *message.Message) {
 // Renew gives a marked message a new UUID.
 func Renew(msg *message.Message) {
 	if Restore(msg) {
-		msg.UUID = watermill.NewUUID()
-		msg.Metadata[Header] = msg.UUID + msg.Metadata[Header]
+		rename(msg, watermill.NewUUID())
 	}
+}
+
+func rename(marked *message.Message, uuid string) {
+	marked.UUID, marked.Metadata[Header] = uuid, uuid+marked.Metadata[Header]
+}
+
+// Distinct returns an event for a broker that drops known UUIDs. Its UUID is a hash of the topic and the whole message,
+// so the broker drops only an exact repetition, and other programs can still recognise one.
+func Distinct(topic string, event *message.Message) *message.Message {
+	out := Plain(event).CopyWithContext()
+	if out.UUID == "" {
+		return out
+	}
+
+	// fmt sorts the keys of a map.
+	sum := sha256.Sum256(append(fmt.Appendf(nil, "%q%q%q", topic, out.UUID, map[string]string(out.Metadata)), out.Payload...))
+	Mark(out)
+	rename(out, hex.EncodeToString(sum[:16]))
+
+	return out
+}
+
+// Plain returns msg with its first UUID and without the mark, for consumers that may not restore it. A service that
+// moves to RabbitMQ takes its retries, letters and held messages along.
+func Plain(msg *message.Message) *message.Message {
+	if _, marked := msg.Metadata[Header]; marked {
+		msg = msg.CopyWithContext()
+		Restore(msg)
+		delete(msg.Metadata, Header)
+	}
+
+	return msg
 }
 
 // Restore gives a copy its first UUID back, and reports whether msg is marked.
@@ -50,10 +83,16 @@ func Restore(msg *message.Message) (marked bool) {
 	own, encoded, cut := strings.Cut(mark, "/")
 	first, err := url.QueryUnescape(encoded)
 	if !cut || err != nil || msg.UUID != first && (msg.UUID != own || own == "") {
-		maps.DeleteFunc(msg.Metadata, func(name, _ string) bool { return Identifies(name) })
+		delete(msg.Metadata, Header)
+		delete(msg.Metadata, GivenKey)
 		return false
 	}
 
+	for name, value := range msg.Metadata {
+		if own != "" && value == own { // the transport repeats the UUID, as in Nats-Msg-Id
+			msg.Metadata[name] = first
+		}
+	}
 	msg.UUID = first
 	Mark(msg)
 

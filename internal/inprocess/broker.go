@@ -54,6 +54,11 @@ func (l *local) ToTopics() broker.Publisher             { return topics{l} }
 func (l *local) ToQueues() broker.Publisher             { return l }
 func (l *local) Ready() error                           { return nil }
 
+// Capabilities implements broker.Capable. Nothing waits here, so nothing is delivered late, and any name is a queue.
+func (l *local) Capabilities() broker.Capabilities {
+	return broker.Capabilities{Expiration: true, Replies: true}
+}
+
 func (l *local) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

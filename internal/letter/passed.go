@@ -18,6 +18,8 @@ func Passed(ctx context.Context, key string) map[string]string {
 	}
 	if d, ok := FromContext(ctx); ok {
 		key = cmp.Or(d.Properties.CorrelationID, key)
+	} else if Ported(ctx) {
+		key = cmp.Or(Incoming(ctx, wire.MetadataCorrelation), key)
 	}
 	passed[wire.HeaderCorrelation] = cmp.Or(passed[wire.HeaderCorrelation], key)
 

@@ -46,11 +46,16 @@ func IsQueue(ctx context.Context, topic string) bool {
 	return topic != "" && ResendOf(ctx).Queue == topic
 }
 
-// Copy returns a copy of a consumed message. Unless that came from RabbitMQ or from a subscriber that is no Broker's,
-// the copy is marked for firstid.Renew.
+// Ported reports whether the message of ctx came through a Broker other than RabbitMQ.
+func Ported(ctx context.Context) bool {
+	m := inbound.From(ctx)
+	return m.Delivery != nil && m.AMQP == nil
+}
+
+// Copy returns a copy of a consumed message. If that is Ported, the copy is marked for firstid.Renew.
 func Copy(consumed *message.Message) *message.Message {
 	msg := consumed.Copy()
-	if on := inbound.From(consumed.Context()); on.Delivery != nil && on.AMQP == nil {
+	if Ported(consumed.Context()) {
 		firstid.Mark(msg)
 	}
 

@@ -17,6 +17,10 @@ func WarnLossy(p message.Publisher) {
 	case "*middleware.deduplicatingPublisherDecorator":
 		slog.Default().Warn("Watermill's Deduplicator drops a message whose first publish failed: pass the publisher without it")
 	}
+	if DropsKnownIDs(p) {
+		slog.Default().Warn("with TrackMsgId, JetStream drops a message whose UUID it knows, even if the content differs: " +
+			"give each message a new UUID, or use the publisher through package router/pubsub")
+	}
 }
 
 var warnGoChannel = sync.OnceFunc(func() {

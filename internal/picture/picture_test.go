@@ -38,7 +38,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
-		"middleware/broker",
+		"middleware/broker", "internal/firstid",
 		"internal/nodes", "internal/stall", "internal/identity",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/wire", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
@@ -67,7 +67,7 @@ var imports = map[string][]string{
 		"github.com/google/uuid",
 	},
 	"router/pubsub": {
-		"middleware/broker", "internal/backoff", "internal/pump", "internal/wire",
+		"middleware/broker", "internal/backoff", "internal/pump", "internal/wire", "internal/firstid", "internal/millguard",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill/pubsub/gochannel",
 	},
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},

@@ -5,9 +5,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -26,6 +23,14 @@ func ServiceOf(ctx context.Context) string {
 	return service
 }
 
+// SendsRetries reports whether the target of a relay tells queues from topics. ctx shows a wrapped one of a router.
+func SendsRetries(ctx context.Context, target middleware.Confirmed) bool {
+	_, ours := target.(relayed)
+	_, named := middleware.PublisherAs[middleware.VirtualHoster](target)
+
+	return ours || named || ctx.Value(serviceKey{}) != nil
+}
+
 // Topics returns the target of a relay.
 func Topics(b broker.Broker) middleware.Confirmed {
 	topics := b.ToTopics()
@@ -33,7 +38,10 @@ func Topics(b broker.Broker) middleware.Confirmed {
 		return topics
 	}
 
-	target := relayed{topics, b.ToQueues()}
+	target := relayed{topics: topics, queues: b.ToQueues()}
+	if c, ok := b.(broker.Capable); ok {
+		target.can = c.Capabilities()
+	}
 	if name := b.Name(); name != "" {
 		return Named{target, name}
 	}
@@ -106,23 +114,3 @@ type Named struct {
 
 // VirtualHost implements middleware.VirtualHoster: the broker's name is stored in the place of a virtual host.
 func (n Named) VirtualHost() string { return n.Name }
-
-// relayed sends the retries that waited in the outbox to their queues, and all other messages to their topics.
-type relayed struct{ topics, queues broker.Publisher }
-
-func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) (errs []error) {
-	for len(msgs) > 0 {
-		isRetry, n := letter.IsQueue(msgs[0].Context(), topic), 1
-		for n < len(msgs) && letter.IsQueue(msgs[n].Context(), topic) == isRetry {
-			n++
-		}
-
-		to := r.topics
-		if isRetry {
-			to = r.queues
-		}
-		errs, msgs = append(errs, to.PublishEach(ctx, topic, msgs[:n]...)...), msgs[n:]
-	}
-
-	return errs
-}

@@ -34,5 +34,8 @@ const (
 // HeaderReply marks a reply in the outbox. Its value is the reply address.
 const HeaderReply = Prefix + "reply"
 
+// MetadataCorrelation is AMQP's correlation-id, and JMSCorrelationID.
+const MetadataCorrelation = "amqp-correlation-id"
+
 // HeaderCorrelation is the metadata in which Watermill keeps the correlation id.
 const HeaderCorrelation = "correlation_id"

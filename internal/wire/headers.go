@@ -96,5 +96,10 @@ func Broker(name string) bool {
 	return strings.HasPrefix(name, prefixFirstDeath) || strings.HasPrefix(name, prefixLastDeath)
 }
 
+// Routing reports whether a Broker header is one only because RabbitMQ routes by it. On other brokers, copies keep it.
+func Routing(name string) bool {
+	return name == headerCC || name == headerBCC || name == MetadataExchange || name == MetadataRoutingKey
+}
+
 // Ours reports whether a header is one of Sekali's.
 func Ours(name string) bool { return strings.HasPrefix(name, Prefix) }

@@ -37,13 +37,15 @@ const (
 // SetDelivery adds d to the context of msg. A transport calls it last, before it delivers the message. A retry or
 // redrive gets its first UUID and its first Route back.
 func SetDelivery(msg *message.Message, d Delivery) {
-	before := len(msg.Metadata)
-	firstid.Restore(msg)
-	if len(msg.Metadata) < before { // a new message with the metadata of a copy
-		d.Headers = maps.Clone(d.Headers)
-		maps.DeleteFunc(d.Headers, func(name string, _ any) bool { return firstid.Identifies(name) })
-	}
+	if _, marked := msg.Metadata[firstid.Header]; marked {
+		arrived := msg.UUID
+		firstid.Restore(msg)
 
+		d.Headers = maps.Clone(d.Headers) // key rules then read what Restore has left in the metadata
+		maps.DeleteFunc(d.Headers, func(name string, value any) bool {
+			return name == firstid.Header || name == firstid.GivenKey || value == arrived
+		})
+	}
 	if msg.Metadata[firstQueue] == d.Queue {
 		d.Route = msg.Metadata[firstRoute]
 	}

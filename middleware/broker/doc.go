@@ -14,6 +14,7 @@
 //	[Declarer]  creates queues at start    without it, they must exist, or come into being on first use
 //	[Delayer]   holds retries back         without it, retries wait in the outbox
 //	[Counter]   counts waiting messages    without it, operators see only what the databases know
+//	[Capable]   has expiration or replies  without it, events that expire are refused, and replies go to topics
 //
 // The interfaces of this package never gain methods. Its structs may gain fields whose zero value changes nothing.
 //

@@ -40,3 +40,18 @@ type Count struct {
 	// Missing reports that there is no such queue.
 	Missing bool
 }
+
+// Capable is a Broker that can do more with an event than deliver it to its topic.
+type Capable interface {
+	Capabilities() Capabilities
+}
+
+// Capabilities say on which metadata ToTopics acts. ToQueues must act on none: a copy neither expires nor is a reply.
+type Capabilities struct {
+	// Expiration: an event is not delivered after the milliseconds in "sekali-send-expiration". Without it, the outbox
+	// sets such an event aside.
+	Expiration bool
+	// Replies: if "sekali-reply" equals the topic, that is the address from a request's "amqp-reply-to", and the event
+	// goes there. Without it, a reply address must be a topic.
+	Replies bool
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
@@ -62,6 +63,16 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 		return 0, err
 	}
 	return d, nil
+}
+
+// checkRetry refuses to send the retry of a Broker's queue to a topic of that name, which no one reads.
+func (r *relay) checkRetry(ctx context.Context, topic string, msg *message.Message) error {
+	if msg.Metadata[firstid.Header] == "" || msg.Metadata[wire.HeaderRoutingKey] == topic || port.SendsRetries(ctx, r.target) {
+		return nil
+	}
+
+	return fmt.Errorf("this relay knows only topics, and %q is a queue: let package router or service run the relay, "+
+		"then retry the message", topic)
 }
 
 // errAway keeps a message that failed with its consumer until the database is back. Otherwise it would become a

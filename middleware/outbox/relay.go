@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -149,7 +150,7 @@ func (r *relay) dispatch(ctx context.Context, page []*row) error {
 	for _, row := range page {
 		topic, msg := row.message()
 		firstid.Renew(msg) // of a delayed retry
-		if err := r.respect(ctx, row.writer, topic, msg); err != nil {
+		if err := cmp.Or(r.checkRetry(ctx, topic, msg), r.respect(ctx, row.writer, topic, msg)); err != nil {
 			misrouted, reasons = append(misrouted, row), append(reasons, err)
 			continue
 		}

@@ -54,7 +54,8 @@ func (p publication) keepExpiration(cause context.Context, msg *message.Message,
 	if text == "" {
 		return nil
 	}
-	if declared == "" && inheritsExpiration(cause, metadata) {
+	received := !letter.HasIncoming(cause) && msg.Metadata[wire.HeaderSendExpiration] == text // from another broker
+	if declared == "" && (inheritsExpiration(cause, metadata) || received) {
 		p.warnOfGuess(cause, msg, expiration)
 		return nil
 	}

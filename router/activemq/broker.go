@@ -20,6 +20,7 @@ import (
 var (
 	_ broker.Broker  = (*Broker)(nil)
 	_ broker.Counter = (*Broker)(nil)
+	_ broker.Capable = (*Broker)(nil)
 )
 
 // Broker is a service's access to ActiveMQ. It has one connection for events, one for retries and dead letters, and
@@ -64,6 +65,11 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 
 // ToTopics implements broker.Broker.
 func (b *Broker) ToTopics() broker.Publisher { return publisher{b, b.topics} }
+
+// Capabilities implements broker.Capable.
+func (b *Broker) Capabilities() broker.Capabilities {
+	return broker.Capabilities{Expiration: true, Replies: true}
+}
 
 // ToQueues implements broker.Broker.
 func (b *Broker) ToQueues() broker.Publisher { return publisher{b, b.queues} }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
+	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -36,13 +38,16 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 		topic = PrivateName(name)
 	}
 
-	errs := make([]error, len(msgs))
+	errs, distinct := make([]error, len(msgs)), !p.private && millguard.DropsKnownIDs(p.broker.publisher)
 	for i, msg := range msgs {
 		if i > 0 && broker.ResultOf(errs[i-1]) == broker.NotSent {
 			errs[i] = errs[i-1]
 			continue
 		}
 
+		if distinct {
+			msg = firstid.Distinct(topic, msg)
+		}
 		err := p.broker.publish(ctx, topic, msg)
 		if err != nil {
 			errs[i] = fmt.Errorf("publish to %q: %w", name, err)

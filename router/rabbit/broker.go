@@ -22,6 +22,7 @@ var (
 	_ broker.Declarer = (*Broker)(nil)
 	_ broker.Delayer  = (*Broker)(nil)
 	_ broker.Counter  = (*Broker)(nil)
+	_ broker.Capable  = (*Broker)(nil)
 )
 
 // NewBroker takes over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
@@ -69,6 +70,11 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 
 // ToTopics returns a *Publisher.
 func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
+
+// Capabilities implements broker.Capable.
+func (b *Broker) Capabilities() broker.Capabilities {
+	return broker.Capabilities{Expiration: true, Replies: true}
+}
 
 // ToQueues returns a *Publisher, see [Publisher.ToQueues].
 func (b *Broker) ToQueues() broker.Publisher { return b.publisher.ToQueues() }

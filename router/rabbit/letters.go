@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -55,6 +56,7 @@ func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*mess
 
 // marshalLetter keeps our headers. AllowUnroutable never applies.
 func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Message) (outgoing, error) {
+	msg = firstid.Plain(msg)
 	exchange, key := "", topic
 	if !direct {
 		exchange, key = p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic)

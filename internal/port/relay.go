@@ -1,0 +1,55 @@
+package port
+
+import (
+	"context"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// relayed sends the retries that waited in the outbox to their queues, and all other messages to their topics.
+type relayed struct {
+	topics, queues broker.Publisher
+	can            broker.Capabilities
+}
+
+func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) (errs []error) {
+	isRetry := func(msg *message.Message) bool { return letter.IsQueue(msg.Context(), topic) }
+
+	for len(msgs) > 0 {
+		to := r.topics
+		if isRetry(msgs[0]) {
+			to = r.queues
+		} else if err := r.check(topic, msgs[0]); err != nil {
+			errs, msgs = append(errs, err), msgs[1:]
+			continue
+		}
+
+		n := 1
+		for n < len(msgs) && isRetry(msgs[n]) == isRetry(msgs[0]) && (isRetry(msgs[n]) || r.check(topic, msgs[n]) == nil) {
+			n++
+		}
+		errs, msgs = append(errs, to.PublishEach(ctx, topic, msgs[:n]...)...), msgs[n:]
+	}
+
+	return errs
+}
+
+// check refuses an event that the broker would confirm, but not treat as its sender asked.
+func (r relayed) check(topic string, event *message.Message) error {
+	isAddress := strings.HasPrefix(topic, "/") || strings.HasPrefix(topic, "amq.") // of ActiveMQ or RabbitMQ
+
+	switch {
+	case !r.can.Expiration && event.Metadata[wire.HeaderSendExpiration] != "":
+		return broker.Refused.Errorf("this broker cannot let an event expire: remove amqp-expiration, " +
+			"and send a deadline that the handler checks")
+	case !r.can.Replies && isAddress && event.Metadata[wire.HeaderReply] == topic:
+		return broker.Refused.Errorf("this broker cannot reach the reply address %q: let the requester name a topic in amqp-reply-to", topic)
+	}
+
+	return nil
+}
