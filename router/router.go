@@ -26,6 +26,7 @@ type Router struct {
 	running  []consumer
 	others   *others
 	ran      atomic.Bool
+	closing  atomic.Bool     // Watermill's IsClosed would wait for running handlers
 	lifetime context.Context // ends when Run returns
 
 	subscribers []message.Subscriber // all of them

@@ -31,7 +31,7 @@ func (r *Router) Run(ctx context.Context) error {
 	lifetime, end := context.WithCancel(ctx)
 	defer end()
 	r.lifetime = lifetime
-	closeRouter := sync.OnceValue(r.router.Close)
+	closeRouter := sync.OnceValue(func() error { r.closing.Store(true); return r.router.Close() })
 	r.others.end = closeRouter
 	err := r.start(ctx)
 	if err != nil { // Watermill's Close would wait for handlers that it has not started
@@ -87,7 +87,7 @@ func (r *Router) abandoned() (n int64) {
 // probe, because a restart does not bring a database back. It reports handlers, queues and a relay that have made no
 // progress for 12 s, see the Ready methods of the inbox, the outbox and the connection.
 func (r *Router) Ready() error {
-	if !r.router.IsRunning() || r.router.IsClosed() {
+	if !r.router.IsRunning() || r.closing.Load() {
 		return errors.New("the service is starting or stopping")
 	}
 	errs := []error{r.broker.Ready()}

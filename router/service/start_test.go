@@ -71,3 +71,17 @@ func TestTurningPubSubOnDoesNotForgetTheClaims(t *testing.T) {
 	testkit.Must(t, err)
 	start(t, release(true))
 }
+
+func TestReadyDoesNotWaitForTheEndOfAShutdown(t *testing.T) {
+	t.Parallel()
+	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", Logger: new(testkit.Log).Logger()})
+	running, finish := make(chan struct{}), make(chan struct{})
+	service.Handle(app, placed, func(context.Context, Order) error { close(running); <-finish; return nil }, service.Options{})
+	stop := start(t, app)
+	send(t, app, "placed", `{"id":"1"}`)
+	<-running
+
+	go stop()
+	defer close(finish) // if Ready waits for the handler, Run fails at its CloseTimeout
+	until(t, "the service is not ready", func() bool { return app.Ready() != nil })
+}
