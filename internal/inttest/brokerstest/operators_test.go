@@ -1,0 +1,122 @@
+//go:build long
+
+package brokerstest
+
+import (
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
+
+// row is the line of a queue in sekali status.
+type row struct{ state, waiting, retrying, dead, text string }
+
+func (s *shop) status(topic string) (row, int) {
+	s.t.Helper()
+	queue := s.queue(topic)
+	out, status := s.sekali("status")
+	for line := range strings.Lines(out) {
+		if f := strings.Fields(line); len(f) == 5 && f[0] == queue {
+			return row{f[1], f[2], f[3], f[4], out}, status
+		}
+	}
+	s.t.Fatalf("sekali status has no line for %s:\n%s", queue, out)
+
+	return row{}, 0
+}
+
+func (s *shop) healthy() {
+	s.t.Helper()
+	if r, status := s.status(jobs.Name); status != 0 || r.state != "running" || r.dead != "0" {
+		s.t.Errorf("sekali status exits with status %d for a healthy service:\n%s", status, r.text)
+	}
+}
+
+func (s *shop) console() {
+	s.healthy()
+	queue := s.queue(jobs.Name)
+	s.send(outgoing{topic: jobs.Name, job: job{ID: "broken", Fails: maxAttempts}})
+	s.until("the letter is collected", func() bool { return s.count("sekali_dead_letters") == 1 })
+	id := strconv.Itoa(testkit.Count(s.t, s.db, "SELECT id FROM sekali_dead_letters"))
+
+	if r, status := s.status(jobs.Name); status != 3 || r.dead != "1" {
+		s.t.Errorf("sekali status exits with status %d for one dead letter:\n%s", status, r.text)
+	}
+	testkit.Says(s.t, s.must(0, "dlq", "show", id), queue, "broken", "the warehouse is closed")
+	testkit.Says(s.t, s.get("/sekali/"), "1 dead letter", queue, "the warehouse is closed")
+	testkit.Says(s.t, s.get("/sekali/letter?id="+id), "broken", "never processed", "after 3 attempts")
+	testkit.Says(s.t, s.get("/sekali/queue?name="+url.QueryEscape(queue)), "1 would be sent")
+
+	testkit.Exec(s.t, s.db, "INSERT INTO fixed DEFAULT VALUES")
+	s.post("/sekali/send", url.Values{"id": {id}, "why": {"fixed"}})
+	s.await(done.Name, "broken")
+	s.until("the letter is resolved", func() bool { return s.count("sekali_dead_letters WHERE state = 'resolved'") == 1 })
+	s.healthy()
+
+	s.publishJobs(jobs.Name, job{ID: "after broken"})
+	s.audit.await(jobs.Name, "broken", "after broken")
+	if copies, letters := s.audit.reported("outcome duplicate"), s.audit.count("sekali_dead_letters"); copies+letters > 0 {
+		s.t.Errorf("the other service got %d copies and %d dead letters", copies, letters)
+	}
+}
+
+func (s *shop) statusOfRetry() {
+	delayed := s.reported("delayed")
+	s.publishJobs(jobs.Name, job{ID: "postponed", Postponed: true})
+	s.until("the retry waits", func() bool { return s.reported("delayed") > delayed })
+
+	var r row
+	s.until("status shows the retry, or that it cannot", func() bool {
+		r, _ = s.status(jobs.Name)
+		return r.retrying != "0" || s.server.name != "rabbitmq" // there it passes from one retry queue to the next
+	})
+	if r.retrying != "1" && r.retrying != "?" {
+		s.t.Errorf("one retry waits:\n%s", r.text)
+	}
+}
+
+func (s *shop) pause() {
+	queue := s.queue(jobs.Name)
+	s.must(0, "pause", queue, "--why", "a repair")
+
+	// A process notices the pause with a message, within some seconds.
+	var ids []string
+	send := func() string {
+		ids = append(ids, fmt.Sprint("paused ", len(ids)))
+		s.send(outgoing{topic: jobs.Name, job: job{ID: ids[len(ids)-1]}})
+		return ids[len(ids)-1]
+	}
+	paused := func() bool { return s.reported("paused") > 0 }
+	for !paused() {
+		id := send()
+		s.until("the probe is handled or held", func() bool { return paused() || s.effects(jobs.Name)[id] > 0 })
+	}
+
+	const backlog = 40 // more than the process takes ahead
+	before := len(ids)
+	for range backlog {
+		send()
+	}
+	s.audit.await(jobs.Name, ids...)
+	s.expect(0, "effects WHERE id = ANY (string_to_array($1, ','))", strings.Join(ids[before:], ","))
+
+	r, status := s.status(jobs.Name)
+	waiting, err := strconv.Atoi(r.waiting)
+	if counted := err == nil && 0 < waiting && waiting <= len(ids)-s.count("effects WHERE handler = 'jobs' AND id LIKE 'paused%'"); status != 3 ||
+		r.state != "paused" || !counted && (r.waiting != "?" || s.server.flags != nil) {
+		s.t.Errorf("sekali status exits with status %d for a paused consumer with at least %d messages:\n%s", status, backlog, r.text)
+	}
+	s.t.Logf("status shows %s waiting and %s retrying", r.waiting, r.retrying)
+	if page := s.get("/sekali/"); strings.Count(page, `data-label="Waiting">0<`) == strings.Count(page, `data-label="Retrying"`) &&
+		strings.Contains(page, `data-label="Waiting"`) {
+		s.t.Error("the console shows no waiting message")
+	}
+
+	s.must(0, "resume", queue, "--why", "repaired")
+	s.await(done.Name, ids...)
+	s.expect(0, "sekali_dead_letters WHERE state <> 'resolved'")
+	s.healthy()
+}
