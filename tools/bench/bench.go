@@ -66,6 +66,7 @@ type system struct {
 	fast     bool // it gets more messages, or its measurement would be too short
 	run      func(ctx context.Context, w work) error
 	batch    batch // only for batches: what is special
+	activeMQ bool  // instead of RabbitMQ
 	apart    int   // only with ordering: the distance of a group's events in the queue
 }
 
@@ -81,6 +82,9 @@ var systems = []system{
 	{name: "router.New and pginbox on lib/pq", database: true, run: sekali("pginbox", false, nil)},
 	{name: "router.New and pgxinbox, with a message returned", database: true, run: sekali("pgxinbox", true, nil)},
 	{name: "router.New and pgxinbox, with a message returned and sent", database: true, run: sekali("pgxinbox", true, nil)},
+	{name: "ActiveMQ, by hand", database: true, activeMQ: true, run: byHandStomp},
+	{name: "ActiveMQ, router.NewOn and pgxinbox", database: true, activeMQ: true, run: sekali("pgxinbox", false, nil)},
+	{name: "ActiveMQ, with queued writes", database: true, activeMQ: true, run: sekali("pgxinbox-queue", false, nil)},
 	{name: "inbox.Tx on lib/pq", database: true, run: repository(false)},
 	{name: "Inbox.DB on lib/pq", database: true, run: repository(true)},
 	ordered("ordered", 100, 0),
@@ -100,6 +104,8 @@ var ratios = [][2]string{
 	{"router.New and pgxinbox, with queued writes", "by hand, amqp091-go and pgx"},
 	{"router.New and pgxinbox", "by hand, amqp091-go and pgx"},
 	{"router.New and pginbox on lib/pq", "by hand, watermill-amqp and lib/pq"},
+	{"ActiveMQ, router.NewOn and pgxinbox", "ActiveMQ, by hand"},
+	{"ActiveMQ, with queued writes", "ActiveMQ, by hand"},
 	{"router.New and pgxinbox", "no claim, pgx"},
 	{"router.New and pgxinbox, with metrics and traces", "router.New and pgxinbox"},
 	{"router.New and pgxinbox, with a message returned", "router.New and pgxinbox"},
@@ -180,8 +186,14 @@ func bench(ctx context.Context, t *tool) {
 			if s.fast {
 				n *= 4
 			}
-			prepare(ctx, t, pool, conn, w.Queue, n, s.apart)
-			if !strings.HasSuffix(s.name, "sent") { // a relay elsewhere sends, which costs this machine nothing
+			emptyTables(ctx, t, pool, n)
+			if s.activeMQ {
+				w.Broker, w.Queue = testkit.ActiveMQURL(t), testkit.Name(t)
+				t.must(fillActiveMQ(ctx, w, n))
+			} else {
+				fill(ctx, t, conn, w.Queue, n, s.apart)
+			}
+			if !strings.HasSuffix(s.name, "sent") && !s.activeMQ { // a relay elsewhere sends, which costs this machine nothing
 				_, err := pool.Exec(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, now() + interval '1 hour'", outboxTarget(w.Broker))
 				t.must(err)
 			}
@@ -204,7 +216,8 @@ func bench(ctx context.Context, t *tool) {
 				continue
 			}
 			fmt.Fprintf(os.Stderr, "round %d of %d: %s\n", round+1, *rounds, s.name)
-			prepare(ctx, t, pool, conn, w.Queue, 0, 0)
+			emptyTables(ctx, t, pool, 0)
+			fill(ctx, t, conn, w.Queue, 0, 0)
 			w.meter, w.sent = newMeter(slowly/10, slowly-slowly/10), make([]time.Time, slowly)
 			sending := make(chan error, 1)
 			go func() { sending <- sendSlowly(ctx, conn, w) }()
@@ -234,8 +247,8 @@ func bench(ctx context.Context, t *tool) {
 	}
 }
 
-// prepare makes empty tables and a full queue. Each measurement begins after a checkpoint.
-func prepare(ctx context.Context, t *tool, pool *pgxpool.Pool, conn *amqp.Connection, queue string, messages, apart int) {
+// emptyTables prepares the database for so many messages. Each measurement begins after a checkpoint.
+func emptyTables(ctx context.Context, t *tool, pool *pgxpool.Pool, messages int) {
 	for _, statement := range []string{
 		"TRUNCATE sekali_consumers, sekali_actions, sekali_processes", // the systems register one name with different rules
 		"TRUNCATE effects, by_hand, processed_messages, sekali_outbox", "DELETE FROM sekali_outbox_relay WHERE id = 1",
@@ -245,6 +258,10 @@ func prepare(ctx context.Context, t *tool, pool *pgxpool.Pool, conn *amqp.Connec
 		_, err := pool.Exec(ctx, statement)
 		t.must(err)
 	}
+}
+
+// fill replaces the messages in a queue of RabbitMQ.
+func fill(ctx context.Context, t *tool, conn *amqp.Connection, queue string, messages, apart int) {
 	t.must(publish(ctx, conn, queue)) // declares the queues
 	ch, err := conn.Channel()
 	t.must(err)

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"database/sql"
+	"strings"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -10,12 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/activemq"
 )
 
 // framesAbove are the names of the functions above the first handler that ran, see path.
 var framesAbove atomic.Pointer[[]string]
 
-// sekali is a service on router.New. If returns is set, its handler returns a message. observe adds
+// sekali is a service on router.New, or on ActiveMQ for a STOMP URL. If returns is set, its handler returns a message. observe adds
 // hooks to the inbox, and a middleware; nil adds none.
 func sekali(name string, returns bool, observe func(c *inbox.Config) (message.HandlerMiddleware, error)) func(ctx context.Context, w work) error {
 	return func(ctx context.Context, w work) error {
@@ -51,7 +53,8 @@ func sekali(name string, returns bool, observe func(c *inbox.Config) (message.Ha
 			}
 		}
 		c := router.Config{Logger: errorsOnly}
-		if returns {
+		onActiveMQ := strings.HasPrefix(w.Broker, "stomp")
+		if returns || onActiveMQ { // there, retries wait in the outbox
 			db, err := s.open(w.Database)
 			if err != nil {
 				return err
@@ -61,7 +64,16 @@ func sekali(name string, returns bool, observe func(c *inbox.Config) (message.Ha
 				return err
 			}
 		}
-		svc, err := router.New(w.Broker, box, c)
+		newRouter := router.New
+		if onActiveMQ {
+			on, err := activemq.New(w.Broker, activemq.Config{Logger: errorsOnly})
+			if err != nil {
+				return err
+			}
+			defer on.Close()
+			newRouter = func(string, *inbox.Inbox, router.Config) (*router.Router, error) { return router.NewOn(on, box, c) }
+		}
+		svc, err := newRouter(w.Broker, box, c)
 		if err != nil {
 			return err
 		}

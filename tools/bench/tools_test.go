@@ -27,6 +27,7 @@ func TestCommandsLoseAndDoubleNothing(t *testing.T) {
 	testkit.Postgres(t)
 	testkit.MariaDB(t)
 	testkit.RabbitMQ(t)
+	testkit.ActiveMQURL(t)
 	for _, args := range runs {
 		t.Run(args, func(t *testing.T) {
 			command := strings.Fields(args)
