@@ -2,6 +2,7 @@ package activemq_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -13,10 +14,19 @@ func TestConformance(t *testing.T) {
 	for name, pubSub := range map[string]bool{"queues": false, "virtual topics": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			url := testkit.ActiveMQURL(t)
+			c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: 100 * time.Millisecond}
+			switch {
+			case c.Address != "":
+			case testkit.Size(false, true):
+				server := testkit.Start(t, "activemq")
+				c.Address, c.Stop, c.Start = server.URL(), server.Kill, server.Start
+			default:
+				c.Address = testkit.ActiveMQURL(t)
+			}
+
 			brokertest.Run(t, func(t *testing.T, service string) broker.Broker {
-				return connect(t, url, activemq.Config{Service: service, PubSub: pubSub})
-			}, brokertest.Config{})
+				return connect(t, c.Address, activemq.Config{Service: service, PubSub: pubSub})
+			}, c)
 		})
 	}
 }

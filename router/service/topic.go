@@ -22,8 +22,8 @@ import (
 type Topic[T any] struct {
 	// Name of the topic. Config.Router.Topics maps it to an exchange and a queue. Required.
 	Name string
-	// Type tells this Topic's messages from others with the same Name. It is published as the AMQP property, and a
-	// handler gets only messages that have it. Defaults to rabbit.MetadataType in Metadata; without both, a topic's
+	// Type tells this Topic's messages from others with the same Name. It is published as the AMQP property or JMSType,
+	// and a handler gets only messages that have it. Defaults to rabbit.MetadataType in Metadata; without both, a topic's
 	// only handler gets every message.
 	Type string
 	// TypeFrom says where other producers put the type, as a key rule, such as "header:__TypeId__" or "json:/pattern".
