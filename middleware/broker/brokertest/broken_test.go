@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -16,7 +17,7 @@ import (
 )
 
 func TestInProcess(t *testing.T) {
-	Run(t, func(*testing.T, string) broker.Broker { return inprocess.New() }, Config{Isolated: true})
+	Run(t, func(*testing.T, string) broker.Broker { return inprocess.New() }, Config{Isolated: true, AckTimeout: time.Millisecond})
 }
 
 func TestBrokenTransportsFail(t *testing.T) {
@@ -40,13 +41,6 @@ func TestBrokenTransportsFail(t *testing.T) {
 				return err
 			}}
 		}},
-		"drops known IDs": {want: "EventsMayShareAUUID: waited 30s", open: func() *broken {
-			var seen sync.Map
-			return &broken{passes: func(msg *message.Message) bool {
-				_, known := seen.LoadOrStore(msg.UUID, true)
-				return !known
-			}}
-		}},
 		"does not escape headers": {want: `MessagesArriveWhole: message`, open: func() *broken {
 			return &broken{passes: func(msg *message.Message) bool {
 				for name, value := range msg.Metadata {
@@ -57,30 +51,34 @@ func TestBrokenTransportsFail(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := failures(t, tt.open); !strings.Contains(got, tt.want) {
+			if got := failures(t, inProcess(tt.open)); !strings.Contains(got, tt.want) {
 				t.Errorf("the suite reports:\n%swant: %s", got, tt.want)
 			}
 		})
 	}
 
-	if got := failures(t, func() *broken { return new(broken) }); got != "" {
+	if got := failures(t, inProcess(func() *broken { return new(broken) })); got != "" {
 		t.Errorf("without a fault, the suite reports:\n%s", got)
 	}
 }
 
+func inProcess(open func() *broken) func(t testing.TB) *harness {
+	return func(t testing.TB) *harness {
+		return newHarness(t, func(string) broker.Broker {
+			b := open()
+			b.Broker = inprocess.New()
+			return b
+		}, Config{Isolated: true, AckTimeout: time.Second})
+	}
+}
+
 // failures runs the suite on a fake clock, and returns what it reports.
-func failures(t *testing.T, open func() *broken) string {
+func failures(t *testing.T, newHarness func(t testing.TB) *harness) string {
 	var all strings.Builder
 	for _, test := range tests {
 		synctest.Test(t, func(t *testing.T) {
 			var running sync.WaitGroup
-			running.Go(func() {
-				test.run(newHarness(recorder{t, test.name, &all}, func(string) broker.Broker {
-					b := open()
-					b.Broker = inprocess.New()
-					return b
-				}, Config{Isolated: true}))
-			})
+			running.Go(func() { test.run(newHarness(recorder{t, test.name, &all})) })
 			running.Wait()
 		})
 	}

@@ -91,6 +91,7 @@ var tests = []struct {
 	{name: "EachServiceHasItsOwnQueue", run: eachServiceHasItsOwnQueue},
 	{name: "QueueOutlivesItsConnection", run: queueOutlivesItsConnection},
 	{name: "DelayedMessageWaits", run: delayedMessageWaits},
+	{name: "OnlyEventsExpire", run: onlyEventsExpire},
 	{name: "CountsAreTrue", run: countsAreTrue},
 	{name: "KilledConsumerLosesNothing", run: killedConsumerLosesNothing},
 	{name: "PausedConsumerNacks", run: pausedConsumerNacks},

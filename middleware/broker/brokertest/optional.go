@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -67,4 +68,23 @@ func countsAreTrue(h *harness) {
 	h.event("1")()
 	h.event("2")()
 	expect(broker.Count{Waiting: 2})
+}
+
+func onlyEventsExpire(h *harness) {
+	if c, ok := h.broker.(broker.Capable); !ok || !c.Capabilities().Expiration {
+		h.Skip("the transport has no Capabilities.Expiration")
+	}
+	h.needsTwoConnections()
+	h.subscribe(broker.SubscriberConfig{}).close()
+
+	expired, retry, fresh := message.NewMessage("expired", nil), message.NewMessage("retry", nil), message.NewMessage("fresh", nil)
+	expired.Metadata[wire.HeaderSendExpiration], retry.Metadata[wire.HeaderSendExpiration] = "50", "50"
+	fresh.Metadata[wire.HeaderSendExpiration] = "3600000"
+	h.send(h.broker.ToTopics(), h.topic, expired, fresh)()
+	h.send(h.broker.ToQueues(), h.queue, retry)()
+	time.Sleep(linger)
+
+	if slices.Contains(h.subscribe(broker.SubscriberConfig{}).drain("the messages that must not expire", retry, fresh), expired.UUID) {
+		h.Fatalf("an event was delivered %s after its expiration", linger)
+	}
 }
