@@ -2,6 +2,7 @@ package dlq
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -59,11 +60,22 @@ func (l *Letter) fromDeadLetterQueue(consumers []registered) bool {
 	return deadLetterName.MatchString(l.Source) || l.Reason != Unexplained && l.Reason != Expired
 }
 
-// ask sets s.Broker, unless the queue is in another virtual host.
-func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) (err error) {
+// ask sets s.Broker, unless the queue is in another virtual host, or the broker can never tell.
+func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) error {
 	if v.broker == nil {
 		return nil
 	}
+
+	err := v.count(ctx, s, t)
+	if errors.Is(err, errors.ErrUnsupported) {
+		s.Broker, s.Uncounted = nil, err.Error()
+		return nil
+	}
+
+	return err
+}
+
+func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err error) {
 	host, sources := v.broker.VirtualHost(), v.sources[s.Queue]
 	queue, here := strings.CutPrefix(s.Queue, wire.QueueName(host, ""))
 	if !here || wire.QueueName(host, queue) != s.Queue || queue == "" && (s.Consumer != "" || len(sources) == 0) {
@@ -88,7 +100,7 @@ func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) (err erro
 func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps []time.Duration) error {
 	for _, step := range steps {
 		name := wire.RetryQueue(queue, step)
-		if slices.Contains(d.RetryQueues, name) {
+		if d.RetriesUnknown || slices.Contains(d.RetryQueues, name) {
 			continue
 		}
 
@@ -107,6 +119,9 @@ func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps 
 // countDead adds other dead letter queues to the one that the broker has counted, and their unstorable letters.
 func (v survey) countDead(ctx context.Context, d *Depth, recorded, sources []string) error {
 	counted := map[string]broker.Count{d.DeadLetterQueue: {Waiting: d.Dead, Missing: d.NoDeadLetterQueue}}
+	for name, n := range d.DeadIn { // it has counted several
+		counted[name] = broker.Count{Waiting: n, Missing: counted[name].Missing}
+	}
 	for _, name := range slices.Concat(recorded, sources) {
 		if _, ok := counted[name]; ok || name == "" {
 			continue

@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"os"
+	"os/signal"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -175,4 +178,16 @@ func ExampleLetters_Retain() {
 	for _, sentence := range deleted.Kept {
 		log.Print(sentence)
 	}
+}
+
+// A router on another broker than RabbitMQ sends the redrives that the CLI records. Package service does this by itself.
+func ExampleLetters_Serve() {
+	var (
+		letters *dlq.Letters
+		b       broker.Broker
+	)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+
+	letters.Serve(ctx, b, b.Queue("orders"), b.Queue("payments"))
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/drain"
+	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
@@ -65,6 +66,13 @@ func (r *runner) collect(ctx context.Context) (stop func(), err error) {
 			sources = append(sources, source)
 		}, "SELECT DISTINCT source FROM sekali_dead_letters WHERE queue IN ?", r.run.Queues)
 	})
+	if d, ok := r.pub.(settle.Describer); ok { // a letter that the broker gave up comes back in another queue
+		for _, queue := range r.run.Queues {
+			_, own := d.Describe(queue)
+			sources = append(sources, own[:min(1, len(own))]...)
+		}
+		sources = slices.Compact(slices.Sorted(slices.Values(sources)))
+	}
 	// Someone may have collected from a retry queue, or by mistake from a work queue.
 	for _, source := range slices.DeleteFunc(sources, r.live) {
 		if err == nil {

@@ -66,6 +66,8 @@ type Status struct {
 	Stopped   int `json:"stopped"`
 	// Broker says what is in the queues. Nil if it was not asked.
 	Broker *Depth `json:"broker,omitempty"`
+	// Uncounted says why the broker cannot tell, if it was asked.
+	Uncounted string `json:"uncounted,omitempty"`
 	// Letters in the table that need an operator: waiting, sending or parked.
 	Letters int64 `json:"letters"`
 	// Parked are those among them that no redrive sends.

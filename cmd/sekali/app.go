@@ -39,8 +39,9 @@ type app struct {
 	args       []string
 	deprecated deprecatedFlags
 
-	tolerant    bool // see tolerantCommands
-	unreachable []ops.Unknown
+	virtualTopics bool // of ActiveMQ, for outbox relay
+	tolerant      bool // see tolerantCommands
+	unreachable   []ops.Unknown
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {

@@ -9,7 +9,7 @@ import (
 )
 
 // defaulted are the flags for which an empty value means the default. None of them is a filter.
-var defaulted = []string{"amqp", "db", "died-in", "management", "table", "topic-exchange", "who", "why"}
+var defaulted = []string{"amqp", "broker", "db", "died-in", "management", "table", "topic-exchange", "who", "why"}
 
 // checkArguments refuses a command line of which a part would be ignored: an unset variable in a script must not
 // widen a filter. It reads the line again, because a parsed flag has only its last value.

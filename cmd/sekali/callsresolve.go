@@ -211,7 +211,7 @@ func (a *app) sendBack(ctx context.Context, resolved []ops.Resolution, note inbo
 	}
 	for _, call := range missing {
 		a.stderr.Linef("sekali: call %d: its dead letter is not in the table: collect its dead letter queue "+
-			"(sekali dlq collect), then: %s", call.ID, ops.SuggestRedrive(call.Key))
+			"(sekali dlq collect), or let its service do that, then: %s", call.ID, ops.SuggestRedrive(call.Key))
 	}
 	if err == nil && len(missing) > 0 {
 		return leftf("%s not sent, see above", plural(len(missing), "letter"))

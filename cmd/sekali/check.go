@@ -52,10 +52,13 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 				return err
 			}
 		}
-		if url, _ := a.brokerURL(); url == "" {
+		others := k.otherBrokers(queues)
+		if url, _ := a.brokerURL(); url == "" && (others == 0 || len(queues) > 0) {
 			a.out.Linef("Queues: not checked, give --amqp to check them, too.")
-		} else if err := k.queues(c.Context(), queues, management, from); err != nil {
-			return err
+		} else if url != "" {
+			if err := k.queues(c.Context(), queues, management, from); err != nil {
+				return err
+			}
 		}
 		for _, text := range sorted(k.unchecked) {
 			a.out.Linef("%-12s %s: %s", rabbit.NotChecked, plural(k.unchecked[text], "queue"), text)
@@ -120,6 +123,19 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	return nil
 }
 
+// otherBrokers removes the queues that are not RabbitMQ's, and returns how many there were.
+func (k *checker) otherBrokers(queues map[string]driver.Topology) (n int) {
+	delete(queues, "")
+	for _, name := range sorted(queues) {
+		if t := queues[name]; t.Broker != "" {
+			k.found(rabbit.NotChecked.String(), "queue", name, fmt.Sprintf("it is on broker %q, and there are checks only for RabbitMQ", t.Broker))
+			delete(queues, name)
+			n++
+		}
+	}
+	return n
+}
+
 func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology, management, from string) error {
 	b, err := k.broker(ctx)
 	if err != nil {
@@ -127,25 +143,28 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 		k.found("fault", "broker", from, err.Error())
 		return nil
 	}
-	k.found("ok", "broker", b.conn.Address(), "answers")
-	delete(queues, "")
+	k.found("ok", "broker", b.address, "answers")
+	elsewhere := "it is in another virtual host: give the URL of that one"
+	if b.rabbit == nil {
+		elsewhere = "there are checks only for RabbitMQ: if it is there, give that URL"
+	}
 	checked := rabbit.CheckConfig{Management: management}
 	for _, name := range sorted(queues) {
-		queue, here := strings.CutPrefix(name, wire.QueueName(b.host, ""))
-		if !here || wire.QueueName(b.host, queue) != name {
-			k.found(rabbit.NotChecked.String(), "queue", name, "it is in another virtual host: give the URL of that one")
+		queue, here := strings.CutPrefix(name, wire.QueueName(b.name(), ""))
+		if !here || wire.QueueName(b.name(), queue) != name || b.rabbit == nil {
+			k.found(rabbit.NotChecked.String(), "queue", name, elsewhere)
 			continue
 		}
 		dead := cmp.Or(cmp.Or(queues[name].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
 		checked.DeadLetterQueue, checked.RetrySteps = func(string) string { return dead }, queues[name].RetrySteps
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
-		findings, err := rabbit.Check(limited, b.conn, queue, checked)
+		findings, err := rabbit.Check(limited, b.rabbit, queue, checked)
 		if errors.Is(err, rabbit.ErrManagement) {
 			k.found("fault", "management API", from, source.Sentence(err))
 			checked.Management = ""
-			findings, err = rabbit.Check(limited, b.conn, queue, checked)
+			findings, err = rabbit.Check(limited, b.rabbit, queue, checked)
 		}
-		depth, uncounted := b.conn.Count(limited, dead)
+		depth, uncounted := b.rabbit.Count(limited, dead)
 		err = cmp.Or(err, uncounted)
 		cancel()
 		if err != nil {

@@ -116,7 +116,7 @@ again, and the age of the oldest dead letter.
 It keeps the claims that open dead letters need, if it can see them (--db). It also
 keeps split claims. Interrupt it at any time: the next call continues.
 
-It deletes nothing while the broker (--amqp) has uncollected dead letters. If --keep
+It deletes nothing while the broker (--broker) has uncollected dead letters. If --keep
 is shorter than the default retry window, it asks, and a script needs --yes.`,
 		Example: `  sekali inbox purge orders.stock --keep 30d --why "monthly"`,
 		Args:    exactly("CONSUMER"),

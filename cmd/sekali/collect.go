@@ -15,9 +15,9 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/drain"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/wire"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -30,7 +30,7 @@ func (a *app) dlqCollect() *cobra.Command {
 		Long: `Takes dead letters out of their queues and stores them, with every property, header
 type and byte. It acknowledges each one after its row is committed. It runs until
 you interrupt it, or with --until-empty until the queues are empty. Several can run
-at once.
+at once. On ActiveMQ, --until-empty also ends when no message comes within --timeout.
 
 Alarms on the depth of these queues see nothing any more: use "sekali dlq count
 --fail-over N" instead. If the database refuses a letter, it goes to
@@ -87,9 +87,9 @@ It never sends a letter back, and never runs a handler.`,
 		var total atomic.Int64
 		var running sync.WaitGroup
 		for i, queue := range queues {
-			all[i] = &collector{broker: b, queue: queue, untilEmpty: untilEmpty, aside: aside{Confirmed: pub}, stored: func() { show(total.Add(1), 0) }}
+			all[i] = &collector{broker: b, queue: queue, untilEmpty: untilEmpty, stored: func() { show(total.Add(1), 0) }}
 			all[i].handle = l.Collector(dlq.CollectorConfig{
-				Queue: diedIn, Unstorable: &all[i].aside, Merged: func() { all[i].merged.Add(1) },
+				Queue: diedIn, Unstorable: countedTopics{pub, &all[i].aside}, Merged: func() { all[i].merged.Add(1) },
 				Confirm: func(queue string) bool { return asked.given(ctx, queue) },
 			})
 			running.Go(func() { errs[i] = all[i].run(ctx) })
@@ -120,7 +120,7 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 	}
 	for _, s := range registered {
 		for _, queue := range queues {
-			if s.Queue == wire.QueueName(b.host, queue) {
+			if s.Queue == wire.QueueName(b.name(), queue) {
 				return "", failf("queue %q is the work queue of consumer %q, not a dead letter queue: did you mean %s?", queue, s.Consumer, l.deadLetterQueue(ctx, s, queue))
 			}
 		}
@@ -136,9 +136,11 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 	for i, queue := range queues {
 		source, aside, own := all[3*i], all[3*i+1], all[3*i+2]
 		switch {
+		case source.missing && b.rabbit == nil:
+			return "", failf("there is no queue %q at %s: check its name, see sekali status", queue, b.address)
 		case source.missing:
-			return "", failf("there is no queue %q at %s: check its name (rabbitmqctl list_queues), and the virtual host in the URL", queue, b.conn.Address())
-		case !own.missing:
+			return "", failf("there is no queue %q at %s: check its name (rabbitmqctl list_queues), and the virtual host in the URL", queue, b.address)
+		case !own.missing && b.rabbit != nil: // others make up names, or create queues on first use
 			return "", failf("queue %q is a work queue, because it has a dead letter queue: did you mean %s?", queue, own.queue)
 		}
 		if aside.missing {
@@ -155,32 +157,14 @@ func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues
 // unstorable ends the name of the queue for letters that the database refuses.
 const unstorable = wire.Unstorable
 
-// aside counts the letters that the database refused.
-type aside struct {
-	middleware.Confirmed
-
-	count atomic.Int64
-}
-
-// PublishEach implements middleware.Confirmed.
-func (a *aside) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
-	errs := a.Confirmed.PublishEach(ctx, topic, msgs...)
-	for _, err := range errs {
-		if err == nil {
-			a.count.Add(1)
-		}
-	}
-	return errs
-}
-
 // collector moves the letters of one queue.
 type collector struct {
 	broker     *broker
 	queue      string
 	untilEmpty bool
 	handle     message.NoPublishHandlerFunc
-	aside      aside
-	stored     func() // called after each letter
+	aside      counter // letters that the database refused
+	stored     func()  // called after each letter
 
 	done, failed atomic.Int64
 	merged       atomic.Int64 // those of done that are copies
@@ -200,8 +184,11 @@ func (c *collector) run(ctx context.Context) error {
 		config.Empty = func(ctx context.Context) (bool, error) {
 			now := []target{{queue: c.queue}}
 			err := c.broker.look(ctx, now)
-			return now[0].ready == 0, err
+			return now[0].ready == 0 && (now[0].known || c.broker.rabbit != nil), err
 		}
+	}
+	if c.broker.rabbit == nil { // ActiveMQ counts what it never delivers, or nothing at all
+		config.Patience = c.broker.timeout
 	}
 
 	return c.broker.explain(drain.Run(ctx, sub, c.queue, config))
@@ -227,11 +214,15 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), a.flags.timeout)
 	defer cancel()
 	_ = b.look(limited, left) // if it fails, the depth is not known
-	var failed, refused int64
+	var failed, refused, stuck int64
 	for i, c := range all {
-		aside := c.aside.count.Load()
-		failed, refused = failed+c.failed.Load(), refused+aside
-		a.out.Object(map[string]any{"queue": c.queue, "collected": c.done.Load() - aside, "copies": c.merged.Load(), "failed": c.failed.Load(), "unstorable": aside, "left": left[i].ready}, func() {
+		aside := c.aside.Load()
+		failed, refused, stuck = failed+c.failed.Load(), refused+aside, stuck+int64(left[i].ready)
+		result := map[string]any{"queue": c.queue, "collected": c.done.Load() - aside, "copies": c.merged.Load(), "failed": c.failed.Load(), "unstorable": aside, "left": left[i].ready}
+		if !left[i].known && b.rabbit == nil {
+			result["left"] = nil
+		}
+		a.out.Object(result, func() {
 			rest := "the queue is empty"
 			switch {
 			case !left[i].known:
@@ -256,6 +247,8 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 		return leftf("%s could not be stored: see the warnings above, and the queues that they were put into", plural(refused, "letter"))
 	case ctx.Err() != nil && all[0].untilEmpty:
 		return leftf("interrupted: the rest is still in the queues; the same command continues")
+	case stuck > 0 && all[0].untilEmpty && b.rabbit == nil:
+		return leftf("%s did not come within %s (--timeout): %s", plural(stuck, "message"), b.timeout, ops.Undelivered)
 	}
 	return nil
 }

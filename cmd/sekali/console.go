@@ -7,10 +7,12 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/port"
 )
@@ -56,6 +58,8 @@ loses or doubles a letter.`,
 			}
 			defer func() { _ = sub.Close() }()
 			config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
+		} else if queues, _ := l.Queues(c.Context(), nil); slices.ContainsFunc(queues, onOtherBroker) {
+			config.Publisher = port.Service{} // the console finds out which one
 		}
 		system := a.system(c.Context(), l)
 		a.warnUnknown(system.Unknown)
@@ -69,6 +73,8 @@ loses or doubles a letter.`,
 	}
 	return c
 }
+
+func onOtherBroker(s dlq.Status) bool { return s.BrokerName != "" }
 
 // serve a page to those who have the secret, until ctx ends.
 func (a *app) serve(ctx context.Context, address string, page http.Handler) error {

@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"sync"
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
@@ -42,6 +44,11 @@ func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		r.stop()
 		r.fixed.Store(true)
 		newBranch(s, r.broker, "mail", 0) // it does not own the queue
+		ctx, stop := context.WithCancel(t.Context())
+		var serving sync.WaitGroup
+		defer func() { stop(); serving.Wait() }()
+		letters, other := r.app.Letters(), &memory{name: "kafka"}
+		serving.Go(func() { letters.Serve(ctx, other, "stock") })
 
 		redrive := []string{"dlq", "redrive", "--queue", "stock", "--why", "fixed", "--timeout", "2500ms", "--json"}
 		run := r.call(redrive...).wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
@@ -50,6 +57,11 @@ func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		}
 		r.call("dlq", "runs").wants(exitDone, "it waits for an instance of its service")
 		r.call(redrive...).wants(exitFailed, "as soon as an instance of its service takes it", "--cancel")
+
+		// All releases refuse to resume a run with the publisher of another host.
+		if _, err := letters.Resume(ctx, port.Queues(other), r.lastRun(), dlq.ResumeConfig{}); err == nil {
+			t.Error("another broker has resumed it")
+		}
 
 		r.start()
 		r.hasHandled(2)

@@ -90,11 +90,9 @@ func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlo
 	if system.Broker, err = a.queues(ctx); err != nil {
 		return backlog, err
 	}
-	if system.Broker == nil {
-		a.stderr.Linef("sekali: dead letters that are not collected yet are not shown: set SEKALI_AMQP_URL")
-	}
 
 	backlog, err = system.Backlog(ctx, f)
+	a.warnUnasked(backlog.Unasked, "dead letters that are not collected yet are not shown", ": set SEKALI_AMQP_URL")
 	for _, s := range backlog.Uncollected {
 		uncollected(a.stderr.Linef, s)
 	}
@@ -121,7 +119,7 @@ It never changes a letter.`,
 		}
 		table := a.out.Table("KIND", "LETTERS", "QUEUE", "SINCE", "NEWEST")
 		for _, k := range kinds {
-			table.Row(k, k.ID, k.Count, k.Queue, k.Since, k.Example)
+			table.Row(k, k.ID, k.Count, ops.Label(k.Queue, k.Broker), k.Since, k.Example)
 			table.Notef("%s", cause(k.Reason, k.Shape))
 		}
 		if len(kinds) == 0 {

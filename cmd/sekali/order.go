@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -113,16 +112,8 @@ func (a *app) orderSystem(ctx context.Context, l *openLetters) (*ops.System, err
 }
 
 // addBroker gives s the broker, if one is named.
-func (a *app) addBroker(ctx context.Context, s *ops.System) error {
-	if url, _ := a.brokerURL(); url == "" {
-		return nil
-	}
-
-	b, err := a.broker(ctx)
-	if err == nil {
-		s.Broker = port.DepthsOf(b.port)
-	}
-
+func (a *app) addBroker(ctx context.Context, s *ops.System) (err error) {
+	s.Broker, err = a.queues(ctx)
 	return err
 }
 
@@ -191,7 +182,7 @@ func (a *app) orderSkip() *cobra.Command {
 if that message comes after all, it becomes a dead letter. It never skips another
 number than the awaited one, and deletes no message.
 
-It refuses while the message is an open dead letter, or the broker (--amqp) has
+It refuses while the message is an open dead letter, or the broker (--broker) has
 uncollected ones. If the message may wait for a retry, it asks, and a script needs --yes.`,
 		Example: `  sekali order skip orders.stock order-4711 2 --why "never published, ticket 881"`,
 	}, "after", (*order.Store).Skip)
@@ -300,8 +291,10 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (
 	case err != nil || doubt != "":
 	case brokerErr != nil:
 		doubt = "it may wait for a retry or be an uncollected dead letter: " + brokerErr.Error()
-	case s.Broker == nil:
-		a.stderr.Linef("sekali: warning: uncollected dead letters were not looked at (name the broker with --amqp)")
+	default:
+		var backlog ops.Backlog
+		backlog, err = s.Backlog(ctx, dlq.Filter{Consumer: g.Consumer})
+		a.warnUnasked(backlog.Unasked, "warning: uncollected dead letters were not looked at", " (name the broker with --amqp)")
 	}
 
 	return doubt, err

@@ -1,9 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
+	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -37,8 +41,8 @@ func (m *memory) DeadLetterQueues(queue string) []string {
 }
 func (m *memory) ToTopics() transport.Publisher { return m }
 func (m *memory) ToQueues() transport.Publisher { return m }
-func (m *memory) Ready() error               { return nil }
-func (m *memory) Close() error               { return nil }
+func (m *memory) Ready() error                  { return nil }
+func (m *memory) Close() error                  { return nil }
 
 func (m *memory) queue(name string) chan *message.Message {
 	q, _ := m.queues.LoadOrStore(name, make(chan *message.Message, 1000))
@@ -122,7 +126,9 @@ type branch struct {
 	broker  transport.Broker
 	service string
 	topic   service.Topic[string]
+	logger  *slog.Logger
 	app     *service.App
+	pool    *sql.DB
 	stop    func() // the last instance
 	fixed   atomic.Bool
 	handled atomic.Int64
@@ -160,7 +166,7 @@ func (r *branch) start() {
 		"PostgreSQL": pginbox.Database(pool, pginbox.Config{}),
 		"MariaDB":    mysqlinbox.Database(pool, mysqlinbox.Config{}),
 	}[r.place.name]
-	c := service.Config{Name: r.service, Migrate: true, Keep: 30 * service.Day, Logger: silent.Logger}
+	c := service.Config{Name: r.service, Migrate: true, Keep: 30 * service.Day, Logger: cmp.Or(r.logger, silent.Logger)}
 	c.Outbox.Owner = r.service
 	app, err := service.OpenOn(t.Context(), db, r.broker, c)
 	testkit.Must(t, err)
@@ -175,7 +181,7 @@ func (r *branch) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- app.Run(ctx) }()
-	r.app, r.stop = app, sync.OnceFunc(func() {
+	r.app, r.pool, r.stop = app, pool, sync.OnceFunc(func() {
 		cancel()
 		if err := <-ended; err != nil {
 			t.Error(err)
@@ -189,6 +195,15 @@ func (r *branch) start() {
 func (r *branch) until(what string, done func() bool) {
 	r.t.Helper()
 	testkit.Until(r.t, what, done)
+}
+
+// heard waits for the first heartbeat, which is all that tells the CLI of the consumer.
+func (r *branch) heard() {
+	r.t.Helper()
+	r.until("it reports that it runs", func() bool {
+		all, err := r.box.Processes(r.t.Context())
+		return err == nil && slices.ContainsFunc(all, inbox.Running)
+	})
 }
 
 func (r *branch) count(state dlq.State) int64 {

@@ -3,6 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -10,6 +12,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -26,14 +31,15 @@ until you interrupt it. If another relay runs, it waits, and takes over when tha
 one stops.
 
 A topic is the name of a queue, unless you give --pubsub or --topic-exchange. Use
-what the services use. Exchanges and queues must exist.
+what the services use. Exchanges and queues must exist. ActiveMQ accepts any name, so
+it needs --pubsub or --pubsub=false. On other brokers, only a service can relay.
 
 It never loses a message: it deletes a row after the broker has stored the message.`,
 		Example: `  sekali outbox relay
   sekali outbox relay --topic-exchange events`,
 		Args: cobra.NoArgs,
 	}
-	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is the name of a fanout exchange, as with rabbit.PubSub")
+	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is the name of a fanout exchange, as with rabbit.PubSub, or of a virtual topic")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
 	c.Flags().BoolVar(&unroutable, "allow-unroutable", false, "drop messages for which no queue is bound, instead of setting them aside")
 	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")
@@ -52,33 +58,77 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		if err != nil {
 			return err
 		}
+		if url, _ := a.brokerURL(); isSTOMP(url) && (exchange != "" || unroutable || !c.Flags().Changed("pubsub")) {
+			return usagef("on ActiveMQ, give --pubsub or --pubsub=false as the services have PubSub, " +
+				"and neither --topic-exchange nor --allow-unroutable")
+		}
+		a.virtualTopics = pubSub
 		b, err := a.broker(c.Context())
 		if err != nil {
 			return err
 		}
-		pub, err := rabbit.NewPublisher(b.conn, config)
+		if err := a.checkRelayBroker(c.Context(), o.openInbox, b); err != nil {
+			return err
+		}
+
+		var sent counter
+		if b.rabbit == nil {
+			return a.relay(c.Context(), o, b, port.Named{Publisher: countedTopics{port.Topics(b.port), &sent}, Name: b.name()}, &sent)
+		}
+		pub, err := rabbit.NewPublisher(b.rabbit, config)
 		if err != nil {
 			return b.explain(err)
 		}
 		defer func() { _ = pub.Close() }()
-		return a.relay(c.Context(), o, b, pub)
+		return a.relay(c.Context(), o, b, counted{pub, &sent}, &sent)
 	}
 	return c
+}
+
+// checkRelayBroker asks if the registry beside the outbox says that its services are on another broker. A relay that
+// has the outbox to itself would not notice.
+func (a *app) checkRelayBroker(ctx context.Context, o openInbox, b *broker) error {
+	if a.open(ctx, &o, source.Options{Logger: slog.New(slog.DiscardHandler)}) != nil {
+		return nil //nolint:nilerr // a producer needs no inbox
+	}
+	consumers, err := o.box.Consumers(ctx)
+	topologies, topologiesErr := o.box.Topologies(ctx)
+	if cmp.Or(err, topologiesErr) != nil {
+		return nil //nolint:nilerr // and its relay no privilege on it
+	}
+
+	other := ""
+	for _, c := range consumers {
+		switch name := topologies[c.Name].Broker; {
+		case c.Queue == "":
+		case name == "" && b.rabbit != nil, name == b.name():
+			return nil
+		case name == "":
+			other = "not registered on it"
+		default:
+			other = fmt.Sprintf("on broker %q", name)
+		}
+	}
+	if other == "" {
+		return nil
+	}
+
+	return a.confirm(ctx, fmt.Sprintf("This sends the messages to %s, but the consumers of this database are %s, "+
+		"where their service relays by itself", b, other))
 }
 
 // tellEvery is how often the relay says what it has sent.
 const tellEvery = 10 * time.Second
 
-func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, pub *rabbit.Publisher) error {
+func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target middleware.Confirmed, confirmed *counter) error {
 	other, err := o.Target(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}
-	a.stderr.Linef("sekali: sending messages from %s to RabbitMQ at %s until it is interrupted (Ctrl-C)", o.source, b.conn.Address())
+	a.stderr.Linef("sekali: sending messages from %s to %s until it is interrupted (Ctrl-C)", o.source, b)
 	if other != "" {
 		a.stderr.Linef("sekali: another relay runs: this one waits, and takes over when that one stops")
 	}
-	target := &counted{Publisher: pub}
 	ended := make(chan error, 1)
 	go func() { ended <- o.Relay(ctx, target) }()
 	tick := time.NewTicker(tellEvery)
@@ -86,7 +136,7 @@ func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, pub *rabbit.P
 	for told := int64(0); ; {
 		select {
 		case <-tick.C:
-			if sent := target.sent.Load(); sent > told {
+			if sent := confirmed.Load(); sent > told {
 				a.stderr.Linef("sekali: sent %s so far", plural(sent, "message"))
 				told = sent
 			}
@@ -94,7 +144,7 @@ func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, pub *rabbit.P
 			if err != nil { // the other relay has another target
 				return failf("%s", strings.TrimPrefix(err.Error(), "relay: "))
 			}
-			sent := target.sent.Load()
+			sent := confirmed.Load()
 			a.out.Object(map[string]int64{"sent": sent}, func() {
 				a.out.Linef("Sent %s. Next: sekali outbox list says what is left.", plural(sent, "message"))
 			})
@@ -103,20 +153,37 @@ func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, pub *rabbit.P
 	}
 }
 
-// counted counts the messages that the broker has stored.
-type counted struct {
-	*rabbit.Publisher
+// counter counts the messages that the broker has stored.
+type counter struct{ atomic.Int64 }
 
-	sent atomic.Int64
-}
-
-// PublishTopics is how the relay sends.
-func (c *counted) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
-	errs := c.Publisher.PublishTopics(ctx, topics, msgs)
+func (c *counter) count(errs []error) []error {
 	for _, err := range errs {
 		if err == nil {
-			c.sent.Add(1)
+			c.Add(1)
 		}
 	}
 	return errs
+}
+
+type counted struct {
+	*rabbit.Publisher
+
+	sent *counter
+}
+
+// PublishTopics is how the relay sends to RabbitMQ.
+func (c counted) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	return c.sent.count(c.Publisher.PublishTopics(ctx, topics, msgs))
+}
+
+// countedTopics is counted for any publisher.
+type countedTopics struct {
+	middleware.Confirmed
+
+	sent *counter
+}
+
+// PublishEach implements middleware.Confirmed.
+func (c countedTopics) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+	return c.sent.count(c.Confirmed.PublishEach(ctx, topic, msgs...))
 }

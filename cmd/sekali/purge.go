@@ -34,19 +34,15 @@ func (a *app) confirmKeep(ctx context.Context, keep time.Duration) error {
 
 // allCollected refuses a purge while dead letters are in the broker: it is not known which claims they need.
 func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string) error {
-	if url, _ := a.brokerURL(); url == "" {
-		a.stderr.Linef("sekali: warning: claims that uncollected dead letters need are not kept (name the broker with --amqp)")
-		return nil
-	}
-
-	b, err := a.broker(ctx)
-	if err != nil {
+	system := a.lettersSystem(l, nil)
+	if err := a.addBroker(ctx, system); err != nil {
 		return err
 	}
-	backlog, err := a.lettersSystem(l, b).Backlog(ctx, dlq.Filter{Consumer: consumer})
+	backlog, err := system.Backlog(ctx, dlq.Filter{Consumer: consumer})
 	if err != nil {
 		return l.explain(err)
 	}
+	a.warnUnasked(backlog.Unasked, "warning: claims that uncollected dead letters need are not kept", " (name the broker with --amqp)")
 	if len(backlog.Blind)+len(backlog.Unstorable) > 0 {
 		a.stderr.Linef("sekali: warning: some dead letters cannot be read, so their claims are not kept: see sekali status")
 	}

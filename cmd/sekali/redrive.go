@@ -42,6 +42,10 @@ Each letter counts once, as what became of it last. So the numbers of a run add 
 those that it looked at were sent, resolved or parked, or stayed; and those that it
 sent were processed, came back, or have no result yet.
 
+The letters of another broker than RabbitMQ need no URL: the command records the run,
+an instance of their service sends it, and the command shows its progress. If no
+instance takes it within --timeout, it exits with status 3, and the run waits for one.
+
 Nothing can be forced. Each exception has a name:
   --as-new          process letters again under a new key
   --accept-unknown  send letters although nothing is proven: you have looked

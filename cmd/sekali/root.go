@@ -37,6 +37,9 @@ DSN is one of
 Put URLs into the environment: other users of the machine can read flags. The
 variables are SEKALI_INBOX, SEKALI_DB and SEKALI_AMQP_URL. URLs are never printed.
 
+For ActiveMQ, set SEKALI_BROKER_URL to the stomp:// URL of the services. Other brokers
+need no URL: their services send the redrives.
+
 Exit codes
   0  done
   1  failed: the sentence on standard error says why, and what to do
@@ -91,10 +94,10 @@ func group(use, short, long, example string, commands ...*cobra.Command) *cobra.
 
 // flags of every command. Values from the environment are read later, so that no help shows them.
 type flags struct {
-	inboxes                       []string
-	db, amqp, in, who, why, table string
-	json, yes, verbose            bool
-	timeout                       time.Duration
+	inboxes                               []string
+	db, amqp, broker, in, who, why, table string
+	json, yes, verbose                    bool
+	timeout                               time.Duration
 }
 
 func (f *flags) register(root *cobra.Command) {
@@ -103,6 +106,7 @@ func (f *flags) register(root *cobra.Command) {
 	fs.StringVar(&f.in, "in", "", "use only the inbox with this `name`")
 	fs.StringVar(&f.db, "db", "", "`DSN` of the dead letters' database ($SEKALI_DB); defaults to the only inbox's")
 	fs.StringVar(&f.amqp, "amqp", "", "`URL` of RabbitMQ ($SEKALI_AMQP_URL)")
+	fs.StringVar(&f.broker, "broker", "", "`URL` of RabbitMQ (amqp://) or ActiveMQ (stomp://), instead of --amqp ($SEKALI_BROKER_URL)")
 	fs.StringVar(&f.table, "table", "", "`name` of the claims table ($SEKALI_TABLE); defaults to processed_messages")
 	fs.StringVar(&f.who, "who", "", "your `name` for the list of changes ($SEKALI_WHO); defaults to your user name")
 	fs.StringVar(&f.why, "why", "", "the `reason` of a change, for the list of changes")

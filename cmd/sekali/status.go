@@ -24,7 +24,8 @@ retried after a failure, and how many are dead letters, in the dead letter queue
 in the table. Below, it says what is wrong, since when, and what to do next. It also
 shows messages that wait in an outbox or for their turn, and uncertain calls.
 
-WAITING and RETRYING need the broker: give --amqp, or set SEKALI_AMQP_URL. A failing
+WAITING needs the URL of RabbitMQ or ActiveMQ, and RETRYING that of RabbitMQ: give
+--broker, or set SEKALI_BROKER_URL. What is not known is shown as "?". A failing
 message is retried for hours before it becomes a dead letter, so RETRYING shows a
 problem first.
 
@@ -60,17 +61,28 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 		if !system.Lacks(ops.LettersTable) {
 			dead = q.Dead()
 		}
-		if q.Broker != nil {
-			waiting, retrying = q.Broker.Waiting, q.Broker.Retrying
+		if q.MayHaveMore() && dead != "?" {
+			dead = fmt.Sprint(dead, "+?")
 		}
-		table.Row(q.Status, q.Name, cmp.Or(q.KnownState(), "?"), waiting, retrying, dead)
+		if q.Broker != nil {
+			waiting = q.Broker.Waiting
+		}
+		if q.Broker != nil && !q.Broker.RetriesUnknown {
+			retrying = q.Broker.Retrying
+		}
+		table.Row(q.Status, q.Label(), cmp.Or(q.KnownState(), "?"), waiting, retrying, dead)
 		notes(table, q)
 	}
 	table.End("No consumer is registered yet: a service registers its own when it starts.")
-	if url, _ := a.brokerURL(); url == "" {
+	if unasked := h.Unasked(); a.lacksAMQP(unasked) {
 		a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
-	} else if n := h.Unchecked(); n > 0 && len(h.Unknown) == 0 {
+	} else if n := unasked.OnRabbitMQ(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
+	}
+	if !system.Lacks(ops.TheBroker) {
+		for _, b := range h.Unasked().Others() {
+			a.out.Wrap("Not counted: ", report.Printable(b.String())+".")
+		}
 	}
 
 	for _, o := range h.Outboxes {
@@ -122,7 +134,7 @@ func notes(table *report.Table, s ops.Queue) {
 		table.Notef("Not heard of%s: %s", since, s.Why)
 	case dlq.Absent:
 		table.Notef("Nothing handles its messages%s: %s", since, s.Why)
-		if s.Consumer != "" && s.Broker != nil && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
+		if s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
 				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
 		}

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -105,9 +107,13 @@ func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 }
 
 func (h *Handler) redriveWith(r *http.Request, c dlq.RedriveConfig) (string, error) {
-	return h.begin(r, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
+	pub, err := h.publisher(r.Context(), c.Filter)
+	if err != nil {
+		return "", err
+	}
+	return h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
 		c.Progress = progress
-		return h.letters.Redrive(ctx, h.config.Publisher, c)
+		return h.letters.Redrive(ctx, pub, c)
 	})
 }
 
@@ -116,15 +122,25 @@ func (h *Handler) resume(r *http.Request, note dlq.Note) (string, error) {
 		return "", dlq.ErrNoNote
 	}
 	id := r.PostFormValue("id")
-	return h.begin(r, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
-		return h.letters.Resume(ctx, h.config.Publisher, id, dlq.ResumeConfig{Note: note, DeadLetters: h.config.DeadLetters, Progress: progress})
+	run, err := h.letters.Run(r.Context(), id)
+	if err != nil {
+		return "", err
+	}
+	pub := h.publisherOn(run.Broker)
+	return h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
+		return h.letters.Resume(ctx, pub, id, dlq.ResumeConfig{Note: note, DeadLetters: h.config.DeadLetters, Progress: progress})
 	})
 }
 
 // begin starts a redrive, which continues after the request. It returns the page of the run.
-func (h *Handler) begin(r *http.Request, redrive func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error)) (string, error) {
-	if h.config.Publisher == nil {
+func (h *Handler) begin(r *http.Request, pub middleware.Confirmed,
+	redrive func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error),
+) (string, error) {
+	if pub == nil {
 		return "", errors.New("this page cannot send: its service has not given it a publisher")
+	}
+	if service, ok := pub.(port.Service); ok && service.Broker == "" {
+		return "", errors.New("this page cannot send to RabbitMQ: start it with --amqp URL")
 	}
 	type begun struct {
 		id  string

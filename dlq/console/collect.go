@@ -3,11 +3,13 @@ package console
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/drain"
+	"github.com/sekali-mq/sekali/internal/ops"
 )
 
 // collectFor limits one collection, because a person waits for the next page.
@@ -26,8 +28,24 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
-	queue := all[0].Broker.DeadLetterQueue
-	store := h.letters.Collector(dlq.CollectorConfig{Unstorable: h.config.Publisher})
+	c := drain.Config{Store: h.letters.Collector(dlq.CollectorConfig{Unstorable: h.config.Publisher}), Workers: 4}
+	if all[0].BrokerName != "" {
+		c.Patience = collectFor / 4
+	}
 
-	return "./", drain.Run(ctx, h.config.DeadLetters, queue, drain.Config{Store: store, Workers: 4, Empty: h.system.Empty(queue)})
+	var stuck error
+	for _, s := range all {
+		queue := s.Broker.DeadLetterQueue
+		c.Empty = h.system.Empty(queue)
+		if err := drain.Run(ctx, h.config.DeadLetters, queue, c); err != nil || ctx.Err() != nil {
+			return "./", err
+		}
+		if c.Patience > 0 {
+			if empty, err := c.Empty(ctx); err == nil && !empty {
+				stuck = fmt.Errorf("some messages stay in %s: %s", queue, ops.Undelivered)
+			}
+		}
+	}
+
+	return "./", stuck
 }

@@ -3,13 +3,16 @@ package console
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -49,11 +52,51 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 // preflight checks a redrive by its first letters, because a person waits.
 func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Preflight, error) {
 	c.Filter.Limit = cmp.Or(c.Filter.Limit, planned)
-	if pub, ok := middleware.PublisherAs[middleware.VirtualHoster](h.config.Publisher); ok {
-		c.Filter.VirtualHost = pub.VirtualHost()
+	pub, err := h.publisher(ctx, c.Filter)
+	if errors.Is(err, ops.ErrNotSent) {
+		return ops.Preflight{Faults: []string{strings.TrimPrefix(err.Error(), ops.ErrNotSent.Error()+": ")}}, nil
+	}
+	if err != nil {
+		return ops.Preflight{}, err
 	}
 
-	return h.system.Preflight(ctx, c)
+	system := *h.system
+	system.Host = virtualHost(pub)
+	if _, ok := pub.(port.Service); ok {
+		system.Broker = nil
+	}
+
+	return system.Preflight(ctx, c)
+}
+
+func virtualHost(pub middleware.Confirmed) string {
+	if p, ok := middleware.PublisherAs[middleware.VirtualHoster](pub); ok {
+		return p.VirtualHost()
+	}
+
+	return ""
+}
+
+// publisher returns that of the Config, or the service that must send the letters of f. The CLI's console without a
+// URL has a port.Service without a name.
+func (h *Handler) publisher(ctx context.Context, f dlq.Filter) (middleware.Confirmed, error) {
+	own := cmp.Or(port.BrokerOf(h.config.Publisher), virtualHost(h.config.Publisher))
+	if _, ok := h.config.Publisher.(port.Service); own == "" && !ok { // nothing is known of it
+		return h.config.Publisher, nil
+	}
+
+	broker, err := h.system.HandOver(ctx, f, own)
+
+	return h.publisherOn(broker), err
+}
+
+// publisherOn returns who sends to the broker of this name. "" stands for RabbitMQ.
+func (h *Handler) publisherOn(broker string) middleware.Confirmed {
+	if broker == "" || h.config.Publisher == nil || broker == port.BrokerOf(h.config.Publisher) {
+		return h.config.Publisher
+	}
+
+	return port.Service{Broker: broker, Wait: patience}
 }
 
 // For returns the console for one request of the CLI or of package service. Other programs do not need it.

@@ -3,6 +3,7 @@ package drain
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -28,6 +29,9 @@ type Config struct {
 	// Empty asks the broker whether the queue is empty. The loop ends when it is, or when Store fails.
 	// Defaults to nil: it runs until the context or the subscription ends.
 	Empty func(context.Context) (bool, error)
+	// Patience ends a loop with Empty if no message comes for so long, because the queue has some that are never
+	// delivered, or because Empty returns errors.ErrUnsupported. Defaults to no limit.
+	Patience time.Duration
 }
 
 // Run is Start, and waits for the end.
@@ -158,7 +162,7 @@ func (l *loop) work(messages <-chan *message.Message) {
 func (l *loop) stopWhenEmpty(ctx context.Context) error {
 	defer l.stop()
 
-	for emptyAt := int64(-1); ; {
+	for emptyAt, before, since := int64(-1), int64(0), time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -170,16 +174,22 @@ func (l *loop) stopWhenEmpty(ctx context.Context) error {
 			l.seemedEmpty = true
 			return nil
 		}
-		if taken != l.settled.Load() {
+		busy := taken != l.settled.Load()
+		if busy || taken != before {
+			before, since = taken, time.Now()
+		}
+		if busy {
 			continue
 		}
 
 		empty, err := l.Empty(ctx)
-		if err != nil && ctx.Err() == nil {
+		switch {
+		case err != nil && ctx.Err() == nil && (l.Patience == 0 || !errors.Is(err, errors.ErrUnsupported)):
 			return err
-		}
-		if empty {
+		case empty && err == nil:
 			emptyAt = taken
+		case l.Patience > 0 && time.Since(since) > l.Patience && taken == l.taken.Load():
+			return nil
 		}
 	}
 }

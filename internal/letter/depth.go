@@ -6,6 +6,8 @@ type Depth struct {
 	Waiting int `json:"waiting"`
 	// Retrying: they failed, and wait in a retry queue.
 	Retrying int `json:"retrying"`
+	// RetriesUnknown: Retrying says nothing, because only RabbitMQ has retry queues that can be counted.
+	RetriesUnknown bool `json:"retries_unknown,omitempty"`
 	// RetryQueues that have messages.
 	RetryQueues []string `json:"retry_queues,omitempty"`
 	// Dead: they are in the dead letter queue, and not in the table of package dlq.

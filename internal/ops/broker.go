@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -26,11 +27,8 @@ func (b limitedBroker) Depth(ctx context.Context, queue string) (dlq.Depth, erro
 	defer cancel()
 
 	depth, err := b.Broker.Depth(ctx, queue)
-	if err != nil {
-		return depth, Unknown{TheBroker, err}
-	}
 
-	return depth, nil
+	return depth, unreachable(err)
 }
 
 func (b limitedBroker) Count(ctx context.Context, queue string) (broker.Count, error) {
@@ -38,11 +36,17 @@ func (b limitedBroker) Count(ctx context.Context, queue string) (broker.Count, e
 	defer cancel()
 
 	count, err := port.Count(ctx, b.Broker, queue)
-	if err != nil {
-		return count, Unknown{TheBroker, err}
+
+	return count, unreachable(err)
+}
+
+// unreachable leaves the error of a broker that answers, but cannot count.
+func unreachable(err error) error {
+	if err == nil || errors.Is(err, errors.ErrUnsupported) {
+		return err
 	}
 
-	return count, nil
+	return Unknown{TheBroker, err}
 }
 
 func (s *System) broker() dlq.Broker {
@@ -53,12 +57,17 @@ func (s *System) broker() dlq.Broker {
 	return limitedBroker{s.Broker, s.Timeout}
 }
 
+func (s *System) host() string {
+	if s.Broker != nil {
+		return s.Broker.VirtualHost()
+	}
+
+	return s.Host
+}
+
 // registryName returns the name of one of the broker's queues in the registry of consumers.
 func (s *System) registryName(queue string) string {
-	host := s.Host
-	if s.Broker != nil {
-		host = s.Broker.VirtualHost()
-	}
+	host := s.host()
 	if host == "" || host == port.Unnamed {
 		return queue
 	}
@@ -74,6 +83,8 @@ type Backlog struct {
 	Unstorable map[string]int
 	// Blind lists the consumers whose dead letter queue was not found.
 	Blind []Queue
+	// Unasked are the queues of which nothing was counted.
+	Unasked Unasked
 }
 
 // Count returns the number of letters.
@@ -92,6 +103,9 @@ func backlogOf(queues []Queue) Backlog {
 	b, seen := Backlog{Unstorable: make(map[string]int)}, make(map[string]bool)
 	for _, q := range queues {
 		if q.Broker == nil {
+			if q.Queue != "" && q.Name != Nameless {
+				b.Unasked = append(b.Unasked, q)
+			}
 			continue
 		}
 		if q.Blind() {
@@ -113,9 +127,6 @@ func backlogOf(queues []Queue) Backlog {
 
 // Backlog asks the broker. Only the queue, the consumer and the kind of f count.
 func (s *System) Backlog(ctx context.Context, f dlq.Filter) (Backlog, error) {
-	if s.Broker == nil {
-		return Backlog{}, nil
-	}
 	if f.Queue == "" && f.Kind != "" {
 		kinds, err := s.Letters.Kinds(ctx, dlq.Filter{Kind: f.Kind})
 		if err != nil || len(kinds) == 0 {
@@ -124,7 +135,11 @@ func (s *System) Backlog(ctx context.Context, f dlq.Filter) (Backlog, error) {
 		f.Queue = kinds[0].Queue
 	}
 
-	all, err := s.Letters.Status(ctx, s.broker())
+	read := s.Letters.Status
+	if s.Broker == nil { // no letter names a queue that could be asked for
+		read = s.Letters.Queues
+	}
+	all, err := read(ctx, s.broker())
 
 	return backlogOf(slices.DeleteFunc(s.named(all), func(q Queue) bool { return !q.matches(f) })), err
 }

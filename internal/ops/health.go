@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/port"
 )
 
 // Health is the state of the whole system. It is healthy if it has no Problems.
@@ -46,9 +47,25 @@ func (q Queue) KnownState() dlq.ConsumerState {
 	return q.State
 }
 
-// Blind reports that the consumer's dead letter queue was not found.
+// Label is Name, with its broker unless that is RabbitMQ.
+func (q Queue) Label() string { return Label(q.Name, q.BrokerName) }
+
+// Label names a queue for operators.
+func Label(queue, broker string) string {
+	if broker == "" || broker == port.Unnamed {
+		return queue
+	}
+
+	return queue + " (" + broker + ")"
+}
+
+// MayHaveMore reports that dead letters may be in a broker other than RabbitMQ, which has not counted them.
+func (q Queue) MayHaveMore() bool { return q.Broker == nil && q.BrokerName != "" }
+
+// Blind reports that the consumer's dead letter queue was not found. Other brokers than RabbitMQ declare its name, and
+// may create it on first use.
 func (q Queue) Blind() bool {
-	return q.Consumer != "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
+	return q.Consumer != "" && q.BrokerName == "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
 }
 
 // Dead counts all open dead letters.
@@ -61,16 +78,8 @@ func (h Health) Dead() int64 {
 	return n
 }
 
-// Unchecked counts the queues about which no broker was asked.
-func (h Health) Unchecked() (n int) {
-	for _, q := range h.Queues {
-		if q.Broker == nil && q.Queue != "" && q.Name != Nameless {
-			n++
-		}
-	}
-
-	return n
-}
+// Unasked returns the queues of which nothing was counted.
+func (h Health) Unasked() Unasked { return backlogOf(h.Queues).Unasked }
 
 // OutboxHealth says what a service did not send.
 type OutboxHealth struct {

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,7 +42,7 @@ func (p Preflight) Refusal() error {
 		return nil
 	}
 
-	return errors.New("nothing was sent: " + strings.Join(p.Faults, "; "))
+	return fmt.Errorf("%w: %s", ErrNotSent, strings.Join(p.Faults, "; "))
 }
 
 // Preflight plans a redrive and checks its queues. It changes nothing.
@@ -63,9 +64,7 @@ func (s *System) preflight(ctx context.Context, c dlq.RedriveConfig, collected [
 	if err := s.Partial(); err != nil {
 		return Preflight{Faults: []string{err.Error()}}, nil //nolint:nilerr // it is the result
 	}
-	if s.Broker != nil {
-		c.Filter.VirtualHost = s.Broker.VirtualHost() // the publisher reaches no other queues
-	}
+	c.Filter.VirtualHost = cmp.Or(s.host(), c.Filter.VirtualHost) // the publisher reaches no other queues
 	plan, err := s.Letters.Plan(ctx, c)
 	if err != nil {
 		return Preflight{}, err
@@ -210,8 +209,14 @@ func (s *System) cannotGo(ctx context.Context, f dlq.Filter) (warnings []string,
 	host := f.VirtualHost
 	f.VirtualHost = ""
 	all, err := s.Letters.Count(ctx, f)
-	if all > here {
-		warnings = append(warnings, Plural(all-here, "letter")+" of other virtual hosts than "+host+": not sent: name their broker with --amqp")
+	if err != nil || all <= here {
+		return warnings, err
 	}
-	return warnings, err
+
+	kinds, err := s.chosenKinds(ctx, f)
+	rest := " of other virtual hosts than " + host + ": not sent: name their broker with --amqp"
+	if slices.ContainsFunc(kinds, func(k dlq.Kind) bool { return k.Broker != "" }) {
+		rest = " of other brokers than " + host + ": not sent: redrive them separately, by --queue or --kind"
+	}
+	return append(warnings, Plural(all-here, "letter")+rest), err
 }

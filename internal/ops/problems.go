@@ -62,10 +62,10 @@ func (h Health) Problems() []Problem {
 
 func (p *problems) addQueue(q Queue) {
 	if q.Down() {
-		p.addf(InConsumer, "%s: the consumer is %s", q.Name, q.State)
+		p.addf(InConsumer, "%s: the consumer is %s", q.Label(), q.State)
 	}
 	if n := q.Dead(); n > 0 {
-		p.addf(InLetters, "%s: %s", q.Name, Plural(n, "dead letter"))
+		p.addf(InLetters, "%s: %s", q.Label(), Plural(n, "dead letter"))
 	}
 }
 

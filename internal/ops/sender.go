@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
+
+// ErrNotSent begins the refusal of a redrive.
+var ErrNotSent = errors.New("nothing was sent")
 
 // HandOver returns the broker whose service must send the letters that f chooses. It returns "" if this process needs a
 // connection of its own. own names the virtual host or broker that it can connect to, if any.
@@ -48,8 +52,8 @@ func (s *System) HandOver(ctx context.Context, f dlq.Filter, own string) (broker
 		case broker == "", broker == own:
 			return "", nil
 		case at < 0:
-			unregistered = fmt.Errorf("nothing was sent: only its service can send to queue %q of broker %q, and no given "+
-				"inbox has its consumer: name that inbox with --inbox, or choose other letters with --kind", k.Queue, broker)
+			unregistered = fmt.Errorf("%w: only its service can send to queue %q of broker %q, and no given inbox has its "+
+				"consumer: give that to sekali dlq redrive with --inbox, or choose other letters", ErrNotSent, k.Queue, broker)
 			continue
 		}
 
@@ -87,6 +91,6 @@ func severalServices(services map[string][]string) error {
 		choices = append(choices, strings.Join(flags, " or ")+" ("+service+")")
 	}
 
-	return fmt.Errorf("nothing was sent: each service sends its own letters, so redrive them separately: %s",
-		strings.Join(choices, "; "))
+	return fmt.Errorf("%w: each service sends its own letters, so redrive them separately, by --kind or by %s",
+		ErrNotSent, strings.Join(choices, "; "))
 }

@@ -129,7 +129,7 @@ var imports = map[string][]string{
 	"internal/testkit/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
 	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/outbox"},
-	"dlq/console": {"internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/console": {"internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":                  {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/sqldb":                {"middleware/inbox/driver"},

@@ -1,7 +1,6 @@
 package port
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/letter"
@@ -51,11 +50,18 @@ func (c counted) Depth(ctx context.Context, queue string) (letter.Depth, error) 
 		return letter.Depth{}, err
 	}
 
-	name := cmp.Or(c.broker.DeadLetterQueues(queue)...)
-	dead, err := c.Count(ctx, name)
+	d := letter.Depth{Waiting: own.Waiting, Consumers: own.Consumers, Missing: own.Missing, RetriesUnknown: true}
+	d.DeadIn = make(map[string]int)
+	for i, name := range c.broker.DeadLetterQueues(queue) {
+		dead, err := c.Count(ctx, name)
+		if err != nil {
+			return letter.Depth{}, err
+		}
+		if i == 0 {
+			d.DeadLetterQueue, d.NoDeadLetterQueue = name, dead.Missing
+		}
+		d.Dead, d.DeadIn[name] = d.Dead+dead.Waiting, dead.Waiting
+	}
 
-	return letter.Depth{
-		Waiting: own.Waiting, Consumers: own.Consumers, Missing: own.Missing,
-		Dead: dead.Waiting, DeadLetterQueue: name, NoDeadLetterQueue: dead.Missing,
-	}, err
+	return d, nil
 }

@@ -98,7 +98,9 @@ func (l *lease) follow(holder, target string) error {
 		return l.checkRouting(holder)
 	}
 	if !l.sameService(holder) || strings.HasPrefix(target, unnamedTarget) || strings.HasPrefix(l.target, unnamedTarget) {
-		return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target", errOtherTarget, target, l.target)
+		return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target, or each service its own "+
+			"Owner in outbox.Config; to move a service to another broker, stop its old instances first",
+			errOtherTarget, target, l.target)
 	}
 
 	if !l.standsBy {
@@ -136,7 +138,7 @@ const unnamedTarget = "another publisher"
 
 // nameOf tells brokers apart, as far as their publisher does.
 func nameOf(target middleware.Confirmed) string {
-	if t, ok := target.(port.Named); ok {
+	if t, ok := middleware.PublisherAs[port.Named](target); ok {
 		return fmt.Sprintf("broker %q", t.Name)
 	}
 	if t, ok := middleware.PublisherAs[middleware.VirtualHoster](target); ok {

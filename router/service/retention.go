@@ -113,7 +113,7 @@ func (a *App) uncollected(ctx context.Context, queue string) (n int64, err error
 
 	for _, name := range a.deadLetterQueues(queue) {
 		count, err := counter.Count(ctx, name)
-		if err != nil {
+		if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 			return 0, err
 		}
 		n += int64(count.Waiting)

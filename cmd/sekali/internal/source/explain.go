@@ -21,6 +21,7 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
+	"github.com/sekali-mq/sekali/internal/stomp"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -150,8 +151,12 @@ func sqLite(e *sqlite.Error) string {
 	return e.Error()
 }
 
-// broker explains what RabbitMQ answered.
+// broker explains what RabbitMQ or ActiveMQ answered.
 func broker(err error) string {
+	if e, ok := errors.AsType[*stomp.Error](err); ok && strings.Contains(e.Message, "password is invalid") {
+		return login
+	}
+
 	switch {
 	case errors.Is(err, amqp.ErrVhost):
 		return noVhost

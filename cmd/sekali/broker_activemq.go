@@ -1,0 +1,57 @@
+package main
+
+import (
+	"context"
+	"log/slog"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/hostlist"
+	transport "github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/activemq"
+)
+
+func isSTOMP(url string) bool { return strings.HasPrefix(url, "stomp") }
+
+func (a *app) activeMQ(b *broker, list string) error {
+	log := &muted{Handler: a.logger().Handler()}
+	mq, err := activemq.New(list, activemq.Config{
+		PubSub: a.virtualTopics, Timeout: max(b.timeout, 100*time.Millisecond), Logger: slog.New(log),
+	})
+	if err != nil {
+		return usagef("%s: %s", b.from, strings.TrimPrefix(err.Error(), "new ActiveMQ broker: "))
+	}
+	a.opened = append(a.opened, mq)
+
+	var hosts []string
+	for _, node := range hostlist.Split(list) {
+		if u, err := url.Parse(node); err == nil {
+			hosts = append(hosts, u.Host)
+		}
+	}
+
+	b.product, b.address, b.port = "ActiveMQ", strings.Join(hosts, ", "), mq
+	b.probe = func(ctx context.Context) error {
+		if _, err := mq.Count(ctx, "sekali"); transport.ResultOf(err) == transport.NotSent { // any answer will do
+			return err
+		}
+		log.heard.Store(true)
+		return nil
+	}
+
+	return nil
+}
+
+// muted drops the warnings of the first connection, whose error ends the command.
+type muted struct {
+	slog.Handler
+
+	heard atomic.Bool
+}
+
+// Enabled implements slog.Handler.
+func (m *muted) Enabled(ctx context.Context, level slog.Level) bool {
+	return m.heard.Load() && m.Handler.Enabled(ctx, level)
+}

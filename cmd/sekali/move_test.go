@@ -1,0 +1,76 @@
+package main
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+func TestTheRelayTellsTwoOtherBrokersApart(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	s.call("outbox", "migrate").wants(exitDone)
+	box, err := outbox.Open(t.Context(), s.db, outbox.Config{Logger: silent.Logger})
+	testkit.Must(t, err)
+
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- box.Relay(ctx, port.Topics(&memory{name: "nats"})) }()
+	defer func() { stop(); <-ended }()
+	testkit.Until(t, "it leads", func() bool { target, _ := box.Target(ctx); return target != "" })
+
+	limited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	err = box.Relay(limited, port.Topics(&memory{name: "kafka"}))
+	for _, want := range []string{`it sends to broker "nats", this one to broker "kafka"`, "Owner", "stop its old instances first"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
+
+func TestAServiceMovesFromRabbitMQToAnotherBroker(t *testing.T) {
+	t.Parallel()
+	var log testkit.Log
+	r := &branch{shop: newShop(t, places[0]), broker: &memory{name: "nats"}, service: "stock", logger: log.Logger()}
+	r.topic.Name = "stock"
+	r.fixed.Store(true)
+
+	c := service.Config{Name: "stock", Migrate: true, Logger: silent.Logger}
+	c.Outbox.Owner = "stock"
+	db := sqliteinbox.Database(r.db, sqliteinbox.Config{})
+	version := func(app *service.App, err error) *service.App {
+		testkit.Must(t, err)
+		t.Cleanup(func() { app.Close() })
+		service.Handle(app, r.topic, func(context.Context, string) error { return nil }, service.Options{})
+		return app
+	}
+
+	old := version(service.Open(t.Context(), db, testkit.NewVirtualHost(t), c))
+	ctx, stopOld := context.WithCancel(t.Context())
+	defer stopOld()
+	ended := make(chan error, 1)
+	go func() { ended <- old.Run(ctx) }()
+	r.until("it relays", func() bool { target, _ := old.Outbox().Target(ctx); return target != "" })
+
+	err := version(service.OpenOn(t.Context(), db, r.broker, c)).Run(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "sekali inbox accept-queue") || !strings.Contains(err.Error(), "/nats/stock") {
+		t.Fatal(err)
+	}
+	r.call("inbox", "accept-queue", "stock", "/nats/stock", "--why", "moving").wants(exitDone)
+
+	r.start()
+	r.until("its relay stands by", func() bool { return log.Count("stop those instances to finish the move") > 0 })
+	stopOld()
+	testkit.Must(t, <-ended)
+	testkit.Must(t, r.app.InTx(t.Context(), func(ctx context.Context) error { return r.topic.Publish(ctx, r.app, "order-1") }))
+	r.hasHandled(1)
+	r.heard()
+	r.call("status").wants(exitDone, "stock (nats) running")
+}

@@ -1,0 +1,38 @@
+//go:build long
+
+package main
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
+
+// This takes the ten seconds of the lease.
+func TestAnotherInstanceContinuesTheRedriveOfOneThatDied(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, s *shop) {
+		r := newBranch(s, &memory{name: "nats"}, "stock", 3)
+		ended, release := r.redriving(t.Context())
+		r.pool.Close() // it can store nothing more
+		r.stop()
+		release()
+
+		r.start()
+		receive(t, "the command ends", ended).wants(exitDone, "done, looked at 3 letters", "3 sent")
+		r.hasHandled(3)
+	})
+}
+
+func TestTheCLIWorksOnAnActiveMQThatCannotCount(t *testing.T) {
+	t.Parallel()
+	r := onActiveMQ(t, testkit.StartStockActiveMQ(t).URL(), 1)
+	r.stop()
+	r.put(r.service+".dlq", "more")
+
+	r.call("status").wants(exitLeft, "? ? 1+?", "add <statisticsBrokerPlugin/>")
+	r.call("inbox", "purge", r.service, "--keep", "90d", "--why", "x").wants(exitDone, "are not kept", "statisticsBrokerPlugin")
+	r.call("dlq", "collect", r.service+".dlq", "--until-empty", "--timeout", "3s").
+		wants(exitDone, "Collected 1 letter", "the broker does not say what is left")
+	r.call("dlq", "redrive", "--queue", r.service, "--accept-unknown", "--why", "fixed").wants(exitDone, "2 sent")
+}
