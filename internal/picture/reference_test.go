@@ -34,6 +34,7 @@ var configurations = []struct{ file, name string }{
 	{"router/rabbit/publisher.go", "PublisherConfig"},
 	{"router/rabbit/handle.go", "HandleConfig"},
 	{"router/rabbit/topology.go", "Topology"},
+	{"router/pubsub/broker.go", "Config"},
 	{"middleware/inbox/purge.go", "PurgeOptions"},
 	{"dlq/open.go", "Config"},
 	{"dlq/collect.go", "CollectorConfig"},

@@ -3,10 +3,13 @@ package pubsub_test
 import (
 	"context"
 	"log"
+	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/broker/brokertest"
 	"github.com/sekali-mq/sekali/router/pubsub"
 )
 
@@ -45,4 +48,22 @@ func ExamplePrivateName() {
 
 	var withDepths broker.Broker = counted{Broker: b}
 	_ = withDepths // for service.OpenOn
+}
+
+// Check that your Pub/Sub loses nothing with its settings.
+func Example_conformance() {
+	var (
+		t           *testing.T // of your test
+		startServer func(t *testing.T) (address string, stop, start func())
+		connect     func(t *testing.T, address, service string) broker.Broker // calls pubsub.New
+	)
+
+	c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: time.Second}
+	if c.Address == "" {
+		c.Address, c.Stop, c.Start = startServer(t)
+	}
+
+	brokertest.Run(t, func(t *testing.T, service string) broker.Broker {
+		return connect(t, c.Address, service)
+	}, c)
 }

@@ -2,6 +2,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/pubsub"
 )
 
@@ -23,7 +25,7 @@ func Open(address, service string) (broker.Broker, error) {
 	brokers, logger := strings.Split(address, ","), watermill.NewSlogLoggerWithLevelMapping(nil, quiet)
 
 	publisher, err := kafka.NewPublisher(kafka.PublisherConfig{
-		Brokers: brokers, Marshaler: kafka.DefaultMarshaler{}, OverwriteSaramaConfig: newConfig(),
+		Brokers: brokers, Marshaler: kafka.NewWithPartitioningMarshaler(recordKey), OverwriteSaramaConfig: newConfig(),
 	}, logger)
 	if err != nil {
 		return nil, fmt.Errorf("open Kafka: %w", err)
@@ -43,6 +45,11 @@ func Open(address, service string) (broker.Broker, error) {
 	}
 
 	return b, nil
+}
+
+// recordKey puts the events of an ordered group into one partition, so that few of them arrive early.
+func recordKey(_ string, msg *message.Message) (string, error) {
+	return cmp.Or(msg.Metadata[order.GroupHeader], msg.UUID), nil
 }
 
 // quiet hides Watermill's lines about starting and stopping.
