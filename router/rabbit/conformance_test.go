@@ -5,6 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/brokertest"
@@ -42,4 +45,26 @@ func TestConformance(t *testing.T) {
 
 		return b
 	}, c)
+}
+
+// A service that moves here takes along retries, letters and held messages. Consumers on RabbitMQ restore no UUID.
+func TestCopyFromAnotherBrokerHasItsFirstUUID(t *testing.T) {
+	t.Parallel()
+	url := testkit.NewVirtualHost(t)
+	ch := testkit.Channel(t, url)
+	testkit.Declare(t, ch, nil, "stock")
+	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: slog.New(slog.DiscardHandler)})
+	testkit.Must(t, err)
+	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{})
+	testkit.Must(t, err)
+	defer b.Close()
+
+	retry := message.NewMessage("1", nil)
+	firstid.Mark(retry)
+	firstid.Renew(retry)
+	testkit.Must(t, b.ToQueues().PublishEach(t.Context(), "stock", retry)[0])
+
+	if d := testkit.Take(t, ch, "stock"); d.MessageId != "1" || d.Headers[firstid.Header] != nil {
+		t.Errorf("it has the message-id %q and %v", d.MessageId, d.Headers)
+	}
 }
