@@ -61,13 +61,13 @@ func need(t testing.TB, variable string) string {
 	t.Helper()
 	value := os.Getenv(variable)
 	if value == "" {
-		Missing(t, `%s is not set: run "make test", or scripts/services up && eval "$(scripts/services env)"`, variable)
+		Missingf(t, `%s is not set: run "make test", or scripts/services up && eval "$(scripts/services env)"`, variable)
 	}
 	return value
 }
 
-// Missing skips a test that lacks a server or a program, or fails it if SEKALI_SERVICES=required.
-func Missing(t testing.TB, format string, args ...any) {
+// Missingf skips a test that lacks a server or a program, or fails it if SEKALI_SERVICES=required.
+func Missingf(t testing.TB, format string, args ...any) {
 	t.Helper()
 	if os.Getenv("SEKALI_SERVICES") == "required" {
 		t.Fatalf(format, args...)

@@ -5,7 +5,7 @@ import org.apache.activemq.security.AuthorizationMap;
 
 /**
  * Permits everything except the queues and topics under "forbidden.". The broker's own maps only add permissions up, so they
- * cannot express an exception. To the authorization plug-in, null means everybody and the empty set nobody.
+ * cannot express an exception. To the authorization plug-in, null permits all users, and the empty set none.
  */
 public class Forbidden implements AuthorizationMap {
     private static Set<?> permitted(ActiveMQDestination destination) {

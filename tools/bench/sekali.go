@@ -70,7 +70,7 @@ func sekali(name string, returns bool, observe func(c *inbox.Config) (message.Ha
 			if err != nil {
 				return err
 			}
-			defer on.Close()
+			defer func() { _ = on.Close() }()
 			newRouter = func(string, *inbox.Inbox, router.Config) (*router.Router, error) { return router.NewOn(on, box, c) }
 		}
 		svc, err := newRouter(w.Broker, box, c)

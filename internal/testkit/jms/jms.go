@@ -75,7 +75,7 @@ type Client struct {
 func New(t testing.TB, openWireURL string) *Client {
 	t.Helper()
 	if err := installed(); err != nil {
-		testkit.Missing(t, "no JMS client: %v: install the packages activemq and default-jdk-headless", err)
+		testkit.Missingf(t, "no JMS client: %v: install the packages activemq and default-jdk-headless", err)
 	}
 	broker, err := url.Parse(openWireURL)
 	if err != nil {

@@ -124,7 +124,7 @@ func (j *jvm) call(r request) ([]wireMessage, error) {
 	j.last++
 	r.ID = j.last
 	j.waiting[r.ID] = mine
-	err := j.requests.Encode(r)
+	err := j.requests.Encode(r) //nolint:musttag // Client.java uses the names of the fields
 	j.mu.Unlock()
 
 	for err == nil {
@@ -147,7 +147,7 @@ func (j *jvm) call(r request) ([]wireMessage, error) {
 // read hands the next answer to its caller.
 func (j *jvm) read() error {
 	var a answer
-	if err := j.answers.Decode(&a); err != nil {
+	if err := j.answers.Decode(&a); err != nil { //nolint:musttag // Client.java uses the names of the fields
 		if a.ID == 0 {
 			return fmt.Errorf("read from the JVM: %w", err)
 		}

@@ -49,12 +49,12 @@ func (v value) MarshalJSON() ([]byte, error) {
 			return nil, fmt.Errorf("a %T has no Java type", x)
 		}
 	}
-	return json.Marshal(typed)
+	return json.Marshal(typed) //nolint:musttag // Client.java uses the names of the fields
 }
 
 func (v *value) UnmarshalJSON(data []byte) (err error) {
 	var typed typedValue
-	if err := json.Unmarshal(data, &typed); err != nil {
+	if err := json.Unmarshal(data, &typed); err != nil { //nolint:musttag // Client.java uses the names of the fields
 		return err
 	}
 	v.any, err = typed.decode()
