@@ -169,7 +169,9 @@ func TestLetterOfTheBrokerHasTheKeyOfItsConsumer(t *testing.T) {
 		t.Errorf("the letter has the key %q", l.Key)
 	}
 
-	_, err := r.Letters().Redrive(t.Context(), r.broker.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}, AcceptUnknown: true})
+	_, err := r.Letters().Redrive(t.Context(), r.broker.ToQueues(), dlq.RedriveConfig{
+		Filter: dlq.Filter{All: true}, AcceptUnknown: true, Note: dlq.Note{Who: "test", Why: "it never ran"},
+	})
 	testkit.Must(t, err)
 	r.settled("1", inbox.Processed)
 }
