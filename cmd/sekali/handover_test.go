@@ -2,12 +2,20 @@ package main
 
 import (
 	"context"
+	"errors"
+	"io"
+	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestAServiceSendsTheRedrivesOfItsBroker(t *testing.T) {
@@ -144,4 +152,65 @@ func TestLettersOfSeveralServicesAreRedrivenSeparately(t *testing.T) {
 	d.call("dlq", "redrive", "--queue", "mail", "--why", "fixed").wants(exitDone, "1 sent")
 	mail.hasHandled(1)
 	stock.hasHandled(0)
+}
+
+func TestAHandOverNeedsNoRecordOfTheBrokerInTheRegistry(t *testing.T) {
+	t.Parallel()
+	r := newBranch(newShop(t, places[0]), &memory{name: "nats"}, "stock", 1)
+	r.exec("ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
+	r.fixed.Store(true)
+	r.call("dlq", "redrive", "1", "--why", "fixed").wants(exitDone, "1 sent")
+	r.hasHandled(1)
+}
+
+func TestAServiceSendsTheLetterOfAResolvedCall(t *testing.T) {
+	t.Parallel()
+	r := &branch{shop: newShop(t, places[0]), broker: &memory{name: "nats"}, service: "stock"}
+	r.topic.Name = "stock"
+	book := service.Topic[string]{Name: "book"}
+	r.more = func(app *service.App) {
+		service.HandleCall(app, book, service.Topic[any]{}, func(context.Context, string) (any, error) {
+			if !r.fixed.Load() {
+				return nil, io.ErrUnexpectedEOF
+			}
+			r.handled.Add(1)
+			return nil, nil
+		}, calls.Config{Timeout: 500 * time.Millisecond}, service.Options{})
+	}
+	r.start()
+	testkit.Must(t, r.app.InTx(t.Context(), func(ctx context.Context) error { return book.Publish(ctx, r.app, "a") }))
+	r.until("it is dead", func() bool { return r.count(dlq.Waiting) == 1 })
+
+	r.fixed.Store(true)
+	r.call("calls", "resolve", "1", "--not-made", "--why", "the courier found nothing").wants(exitDone, "Resolved call", "1 sent")
+	r.hasHandled(1)
+}
+
+func TestANumberIsSkippedOnAnotherBroker(t *testing.T) {
+	t.Parallel()
+	r := &branch{shop: newShop(t, places[0]), broker: &memory{name: "nats"}, service: "stock"}
+	r.topic.Name = "stock"
+	steps := service.Topic[string]{Name: "steps", Group: func(string) string { return "g" }}
+	r.more = func(app *service.App) {
+		service.Handle(app, steps, func(_ context.Context, step string) error {
+			if step == "first" {
+				return inbox.Permanent(errors.New("no such item"))
+			}
+			r.handled.Add(1)
+			return nil
+		}, service.Options{Order: &order.Config{}})
+	}
+	r.start()
+	testkit.Must(t, r.app.InTx(t.Context(), func(ctx context.Context) error {
+		return errors.Join(steps.Publish(ctx, r.app, "first"), steps.Publish(ctx, r.app, "second"))
+	}))
+	r.until("the second one waits", func() bool {
+		return r.count(dlq.Waiting) == 1 && strings.Contains(r.call("order", "list", "--json").out, `"g"`)
+	})
+
+	skip := []string{"order", "skip", "steps", "g", "1", "--why", "given up"}
+	r.call(skip...).wants(exitFailed, "is dead letter 1")
+	r.call("dlq", "discard", "1", "-y", "--why", "given up").wants(exitLeft, "sekali order skip")
+	r.call(append(skip, "-y")...).wants(exitDone, `were not looked at for 1 queue of broker "nats"`)
+	r.hasHandled(1)
 }

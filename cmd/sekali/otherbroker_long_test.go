@@ -3,6 +3,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -22,6 +24,21 @@ func TestAnotherInstanceContinuesTheRedriveOfOneThatDied(t *testing.T) {
 		receive(t, "the command ends", ended).wants(exitDone, "done, looked at 3 letters", "3 sent")
 		r.hasHandled(3)
 	})
+}
+
+// This takes the 30 seconds for which a run repeats what nobody confirms.
+func TestARedriveThatIsNotConfirmedIsNotDone(t *testing.T) {
+	t.Parallel()
+	b := &memory{name: "nats"}
+	r := newBranch(newShop(t, places[0]), b, "stock", 3)
+	r.fixed.Store(true)
+	b.answer.Store(new(func(context.Context) error { return errors.New("no route to host") }))
+	r.call("dlq", "redrive", "--queue", "stock", "--why", "fixed").
+		wants(exitLeft, "paused", "3 unconfirmed", "no route to host", "--resume")
+
+	b.answer.Store(nil)
+	r.call("dlq", "redrive", "--resume", r.lastRun()).wants(exitDone, "3 sent")
+	r.hasHandled(3)
 }
 
 func TestTheCLIWorksOnAnActiveMQThatCannotCount(t *testing.T) {

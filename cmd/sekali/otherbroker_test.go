@@ -127,6 +127,7 @@ type branch struct {
 	service string
 	topic   service.Topic[string]
 	logger  *slog.Logger
+	more    func(*service.App) // adds handlers
 	app     *service.App
 	pool    *sql.DB
 	stop    func() // the last instance
@@ -177,6 +178,9 @@ func (r *branch) start() {
 		r.handled.Add(1)
 		return nil
 	}, service.Options{})
+	if r.more != nil {
+		r.more(app)
+	}
 
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
