@@ -25,8 +25,8 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// broker is a rig with a virtual host, services in it, and a collector.
-type broker struct {
+// brokerRig is a rig with a virtual host, services in it, and a collector.
+type brokerRig struct {
 	*rig
 
 	url  string
@@ -39,9 +39,9 @@ type broker struct {
 	broken  atomic.Bool
 }
 
-func newBroker(t *testing.T, c dlq.Config) *broker {
+func newBroker(t *testing.T, c dlq.Config) *brokerRig {
 	t.Helper()
-	b := &broker{rig: newRig(t, databases[3], c), url: testkit.NewVirtualHost(t), effects: map[string]int{}}
+	b := &brokerRig{rig: newRig(t, databases[3], c), url: testkit.NewVirtualHost(t), effects: map[string]int{}}
 	b.raw = testkit.Channel(t, b.url)
 	var err error
 	b.conn, err = rabbit.NewConnection(b.url, rabbit.ConnectionConfig{})
@@ -54,7 +54,7 @@ func newBroker(t *testing.T, c dlq.Config) *broker {
 }
 
 // handle is the handler of all services. It counts effects by queue and body.
-func (b *broker) handle(ctx context.Context, body []byte) error {
+func (b *brokerRig) handle(ctx context.Context, body []byte) error {
 	if b.broken.Load() {
 		return inbox.Permanent(errors.New("no stock"))
 	}
@@ -68,14 +68,14 @@ func (b *broker) handle(ctx context.Context, body []byte) error {
 	return nil
 }
 
-func (b *broker) effect(name string) int {
+func (b *brokerRig) effect(name string) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.effects[name]
 }
 
 // serve runs a service on a queue. The service declares the queue and its DLQ.
-func (b *broker) serve(queue string) {
+func (b *brokerRig) serve(queue string) {
 	b.Helper()
 	svc, err := router.New(b.url, b.box, router.Config{
 		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Concurrency: 2, CloseTimeout: patience / 2,
@@ -87,7 +87,7 @@ func (b *broker) serve(queue string) {
 }
 
 // gather runs a collector on the dead letter queues of queues.
-func (b *broker) gather(queues ...string) {
+func (b *brokerRig) gather(queues ...string) {
 	b.Helper()
 	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{CloseTimeout: 2 * time.Second, Concurrency: 8})
 	b.must(err)
@@ -100,7 +100,7 @@ func (b *broker) gather(queues ...string) {
 	b.Cleanup(func() { _ = sub.Close() })
 }
 
-func (b *broker) run(run func(context.Context) error, running <-chan struct{}) {
+func (b *brokerRig) run(run func(context.Context) error, running <-chan struct{}) {
 	b.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -115,27 +115,27 @@ func (b *broker) run(run func(context.Context) error, running <-chan struct{}) {
 	}
 }
 
-func (b *broker) publish(exchange, key string, p amqp.Publishing) {
+func (b *brokerRig) publish(exchange, key string, p amqp.Publishing) {
 	b.Helper()
 	p.DeliveryMode = amqp.Persistent
 	b.must(b.raw.PublishWithContext(b.Context(), exchange, key, false, false, p))
 }
 
-func (b *broker) eventually(what string, f func() bool) {
+func (b *brokerRig) eventually(what string, f func() bool) {
 	b.Helper()
 	if !testkit.Poll(patience, f) {
 		b.Fatalf("did not happen in %s: %s\n%s", patience, what, b.log)
 	}
 }
 
-func (b *broker) ready(name string) int {
+func (b *brokerRig) ready(name string) int {
 	b.Helper()
 	q, err := b.raw.QueueDeclarePassive(name, true, false, false, false, nil)
 	b.must(err)
 	return q.Messages
 }
 
-func (b *broker) send(c dlq.RedriveConfig) dlq.Run {
+func (b *brokerRig) send(c dlq.RedriveConfig) dlq.Run {
 	b.Helper()
 	run, err := b.letters.Redrive(b.Context(), b.pub.ToQueues(), c)
 	b.must(err)
@@ -304,7 +304,7 @@ func TestOnlyItsConsumerUsesAGivenKey(t *testing.T) {
 }
 
 // loop runs a plain consume loop on a queue.
-func (b *broker) loop(queue string) {
+func (b *brokerRig) loop(queue string) {
 	b.Helper()
 	for _, q := range []string{queue, rabbit.DeadLetterQueue(queue)} {
 		_, err := b.raw.QueueDeclare(q, true, false, false, false, amqp.Table{"x-queue-type": "quorum"})

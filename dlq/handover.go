@@ -1,6 +1,6 @@
 package dlq
 
-// A run that is handed over to a service begins like one whose process died: it is Running, and its leases have ended.
+// A run that is delegated to a service begins like one whose process died: it is Running, and its leases have ended.
 // Their owner names the job, so that an instance takes only the kinds of runs that it knows.
 
 import (
@@ -19,13 +19,13 @@ import (
 )
 
 const (
-	// redriveJob begins the owner of each lease of a redrive that was handed over. Alone, it means that nobody has it.
+	// redriveJob begins the owner of each lease of a redrive that was delegated. Alone, it means that no instance has it.
 	redriveJob = "redrive:"
 	// serveEvery is how often an instance looks for runs.
 	serveEvery = time.Second
-	// handedLease is short, because nobody is there to resume the run. The instance renews it in the background.
-	handedLease = 10 * time.Second
-	// followEvery is how often the process that handed a run over reads its progress.
+	// delegatedLease is short, because no operator is there to resume the run. The instance renews it in the background.
+	delegatedLease = 10 * time.Second
+	// followEvery is how often the process that delegated a run reads its progress.
 	followEvery = 200 * time.Millisecond
 )
 
@@ -83,13 +83,13 @@ func (l *Letters) offered(ctx context.Context, queues []string) (runs []string, 
 
 var errForeign = errors.New("the run is for another broker or service")
 
-// take makes r the runner of a run that was handed over. The error is ErrBusy if another process was faster.
+// take makes r the runner of a run that was delegated. The error is ErrBusy if another process was faster.
 func (r *runner) take(ctx context.Context, id string, queues []string) error {
 	l, pub := r.l, r.pub
 
 	return l.write(ctx, func(q *tx) error {
 		runs := q.runs(" WHERE id = ? FOR UPDATE", id)
-		if len(runs) == 0 || runs[0].run.State != Running || !runs[0].run.HandedOver {
+		if len(runs) == 0 || runs[0].run.State != Running || !runs[0].run.Delegated {
 			return ErrBusy
 		}
 
@@ -132,8 +132,8 @@ func (r *runner) lease() time.Duration {
 	switch {
 	case r.owner == redriveJob:
 		return 0
-	case r.run.HandedOver:
-		return min(r.config.Lease, handedLease)
+	case r.run.Delegated:
+		return min(r.config.Lease, delegatedLease)
 	}
 
 	return r.config.Lease
@@ -144,7 +144,7 @@ func (r *runner) offer(q *tx) {
 	q.Exec("UPDATE sekali_run_leases SET owner = ?, until = now() WHERE run_id = ?", redriveJob, r.run.ID)
 }
 
-// follow reports the progress of a run that was handed over, and returns what its runner would.
+// follow reports the progress of a run that was delegated, and returns what its runner would.
 func (r *runner) follow(ctx context.Context, wait time.Duration) (Run, error) {
 	for attended, took := time.Now(), time.Duration(0); r.run.State == Running; {
 		if r.config.Progress != nil {

@@ -161,15 +161,15 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 func (r *runner) use(pub middleware.Confirmed) {
 	_, toService := pub.(port.Service)
 	r.pub, r.owner = pub, rand.Text()
-	r.run.Broker, r.run.HandedOver = cmp.Or(port.BrokerOf(pub), r.run.Broker), toService && len(r.run.Queues) > 0
-	if r.run.HandedOver {
+	r.run.Broker, r.run.Delegated = cmp.Or(port.BrokerOf(pub), r.run.Broker), toService && len(r.run.Queues) > 0
+	if r.run.Delegated {
 		r.owner = redriveJob
 	}
 }
 
 // finish works on the run, or follows the service that does.
 func (r *runner) finish(ctx context.Context) (Run, error) {
-	if service, ok := r.pub.(port.Service); ok && r.run.HandedOver {
+	if service, ok := r.pub.(port.Service); ok && r.run.Delegated {
 		return r.follow(ctx, service.Wait)
 	}
 	return r.drive(ctx)
@@ -230,9 +230,9 @@ func (l *Letters) Resume(ctx context.Context, pub middleware.Confirmed, id strin
 		if host, now := r.config.Filter.VirtualHost, virtualHost(pub); host != "" && now != "" && host != now {
 			return fmt.Errorf("it sends to virtual host %q, and this publisher to %q: connect to the first one", host, now)
 		}
-		attended := r.run.HandedOver && r.run.State == Running && !r.run.Stale
+		attended := r.run.Delegated && r.run.State == Running && !r.run.Stale
 		r.l = l
-		if r.use(pub); attended && r.run.HandedOver && c.Rate == 0 && !c.KeepGoing {
+		if r.use(pub); attended && r.run.Delegated && c.Rate == 0 && !c.KeepGoing {
 			return nil // there is nothing to do but to follow it
 		}
 		r.config.KeepGoing, r.config.Rate = r.config.KeepGoing || c.KeepGoing, cmp.Or(c.Rate, r.config.Rate)

@@ -336,7 +336,7 @@ func (r *runner) end(ctx context.Context, cause error) error {
 	if errors.Is(ctx.Err(), context.Canceled) && (errors.Is(cause, context.Canceled) || errors.Is(cause, context.Cause(ctx))) {
 		r.run.Reason = clean(context.Cause(ctx).Error(), maxText) // wherever it was interrupted
 	}
-	passOn := r.run.HandedOver && cause != nil && ctx.Err() != nil && !errors.Is(cause, ErrPaused) // the instance stops
+	passOn := r.run.Delegated && cause != nil && ctx.Err() != nil && !errors.Is(cause, ErrPaused) // the instance stops
 	if passOn {
 		r.run.State, r.run.Reason = Running, ""
 	}

@@ -115,7 +115,7 @@ func (l *Letters) Cancel(ctx context.Context, id string, n Note) (run Run, err e
 var errLostQueues = errors.New("another process has taken over the queues of this run")
 
 // reserve takes the queues of the run for this process. A process that died loses them when its
-// lease ends. A run that was handed over keeps them, because it continues by itself.
+// lease ends. A run that was delegated keeps them, because it continues by itself.
 func (r *runner) reserve(q *tx) error {
 	if len(r.run.Queues) == 0 {
 		return nil
@@ -188,8 +188,8 @@ type Run struct {
 	Stale bool `json:"stale,omitempty"`
 	// Broker names that of its queues, if it is a broker.Broker other than RabbitMQ.
 	Broker string `json:"broker,omitempty"`
-	// HandedOver: a service sends it, see Letters.Serve. If it is Stale, it waits for an instance.
-	HandedOver bool `json:"handed_over,omitempty"`
+	// Delegated: a service sends it, see Letters.Serve. If it is Stale, it waits for an instance.
+	Delegated bool `json:"delegated,omitempty"`
 	// Who began it, and Why.
 	Who string `json:"who,omitempty"`
 	Why string `json:"why,omitempty"`

@@ -192,7 +192,7 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 			q.Exec("UPDATE sekali_dead_letters SET state = ?, redrives = redrives + 1, changed_at = now() WHERE id IN ?", Sent, confirmed)
 		}
 		q.log(events...)
-		if lost != nil { // the row of the run belongs to whoever has paused or taken it
+		if lost != nil { // the row of the run belongs to the process that has paused or taken it
 			return nil
 		}
 		return r.save(q)

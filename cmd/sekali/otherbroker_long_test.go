@@ -26,7 +26,7 @@ func TestAnotherInstanceContinuesTheRedriveOfOneThatDied(t *testing.T) {
 	})
 }
 
-// This takes the 30 seconds for which a run repeats what nobody confirms.
+// This takes the 30 seconds for which a run repeats unconfirmed letters.
 func TestARedriveThatIsNotConfirmedIsNotDone(t *testing.T) {
 	t.Parallel()
 	b := &memory{name: "nats"}

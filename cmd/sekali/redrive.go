@@ -349,7 +349,7 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 		return leftf("interrupted before anything was sent")
 	case run.ID == "":
 		return l.explain(err)
-	case run.HandedOver && run.State == dlq.Running:
+	case run.Delegated && run.State == dlq.Running:
 		return a.unattended(l, run, err)
 	case !expected:
 		a.stderr.Linef("sekali: run %s stopped; to continue: sekali dlq redrive --resume %s", run.ID, run.ID)

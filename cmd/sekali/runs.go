@@ -172,7 +172,7 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 				{run.Other, "parked, discarded, deleted or sent by another run since", ""},
 			})
 		}
-		if run.Stale && run.HandedOver {
+		if run.Stale && run.Delegated {
 			a.out.Linef("\nTo continue: start its service. To end it: sekali dlq redrive --cancel %s --why ...", run.ID)
 		} else if run.State == dlq.Paused || run.Stale {
 			a.out.Linef("\nTo continue: sekali dlq redrive --resume %s", run.ID)
@@ -184,9 +184,9 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 // state of a run, with the reason.
 func state(r dlq.Run) string {
 	switch {
-	case r.Stale && r.HandedOver:
+	case r.Stale && r.Delegated:
 		return string(r.State) + " (it waits for an instance of its service)"
-	case r.State == dlq.Running && r.HandedOver:
+	case r.State == dlq.Running && r.Delegated:
 		return string(r.State) + " (its service sends it)"
 	case r.Stale:
 		return string(r.State) + " (its process is gone)"

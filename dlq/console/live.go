@@ -50,11 +50,11 @@ type progress struct {
 
 // Quiet reports that its process may have ended.
 func (p *progress) Quiet() bool {
-	return p.State == dlq.Running && !p.Stale && !p.HandedOver && p.Silent > 10*time.Second
+	return p.State == dlq.Running && !p.Stale && !p.Delegated && p.Silent > 10*time.Second
 }
 
 // Abandoned reports that its process is gone, and that no other continues it by itself.
-func (p *progress) Abandoned() bool { return p.Stale && !p.HandedOver }
+func (p *progress) Abandoned() bool { return p.Stale && !p.Delegated }
 
 // Cause returns why it paused.
 func (p *progress) Cause() string {
