@@ -50,13 +50,15 @@ func ExamplePrivateName() {
 	_ = withDepths // for service.OpenOn
 }
 
+// Your test has these.
+var (
+	startServer func(t *testing.T) (address string, stop, start func())
+	connect     func(t *testing.T, address, service string) broker.Broker // calls pubsub.New
+)
+
 // Check that your Pub/Sub loses nothing with its settings.
 func Example_conformance() {
-	var (
-		t           *testing.T // of your test
-		startServer func(t *testing.T) (address string, stop, start func())
-		connect     func(t *testing.T, address, service string) broker.Broker // calls pubsub.New
-	)
+	var t *testing.T // of your test
 
 	c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: time.Second}
 	if c.Address == "" {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
-	wnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
+	wmnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/nats-io/nats.go"
 
@@ -41,8 +41,8 @@ func open(address, service string, ackWait time.Duration) (broker.Broker, error)
 		return nil, fmt.Errorf("open NATS: %w", err)
 	}
 	js, jsErr := conn.JetStream()
-	publisher, err := wnats.NewPublisherWithNatsConn(conn, wnats.PublisherPublishConfig{
-		Marshaler: &wnats.NATSMarshaler{}, SubjectCalculator: wnats.DefaultSubjectCalculator,
+	publisher, err := wmnats.NewPublisherWithNatsConn(conn, wmnats.PublisherPublishConfig{
+		Marshaler: &wmnats.NATSMarshaler{}, SubjectCalculator: wmnats.DefaultSubjectCalculator,
 	}, logger)
 	if err := cmp.Or(jsErr, err); err != nil {
 		conn.Close()
@@ -55,10 +55,10 @@ func open(address, service string, ackWait time.Duration) (broker.Broker, error)
 			return nil, err
 		}
 
-		return wnats.NewSubscriber(wnats.SubscriberConfig{
+		return wmnats.NewSubscriber(wmnats.SubscriberConfig{
 			URL: address, NatsOptions: options, Unmarshaler: unmarshaler{},
 			QueueGroupPrefix: s.Group, SubscribersCount: min(s.Concurrency, 32), AckWaitTimeout: ackWait,
-			JetStream: wnats.JetStreamConfig{DurablePrefix: s.Group, SubscribeOptions: []nats.SubOpt{
+			JetStream: wmnats.JetStreamConfig{DurablePrefix: s.Group, SubscribeOptions: []nats.SubOpt{
 				nats.Bind(stream, s.Group),
 				nats.ManualAck(), // by default, the client also acks a message that Watermill has given up
 			}},
@@ -124,9 +124,9 @@ func createConsumer(js nats.JetStreamContext, s pubsub.Subscription, ackWait tim
 type unmarshaler struct{}
 
 func (unmarshaler) Unmarshal(m *nats.Msg) (*message.Message, error) {
-	msg := message.NewMessage(cmp.Or(m.Header.Get(wnats.WatermillUUIDHdr), m.Header.Get(nats.MsgIdHdr)), m.Data)
+	msg := message.NewMessage(cmp.Or(m.Header.Get(wmnats.WatermillUUIDHdr), m.Header.Get(nats.MsgIdHdr)), m.Data)
 	for name, values := range m.Header {
-		if name != wnats.WatermillUUIDHdr {
+		if name != wmnats.WatermillUUIDHdr {
 			msg.Metadata[name] = strings.Join(values, ", ")
 		}
 	}

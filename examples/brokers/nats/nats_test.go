@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	wnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
+	wmnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/nats-io/nats.go"
 
@@ -22,7 +22,9 @@ import (
 
 const ackWait = 3 * time.Second
 
-func openQuick(address, service string) (broker.Broker, error) { return open(address, service, ackWait) }
+func openQuick(address, service string) (broker.Broker, error) {
+	return open(address, service, ackWait)
+}
 
 func start(t *testing.T) (*servers.NATS, func(*testing.T, string) broker.Broker) {
 	t.Parallel()
@@ -79,8 +81,8 @@ func (b tracking) ToQueues() broker.Publisher { return b.copies.ToQueues() }
 
 func TestTrackMsgIdDropsNoCopy(t *testing.T) {
 	server, open := start(t)
-	publisher, err := wnats.NewPublisher(wnats.PublisherConfig{
-		URL: server.Address(), JetStream: wnats.JetStreamConfig{TrackMsgId: true, AutoProvision: true},
+	publisher, err := wmnats.NewPublisher(wmnats.PublisherConfig{
+		URL: server.Address(), JetStream: wmnats.JetStreamConfig{TrackMsgId: true, AutoProvision: true},
 	}, nil)
 	testkit.Must(t, err)
 	copies, err := pubsub.New(publisher, func(pubsub.Subscription) (message.Subscriber, error) { panic("unused") },

@@ -1,3 +1,5 @@
+//go:build long
+
 package postgres
 
 import (
@@ -26,7 +28,7 @@ func TestRecipe(t *testing.T) {
 	t.Run("Conformance", func(t *testing.T) {
 		brokertest.Run(t, recipetest.Opener(address, func(address, service string) (broker.Broker, error) {
 			return open(address, service, c.AckTimeout)
-		}), testkit.Size(brokertest.Config{}, c))
+		}), c)
 	})
 
 	open := recipetest.Opener(address, Open)
