@@ -7,6 +7,7 @@ import (
 	"net/netip"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Kafka is franz-go's fake, which speaks Kafka's protocol. Its methods are for one goroutine at a time.
@@ -37,8 +38,20 @@ func (k *Kafka) Start() error {
 		return fmt.Errorf("start the Kafka fake: %w", err)
 	}
 	k.Cluster, k.port = cluster, int(netip.MustParseAddrPort(cluster.ListenAddrs()[0]).Port())
+	cluster.ControlKey(int16(kmsg.JoinGroup), shortenRebalance)
 
 	return nil
+}
+
+// shortenRebalance ends a rebalance before any session does. Unlike Kafka, the fake lets the session of a waiting member
+// expire without an answer, and restarts the rebalance's timer at each join. After a kill, the members that time out and
+// join again would prolong it forever.
+func shortenRebalance(r kmsg.Request) (_ kmsg.Response, _ error, answered bool) {
+	if join, ok := r.(*kmsg.JoinGroupRequest); ok {
+		join.RebalanceTimeoutMillis = min(join.RebalanceTimeoutMillis, join.SessionTimeoutMillis/2)
+	}
+
+	return nil, nil, false
 }
 
 // Stop shuts the broker down, if it runs.
