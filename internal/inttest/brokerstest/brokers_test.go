@@ -3,6 +3,7 @@
 package brokerstest
 
 import (
+	"log/slog"
 	"sync"
 	"testing"
 
@@ -55,19 +56,29 @@ var recipes = map[string]func(address, service string) (broker.Broker, error){
 	"kafka": kafka.Open, "nats": nats.Open, "watermill-sql": postgres.Open,
 }
 
-// eachBroker runs a test on one broker after the other. Without pubSub, ActiveMQ's topics are plain queues.
-func eachBroker(t *testing.T, pubSub bool, test func(t *testing.T, s *server, cli string)) {
-	cli := buildCLI(t)
-	for _, row := range []struct {
-		name  string
-		start func(t *testing.T) *server
-	}{
-		{"activemq", func(t *testing.T) *server { return startActiveMQ(t, pubSub) }},
+// kind is a broker that the tests run on.
+type kind struct {
+	name  string
+	start func(t *testing.T) *server
+}
+
+var (
+	activeMQQueues = kind{"activemq-queues", func(t *testing.T) *server { return startActiveMQ(t, false) }}
+
+	// pubSubs give each service every event of a topic.
+	pubSubs = []kind{
+		{"activemq-topics", func(t *testing.T) *server { return startActiveMQ(t, true) }},
 		{"nats", startNATS},
 		{"watermill-sql", startPostgres},
 		{"kafka", startKafka},
 		{"rabbitmq", startRabbitMQ},
-	} {
+	}
+)
+
+// eachBroker runs a test on one broker after the other.
+func eachBroker(t *testing.T, kinds []kind, test func(t *testing.T, s *server, cli string)) {
+	cli := buildCLI(t)
+	for _, row := range kinds {
 		t.Run(row.name, func(t *testing.T) {
 			s := row.start(t)
 			s.name = row.name
@@ -87,7 +98,7 @@ func startActiveMQ(t *testing.T, pubSub bool) *server {
 	return &server{
 		address: private.URL(), pubSub: pubSub, flags: []string{"--broker", private.URL()}, down: private.Kill, up: private.Start,
 		connect: func(url, service string) (broker.Broker, error) {
-			return activemq.New(url, activemq.Config{Service: service, PubSub: pubSub})
+			return activemq.New(url, activemq.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
 		},
 		foreign: func(t *testing.T, topic string, msgs []*message.Message) {
 			all := make([]jms.Message, len(msgs))
@@ -124,7 +135,6 @@ func startKafka(t *testing.T) *server {
 
 	var generations sync.Map // by group
 	k.Cluster.ControlKey(int16(kmsg.SyncGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		k.Cluster.KeepControl()
 		request := r.(*kmsg.SyncGroupRequest)
 		generations.Store(request.Group, int(request.Generation))
 		return nil, nil, false
@@ -142,7 +152,7 @@ func startRabbitMQ(t *testing.T) *server {
 	return &server{
 		address: private.URL(), pubSub: true, flags: []string{"--amqp", private.URL()}, down: private.Kill, up: private.Start,
 		connect: func(url, service string) (broker.Broker, error) {
-			conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
+			conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: slog.New(slog.DiscardHandler)})
 			if err != nil {
 				return nil, err
 			}

@@ -26,7 +26,7 @@ type shop struct {
 }
 
 func TestAllOfServiceWorks(t *testing.T) {
-	eachBroker(t, true, func(t *testing.T, server *server, cli string) {
+	eachBroker(t, pubSubs, func(t *testing.T, server *server, cli string) {
 		s := &shop{rig: newRig(t, server, cli, "shop", retryDelay), audit: newRig(t, server, cli, "audit", retryDelay)}
 		s.instance = s.start()
 
@@ -47,11 +47,13 @@ func TestAllOfServiceWorks(t *testing.T) {
 			{"a paused consumer loses nothing", s.pause},
 			{"a shutdown waits for a running handler", s.shutdown},
 		} {
-			t.Run(feature.name, func(t *testing.T) {
+			passed := t.Run(feature.name, func(t *testing.T) {
 				s.failIn(t)
 				feature.test()
 			})
-			s.failIn(t)
+			if s.failIn(t); !passed {
+				return // each feature leaves the service as the next one needs it
+			}
 		}
 
 		for _, r := range []*rig{s.rig, s.audit} {
@@ -65,6 +67,10 @@ func TestAllOfServiceWorks(t *testing.T) {
 					}
 				}
 			}
+		}
+
+		if server.flags != nil {
+			s.statusOfOutage()
 		}
 	})
 }

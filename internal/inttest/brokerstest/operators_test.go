@@ -19,8 +19,9 @@ func (s *shop) status(topic string) (row, int) {
 	queue := s.queue(topic)
 	out, status := s.sekali("status")
 	for line := range strings.Lines(out) {
-		if f := strings.Fields(line); len(f) == 5 && f[0] == queue {
-			return row{f[1], f[2], f[3], f[4], out}, status
+		if f := strings.Fields(line); len(f) >= 5 && f[0] == queue {
+			f = f[len(f)-4:] // the name of the broker may follow that of the queue
+			return row{f[0], f[1], f[2], f[3], out}, status
 		}
 	}
 	s.t.Fatalf("sekali status has no line for %s:\n%s", queue, out)
@@ -28,9 +29,26 @@ func (s *shop) status(topic string) (row, int) {
 	return row{}, 0
 }
 
+// dead is how status shows n collected letters. Without the broker, it cannot know whether there are more.
+func (s *shop) dead(n int) string {
+	if s.server.flags == nil {
+		return fmt.Sprint(n, "+?")
+	}
+
+	return strconv.Itoa(n)
+}
+
+// statusOfOutage stops the broker for good.
+func (s *shop) statusOfOutage() {
+	s.server.down()
+	if r, status := s.status(jobs.Name); status != 1 || r.waiting != "?" {
+		s.t.Errorf("sekali status exits with status %d while the broker is down:\n%s", status, r.text)
+	}
+}
+
 func (s *shop) healthy() {
 	s.t.Helper()
-	if r, status := s.status(jobs.Name); status != 0 || r.state != "running" || r.dead != "0" {
+	if r, status := s.status(jobs.Name); status != 0 || r.state != "running" || r.dead != s.dead(0) {
 		s.t.Errorf("sekali status exits with status %d for a healthy service:\n%s", status, r.text)
 	}
 }
@@ -42,7 +60,7 @@ func (s *shop) console() {
 	s.until("the letter is collected", func() bool { return s.count("sekali_dead_letters") == 1 })
 	id := strconv.Itoa(testkit.Count(s.t, s.db, "SELECT id FROM sekali_dead_letters"))
 
-	if r, status := s.status(jobs.Name); status != 3 || r.dead != "1" {
+	if r, status := s.status(jobs.Name); status != 3 || r.dead != s.dead(1) {
 		s.t.Errorf("sekali status exits with status %d for one dead letter:\n%s", status, r.text)
 	}
 	testkit.Says(s.t, s.must(0, "dlq", "show", id), queue, "broken", "the warehouse is closed")
@@ -95,7 +113,7 @@ func (s *shop) pause() {
 		s.until("the probe is handled or held", func() bool { return paused() || s.effects(jobs.Name)[id] > 0 })
 	}
 
-	const backlog = 40 // more than the process takes ahead
+	const backlog, held = 40, 10
 	before := len(ids)
 	for range backlog {
 		send()
@@ -104,15 +122,18 @@ func (s *shop) pause() {
 	s.expect(0, "effects WHERE id = ANY (string_to_array($1, ','))", strings.Join(ids[before:], ","))
 
 	r, status := s.status(jobs.Name)
-	waiting, err := strconv.Atoi(r.waiting)
-	if counted := err == nil && 0 < waiting && waiting <= len(ids)-s.count("effects WHERE handler = 'jobs' AND id LIKE 'paused%'"); status != 3 ||
-		r.state != "paused" || !counted && (r.waiting != "?" || s.server.flags != nil) {
+	truthful := r.waiting == "?"
+	if s.server.flags != nil { // RabbitMQ leaves out what the process holds
+		waiting, _ := strconv.Atoi(r.waiting)
+		truthful = backlog-held <= waiting && waiting <= len(ids)
+	}
+	if status != 3 || r.state != "paused" || !truthful {
 		s.t.Errorf("sekali status exits with status %d for a paused consumer with at least %d messages:\n%s", status, backlog, r.text)
 	}
 	s.t.Logf("status shows %s waiting and %s retrying", r.waiting, r.retrying)
-	if page := s.get("/sekali/"); strings.Count(page, `data-label="Waiting">0<`) == strings.Count(page, `data-label="Retrying"`) &&
-		strings.Contains(page, `data-label="Waiting"`) {
-		s.t.Error("the console shows no waiting message")
+	const cell = `data-label="Waiting">`
+	if page := s.get("/sekali/"); strings.Contains(page, cell) && strings.Count(page, cell+"0<") == strings.Count(page, cell) {
+		s.t.Error("the console shows that no message waits")
 	}
 
 	s.must(0, "resume", queue, "--why", "repaired")

@@ -5,7 +5,6 @@ package brokerstest
 import (
 	"fmt"
 	"math/rand/v2"
-	"os/exec"
 	"regexp"
 	"slices"
 	"testing"
@@ -35,7 +34,7 @@ type storm struct {
 }
 
 func TestStormLosesAndDoublesNothing(t *testing.T) {
-	eachBroker(t, false, func(t *testing.T, server *server, cli string) {
+	eachBroker(t, append([]kind{activeMQQueues}, pubSubs...), func(t *testing.T, server *server, cli string) {
 		s := &storm{rig: newRig(t, server, cli, "storm", 300*time.Millisecond), began: time.Now()}
 		s.start()
 		s.start()
@@ -61,8 +60,8 @@ func TestStormLosesAndDoublesNothing(t *testing.T) {
 		s.step("the backlog")
 
 		testkit.Exec(t, s.db, "INSERT INTO fixed DEFAULT VALUES")
-		s.redrive(jobs.Name, func(*instance) { s.disturb() })
-		s.redrive(changes.Name, func(*instance) { s.replace(s.running()...) })
+		s.redrive(jobs.Name, s.disturb)
+		s.redrive(changes.Name, func() { s.replace(s.running()...) })
 		s.step("the redrives")
 
 		s.settle("all messages have taken effect", func() bool { return s.count("effects") >= 2*messages })
@@ -183,7 +182,7 @@ func (s *storm) settle(what string, reached func() bool) {
 var resumeHint = regexp.MustCompile(`sekali dlq redrive --resume ([\w-]+)`)
 
 // redrive sends the letters of a topic with the CLI, and strikes when the first one is being handled and others wait.
-func (s *storm) redrive(topic string, strike func(*instance)) {
+func (s *storm) redrive(topic string, strike func()) {
 	queue := s.queue(topic)
 	out := new(testkit.Log)
 	cmd := s.command("dlq", "redrive", "--queue", queue, "--rate", "10", "--why", "fixed", "--yes")
@@ -193,21 +192,21 @@ func (s *storm) redrive(topic string, strike func(*instance)) {
 	}
 
 	letters := unsent()
-	caught := s.catch(beforeCommit, func() {
+	s.catch(beforeCommit, func() {
 		testkit.Must(s.t, cmd.Start())
-		testkit.Until(s.t, "the redrive has begun", func() bool { return unsent() < letters || out.Count("sekali: ") > 0 })
+		testkit.Until(s.t, "the redrive has begun", func() bool { return unsent() < letters })
 	})
 	left := unsent()
-	if left == 0 || left == letters {
+	if left == 0 {
 		s.t.Errorf("the fault does not strike during the redrive: %d of %d letters are not sent", left, letters)
 	}
-	strike(caught)
+	strike()
 
 	err := cmd.Wait()
 	s.t.Logf("redrive of %d letters, a fault with %d to go: %s\n%s", letters, left, cmd.ProcessState, tail(out.String()))
 	if hint := resumeHint.FindStringSubmatch(out.String()); err != nil && hint != nil {
 		s.must(0, "dlq", "redrive", "--resume", hint[1])
-	} else if _, failed := err.(*exec.ExitError); failed { //nolint:errorlint // Wait does not wrap it
+	} else if err != nil {
 		s.t.Fatal("the redrive failed, and does not say how to continue")
 	}
 	if n := unsent(); n > 0 {
@@ -221,7 +220,8 @@ func tail(text string) string { return text[max(0, len(text)-600):] }
 // last instance then handles that, and messages that were sent after all others.
 func (s *storm) drain() {
 	idle := func() bool {
-		return s.count("(SELECT FROM sekali_outbox UNION ALL SELECT FROM sekali_outbox_later UNION ALL SELECT FROM sekali_order_held) rows") == 0
+		return s.count(`(SELECT FROM sekali_outbox UNION ALL SELECT FROM sekali_outbox_later
+			UNION ALL SELECT FROM sekali_order_held) rows`) == 0
 	}
 	s.settle("the outbox is empty, and nothing is held", idle)
 	for _, in := range s.running() {
@@ -263,14 +263,17 @@ func (s *storm) check() {
 		len(s.jobs)+len(s.changes), len(s.changes), s.twice, s.flaky+s.broken, s.killed(), s.outage.Seconds(), s.rebalances,
 		duplicates, retries, late, letters, redriven, time.Since(s.began).Seconds(), lost, doubled, misordered)
 
+	failed := slices.ContainsFunc(s.instances, func(in *instance) bool { return !in.alive() && in.cmd.ProcessState.ExitCode() > 0 })
+	open := s.count("sekali_dead_letters WHERE state NOT IN ('sent', 'resolved')") + s.count("sekali_outbox_aside")
 	for what, struck := range map[string]bool{
+		"no instance has ended by itself":                !failed,
 		"a tenth of the messages fails":                  s.flaky+s.broken == messages/10 && len(s.changes) == ordered,
 		"the instances were killed":                      s.killed() >= kills,
 		"the server was restarted or the group changed":  s.outage > 0 || s.rebalances >= 4,
 		"copies were skipped":                            duplicates >= s.twice-s.broken,
 		"each flaky job passed at a delayed retry":       late >= s.flaky && retries >= s.flaky,
 		"each broken job was one letter, and redriven":   letters == s.broken && redriven == s.broken,
-		"no letter is open, and no message is set aside": s.count("sekali_dead_letters WHERE state NOT IN ('sent', 'resolved')")+s.count("sekali_outbox_aside") == 0,
+		"no letter is open, and no message is set aside": open == 0,
 	} {
 		if !struck {
 			s.t.Errorf("it is not true that %s", what)
