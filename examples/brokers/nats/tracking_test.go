@@ -5,7 +5,7 @@ package nats
 import (
 	"testing"
 
-	wnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
+	wmnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
@@ -18,8 +18,8 @@ import (
 // Sekali reads TrackMsgId from a private field, so this test must run after each upgrade of watermill-nats.
 func TestTrackMsgIdDropsOnlyAnExactRepetition(t *testing.T) {
 	server, _ := start(t)
-	publisher, err := wnats.NewPublisher(wnats.PublisherConfig{
-		URL: server.Address(), JetStream: wnats.JetStreamConfig{TrackMsgId: true, AutoProvision: true},
+	publisher, err := wmnats.NewPublisher(wmnats.PublisherConfig{
+		URL: server.Address(), JetStream: wmnats.JetStreamConfig{TrackMsgId: true, AutoProvision: true},
 	}, nil)
 	testkit.Must(t, err)
 	b, err := pubsub.New(publisher, func(pubsub.Subscription) (message.Subscriber, error) { panic("unused") },
