@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"os"
-	"os/signal"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -182,12 +180,8 @@ func ExampleLetters_Retain() {
 
 // A router on another broker than RabbitMQ sends the redrives that the CLI records. Package service does this by itself.
 func ExampleLetters_Serve() {
-	var (
-		letters *dlq.Letters
-		b       broker.Broker
-	)
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-
-	letters.Serve(ctx, b, b.Queue("orders"), b.Queue("payments"))
+	serve := func(ctx context.Context, letters *dlq.Letters, b broker.Broker) {
+		letters.Serve(ctx, b, b.Queue("orders"), b.Queue("payments")) // until ctx ends
+	}
+	_ = serve // call it beside the router's Run
 }

@@ -193,7 +193,7 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 		}
 		q.log(events...)
 		if lost != nil { // the row of the run belongs to the process that has paused or taken it
-			return nil
+			return nil //nolint:nilerr // the letters are committed, and lost is returned below
 		}
 		return r.save(q)
 	})

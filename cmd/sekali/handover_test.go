@@ -20,7 +20,7 @@ import (
 
 func TestAServiceSendsTheRedrivesOfItsBroker(t *testing.T) {
 	t.Parallel()
-	everywhere(t, func(t *testing.T, s *shop) {
+	everywhere(t, func(_ *testing.T, s *shop) {
 		r := newBranch(s, &memory{name: "nats"}, "stock", 12)
 		r.call("dlq", "redrive", "--queue", "stock", "--dry-run").wants(exitDone, "12 would be sent")
 

@@ -120,17 +120,25 @@ func TestTheConsoleOfTheCLIHandsRedrivesOver(t *testing.T) {
 
 	jar, _ := cookiejar.New(nil)
 	client := &http.Client{Jar: jar}
-	shows := func(res *http.Response, err error) string {
+	shows := func(page string, form url.Values) string {
+		method := http.MethodGet
+		if form != nil {
+			method = http.MethodPost
+		}
+		req, err := http.NewRequestWithContext(ctx, method, page, strings.NewReader(form.Encode()))
+		testkit.Must(t, err)
+		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		res, err := client.Do(req)
 		testkit.Must(t, err)
 		defer res.Body.Close()
 		text, _ := io.ReadAll(res.Body)
 		return string(text)
 	}
-	if text := shows(client.Get(link)); !strings.Contains(text, "stock (nats)") || !strings.Contains(text, "</b>+?") {
+	if text := shows(link, nil); !strings.Contains(text, "stock (nats)") || !strings.Contains(text, "</b>+?") {
 		t.Error(text)
 	}
 
-	if text := shows(client.PostForm(base+"send", url.Values{"died-in": {"stock"}, "why": {"fixed"}})); !strings.Contains(text, "data-live") {
+	if text := shows(base+"send", url.Values{"died-in": {"stock"}, "why": {"fixed"}}); !strings.Contains(text, "data-live") {
 		t.Error(text)
 	}
 	r.hasHandled(2)
