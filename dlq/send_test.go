@@ -85,7 +85,9 @@ func TestARunWaitsOutAnOutageWhoseErrorsAreUnknown(t *testing.T) {
 				}
 				return nil
 			}
-			if run := r.redrive(all()); run.Looked != 4 || run.Sent != 4 || run.Unconfirmed != 0 {
+			c := all()
+			c.Lease = 0 // the default, of which half is far more than these tries take
+			if run := r.redrive(c); run.Looked != 4 || run.Sent != 4 || run.Unconfirmed != 0 {
 				t.Errorf("%+v", run.Counts)
 			}
 		})
