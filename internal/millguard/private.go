@@ -70,8 +70,7 @@ func tracksIDs(v reflect.Value, layers int) bool {
 		return !isTrue(field(jetStream, "Disabled"))
 	}
 
-	for i := range v.NumField() {
-		inner := v.Field(i)
+	for _, inner := range v.Fields() {
 		if !inner.Type().Implements(reflect.TypeFor[message.Publisher]()) {
 			continue
 		}

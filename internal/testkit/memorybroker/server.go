@@ -130,7 +130,7 @@ func (s *Server) take(holder context.Context, queue string) (*entry, <-chan stru
 
 	for _, e := range s.queues[queue] {
 		if !s.stopped && !e.acked && (e.holder == nil || e.holder.Err() != nil) {
-			e.holder, e.acked = holder, s.faults.AcksEarly
+			e.holder, e.acked = holder, s.faults.AcksEarly //nolint:fatcontext // stored, not nested
 			return e, nil
 		}
 	}

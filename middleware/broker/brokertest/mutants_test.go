@@ -131,7 +131,7 @@ func TestRealKillFindsEarlyAcks(t *testing.T) {
 	if c.Address == "" {
 		c.Address = testkit.NewVirtualHost(t)
 	}
-	open := func(service string) broker.Broker {
+	open := func(string) broker.Broker {
 		conn, err := rabbit.NewConnection(c.Address, rabbit.ConnectionConfig{Logger: slog.New(slog.DiscardHandler)})
 		testkit.Must(t, err)
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{QueueType: "classic"}})

@@ -81,7 +81,7 @@ func startProcess(h *harness) (out io.Reader, kill func()) {
 	h.must("find the test binary", err)
 
 	only := "^" + strings.ReplaceAll(regexp.QuoteMeta(h.Name()), "/", "$/^") + "$"
-	child := exec.CommandContext(h.Context(), program, "-test.run="+only) //nolint:gosec // this very program
+	child := exec.CommandContext(h.Context(), program, "-test.run="+only)
 	child.Env = append(os.Environ(), addressVariable+"="+h.config.Address, topicVariable+"="+h.topic, "TMPDIR="+h.TempDir())
 	reader, writer := io.Pipe()
 	child.Stdout, child.Stderr, child.WaitDelay = writer, writer, time.Second
