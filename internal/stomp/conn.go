@@ -247,7 +247,8 @@ func (c *Conn) Ask(ctx context.Context, frames ...Frame) []error {
 	c.Send(frames...)
 
 	errs := make([]error, len(frames))
-	for i, answer := range answers {
+	for i, f := range frames {
+		answer := answers[i]
 		select {
 		case errs[i] = <-answer:
 			continue
@@ -258,7 +259,7 @@ func (c *Conn) Ask(ctx context.Context, frames ...Frame) []error {
 		}
 
 		c.mu.Lock()
-		delete(c.receipts, frames[i].Header["receipt"])
+		delete(c.receipts, f.Header["receipt"])
 		c.mu.Unlock()
 		if len(answer) > 0 {
 			errs[i] = <-answer

@@ -21,7 +21,7 @@ const maxCount = 2000
 // commands are those that a broker sends.
 var commands = []string{"MESSAGE", "RECEIPT", "ERROR", "CONNECTED"}
 
-// settling headers are kept beyond the limits, so that an oversize message can be given back.
+// settling headers are kept beyond the limits, so that an oversize message can be returned.
 var settling = []string{"ack", "subscription", "message-id", "content-length", "persistent", "original-destination"}
 
 // reader parses frames. It skips what exceeds a limit, so one oversize message does not block its queue.

@@ -130,7 +130,7 @@ func (f *fault) set(err error) {
 	}
 }
 
-func (f *fault) mended() {
+func (f *fault) recovered() {
 	if f.last != "" {
 		f.broker.config.Logger.Info("connected to ActiveMQ again", "for", f.what)
 		f.tell("")

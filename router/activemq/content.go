@@ -109,7 +109,7 @@ func (n *session) giveBack(f stomp.Frame, why error) {
 	id, ack := f.Header["message-id"], f.Header["ack"]
 	log := func(where string) {
 		n.broker.config.Logger.Error("a message cannot be read over STOMP, and stays in the broker: take it out with a JMS client, "+
-			"and let its producer send text, bytes or a map", "JMSMessageID", id, "queue", n.queue, "stays_in", where, "why", why)
+			"and let its producer send text, bytes or a map", "jms_message_id", id, "queue", n.queue, "stays_in", where, "why", why)
 	}
 
 	moved := f.Header["original-destination"] != ""

@@ -156,7 +156,7 @@ func outgoing(msg *message.Message, isCopy bool) (stomp.Header, error) {
 		h["priority"] = priority
 	}
 	if millis, err := strconv.ParseUint(msg.Metadata[wire.HeaderSendExpiration], 10, 48); err == nil && !isCopy {
-		h["expires"] = strconv.FormatInt(time.Now().UnixMilli()+int64(millis), 10) //nolint:gosec // 48 bits
+		h["expires"] = strconv.FormatInt(time.Now().UnixMilli()+int64(millis), 10)
 	}
 
 	const part = stomp.MaxLine - 100

@@ -79,7 +79,7 @@ func (l *link) keep() {
 		l.mu.Unlock()
 
 		if err == nil {
-			l.fault.mended()
+			l.fault.recovered()
 			waits.Reset()
 			select {
 			case <-conn.Ended().Done():

@@ -20,7 +20,7 @@ type element struct {
 // mapToJSON returns a MapMessage as a JSON object with sorted names. Byte arrays are in base64.
 func mapToJSON(text []byte) ([]byte, error) {
 	var root element
-	if err := xml.Unmarshal(text, &root); err != nil {
+	if err := xml.Unmarshal(text, &root); err != nil { //nolint:musttag // XMLName takes any name
 		return nil, fmt.Errorf("read a MapMessage: %w", err)
 	}
 

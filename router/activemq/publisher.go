@@ -72,6 +72,9 @@ func requesterLeft(topic string, err error) bool {
 func (p publisher) destination(topic string, msg *message.Message) (string, error) {
 	switch virtual := p.broker.virtual(topic); {
 	case p.sendsCopies():
+		if _, from, shared := strings.Cut(topic, fromMark); shared && strings.HasSuffix(from, wire.Unstorable) {
+			topic = strings.TrimSuffix(from, wire.Unstorable) + ".dlq" + wire.Unstorable // beside those of our own letters
+		}
 	case isAddress(topic) && msg.Metadata[wire.HeaderReply] == topic:
 		return topic, nil
 	case virtual != "":

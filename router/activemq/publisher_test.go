@@ -138,3 +138,10 @@ func sameButForTheMark(got, want *message.Message) bool {
 	delete(got.Metadata, "sekali_jms_text")
 	return got.Equals(want)
 }
+
+func TestAnUnstorableLetterOfTheSharedQueueHasAPlace(t *testing.T) {
+	t.Parallel()
+	b, queue := connect(t, testkit.ActiveMQURL(t), activemq.Config{}), testkit.Name(t)
+	testkit.Must(t, b.ToQueues().PublishEach(t.Context(), b.DeadLetterQueues(queue)[1]+".unstorable", sized(1))[0])
+	waitForCount(t, b, queue+".dlq.unstorable", 1)
+}

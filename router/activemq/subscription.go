@@ -111,7 +111,7 @@ func (s *subscription) run(current *session) {
 
 	waits := backoff.New(reconnectFirst, reconnectLimit)
 	for {
-		s.fault.mended()
+		s.fault.recovered()
 		began := time.Now()
 		err := current.wait()
 		if time.Since(began) > reconnectLimit {

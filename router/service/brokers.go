@@ -73,7 +73,6 @@ func (a *App) onBroker(b broker.Broker) error {
 		return a.onHarness(h)
 	}
 
-
 	if a.config.PubSub {
 		return errors.New("PubSub applies only to a URL: remove it, and configure the broker itself")
 	}

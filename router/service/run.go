@@ -39,7 +39,7 @@ func (a *App) Run(ctx context.Context) error {
 		return group.Wait()
 	}
 
-	if err := a.checkPubSub(ctx); err != nil {
+	if err := a.checkFormerQueues(ctx); err != nil {
 		return err
 	}
 	r, err := a.newRouter()
