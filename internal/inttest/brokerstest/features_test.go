@@ -111,7 +111,8 @@ func (s *shop) retry() {
 	s.publishJobs(jobs.Name, job{ID: "flaky", Fails: 2}, job{ID: "behind flaky"})
 	s.await(done.Name, "flaky", "behind flaky")
 	s.expect(1, "effects WHERE handler = 'jobs' AND id = 'flaky' AND attempt = 3 AND at >= $1", began.Add(2*retryDelay))
-	s.expect(1, "effects WHERE handler = 'jobs' AND id = 'behind flaky' AND seq < (SELECT min(seq) FROM effects WHERE id = 'flaky')")
+	s.expect(1, `effects WHERE handler = 'jobs' AND id = 'behind flaky'
+		AND seq < (SELECT min(seq) FROM effects WHERE id = 'flaky')`)
 
 	s.publishJobs(jobs.Name, job{ID: "after flaky"})
 	s.audit.await(jobs.Name, "flaky", "behind flaky", "after flaky")

@@ -18,7 +18,8 @@ const maxAttempts = 3
 
 // tables has no unique key, so that a doubled effect shows. A row in fixed is the deployment that cures broken jobs.
 const tables = `CREATE TABLE effects (
-		seq BIGSERIAL, at TIMESTAMPTZ DEFAULT clock_timestamp(), handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT);
+		seq BIGSERIAL, at TIMESTAMPTZ DEFAULT clock_timestamp(),
+		handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT);
 	CREATE TABLE fixed ()`
 
 // job is the body of all messages.
@@ -133,7 +134,8 @@ func (p *program) write(ctx context.Context, topic service.Topic[job], j job) er
 		handler = topic.Type
 	}
 
-	_, err := p.app.DB().ExecContext(ctx, "INSERT INTO effects (handler, id, grp, number, attempt, tenant) VALUES ($1, $2, $3, $4, $5, $6)",
+	_, err := p.app.DB().ExecContext(ctx,
+		"INSERT INTO effects (handler, id, grp, number, attempt, tenant) VALUES ($1, $2, $3, $4, $5, $6)",
 		handler, j.ID, j.Group, j.Number, inbox.Attempt(ctx), service.Header(ctx, "Tenant"))
 
 	return err

@@ -108,12 +108,12 @@ func (in *instance) publish(r request) {
 
 func (in *instance) get(path string) string {
 	in.t.Helper()
-	return in.body(http.Get(in.url + path)) //nolint:bodyclose // body closes it
+	return in.body(http.Get(in.url + path))
 }
 
 func (in *instance) post(path string, form url.Values) string {
 	in.t.Helper()
-	return in.body(http.PostForm(in.url+path, form)) //nolint:bodyclose // body closes it
+	return in.body(http.PostForm(in.url+path, form))
 }
 
 func (in *instance) body(res *http.Response, err error) string {

@@ -35,7 +35,8 @@ type rig struct {
 
 func newRig(t *testing.T, s *server, cli, service string, delay time.Duration) *rig {
 	r := &rig{t: t, server: s, cli: cli, settings: settings{
-		Service: service, Database: testkit.NewPostgresDatabase(t), Broker: s.name, Address: s.address, PubSub: s.pubSub, Delay: delay,
+		Service: service, Database: testkit.NewPostgresDatabase(t), Delay: delay,
+		Broker: s.name, Address: s.address, PubSub: s.pubSub,
 	}}
 	r.db = testkit.PoolOf(t, 2, "postgres", r.settings.Database)
 	testkit.Exec(t, r.db, tables)
