@@ -46,7 +46,7 @@ func (k *Kafka) Start() error {
 // shortenRebalance ends a rebalance before any session does. Unlike Kafka, the fake lets the session of a waiting member
 // expire without an answer, and restarts the rebalance's timer at each join. After a kill, the members that time out and
 // join again would prolong it forever.
-func shortenRebalance(r kmsg.Request) (_ kmsg.Response, _ error, answered bool) {
+func shortenRebalance(r kmsg.Request) (_ kmsg.Response, _ error, answered bool) { //nolint:revive // kfake's signature
 	if join, ok := r.(*kmsg.JoinGroupRequest); ok {
 		join.RebalanceTimeoutMillis = min(join.RebalanceTimeoutMillis, join.SessionTimeoutMillis/2)
 	}
