@@ -36,7 +36,7 @@ QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off -gcflags=
 # The packages that take longest start first, so that none of them runs alone at the end.
 LONGEST := cmd/sekali middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/inttest/consoletest \
 	internal/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
-	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash
+	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash router/activemq
 
 # The tests create and drop a database each, so the servers keep their files in memory if 8 GB of it are free. Tests kill
 # processes, not the machine: a commit means the same there.

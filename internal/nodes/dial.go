@@ -1,3 +1,4 @@
+// Package nodes connects to a node of a RabbitMQ cluster that answers.
 package nodes
 
 import (

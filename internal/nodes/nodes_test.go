@@ -4,7 +4,6 @@ import (
 	"context"
 	"net"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,20 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/nodes"
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
-
-func TestSplit(t *testing.T) {
-	for list, want := range map[string]string{
-		"amqp://u:p,q@a/v,w?x=1,2":   "amqp://u:p,q@a/v,w?x=1,2",
-		"amqp://u:p,q/r@a":           "amqp://u:p,q/r@a",
-		"amqp://u:p,q@a:1,b/v?x=1":   "amqp://u:p,q@a:1/v?x=1 amqp://u:p,q@b/v?x=1",
-		"amqps://[::1]:1, b":         "amqps://[::1]:1 amqps://b",
-		"amqp://u@a/v, amqp://w@b/v": "amqp://u@a/v amqp://w@b/v",
-	} {
-		if got := strings.Join(nodes.Split(list), " "); got != want {
-			t.Errorf("%s: got %s, want %s", list, got, want)
-		}
-	}
-}
 
 func TestFrozenAddressOfANameIsPassedOver(t *testing.T) {
 	u, err := url.Parse(testkit.RabbitMQ(t))

@@ -39,7 +39,7 @@ var imports = map[string][]string{
 	},
 	"router/rabbit": {
 		"middleware/broker", "internal/firstid",
-		"internal/nodes", "internal/stall", "internal/identity",
+		"internal/hostlist", "internal/nodes", "internal/stall", "internal/identity",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/wire", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
@@ -141,7 +141,7 @@ var imports = map[string][]string{
 	"internal/settle":               {"internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
 	"internal/shell":                {},
 	"internal/stall":                {},
-	"internal/nodes":                {"internal/hostlist", "github.com/rabbitmq/amqp091-go"},
+	"internal/nodes":                {"github.com/rabbitmq/amqp091-go"},
 	"internal/picture":              {},
 	"internal/testkit/memorybroker": {"internal/pump", "middleware/broker", "github.com/ThreeDotsLabs/watermill/..."},
 	"internal/testkit/pinned":       {},

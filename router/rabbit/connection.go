@@ -17,6 +17,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/hostlist"
 	"github.com/sekali-mq/sekali/internal/nodes"
 	"github.com/sekali-mq/sekali/internal/stall"
 )
@@ -84,7 +85,7 @@ type Connection struct {
 //
 // No error or log line of this package contains the user or the password of the URL.
 func NewConnection(url string, c ConnectionConfig) (*Connection, error) {
-	urls := nodes.Split(url)
+	urls := hostlist.Split(url)
 	addr, uri, err := cluster(urls)
 	errs := []error{err}
 	if c.External && err == nil && uri.Scheme != "amqps" {
