@@ -217,6 +217,9 @@ func (a *app) sayWhyItWaits(ctx context.Context, system *ops.System, show func(d
 		reasons, err := system.Waits(ctx, r)
 		if err == nil && len(reasons) == 0 {
 			reasons = []string{"the letters are behind other messages, or are being retried: see sekali status"}
+			if r.Delegated {
+				reasons = []string{"its service reports no progress: the broker may be unavailable, see the service's log and sekali status"}
+			}
 		}
 		for _, why := range reasons {
 			if !said[why] {
