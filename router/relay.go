@@ -35,7 +35,7 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 			return
 		}
 
-		err := r.config.Outbox.Relay(port.WithService(relaying, r.inbox.Service()), port.Topics(r.broker))
+		err := r.config.Outbox.Relay(port.WithService(relaying, r.inbox.Service()), port.Topics(r.broker, r.inbox))
 		if err != nil {
 			err = fmt.Errorf("run: outbox: %w", err)
 			go func() { _ = closeRouter() }() // Run waits for it, too

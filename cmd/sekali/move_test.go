@@ -21,13 +21,13 @@ func TestTheRelayTellsTwoOtherBrokersApart(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- box.Relay(ctx, port.Topics(&memory{name: "nats"})) }()
+	go func() { ended <- box.Relay(ctx, port.Topics(&memory{name: "nats"}, nil)) }()
 	defer func() { stop(); <-ended }()
 	testkit.Until(t, "it leads", func() bool { target, _ := box.Target(ctx); return target != "" })
 
 	limited, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	err = box.Relay(limited, port.Topics(&memory{name: "kafka"}))
+	err = box.Relay(limited, port.Topics(&memory{name: "kafka"}, nil))
 	for _, want := range []string{`it sends to broker "nats", this one to broker "kafka"`, "Owner", "stop its old instances first"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

@@ -67,13 +67,14 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		if err != nil {
 			return err
 		}
-		if err := a.checkRelayBroker(c.Context(), o.openInbox, b); err != nil {
+		registry := o.openInbox
+		if err := a.checkRelayBroker(c.Context(), &registry, b); err != nil {
 			return err
 		}
 
 		var sent counter
 		if b.rabbit == nil {
-			return a.relay(c.Context(), o, b, port.Named{Publisher: countedTopics{port.Topics(b.port), &sent}, Name: b.name()}, &sent)
+			return a.relay(c.Context(), o, b, port.Named{Publisher: countedTopics{port.Topics(b.port, registry.box), &sent}, Name: b.name()}, &sent)
 		}
 		pub, err := rabbit.NewPublisher(b.rabbit, config)
 		if err != nil {
@@ -87,13 +88,14 @@ It never loses a message: it deletes a row after the broker has stored the messa
 
 // checkRelayBroker asks if the registry beside the outbox says that its services are on another broker. A relay that
 // has the outbox to itself would not notice.
-func (a *app) checkRelayBroker(ctx context.Context, o openInbox, b *broker) error {
-	if a.open(ctx, &o, source.Options{Logger: slog.New(slog.DiscardHandler)}) != nil {
+func (a *app) checkRelayBroker(ctx context.Context, o *openInbox, b *broker) error {
+	if a.open(ctx, o, source.Options{Logger: slog.New(slog.DiscardHandler)}) != nil {
 		return nil //nolint:nilerr // a producer needs no inbox
 	}
 	consumers, err := o.box.Consumers(ctx)
 	topologies, topologiesErr := o.box.Topologies(ctx)
 	if cmp.Or(err, topologiesErr) != nil {
+		o.box = nil
 		return nil //nolint:nilerr // and its relay no privilege on it
 	}
 

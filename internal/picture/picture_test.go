@@ -122,7 +122,7 @@ var imports = map[string][]string{
 	"internal/inbound":             {},
 	"middleware/broker":            {"internal/inbound", "internal/firstid", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/firstid":             {"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message"},
-	"internal/port":                {"middleware", "middleware/broker", "internal/letter", "internal/wire", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/port":                {"middleware", "middleware/broker", "middleware/inbox", "internal/letter", "internal/wire", "internal/settle", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/inprocess":           {"router/rabbit", "middleware/broker", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 	"middleware/broker/brokertest": {"middleware/broker", "internal/firstid", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 type serviceKey struct{}
@@ -31,14 +32,14 @@ func SendsRetries(ctx context.Context, target middleware.Confirmed) bool {
 	return ours || named || ctx.Value(serviceKey{}) != nil
 }
 
-// Topics returns the target of a relay.
-func Topics(b broker.Broker) middleware.Confirmed {
+// Topics returns the target of a relay. With a registry, retries follow their consumer to a new queue.
+func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
 	topics := b.ToTopics()
 	if isRabbitMQ(topics) {
 		return topics
 	}
 
-	target := relayed{topics: topics, queues: b.ToQueues()}
+	target := relayed{topics: topics, queues: b.ToQueues(), broker: b.Name(), registry: registry}
 	if c, ok := b.(broker.Capable); ok {
 		target.can = c.Capabilities()
 	}

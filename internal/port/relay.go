@@ -2,6 +2,7 @@ package port
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -9,21 +10,24 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // relayed sends the retries that waited in the outbox to their queues, and all other messages to their topics.
 type relayed struct {
 	topics, queues broker.Publisher
 	can            broker.Capabilities
+	broker         string
+	registry       *inbox.Inbox // may be nil
 }
 
 func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) (errs []error) {
 	isRetry := func(msg *message.Message) bool { return letter.IsQueue(msg.Context(), topic) }
 
 	for len(msgs) > 0 {
-		to := r.topics
+		send := r.topics.PublishEach
 		if isRetry(msgs[0]) {
-			to = r.queues
+			send = r.sendRetries
 		} else if err := r.check(topic, msgs[0]); err != nil {
 			errs, msgs = append(errs, err), msgs[1:]
 			continue
@@ -33,10 +37,37 @@ func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message
 		for n < len(msgs) && isRetry(msgs[n]) == isRetry(msgs[0]) && (isRetry(msgs[n]) || r.check(topic, msgs[n]) == nil) {
 			n++
 		}
-		errs, msgs = append(errs, to.PublishEach(ctx, topic, msgs[:n]...)...), msgs[n:]
+		errs, msgs = append(errs, send(ctx, topic, msgs[:n]...)...), msgs[n:]
 	}
 
 	return errs
+}
+
+// sendRetries looks for the present queue, because the consumer may have been renamed while its retries waited. Most
+// brokers would confirm them for the old one, which no one reads.
+func (r relayed) sendRetries(ctx context.Context, queue string, msgs ...*message.Message) []error {
+	if r.registry == nil || r.broker == "" {
+		return r.queues.PublishEach(ctx, queue, msgs...)
+	}
+
+	consumers, err := r.registry.Consumers(ctx)
+	if err != nil {
+		return slices.Repeat([]error{broker.NotSent.Errorf("find the queue of a retry: %w", err)}, len(msgs))
+	}
+
+	present := queue
+	for _, c := range consumers {
+		name, here := strings.CutPrefix(c.Queue, wire.QueueName(r.broker, ""))
+		if here && name == queue {
+			present = queue
+			break
+		}
+		if here && slices.Contains(c.FormerNames, queue) {
+			present = name
+		}
+	}
+
+	return r.queues.PublishEach(ctx, present, msgs...)
 }
 
 // check refuses an event that the broker would confirm, but not treat as its sender asked.

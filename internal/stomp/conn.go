@@ -63,6 +63,7 @@ func Dial(ctx context.Context, n Node) (*Conn, error) {
 
 	in := &watched{Conn: socket}
 	frames := newReader(in, n.MaxBody)
+	frames.inBody = &in.inBody
 	unlink := context.AfterFunc(ctx, func() { socket.Close() })
 	err = logIn(in, frames, n)
 	if !unlink() {
@@ -121,16 +122,24 @@ type watched struct {
 	net.Conn
 
 	silence time.Duration // 0 is no limit
+	inBody  bool
 }
 
+// errBetweenFrames means that a heartbeat came while a body was read: its frame has ended before its content-length.
+var errBetweenFrames = errors.New("a heartbeat came inside a frame")
+
 func (w *watched) Read(p []byte) (int, error) {
+	began := time.Now()
 	if w.silence > 0 {
-		_ = w.SetReadDeadline(time.Now().Add(w.silence))
+		_ = w.SetReadDeadline(began.Add(w.silence))
 	}
 
 	n, err := w.Conn.Read(p)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = fmt.Errorf("no heartbeat for %s", w.silence)
+	}
+	if w.inBody && n == 1 && p[0] == '\n' && w.silence > 0 && time.Since(began) > w.silence/beats/2 {
+		return 0, errBetweenFrames
 	}
 
 	return n, err

@@ -18,6 +18,8 @@ const MaxHeaders = 1 << 20
 // maxCount limits their number.
 const maxCount = 2000
 
+const wrongLength = "its property content-length is not the length of its body"
+
 // commands are those that a broker sends.
 var commands = []string{"MESSAGE", "RECEIPT", "ERROR", "CONNECTED"}
 
@@ -28,10 +30,11 @@ var settling = []string{"ack", "subscription", "message-id", "content-length", "
 type reader struct {
 	in      *bufio.Reader
 	maxBody int
+	inBody  *bool // tells the socket when no heartbeat can come
 }
 
 func newReader(in io.Reader, maxBody int) *reader {
-	return &reader{bufio.NewReaderSize(in, 32<<10), maxBody}
+	return &reader{bufio.NewReaderSize(in, 32<<10), maxBody, new(bool)}
 }
 
 // next returns the next frame. After an error, the stream is of no further use.
@@ -50,7 +53,13 @@ func (r *reader) next() (f Frame, err error) {
 		return f, err
 	}
 
-	return f, r.body(&f)
+	_, *r.inBody = f.Header["content-length"]
+	err = r.body(&f)
+	if *r.inBody = false; errors.Is(err, errBetweenFrames) {
+		f.Body, f.Damage, err = nil, wrongLength, nil
+	}
+
+	return f, err
 }
 
 func (r *reader) headers(f *Frame) error {
@@ -155,7 +164,7 @@ func (r *reader) body(f *Frame) error {
 	case !whole:
 		f.Body, f.Damage = nil, fmt.Sprintf("its body has more than %d bytes", r.maxBody)
 	case wrong || sized && len(f.Body) != int(length):
-		f.Damage = cmp.Or(f.Damage, "its property content-length is not the length of its body")
+		f.Damage = cmp.Or(f.Damage, wrongLength)
 	}
 
 	return nil

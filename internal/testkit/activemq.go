@@ -18,6 +18,8 @@ const (
 //
 //   - "forbidden.": the user may not create, read or write the queue or topic.
 //   - "individual.": the broker's dead letters of the queue go to "DLQ." and its name, not to ActiveMQ.DLQ.
+//   - "VirtualTopic.individual.": the same for the queues of the topic.
+//   - "small.": the queue has 300 kB of memory, and its messages go to disk.
 //   - "full.": the queue is full after one message, and a further send fails.
 func ActiveMQURL(t testing.TB) string {
 	t.Helper()

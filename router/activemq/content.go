@@ -3,6 +3,7 @@ package activemq
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/stomp"
@@ -73,8 +74,10 @@ func (n *session) browseFor(id string) (found stomp.Frame, err error) {
 	for range 2 {
 		if n.side == nil {
 			if n.side, err = n.broker.dial(n.stopping); err != nil {
-				n.conn.Fail(err) // that says nothing about the message
-				n.stop()
+				if n.stopping.Err() == nil { // that says nothing about the message
+					n.conn.Fail(err)
+					n.stop()
+				}
 				return found, err
 			}
 		}
@@ -115,7 +118,7 @@ func (n *session) giveBack(f stomp.Frame, why error) {
 	moved := f.Header["original-destination"] != ""
 	if n.topic != "" && n.broker.dlq != noDLQ && f.Header["persistent"] == "true" && !moved && n.broker.virtual(n.topic) == "" && ack != "" {
 		n.conn.Send(stomp.Frame{Command: "NACK", Header: stomp.Header{"id": ack}})
-		log(n.broker.DeadLetterQueues(n.queue)[1])
+		log(strings.Replace(n.broker.dlq, "*", n.queue, 1))
 		if f.Damage != "" { // a wrong length may have swallowed the next frames
 			n.renew(0)
 		}

@@ -74,10 +74,12 @@ func (b *Broker) browse(ctx context.Context, conn *stomp.Conn, queue string, h s
 
 	h["destination"], h["browser"] = "/queue/"+queue, "true"
 	subscribe, forget := conn.Subscription(h, func(f stomp.Frame) {
-		if f.Header["browser"] == "end" && f.Header["message-id"] == "0" {
-			end()
-		} else {
+		last := f.Header["browser"] == "end" && f.Header["message-id"] == "0"
+		if !last {
 			show(f)
+		}
+		if last || f.Damage != "" { // a wrong length may have swallowed the last frame
+			end()
 		}
 	})
 	defer forget()

@@ -57,13 +57,14 @@ func incoming(h stomp.Header, s source) *message.Message {
 	for name, value := range h {
 		switch {
 		case slices.Contains(ofDelivery, name), strings.HasPrefix(name, headerPacked):
+		case !ours && value == "null": // that is how the broker writes a null property, which JMS takes for absent
 		case !slices.Contains(ofBroker, name), !ours && !isOfDelivery(name, value):
 			msg.Metadata[name] = value
 		}
 	}
 
 	for name, header := range fields {
-		if value, ok := h[header]; ok {
+		if value, ok := h[header]; ok && (ours || value != "null") {
 			msg.Metadata[name] = value
 		}
 	}

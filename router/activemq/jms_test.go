@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -40,19 +41,23 @@ func newShop(t *testing.T, parameters string, c service.Config) *shop {
 	s := &shop{t: t, java: jms.New(t, testkit.ActiveMQOpenWireURL(t)), log: new(testkit.Log), name: testkit.Name(t)}
 	s.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 	testkit.Exec(t, s.db, "CREATE TABLE effects (item text, n bigint)")
-
-	c.Name, c.Migrate, c.Logger = "shop", true, s.log.Logger()
-	c.Router.Stack.Delays = []time.Duration{10 * time.Millisecond}
-	var err error
-	s.App, err = service.Open(t.Context(), pginbox.Database(s.db, pginbox.Config{}), testkit.ActiveMQURL(t)+parameters, c)
-	testkit.Must(t, err)
 	t.Cleanup(func() {
-		if s.Close(); t.Failed() {
+		if t.Failed() {
 			t.Log(s.log)
 		}
 	})
+	s.open(parameters, c)
 
 	return s
+}
+
+func (s *shop) open(parameters string, c service.Config) {
+	c.Name, c.Migrate, c.Logger = "shop", true, s.log.Logger()
+	c.Router.Stack.Delays = []time.Duration{10 * time.Millisecond}
+	app, err := service.Open(s.t.Context(), pginbox.Database(s.db, pginbox.Config{}), testkit.ActiveMQURL(s.t)+parameters, c)
+	testkit.Must(s.t, err)
+	s.t.Cleanup(func() { app.Close() })
+	s.App = app
 }
 
 func (s *shop) record(ctx context.Context, o order) error {
@@ -323,4 +328,100 @@ func TestTheServiceCollectsOnlyItsOwnLettersOfTheBroker(t *testing.T) {
 	if _, ok := s.java.Receive("queue://ActiveMQ.DLQ", "JMSMessageID = '"+theirs+"'", patience); !ok {
 		t.Error("the letter of another queue was taken")
 	}
+}
+
+func TestANullPropertyIsAbsent(t *testing.T) {
+	s := newShop(t, "", service.Config{})
+	service.Handle(s.App, service.Topic[order]{Name: s.name}, s.record, service.Options{})
+	s.start()
+
+	m := text("lamp")
+	m.Properties = map[string]any{"event_id": nil}
+	s.java.SendAll("queue://"+s.name, []jms.Message{m, m})
+	waitForCount(t, connect(t, testkit.ActiveMQURL(t), activemq.Config{}), s.name, 0)
+
+	if n := s.count("effects"); n != 2 {
+		t.Errorf("two messages have %d effects", n)
+	}
+}
+
+func TestAPropertyThatClaimsALongerBodyBlocksNothing(t *testing.T) {
+	for _, length := range []int{len(`{"item": "odd"}`) + 2, 9999, math.MaxInt32} {
+		t.Run(fmt.Sprint(length), func(t *testing.T) {
+			t.Parallel()
+			java, queue, log := jms.New(t, testkit.ActiveMQOpenWireURL(t)), "individual."+testkit.Name(t), new(testkit.Log)
+			odd := text("odd")
+			odd.Properties = map[string]any{"content-length": length}
+			ids := java.SendAll("queue://"+queue, []jms.Message{odd, text("lamp")})
+
+			b := connect(t, testkit.ActiveMQURL(t)+"?dlq=DLQ.*", activemq.Config{Timeout: 3 * time.Second, Logger: log.Logger()})
+			if got := subscribe(t, b, queue, broker.SubscriberConfig{})(); got.UUID != ids[1] {
+				t.Errorf("got %q", got.Payload)
+			}
+			log.Line(t, ids[0], "stays_in=DLQ."+queue)
+			if got, _ := java.Receive("queue://DLQ."+queue, "", patience); got.Body != odd.Body {
+				t.Errorf("the dead letter is %+v", got)
+			}
+		})
+	}
+}
+
+func TestMapsAloneBreakNoConnection(t *testing.T) {
+	t.Parallel()
+	java, queue, log := jms.New(t, testkit.ActiveMQOpenWireURL(t)), testkit.Name(t), new(testkit.Log)
+	ids := java.SendAll("queue://"+queue, slices.Repeat([]jms.Message{{Kind: jms.Map, Body: map[string]any{"n": 1}}}, 60))
+
+	b := connect(t, testkit.ActiveMQURL(t), activemq.Config{Logger: log.Logger()})
+	next := subscribe(t, b, queue, broker.SubscriberConfig{Prefetch: 8})
+	for seen := map[string]bool{}; len(seen) < len(ids); {
+		seen[next().UUID] = true
+	}
+	if log.String() != "" {
+		t.Errorf("the log has %s", log)
+	}
+}
+
+func TestWithoutTheAuditEachServiceGetsTheLetterOfAnExpiredEvent(t *testing.T) {
+	t.Parallel()
+	java, topic := jms.New(t, testkit.ActiveMQOpenWireURL(t)), "VirtualTopic.individual."+testkit.Name(t)
+	queues := []string{"Consumer.mail." + topic, "Consumer.stock." + topic}
+	for _, queue := range queues {
+		java.Receive("queue://"+queue, "", 0) // creates it
+	}
+
+	expiring := text("late")
+	expiring.TimeToLive = 2 * time.Second // it must reach the queues
+	id := java.Send("topic://"+topic, expiring)
+
+	b := connect(t, testkit.ActiveMQURL(t), activemq.Config{})
+	for _, queue := range queues {
+		testkit.Until(t, "the event has expired", func() bool { return len(java.Browse("queue://"+queue, "", 0)) == 0 })
+		java.Receive("queue://"+queue, "", 100*time.Millisecond)
+		if got := subscribe(t, b, "DLQ."+queue, broker.SubscriberConfig{Queues: true})(); got.UUID != id {
+			t.Errorf("got the letter %q", got.UUID)
+		}
+	}
+}
+
+func TestRetriesFollowTheirConsumerToItsNewQueue(t *testing.T) {
+	s := newShop(t, "", service.Config{})
+	service.Handle(s.App, service.Topic[order]{Name: s.name}, func(context.Context, order) error {
+		return inbox.RetryAfter(errors.New("not yet"), time.Hour)
+	}, service.Options{})
+	stop := s.start()
+	s.java.Send("queue://"+s.name, text("lamp"))
+	s.waitFor("sekali_outbox_later", 1)
+	stop()
+
+	queue, note := "Consumer.shop.VirtualTopic."+s.name, inbox.Note{Who: "test", Why: "fan-out", Stopped: true}
+	_, err := s.Inbox().Rename(t.Context(), s.name, queue, note)
+	testkit.Must(t, err)
+	_, err = s.Inbox().Change(t.Context(), queue, inbox.Change{Queue: new("/activemq/" + queue)}, note)
+	testkit.Must(t, err)
+	testkit.Exec(t, s.db, "UPDATE sekali_outbox_later SET send_at = now()")
+
+	s.open("", service.Config{PubSub: true})
+	service.Handle(s.App, service.Topic[order]{Name: s.name}, s.record, service.Options{})
+	s.start()
+	s.waitFor("effects", 1)
 }

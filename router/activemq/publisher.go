@@ -120,8 +120,28 @@ func isText(msg *message.Message) bool {
 	return declared && len(msg.Payload) > 0 && utf8.Valid(msg.Payload) && bytes.IndexByte(msg.Payload, 0) < 0
 }
 
-// send puts several messages into one transaction, so that they share a write to the broker's disk.
-func (c *client) send(ctx context.Context, frames []stomp.Frame) []error {
+// maxTransaction limits the bytes of a transaction. Uncommitted messages count against their queue's memory limit,
+// and no consumer can make room, so flow control would hold a larger one back forever.
+const maxTransaction = 64 << 10
+
+// send puts small messages into transactions, so that they share a write to the broker's disk.
+func (c *client) send(ctx context.Context, frames []stomp.Frame) (errs []error) {
+	const overhead = 1 << 10 // that the broker counts for each message
+
+	for len(frames) > 0 {
+		n := 1
+		for size := overhead + len(frames[0].Body); n < len(frames); n++ {
+			if size += overhead + len(frames[n].Body); size > maxTransaction {
+				break
+			}
+		}
+		errs, frames = append(errs, c.sendTogether(ctx, frames[:n])...), frames[n:]
+	}
+
+	return errs
+}
+
+func (c *client) sendTogether(ctx context.Context, frames []stomp.Frame) []error {
 	if len(frames) == 1 {
 		return []error{resultOf(c.Ask(ctx, frames[0])[0])}
 	}
@@ -211,6 +231,9 @@ func resultOf(err error) error {
 	switch {
 	case errors.Is(err, stomp.ErrUnsent):
 		return broker.NotSent.Errorf("%w", err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("%w: if a queue is full, flow control holds its producers back: start its consumer, "+
+			"or raise its memoryLimit", err)
 	case answer == nil:
 		return err
 	case strings.Contains(answer.Trace, "ResourceAllocationException"):

@@ -145,3 +145,15 @@ func TestAnUnstorableLetterOfTheSharedQueueHasAPlace(t *testing.T) {
 	testkit.Must(t, b.ToQueues().PublishEach(t.Context(), b.DeadLetterQueues(queue)[1]+".unstorable", sized(1))[0])
 	waitForCount(t, b, queue+".dlq.unstorable", 1)
 }
+
+func TestABatchMayBeLargerThanTheMemoryOfItsQueue(t *testing.T) {
+	t.Parallel()
+	b, queue := connect(t, testkit.ActiveMQURL(t), activemq.Config{}), "small."+testkit.Name(t)
+	var msgs []*message.Message
+	for range 20 {
+		msgs = append(msgs, sized(20_000))
+	}
+
+	testkit.Must(t, publish(t, b, queue, msgs...))
+	waitForCount(t, b, queue, len(msgs))
+}

@@ -31,7 +31,7 @@ func (a *App) Run(ctx context.Context) error {
 		defer a.relaying.Store(false)
 
 		group, ctx := errgroup.WithContext(ctx)
-		group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker)) })
+		group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })
 		if len(a.endpoints) > 0 {
 			group.Go(func() error { a.retain(ctx); return nil })
 		}

@@ -18,6 +18,11 @@
               <individualDeadLetterStrategy queuePrefix="DLQ." useQueueForQueueMessages="true"/>
             </deadLetterStrategy>
           </policyEntry>
+          <!-- Without the audit, each queue of a virtual topic keeps its copy of a message that has expired. -->
+          <policyEntry queue="Consumer.*.VirtualTopic.individual.>">
+            <deadLetterStrategy><individualDeadLetterStrategy queuePrefix="DLQ." enableAudit="false"/></deadLetterStrategy>
+          </policyEntry>
+          <policyEntry queue="small.>" memoryLimit="300kb" producerFlowControl="true"/>
           <!-- Full after one message: the next send fails with ResourceAllocationException. -->
           <policyEntry queue="full.>" memoryLimit="1kb" producerFlowControl="true">
             <pendingQueuePolicy><vmQueueCursor/></pendingQueuePolicy>
