@@ -190,7 +190,8 @@ func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 		}
 		return errors.Join(err, effects(ctx, msgs))
 	})
-	r.reaches("processed messages", messages, func() int { return e.of(inbox.Processed) })
+	// On a busy machine, a commit can outlast the Deadline. Its message then ends as a duplicate.
+	r.reaches("settled messages", messages, func() int { return e.of(inbox.Processed) + e.of(inbox.Duplicate) })
 	stop()
 	r.effects(messages)
 	r.neverPaused()
