@@ -107,7 +107,9 @@ func (f *Feed) laneOf(it Item) string {
 
 func (it Item) copyIn(ctx context.Context) *message.Message {
 	msg := message.NewMessage(it.Message.UUID, it.Message.Payload)
-	maps.Copy(msg.Metadata, it.Message.Metadata)
+	if it.Message.Metadata != nil {
+		msg.Metadata = maps.Clone(it.Message.Metadata)
+	}
 	msg.SetContext(ctx)
 	broker.SetDelivery(msg, it.Delivery)
 

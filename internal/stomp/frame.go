@@ -28,6 +28,14 @@ var (
 	unescaper = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\r`, "\r", `\c`, ":")
 )
 
+func unescape(value string) string {
+	if !strings.Contains(value, `\`) { // Replace would copy it
+		return value
+	}
+
+	return unescaper.Replace(value)
+}
+
 // Carries reports whether a header arrives as it was sent. No other may be sent.
 func Carries(name, value string) bool {
 	return name != "" && !strings.ContainsAny(name, ":\\\r\n\x00") && !strings.Contains(value, "\x00") &&

@@ -92,7 +92,7 @@ func (r *reader) headers(f *Frame) error {
 		if colon < 0 {
 			f.Damage = "the name of a property has a line end"
 		} else if _, repeated := f.Header[name]; !repeated {
-			f.Header[name] = unescaper.Replace(value)
+			f.Header[name] = unescape(value)
 		}
 	}
 }

@@ -75,7 +75,9 @@ func incoming(h stomp.Header, s source) *message.Message {
 		}
 	}
 
-	unpack(h, msg.Metadata)
+	if h[headerPacked+"0"] != "" {
+		unpack(h, msg.Metadata)
+	}
 	if s.ofBroker() {
 		noteDeath(h, msg.Metadata)
 	}
