@@ -228,6 +228,16 @@ func (c *Conn) Send(frames ...Frame) {
 	}
 }
 
+// SendSoon is Send for a frame that may wait two milliseconds for others.
+func (c *Conn) SendSoon(f Frame) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.unwritten) == 0 {
+		time.AfterFunc(2*time.Millisecond, func() { c.Send() })
+	}
+	c.unwritten = f.appendTo(c.unwritten)
+}
+
 // NewID returns a name that is unique in this connection.
 func (c *Conn) NewID() string {
 	c.mu.Lock()

@@ -98,7 +98,9 @@ func (n *session) receive(f stomp.Frame) {
 			Redelivered: f.Header["redelivered"] == "true", Stopping: n.stopping,
 		},
 		Done: func(acked bool) {
-			if acked {
+			if acked && n.gathersAcks {
+				n.conn.SendSoon(ack)
+			} else if acked {
 				n.conn.Send(ack)
 			}
 			n.leave()

@@ -24,6 +24,8 @@ type subscription struct {
 	feed     *pump.Feed
 	prefetch int
 	fault    fault
+	// gathersAcks saves the broker work. It needs enough prefetched messages to keep the handlers busy meanwhile.
+	gathersAcks bool
 
 	// A session changes these for the next one.
 	transforms bool     // the broker is asked to write maps as XML, see session.content
@@ -45,6 +47,7 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 	if c.Prefetch >= concurrency {
 		s.prefetch = min(c.Prefetch, maxPrefetch)
 	}
+	s.gathersAcks = s.prefetch-concurrency >= 16
 	s.fault = fault{broker: b, what: fmt.Sprintf("reading %q", from.name), minor: c.Queues}
 
 	first, err := s.start(ctx)
