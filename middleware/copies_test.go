@@ -20,7 +20,7 @@ import (
 type recording struct {
 	config struct {
 		JetStream struct{ Disabled, TrackMsgId bool }
-	} //nolint:staticcheck // its name
+	}
 	sent []*message.Message
 }
 
