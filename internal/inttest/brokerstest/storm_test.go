@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -175,6 +176,10 @@ func (s *storm) settle(what string, reached func() bool) {
 		before := s.count("effects")
 		if !testkit.Poll(90*time.Second, func() bool { return reached() || s.count("effects") > before }) {
 			s.t.Errorf("waited in vain until %s: %d of %d dead letters", what, s.count("sekali_dead_letters"), s.broken)
+			for _, in := range s.running() { // their logs get the stacks
+				testkit.Must(s.t, in.cmd.Process.Signal(syscall.SIGQUIT))
+				<-in.ended
+			}
 			s.check()
 			s.t.FailNow()
 		}
