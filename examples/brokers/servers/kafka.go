@@ -39,6 +39,7 @@ func (k *Kafka) Start() error {
 	}
 	k.Cluster, k.port = cluster, int(netip.MustParseAddrPort(cluster.ListenAddrs()[0]).Port())
 	cluster.ControlKey(int16(kmsg.JoinGroup), shortenRebalance)
+	watchSessions(cluster)
 
 	return nil
 }
