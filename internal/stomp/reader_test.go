@@ -66,23 +66,24 @@ func TestAFrameThatIsCutOffIsAnError(t *testing.T) {
 	}
 }
 
+var alphabet = bytes.Repeat([]byte{'a'}, 32<<10)
+
 // letters is an endless stream.
 type letters struct{}
 
 func (letters) Read(p []byte) (int, error) {
-	return copy(p, bytes.Repeat([]byte{'a'}, 64)), nil
+	return copy(p, alphabet), nil
 }
 
 func TestAnOversizeFrameCostsNoMemory(t *testing.T) {
-	const size, limit, allowed = 64 << 20, 1 << 20, 8 << 20
+	const size, limit, allowed = 512 << 20, 1 << 20, 8 << 20
 
-	filler := bytes.Repeat([]byte{'a'}, size)
 	for name, around := range map[string][2]string{
 		"bytes":  {fmt.Sprintf("MESSAGE\nack:1\ncontent-length:%d\n\n", size), "\x00\n"},
 		"text":   {"MESSAGE\nack:1\n\n", "\x00\n"},
 		"header": {"MESSAGE\na:", "\nack:1\n\n\x00\n"},
 	} {
-		r := newReader(io.MultiReader(strings.NewReader(around[0]), bytes.NewReader(filler), strings.NewReader(around[1])), limit)
+		r := newReader(io.MultiReader(strings.NewReader(around[0]), io.LimitReader(letters{}, size), strings.NewReader(around[1])), limit)
 
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
