@@ -33,21 +33,19 @@ var (
 // until its connection breaks.
 func (n *session) content(f stomp.Frame) (payload []byte, isText bool, err error) {
 	_, sized := f.Header["content-length"]
-	switch {
-	case f.Damage != "":
-		return nil, false, errors.New(f.Damage)
-	case n.transformed:
-	case sized:
-		return f.Body, false, nil
-	case len(f.Body) > 0:
-		return fromModifiedUTF8(f.Body), true, nil
-	default:
+	browse := !n.transformed && !sized && len(f.Body) == 0 && f.Damage == ""
+	if browse {
 		if f, err = n.browseFor(f.Header["message-id"]); err != nil {
 			return nil, false, err
 		}
 	}
 
-	switch form := f.Header["transformation"]; {
+	form := "" // otherwise the header is a producer's property
+	if browse || n.transformed {
+		form = f.Header["transformation"]
+	}
+
+	switch {
 	case f.Damage != "":
 		return nil, false, errors.New(f.Damage)
 	case sized:
@@ -60,7 +58,7 @@ func (n *session) content(f stomp.Frame) (payload []byte, isText bool, err error
 		return fromModifiedUTF8(f.Body), true, nil
 	}
 
-	if n.browsed++; !n.transformed && n.browsed > n.prefetch {
+	if n.browsed++; browse && n.browsed > n.prefetch {
 		n.transforms = true
 		n.renew(0)
 	}

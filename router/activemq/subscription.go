@@ -43,10 +43,10 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 	}
 
 	concurrency := max(1, c.Concurrency)
-	s := &subscription{source: from, broker: b, feed: feed, prefetch: min(max(c.Prefetch, 2*concurrency), maxPrefetch)}
-	if c.Prefetch >= concurrency {
-		s.prefetch = min(c.Prefetch, maxPrefetch)
+	if c.Prefetch < concurrency {
+		c.Prefetch = 2 * concurrency
 	}
+	s := &subscription{source: from, broker: b, feed: feed, prefetch: min(c.Prefetch, maxPrefetch)}
 	s.gathersAcks = s.prefetch-concurrency >= 16
 	s.fault = fault{broker: b, what: fmt.Sprintf("reading %q", from.name), minor: c.Queues}
 

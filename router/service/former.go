@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -20,12 +21,12 @@ func (a *App) checkFormerQueues(ctx context.Context) error {
 	}
 
 	consumers, err := a.inbox.Consumers(ctx)
-	if err != nil {
-		return unlessStopped(ctx, err)
-	}
-	topologies, err := a.inbox.Topologies(ctx)
-	if err != nil {
-		return unlessStopped(ctx, err)
+	topologies, topologiesErr := a.inbox.Topologies(ctx)
+	if err := cmp.Or(err, topologiesErr); err != nil {
+		if ctx.Err() != nil {
+			return nil //nolint:nilerr // Run ends without an error then
+		}
+		return fmt.Errorf("run: %w", err)
 	}
 
 	_, onRabbitMQ := a.broker.(*rabbit.Broker)
@@ -62,13 +63,4 @@ func (a *App) wasQueueOf(topic, name string, ported bool) bool {
 	isOfService := func(queue string) bool { return queue != topic && strings.TrimSuffix(queue, path.Ext(queue)) == topic }
 
 	return name == topic || isVirtual || name == topic+"."+a.config.Name || isOfService(name) && isOfService(a.broker.Queue(topic))
-}
-
-// unlessStopped lets Run end without an error if ctx has ended.
-func unlessStopped(ctx context.Context, err error) error {
-	if ctx.Err() != nil {
-		return nil //nolint:nilerr // that is its purpose
-	}
-
-	return fmt.Errorf("run: %w", err)
 }
