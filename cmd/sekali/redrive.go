@@ -45,6 +45,7 @@ sent were processed, came back, or have no result yet.
 The letters of another broker than RabbitMQ need no URL: the command records the run,
 an instance of their service sends it, and the command shows its progress. If no
 instance takes it within --timeout, it exits with status 3, and the run waits for one.
+With the URL of ActiveMQ (--broker), the command sends them itself.
 
 Nothing can be forced. Each exception has a name:
   --as-new          process letters again under a new key
