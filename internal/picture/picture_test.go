@@ -49,6 +49,7 @@ var imports = map[string][]string{
 	},
 	"internal/hostlist": {},
 	"internal/stomp":    {},
+	"internal/recovery": {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/pump":     {"internal/backoff", "middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
 	"router": {
 		"middleware/broker", "internal/port",
@@ -56,7 +57,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
-		"internal/ops", "internal/inprocess", "internal/harness",
+		"internal/ops", "internal/inprocess", "internal/harness", "internal/recovery",
 		"internal/port",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
@@ -73,6 +74,7 @@ var imports = map[string][]string{
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
+		"internal/recovery",
 		"internal/port", "internal/firstid",
 		"middleware/broker", "internal/inbound",
 		"internal/sqldb", "internal/stall", "internal/identity",

@@ -25,6 +25,8 @@ type Scope struct {
 	Call Call
 	// Around is the run of an inbox.Around, whose transaction is yet to begin.
 	Around Owner
+	// Origin is set together with Around, see Tx.Origin.
+	Origin string
 
 	savepoint *savepoint // the innermost one, or nil
 }
@@ -51,10 +53,10 @@ func WithOnPool(ctx context.Context) context.Context {
 	return context.WithValue(ctx, Key{}, &s)
 }
 
-// WithAround sets Scope.Around.
-func WithAround(ctx context.Context, run Owner) context.Context {
+// WithAround sets Scope.Around and Scope.Origin.
+func WithAround(ctx context.Context, run Owner, origin string) context.Context {
 	s := ScopeOf(ctx)
-	s.Around = run
+	s.Around, s.Origin = run, origin
 	return context.WithValue(ctx, Key{}, &s)
 }
 

@@ -22,6 +22,10 @@ type Tx struct {
 	Caller context.Context
 	// Service is that of the inbox, or "".
 	Service string
+	// Origin identifies the consumer across renames and restores, see identity.Derive. It is empty in InTx.
+	Origin string
+	// Batch is true if the transaction has the claims of a batch.
+	Batch bool
 	// Isolation is the level to begin with. sql.LevelDefault leaves the choice to the store.
 	Isolation sql.IsolationLevel
 	// ClaimWait limits the wait for the claim, but not for the handler's locks. Zero leaves it to the wait of Begin.

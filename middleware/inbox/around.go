@@ -41,7 +41,7 @@ func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Conte
 	if isBlank(c.Key) {
 		return Failed, &Error{Op: "claim", Claim: c, Class: driver.Permanent, Err: ErrNoKey}
 	}
-	ctx = txn.WithAround(ctx, r)
+	ctx = txn.WithAround(ctx, r, b.registry.originOf(c.Consumer))
 	if b.config.Already != nil { // it needs the transaction of a claim
 		if out, err := b.Do(ctx, c, func(context.Context) error { return Skip }); out != Unclaimed {
 			return out, err

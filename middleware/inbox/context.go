@@ -16,6 +16,7 @@ func (r *run) describeTx() {
 	tx.Service, tx.Observing, tx.Checked = b.config.Service, r.mode == Observe, &b.outboxes
 	if tx.Repeatable = r.claim.Consumer != ""; tx.Repeatable {
 		tx.Isolation = b.levels.of(r.claim.Consumer)
+		tx.Origin, tx.Batch = b.registry.originOf(r.claim.Consumer), len(r.batch) > 0
 	}
 	if r.request && r.claim.Key != "" {
 		tx.ClaimWait = r.claimWait()

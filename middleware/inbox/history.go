@@ -20,13 +20,7 @@ const (
 // history returns the consumer's actions of some kinds, newest first. It follows renames, and leaves out what an
 // earlier owner of a name did.
 func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (found []Action, err error) {
-	var all []Action
-	if store, ok := b.store.(driver.HistoryStore); ok {
-		all, err = store.History(ctx, append([]string{identity.RenameAction}, kinds...)...)
-	} else {
-		all, err = b.store.Actions(ctx, searchedActions)
-	}
-
+	all, err := b.actionsOf(ctx, searchedActions, kinds...)
 	for _, a := range all {
 		if a.Consumer == consumer && slices.Contains(kinds, a.Action) {
 			found = append(found, a)
@@ -40,6 +34,14 @@ func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (
 		}
 	}
 	return found, err
+}
+
+// actionsOf returns at least the renames and the actions of some kinds, newest first. limit is for a store that cannot choose.
+func (b *Inbox) actionsOf(ctx context.Context, limit int, kinds ...string) ([]Action, error) {
+	if store, ok := b.store.(driver.HistoryStore); ok {
+		return store.History(ctx, append([]string{identity.RenameAction}, kinds...)...)
+	}
+	return b.store.Actions(ctx, limit)
 }
 
 // record adds a fact about a consumer to the audit log. The lock on its row keeps concurrent records in order.

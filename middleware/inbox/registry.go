@@ -29,6 +29,7 @@ type registry struct {
 
 type entry struct {
 	row     Consumer // as it was registered
+	origin  string   // see Inbox.origin
 	mode    Mode
 	err     error // paused, or the row is gone
 	readAt  time.Time
@@ -83,8 +84,12 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	if err := b.checkHost(ctx, op, row, q.VirtualHost); err != nil {
 		return err
 	}
+	origin, err := b.origin(ctx, row)
+	if err != nil {
+		return b.registerError(op, err)
+	}
 	b.recordTopology(ctx, c.Name, q)
-	b.registry.set(row)
+	b.registry.set(row, origin)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
 	if row.Paused() {
@@ -141,13 +146,13 @@ func suggest(verb, consumer, value string) string {
 	return shell.Command("sekali inbox "+verb, `--why "..."`, shell.Quote(consumer), shell.Quote(value))
 }
 
-func (g *registry) set(row Consumer) {
+func (g *registry) set(row Consumer, origin string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.m == nil {
 		g.m = make(map[string]*entry)
 	}
-	e := &entry{row: row, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
+	e := &entry{row: row, origin: origin, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {
 		e.handler, e.unused, e.stopped = was.handler, was.unused, was.stopped
 	}

@@ -12,15 +12,15 @@ import (
 // firstLimit limits a transaction of the relay, until the database has proved to be slower.
 const firstLimit = 8 * time.Second
 
-// recovery is what a relay remembers about failures of its database.
-type recovery struct {
+// failover is what a relay remembers about failures of its database.
+type failover struct {
 	limit     time.Duration // of a transaction
 	undeleted []*row        // were sent
 }
 
 // limitedStep is step, but leaves an unresponsive server. The limit grows, so that a slow server can still finish.
 func (r *relay) limitedStep(ctx context.Context) (idle time.Duration, err error) {
-	limit, began := max(r.recovery.limit, firstLimit), time.Now()
+	limit, began := max(r.failover.limit, firstLimit), time.Now()
 	r.db = r.outbox.db.WithTimeout(limit)
 	r.table.db = r.db
 	if err = r.deleteSent(ctx); err == nil {
@@ -29,9 +29,9 @@ func (r *relay) limitedStep(ctx context.Context) (idle time.Duration, err error)
 
 	switch {
 	case errors.Is(err, sqldb.ErrUnresponsive):
-		r.recovery.limit = min(2*limit, stepTimeout)
+		r.failover.limit = min(2*limit, stepTimeout)
 	case err == nil:
-		r.recovery.limit = min(limit, max(limit*9/10, 2*time.Since(began)))
+		r.failover.limit = min(limit, max(limit*9/10, 2*time.Since(began)))
 	}
 	return idle, err
 }
@@ -39,15 +39,15 @@ func (r *relay) limitedStep(ctx context.Context) (idle time.Duration, err error)
 // deleteSent repeats a DELETE that failed. Until it succeeds nothing is sent, or a read-only database would make the
 // relay send one page again and again.
 func (r *relay) deleteSent(ctx context.Context) error {
-	if len(r.recovery.undeleted) == 0 {
+	if len(r.failover.undeleted) == 0 {
 		return nil
 	}
 
 	ctx, cancel := lasting(ctx)
 	defer cancel()
-	if err := r.table.remove(ctx, r.recovery.undeleted); err != nil {
+	if err := r.table.remove(ctx, r.failover.undeleted); err != nil {
 		return fmt.Errorf("messages were sent and cannot be deleted: %w", err)
 	}
-	r.recovery.undeleted = nil
+	r.failover.undeleted = nil
 	return nil
 }

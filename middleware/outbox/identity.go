@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
@@ -26,16 +28,20 @@ type publication struct {
 }
 
 // row makes the row of a message. The message is not changed: the handler may run again with it.
-func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
+func (p publication) row(msg *message.Message, later *timer) (*row, error) {
 	given := p.givenID(msg)
-	if given == "" && p.given != nil {
+	byUUID := given == "" && p.given != nil
+	if byUUID {
 		given = msg.UUID // a producer may choose it, so that it is the same when the producer runs again
 	}
 
 	cause := p.cause(msg, given)
 	claim, _ := inbox.Current(cause)
 	id := p.identify(cause, msg, given)
-	event, err := p.eventID(id.given, id.replaced, claim)
+	if id.given != "" && id.given == msg.Metadata[wire.MetadataDefaultID] && (p.derives(claim) || p.tx.Batch && p.outbox.config.KeepSent > 0) {
+		id, byUUID = chosenID{placeholder: id.given}, false
+	}
+	event, err := p.eventID(cause, id, byUUID, msg)
 	if err != nil {
 		return nil, err
 	}
@@ -56,24 +62,32 @@ func (p publication) row(msg *message.Message, scheduled bool) (*row, error) {
 	if err != nil {
 		return nil, err
 	}
-	counter, err := p.counter(cause, hooked.Metadata, metadata, event, scheduled || delay != nil)
+	counter, err := p.counter(cause, hooked.Metadata, metadata, event, later != nil || delay != nil)
 	if err != nil {
 		return nil, err
 	}
+	if later = cmp.Or(later, delay); p.outbox.config.KeepSent > 0 {
+		metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(p.firstTime(cause, later)))
+		metadata.Set(wire.MetadataKeep, strconv.FormatInt(int64(p.outbox.config.KeepSent/time.Second), 10))
+	}
 
 	r := newRow(p.topic, event, hooked, metadata)
-	if event == id.given {
+	switch {
+	case event == id.given:
 		r.content = contentOf(msg)
+	case p.derives(claim):
+		r.derived, r.content, r.payload = true, unlikeAny(), withID(r.payload, id.placeholder, event)
 	}
-	r.timer, r.counter = delay, counter
+	r.timer, r.counter = later, counter
 	return r, nil
 }
 
 // chosenID is what becomes of the event_id that a message has.
 type chosenID struct {
-	given    string
-	replaced bool
-	topics   []string // of identity.TopicsHeader
+	given       string
+	replaced    bool
+	topics      []string // of identity.TopicsHeader
+	placeholder string   // in place of given, see wire.MetadataDefaultID
 }
 
 // identify keeps an ID that the incoming message does not have, or that the sender declared for a new topic.
@@ -193,20 +207,30 @@ func (p publication) source(cause context.Context, id string) context.Context {
 }
 
 // eventID returns the id that a message is sent with.
-func (p publication) eventID(given string, replaced bool, claim inbox.Claim) (string, error) {
-	switch {
-	case given != "" && !replaced:
-		return given, nil
-	case replaced && p.tx.Observing && claim.Key != "":
-		return p.derive(claim), nil
+func (p publication) eventID(cause context.Context, id chosenID, byUUID bool, msg *message.Message) (string, error) {
+	claim, _ := inbox.Current(cause)
+	kept := id.given != "" && !id.replaced
+	if kept && !byUUID {
+		return id.given, nil
 	}
 
-	id, err := uuid.NewV7() // in the order of time, which keeps the next inbox fast
-	return id.String(), err
+	switch err := p.checkDerivable(cause, claim, kept); {
+	case err != nil:
+		return "", err
+	case kept:
+		return id.given, nil
+	case p.derives(claim):
+		return p.derivedID(claim, msg), nil
+	case id.replaced && p.tx.Observing && claim.Key != "":
+		return p.observedID(claim), nil
+	}
+
+	fresh, err := uuid.NewV7() // in the order of time, which keeps the next inbox fast
+	return fresh.String(), err
 }
 
-// derive returns the same id for each copy of an incoming message, because mode Observe handles all of them.
-func (p publication) derive(c inbox.Claim) string {
+// observedID returns the same id for each copy of an incoming message, because mode Observe handles all of them.
+func (p publication) observedID(c inbox.Claim) string {
 	published := &p.tx.Published
 	if published.Derived == nil {
 		published.Derived = make(map[string]int)

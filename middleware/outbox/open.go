@@ -15,6 +15,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/stall"
 	"github.com/sekali-mq/sekali/middleware"
@@ -50,6 +51,10 @@ type Config struct {
 	// UnroutableWait is how long the relay retries a message that no queue takes, as before the first start of its
 	// consumer. Then it is set aside; if this is negative, at once. Defaults to 10 min.
 	UnroutableWait time.Duration
+	// KeepSent keeps sent messages for so long, so that they can be replayed after a restore or the loss of a broker. It
+	// also derives default event IDs and call keys from the claim, so a handler's second message of one topic and type
+	// needs an event_id. Set it in producers and consumers, see docs/recovery.md. Defaults to 0: none of this.
+	KeepSent time.Duration
 }
 
 // Hooks observe the messages of an outbox, for traces and metrics. Each one defaults to nil. They must
@@ -65,6 +70,8 @@ type Hooks struct {
 
 // Outbox keeps messages until they are sent. It is safe for concurrent use.
 type Outbox struct {
+	recoveryLink
+
 	db     *sqldb.DB
 	config Config
 	woken  chan struct{} // has a place for one signal to the relay
@@ -80,6 +87,8 @@ type Outbox struct {
 	refusing atomic.Bool // the last probe found a table unwritable
 	warned   sync.Map    // see warnOnce
 }
+
+type recoveryLink = recovery.Linked
 
 // warnOnce logs a text the first time that it comes with a subject.
 func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any) {
@@ -134,7 +143,24 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	if o.name == "" {
 		return nil, driver.ConfigErrorf(op, "the table sekali_outbox_relay has no row 0: call outbox.Migrate again")
 	}
+	if err := o.openRecovery(ctx, db); err != nil {
+		return nil, err
+	}
 	return o, nil
+}
+
+// openRecovery needs the tables only for KeepSent.
+func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) (err error) {
+	c := o.config
+	if c.KeepSent < 0 || c.KeepSent > 0 && c.KeepSent < time.Second {
+		return driver.ConfigErrorf("open outbox", "KeepSent is %s: set it to more than the age of your oldest backup", c.KeepSent)
+	}
+
+	link := &recovery.Link{Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, Logger: c.Logger}
+	if o.recoveryLink = recovery.LinkedTo(link); link.On() {
+		_, err = link.Store(ctx)
+	}
+	return err
 }
 
 // ErrNoTable means that the database has no tables for an outbox.

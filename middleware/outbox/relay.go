@@ -115,7 +115,7 @@ type relay struct {
 	waits  *backoff.Backoff // for the target
 
 	setback  setback
-	recovery recovery
+	failover failover
 }
 
 // step sends the next messages. It returns how long to wait before the next step.
@@ -234,7 +234,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	r.outbox.sent.Add(int64(len(sent)))
 	if err := r.table.remove(ctx, sent); err != nil {
 		r.table.restart()
-		r.recovery.undeleted = sent
+		r.failover.undeleted = sent
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
 	if err := r.setAside(ctx, refused, reasons, "the broker refused messages"); err != nil {

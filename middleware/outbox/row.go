@@ -26,7 +26,8 @@ type row struct {
 	// Only while it is written:
 	timer   *timer
 	counter string             // that numbers it, or ""
-	content *[sha256.Size]byte // nil if we made the id
+	content *[sha256.Size]byte // nil if the id is random
+	derived bool               // the id, from the claim
 }
 
 // columns of a row without its id, in the order of row.values.
@@ -65,6 +66,7 @@ func (r *row) message() (topic string, msg *message.Message) {
 	}
 	delete(msg.Metadata, nilPayload)
 	delete(msg.Metadata, retryKey)
+	delete(msg.Metadata, wire.MetadataKeep)
 	r.writer = takeWriter(msg.Metadata)
 	if len(r.payload) == 0 {
 		msg.Payload = []byte{}

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -10,18 +11,26 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // contentOf tells apart messages with one id.
 func contentOf(msg *message.Message) *[sha256.Size]byte {
 	metadata := maps.Clone(msg.Metadata)
-	maps.DeleteFunc(metadata, func(name, _ string) bool { return letter.IsDeclaration(name) })
+	maps.DeleteFunc(metadata, func(name, _ string) bool { return letter.IsDeclaration(name) || name == wire.MetadataDefaultID })
 
 	h := sha256.New()
 	_, _ = fmt.Fprintf(h, "%q", metadata)
 	_, _ = h.Write(msg.Payload)
 	return (*[sha256.Size]byte)(h.Sum(nil))
+}
+
+// unlikeAny is the content of a message with a derived id. Even an equal second message is an event of its own.
+func unlikeAny() *[sha256.Size]byte {
+	var content [sha256.Size]byte
+	_, _ = rand.Read(content[:]) // it never fails
+	return &content
 }
 
 // checkUnique refuses an id that this call has twice, or that the transaction has written with other content.
@@ -35,6 +44,9 @@ func (p publication) checkUnique(rows []*row) error {
 		taken, err := p.taken(r)
 		if err != nil {
 			return err
+		}
+		if r.derived && (taken || seen[r.eventID]) {
+			return p.errSecondEvent()
 		}
 		if taken || seen[r.eventID] {
 			return inbox.Permanent(fmt.Errorf("publish: two messages to %q have the event_id %q, "+

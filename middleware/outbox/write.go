@@ -86,16 +86,13 @@ func (p publication) rows(later *timer, msgs []*message.Message) ([]*row, error)
 
 	rows, signature := make([]*row, len(msgs)), p.signature()
 	for i, msg := range msgs {
-		r, err := p.row(msg, later != nil)
+		r, err := p.row(msg, later)
 		if err != nil {
 			return nil, err
 		}
 		if limit := p.outbox.maxPacket; len(r.payload) > limit { // the server would close the connection
 			return nil, inbox.Permanent(fmt.Errorf("publish: a message to %q has %d bytes, and max_allowed_packet is %d: "+
 				"raise it and restart the service, or send less", p.topic, len(r.payload), limit))
-		}
-		if later != nil {
-			r.timer = later
 		}
 		r.metadata += signature
 		rows[i] = r

@@ -76,7 +76,7 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 
 	err := c.check(db)
 	if err == nil && c.Migrate {
-		err = migrate(ctx, db)
+		err = a.migrate(ctx, db)
 	}
 	if err == nil {
 		if err = a.openTables(ctx, db); err != nil && !c.Migrate {

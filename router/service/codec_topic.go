@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -43,6 +45,7 @@ func (t Topic[T]) encode(ctx context.Context, v T) (_ *message.Message, err erro
 		outbox.Declare(msg, eventIDHeader)
 	}
 
+	chosen := msg.Metadata[eventIDHeader] != ""
 	if w, ok := codec.(writer[T]); ok {
 		msg.Payload, err = w.write(v, event{topic: t.Name, kind: t.declaredType(), typeFrom: t.TypeFrom, metadata: msg.Metadata})
 	} else {
@@ -50,6 +53,9 @@ func (t Topic[T]) encode(ctx context.Context, v T) (_ *message.Message, err erro
 	}
 	if err != nil {
 		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
+	}
+	if !chosen {
+		msg.Metadata.Set(wire.MetadataDefaultID, cmp.Or(msg.Metadata[eventIDHeader], msg.UUID))
 	}
 
 	return msg, nil

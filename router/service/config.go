@@ -25,6 +25,9 @@ type Config struct {
 	// Keep is the retention of claims, at least a Day. A duplicate that comes later takes effect again, see
 	// docs/retention.md. Defaults to none: nothing is deleted, and the log says that the tables grow.
 	Keep time.Duration
+	// KeepSent keeps sent messages for so long, and makes their replay safe after a restore or the loss of a broker, see
+	// [outbox.Config.KeepSent] and docs/recovery.md. Set it in every service. Defaults to none: such messages are lost.
+	KeepSent time.Duration
 	// Hooks see every outcome, for metrics and traces. Defaults to none.
 	Hooks inbox.Hooks
 	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
@@ -65,6 +68,9 @@ func (c Config) check(db inbox.Database) error {
 	if c.Keep != 0 && c.Keep < Day {
 		errs = append(errs, fmt.Errorf("Keep is %s, but a retry can wait for a day: 30 * service.Day is usual", c.Keep))
 	}
+	if own := c.Outbox.KeepSent; c.KeepSent != 0 && own != 0 && own != c.KeepSent {
+		errs = append(errs, errors.New("KeepSent and Outbox.KeepSent differ: set only KeepSent"))
+	}
 	if c.DB.MaxBuffer < 0 {
 		errs = append(errs, fmt.Errorf("DB.MaxBuffer is %d: must not be negative", c.DB.MaxBuffer))
 	}
@@ -91,6 +97,7 @@ func (c Config) withDefaults() Config {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	c.DB.Strict = c.DB.Strict || !c.Lenient
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
+	c.Outbox.KeepSent = cmp.Or(c.KeepSent, c.Outbox.KeepSent)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
 	c.Outbox.AllowUnroutable = c.Outbox.AllowUnroutable || c.Router.AllowUnroutable
 	c.Outbox.Hooks.Write = propagating(c.Propagate, c.Outbox.Hooks.Write)

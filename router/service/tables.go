@@ -5,17 +5,24 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
-func migrate(ctx context.Context, db inbox.Database) error {
+func (a *App) migrate(ctx context.Context, db inbox.Database) error {
 	if err := db.Migrate(ctx); err != nil {
 		return err
+	}
+	if a.config.Outbox.KeepSent > 0 {
+		if err := recovery.Tables.Migrate(ctx, db.Pool); err != nil {
+			return fmt.Errorf("migrate the tables for KeepSent: %w", err)
+		}
 	}
 
 	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool),

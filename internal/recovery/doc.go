@@ -1,0 +1,3 @@
+// Package recovery has the tables that outbox.Config.KeepSent needs: sent messages, subscriptions, receipts and
+// restores. Together they are the component "replay". The services write them, and package ops reads them.
+package recovery

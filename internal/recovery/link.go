@@ -1,0 +1,63 @@
+package recovery
+
+import (
+	"context"
+	"database/sql"
+	"log/slog"
+	"sync/atomic"
+	"time"
+)
+
+// Link leads from an outbox to the tables in its database.
+type Link struct {
+	// Keep is outbox.Config.KeepSent. If it is positive, IDs and call keys are derived.
+	Keep time.Duration
+	// Owner is outbox.Config.Owner.
+	Owner string
+	// Database is the random name of the outbox's database. A restore keeps it.
+	Database string
+
+	Pool   *sql.DB
+	Logger *slog.Logger
+
+	store atomic.Pointer[Store]
+}
+
+// On reports whether the setting is on. l may be nil.
+func (l *Link) On() bool { return l != nil && l.Keep > 0 }
+
+// Store opens the tables at its first success, so they may be created later. If l is nil, the error is ErrNoTable.
+func (l *Link) Store(ctx context.Context) (*Store, error) {
+	if l == nil {
+		return nil, ErrNoTable
+	}
+	if s := l.store.Load(); s != nil {
+		return s, nil
+	}
+
+	s, err := Open(ctx, l.Pool, l.Logger)
+	if err == nil {
+		l.store.Store(s)
+	}
+
+	return s, err
+}
+
+// Linked is embedded in an outbox. It gives that no exported name, and a user's wrapper that embeds the outbox keeps it.
+type Linked struct{ link *Link }
+
+// LinkedTo returns the value to embed.
+func LinkedTo(l *Link) Linked { return Linked{l} }
+
+func (l Linked) recoveryLink() *Link { return l.link }
+
+type linked interface{ recoveryLink() *Link }
+
+// Of returns the link of an outbox, or nil for any other value.
+func Of(outbox any) *Link {
+	if o, ok := outbox.(linked); ok {
+		return o.recoveryLink()
+	}
+
+	return nil
+}
