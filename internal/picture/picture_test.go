@@ -49,8 +49,12 @@ var imports = map[string][]string{
 	},
 	"internal/hostlist": {},
 	"internal/stomp":    {},
-	"internal/recovery": {"internal/sqldb", "middleware/inbox/driver"},
-	"internal/pump":     {"internal/backoff", "middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/outrow":   {"internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
+	"internal/recovery": {
+		"internal/letter", "internal/outrow", "internal/sqldb", "internal/wire", "middleware/inbox", "middleware/inbox/driver",
+		"github.com/ThreeDotsLabs/watermill/message",
+	},
+	"internal/pump": {"internal/backoff", "middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
 	"router": {
 		"middleware/broker", "internal/port",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/wire", "internal/settle",
@@ -74,7 +78,7 @@ var imports = map[string][]string{
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"internal/recovery",
+		"internal/recovery", "internal/outrow",
 		"internal/port", "internal/firstid",
 		"middleware/broker", "internal/inbound",
 		"internal/sqldb", "internal/stall", "internal/identity",

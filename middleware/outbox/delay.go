@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/outrow"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -23,9 +24,6 @@ var _ middleware.Delayer = (*Outbox)(nil)
 
 // retryName is the name of all delayed retries, so that Cancel does not find them by accident.
 const retryName = "sekali retry"
-
-// retryKey is the key of a delayed retry. It stays in the row.
-const retryKey = wire.Prefix + "retry-key"
 
 // Delay makes the outbox a middleware.Delayer, for brokers that cannot delay messages, such as Kafka
 // and Redis Streams. A message whose handler failed becomes a row, and the relay sends it again after d.
@@ -47,7 +45,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 		}
 	}
 	if key := letter.ResendOf(ctx).Key; key != "" {
-		metadata.Set(retryKey, inbox.StoredKey(key))
+		metadata.Set(outrow.RetryKey, inbox.StoredKey(key))
 	}
 	r := newRow(topic, msg.Metadata.Get(eventID), msg, metadata)
 	names, places := o.owner.inserted()

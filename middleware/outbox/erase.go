@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/outrow"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -57,14 +58,14 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 
 // ofKey returns the ids of the messages to erase.
 func ofKey(q *sqldb.Tx, table, key string, correlated bool) (ids []int64) {
-	where, args := mentions(key)
+	where, args := outrow.Mentions(key)
 	q.Each(func(scan func(into ...any)) {
 		var r row
 		var u Unsent
 		scan(&r.id, &r.eventID, &r.metadata)
-		if r.relate(key, &u) && (correlated || !u.Correlated) {
+		if outrow.Relate(key, r.eventID, r.topic, r.metadata, &u) && (correlated || !u.Correlated) {
 			ids = append(ids, r.id)
 		}
-	}, "SELECT id, event_id, metadata FROM "+table+where, args...)
+	}, "SELECT id, event_id, metadata FROM "+table+" WHERE "+where, args...)
 	return ids
 }

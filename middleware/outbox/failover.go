@@ -45,7 +45,7 @@ func (r *relay) deleteSent(ctx context.Context) error {
 
 	ctx, cancel := lasting(ctx)
 	defer cancel()
-	if err := r.table.remove(ctx, r.failover.undeleted); err != nil {
+	if err := r.remove(ctx, r.failover.undeleted); err != nil {
 		return fmt.Errorf("messages were sent and cannot be deleted: %w", err)
 	}
 	r.failover.undeleted = nil

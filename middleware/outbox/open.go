@@ -150,7 +150,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 }
 
 // openRecovery needs the tables only for KeepSent.
-func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) (err error) {
+func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) error {
 	c := o.config
 	if c.KeepSent < 0 || c.KeepSent > 0 && c.KeepSent < time.Second {
 		return driver.ConfigErrorf("open outbox", "KeepSent is %s: set it to more than the age of your oldest backup", c.KeepSent)
@@ -158,9 +158,9 @@ func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) (err error) {
 
 	link := &recovery.Link{Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, Logger: c.Logger}
 	if o.recoveryLink = recovery.LinkedTo(link); link.On() {
-		_, err = link.Store(ctx)
+		return o.checkKeeps(ctx)
 	}
-	return err
+	return nil
 }
 
 // ErrNoTable means that the database has no tables for an outbox.

@@ -232,7 +232,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			"outbox: a topic waits for a full queue: start its consumers, or raise its length limit", "err", full)
 	}
 	r.outbox.sent.Add(int64(len(sent)))
-	if err := r.table.remove(ctx, sent); err != nil {
+	if err := r.remove(ctx, sent); err != nil {
 		r.table.restart()
 		r.failover.undeleted = sent
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)

@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/outrow"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
@@ -22,6 +23,7 @@ type row struct {
 	payload                        []byte
 	size                           int64
 	writer                         writer // set by message
+	keep                           int64  // seconds, likewise
 
 	// Only while it is written:
 	timer   *timer
@@ -42,12 +44,9 @@ func (r *row) table() string {
 	return outboxTable.Name
 }
 
-// nilPayload marks a row whose payload is nil, not empty. On Kafka, that is a tombstone.
-const nilPayload = wire.Prefix + "nil-payload"
-
 func newRow(topic, event string, msg *message.Message, metadata url.Values) *row {
 	if msg.Payload == nil {
-		metadata.Set(nilPayload, "1")
+		metadata.Set(outrow.NilPayload, "1")
 	}
 
 	r := &row{eventID: url.QueryEscape(event), topic: url.QueryEscape(topic), uuid: url.QueryEscape(msg.UUID), metadata: metadata.Encode(), payload: msg.Payload}
@@ -59,38 +58,16 @@ func newRow(topic, event string, msg *message.Message, metadata url.Values) *row
 
 // message returns the message of a row, and its topic.
 func (r *row) message() (topic string, msg *message.Message) {
-	metadata, _ := url.ParseQuery(r.metadata) // without what someone wrote by hand and did not encode
-	msg = &message.Message{UUID: decode(r.uuid), Metadata: make(message.Metadata, len(metadata)+1), Payload: r.payload}
-	for name := range metadata {
-		msg.Metadata.Set(name, metadata.Get(name))
-	}
-	delete(msg.Metadata, nilPayload)
-	delete(msg.Metadata, retryKey)
-	delete(msg.Metadata, wire.MetadataKeep)
-	r.writer = takeWriter(msg.Metadata)
-	if len(r.payload) == 0 {
-		msg.Payload = []byte{}
-		if metadata.Has(nilPayload) {
-			msg.Payload = nil
-		}
-	}
-	if r.eventID != "" { // a delayed retry may have none
-		msg.Metadata.Set(eventID, decode(r.eventID))
-	}
+	msg, stored := outrow.Message(r.eventID, r.uuid, r.metadata, r.payload)
+	r.writer = writer{service: stored.Get(outrow.Service), route: stored.Get(outrow.Route), drops: stored.Get(outrow.Drops)}
+	r.keep = keepOf(stored)
 	if queue := msg.Metadata[wire.HeaderQueue]; queue != "" { // only a delayed retry has it
 		msg.SetContext(letter.ToQueue(msg.Context(), queue))
 	}
 	return decode(r.topic), msg
 }
 
-// decode returns a text that is not encoded as it is: a row that someone wrote by hand must not stop the
-// others.
-func decode(text string) string {
-	if decoded, err := url.QueryUnescape(text); err == nil {
-		return decoded
-	}
-	return text
-}
+func decode(text string) string { return outrow.Decode(text) }
 
 // errNoTx is for a publish without a transaction.
 var errNoTx = errors.New("the context of the message has no transaction: make it with message.NewMessageWithContext " +

@@ -163,16 +163,20 @@ func (t *table) skip(left []*row, taken map[string]int64, wait time.Duration) {
 	t.retryAt = time.Now().Add(wait)
 }
 
+// passed notes the last row that was sent.
+func (t *table) passed(last *row) {
+	if last.id < t.from { // the ids began again, because someone truncated the table
+		t.from, t.next, t.last = last.id, last.id, last.id
+	}
+}
+
 // remove deletes rows that were sent.
 func (t *table) remove(ctx context.Context, rows []*row) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	if last := rows[len(rows)-1].id; last < t.from { // the ids began again, because someone truncated the table
-		t.from, t.next, t.last = last, last, last
-	}
-	if statement, others := t.deletion(rows); len(others) == 0 {
-		return t.db.Autocommit(ctx, statement)
+	if ids, others := t.matching(rows); len(others) == 0 {
+		return t.db.Autocommit(ctx, t.deletion(ids))
 	}
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		t.delete(q, rows)
@@ -182,16 +186,23 @@ func (t *table) remove(ctx context.Context, rows []*row) error {
 
 // delete deletes rows in a transaction.
 func (t *table) delete(q *sqldb.Tx, rows []*row) {
-	statement, others := t.deletion(rows)
-	q.Exec(statement)
+	ids, others := t.matching(rows)
+	q.Exec(t.deletion(ids))
 	for _, r := range others {
-		q.Exec(q.DeleteByID("sekali_outbox")+"id = ? AND event_id = ?", r.id, r.eventID)
+		q.Exec(t.deletion(oneRow), r.id, r.eventID)
 	}
 }
 
-// deletion forgets rows, and returns a statement without arguments that deletes them, except for others, which need
-// arguments. It looks at the event, too, because an id can be used again after a TRUNCATE.
-func (t *table) deletion(rows []*row) (statement string, others []*row) {
+// oneRow is the condition for one of the others of table.matching.
+const oneRow = "id = ? AND event_id = ?"
+
+func (t *table) deletion(condition string) string {
+	return t.db.DeleteByID(t.db.Schema+"sekali_outbox") + condition
+}
+
+// matching forgets rows, and returns a condition without arguments for them, except for others, which need arguments.
+// It looks at the event, too, because an id can be used again after a TRUNCATE.
+func (t *table) matching(rows []*row) (condition string, others []*row) {
 	ids, events := []int64{0}, []string{"''"}
 	for _, r := range rows {
 		delete(t.late, r.id)
@@ -202,8 +213,7 @@ func (t *table) deletion(rows []*row) (statement string, others []*row) {
 		ids, events = append(ids, r.id), append(events, "'"+r.eventID+"'")
 	}
 
-	from := t.db.DeleteByID(t.db.Schema + "sekali_outbox")
-	return from + "id IN (" + numbers(ids) + ") AND event_id IN (" + strings.Join(events, ", ") + ")", others
+	return "id IN (" + numbers(ids) + ") AND event_id IN (" + strings.Join(events, ", ") + ")", others
 }
 
 // setAside moves rows to the messages that were set aside.

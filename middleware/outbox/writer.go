@@ -11,17 +11,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/outrow"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
-)
-
-// Services without an Owner share one relay. So the metadata of a row says who wrote it, and with which settings.
-// The relay removes these names. An older relay leaves that to the marshaler.
-const (
-	writerService = wire.Prefix + "service"
-	writerRoute   = wire.Prefix + "route"      // see sender.route
-	writerDrops   = wire.Prefix + "unroutable" // "drop" or "keep"; absent if that is not known
 )
 
 // dropper is a target that can drop messages, as *rabbit.Publisher.
@@ -70,7 +63,8 @@ func (o *Outbox) service(tx *txn.Tx) string {
 	return name
 }
 
-// signature continues the encoded metadata of the rows of a publication.
+// signature continues the encoded metadata of the rows of a publication. Services without an Owner share one relay, so
+// a row says who wrote it, and with which settings.
 func (p publication) signature() (text string) {
 	o := p.outbox
 	if o.owner.name != "" {
@@ -80,9 +74,9 @@ func (p publication) signature() (text string) {
 	s := o.sender.Load()
 	switch {
 	case o.config.AllowUnroutable, s != nil && s.drops:
-		text = "&" + writerDrops + "=drop"
+		text = "&" + outrow.Drops + "=drop"
 	case s != nil && s.router != nil:
-		text = "&" + writerDrops + "=keep"
+		text = "&" + outrow.Drops + "=keep"
 	}
 
 	service := o.service(p.tx)
@@ -90,19 +84,19 @@ func (p publication) signature() (text string) {
 		return text
 	}
 	if s != nil && s.router != nil {
-		text += "&" + writerRoute + "=" + s.route(p.topic)
+		text += "&" + outrow.Route + "=" + s.route(p.topic)
 	}
 	return text + signedBy(service)
 }
 
 // signedBy is in the encoded metadata of a row exactly if that service wrote it.
 func signedBy(service string) string {
-	return "&" + writerService + "=" + url.QueryEscape(service) + "&"
+	return "&" + outrow.Service + "=" + url.QueryEscape(service) + "&"
 }
 
 // writtenBy returns a condition: the rows of a service, of those that it shares with, and of unknown writers.
 func (o *Outbox) writtenBy(service string) (condition string, args []any) {
-	args = []any{"&" + writerService + "=", signedBy(service)}
+	args = []any{"&" + outrow.Service + "=", signedBy(service)}
 	for _, other := range o.config.SharesWith {
 		args = append(args, signedBy(other))
 	}
@@ -137,12 +131,3 @@ func (r *relay) respect(ctx context.Context, w writer, topic string, msg *messag
 
 // writer is what signature has recorded. Rows of older releases have none of it.
 type writer struct{ service, route, drops string }
-
-// takeWriter removes the signature from the metadata of a row.
-func takeWriter(m message.Metadata) writer {
-	w := writer{service: m[writerService], route: m[writerRoute], drops: m[writerDrops]}
-	delete(m, writerService)
-	delete(m, writerRoute)
-	delete(m, writerDrops)
-	return w
-}

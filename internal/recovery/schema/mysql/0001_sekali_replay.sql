@@ -1,4 +1,4 @@
--- Messages that the broker has confirmed. event_id, topic, uuid and metadata are percent-encoded, as in sekali_outbox.
+-- Messages that the broker has confirmed. All texts are percent-encoded, as in sekali_outbox.
 CREATE TABLE IF NOT EXISTS sekali_sent (
     id         BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY,
     event_id   BLOB NOT NULL,
@@ -9,7 +9,8 @@ CREATE TABLE IF NOT EXISTS sekali_sent (
     broker     BLOB NOT NULL,
     sent_at    DATETIME(6) NOT NULL,
     keep_until DATETIME(6) NOT NULL,
-    KEY sekali_sent_at (sent_at, id)
+    KEY sekali_sent_at (sent_at, id),
+    KEY sekali_sent_until (keep_until)
 ) ENGINE = InnoDB;
 
 -- Which topic a consumer reads, and what a replay to it may rely on.

@@ -1,4 +1,4 @@
--- Messages that the broker has confirmed. event_id, topic, uuid and metadata are percent-encoded, as in sekali_outbox.
+-- Messages that the broker has confirmed. All texts are percent-encoded, as in sekali_outbox.
 CREATE TABLE IF NOT EXISTS sekali_sent (
     id         BIGSERIAL PRIMARY KEY,
     event_id   TEXT NOT NULL,
@@ -11,6 +11,7 @@ CREATE TABLE IF NOT EXISTS sekali_sent (
     keep_until TIMESTAMPTZ NOT NULL
 );
 CREATE INDEX IF NOT EXISTS sekali_sent_at ON sekali_sent (sent_at, id);
+CREATE INDEX IF NOT EXISTS sekali_sent_until ON sekali_sent (keep_until);
 
 -- Which topic a consumer reads, and what a replay to it may rely on.
 CREATE TABLE IF NOT EXISTS sekali_subscriptions (

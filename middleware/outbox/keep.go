@@ -1,0 +1,154 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// longestKeep is the longest time.Duration, in seconds. It keeps a marker that was written by hand in range.
+const longestKeep = int64(1<<63-1) / int64(time.Second)
+
+var sentTable = sqldb.TableSpec{Name: "sekali_sent", Inserted: columns + ", broker, sent_at, keep_until", Defaulted: "id"}
+
+// checkKeeps refuses KeepSent if the relay could not keep messages.
+func (o *Outbox) checkKeeps(ctx context.Context) error {
+	store, err := recovery.Of(o).Store(ctx)
+	if err != nil || o.config.AllowReadOnly {
+		return err
+	}
+
+	report, err := store.DB.Writable(ctx, sentTable)
+	if err != nil {
+		return fmt.Errorf("open outbox: %w", err)
+	}
+	if err := report.Accept(ctx, o.config.Logger); err != nil {
+		return driver.ConfigErrorf("open outbox", "%w", err)
+	}
+
+	return nil
+}
+
+// keepOf returns for how many seconds a row is kept after it is sent. Retries, replayed messages and replies go to one
+// queue, not to the consumers of a topic, so they are never kept.
+func keepOf(stored url.Values) int64 {
+	if !stored.Has(wire.MetadataKeep) || stored.Has(wire.HeaderQueue) || stored.Has(wire.HeaderReplay) || stored.Has(wire.HeaderReply) {
+		return 0
+	}
+	seconds, _ := strconv.ParseInt(stored.Get(wire.MetadataKeep), 10, 64)
+
+	return min(max(seconds, 0), longestKeep)
+}
+
+// remove takes rows that were sent out of the outbox. The marker of each row decides whether it moves to sekali_sent, not
+// the setting of this relay. If they cannot move, they stay: see relay.deleteSent.
+func (r *relay) remove(ctx context.Context, rows []*row) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	r.table.passed(rows[len(rows)-1])
+
+	var kept, others []*row
+	for _, row := range rows {
+		if row.keep > 0 {
+			kept = append(kept, row)
+		} else {
+			others = append(others, row)
+		}
+	}
+	if err := r.table.remove(ctx, others); err != nil || len(kept) == 0 {
+		return err
+	}
+
+	store, err := recovery.Of(r.outbox).Store(ctx)
+	if err != nil {
+		return fmt.Errorf("their writer has KeepSent: %w", err)
+	}
+
+	err = r.table.keep(ctx, store.DB.Schema+sentTable.Name, r.broker(), kept)
+	if err == nil || errors.Is(err, sqldb.ErrUnresponsive) {
+		return err
+	}
+
+	report, _ := store.DB.WithTimeout(firstLimit).Writable(ctx, sentTable) // it names the fix
+
+	return fmt.Errorf("move them to sekali_sent: %w", errors.Join(report.Broken, report.Denied, err))
+}
+
+// broker returns the name of the target's broker or virtual host, or "".
+func (r *relay) broker() string {
+	if t, ok := middleware.PublisherAs[middleware.VirtualHoster](r.target); ok {
+		return t.VirtualHost()
+	}
+
+	return ""
+}
+
+// keep moves rows to the table into. It locks them first, so a row that another relay has moved, or that someone has
+// erased, is not copied.
+func (t *table) keep(ctx context.Context, into, broker string, rows []*row) error {
+	now := t.db.Now()
+	if t.db.Dialect == sqldb.Postgres { // once, not for each row
+		now = "(SELECT " + now + ")"
+	}
+	insert := fmt.Sprintf("INSERT INTO %s (%s) SELECT %s, '%s', %s, %s FROM ", into, sentTable.Inserted, columns,
+		url.QueryEscape(broker), t.db.TimeOf(now), t.db.TimeOf(now+" + "+periods(rows)))
+
+	statements := func(condition string) []string {
+		from := insert + t.db.Schema + "sekali_outbox"
+		switch t.db.Dialect {
+		case sqldb.Postgres:
+			return []string{"WITH gone AS (" + t.deletion(condition) + " RETURNING id, " + columns + ") " + insert + "gone ORDER BY id"}
+		case sqldb.MySQL:
+			from += " FORCE INDEX (PRIMARY)" // see DeleteByID
+		}
+
+		return []string{from + " WHERE " + condition + " ORDER BY id FOR UPDATE", t.deletion(condition)}
+	}
+
+	condition, others := t.matching(rows)
+	all := statements(condition)
+	if len(all) == 1 && len(others) == 0 {
+		return t.db.Autocommit(ctx, all[0])
+	}
+
+	return t.db.Write(ctx, func(q *sqldb.Tx) error {
+		for _, statement := range all {
+			q.Exec(statement)
+		}
+		for _, r := range others {
+			for _, statement := range statements(oneRow) {
+				q.Exec(statement, r.id, r.eventID)
+			}
+		}
+
+		return nil
+	})
+}
+
+// periods returns an expression for the time that each row is kept, in microseconds.
+func periods(rows []*row) string {
+	ids := make(map[int64][]int64)
+	for _, r := range rows {
+		ids[r.keep*1e6] = append(ids[r.keep*1e6], r.id)
+	}
+
+	all := slices.Sorted(maps.Keys(ids))
+	text := strconv.FormatInt(all[0], 10)
+	for _, period := range all[1:] {
+		text = fmt.Sprintf("CASE WHEN id IN (%s) THEN %d ELSE %s END", numbers(ids[period]), period, text)
+	}
+
+	return text
+}
