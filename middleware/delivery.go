@@ -118,6 +118,13 @@ func (d *delivery) Subscription() string { return message.SubscribeTopicFromCtx(
 // Body implements inbox.Message.
 func (d *delivery) Body() []byte { return d.msg.Payload }
 
+var _ inbound.Source = (*delivery)(nil)
+
+// Received implements inbound.Source.
+func (d *delivery) Received() inbound.Received {
+	return inbound.Received{UUID: d.msg.UUID, Metadata: d.msg.Metadata, Body: d.msg.Payload}
+}
+
 // Fingerprint implements settle.Message.
 func (d *delivery) Fingerprint() []byte {
 	if d.config.Fingerprint != nil {

@@ -44,8 +44,11 @@ type traits struct {
 
 // resolves reports whether one lost answer must not need an operator.
 func (t traits) resolves() bool {
-	return t.calls != nil && (t.calls.Remembers > 0 || t.calls.Find != nil || t.mayRepeat())
+	return t.calls != nil && (t.calls.Remembers > 0 || t.searches() || t.mayRepeat())
 }
+
+// searches reports whether the other service can be asked what it did.
+func (t traits) searches() bool { return t.calls != nil && (t.calls.Find != nil || t.calls.FindBy != nil) }
 
 // mayRepeat reports whether an effect must happen at least once, and not exactly once.
 func (t traits) mayRepeat() bool { return t.calls != nil && t.calls.MayRepeat }
@@ -67,7 +70,7 @@ func (b *bench) logGaps(name string) {
 	if len(b.vary) > 0 {
 		b.t.Logf("%s: compared only in part, because they differ between undisturbed runs: %s", name, b.vary)
 	}
-	if b.calls != nil && b.calls.Find != nil {
+	if b.searches() {
 		b.t.Logf("%s: not checked: that the search of the real service lags at most FindAfter (%s)", name, b.calls.FindAfter)
 	}
 }

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
@@ -133,6 +134,19 @@ func receive(ctx context.Context, msg any, metadata map[string]string, acks *ack
 	maps.Copy(editable, metadata)
 
 	return msg, inbound.WithMetadata(ctx, metadata, editable)
+}
+
+// asReceived returns what calls.Config.FindBy gets. An event of the user's own type is in JSON.
+func asReceived(msg any, metadata map[string]string) inbound.Received {
+	_, ctx := receive(context.Background(), msg, metadata, nil, false)
+	received := inbound.Received{Metadata: inbound.From(ctx).Metadata}
+	if m := envelope(msg); m != nil {
+		received.UUID, received.Body = m.MessageID(), m.Body()
+	} else {
+		received.Body, _ = json.Marshal(msg) // without a body, FindBy says what it lacks
+	}
+
+	return received
 }
 
 // acks is the channel of an AMQP delivery.

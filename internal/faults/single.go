@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -151,7 +152,8 @@ func (s *single[M]) alone(handler, next function[M], p parcel, r *result, once b
 	attempt := 1 // of the handler: it does not count if the message does not come that far
 	for try, start := 1, time.Now(); ; {
 		called := false
-		out, err := s.Inbox.Do(inbox.WithAttempt(s.t.Context(), attempt), inbox.Claim{Consumer: Consumer, Key: p.key}, func(ctx context.Context) error {
+		ctx := inbound.WithSource(inbox.WithAttempt(s.t.Context(), attempt), asReceived(p.msg, s.Metadata))
+		out, err := s.Inbox.Do(ctx, inbox.Claim{Consumer: Consumer, Key: p.key}, func(ctx context.Context) error {
 			called = true
 			return s.handle(ctx, handler, []parcel{p}, attempt > 1, r)
 		})

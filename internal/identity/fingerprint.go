@@ -86,6 +86,15 @@ func valueHash(body []byte) [sha256.Size]byte {
 // Prints are the two hashes of a message. Each may be absent.
 type Prints struct{ Fingerprint, Content []byte }
 
+// Value returns the hash that copies of a message most likely share: that of the body's value, unless a func of the
+// user makes the fingerprint.
+func (p Prints) Value() []byte {
+	if f := parse(p.Content); f.method == methodBody {
+		return f.value
+	}
+	return p.Fingerprint
+}
+
 // Comparison is the result of Compare.
 type Comparison int
 

@@ -38,7 +38,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
-		"middleware/broker", "internal/firstid",
+		"middleware/broker", "internal/firstid", "internal/inbound",
 		"internal/hostlist", "internal/nodes", "internal/stall", "internal/identity",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/wire", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
@@ -95,7 +95,7 @@ var imports = map[string][]string{
 		"internal/backoff", "internal/identity", "internal/sqldb", "internal/txn", "internal/wire", "middleware/inbox", "middleware/inbox/driver",
 	},
 	"middleware/calls": {
-		"internal/txn", "internal/identity",
+		"internal/txn", "internal/identity", "internal/inbound", "internal/letter", "internal/recovery", "internal/wire",
 		"golang.org/x/time/rate",
 		"internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid",

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -101,6 +102,9 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	switch {
 	case err == nil:
 		*claim = claimOf(claim.Consumer, key, m)
+		if source, ok := m.(inbound.Source); ok {
+			ctx = inbound.WithSource(ctx, source)
+		}
 		return s.config.Inbox.Do(found.Context(ctx), *claim, handle)
 	case errors.Is(err, inbox.Skip):
 		return inbox.Unclaimed, nil

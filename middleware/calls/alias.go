@@ -212,9 +212,7 @@ func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p identity.Ke
 // takeAs is take for a key of this origin. The row of another event is a conflict, also if the content is equal.
 func (m *caller) takeAs(ctx context.Context, c inbox.Claim, origin identity.Origin, key string, admitted bool) (step, row, error) {
 	c.Content = origin.Stamp(c.Content)
-	next, r, err := m.take(ctx, c, key, admitted)
-	r.located, r.home = key, key
-	return next, r, err
+	return m.take(ctx, c, key, admitted)
 }
 
 // pointers has the keys of unfinished calls that are kept under an alias. Their dead letters have these keys.

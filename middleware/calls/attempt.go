@@ -110,7 +110,8 @@ func (a *attempt) noteKeys(err error, notMade bool) {
 		j.Keyed = true // it did not get to its request
 	default:
 		j.Unkeyed = true
-		if !m.sawUnkeyed.Swap(true) && !m.config.MayRepeat && (m.config.Remembers > 0 || m.config.Find != nil) {
+		if !m.sawUnkeyed.Swap(true) && !m.config.MayRepeat && m.config.FindBy == nil &&
+			(m.config.Remembers > 0 || m.config.Find != nil) {
 			m.config.Logger.WarnContext(a.ctx, "the handler of a call used no key, so a lost answer makes it uncertain: "+
 				"use calls.Transport with the handler's context, send calls.Key, or set StableKey; "+
 				"if some messages need no request, set OnlyTransport", "consumer", a.consumer)

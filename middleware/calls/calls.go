@@ -15,6 +15,9 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -62,7 +65,14 @@ type Config struct {
 	// least once, and never becomes uncertain. Remembers and Find still prevent the repeats that they can. Defaults
 	// to false: it takes effect at most once.
 	MayRepeat bool
+	// FindBy takes the place of Find if the service can be searched by a reference in the incoming message, such as an
+	// order number. Every request of the call must carry that reference, and no other call. It needs no keys, so it
+	// also decides calls that a restore of the database has lost. FindAfter applies to it. Defaults to nil.
+	FindBy func(ctx context.Context, request *message.Message) (*message.Message, error)
 }
+
+// searches reports whether the service can be asked what it did.
+func (c Config) searches() bool { return c.Find != nil || c.FindBy != nil }
 
 // sendsOnce reports whether a request that may have taken effect must not be sent again.
 func (c Config) sendsOnce() bool { return c.Remembers == 0 && !c.MayRepeat }
@@ -75,6 +85,8 @@ func (c Config) withDefaults() (Config, error) {
 		return c, fmt.Errorf("Timeout is %s, Remembers %s: must not be negative", c.Timeout, c.Remembers)
 	case c.FindAfter < 0 || c.Rate < 0 || math.IsNaN(c.Rate):
 		return c, fmt.Errorf("FindAfter is %s, Rate %v: must be 0 or more", c.FindAfter, c.Rate)
+	case c.Find != nil && c.FindBy != nil:
+		return c, errors.New("both Find and FindBy are set: keep FindBy, which decides all calls that Find does")
 	case !headerName.MatchString(c.Header):
 		return c, fmt.Errorf("Header is %q: give only the name, such as %q", c.Header, defaultHeader)
 	case c.Remembers > 0 && c.Remembers <= c.Timeout:
@@ -88,8 +100,9 @@ type caller struct {
 	ledger  *Ledger
 	config  Config
 	outbox  message.Publisher
-	answers string        // topic
-	limiter *rate.Limiter // nil without Config.Rate
+	link    *recovery.Link // of the outbox, or nil
+	answers string         // topic
+	limiter *rate.Limiter  // nil without Config.Rate
 
 	sawKeyed, sawUnkeyed atomic.Bool // a run of the handler has used a key, or none
 	firstUndecided       func() time.Time
@@ -102,7 +115,7 @@ type caller struct {
 // through the outbox is written when it has returned. Router.HandleCall does all of this.
 //
 // The answers that Config.Find returns or an operator gives go to the topic answers of the outbox. Both can be
-// empty if there are none.
+// empty if there are none, but keys are derived only with an outbox that has KeepSent.
 func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string, c Config) (*inbox.Inbox, error) {
 	c, err := c.withDefaults()
 	if l != nil {
@@ -118,12 +131,13 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 		return nil, driver.ConfigErrorf("inbox for calls", "%w", err)
 	}
 
-	if c.Find != nil && c.FindAfter == 0 && !c.MayRepeat {
+	if c.searches() && c.FindAfter == 0 && !c.MayRepeat {
 		c.Logger.Warn("Find is believed right after Timeout, so a search that lags repeats a call that took effect: " +
 			"set FindAfter to the longest lag of the search, or to time.Millisecond if it has none")
 	}
 
-	m := &caller{ledger: l, config: c, outbox: outbox, answers: answers, firstUndecided: sync.OnceValue(time.Now)}
+	m := &caller{ledger: l, config: c, outbox: outbox, link: recovery.Of(outbox), answers: answers}
+	m.firstUndecided = sync.OnceValue(time.Now)
 	if c.Rate > 0 {
 		m.limiter = rate.NewLimiter(min(rate.Limit(c.Rate), rate.Inf), 1)
 	}
@@ -154,6 +168,14 @@ func NotMade(err error) error {
 
 // do makes the call of one message and writes its answer, see inbox.Around.
 func (m *caller) do(ctx context.Context, b *inbox.Inbox, c inbox.Claim, fn func(ctx context.Context) error) (inbox.Outcome, error) {
+	switch source := inbound.SourceOf(ctx); {
+	case source == nil && m.config.FindBy != nil:
+		return inbox.Failed, driver.ConfigErrorf("call", "FindBy needs the message, which Inbox.Do does not get: "+
+			"use HandleCall, middleware.NewStack or rabbit.Handle, or else Find")
+	case source != nil && m.link.On() && !letter.HasIncoming(ctx): // an answer that is not the handler's needs its cause
+		ctx = inbound.WithMetadata(ctx, source.Received().Metadata, nil)
+	}
+
 	r := &run{caller: m, ctx: ctx, box: b, claim: c, handler: fn}
 	if before := txn.AttemptOf(ctx); before.Consumer == c.Consumer {
 		r.result.LastError = before.LastError

@@ -1,18 +1,21 @@
 package calls
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// find calls Config.Find. A panic is an error, so that the call can still be concluded.
+// find calls Config.Find or FindBy. A panic is an error, so that the call can still be concluded.
 func (r *run) find(ctx context.Context, began time.Time) (found *message.Message, err error) {
 	limited, cancel := r.callContext(ctx, r.claim, began)
 	defer cancel()
@@ -22,7 +25,16 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 		}
 	}()
 
-	found, err = r.config.Find(scope{key: r.row.key, harmless: true}.in(limited), r.row.providerKey())
+	limited = scope{key: r.row.key, harmless: true}.in(limited)
+	if r.config.FindBy != nil {
+		received := inbound.SourceOf(ctx).Received()
+		request := message.NewMessage(received.UUID, bytes.Clone(received.Body))
+		maps.Copy(request.Metadata, received.Metadata)
+		request.SetContext(inbound.WithMetadata(limited, received.Metadata, request.Metadata))
+		return r.config.FindBy(request.Context(), request)
+	}
+
+	found, err = r.config.Find(limited, r.row.providerKey())
 	if j := r.row.journal; found != nil && max(len(j.Sent), len(j.Steps)) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
 		r.config.Logger.WarnContext(ctx, "Find ended a call of several requests, and was given the key of only one: "+
 			"send calls.Key as the reference of all, and return an error if one is missing", "consumer", r.claim.Consumer)
@@ -54,7 +66,7 @@ func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 // conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain. With
 // MayRepeat, it stays open for a redrive.
 func (r *run) conclude(ctx context.Context, reason error) error {
-	if r.config.Find != nil {
+	if r.config.searches() {
 		wait := time.Until(r.row.quiet) + r.config.FindAfter
 		settled := wait <= holdLimit && backoff.Sleep(ctx, max(0, wait)) == nil
 
@@ -84,7 +96,11 @@ func uncertain(r row) error {
 	if others := j.otherKeys(what); others != "" {
 		what += " and " + others
 	}
-	if j.Unkeyed || j.Unrecorded || !j.Read && len(j.keys()) == 0 {
+	switch {
+	case j.Forgotten:
+		what = "the content of the message (a restore of the database may have lost requests, with the key " + what +
+			" or with others; calls.Config.FindBy would decide)"
+	case j.Unkeyed || j.Unrecorded || !j.Read && len(j.keys()) == 0:
 		what += " (it may not have got this key: also search by the content of the message)"
 	}
 

@@ -38,6 +38,9 @@ type journal struct {
 	Refused bool     `json:"refused,omitempty"` // with MayRepeat: the stored keys do not fit, so the call begins anew
 	Unfound bool     `json:"unfound,omitempty"` // with MayRepeat: Find has not found the last request
 
+	Restore   int64 `json:"restore,omitempty"`   // the time of the last restore that the row accounts for, in Unix microseconds
+	Forgotten bool  `json:"forgotten,omitempty"` // that restore may have lost requests
+
 	Sent []sentKey `json:"sent,omitempty"`
 }
 
@@ -52,6 +55,11 @@ type sentKey struct {
 }
 
 func (j journal) equal(other journal) bool { return reflect.DeepEqual(j, other) }
+
+func (j journal) encode() []byte {
+	data, _ := json.Marshal(j) //nolint:errchkjson // only strings, numbers and booleans
+	return data
+}
 
 // readJournal returns the journal of a key, if data is one.
 func readJournal(data []byte, key string) (j journal, ok bool) {
@@ -132,8 +140,15 @@ func (m *caller) undecided(j journal) time.Duration {
 	return learnTimeouts*m.config.Timeout - time.Since(m.firstUndecided())
 }
 
-// findable reports whether the call has had no effect if Find finds nothing.
+// findable reports whether the call has had no effect if the search finds nothing.
 func (m *caller) findable(r row) bool {
+	if m.config.FindBy != nil {
+		return !r.journal.Partial
+	}
+	return m.findableByKey(r)
+}
+
+func (m *caller) findableByKey(r row) bool {
 	j := r.journal
 	switch {
 	case !j.Searchable || j.Partial:
@@ -156,13 +171,12 @@ func (m *caller) journalValues(r row) []any {
 
 	// They would guess the key of a changed request.
 	j.Changed, j.Unkeyed = j.Changed && !j.Unkeyed, j.Unkeyed || j.Changed
-	data, _ := json.Marshal(j) //nolint:errchkjson // only strings, numbers and booleans
 
 	var keyUntil time.Time
 	if j.Keyed && m.keyed(j) && !j.Fenced {
 		keyUntil = r.firstAt.Add(j.Remembers)
 	}
-	return []any{data, keyUntil, m.findable(r) && r.keyKnown() && m.config.FindAfter == 0}
+	return []any{j.encode(), keyUntil, m.findableByKey(r) && r.keyKnown() && m.config.FindAfter == 0}
 }
 
 var errSuperseded = errors.New("another process or an operator has taken over the call")

@@ -11,8 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -24,6 +23,8 @@ type Ledger struct {
 	busy   lane
 	urgent lane        // for running handlers, whose Timeout would pass behind a backlog in busy
 	found  atomic.Bool // a transaction of the inbox has found a call: both use one database
+
+	restores restores
 
 	denied error // why this user cannot make calls
 }
@@ -83,6 +84,11 @@ func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 	l := &Ledger{db: found, busy: make(lane, connections), urgent: make(lane, urgentConnections)}
 	if err := l.checkWritable(ctx); err != nil {
 		return nil, err
+	}
+
+	l.restores.link = &recovery.Link{Pool: db, Logger: slog.New(slog.DiscardHandler)}
+	if _, err := l.restores.latest(ctx); err != nil {
+		return nil, fmt.Errorf("open ledger of calls: %w", err)
 	}
 	return l, nil
 }
@@ -197,17 +203,31 @@ var ErrNotUncertain = errors.New("no uncertain call has this id")
 // ResolveMade says that an uncertain call took effect, and gives the answer. When the message is handled
 // again, the answer is published as if the handler had returned it. An empty answer publishes nothing.
 func (l *Ledger) ResolveMade(ctx context.Context, id int64, answer []byte, n inbox.Note) error {
-	return l.resolve(ctx, id, n, fmt.Sprintf("made, with an answer of %d bytes", len(answer)), "state = 'made', answer = ?", append([]byte{}, answer...))
+	return l.resolve(ctx, id, n, fmt.Sprintf("made, with an answer of %d bytes", len(answer)), func(journal) (string, []any) {
+		return "state = 'made', answer = ?", []any{append([]byte{}, answer...)}
+	})
 }
 
 // ResolveNotMade says that an uncertain call did not take effect. When the message is handled again, the
 // call is made with a new key.
 func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) error {
-	return l.resolve(ctx, id, n, "not made", "state = 'open', first_at = NULL, answer = NULL, call_key = ?", uuid.NewString())
+	restore, err := l.restores.latest(ctx)
+	if err != nil {
+		return fmt.Errorf("resolve call %d: %w", id, err)
+	}
+	var restoredAt int64
+	if restore.ID != 0 {
+		restoredAt = restore.At.UnixMicro()
+	}
+
+	return l.resolve(ctx, id, n, "not made", func(j journal) (string, []any) {
+		return withoutRequests(replaced(j.Key, "resolved"), max(restoredAt, j.Restore))
+	})
 }
 
-// resolve changes a call, and adds that to the list of changes in the same transaction.
-func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, set string, args ...any) error {
+// resolve changes a call, and adds that to the list of changes in the same transaction. change returns the
+// assignments for a call with this journal.
+func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail string, change func(journal) (string, []any)) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
 	}
@@ -216,10 +236,16 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail, se
 		return fmt.Errorf("resolve call %d: find the list of changes: %w", id, err)
 	}
 	return l.db.Write(ctx, func(q *sqldb.Tx) error {
-		var consumer, key string
-		if !q.One([]any{&consumer, &key}, "SELECT consumer, message_key FROM sekali_calls WHERE id = ? AND state = 'uncertain' FOR UPDATE", id) && q.Err == nil {
+		const lock = "SELECT consumer, message_key, call_key, answer FROM sekali_calls WHERE id = ? AND state = 'uncertain' FOR UPDATE"
+		var consumer, key, callKey string
+		var data []byte
+		if !q.One([]any{&consumer, &key, &callKey, &data}, lock, id) && q.Err == nil {
 			return fmt.Errorf("call %d: %w", id, ErrNotUncertain)
 		}
+
+		j, _ := readJournal(data, callKey)
+		j.Key = callKey
+		set, args := change(j)
 		q.Exec("UPDATE sekali_calls SET "+set+" WHERE id = ?", append(args, id)...)
 		q.Action(list.Schema, n.Who, n.Why, "calls resolve", consumer, key, detail)
 		return nil

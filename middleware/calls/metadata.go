@@ -45,7 +45,9 @@ func (l *Ledger) ResolveMadeWithMetadata(
 	}
 
 	detail := fmt.Sprintf("made, with an answer of %d bytes and metadata", len(answer))
-	return l.resolve(ctx, id, n, detail, "state = 'made', answer = ?, answer_metadata = ?", answer, encoded)
+	return l.resolve(ctx, id, n, detail, func(journal) (string, []any) {
+		return "state = 'made', answer = ?, answer_metadata = ?", []any{answer, encoded}
+	})
 }
 
 func (l *Ledger) storesMetadata() bool { return l.db.Catalog.Column("sekali_calls", "answer_metadata") }

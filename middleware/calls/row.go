@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
@@ -38,6 +37,7 @@ type row struct {
 	located  string // that of the pointer to it, or else home
 	key      string // for the provider
 	first    bool   // the call begins anew: no earlier request counts
+	edited   bool   // with MayRepeat: it does so because its message has changed
 	answer   []byte
 	metadata map[string]string // of an operator's answer
 	until    time.Time
@@ -55,35 +55,25 @@ func (r row) ahead() int64 { return r.began.Round(0).Sub(r.at).Microseconds() }
 // take decides what to do next, and commits it. A request or a search keeps other copies of the message away
 // until its deadline.
 func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted bool) (next step, r row, err error) {
-	content := "NULL"
-	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
-		content = "content_print"
+	in := arrivalOf(ctx)
+	restores, err := m.restoreTables(ctx, in)
+	if err != nil {
+		return next, r, err
 	}
 
 	err = m.ledger.db.Write(ctx, func(q *sqldb.Tx) error {
-		var s stored
-		r = row{began: time.Now()}
-		into := []any{
-			&r.id, &s.prints.Fingerprint, &s.prints.Content, &r.key, &r.requests, &s.state, &r.answer, &s.searchable,
-			&s.ahead, sqldb.Micros{Into: &r.firstAt}, sqldb.Micros{Into: &s.keyUntil},
-			sqldb.Micros{Into: &r.until}, sqldb.Micros{Into: &r.at},
-		}
-		found := q.One(into, "SELECT id, fingerprint, "+content+", call_key, requests, state, answer, searchable, ahead, "+
-			q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
-			" FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT", key, c.Consumer)
-		if q.Err != nil {
-			return q.Err
-		}
-
-		next, r.first = request, r.firstAt.IsZero()
-		if found {
-			r.restore(s.keyUntil, s.searchable)
-			next = m.decide(c, &r, s)
-		} else {
-			q.One([]any{sqldb.Micros{Into: &r.at}}, "SELECT "+q.Time("now()"))
+		next, r = m.read(q, c, key)
+		if ended := next == conflict || next == settled || next == answered; restores != nil && !ended {
+			restore := restores.RestoreIn(q)
+			if m.inDoubt(in, restore) && r.journal.Restore != restore.At.UnixMicro() && r.key != pointerKey && !r.edited {
+				m.doubt(q, c, in, r, restore.At)
+				next, r = m.read(q, c, key)
+			}
 		}
 
 		switch {
+		case q.Err != nil:
+			return q.Err
 		case next == lost && r.journal.Unrecorded && !m.keyed(r.journal): // older releases ignore the state
 			q.Exec("UPDATE sekali_calls SET state = 'uncertain', key_until = NULL WHERE id = ?", r.id)
 		case next == lost:
@@ -98,11 +88,42 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 				r.quiet = r.began.Add(m.config.Timeout)
 				r.journal.Changed, r.journal.Unfound = false, false
 			}
-			m.reserve(q, c, key, &r)
+			if r.first {
+				m.beginAnew(c, in, &r)
+			}
+			m.reserve(q, c, &r, m.config.Timeout)
 		}
 		return nil
 	})
 	return next, r, err
+}
+
+// read locks the row of a stored key, and returns what it asks for.
+func (m *caller) read(q *sqldb.Tx, c inbox.Claim, key string) (step, row) {
+	content := "NULL"
+	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
+		content = "content_print"
+	}
+
+	var s stored
+	r := row{began: time.Now(), home: key, located: key}
+	into := []any{
+		&r.id, &s.prints.Fingerprint, &s.prints.Content, &r.key, &r.requests, &s.state, &r.answer, &s.searchable,
+		&s.ahead, sqldb.Micros{Into: &r.firstAt}, sqldb.Micros{Into: &s.keyUntil},
+		sqldb.Micros{Into: &r.until}, sqldb.Micros{Into: &r.at},
+	}
+	found := q.One(into, "SELECT id, fingerprint, "+content+", call_key, requests, state, answer, searchable, ahead, "+
+		q.Time("first_at")+", "+q.Time("key_until")+", "+q.Time("until_at")+", "+q.Time("now()")+
+		" FROM sekali_calls WHERE message_key = ? AND consumer = ? FOR UPDATE NOWAIT", key, c.Consumer)
+
+	if r.first = r.firstAt.IsZero(); !found {
+		q.One([]any{sqldb.Micros{Into: &r.at}}, "SELECT "+q.Time("now()"))
+		return request, r
+	}
+
+	r.restore(s.keyUntil, s.searchable)
+	next := m.decide(c, &r, s)
+	return next, r
 }
 
 // stored has the columns that only decide the next step.
@@ -129,7 +150,7 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 	anew := m.config.MayRepeat && r.journal.Refused
 	switch {
 	case differs && failed && m.config.MayRepeat: // an edited mail must not pass for a copy of the first one
-		r.first, r.key = true, ""
+		r.first, r.edited = true, true
 		return request
 	case differs && !neverMade:
 		return conflict
@@ -142,7 +163,7 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 	case r.first, r.journal.Idle:
 		r.first = true
 		return request
-	case m.config.MayRepeat && (m.config.Find == nil || r.journal.Unfound):
+	case m.config.MayRepeat && (!m.config.searches() || r.journal.Unfound):
 		r.first = anew
 		return request
 	case (remembered || s.state == "open" && r.journal.Searchable) && m.undecided(r.journal) > 0:
@@ -150,7 +171,7 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 		return wait
 	case remembered && !anew && m.keyed(r.journal) && (!r.journal.Changed || s.state == "uncertain"):
 		return request // a redrive may have the fix for a changed request
-	case m.config.Find == nil:
+	case !m.config.searches():
 		return lost
 	case early.Before(r.until.Add(m.config.FindAfter)):
 		r.until = r.until.Add(m.config.FindAfter)
@@ -159,17 +180,23 @@ func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
 	return search
 }
 
-// reserve writes the row for one more request or search.
-func (m *caller) reserve(q *sqldb.Tx, c inbox.Claim, key string, r *row) {
+// beginAnew gives a row the key and the journal of a call without earlier requests.
+func (m *caller) beginAnew(c inbox.Claim, in arrival, r *row) {
+	if r.key == "" || r.edited || !m.config.MayRepeat || m.config.Remembers > 0 { // a provider can remember a refusal, too
+		r.key = m.nextKey(c, in, r.key)
+	}
+	r.firstAt = r.at
+	r.journal = journal{
+		Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys(),
+		Doubted: m.sawUnkeyed.Load(), Idle: m.config.OnlyTransport, Restore: r.journal.Restore,
+	}
+}
+
+// reserve writes the row for one more request or search. until is a time.Time, or a time.Duration from now.
+func (m *caller) reserve(q *sqldb.Tx, c inbox.Claim, r *row, until any) {
 	r.requests++
-	set, values := "state = ?, requests = ?, until_at = ?, ahead = ?, ", []any{"open", r.requests, m.config.Timeout, r.ahead()}
+	set, values := "state = ?, requests = ?, until_at = ?, ahead = ?, ", []any{"open", r.requests, until, r.ahead()}
 	if r.first {
-		if r.key == "" || !m.config.MayRepeat || m.config.Remembers > 0 { // a provider can remember a refusal, too
-			r.key = uuid.NewString()
-		}
-		r.firstAt = r.at
-		r.journal = journal{Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys()}
-		r.journal.Doubted, r.journal.Idle = m.sawUnkeyed.Load(), m.config.OnlyTransport
 		set += "call_key = ?, first_at = ?, fingerprint = ?, "
 		values = append(values, r.key, r.firstAt, append([]byte{}, c.Fingerprint...))
 		if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
@@ -183,7 +210,7 @@ func (m *caller) reserve(q *sqldb.Tx, c inbox.Claim, key string, r *row) {
 		return
 	}
 	r.id = q.Insert("INSERT INTO sekali_calls ("+strings.ReplaceAll(set, " = ?", "")+", consumer, message_key) VALUES ("+
-		strings.Repeat("?, ", len(values))+"?, ?)", append(values, c.Consumer, key)...)
+		strings.Repeat("?, ", len(values))+"?, ?)", append(values, c.Consumer, r.home)...)
 }
 
 // unchanged chooses a row by id, key and requests, unless it was taken over or has ended.
@@ -208,14 +235,29 @@ func (m *caller) giveUp(ctx context.Context, r row, quiet bool) error {
 // notMade notes that the last request did not take effect, and cannot any more. If no earlier one with the same
 // key may have, the next request has a new key.
 func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
-	return m.ledger.write(ctx, func(q *sqldb.Tx) error {
-		set := "state = 'open', first_at = NULL, answer = NULL, "
-		if earlier {
-			set = ""
+	set, values := "", []any(nil)
+	if !earlier {
+		key := r.key
+		if r.journal.Forgotten { // the provider may remember the next keys of the chain, for other bodies
+			key = replaced(key, "restored", strconv.FormatInt(r.journal.Restore, 10))
 		}
-		q.Exec("UPDATE sekali_calls SET "+set+"until_at = now() WHERE "+unchanged, r.id, r.key, r.requests)
+		set, values = withoutRequests(key, r.journal.Restore)
+		set += ", "
+	}
+
+	return m.ledger.write(ctx, func(q *sqldb.Tx) error {
+		q.Exec("UPDATE sekali_calls SET "+set+"until_at = now() WHERE "+unchanged, append(values, r.id, r.key, r.requests)...)
 		return nil
 	})
+}
+
+// withoutRequests returns the assignments for a call that has had no effect, also not before journal.Restore.
+func withoutRequests(key string, restore int64) (set string, values []any) {
+	set = "state = 'open', first_at = NULL, call_key = ?, answer = "
+	if restore == 0 {
+		return set + "NULL", []any{key}
+	}
+	return set + "?", []any{key, journal{Key: key, Restore: restore}.encode()}
 }
 
 // done notes in the transaction of the claim that the answer is there. If a failover has lost the row, the claim is

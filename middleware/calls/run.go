@@ -92,7 +92,7 @@ func (r *run) advance(ctx context.Context) (inbox.Outcome, error) {
 		}
 		return r.write(ctx, r.box, r.claim, found, r.publish(answer))
 	case wait:
-		r.row.journal.Searchable = false // another copy may still add to the journal
+		r.row.journal.Partial = true // another copy may still add to the journal
 		waits := fmt.Errorf("%w until %s", errWaits, found.until.Format(time.RFC3339))
 		return inbox.Later, r.failure(driver.Transient, r.withCause(waits))
 	case throttled:
@@ -199,7 +199,7 @@ func (r *run) recordFailure(ctx context.Context, notMade bool) {
 	switch {
 	case notMade:
 		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, !r.row.first) })
-	case r.config.MayRepeat && r.config.Remembers == 0 && r.config.Find == nil: // waiting for Timeout would decide nothing
+	case r.config.MayRepeat && r.config.Remembers == 0 && !r.config.searches(): // waiting for Timeout would decide nothing
 		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, true) })
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -338,6 +339,14 @@ func (p *plain) Subscription() string { return p.message.Delivery.Queue }
 
 // Body implements inbox.Message.
 func (p *plain) Body() []byte { return p.d.Body }
+
+var _ inbound.Source = (*plain)(nil)
+
+// Received implements inbound.Source.
+func (p *plain) Received() inbound.Received {
+	msg, _ := DefaultMarshaler{}.Unmarshal(p.d) // it never fails
+	return inbound.Received{UUID: msg.UUID, Metadata: msg.Metadata, Body: msg.Payload}
+}
 
 // Fingerprint implements settle.Message.
 func (p *plain) Fingerprint() []byte {

@@ -130,6 +130,33 @@ func HandleCall[T, A any](
 	})
 }
 
+// FindBy makes a calls.Config.FindBy for the topics of a [HandleCall]. find returns the answer that the handler would
+// have returned for v, or found is false if the other service has done nothing for it.
+func FindBy[T, A any](
+	topic Topic[T], answers Topic[A], find func(ctx context.Context, v T) (answer A, found bool, err error),
+) func(ctx context.Context, request *message.Message) (*message.Message, error) {
+	if find == nil {
+		return nil
+	}
+
+	return func(ctx context.Context, request *message.Message) (*message.Message, error) {
+		v, err := topic.decode(request)
+		if err != nil {
+			return nil, err
+		}
+
+		answer, found, err := find(ctx, v)
+		if err != nil || !found {
+			return nil, err
+		}
+		if answers.Name == "" { // nothing is published
+			return message.NewMessage("", nil), nil
+		}
+
+		return answers.Message(ctx, answer)
+	}
+}
+
 func (a *App) newQueue(topic string) *queue {
 	return &queue{topic: topic, propagate: a.config.Propagate, fallback: a.config.Router.Stack.Fingerprint, logger: a.config.Logger}
 }
