@@ -24,8 +24,8 @@ func (a *app) eraseCommand() *cobra.Command {
 		Short: "Delete the personal data of one message",
 		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
 in any service: dead letters in every state with their history, timers, unsent and held messages,
-and answers that operators gave to calls. It cannot be undone. The list of changes
-keeps the key, your name and the reason.
+those that KeepSent has kept, and answers that operators gave to calls. It cannot be undone.
+The list of changes keeps the key, your name and the reason.
 
 The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 
@@ -57,7 +57,7 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err != nil {
 		return l.explain(err)
 	}
-	if err := a.final(ctx, would.Letters+would.Unsent+would.Held+would.Responses, false, "This deletes "+would.String()); err != nil {
+	if err := a.final(ctx, would.Letters+would.Unsent+would.Sent+would.Held+would.Responses, false, "This deletes "+would.String()); err != nil {
 		return err
 	}
 	done, err := system.Erase(ctx, would, note)

@@ -26,7 +26,8 @@ their calls to other services, the messages that came of it and are not sent yet
 what operators changed, and the dead letters with that key and their history.
 It follows the message through all services to the dead letters, timers and unsent
 messages that it caused, and prints that journey as a tree. KEY can be a correlation id,
-or a group of an ordered consumer.
+or a group of an ordered consumer. With KeepSent, it also shows sent messages. It searches
+all of them, the newest first, for as long as --timeout allows.
 Give the key as it is in the message, or as sekali prints it.
 
 It exits with status 1 if nothing is known about the key. It never changes anything, and takes
@@ -52,6 +53,7 @@ nothing from the broker.`,
 			a.explainGaps(e.Gaps)
 			a.explainCalls(e.Calls)
 			a.explainOutbox(e.Unsent)
+			a.explainSent(e.Sent)
 			a.explainActions(e.Actions)
 			a.explainLetters(c.Context(), system, e.Letters)
 
@@ -68,15 +70,16 @@ nothing from the broker.`,
 
 // explained is one line in JSON. Its kind says which other field it has.
 type explained struct {
-	Kind   string         `json:"kind"`
-	Claim  *claimOut      `json:"claim,omitempty"`
-	Call   *calls.Call    `json:"call,omitempty"`
-	Unsent *outbox.Unsent `json:"unsent,omitempty"`
-	Action *inbox.Action  `json:"action,omitempty"`
-	Letter *letterOut     `json:"letter,omitempty"`
-	Event  *dlq.Event     `json:"event,omitempty"`
-	Step   *ops.Step      `json:"step,omitempty"`
-	Gap    *ops.Gap       `json:"gap,omitempty"`
+	Kind   string           `json:"kind"`
+	Claim  *claimOut        `json:"claim,omitempty"`
+	Call   *calls.Call      `json:"call,omitempty"`
+	Unsent *outbox.Unsent   `json:"unsent,omitempty"`
+	Sent   *ops.SentMessage `json:"sent,omitempty"`
+	Action *inbox.Action    `json:"action,omitempty"`
+	Letter *letterOut       `json:"letter,omitempty"`
+	Event  *dlq.Event       `json:"event,omitempty"`
+	Step   *ops.Step        `json:"step,omitempty"`
+	Gap    *ops.Gap         `json:"gap,omitempty"`
 }
 
 func (a *app) explainJourney(j ops.Journey) {
@@ -187,6 +190,23 @@ func (a *app) explainOutbox(all []ops.Unsent) {
 		}
 		table.Row(explained{Kind: "unsent", Unsent: &u.Unsent}, report.Time(u.WrittenAt), u.Topic, u.EventID, state)
 		if i == len(all)-1 || u.Database != all[i+1].Database {
+			table.End("")
+		}
+	}
+}
+
+func (a *app) explainSent(all []ops.SentMessage) {
+	var table *report.Table
+	for i, m := range all {
+		if i == 0 || m.Database != all[i-1].Database {
+			a.out.Linef("\nSent (%s)", m.Database)
+			table = a.out.Table("SENT", "TOPIC", "EVENT ID")
+		}
+		table.Row(explained{Kind: "sent", Sent: &m}, report.Time(m.At), m.Topic, m.EventID)
+		if m.Unclaimed {
+			table.Notef("Sent, but no consumer has a claim under this ID. Next: sekali reconcile")
+		}
+		if i == len(all)-1 || m.Database != all[i+1].Database {
 			table.End("")
 		}
 	}

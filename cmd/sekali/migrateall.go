@@ -8,11 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // components have tables, each with a schema version of its own.
-var components = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint"}
+var components = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint", recovery.Component}
 
 // migration is what "sekali migrate" was asked to do.
 type migration struct {
@@ -41,12 +42,13 @@ func (a *app) migrateAll() *cobra.Command {
 		Short: "Show, print or apply the schema migrations that are due",
 		Long: `Shows the schema version of each component (` + strings.Join(components, ", ") + `) that has tables in
 the databases of --inbox and --db, and exits with status 3 if a migration is due. Name a component to
-include it although it has no tables yet.
+include it although it has no tables yet. Only KeepSent needs replay, so --dialect prints it only by name.
 
 --apply is safe beside running services, from several places at once, and after a crash. Only the
 upgrade from version 1 needs the services stopped, and cannot be rolled back. It never touches your own tables.`,
 		Example: `  sekali migrate
   sekali migrate --apply
+  sekali migrate replay --apply
   sekali migrate --print --dialect postgres > migrations/0007_sekali.sql
   sekali migrate inbox outbox --print --dialect postgres --from 2 > migrations/0012_sekali.sql`,
 	}
@@ -58,7 +60,8 @@ upgrade from version 1 needs the services stopped, and cannot be rolled back. It
 	c.RunE = func(c *cobra.Command, named []string) error {
 		m.offline = c.Flags().Changed("from") || m.dialect != ""
 		if m.dialect != "" && m.from == 0 && len(named) == 0 {
-			named = components
+			// With these tables, every role needs more privileges, so they are never created unasked.
+			named = slices.DeleteFunc(slices.Clone(components), func(c string) bool { return c == recovery.Component })
 		}
 		if err := m.check(named); err != nil {
 			return err

@@ -48,6 +48,12 @@ func TestMigrateShowsPrintsAndAppliesWhatIsDue(t *testing.T) {
 	migrate("dlq calls --apply", exitDone, "up to date")
 	migrate("", exitDone, "dlq in")
 
+	if out := migrate("--apply", exitDone, "up to date"); strings.Contains(out, "replay in") {
+		t.Errorf("the tables of KeepSent were created unasked:\n%s", out)
+	}
+	migrate("replay --apply", exitDone, "up to date")
+	migrate("", exitDone, "replay in")
+
 	migrate("--apply --print", exitUsage, "only one")
 	migrate("--apply --from 1", exitUsage, "--print")
 	migrate("inbox --print --from 99", exitUsage, "versions 0 to")

@@ -26,6 +26,10 @@ func TestMigratePrintsAllTablesForADialect(t *testing.T) {
 	t.Parallel()
 	for _, dialect := range dialects {
 		script := migrateWithoutDatabase(t, "migrate --print --dialect "+dialect, exitDone, "processed_messages")
+		if strings.Contains(script, "sekali_sent") {
+			t.Errorf("the script for %s has the tables of KeepSent unasked", dialect)
+		}
+		script += migrateWithoutDatabase(t, "migrate replay --print --dialect "+dialect, exitDone, "sekali_sent")
 		db := testinbox.Open(t, dialect, testinbox.NewSource(t, dialect))
 		for statement := range strings.SplitSeq(strings.TrimSuffix(strings.TrimSpace(script), ";"), ";\n") {
 			testkit.Exec(t, db, statement)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"net/url"
 	"os"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
@@ -72,6 +74,17 @@ func (d *desk) brokerAs(role string) string {
 	return ""
 }
 
+// wantWritable checks that the caller's role can insert, update and delete rows of a table, with its sequence.
+func (d *desk) wantWritable(c caller, table string) {
+	d.t.Helper()
+	driver := map[bool]string{true: "mysql", false: "pgx"}[d.place.name == "MariaDB"]
+	db, err := sqldb.Open(d.t.Context(), testkit.Pool(d.t, driver, strings.TrimPrefix(c.env[0], "SEKALI_INBOX=stock=")), table)
+	testkit.Must(d.t, err)
+
+	report, err := db.Writable(d.t.Context(), sqldb.TableSpec{Name: table, Updated: true})
+	testkit.Must(d.t, errors.Join(err, report.Denied))
+}
+
 func atServers(t *testing.T, test func(d *desk)) {
 	t.Helper()
 	for _, p := range places[1:] {
@@ -79,7 +92,7 @@ func atServers(t *testing.T, test func(d *desk)) {
 			d := newDesk(t, p)
 			d.call("outbox", "migrate").wants(exitDone)
 			d.call("calls", "migrate").wants(exitDone)
-			d.call("migrate", "order", "endpoint", "--apply").wants(exitDone)
+			d.call("migrate", "order", "endpoint", "replay", "--apply").wants(exitDone)
 			d.letters(4)
 			d.fix()
 			test(d)
@@ -132,6 +145,12 @@ func TestTheRoleOfOperatorsCanDoTheirWork(t *testing.T) {
 		d.refused(2)
 		c.call("outbox", "retry", d.aside()["a"], "--why", "x").wants(exitDone)
 		c.call("outbox", "discard", d.aside()["b"], "--why", "x").wants(exitDone)
-		c.call("erase", "order-1", "--why", "x").wants(exitDone)
+		d.keep("order-1", "")
+		c.call("erase", "order-1", "--why", "x").wants(exitDone, "1 sent message")
+
+		// A service has these privileges, too.
+		for _, table := range []string{"sent", "subscriptions", "receipts", "restores"} {
+			d.wantWritable(c, "sekali_"+table)
+		}
 	})
 }

@@ -40,6 +40,8 @@ type Result struct {
 	Held int64
 	// Responses of HTTP endpoints that were deleted.
 	Responses int64
+	// Sent messages that outbox.Config.KeepSent had kept, and that were deleted.
+	Sent int64
 }
 
 // Message erases the message with a key. If a service is unreachable, it erases the rest and returns an error.
@@ -63,5 +65,5 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 	}
 	done, err := system.Erase(ctx, plan, n)
 
-	return Result{done.Letters, done.Unsent, done.Answers, done.Kept, done.Held, done.Responses}, errors.Join(err, done.Unreached())
+	return Result{done.Letters, done.Unsent, done.Answers, done.Kept, done.Held, done.Responses, done.Sent}, errors.Join(err, done.Unreached())
 }

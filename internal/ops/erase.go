@@ -26,6 +26,8 @@ type Erased struct {
 	Held int64 `json:"held,omitempty"`
 	// Responses counts the stored responses of HTTP endpoints.
 	Responses int64 `json:"responses,omitempty"`
+	// Sent counts the messages that KeepSent has kept.
+	Sent int64 `json:"sent,omitempty"`
 	// Caused are the keys of the messages that it led to.
 	Caused []string `json:"caused,omitempty"`
 	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
@@ -34,10 +36,15 @@ type Erased struct {
 	Advice []string `json:"-"`
 	// Unknown lists what could not be reached.
 	Unknown []Unknown `json:"-"`
+
+	sentIn map[int]int64 // of a plan, by the index of the database
 }
 
 func (e Erased) String() string {
 	text := Plural(e.Letters, "dead letter") + ", " + Plural(e.Unsent, "unsent message")
+	if e.Sent > 0 {
+		text += ", " + Plural(e.Sent, "sent message")
+	}
 	if e.Held > 0 {
 		text += ", " + Plural(e.Held, "held message")
 	}
@@ -66,7 +73,7 @@ func (e Erased) Unreached() error {
 
 // PlanErase returns what Erase would delete. It fails only if the dead letters cannot be read.
 func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
-	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown)}
+	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), sentIn: make(map[int]int64)}
 	for r, err := range s.Letters.Related(ctx, key) {
 		switch {
 		case err != nil:
@@ -79,8 +86,12 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 		}
 	}
 
-	for _, d := range s.Databases {
-		if err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d), plan.countResponses(ctx, d)); err != nil {
+	for i, d := range s.Databases {
+		err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d), plan.countResponses(ctx, d))
+		if err == nil {
+			plan.sentIn[i], err = plan.countSent(ctx, d)
+		}
+		if err != nil {
 			plan.Unknown = append(plan.Unknown, d.unknown("database", err))
 		}
 	}
@@ -145,9 +156,9 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 // fails does not stop the others: see Erased.Unreached.
 func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done Erased, err error) {
 	done = plan
-	done.Unsent, done.Held, done.Responses = 0, 0, 0
-	for _, d := range s.Databases {
-		if err := errors.Join(done.erase(ctx, d, note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note)); err != nil {
+	done.Unsent, done.Sent, done.Held, done.Responses = 0, 0, 0, 0
+	for i, d := range s.Databases {
+		if err := errors.Join(done.erase(ctx, d, plan.sentIn[i], note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note)); err != nil {
 			done.Unknown = addUnknown(done.Unknown, d.unknown("database", err))
 		}
 	}
@@ -158,7 +169,8 @@ func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done 
 	return done, err
 }
 
-func (e *Erased) erase(ctx context.Context, d Database, note inbox.Note) error {
+// erase takes the number of sent messages from the plan, because an outbox returns one sum.
+func (e *Erased) erase(ctx context.Context, d Database, sent int64, note inbox.Note) error {
 	if d.Calls != nil {
 		for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
 			n, err := d.Calls.Erase(ctx, key, note)
@@ -176,7 +188,10 @@ func (e *Erased) erase(ctx context.Context, d Database, note inbox.Note) error {
 		return errOutboxWrapped
 	}
 	n, err := box.EraseCaused(ctx, e.Key, note)
-	e.Unsent += n
+	if sent = min(sent, n); err != nil {
+		sent = 0 // they are deleted last
+	}
+	e.Unsent, e.Sent = e.Unsent+n-sent, e.Sent+sent
 
 	return err
 }

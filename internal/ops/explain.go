@@ -22,6 +22,8 @@ type Explanation struct {
 	// Claims has one entry for each registered consumer, found or not.
 	Claims  []Claim
 	Actions []inbox.Action
+	// Sent messages that outboxes keep, the oldest of each first.
+	Sent []SentMessage
 	// Letters of the journey, the oldest first.
 	Letters []Letter
 	Journey Journey
@@ -63,7 +65,7 @@ type Letter struct {
 
 // Known reports whether anything was found.
 func (e *Explanation) Known() bool {
-	return len(e.Calls)+len(e.Unsent)+len(e.Actions)+len(e.Letters)+len(e.Gaps) > 0 ||
+	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps) > 0 ||
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 
@@ -84,6 +86,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		e.Journey.addUnsent(u)
 	}
 	e.Journey.Cut = e.Journey.Cut || len(e.Unsent) > journeyLimit
+	e.readSent(ctx, s, key)
 	e.addHeld(ctx, s, key)
 	for _, form := range wire.StoredForms(key) {
 		e.Journey.reach("", form)
@@ -104,6 +107,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		}
 		cancel()
 	}
+	e.markUnclaimed()
 	e.Journey.finish()
 	if s.Letters != nil {
 		if err := s.FindMissing(ctx, e.Gaps); err != nil {

@@ -13,10 +13,10 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// journeyLimit is how many dead letters, and how many unsent messages, a journey follows.
+// journeyLimit is how many dead letters, unsent messages, and sent ones of each outbox a journey follows.
 const journeyLimit = 100
 
-// Journey shows which messages led to which. It is made from the causes that dead letters and unsent messages carry.
+// Journey shows which messages led to which. It is made from the causes that dead letters and outbox rows carry.
 type Journey struct {
 	Roots []*Step
 	// Cut: there are more messages than it shows.
@@ -39,7 +39,7 @@ type Step struct {
 
 // Fact is what became of a message at one consumer or topic.
 type Fact struct {
-	// What is "processed", "split", "letter", "held", "call", "unsent", "timer", "refused" or "unknown".
+	// What is "processed", "split", "letter", "held", "call", "sent", "unsent", "timer", "refused" or "unknown".
 	What     string    `json:"what"`
 	Where    string    `json:"where,omitempty"`
 	Text     string    `json:"text"`

@@ -66,7 +66,7 @@ type OutboxRoutes interface {
 	Unrouted(ctx context.Context) ([]string, error)
 }
 
-// OutboxEraser deletes unsent messages.
+// OutboxEraser deletes unsent and kept messages.
 type OutboxEraser interface {
 	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
 }

@@ -122,7 +122,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
+	"internal/ops":   {"internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},

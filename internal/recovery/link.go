@@ -1,11 +1,15 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"log/slog"
 	"sync/atomic"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // Link leads from an outbox to the tables in its database.
@@ -18,6 +22,7 @@ type Link struct {
 	Database string
 
 	Pool   *sql.DB
+	MySQL  bool // which hides a table from a user without privileges on it
 	Logger *slog.Logger
 
 	store atomic.Pointer[Store]
@@ -38,6 +43,9 @@ func (l *Link) Store(ctx context.Context) (*Store, error) {
 	s, err := Open(ctx, l.Pool, l.Logger)
 	if err == nil {
 		l.store.Store(s)
+	}
+	if l.MySQL && errors.Is(err, ErrNoTable) {
+		err = cmp.Or(sqldb.CheckHidden(ctx, l.Pool, Component, "sekali_sent"), err)
 	}
 
 	return s, err

@@ -7,12 +7,14 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/outrow"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Erase deletes the messages that Unsent returns for a key, event_id or correlation_id. They are not sent any more. It
-// reads the whole outbox. n is for the list of changes beside the inbox, which keeps the key.
+// also deletes those that KeepSent has kept, and counts them. It reads the whole outbox, and all kept messages. n is for
+// the list of changes beside the inbox, which keeps the key.
 func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
 	return o.erase(ctx, key, n, true)
 }
@@ -53,7 +55,50 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 	if err != nil {
 		return 0, fmt.Errorf("erase messages that are not sent: %w", err)
 	}
-	return deleted, nil
+
+	// They come last: a row that the relay has moved since it was read above is among them now.
+	sent, err := o.eraseSent(ctx, key, correlated, func(q *sqldb.Tx, count int64) {
+		list.add(q, n, "erase", key, fmt.Sprintf("sent messages: %d", count))
+	})
+	if err != nil {
+		err = fmt.Errorf("erase sent messages: %w", err)
+	}
+	return deleted + sent, err
+}
+
+// eraseSent deletes kept messages and receipts, if their tables exist. record runs in each transaction.
+func (o *Outbox) eraseSent(ctx context.Context, key string, correlated bool, record func(*sqldb.Tx, int64)) (deleted int64, err error) {
+	store, err := recovery.Of(o).Store(ctx)
+	if errors.Is(err, recovery.ErrNoTable) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+
+	var all []int64
+	for r, err := range store.Related(ctx, key) {
+		if err != nil {
+			return 0, err
+		}
+		if correlated || !r.Correlated {
+			all = append(all, r.ID)
+		}
+	}
+
+	for ids := range slices.Chunk(all, 1000) {
+		var count int64
+		err := o.db.Write(ctx, func(q *sqldb.Tx) error {
+			count = store.DeleteSent(q, ids)
+			record(q, count)
+			return nil
+		})
+		if err != nil {
+			return deleted, err
+		}
+		deleted += count
+	}
+	return deleted, store.EraseReceipts(ctx, key)
 }
 
 // ofKey returns the ids of the messages to erase.

@@ -16,6 +16,7 @@ import (
 // compare with their own.
 const (
 	knowsOwners   = "owners"
+	knowsKeeping  = "keeps"
 	sampleRoute   = "route"
 	serviceName   = "service"
 	unroutedTopic = "unrouted" // see Outbox.Unrouted
@@ -29,7 +30,7 @@ type routed interface {
 var errOtherRouting = errors.New("another relay of this outbox has other Topics")
 
 func (o *Outbox) newLease(service string, target middleware.Confirmed) lease {
-	holder := url.Values{"id": {uuid.NewString()}}
+	holder := url.Values{"id": {uuid.NewString()}, knowsKeeping: {"1"}}
 	holder.Set(serviceName, cmp.Or(o.config.Service, o.owner.name, service))
 	if o.owner.column {
 		holder.Set(knowsOwners, "1")
@@ -40,6 +41,7 @@ func (o *Outbox) newLease(service string, target middleware.Confirmed) lease {
 	}
 
 	l := lease{db: o.db, log: o.config.Logger, id: o.owner.leaseID(), holder: holder.Encode(), target: nameOf(target)}
+	l.checkLeader = o.checkLeader
 	if o.owner.name != "" {
 		l.target += ", for " + o.owner.name
 	}

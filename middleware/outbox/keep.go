@@ -37,7 +37,21 @@ func (o *Outbox) checkKeeps(ctx context.Context) error {
 		return driver.ConfigErrorf("open outbox", "%w", err)
 	}
 
-	return nil
+	return o.db.Read(ctx, func(q *sqldb.Tx) {
+		var holder string
+		if q.One([]any{&holder}, "SELECT holder FROM sekali_outbox_relay WHERE id = ? AND until > now()", o.owner.leaseID()) {
+			o.checkLeader(ctx, holder)
+		}
+	})
+}
+
+// checkLeader warns if the relay that holds the lease would not keep the messages of this outbox.
+func (o *Outbox) checkLeader(ctx context.Context, holder string) {
+	leader := parseHolder(holder)
+	if o.config.KeepSent > 0 && !leader.Has(knowsKeeping) {
+		o.warnOnce(ctx, leader.Get("id"), "outbox: a relay of an older release sends the messages without keeping them, "+
+			"so they cannot be replayed: upgrade every program that relays this outbox", "its_service", leader.Get(serviceName))
+	}
 }
 
 // keepOf returns for how many seconds a row is kept after it is sent. Retries, replayed messages and replies go to one
@@ -76,6 +90,7 @@ func (r *relay) remove(ctx context.Context, rows []*row) error {
 		return fmt.Errorf("their writer has KeepSent: %w", err)
 	}
 
+	r.expiry.needed = true
 	err = r.table.keep(ctx, store.DB.Schema+sentTable.Name, r.broker(), kept)
 	if err == nil || errors.Is(err, sqldb.ErrUnresponsive) {
 		return err

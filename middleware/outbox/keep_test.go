@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,6 +29,8 @@ type keeping struct {
 	store *recovery.Store
 	log   *testkit.Log
 	sent  chan *message.Message
+	// before runs before each publish, and can fail it.
+	before func() error
 }
 
 func newKeeping(t *testing.T, database string) *keeping {
@@ -54,6 +57,11 @@ func (k *keeping) writer(keep time.Duration) *outbox.Outbox {
 }
 
 func (k *keeping) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
+	if k.before != nil {
+		if err := k.before(); err != nil {
+			return slices.Repeat([]error{err}, len(msgs))
+		}
+	}
 	for _, msg := range msgs {
 		k.sent <- msg
 	}
@@ -91,6 +99,7 @@ func (k *keeping) kept(f recovery.SentFilter) (all []recovery.Sent, ids []string
 }
 
 func TestAnyRelayKeepsTheMarkedMessagesAsItSentThem(t *testing.T) {
+	t.Parallel()
 	testinbox.Each(t, func(t *testing.T, database string) {
 		k := newKeeping(t, database)
 		hour, day := k.writer(time.Hour), k.writer(24*time.Hour)
@@ -137,6 +146,7 @@ func TestAnyRelayKeepsTheMarkedMessagesAsItSentThem(t *testing.T) {
 }
 
 func TestSentPagesSelectTopicsAndPeriodsAcrossGapsInIDs(t *testing.T) {
+	t.Parallel()
 	testinbox.Each(t, func(t *testing.T, database string) {
 		k := newKeeping(t, database)
 		at := func(minute int) time.Time { return time.Date(2020, 1, 1, 0, minute, 0, 0, time.UTC) }

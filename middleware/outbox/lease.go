@@ -34,6 +34,8 @@ type lease struct {
 	unrouted func() []string // topics, for the holder
 	stored   string          // the holder as it was last written
 
+	checkLeader func(ctx context.Context, holder string) // when another relay leads
+
 	standsBy  bool      // the last leader was of this service, and had another target
 	freeSince time.Time // while it stands by; zero if the lease is taken
 }
@@ -64,6 +66,7 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 		switch {
 		case !leads && free:
 		case !leads:
+			l.checkLeader(ctx, holder)
 			return l.follow(holder, target)
 		case !found:
 			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)", l.id, stored, l.target, leaseTime)

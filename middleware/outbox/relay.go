@@ -56,10 +56,13 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)
 	r.wrapped = !direct
+	r.expiry.needed = o.config.KeepSent > 0 || o.db.Catalog.Table(sentTable.Name)
 	defer r.release(ctx)
+	defer r.expiry.follow(ctx, o, false)
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {
 		idle, err := r.watchedStep(ctx)
+		r.expiry.follow(ctx, o, !r.renewed.IsZero())
 		switch {
 		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
 			return fmt.Errorf("relay: %w", err)
@@ -116,6 +119,7 @@ type relay struct {
 
 	setback  setback
 	failover failover
+	expiry   expiry
 }
 
 // step sends the next messages. It returns how long to wait before the next step.

@@ -80,7 +80,7 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 	}
 	if err == nil {
 		if err = a.openTables(ctx, db); err != nil && !c.Migrate {
-			err = explainTables(ctx, db, err)
+			err = explainTables(ctx, db, a.config.Outbox.KeepSent > 0, err)
 		}
 	}
 	if err == nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -18,8 +19,13 @@ var (
 )
 
 // explainTables adds to err everything that needs a migration, if the service cannot start without one.
-func explainTables(ctx context.Context, db inbox.Database, err error) error {
-	dialect, lags := sqldb.Survey(ctx, db.Pool, db.Table, components...)
+func explainTables(ctx context.Context, db inbox.Database, keepsSent bool, err error) error {
+	needed := components
+	if keepsSent {
+		needed = append(slices.Clone(needed), recovery.Component)
+	}
+
+	dialect, lags := sqldb.Survey(ctx, db.Pool, db.Table, needed...)
 	if !slices.ContainsFunc(lags, func(l sqldb.Lag) bool { return !l.Usable && optionalFor[l.Component] == "" }) {
 		return err
 	}

@@ -22,6 +22,15 @@ func TestOpenNamesAllMissingTables(t *testing.T) {
 	}
 }
 
+func TestOpenNamesTheTablesOfKeepSentOnlyWithIt(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+	open(t, db, service.InProcess, service.Config{Name: "shop"})
+
+	_, err := service.Open(t.Context(), db, service.InProcess, service.Config{Name: "shop", KeepSent: service.Day})
+	mentions(t, err, "replay (missing);", "sekali migrate replay --print --dialect sqlite")
+}
+
 func TestOpenNamesOutdatedTablesWithTheMissingOnes(t *testing.T) {
 	t.Parallel()
 	db := sqliteinbox.Database(sqlite(t).Pool, sqliteinbox.Config{Table: "claims"})
