@@ -207,7 +207,9 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 
 // carried are the headers of ours that a letter takes along. The facts of its death are not
 // among them: it begins anew.
-var carried = []string{wire.HeaderHistory, wire.HeaderUserID, wire.HeaderExpiration, wire.HeaderDropped, wire.HeaderKey}
+var carried = []string{
+	wire.HeaderHistory, wire.HeaderUserID, wire.HeaderExpiration, wire.HeaderDropped, wire.HeaderKey, wire.HeaderReplay,
+}
 
 // message makes the message of a redrive: the body, the properties and the headers of the
 // letter with their types. letter.Outgoing says what is left out.

@@ -2,6 +2,7 @@
 package inprocess
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -10,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -122,7 +124,11 @@ func (l *local) join(name string, topic bool) (offers <-chan offer, leave func()
 func (l *local) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
-		errs[i] = l.publish(ctx, topic, offer{msg: msg.Copy(), route: topic})
+		o := offer{msg: msg.Copy(), route: topic}
+		if msg.Metadata[wire.HeaderReplay] != "" { // it gets the route of its first delivery
+			o.msg = cmp.Or(l.routes.Route(topic, msg.Metadata[wire.HeaderRoutingKey], msg), o.msg)
+		}
+		errs[i] = l.publish(ctx, topic, o)
 	}
 
 	return errs

@@ -19,6 +19,8 @@ type Resend struct {
 	Queue string
 	// Released reports that the message was held for its turn.
 	Released bool
+	// Direct says that no other route may be tried, because another queue could take the message.
+	Direct bool
 	// Key is the idempotency key of a delayed retry, by which operators find it while it waits.
 	Key string
 }

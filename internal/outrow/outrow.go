@@ -24,6 +24,10 @@ const (
 	Route = wire.Prefix + "route"
 	// Drops says what the writer wants if no queue is bound: "drop" or "keep". It is absent if that is not known.
 	Drops = wire.Prefix + "unroutable"
+	// Direct marks a replayed or deferred message, see letter.Resend.
+	Direct = wire.Prefix + "direct"
+	// Deferred marks a message that arrived during a recovery. If it came from RabbitMQ, the value has its delivery.
+	Deferred = wire.Prefix + "deferred"
 )
 
 // Message returns the message of a row as it is sent, and all metadata of the row.
@@ -32,7 +36,7 @@ func Message(eventID, uuid, metadata string, payload []byte) (msg *message.Messa
 	msg = &message.Message{UUID: Decode(uuid), Metadata: make(message.Metadata, len(stored)+1), Payload: payload}
 	for name := range stored {
 		switch name {
-		case NilPayload, RetryKey, Service, Route, Drops, wire.MetadataKeep:
+		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, wire.MetadataKeep:
 		default:
 			msg.Metadata.Set(name, stored.Get(name))
 		}

@@ -51,6 +51,7 @@ var imports = map[string][]string{
 	"internal/stomp":    {},
 	"internal/outrow":   {"internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/recovery": {
+		"internal/firstid", "internal/identity",
 		"internal/letter", "internal/outrow", "internal/sqldb", "internal/wire", "middleware/inbox", "middleware/inbox/driver",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},

@@ -26,6 +26,7 @@ type Link struct {
 	Logger *slog.Logger
 
 	store atomic.Pointer[Store]
+	watch watch
 }
 
 // On reports whether the setting is on. l may be nil.

@@ -22,8 +22,7 @@ import (
 
 var _ middleware.Delayer = (*Outbox)(nil)
 
-// retryName is the name of all delayed retries, so that Cancel does not find them by accident.
-const retryName = "sekali retry"
+const retryName = outrow.RetryName
 
 // Delay makes the outbox a middleware.Delayer, for brokers that cannot delay messages, such as Kafka
 // and Redis Streams. A message whose handler failed becomes a row, and the relay sends it again after d.

@@ -7,9 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/outrow"
-	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // eventID is the metadata that identifies an event, however often it is sent.
@@ -61,9 +59,7 @@ func (r *row) message() (topic string, msg *message.Message) {
 	msg, stored := outrow.Message(r.eventID, r.uuid, r.metadata, r.payload)
 	r.writer = writer{service: stored.Get(outrow.Service), route: stored.Get(outrow.Route), drops: stored.Get(outrow.Drops)}
 	r.keep = keepOf(stored)
-	if queue := msg.Metadata[wire.HeaderQueue]; queue != "" { // only a delayed retry has it
-		msg.SetContext(letter.ToQueue(msg.Context(), queue))
-	}
+	outrow.Address(msg, stored)
 	return decode(r.topic), msg
 }
 

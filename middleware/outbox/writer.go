@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/outrow"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -107,6 +108,9 @@ func (o *Outbox) writtenBy(service string) (condition string, args []any) {
 // error, the message must not be sent.
 func (r *relay) respect(ctx context.Context, w writer, topic string, msg *message.Message) error {
 	o, s := r.outbox, r.sender
+	if s.drops && r.wrapped && letter.ResendOf(msg.Context()).Direct { // a wrapper may replace the context that says so
+		msg.Metadata.Set(wire.HeaderMandatory, "1")
+	}
 	if o.owner.name != "" || w.service != "" && (w.service == s.service || slices.Contains(o.config.SharesWith, w.service)) {
 		return nil
 	}

@@ -23,8 +23,11 @@ func (p *Publisher) isLetter(ctx context.Context, topic string, msg *message.Mes
 // another queue could take it.
 func isRedrive(msg *message.Message) bool {
 	return msg.Metadata[wire.HeaderRedrive] != "" && msg.Metadata[wire.HeaderAttempt] == "" ||
-		letter.ResendOf(msg.Context()).Released
+		letter.ResendOf(msg.Context()).Released || isDirect(msg)
 }
+
+// isDirect reports whether a letter has no second route.
+func isDirect(msg *message.Message) bool { return letter.ResendOf(msg.Context()).Direct }
 
 // noRoute reports whether it is certain that no queue has the message.
 func noRoute(err error) bool { return errors.Is(err, broker.ErrNoRoute) }
@@ -32,7 +35,7 @@ func noRoute(err error) bool { return errors.Is(err, broker.ErrNoRoute) }
 // reroute sends the letters that reached no queue by their second route, and updates errs.
 func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
 	for i, msg := range msgs {
-		if p.queues || !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) {
+		if p.queues || !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) || isDirect(msg) {
 			continue
 		}
 		if err := p.send(ctx, topics[i:i+1], msgs[i:i+1], true)[0]; !noRoute(err) {
@@ -56,7 +59,7 @@ func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*mess
 
 // marshalLetter keeps our headers. AllowUnroutable never applies.
 func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Message) (outgoing, error) {
-	msg = firstid.Plain(msg)
+	msg = p.withFirstRoute(firstid.Plain(msg))
 	exchange, key := "", topic
 	if !direct {
 		exchange, key = p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic)
@@ -83,6 +86,21 @@ func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Messag
 			headers[name] = value
 		}
 	}
-	out.Headers = headers
+	if out.Headers = headers; isDirect(msg) {
+		out.Expiration = ""
+	}
 	return prepareMessage(exchange, key, out.Publishing)
+}
+
+// withFirstRoute gives a replayed message the route of its topic. Until then, it has the topic in place of a routing key.
+func (p *Publisher) withFirstRoute(msg *message.Message) *message.Message {
+	topic, known := msg.Metadata[wire.HeaderRoutingKey]
+	if _, routed := msg.Metadata[wire.HeaderExchange]; routed || !known || msg.Metadata[wire.HeaderReplay] == "" {
+		return msg
+	}
+
+	msg = msg.CopyWithContext()
+	topics := Publisher{config: p.config}
+	msg.Metadata[wire.HeaderExchange], msg.Metadata[wire.HeaderRoutingKey] = topics.Route(topic)
+	return msg
 }
