@@ -128,18 +128,19 @@ func (d *delivery) Received() inbound.Received {
 // Fingerprint implements settle.Message.
 func (d *delivery) Fingerprint() []byte {
 	if d.config.Fingerprint != nil {
-		return d.config.Fingerprint(withoutRoute(d.msg))
+		return d.config.Fingerprint(withoutRoute(d.msg, d.config.recovery().On()))
 	}
 	return inbox.Fingerprint(d.msg.Payload)
 }
 
 // withoutRoute hides the route from a func that hashes all metadata: stored fingerprints lack it, and copies can come
 // by different routes. A producer's own headers with these names count.
-func withoutRoute(msg *message.Message) *message.Message {
+func withoutRoute(msg *message.Message, keepsSent bool) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
-	if letter.Ported(msg.Context()) { // a copy has the fingerprint of its original
+	// A copy has the fingerprint of its original. Only retries on RabbitMQ do not, whose fingerprints are stored.
+	if letter.Ported(msg.Context()) || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
 		maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Ours(name) })
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/millguard"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -113,7 +114,10 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	if err != nil {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
-	return &Idempotent{config: c, inbox: b, settler: settle.New(settle.Config{Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed})}, nil
+	settler := settle.New(settle.Config{
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Recovery: c.recovery(), Logger: slog.Default(),
+	})
+	return &Idempotent{config: c, inbox: b, settler: settler}, nil
 }
 
 var errNoInbox = errors.New("inbox is nil: open one first, for instance with pginbox.Open")
@@ -127,14 +131,15 @@ var errNoInbox = errors.New("inbox is nil: open one first, for instance with pgi
 // commit.
 func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	h := &handler{fn: fn, inbox: i.inbox, prepare: func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
-		if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
+		on, _ := broker.DeliveryOf(ctx)
+		if on.Broker != "" {
 			queue = wire.QueueName(on.Broker, queue)
 		}
 		row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
 		if err := i.settler.Register(ctx, row, inbox.QueueInfo{}); err != nil {
 			return err
 		}
-		return i.config.checkOwner(b, consumer, handler)
+		return i.config.subscribe(ctx, b, consumer, handler, on.Broker)
 	}}
 	h.guard = millguard.New(slog.Default())
 	return func(msg *message.Message) ([]*message.Message, error) {
@@ -144,9 +149,16 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 			return nil, err
 		}
 		d := &delivery{config: &i.config, msg: msg, handler: h}
-		if _, err := i.settler.Once(msg.Context(), &inbox.Claim{Consumer: consumer}, d, d.handle); err != nil {
+		if i.settler.Defer(msg.Context(), d, wire.Facts{}) {
+			return nil, nil
+		}
+
+		claim := inbox.Claim{Consumer: consumer}
+		out, err := i.settler.Once(msg.Context(), &claim, d, d.handle)
+		if err != nil {
 			return nil, err
 		}
+		i.settler.Note(claim, d, recovery.Receipt{Skipped: out == inbox.Unclaimed})
 		d.finish()
 		return nil, nil
 	}

@@ -36,6 +36,7 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 			released, metadata := h.Release(ctx, queue)
 			msgs[i] = message.NewMessageWithContext(released, h.UUID, h.Payload)
 			maps.Copy(msgs[i].Metadata, metadata)
+			s.config.markHeld(msgs[i])
 			firstid.Renew(msgs[i])
 		}
 		return s.letters.PublishEach(letter.ToQueue(ctx, queue), queue, msgs...)
@@ -84,6 +85,10 @@ func (h holdable) Held() letter.Held {
 
 // Revive implements settle.Holdable.
 func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
+	if known, _ := h.config.recovery().Known(); !known.Phase.Admits(true) {
+		return nil, known.Phase.Err()
+	}
+
 	ctx := h.msg.Context()
 	carrier, typed := letter.FromContext(ctx)
 	if typed != (held.Delivery != nil) || typed && len(held.Metadata) == 0 {
@@ -97,6 +102,7 @@ func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
 
 	msg := message.NewMessageWithContext(ctx, held.UUID, held.Payload)
 	msg.Metadata = held.Metadata
+	h.config.markHeld(msg)
 	if on, ok := broker.DeliveryOf(ctx); ok && !typed { // its headers and its route are the carrier's
 		broker.SetDelivery(msg, broker.Delivery{Broker: on.Broker, Queue: on.Queue, Stopping: on.Stopping})
 	}

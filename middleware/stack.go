@@ -119,7 +119,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
-		PublishTimeout: c.PublishTimeout, Logger: c.Logger,
+		PublishTimeout: c.PublishTimeout, Recovery: c.recovery(), Logger: c.Logger,
 	})
 	if c.Delayer == nil && c.Delays == nil {
 		c.Logger.Warn("delayed retry is off: a message that still fails after InPlace becomes a dead letter; set a Delayer to try it again later", "in_place", c.InPlace)
@@ -189,7 +189,7 @@ func (s *Stack) Register(ctx context.Context, queue string) error {
 func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
 	s.warnHiddenHost(ctx)
 	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see the runbook
-		return s.config.checkOwner(b, consumer, handler)
+		return s.config.subscribe(ctx, b, consumer, handler, s.virtualHost(ctx))
 	}
 	topic := s.config.DeadLetterTopic(queue)
 	if finder, ok := PublisherAs[TopicFinder](s.letters); ok {
@@ -218,5 +218,5 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if err := s.settler.Register(ctx, inbox.Consumer{Name: consumer, Queue: queue, Mode: s.config.Mode}, described); err != nil {
 		return err
 	}
-	return s.config.checkOwner(b, consumer, handler)
+	return s.config.subscribe(ctx, b, consumer, handler, s.virtualHost(ctx))
 }

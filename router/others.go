@@ -121,6 +121,10 @@ func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.M
 		return nil, err
 	}
 
+	if err := s.others.router.declareTopic(ctx, topic, s.topics.Queue(topic)); err != nil {
+		return nil, err
+	}
+
 	s.others.mu.Lock()
 	ctx = context.WithValue(ctx, bindingKey{}, binding{s.others.router, s.others.stacks[s.topics.Queue(topic)]})
 	s.others.mu.Unlock()

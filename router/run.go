@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -122,6 +123,7 @@ func (r *Router) inboxes() []*inbox.Inbox {
 func (r *Router) ended() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
+	recovery.Of(r.config.Outbox).Flush(ctx)
 	consumers := append(slices.Collect(maps.Keys(r.others.stacks)), r.config.Stack.Consumer)
 	for _, h := range r.handlers {
 		consumers = append(consumers, r.broker.Queue(h.topic))

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -65,6 +66,9 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	if err != nil {
 		return err
 	}
+	if err := r.declareTopic(ctx, h.topic, queue); err != nil {
+		return err
+	}
 	var added *message.Handler
 	h.sub = failFast{h.sub, r.others}
 	switch {
@@ -79,6 +83,12 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	}
 	r.running = append(r.running, consumer{queue, added})
 	return nil
+}
+
+// declareTopic records the subscription before the first message, which a lost broker may never deliver.
+func (r *Router) declareTopic(ctx context.Context, topic, queue string) error {
+	consumer := cmp.Or(r.config.Stack.Consumer, queue)
+	return recovery.Of(r.config.Outbox).Subscribe(ctx, consumer, r.broker.Name(), topic, r.config.Stack.Queue == "")
 }
 
 // failFast is the subscriber of a handler. If it cannot subscribe, Run ends at once.

@@ -48,7 +48,9 @@ func (t traits) resolves() bool {
 }
 
 // searches reports whether the other service can be asked what it did.
-func (t traits) searches() bool { return t.calls != nil && (t.calls.Find != nil || t.calls.FindBy != nil) }
+func (t traits) searches() bool {
+	return t.calls != nil && (t.calls.Find != nil || t.calls.FindBy != nil)
+}
 
 // mayRepeat reports whether an effect must happen at least once, and not exactly once.
 func (t traits) mayRepeat() bool { return t.calls != nil && t.calls.MayRepeat }

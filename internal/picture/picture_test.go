@@ -32,7 +32,7 @@ var imports = map[string][]string{
 	"middleware/inbox/redisinbox":  {"internal/txn", "internal/identity", "middleware/inbox/...", "github.com/redis/go-redis/v9"},
 
 	"middleware": {
-		"internal/millguard", "middleware/broker", "internal/inbound", "internal/firstid",
+		"internal/millguard", "middleware/broker", "internal/inbound", "internal/firstid", "internal/recovery",
 		"internal/txn", "internal/identity", "internal/shell",
 		"middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/message",
@@ -57,7 +57,7 @@ var imports = map[string][]string{
 	},
 	"internal/pump": {"internal/backoff", "middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
 	"router": {
-		"middleware/broker", "internal/port",
+		"middleware/broker", "internal/port", "internal/recovery",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/wire", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
@@ -145,7 +145,7 @@ var imports = map[string][]string{
 	"internal/identity":             {"middleware/inbox/driver"},
 	"internal/millguard":            {"internal/inbound", "internal/letter", "internal/wire", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/wire":                 {"middleware/inbox", "middleware/inbox/driver"},
-	"internal/settle":               {"internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
+	"internal/settle":               {"internal/recovery", "internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
 	"internal/shell":                {},
 	"internal/stall":                {},
 	"internal/nodes":                {"github.com/rabbitmq/amqp091-go"},

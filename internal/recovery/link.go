@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,8 +26,11 @@ type Link struct {
 	MySQL  bool // which hides a table from a user without privileges on it
 	Logger *slog.Logger
 
-	store atomic.Pointer[Store]
-	watch watch
+	store     atomic.Pointer[Store]
+	watch     watch
+	receipts  receipts
+	consumers sync.Map    // the *registered ones, by name
+	absent    atomic.Bool // the tables were, at the first registration without the setting
 }
 
 // On reports whether the setting is on. l may be nil.

@@ -63,6 +63,16 @@ func (l *Link) Restore(ctx context.Context) (Restore, error) {
 	return l.RestoreSince(ctx, time.Now().Add(-Notice))
 }
 
+// Check returns an error during a recovery, and if it is not known whether there is one.
+func (l *Link) Check(ctx context.Context) error {
+	r, err := l.Restore(ctx)
+	if err != nil {
+		return err
+	}
+
+	return r.Phase.Err()
+}
+
 // RestoreSince is Restore as it was at a time, or later.
 func (l *Link) RestoreSince(ctx context.Context, since time.Time) (Restore, error) {
 	w := &l.watch

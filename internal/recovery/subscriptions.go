@@ -19,11 +19,12 @@ type Subscription struct {
 	// FirstHorizon is the horizon of its first registration, or zero if that is not known. Any other horizon is taken
 	// for the cutoff of a purge.
 	FirstHorizon time.Time
-	// DerivesSince is the time since which all its instances derive event IDs and call keys. Zero if one does not.
+	// DerivesSince is the time since which all its instances derive event IDs and call keys, or zero if one does not.
+	// It is as of the consumer's last start: Store.DerivesSince adds what has happened since.
 	DerivesSince time.Time
 }
 
-// Subscriptions returns all rows.
+// Subscriptions returns those of all consumers.
 func (s *Store) Subscriptions(ctx context.Context) (all []Subscription, err error) {
 	err = s.DB.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(...any)) {
@@ -32,7 +33,7 @@ func (s *Store) Subscriptions(ctx context.Context) (all []Subscription, err erro
 				sqldb.Micros{Into: &sub.FirstHorizon}, sqldb.Micros{Into: &sub.DerivesSince})
 			all = append(all, sub)
 		}, "SELECT consumer, topic, broker, outbox_owner, "+q.Time("first_horizon")+", "+q.Time("derives_since")+
-			" FROM sekali_subscriptions ORDER BY consumer, topic")
+			" FROM sekali_subscriptions WHERE topic <> '' ORDER BY consumer, topic")
 	})
 
 	return all, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -69,6 +70,7 @@ func NewBatcher[M Message](s *Settler, handle func(ctx context.Context, msgs []M
 func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 	done, w := b.process(ctx, consumer, m)
 	if done {
+		b.settler.Note(w.claim, m, recovery.Receipt{})
 		m.Settle(true)
 		return
 	}
@@ -81,7 +83,7 @@ func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 	})
 	if w.split != nil { // something may have been committed, so it must not run again
 		d.claim = w.split.Claim
-		m.Settle(d.apply(d.decide(inbox.Failed, w.split, true)))
+		d.finish(d.apply(d.decide(inbox.Failed, w.split, true)))
 		return
 	}
 	d.blamed, d.semaphore = w.blamed, b.semaphore
@@ -149,8 +151,24 @@ func (b *Batcher[M]) run(first *sync.WaitGroup) {
 		first.Wait()
 	}
 	for batch := b.next(); len(batch) > 0; batch = b.next() {
-		b.runBatch(batch)
+		b.runBatch(b.admitted(batch))
 	}
+}
+
+// admitted returns the members that a recovery lets run. The others wait alone.
+func (b *Batcher[M]) admitted(batch []*member[M]) []*member[M] {
+	if !b.settler.config.Recovery.On() {
+		return batch
+	}
+
+	restore, err := b.settler.config.Recovery.Restore(batch[0].ctx)
+	return slices.DeleteFunc(batch, func(w *member[M]) bool {
+		waits := err != nil || !restore.Phase.Admits(isReplayed(w.message))
+		if waits {
+			w.done <- false
+		}
+		return waits
+	})
 }
 
 // next takes the oldest message, and those that may join it.

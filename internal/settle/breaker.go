@@ -1,6 +1,7 @@
 package settle
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +38,7 @@ type breaker struct {
 	mu          sync.Mutex
 	resumed     chan struct{} // nil unless the breaker has tripped; closed by reset
 	why         error         // the reason for the trip
+	held        error         // by a recovery, which operators see instead of why
 	since       time.Time
 	waits       *backoff.Backoff // between probes
 	claimResets bool             // a probe succeeds with its claim; otherwise only when its message is settled
@@ -129,7 +131,7 @@ func (b *breaker) reset() {
 	}
 	close(b.resumed)
 	b.resumed = nil
-	b.report(nil)
+	b.report(b.held)
 	b.log.Info("consumer resumed", "paused_for", time.Since(b.since).Round(time.Millisecond))
 }
 
@@ -139,13 +141,27 @@ func (b *breaker) trip(claimResets bool, text string, reason error, args ...any)
 		b.claimResets = b.claimResets && claimResets
 		if cause(reason) != cause(b.why) {
 			b.why = reason
-			b.report(reason)
+			b.report(cmp.Or(b.held, reason))
 		}
 		return
 	}
 	b.resumed, b.why, b.since, b.claimResets = make(chan struct{}), reason, time.Now(), claimResets
 	b.log.Error(text, args...)
-	b.report(reason)
+	b.report(cmp.Or(b.held, reason))
+}
+
+// hold shows operators that a recovery holds the consumer, or no longer does. It does not trip the breaker.
+func (b *breaker) hold(why error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if why == nil && b.held == nil {
+		return
+	}
+
+	if b.held = why; why == nil && b.resumed != nil {
+		why = b.why
+	}
+	b.report(why)
 }
 
 func cause(why error) string { return inbox.Event{Err: why}.Cause() }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -24,6 +25,8 @@ type Ordered struct {
 	Logger   *slog.Logger
 	// Release publishes messages to the consumer's queue. A nil error means confirmed.
 	Release func(ctx context.Context, msgs []letter.Held) []error
+	// Recovery says when held messages must stay where they are. It may be nil.
+	Recovery *recovery.Link
 }
 
 // Sequencer settles the deliveries of one ordered consumer, in place of Delivery.Settle.
@@ -72,7 +75,7 @@ func (s *Settler) Bind(ctx context.Context, o Ordering, c Ordered) (Sequencer, e
 		return nil, driver.ConfigErrorf("start ordering", "ordered messages need a key: remove ProcessUnclaimed")
 	}
 
-	c.Inbox, c.Logger = s.config.Inbox, s.config.Logger
+	c.Inbox, c.Logger, c.Recovery = s.config.Inbox, s.config.Logger, s.config.Recovery
 	return o.Bind(ctx, c)
 }
 

@@ -58,7 +58,7 @@ func (d *Delivery) leave(step func() (settle, ack bool)) (settled bool) {
 		var ack bool
 		settle, ack = step()
 		if returned = true; settle {
-			d.message.Settle(ack)
+			d.finish(ack)
 		}
 	}
 

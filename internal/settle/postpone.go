@@ -36,6 +36,9 @@ func (d *Delivery) postpone() (step func() (postponed, acknowledge bool)) {
 			_, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
 			return err
 		})
+		if confirmed {
+			d.receipt.RetryAt = facts.NotBefore
+		}
 		return confirmed || d.ctx.Err() != nil || d.parked, confirmed
 	}
 }
@@ -76,7 +79,7 @@ func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
 		return false
 	}
 	if next.action == delay && d.delay(next) {
-		d.message.Settle(true)
+		d.finish(true)
 		return true
 	}
 	if d.ctx.Err() == nil { // the retry queue refuses it

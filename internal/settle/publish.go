@@ -33,6 +33,9 @@ func (d *Delivery) delay(next decision) bool {
 		if err != nil {
 			return err
 		}
+		if d.receipt.RetryAt = time.Now().Add(wait); facts.NotBefore.After(d.receipt.RetryAt) {
+			d.receipt.RetryAt = facts.NotBefore
+		}
 		level, text := slog.LevelInfo, "message will be tried again"
 		if next.attempt {
 			level, text = slog.LevelWarn, "handler failed, message will be tried again"

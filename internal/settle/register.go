@@ -14,7 +14,12 @@ var firstDefaultKey, _ = inbox.ParseKey("header:event_id, message-id")
 
 // Register registers a consumer with the key rule of the configuration. The rule of an ordered one follows in Bind.
 func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inbox.QueueInfo) error {
-	if err := s.registerKeyRule(ctx, c, q); err != nil || s.config.Ordered {
+	link := s.config.Recovery
+	q.Derives = link.On()
+	if err := link.Register(ctx, s.config.Inbox, c.Name, func() error { return s.registerKeyRule(ctx, c, q) }); err != nil {
+		return err
+	}
+	if err := s.followPhase(ctx, c.Name); err != nil || s.config.Ordered {
 		return err
 	}
 	return s.config.Inbox.RegisterOrder(ctx, c.Name, "")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -37,6 +38,8 @@ type Delivery struct {
 	call      txn.Call // of the last run; nil unless the handler makes calls
 	lastError string   // of the last failed run, see txn.Attempt
 	position  Turn     // in its group; nil unless it is ordered
+
+	receipt recovery.Receipt // without the key
 
 	blocked bool // a broker alarm held up the last publish
 	parked  bool // one has held up any: the delivery may have no worker
@@ -76,6 +79,10 @@ func (d *Delivery) Settle() {
 	}
 	for {
 		next, entered := decision{action: requeue}, time.Now()
+		if settled = d.Defer(d.ctx, d.message, d.facts); settled {
+			d.message.Settle(true)
+			return
+		}
 		probe, err := d.breaker.admit(d.ctx, &d.pauseDeadline)
 		d.started = d.started.Add(time.Since(entered)) // a pause is not spent in place
 		if err == nil {
@@ -88,7 +95,7 @@ func (d *Delivery) Settle() {
 			continue
 		}
 		if settled = true; next.action == ack {
-			d.message.Settle(true)
+			d.finish(true)
 		} else {
 			last := next // only this copy escapes
 			d.leave(func() (bool, bool) { return true, d.apply(last) })
@@ -107,7 +114,7 @@ func (d *Delivery) settleAborted(panicked any) {
 	} else {
 		ack = d.apply(d.decide(inbox.Failed, errGoexit, true))
 	}
-	d.message.Settle(ack)
+	d.finish(ack)
 }
 
 var errGoexit = errors.New("the handler called runtime.Goexit: it must return")
@@ -162,6 +169,9 @@ func (d *Delivery) acquire() (release func()) {
 // decide applies the policy to the result of a run, and updates the counts of the message and of the breaker. final
 // says that the handler cannot run again on this goroutine.
 func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
+	if !final && d.interrupted(err) {
+		return decision{action: pause}
+	}
 	if err != nil && d.retries == nil {
 		d.retries = backoff.New(retryFirst, retryLimit)
 	}
@@ -180,6 +190,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	}
 	switch {
 	case next.action == ack:
+		d.receipt.Skipped = out == inbox.Unclaimed
 		d.breaker.countSuccess(out != inbox.Duplicate)
 		return next
 	case next.action == pause:

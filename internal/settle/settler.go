@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -31,6 +32,8 @@ type Config struct {
 	FixedDelays bool
 	// PublishTimeout limits one publish of a retry or dead letter.
 	PublishTimeout time.Duration
+	// Recovery has the phase of a restore, and takes receipts. Defaults to nil, as without KeepSent.
+	Recovery *recovery.Link
 	// Logger for operators.
 	Logger *slog.Logger
 }
@@ -63,6 +66,7 @@ type Settler struct {
 	stopped func(consumer string, why error)                                                                // Inbox.Stopped
 	once    func(ctx context.Context, claim *inbox.Claim, m Message, handle Handler) (inbox.Outcome, error) // Once
 
+	opaqueKey      bool     // tools cannot apply the key rule, see Note
 	onFirstDefault sync.Map // names of consumers, see Register
 	keyWarned      sync.Map // see readKey
 	keyWarnings    atomic.Int32
@@ -75,6 +79,10 @@ type Settler struct {
 func New(c Config) *Settler {
 	s := &Settler{config: c, hooks: c.Inbox.Hooks(), stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker)}
 	s.once = s.Once
+	if c.Recovery.On() {
+		_, err := inbox.ParseKey(c.Key.String())
+		s.opaqueKey = err != nil
+	}
 	return s
 }
 
@@ -94,6 +102,9 @@ func (s *Settler) breaker(consumer string) *breaker {
 // the claim. claim must have the consumer; Once adds the key and the fingerprint.
 func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handle func(ctx context.Context) error) (out inbox.Outcome, err error) {
 	if err := m.Register(ctx); err != nil {
+		return inbox.Failed, err
+	}
+	if err := s.checkPhase(ctx, m); err != nil {
 		return inbox.Failed, err
 	}
 	found, err := s.key(ctx, claim.Consumer, m)

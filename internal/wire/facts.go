@@ -115,13 +115,18 @@ func Early(m inbox.Message) (f Facts, early bool) {
 		return f, false
 	}
 
-	f = Before(m)
-	f.NotBefore = due
+	return Unchanged(m), true
+}
+
+// Unchanged returns the facts with which a message goes on waiting, although it has not run.
+func Unchanged(m inbox.Message) Facts {
+	f := Before(m)
+	f.NotBefore, _ = time.Parse(time.RFC3339Nano, header(m, HeaderNotBefore))
 	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	if text := header(m, HeaderLastError); text != "" {
 		f.LastError = errors.New(text)
 	}
-	return f, true
+	return f
 }
 
 func header(m inbox.Message, name string) string {

@@ -30,6 +30,7 @@ type registry struct {
 type entry struct {
 	row     Consumer // as it was registered
 	origin  string   // see Inbox.origin
+	derives bool     // see QueueInfo
 	mode    Mode
 	err     error // paused, or the row is gone
 	readAt  time.Time
@@ -89,7 +90,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 		return b.registerError(op, err)
 	}
 	b.recordTopology(ctx, c.Name, q)
-	b.registry.set(row, origin)
+	b.registry.set(row, origin, q.Derives)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
 	if row.Paused() {
@@ -146,13 +147,13 @@ func suggest(verb, consumer, value string) string {
 	return shell.Command("sekali inbox "+verb, `--why "..."`, shell.Quote(consumer), shell.Quote(value))
 }
 
-func (g *registry) set(row Consumer, origin string) {
+func (g *registry) set(row Consumer, origin string, derives bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.m == nil {
 		g.m = make(map[string]*entry)
 	}
-	e := &entry{row: row, origin: origin, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
+	e := &entry{row: row, origin: origin, derives: derives, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {
 		e.handler, e.unused, e.stopped = was.handler, was.unused, was.stopped
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -128,7 +129,11 @@ func (g *registry) processes() (all []Process) {
 	defer g.mu.Unlock()
 	for consumer, e := range g.m {
 		if !errors.Is(e.err, ErrNotRegistered) {
-			all = append(all, Process{Consumer: consumer, Name: name, Stopped: e.stopped, Ended: e.ended})
+			p := Process{Consumer: consumer, Name: name, Stopped: e.stopped, Ended: e.ended}
+			if e.derives {
+				p.Name += identity.DerivesMark
+			}
+			all = append(all, p)
 		}
 	}
 	return all

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/identity"
 )
 
 const (
@@ -42,7 +44,8 @@ func (b *Inbox) running(ctx context.Context, consumer string) ([]Process, error)
 // othersRunning is running without this process.
 func (b *Inbox) othersRunning(ctx context.Context, consumer string) ([]Process, error) {
 	all, err := b.running(ctx, consumer)
-	return slices.DeleteFunc(all, func(p Process) bool { return p.Name == processName() }), err
+	own := func(p Process) bool { return strings.TrimSuffix(p.Name, identity.DerivesMark) == processName() }
+	return slices.DeleteFunc(all, own), err
 }
 
 // checkStopped refuses the claim that all processes of a consumer are stopped if another one sends a heartbeat. A

@@ -20,6 +20,8 @@ type QueueInfo struct {
 	Broker string
 	// RetrySteps are the delays that have a retry queue. Defaults to none.
 	RetrySteps []time.Duration
+	// Derives says that this process has outbox.Config.KeepSent. Its name in Processes shows that. Defaults to false.
+	Derives bool
 	// Default says that both are the stack's defaults, which the tools find without a record.
 	Default bool
 }

@@ -43,6 +43,10 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, workTimeout)
 	defer cancel()
 
+	if restore, err := c.Recovery.Restore(ctx); err != nil || !restore.Phase.Admits(true) {
+		return 0, err
+	}
+
 	var groups []string
 	err = c.db.Poll(ctx, func(q *sqldb.Tx) {
 		if c.recount(q) == 0 {

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -58,6 +59,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.wrapped = !direct
 	r.expiry.needed = o.config.KeepSent > 0 || o.db.Catalog.Table(sentTable.Name)
 	defer r.release(ctx)
+	defer r.flushReceipts(ctx)
 	defer r.expiry.follow(ctx, o, false)
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {
@@ -127,13 +129,17 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	// What was begun is finished when ctx ends, because a message whose result is not known is sent again.
 	begun, cancel := lasting(ctx)
 	defer cancel()
+	link := recovery.Of(r.outbox)
+	if _, err := link.Restore(begun); err != nil { // so that a process without messages learns of a recovery, too
+		return 0, err
+	}
 	leads, err := r.renew(begun)
 	if err != nil || !leads {
 		r.table.restart()
 		return leaseTime / 5, err
 	}
 	began := time.Now()
-	if err := r.table.due(begun); err != nil {
+	if err := r.table.due(begun, link); err != nil {
 		return 0, fmt.Errorf("read the messages whose time has come: %w", err)
 	}
 	page, err := r.table.page(begun)

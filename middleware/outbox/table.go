@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
@@ -229,13 +230,19 @@ func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) erro
 }
 
 // due moves messages whose time has come into the outbox.
-func (t *table) due(ctx context.Context) error {
+func (t *table) due(ctx context.Context, link *recovery.Link) error {
 	if time.Now().Before(t.dueAt) {
 		return nil
 	}
+	restore, err := link.Restore(ctx)
+	if err != nil {
+		return err
+	}
+
+	due := "send_at <= now()" + t.owner.own() + mayFire(restore.Phase)
 	var some, more bool
-	err := t.db.Poll(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE send_at <= now()"+t.owner.own()+")")
+	err = t.db.Poll(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE "+due+")")
 	})
 	if err == nil && some {
 		err = t.db.Write(ctx, func(q *sqldb.Tx) error {
@@ -245,7 +252,7 @@ func (t *table) due(ctx context.Context) error {
 				var id int64
 				scan(&id)
 				ids = append(ids, id)
-			}, "SELECT id FROM sekali_outbox_later WHERE send_at <= now()"+t.owner.own()+" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
+			}, "SELECT id FROM sekali_outbox_later WHERE "+due+" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
 			more = len(ids) == pageRows
 			if len(ids) > 0 {
 				q.Exec("INSERT INTO sekali_outbox ("+t.owner.moved()+") SELECT "+t.owner.moved()+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -33,7 +34,10 @@ func (a *App) retain(ctx context.Context) {
 
 	for ctx.Err() == nil {
 		wait := purgeInterval
-		if err := a.purge(ctx); err != nil && ctx.Err() == nil {
+		switch err := a.purge(ctx); {
+		case errors.Is(err, recovery.ErrInProgress):
+			wait = purgeRetry
+		case err != nil && ctx.Err() == nil:
 			a.config.Logger.ErrorContext(ctx, "the purge failed, and will be retried", "err", err)
 			wait = purgeRetry
 		}
@@ -43,6 +47,11 @@ func (a *App) retain(ctx context.Context) {
 }
 
 func (a *App) purge(ctx context.Context) error {
+	link := recovery.Of(a.outbox)
+	if err := link.Check(ctx); err != nil { // a replay needs the claims
+		return err
+	}
+
 	queues := map[string]string{} // by consumer
 	for _, r := range a.routes {
 		queue := a.broker.Queue(r.topic)
@@ -54,8 +63,8 @@ func (a *App) purge(ctx context.Context) error {
 		Claims: a.config.Keep, Letters: history,
 		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" || slices.Contains(a.endpoints, c.Name) },
 		Uncollected: func(ctx context.Context, c inbox.Consumer) (int64, error) {
-			if c.Queue == "" {
-				return 0, nil
+			if err := link.Check(ctx); err != nil || c.Queue == "" {
+				return 0, err
 			}
 			return a.uncollected(ctx, queues[c.Name])
 		},
@@ -65,7 +74,7 @@ func (a *App) purge(ctx context.Context) error {
 		err = errors.Join(err, callsErr)
 	}
 
-	err = errors.Join(err, a.reportRemoved(ctx, queues))
+	err = errors.Join(err, link.PurgeReceipts(ctx), a.reportRemoved(ctx, queues))
 
 	if len(done.Claims) > 0 || len(done.Kept) > 0 {
 		a.config.Logger.InfoContext(ctx, "purged old claims", "deleted", done.Claims[a.config.Name], "kept", done.Kept)

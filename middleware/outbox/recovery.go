@@ -1,0 +1,88 @@
+package outbox
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// mayFire continues a condition on scheduled messages. During a recovery, a timer may be one that was cancelled after
+// the backup: the replay cancels it again.
+func mayFire(p recovery.Phase) string {
+	switch p {
+	case recovery.Done:
+		return ""
+	case recovery.Replay:
+		return " AND " + recovery.IsReplayed
+	default:
+		return " AND 1 = 0"
+	}
+}
+
+// flushReceipts is for a router of the user's own, whose end nothing else of ours sees.
+func (r *relay) flushReceipts(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	recovery.Of(r.outbox).Flush(ctx)
+}
+
+// checkPhase refuses a number that was given out before a restore, or that would overtake replayed work.
+func (p publication) checkPhase(rows []*row, msgs []*message.Message) error {
+	link := recovery.Of(p.outbox)
+	if !link.On() || !slices.ContainsFunc(rows, func(r *row) bool { return r.counter != "" }) {
+		return nil
+	}
+
+	phase, err := p.phase(link)
+	switch {
+	case err != nil:
+		return fmt.Errorf("number a message to %q: read sekali_restores: %w", p.topic, err)
+	case phase == recovery.Done, phase.Admits(p.replays(msgs[0].Context())):
+		return nil
+	}
+
+	return &driver.Error{
+		Op: "publish", Class: driver.Down, Err: fmt.Errorf("a message to %q cannot get its number yet: %w", p.topic, phase.Err()),
+	}
+}
+
+// phase asks in the transaction if this process does not know: the pool may have no second connection.
+func (p publication) phase(link *recovery.Link) (recovery.Phase, error) {
+	if known, fresh := link.Known(); fresh {
+		return known.Phase, nil
+	}
+
+	store, err := link.Store(p.ctx) // Open has opened it
+	if err == nil && store.DB.Dialect == sqldb.SQLite {
+		_, err = p.run("UPDATE " + numbersTable + " SET last_number = 0 WHERE 1 = 0") // see checkDatabase
+	}
+	if err != nil {
+		return "", err
+	}
+
+	phase := string(recovery.Done)
+	err = p.exec.QueryRow(p.ctx, "SELECT phase FROM "+store.DB.Schema+"sekali_restores ORDER BY id DESC LIMIT 1").Scan(&phase)
+	if errors.Is(err, sql.ErrNoRows) {
+		err = nil
+	}
+
+	return recovery.Phase(phase), err
+}
+
+// replays reports whether the handler of a replayed message publishes.
+func (p publication) replays(own context.Context) bool {
+	return slices.ContainsFunc(append([]context.Context{own, p.ctx, p.tx.Caller}, p.tx.Messages()...), func(ctx context.Context) bool {
+		return ctx != nil && letter.Incoming(ctx, wire.HeaderReplay) != ""
+	})
+}

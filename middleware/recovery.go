@@ -1,0 +1,45 @@
+package middleware
+
+import (
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// recovery returns nil without an outbox of ours.
+func (c Config) recovery() *recovery.Link { return recovery.Of(c.Outbox) }
+
+// subscribe accepts a handler of a registered consumer, and records its topic. That is known from its first message.
+func (c Config) subscribe(ctx context.Context, b *inbox.Inbox, consumer, handler, broker string) error {
+	if err := c.checkOwner(b, consumer, handler); err != nil {
+		return err
+	}
+
+	return c.recovery().Subscribe(ctx, consumer, broker, message.SubscribeTopicFromCtx(ctx), c.Queue == "")
+}
+
+// markHeld lets a held message whose turn has come take part in a replay. Nothing sends it again, and replayed ones
+// may wait behind it.
+func (c Config) markHeld(msg *message.Message) {
+	if known, _ := c.recovery().Known(); known.Phase == recovery.Replay {
+		msg.Metadata.Set(wire.HeaderReplay, "1")
+	}
+}
+
+var _ settle.Deferrable = (*delivery)(nil)
+
+// Defer implements settle.Deferrable.
+func (d *delivery) Defer(ctx context.Context, f wire.Facts) error {
+	link := d.config.recovery()
+	store, err := link.Store(ctx)
+	if err != nil {
+		return err
+	}
+
+	return store.ToQueue(link.Owner).Defer(ctx, d.with(ctx, f), queueOf(d.msg.Context()) != "")
+}
