@@ -20,9 +20,9 @@ func (a *app) orderCommand() *cobra.Command {
 	return group("order", "Message ordering: groups that wait for a missing number",
 		`An ordered consumer holds the messages of a group until all lower numbers are
 processed. If the missing message is a dead letter, redrive it: the rest follows.
-If it will never come, skip its number.`,
+If it will never come, skip its number, or release all groups of the consumer.`,
 		"  sekali order list",
-		a.orderList(), a.orderSkip(), a.orderStart())
+		a.orderList(), a.orderSkip(), a.orderStart(), a.orderRelease(), a.orderAdvance())
 }
 
 func (a *app) orderList() *cobra.Command {
@@ -196,8 +196,8 @@ func (a *app) orderStart() *cobra.Command {
 group. It cannot be undone: lower numbers become dead letters if they come. It never
 moves a group past a held message, and refuses and asks as sekali order skip does.
 
-It also resumes a group that was stopped, because it got the numbers of two counters
-or a 0 after a 1. Only such a group can move back.`,
+It also resumes a group that was stopped, because it got the numbers of two counters,
+one number twice, or a 0 after a 1. Only such a group can move back.`,
 		Example: `  sekali order start orders.stock order-4711 8 --why "1 to 7 were imported"`,
 	}, "at", (*order.Store).Start)
 }

@@ -133,7 +133,7 @@ func (g *Gap) explain(letters []order.Missing, p order.Progress) (accounted bool
 }
 
 func (s *System) queuesOfGaps(ctx context.Context) ([]Queue, error) {
-	if s.Broker == nil {
+	if s.Broker == nil || s.Letters == nil {
 		return nil, nil
 	}
 
@@ -144,7 +144,9 @@ func (s *System) queuesOfGaps(ctx context.Context) ([]Queue, error) {
 // inBroker is what the broker has for a consumer. It cannot say of which groups the messages are.
 type inBroker struct {
 	err              error
+	asked            bool
 	retrying, queued int64
+	waiting          int64 // as queued, but also if the consumer runs
 	dead             int64
 	deadIn           []string
 }
@@ -153,7 +155,7 @@ func inBrokerOf(queues []Queue, consumer string, err error) inBroker {
 	b := inBroker{err: err}
 	own := slices.DeleteFunc(slices.Clone(queues), func(q Queue) bool { return q.Consumer != consumer || q.Broker == nil })
 	for _, q := range own {
-		b.retrying += int64(q.Broker.Retrying)
+		b.asked, b.retrying, b.waiting = true, b.retrying+int64(q.Broker.Retrying), b.waiting+int64(q.Broker.Waiting)
 		if q.State != dlq.Runs { // a running consumer has taken what came before the held messages
 			b.queued += int64(q.Broker.Waiting)
 		}
@@ -163,6 +165,10 @@ func inBrokerOf(queues []Queue, consumer string, err error) inBroker {
 	}
 
 	return b
+}
+
+func (b inBroker) collectFirst() string {
+	return fmt.Sprintf("may be among %s: first %s", Plural(b.dead, "uncollected dead letter"), SuggestCollect("--until-empty", b.deadIn...))
 }
 
 func (b inBroker) doubt() string {
@@ -196,8 +202,7 @@ func (s *System) CheckRelease(ctx context.Context, store *order.Store, g Gap) (d
 	case g.Letter != 0:
 		return "", fmt.Errorf("a missing message of group %q is dead letter %d: redrive it, or discard it first", g.Group, g.Letter)
 	case g.Doubt != "" && broker.dead > 0:
-		return "", fmt.Errorf("a missing message of group %q may be among %s: first %s",
-			g.Group, Plural(broker.dead, "uncollected dead letter"), SuggestCollect("--until-empty", broker.deadIn...))
+		return "", fmt.Errorf("a missing message of group %q %s", g.Group, broker.collectFirst())
 	}
 
 	return g.Doubt, nil

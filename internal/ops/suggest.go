@@ -21,3 +21,8 @@ func SuggestCollect(flags string, queues ...string) string {
 func SuggestRedrive(key string) string {
 	return "sekali dlq redrive --key " + shell.Quote(key) + " --why ..."
 }
+
+// SuggestRedriveAll returns the command that sends the dead letters of a consumer.
+func SuggestRedriveAll(consumer string) string {
+	return "sekali dlq redrive --consumer " + shell.Word(consumer) + " --why ..."
+}

@@ -79,6 +79,7 @@ var imports = map[string][]string{
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
+		"internal/numbering",
 		"internal/recovery", "internal/outrow",
 		"internal/port", "internal/firstid",
 		"middleware/broker", "internal/inbound",
@@ -88,7 +89,12 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message", "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5",
 	},
+	"internal/numbering": {
+		"internal/letter", "internal/outrow", "internal/sqldb", "internal/wire", "middleware/inbox",
+		"github.com/ThreeDotsLabs/watermill/message",
+	},
 	"middleware/order": {
+		"internal/numbering",
 		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/sqldb",
 		"internal/identity", "internal/letter", "internal/wire", "internal/settle", "dlq",
 	},
@@ -123,7 +129,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
+	"internal/ops":   {"internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},

@@ -42,40 +42,85 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 	}
 
 	return s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
-		begun := q.One([]any{new(int64)}, "SELECT done FROM "+s.groups+whereGroup+" FOR UPDATE", consumer, group)
-		at, was := s.progress(q, consumer, group)
-		var lowest int64
-		holds := q.One([]any{&lowest}, "SELECT number FROM "+s.held+whereGroup+" AND number >= ? ORDER BY number LIMIT 1",
-			consumer, group, at.Next)
+		at := s.lock(q, consumer, []string{group})[0]
+		action := "order-start"
+		if single {
+			action = "order-skip"
+		}
 
 		switch {
-		case !holds && !q.One([]any{new(int)}, "SELECT 1 FROM "+registry+"sekali_consumers WHERE name = ?", consumer):
+		case !at.lowest.Valid && !q.One([]any{new(int)}, "SELECT 1 FROM "+registry+"sekali_consumers WHERE name = ?", consumer):
 			return refuse("there is no consumer %q: check the name", consumer)
 		case single && at.Stopped:
 			return refuse("the group is stopped: see its first dead letter, and resume it with sekali order start")
 		case single && last != at.Next:
 			return refuse("the group waits for number %d: only that one can be skipped", at.Next)
-		case last < at.Next && !at.Stopped:
-			return refuse("the group waits for number %d already: it can only move forward", at.Next)
-		case holds && lowest <= last:
-			return refuse("number %d is held and would never run: the group can move up to it, but not past it", lowest)
-		case !begun: // this fails if the first message has taken effect meanwhile
-			q.Exec("INSERT INTO "+s.groups+" ("+groupsTable.Inserted+") VALUES (?, ?, ?, now())", consumer, group, last)
-		default:
-			q.Exec("UPDATE "+s.groups+" SET done = ?, sweep_at = now()"+whereGroup, last, consumer, group)
 		}
-		if was == unnamed || was == stopped {
-			s.put(q, consumer, counterKey(group), int64(moved))
+		if err := at.check(last); err != nil {
+			return err
 		}
-		q.Exec("DELETE FROM "+s.groups+whereGroup, consumer, failedKey(group))
 
-		action, detail := "order-start", fmt.Sprintf("next number %d -> %d", at.Next, last+1)
-		if single {
-			action = "order-skip"
-		}
-		q.Action(registry, n.Who, n.Why, action, consumer, group, detail)
+		s.take(q, registry, consumer, []step{{at.position, last, action}}, n)
 		return nil
 	})
+}
+
+// check refuses to mark all numbers up to last as done.
+func (at locked) check(last int64) error {
+	switch {
+	case last < at.Next && !at.Stopped:
+		return refuse("the group waits for number %d already: it can only move forward", at.Next)
+	case at.lowest.Valid && at.lowest.Int64 <= last:
+		return refuse("number %d is held and would never run: the group can move up to it, but not past it", at.lowest.Int64)
+	}
+	return nil
+}
+
+// step marks the numbers of a locked group up to last as done.
+type step struct {
+	from   position
+	last   int64
+	action string
+}
+
+// take takes steps of different groups, with a few statements for all of them.
+func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inbox.Note) {
+	var fresh, changed, actions []any
+	var stale []string
+	for _, st := range steps {
+		at, group := st.from, st.from.Group
+		if at.begun {
+			changed = append(changed, consumer, group, st.last)
+		} else {
+			fresh = append(fresh, consumer, group, st.last)
+		}
+		if at.was == unnamed || at.was == stopped {
+			changed = append(changed, consumer, counterKey(group), int64(moved))
+		}
+		if st.last >= at.Next {
+			changed = append(changed, consumer, skippedKey(group, at.Next), st.last)
+		}
+		stale = append(stale, failedKey(group), formerKey(group))
+		actions = append(actions, n.Who, n.Why, st.action, consumer, group, fmt.Sprintf("next number %d -> %d", at.Next, st.last+1))
+	}
+
+	insert := func(into, row, end string, args []any) {
+		if len(args) > 0 {
+			q.Exec("INSERT INTO "+into+" VALUES "+row+strings.Repeat(", "+row, len(args)/strings.Count(row, "?")-1)+end, args...)
+		}
+	}
+	into, row := s.groups+" ("+groupsTable.Inserted+")", "(?, ?, ?, now())"
+	replace := " ON CONFLICT (consumer, group_key) DO UPDATE SET done = excluded.done, sweep_at = excluded.sweep_at"
+	if q.MySQL() {
+		replace = " ON DUPLICATE KEY UPDATE done = VALUES(done), sweep_at = VALUES(sweep_at)"
+	}
+
+	insert(into, row, "", fresh) // this fails if a first message has taken effect meanwhile
+	insert(into, row, replace, changed)
+	insert(registry+"sekali_actions (at, who, why, action, consumer, message_key, detail)", "(now(), ?, ?, ?, ?, ?, ?)", "", actions)
+	if len(stale) > 0 {
+		q.Exec("DELETE FROM "+s.groups+" WHERE consumer = ? AND group_key IN ?", consumer, stale)
+	}
 }
 
 // Erase deletes the held messages of an idempotency key, for all consumers. Their groups then wait for a Skip.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -40,6 +41,7 @@ type consumer struct {
 
 	mu     sync.Mutex
 	active map[string][]*turn // by group
+	named  map[counter]bool   // see noteCounter
 }
 
 // Settle implements settle.Sequencer.
@@ -53,6 +55,7 @@ func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 		m.SettleInTurn(nil)
 		return
 	}
+	t.noteCounter(ctx)
 	if !t.settle() || !t.follow || c.config.ViaQueue {
 		return
 	}
@@ -74,7 +77,7 @@ func (c *consumer) turnOf(m settle.Holdable) *turn {
 		return nil
 	}
 
-	n, ok := parseNumber(number.Key)
+	n, ok := numbering.Parse(number.Key)
 	t := &turn{consumer: c, message: m, key: inbox.StoredKey(group.Key), n: n, settled: make(chan struct{})}
 	t.counter = c.counterOf(t.header)
 	switch {
@@ -93,11 +96,7 @@ func (c *consumer) turnOf(m settle.Holdable) *turn {
 	return t
 }
 
-func (t *turn) header(name string) string {
-	v, _ := t.message.Header(name)
-	text, _ := letter.Text(v)
-	return text
-}
+func (t *turn) header(name string) string { return numbering.Headers(t.message)(name) }
 
 // runHeld settles the held message of a group whose turn has come. It returns nil if there is none.
 func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group string) (*turn, error) {

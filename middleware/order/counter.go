@@ -2,14 +2,11 @@ package order
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
-	"strings"
 
+	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // counter says where numbers come from. Numbers of two counters cannot be compared, so a group has only one.
@@ -27,14 +24,10 @@ const (
 
 // counterOf returns the counter of a message.
 func (c *consumer) counterOf(header func(name string) string) counter {
-	name, counted := header(CounterHeader), header(wire.HeaderCounted)
-	if name == "" || counted != "" && counted != header("event_id") ||
-		!strings.Contains(strings.ToLower(c.number.String()), NumberHeader) { // it says nothing about other numbers
+	if !numbering.Counted(c.number) { // it says nothing about other numbers
 		return unnamed
 	}
-
-	sum := sha256.Sum256([]byte(name))
-	return counter(binary.BigEndian.Uint64(sum[:])>>1 | 1) //nolint:gosec // 63 bits
+	return counter(numbering.Hash(numbering.NameOf(header)))
 }
 
 // excludes reports whether a group with this counter cannot take a message of another. If the group's counter has no
@@ -60,6 +53,9 @@ func (t *turn) stop(q *inboxTx) {
 	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(counterKey(t.key))
 	q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(stopped))
 	q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done <> ?", int64(stopped), name, key, int64(moved))
+	if t.was > 0 {
+		q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, sqldb.UTF8(formerKey(t.key)), int64(t.was))
+	}
 }
 
 // refusal says why the message has no place in its group, or returns nil.
@@ -68,7 +64,8 @@ func (t *turn) refusal() error {
 	switch t.timing {
 	case late:
 		why = "was used or skipped already: discard it, or publish it with a new number " +
-			"(topics that share a queue need one " + StreamHeader + ")"
+			"(topics that share a queue need one " + StreamHeader + "). " +
+			"If the producer's database was restored, run sekali order advance"
 	case foreign:
 		why = fmt.Sprintf("is from the counter %q, and its earlier numbers from another one, so the group is stopped: "+
 			"give the topics of one consumer one %s (Topic.Stream), and resume the group with sekali order start",
@@ -84,10 +81,10 @@ func (t *turn) refusal() error {
 // awaitZero keeps a group from going on without a 0 that was refused. It adds to refused what became of the group.
 func (t *turn) awaitZero(ctx context.Context, refused error) error {
 	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
-	var done, was int64
+	var done int64
 	err := t.alone(ctx, func(q *inboxTx) {
 		q.exec(t.insertNew(groupsTable, "?, ?, -1, now()"), name, key)
-		q.one([]any{&done, &was}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
+		q.one([]any{&done, (*int64)(&t.was)}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
 			name, key, name, sqldb.UTF8(counterKey(t.key)))
 		if done > 0 {
 			t.stop(q)
@@ -99,7 +96,7 @@ func (t *turn) awaitZero(ctx context.Context, refused error) error {
 		return err
 	case done < 0:
 		return fmt.Errorf("%w; the group waits until you redrive or skip it", refused)
-	case done > 0 && counter(was) != moved:
+	case done > 0 && t.was != moved:
 		return fmt.Errorf("%w; numbers up to %d have taken effect before it, so the group is stopped: "+
 			"repair that, and resume the group at %d with sekali order start", refused, done, done+1)
 	}

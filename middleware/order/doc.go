@@ -7,7 +7,7 @@
 //
 //	the next number          position, claim and effect commit together
 //	a later number           stored and acknowledged; it runs when its turn comes
-//	a used number, new key   dead letter
+//	a used number, new key   dead letter; stops the group if its counter was set back
 //	no readable number       dead letter
 //	no group                 handled at once
 //

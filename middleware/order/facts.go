@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -19,9 +21,15 @@ const (
 	factPrefix = "\x01"
 	// firstKey has the first number of the consumer's groups.
 	firstKey = factPrefix + "first"
-	// Keys from rulesKey to rulesEnd have the rules for group and number, in pieces.
-	rulesKey, rulesEnd = factPrefix + "rules/", factPrefix + "rules0"
-	rulesPiece         = 200
+	// Keys that begin with rulesKey have the rules for group and number, in pieces.
+	rulesKey = factPrefix + "rules/"
+	// countersKey begins each counterKey.
+	countersKey = factPrefix + "counter/"
+	// Keys that begin with namesKey have the names of counters, in pieces. Their value is the hash.
+	namesKey = factPrefix + "names/"
+	piece    = 200
+	// maxNamed limits the counters of which a process remembers that it has recorded their names.
+	maxNamed = 10_000
 )
 
 // counterKey is the key of the counter that numbers a group.
@@ -29,6 +37,14 @@ func counterKey(group string) string { return groupFact("counter", group) }
 
 // failedKey is the key of the last number of a group whose handler has failed.
 func failedKey(group string) string { return groupFact("failed", group) }
+
+// formerKey is the key of the counter that a stopped group had.
+func formerKey(group string) string { return groupFact("former", group) }
+
+// skippedKey is the key of the last number that an operator gave up together with first. They sort by first.
+func skippedKey(group string, first int64) string {
+	return fmt.Sprintf("%s/%019d", groupFact("skipped", group), first)
+}
 
 func groupFact(name, group string) string {
 	sum := sha256.Sum256([]byte(group))
@@ -66,25 +82,88 @@ func (c *consumer) record(ctx context.Context) error {
 			return nil
 		}
 
-		q.Exec("DELETE FROM "+c.groups+whereRules, c.Consumer, rulesKey, rulesEnd)
-		for i, piece := range slices.Collect(slices.Chunk([]byte(text), rulesPiece)) {
-			c.put(q, c.Consumer, fmt.Sprintf("%s%04d%s", rulesKey, i, piece), 0)
+		from, to := within(rulesKey)
+		q.Exec("DELETE FROM "+c.groups+whereKeys, c.Consumer, from, to)
+		for _, key := range pieces(rulesKey, text) {
+			c.put(q, c.Consumer, key, 0)
 		}
 		return nil
 	})
 }
 
-const whereRules = " WHERE consumer = ? AND group_key >= ? AND group_key < ?"
+const whereKeys = " WHERE consumer = ? AND group_key >= ? AND group_key < ?"
+
+// within returns the range of the keys that begin with a prefix, which ends with a slash.
+func within(prefix string) (from, to string) { return prefix, strings.TrimSuffix(prefix, "/") + "0" }
+
+// pieces returns keys that have an ASCII text.
+func pieces(prefix, text string) (keys []string) {
+	for part := range slices.Chunk([]byte(text), piece) {
+		keys = append(keys, fmt.Sprintf("%s%04d%s", prefix, len(keys), part))
+	}
+	return keys
+}
 
 // recorded returns Group and Number of a consumer. They are not known if only older releases have run it.
 func (s *Store) recorded(q *sqldb.Tx, consumer string) (c Config, known bool) {
 	text := ""
+	from, to := within(rulesKey)
 	q.Each(func(scan func(...any)) {
 		var key string
 		scan(&key)
 		text += key[min(len(key), len(rulesKey+"0000")):]
-	}, "SELECT group_key FROM "+s.groups+whereRules+" ORDER BY group_key", consumer, rulesKey, rulesEnd)
+	}, "SELECT group_key FROM "+s.groups+whereKeys+" ORDER BY group_key", consumer, from, to)
 
 	values, err := url.ParseQuery(text)
 	return Config{Group: values.Get("group"), Number: values.Get("number")}, err == nil && text != ""
+}
+
+// noteCounter records the name of a counter whose producer has KeepSent: after a restore, it may have forgotten the stream.
+func (t *turn) noteCounter(ctx context.Context) {
+	if t.counter == unnamed || t.header(wire.HeaderFirstTime) == "" {
+		return
+	}
+
+	t.mu.Lock()
+	known := t.named[t.counter]
+	if t.named == nil || len(t.named) > maxNamed {
+		t.named = make(map[counter]bool)
+	}
+	t.named[t.counter] = true
+	t.mu.Unlock()
+	if known {
+		return
+	}
+
+	err := t.alone(ctx, func(q *inboxTx) {
+		for _, key := range pieces(nameKey(t.counter), url.QueryEscape(t.header(CounterHeader))) {
+			q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), sqldb.UTF8(t.Consumer), sqldb.UTF8(key), int64(t.counter))
+		}
+	})
+	if err != nil { // the next message tries again
+		t.mu.Lock()
+		delete(t.named, t.counter)
+		t.mu.Unlock()
+	}
+}
+
+func nameKey(c counter) string { return fmt.Sprintf("%s%016x/", namesKey, int64(c)) }
+
+// counterNames returns what noteCounter has recorded.
+func (s *Store) counterNames(q *sqldb.Tx, consumer string) (names []string) {
+	texts := make(map[int64]string)
+	from, to := within(namesKey)
+	q.Each(func(scan func(...any)) {
+		var key string
+		var hash int64
+		scan(&key, &hash)
+		texts[hash] += key[min(len(key), len(nameKey(0)+"0000")):]
+	}, "SELECT group_key, done FROM "+s.groups+whereKeys+" ORDER BY group_key", consumer, from, to)
+
+	for _, text := range texts {
+		if name, err := url.QueryUnescape(text); err == nil {
+			names = append(names, name)
+		}
+	}
+	return names
 }

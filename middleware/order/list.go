@@ -3,7 +3,6 @@ package order
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"math"
 	"slices"
 	"time"
@@ -81,24 +80,18 @@ type Progress struct {
 	Next int64
 	// Failed: that message has come and its handler has failed, so it is being retried or is a dead letter.
 	Failed bool
-	// Stopped: the group got numbers of two counters, or a 0 too late. Its messages are dead letters until Start.
+	// Stopped: the group got numbers of two counters, one number for two messages, or a 0 too late. Its messages are
+	// dead letters until Start.
 	Stopped bool
 }
 
 // Progress returns where a group stands, also if it holds no message.
 func (s *Store) Progress(ctx context.Context, consumer, group string) (p Progress, err error) {
-	err = s.db.Read(ctx, func(q *sqldb.Tx) { p, _ = s.progress(q, consumer, wire.StoredForms(group)[0]) })
+	err = s.db.Read(ctx, func(q *sqldb.Tx) {
+		at := s.positions(q, consumer, wire.StoredForms(group)[:1], "")[0]
+		p = Progress{at.Next, at.Failed, at.Stopped}
+	})
 	return p, wrap("read the progress of a group", err)
-}
-
-func (s *Store) progress(q *sqldb.Tx, consumer, group string) (p Progress, was counter) {
-	var failed sql.NullInt64
-	q.One([]any{&p.Next, &failed, (*int64)(&was)},
-		"SELECT coalesce("+s.selectDone()+" + 1, "+s.selectDone()+", 1), "+s.selectDone()+", coalesce("+s.selectDone()+", 0)",
-		consumer, group, consumer, firstKey, consumer, failedKey(group), consumer, counterKey(group))
-
-	p.Failed, p.Stopped = failed.Valid && failed.Int64 == p.Next, was == stopped
-	return p, was
 }
 
 // Held lists held messages by consumer, group and number.

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -143,11 +143,10 @@ func (o *owner) read(ctx context.Context, letters *dlq.Letters) error {
 		return err
 	}
 
+	c := numbering.Consumer{Group: by.group, Number: by.number}
 	return letters.ReadMessages(ctx, o.unread, func(l *dlq.Letter, m inbox.Message) {
-		group, groupErr := inbox.ReadKey(by.group, m)
-		number, _ := inbox.ReadKey(by.number, m)
-		if n, ok := parseNumber(number.Key); ok && groupErr == nil {
-			o.found = append(o.found, Missing{l.ID, l.State, o.names[0], inbox.StoredKey(group.Key), n})
+		if p, ok := c.Place(m); ok {
+			o.found = append(o.found, Missing{l.ID, l.State, o.names[0], p.Group, p.Number})
 		}
 	})
 }
@@ -201,10 +200,4 @@ func (s *Store) checkLetters(ctx context.Context, consumer, group string, last i
 		}
 	}
 	return err
-}
-
-// parseNumber reads a number from 0.
-func parseNumber(text string) (n int64, ok bool) {
-	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
-	return n, err == nil && n >= 0 && n < maxNumber
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -30,6 +31,8 @@ var (
 
 // Store has the positions of groups and the held messages. It is safe for concurrent use.
 type Store struct {
+	linkedGroups
+
 	db           *sqldb.DB
 	pool         *sql.DB
 	groups, held string // the tables, with their schema
@@ -47,7 +50,9 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 
-	return &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name}, nil
+	s := &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name}
+	s.linkedGroups = numbering.LinkedTo(bulk{s})
+	return s, nil
 }
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at once.

@@ -50,6 +50,7 @@ type turn struct {
 	before  *turn // the predecessor, if both were in this process at once; guarded by mu
 
 	timing   timing
+	was      counter // of the group, when timing was set
 	checked  time.Time
 	waited   bool // for the predecessor
 	noted    bool // its failure, for operators
@@ -85,6 +86,8 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 	case err == nil || duplicate:
 	case t.timing == next:
 		t.noteFailure(ctx, err)
+	case t.timing == late:
+		err = t.stopIfReused(ctx, err)
 	case t.timing == foreign:
 		err = cmp.Or(t.alone(ctx, t.stop), err)
 	case t.timing == belowFirst:
@@ -132,8 +135,8 @@ func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, 
 // advance sets t.timing, and moves the position if the number is the next one. Unless the timing is next, the caller
 // must roll back.
 func (t *turn) advance(q *inboxTx) {
-	was := t.step(q)
-	switch {
+	t.was = t.step(q)
+	switch was := t.was; {
 	case q.err != nil: // nothing was read, so it must not stop the group
 		t.timing = unchecked
 	case was == stopped:

@@ -40,7 +40,7 @@ func (r *relay) flushReceipts(ctx context.Context) {
 // checkPhase refuses a number that was given out before a restore, or that would overtake replayed work.
 func (p publication) checkPhase(rows []*row, msgs []*message.Message) error {
 	link := recovery.Of(p.outbox)
-	if !link.On() || !slices.ContainsFunc(rows, func(r *row) bool { return r.counter != "" }) {
+	if !link.On() || !slices.ContainsFunc(rows, func(r *row) bool { return r.counter.Key != "" }) {
 		return nil
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/outrow"
 )
 
@@ -25,7 +26,7 @@ type row struct {
 
 	// Only while it is written:
 	timer   *timer
-	counter string             // that numbers it, or ""
+	counter numbering.Counter  // that numbers it, if any
 	content *[sha256.Size]byte // nil if the id is random
 	derived bool               // the id, from the claim
 }

@@ -1,0 +1,223 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func (a *app) orderRelease() *cobra.Command {
+	var dryRun bool
+	sel := ops.GroupSelection{MinAge: ops.DefaultGapAge}
+	c := &cobra.Command{
+		Use:   "release CONSUMER --why TEXT",
+		Short: "Give up the missing numbers of all waiting groups of a consumer",
+		Long: `Lets each waiting group continue with its held messages, and passes the numbers of
+discarded letters. It cannot be undone: a message that comes after all becomes a dead
+letter. For a group with several gaps, it waits while the consumer catches up.
+
+It passes no number whose message is an open dead letter, is in the outbox of a given
+database, or is kept for a replay. Those groups are listed with what to do. Name the
+databases of the producers, and the broker, so that it can look there.
+
+With --stopped, it resumes each stopped group at the first of its dead letters.
+Redrive these afterwards: they are applied once, and in order.
+
+It exits with status 0 if no group is left waiting, and otherwise with 3.`,
+		Example: `  sekali order release orders.stock --dry-run
+  sekali order release orders.stock --why "lost in the restore of the shop"`,
+		Args: exactly("CONSUMER"),
+	}
+	fs := c.Flags()
+	fs.BoolVar(&dryRun, "dry-run", false, "print what would be done, and change nothing")
+	fs.BoolVar(&sel.Stopped, "stopped", false, "also resume stopped groups")
+	fs.BoolVar(&sel.Anyway, "anyway", false, "also pass numbers that may still come, such as from a retry queue")
+	fs.Var((*duration)(&sel.MinAge), "older-than", "leave groups that have waited for less than this `duration`")
+
+	c.RunE = func(c *cobra.Command, args []string) error {
+		ctx := c.Context()
+		s, note, err := a.bulkSystem(ctx, dryRun)
+		if err != nil {
+			return err
+		}
+		o, consumer, err := a.consumer(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		sel.Database, sel.Consumer = o.name, consumer.Name
+
+		done, err := s.ReleaseGroups(ctx, sel, true, note)
+		if n, _ := done.Total(); err == nil && !dryRun {
+			if err := a.final(ctx, n, false, "This moves "+plural(n, "group")+" of "+sel.Consumer); err != nil {
+				return err
+			}
+			done, err = s.ReleaseGroups(ctx, sel, false, note)
+		}
+		if err == nil || len(done.Consumers) > 0 {
+			a.printReleased(done, sel)
+		}
+		if _, left := done.Total(); err == nil && left > 0 {
+			return leftf("some groups still wait, see above")
+		}
+		return err
+	}
+
+	return c
+}
+
+// bulkSystem has all databases, and the broker if one is named.
+func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *ops.System, note inbox.Note, err error) {
+	if !dryRun {
+		if note, err = a.note(); err != nil {
+			return nil, note, err
+		}
+	}
+	if _, err := a.sources(); err != nil {
+		return nil, note, err
+	}
+	l, err := a.lettersIfAny(ctx)
+	if err != nil {
+		return nil, note, err
+	}
+
+	s = a.system(ctx, l)
+	if err := a.addBroker(ctx, s); err != nil {
+		s.Unknown = append(s.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
+	}
+
+	return s, note, nil
+}
+
+const brokerUnasked = "sekali: warning: the queues of %s were not looked at: name the broker with --broker"
+
+func (a *app) printReleased(done ops.Released, sel ops.GroupSelection) {
+	c := ops.ReleasedGroups{Database: sel.Database, Consumer: sel.Consumer}
+	if len(done.Consumers) > 0 {
+		if c = done.Consumers[0]; !c.Asked {
+			a.stderr.Linef(brokerUnasked, report.Printable(c.Consumer))
+		}
+	}
+
+	a.out.Object(struct {
+		ops.ReleasedGroups
+		DryRun bool `json:"dry_run"`
+	}{c, done.DryRun}, func() {
+		released, resumed := "Released", "Resumed"
+		if done.DryRun {
+			a.out.Linef("Dry run: nothing is changed.")
+			released, resumed = "Would release", "Would resume"
+		}
+		a.out.Linef("%s %s of %s, giving up %s.", released, plural(c.Groups, "group"), report.Printable(c.Consumer), plural(c.Numbers, "number"))
+		if c.Resumed > 0 {
+			a.out.Linef("%s %s. Next: %s", resumed, plural(c.Resumed, "stopped group"), report.Printable(ops.SuggestRedriveAll(c.Consumer)))
+		}
+
+		for _, left := range c.Left {
+			text := left.String()
+			if left.Doubt {
+				text += " (--anyway passes it)"
+			}
+			a.out.Wrap("Left: ", report.Printable(text))
+		}
+	})
+}
+
+func (a *app) orderAdvance() *cobra.Command {
+	var dryRun bool
+	var streams, consumers []string
+	c := &cobra.Command{
+		Use:   "advance PRODUCER --why TEXT",
+		Short: "Raise the counters of a restored producer to those of its consumers",
+		Long: `A restored producer would give numbers again that its consumers have used. This raises
+each of its counters to the highest number that is applied, skipped, held, delayed or
+a dead letter in any given database. It lowers none, and can be repeated.
+
+PRODUCER is the name of its database, as in sekali status. Give the databases of all
+consumers, too. Run it while the producer is stopped, after the queues have drained.
+It needs no KeepSent.
+
+It exits with status 3 if it has left out groups that may be the producer's, or if
+their queues still have messages, and with 1 if a database is unreachable.`,
+		Example: `  sekali order advance shop --dry-run
+  sekali order advance shop --stream orders --why "restored from the backup of 03:00"`,
+		Args: exactly("PRODUCER"),
+	}
+	fs := c.Flags()
+	fs.BoolVar(&dryRun, "dry-run", false, "print what would be done, and change nothing")
+	fs.StringArrayVar(&streams, "stream", nil, "the `name` of a stream or topic of the producer that was not found; repeatable")
+	fs.StringArrayVar(&consumers, "consumer", nil, "the groups of the consumer with this `name` that name no counter are of --stream; repeatable")
+
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(consumers) > 0 && len(streams) != 1 {
+			return usagef("--consumer needs exactly one --stream")
+		}
+		var declared []ops.Stream
+		for _, name := range streams {
+			declared = append(declared, ops.Stream{Name: name})
+		}
+		for _, name := range consumers {
+			declared = append(declared, ops.Stream{Name: streams[0], Consumer: name})
+		}
+
+		s, note, err := a.bulkSystem(c.Context(), dryRun)
+		if err != nil {
+			return err
+		}
+		done, err := s.AdvanceCounters(c.Context(), args[0], dryRun, note, declared...)
+		if err != nil {
+			return err
+		}
+
+		return a.printAdvanced(done)
+	}
+
+	return c
+}
+
+func (a *app) printAdvanced(done ops.Advanced) error {
+	var left []string
+	for _, u := range done.Unmapped {
+		left = append(left, u.String())
+	}
+	for _, r := range done.Readers {
+		if r.Pending != "" {
+			left = append(left, r.Consumer+" has "+r.Pending+", and advance again")
+		} else if !r.Asked {
+			a.stderr.Linef(brokerUnasked, report.Printable(r.Consumer))
+		}
+	}
+
+	a.out.Object(done, func() {
+		text := "Raised"
+		if done.DryRun {
+			a.out.Linef("Dry run: nothing is changed.")
+			text = "Would raise"
+		}
+		text = fmt.Sprintf("%s %s of %s", text, plural(done.Raised, "counter"), done.Producer)
+		if len(done.Streams) > 0 {
+			text += ", in " + strings.Join(done.Streams, ", ")
+		}
+		a.out.Linef("%s.", report.Printable(text))
+
+		for _, text := range left {
+			a.out.Wrap("Left: ", report.Printable(text))
+		}
+	})
+
+	switch a.warnUnknown(done.Unknown); {
+	case len(done.Unknown) > 0:
+		return failf("some numbers were not seen: keep the producer stopped, and run this again when all is reachable")
+	case len(left) > 0:
+		return leftf("some counters may still be behind, see above")
+	case len(done.Readers) == 0:
+		return leftf("no ordered consumer of %s is in the given databases: name theirs with --inbox", done.Producer)
+	}
+
+	return nil
+}

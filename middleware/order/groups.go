@@ -1,0 +1,237 @@
+package order
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/numbering"
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// bulk implements numbering.Groups.
+type bulk struct{ *Store }
+
+type linkedGroups = numbering.Linked
+
+// afterFacts sorts after the keys of all facts, and before all groups.
+const afterFacts = "\x02"
+
+func (b bulk) Pool() *sql.DB { return b.pool }
+
+func (b bulk) Consumers(ctx context.Context) (all []numbering.Consumer, err error) {
+	err = b.db.Read(ctx, func(q *sqldb.Tx) {
+		for name := ""; q.Err == nil; { // each step is one look into an index
+			var names []string
+			for _, table := range []string{b.groups, b.held} {
+				var next string
+				if q.One([]any{&next}, "SELECT consumer FROM "+table+" WHERE consumer > ? ORDER BY consumer LIMIT 1", name) {
+					names = append(names, next)
+				}
+			}
+			if len(names) == 0 {
+				return
+			}
+
+			name = slices.Min(names)
+			config, _ := b.recorded(q, name)
+			by, err := config.rules()
+			q.Err = cmp.Or(q.Err, err)
+			all = append(all, numbering.Consumer{Name: name, First: b.firstNumber(q, name), Group: by.group, Number: by.number})
+		}
+	})
+	return all, wrap("list ordered consumers", err)
+}
+
+func (s *Store) firstNumber(q *sqldb.Tx, consumer string) (first int64) {
+	q.One([]any{&first}, "SELECT coalesce("+s.selectDone()+", 1)", consumer, firstKey)
+	return first
+}
+
+func (b bulk) Names(ctx context.Context, consumer, after string) ([]string, error) {
+	return list(ctx, b.Store, func(name *string) []any { return []any{name} },
+		"SELECT group_key FROM "+b.groups+" WHERE consumer = ? AND group_key > ? ORDER BY group_key LIMIT ?",
+		consumer, max(after, afterFacts), numbering.Page)
+}
+
+func (b bulk) Positions(ctx context.Context, consumer string, groups []string) (all []numbering.Position, err error) {
+	for page := range slices.Chunk(groups, numbering.Page) {
+		err := b.db.Read(ctx, func(q *sqldb.Tx) {
+			for _, p := range b.positions(q, consumer, page, "") {
+				all = append(all, p.Position)
+			}
+		})
+		if err != nil {
+			return nil, wrap("read the progress of groups", err)
+		}
+	}
+	return all, nil
+}
+
+// position is a numbering.Position with the rows that it was read from.
+type position struct {
+	numbering.Position
+
+	begun bool
+	was   counter
+}
+
+// positions reads a page of groups. lock ends the statement that reads their own rows.
+func (s *Store) positions(q *sqldb.Tx, consumer string, groups []string, lock string) []position {
+	type row struct {
+		done int64
+		idle time.Duration
+	}
+	rows := make(map[string]row, 2*len(groups))
+	read := func(keys []string, lock string) {
+		q.Each(func(scan func(...any)) {
+			var key string
+			var done, micros int64
+			scan(&key, &done, &micros)
+			rows[key] = row{done, time.Duration(micros) * time.Microsecond}
+		}, "SELECT group_key, done, "+q.Now()+" - "+q.Time("sweep_at")+" FROM "+s.groups+
+			" WHERE consumer = ? AND group_key IN ? ORDER BY group_key"+lock, consumer, keys)
+	}
+
+	facts := make([]string, 0, 3*len(groups))
+	for _, group := range groups {
+		facts = append(facts, counterKey(group), failedKey(group), formerKey(group))
+	}
+	read(groups, lock)
+	read(facts, "")
+	first := s.firstNumber(q, consumer)
+
+	all := make([]position, len(groups))
+	for i, group := range groups {
+		p := position{Position: numbering.Position{Group: group, Next: first, Idle: maxNumber}, was: counter(rows[facts[3*i]].done)}
+		if own, begun := rows[group]; begun {
+			p.begun, p.Next, p.Idle = true, own.done+1, own.idle+followGrace
+		}
+		failed, noted := rows[facts[3*i+1]]
+		p.Failed, p.Stopped, p.Counter = noted && failed.done == p.Next, p.was == stopped, max(int64(p.was), 0)
+		if p.Stopped {
+			p.Counter = rows[facts[3*i+2]].done
+		}
+		all[i] = p
+	}
+	return all
+}
+
+func (b bulk) EachHeld(ctx context.Context, consumer string, visit func(numbering.Held) error) error {
+	type stored struct {
+		heldRow
+
+		digest []byte
+		micros int64
+	}
+
+	ids, err := list(ctx, b.Store, func(id *int64) []any { return []any{id} }, "SELECT id FROM "+b.held+" WHERE consumer = ?", consumer)
+	if err != nil {
+		return err
+	}
+
+	for page := range slices.Chunk(ids, 100) { // each has a body
+		rows, err := list(ctx, b.Store, func(r *stored) []any {
+			return []any{&r.group, &r.number, &r.digest, &r.micros, &r.raw}
+		}, "SELECT group_key, number, digest, "+b.db.Now()+" - "+b.db.Time("held_at")+", message FROM "+b.held+
+			" WHERE id IN ?", page)
+		if err != nil {
+			return err
+		}
+
+		for _, r := range rows {
+			held, err := decode(r.raw)
+			if err != nil {
+				return err
+			}
+			age := time.Duration(r.micros) * time.Microsecond
+			err = visit(numbering.Held{Group: r.group, Number: r.number, Digest: string(r.digest), Age: age, Header: held.Header})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (b bulk) Counters(ctx context.Context, consumer string) (all map[int64]string, err error) {
+	all = make(map[int64]string)
+	err = b.db.Read(ctx, func(q *sqldb.Tx) {
+		from, to := within(countersKey)
+		q.Each(func(scan func(...any)) {
+			var hash int64
+			scan(&hash)
+			all[hash] = ""
+		}, "SELECT DISTINCT done FROM "+b.groups+whereKeys+" AND done > 0", consumer, from, to)
+
+		for _, name := range b.counterNames(q, consumer) {
+			all[numbering.Hash(name)] = name
+		}
+	})
+	return all, wrap("read the counters of groups", err)
+}
+
+func (b bulk) HasStopped(ctx context.Context, consumer string) (has bool, err error) {
+	err = b.db.Read(ctx, func(q *sqldb.Tx) {
+		from, to := within(countersKey)
+		has = q.One([]any{new(int)}, "SELECT 1 FROM "+b.groups+whereKeys+" AND done = ? LIMIT 1", consumer, from, to, int64(stopped))
+	})
+	return has, wrap("look for stopped groups", err)
+}
+
+func (b bulk) Move(ctx context.Context, consumer string, moves []numbering.Move, n inbox.Note) (done []numbering.Move, err error) {
+	for page := range slices.Chunk(moves, numbering.Page) {
+		groups := make([]string, len(page))
+		for i, m := range page {
+			groups[i] = m.From.Group
+		}
+
+		var made []numbering.Move
+		err := b.change(ctx, n, func(q *sqldb.Tx, registry string) error {
+			var steps []step
+			made = nil
+			for i, at := range b.lock(q, consumer, groups) {
+				m, seen := page[i], page[i].From
+				unchanged := at.Next == seen.Next && at.Stopped == seen.Stopped && (seen.Failed || !at.Failed)
+				if unchanged && at.check(m.To-1) == nil {
+					steps, made = append(steps, step{at.position, m.To - 1, "order-release"}), append(made, m)
+				}
+			}
+			b.take(q, registry, consumer, steps, n)
+			return nil
+		})
+		if err != nil {
+			return done, wrap("release groups", err)
+		}
+		done = append(done, made...)
+	}
+	return done, nil
+}
+
+// locked is a position that no handler can move.
+type locked struct {
+	position
+
+	lowest sql.NullInt64 // of its held numbers that are not done
+}
+
+func (s *Store) lock(q *sqldb.Tx, consumer string, groups []string) []locked {
+	positions, lowest := s.positions(q, consumer, groups, " FOR UPDATE"), make(map[string]sql.NullInt64)
+	q.Each(func(scan func(...any)) {
+		var group string
+		var n sql.NullInt64
+		scan(&group, &n)
+		lowest[group] = n
+	}, "SELECT h.group_key, min(h.number) FROM "+s.held+" h LEFT JOIN "+s.groups+
+		" g ON g.consumer = h.consumer AND g.group_key = h.group_key"+
+		" WHERE h.consumer = ? AND h.group_key IN ? AND (g.done IS NULL OR h.number > g.done) GROUP BY h.group_key", consumer, groups)
+
+	all := make([]locked, len(groups))
+	for i, p := range positions {
+		all[i] = locked{p, lowest[p.Group]}
+	}
+	return all
+}
