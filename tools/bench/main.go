@@ -38,7 +38,7 @@ var (
 )
 
 // order of the commands in the list.
-var order = []string{"bench", "path", "storm", "soak", "redrive", "purge", "growth", "night"}
+var order = []string{"bench", "path", "storm", "soak", "redrive", "purge", "growth", "night", "outbox", "keep"}
 
 func main() {
 	name := ""

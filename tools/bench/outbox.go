@@ -19,6 +19,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -42,13 +43,9 @@ type relays struct {
 	body                    []byte
 }
 
-func measureOutbox(ctx context.Context, t *tool) {
-	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
-	messages := t.flags.Int("messages", 20_000, "messages of each measurement")
-	forwarded := t.flags.Int("forwarded", 2_000, "messages for Watermill's forwarder, which takes long")
-	t.parse()
-
-	r := &relays{tool: t, broker: testkit.NewVirtualHost(t), database: testkit.NewPostgresDatabase(t), queue: "bench"}
+// newRelays connects to a new virtual host.
+func newRelays(t *tool) *relays {
+	r := &relays{tool: t, broker: testkit.NewVirtualHost(t), queue: "bench"}
 	r.body = []byte(`{"text":"` + strings.Repeat("x", 189) + `"}`)
 	var err error
 	r.conn, err = amqp.Dial(r.broker)
@@ -58,18 +55,39 @@ func measureOutbox(ctx context.Context, t *tool) {
 	t.must(err)
 	_, err = r.ch.QueueDeclare(r.queue, true, false, false, false, nil)
 	t.must(err)
-	r.db, err = sql.Open("pgx", r.database)
-	t.must(err)
-	t.Cleanup(func() { r.db.Close() })
-	t.must(outbox.Migrate(ctx, r.db))
-	r.outbox, err = outbox.Open(ctx, r.db, outbox.Config{Logger: errorsOnly})
-	t.must(err)
 	conn, err := rabbit.NewConnection(r.broker, rabbit.ConnectionConfig{})
 	t.must(err)
 	t.Cleanup(func() { _ = conn.Close() })
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Window: 1000}) // as router.New
 	t.must(err)
 	r.target = &counted{Publisher: pub}
+
+	return r
+}
+
+// open makes a database with an outbox.
+func (r *relays) open(ctx context.Context, keepSent time.Duration) {
+	var err error
+	r.database = testkit.NewPostgresDatabase(r.tool)
+	r.db, err = sql.Open("pgx", r.database)
+	r.must(err)
+	r.Cleanup(func() { r.db.Close() })
+	r.must(outbox.Migrate(ctx, r.db))
+	if keepSent > 0 {
+		r.must(recovery.Tables.Migrate(ctx, r.db))
+	}
+	r.outbox, err = outbox.Open(ctx, r.db, outbox.Config{KeepSent: keepSent, Logger: errorsOnly})
+	r.must(err)
+}
+
+func measureOutbox(ctx context.Context, t *tool) {
+	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
+	messages := t.flags.Int("messages", 20_000, "messages of each measurement")
+	forwarded := t.flags.Int("forwarded", 2_000, "messages for Watermill's forwarder, which takes long")
+	t.parse()
+
+	r := newRelays(t)
+	r.open(ctx, 0)
 
 	systems := []struct {
 		name     string
@@ -177,6 +195,12 @@ func (r *relays) relay(ctx context.Context, n int) time.Duration {
 	stop := r.start(ctx)
 	defer stop()
 	began := time.Now()
+	r.drain(ctx, n)
+	return time.Since(began)
+}
+
+// drain waits until n messages are confirmed, and the outbox is empty.
+func (r *relays) drain(ctx context.Context, n int) {
 	if !wait(ctx, time.Minute, func() bool {
 		if r.target.confirmed.Load() < int64(n) {
 			return false
@@ -187,7 +211,6 @@ func (r *relays) relay(ctx context.Context, n int) time.Duration {
 	}) {
 		r.Fatal("the relay has not sent all messages in a minute")
 	}
-	return time.Since(began)
 }
 
 func (r *relays) start(ctx context.Context) (stop func()) {
