@@ -152,5 +152,9 @@ func TestTheRoleOfOperatorsCanDoTheirWork(t *testing.T) {
 		for _, table := range []string{"sent", "subscriptions", "receipts", "restores"} {
 			d.wantWritable(c, "sekali_"+table)
 		}
+
+		// MariaDB then hides the table, which must not pass for "nothing is kept".
+		d.exec("REVOKE ALL ON sekali_sent FROM " + regexp.MustCompile(`(\w+):\w+@`).FindStringSubmatch(c.env[0])[1])
+		c.call("erase", "order-2", "--why", "x", "--yes").wants(exitFailed, "sekali_sent", "GRANT")
 	})
 }

@@ -5,6 +5,7 @@ package rollingtest
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 
@@ -128,6 +129,39 @@ func (w *world) auditOrder() {
 		if by := w.effects[effect{w.held[i], "changed"}].handler; by != want {
 			w.t.Errorf("the %s build ran %s; want the %s one", by, w.held[i], want)
 		}
+	}
+}
+
+// awaitKept waits until sekali_sent has each message of these orders.
+func (w *world) awaitKept(orders []string) {
+	if !w.keeps {
+		return
+	}
+
+	for _, order := range orders {
+		w.until("the kept messages of "+order, func() bool {
+			const messages = 5 // shipped, reminded, changed, the call and its answer
+			return messages == w.count("SELECT COUNT(DISTINCT event_id) FROM sekali_sent WHERE payload = '"+order+"'")
+		})
+	}
+}
+
+// auditKeeping wants no tables without KeepSent. With it, only its own messages are kept, and the old relay was named.
+func (w *world) auditKeeping() {
+	if !w.keeps {
+		if _, err := w.db.Exec("SELECT COUNT(*) FROM sekali_sent"); err == nil {
+			w.t.Error("sekali_sent exists without KeepSent")
+		}
+		return
+	}
+
+	if n := w.count("SELECT COUNT(*) FROM sekali_sent WHERE metadata NOT LIKE '%writer=new%'"); n > 0 {
+		w.t.Errorf("%d messages of the old build were kept", n)
+	}
+	if !slices.ContainsFunc(w.instances, func(in *instance) bool {
+		return strings.Contains(in.log.String(), "without keeping them")
+	}) {
+		w.t.Error("no instance has warned of the old relay")
 	}
 }
 

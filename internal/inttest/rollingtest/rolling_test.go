@@ -47,6 +47,19 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 	}
 }
 
+func TestUpgradeAndRollbackWithKeepSent(t *testing.T) {
+	testkit.RabbitMQ(t)
+	old, head := build{"old", release.Build(t, release.Format3, "service")}, build{"new", release.Build(t, release.Checkout, "service")}
+
+	for _, d := range databases[1:3] {
+		t.Run(d.name, func(t *testing.T) {
+			w := newWorld(t, release.Format3, "service", d)
+			w.keeps = true
+			upgradeAndRollBack(w, old, head)
+		})
+	}
+}
+
 func upgradeAndRollBack(w *world, old, head build) {
 	newSchema := w.schemaOf(head)
 
@@ -78,11 +91,13 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.stop(unmigrated)
 	w.crash(firstOld, "after the relay's publish")
 	w.fixes++
+	earlier := len(w.orders)
 	lastNew := w.start(head, "-migrate")
 	w.awaitWork(head)
 	w.takeOver(head)
 	w.crash(w.start(head, "-migrate"), "before the ack")
 	w.finish(head, w.orders) // e3ebfa9 would refuse the calls that this crash interrupted
+	w.awaitKept(w.orders[earlier:])
 	w.leaveUnfinished()
 
 	w.stage("rollback: old beside new, on the new tables")
@@ -101,6 +116,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.run(head, "-migrate", "-redrive") // a second upgrade is possible, and finds every letter processed
 	w.audit()
 	w.auditRefusedCalls(old)
+	w.auditKeeping()
 }
 
 // interrupt leaves the other build half a call, and an ordered message whose handler has run.

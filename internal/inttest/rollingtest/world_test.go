@@ -35,6 +35,7 @@ type world struct {
 	from     release.Version
 	database database
 	ordered  bool     // the wiring has ordering, and calls with two requests
+	keeps    bool     // instances of the checkout that migrate also set KeepSent
 	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
 	charges  []string // of each order
 

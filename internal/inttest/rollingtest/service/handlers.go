@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"net/http"
 	"strconv"
 	"strings"
@@ -46,7 +47,11 @@ func (s *shop) order(msg *message.Message) error {
 	if err := tx.Publish("charges", next(msg, "charge")); err != nil {
 		return err
 	}
-	if err := tx.PublishAt(remindAt, id, "events", next(msg, "reminded")); err != nil {
+	reminder := next(msg, "reminded")
+	if *keep { // it is the second message to this topic
+		reminder.Metadata.Set("event_id", "remind-"+id)
+	}
+	if err := tx.PublishAt(remindAt, id, "events", reminder); err != nil {
 		return err
 	}
 
@@ -110,6 +115,10 @@ func next(cause *message.Message, step string) *message.Message {
 
 // record writes an effect. Its table has no unique key, so only the inbox prevents a second row.
 func record(msg *message.Message, step string) error {
+	if _, leaked := msg.Metadata["sekali-keep"]; leaked {
+		log.Fatalf("the marker of an outbox row has reached a consumer: %v", msg.Metadata)
+	}
+
 	args := []any{string(msg.Payload), step, *build, msg.Metadata.Get("writer"), msg.Metadata.Get("relay")}
 	insert := "INSERT INTO effects VALUES ($1, $2, $3, $4, $5)"
 	if *driver == "mysql" {

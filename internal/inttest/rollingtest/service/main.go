@@ -14,6 +14,7 @@ import (
 	"log"
 	"log/slog"
 	"os"
+	"reflect"
 	"sync"
 	"time"
 
@@ -37,6 +38,7 @@ var (
 	provider = flag.String("provider", "", "URL of the payment provider")
 	fixes    = flag.Int("fixes", 0, "orders that need a later fix than this fail")
 	migrate  = flag.Bool("migrate", false, "call Migrate at the start")
+	keep     = flag.Bool("keep", false, "set KeepSent, which only the checkout has")
 	redrive  = flag.Bool("redrive", false, "redrive all dead letters and exit")
 )
 
@@ -127,6 +129,14 @@ func routerConfig() router.Config {
 		Concurrency:     3,
 		CallConcurrency: 16,
 	}
+}
+
+func outboxConfig() outbox.Config {
+	c := outbox.Config{Hooks: outbox.Hooks{Publish: relayed}}
+	if *keep {
+		reflect.ValueOf(&c).Elem().FieldByName("KeepSent").SetInt(int64(time.Hour))
+	}
+	return c
 }
 
 func openSQL() (*sql.DB, error) {

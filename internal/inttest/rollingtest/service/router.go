@@ -38,7 +38,7 @@ func openRouter(ctx context.Context) (*shop, error) {
 	}
 
 	s := &shop{}
-	if s.outbox, err = outbox.Open(ctx, db, outbox.Config{Hooks: outbox.Hooks{Publish: relayed}}); err != nil {
+	if s.outbox, err = outbox.Open(ctx, db, outboxConfig()); err != nil {
 		return nil, err
 	}
 	ledger, err := calls.Open(ctx, db)

@@ -21,7 +21,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -35,7 +34,7 @@ func openService(ctx context.Context) (*shop, error) {
 	}
 	app, err := service.Open(ctx, db, *broker, service.Config{
 		Name: "shop", Migrate: *migrate, Keep: 30 * service.Day, Router: routerConfig(),
-		Hooks: inbox.Hooks{Done: done}, Outbox: outbox.Config{Hooks: outbox.Hooks{Publish: relayed}},
+		Hooks: inbox.Hooks{Done: done}, Outbox: outboxConfig(),
 	})
 	if err != nil {
 		return nil, err
