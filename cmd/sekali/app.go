@@ -133,7 +133,7 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 }
 
 // printed matches a suggested command up to its last quoted word, so that nothing in quotes is taken for a command.
-var printed = regexp.MustCompile(`\bsekali (status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order)\b` +
+var printed = regexp.MustCompile(`\bsekali (status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay)\b` +
 	`(?:(?: ` + shell.Any + `)* ` + shell.Quoted + `)?`)
 
 // commands adds --in to the commands in a text, if this one was called with it. So they work as they are printed.

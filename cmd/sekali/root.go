@@ -48,7 +48,7 @@ Exit codes
 
 func (a *app) root() *cobra.Command {
 	root := group("sekali", "Look at claims and dead letters, and send dead letters back", rootLong, "  sekali status --inbox stock=postgres://db/shop --amqp amqp://rabbit/",
-		a.statusCommand(), a.consoleCommand(), a.dlqCommand(), a.explainCommand(), a.eraseCommand(), a.actionsCommand(), a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.migrateAll())
+		a.statusCommand(), a.consoleCommand(), a.dlqCommand(), a.explainCommand(), a.eraseCommand(), a.reconcileCommand(), a.replayCommand(), a.actionsCommand(), a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.migrateAll())
 	root.Version = version()
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.PersistentPreRunE = a.begin

@@ -47,7 +47,7 @@ func (o openInbox) ledger(ctx context.Context) (*calls.Ledger, error) {
 func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	d := ops.Database{Name: o.name, Inbox: o.box, Explain: o.source.Explain}
+	d := ops.Database{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
 
 	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 	if err = o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err == nil {

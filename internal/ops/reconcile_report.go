@@ -1,11 +1,12 @@
 package ops
 
 import (
+	"fmt"
 	"time"
 )
 
-// DefaultGrace is the default of Selection.Grace.
-const DefaultGrace = time.Minute
+// DefaultGrace is the default of Selection.Grace: twice the default deadline of a handler.
+const DefaultGrace = 2 * time.Minute
 
 // Selection chooses consumers, and the sent messages that they are compared with. The zero value chooses all.
 type Selection struct {
@@ -50,6 +51,8 @@ type Tally struct {
 	Expired int64 `json:"expired"`
 	// Split have a claim that was committed without all of its writes. No replay repairs them.
 	Split int64 `json:"split"`
+	// Purged have no claim, but may have had one.
+	Purged int64 `json:"possibly_purged"`
 	// Retrying wait for a delayed retry, or for the outcome of a call.
 	Retrying int64 `json:"retrying"`
 	// Queued may still be on their way.
@@ -62,7 +65,7 @@ type Compared struct {
 	Database string   `json:"database"`
 	Consumer string   `json:"consumer"`
 	Topics   []string `json:"topics,omitempty"`
-	// Since is the beginning of the period. It is zero if that is the oldest kept message.
+	// Since is the beginning of the period.
 	Since time.Time `json:"since,omitzero"`
 
 	Tally
@@ -70,6 +73,8 @@ type Compared struct {
 	// FirstMissing and LastMissing are times of sending.
 	FirstMissing time.Time `json:"first_missing,omitzero"`
 	LastMissing  time.Time `json:"last_missing,omitzero"`
+	// Unnamed is how many of Queued are missing at least, although it is not known which.
+	Unnamed int64 `json:"missing_unnamed,omitempty"`
 	// WhyQueued says why Queued are not taken for missing.
 	WhyQueued string `json:"why_queued,omitempty"`
 	// NotCompared says why the consumer was left out, and what to do.
@@ -103,8 +108,8 @@ func (r Reconciliation) Total() (sum Tally) {
 		t := c.Tally
 		sum = Tally{
 			sum.Sent + t.Sent, sum.Processed + t.Processed, sum.Dead + t.Dead, sum.Held + t.Held, sum.Skipped + t.Skipped,
-			sum.Expired + t.Expired, sum.Split + t.Split, sum.Retrying + t.Retrying, sum.Queued + t.Queued,
-			sum.Missing + t.Missing,
+			sum.Expired + t.Expired, sum.Split + t.Split, sum.Purged + t.Purged, sum.Retrying + t.Retrying,
+			sum.Queued + t.Queued, sum.Missing + t.Missing,
 		}
 	}
 
@@ -115,8 +120,8 @@ func (r Reconciliation) Total() (sum Tally) {
 func (r Reconciliation) Problems() []Problem {
 	var p problems
 	for _, c := range r.Consumers {
-		if c.Missing > 0 {
-			p.addf(InConsumer, "%s: %s missing: %s", c.Consumer, Plural(c.Missing, "sent message"), c.Fix)
+		if n := c.Missing + c.Unnamed; n > 0 {
+			p.addf(InConsumer, "%s: %s missing: %s", c.Consumer, Plural(n, "sent message"), c.Fix)
 		}
 		if c.Split > 0 {
 			p.addf(InConsumer, "%s: %s committed without all writes", c.Consumer, Plural(c.Split, "claim"))
@@ -124,4 +129,22 @@ func (r Reconciliation) Problems() []Problem {
 	}
 
 	return p
+}
+
+// Remarks are all sentences about a consumer.
+func (c Compared) Remarks() (all []string) {
+	if c.NotCompared != "" {
+		all = append(all, "not compared: "+c.NotCompared)
+	}
+	if c.Queued > 0 {
+		all = append(all, Plural(c.Queued, "message")+" possibly queued: "+c.WhyQueued)
+	}
+	if c.Unnamed > 0 {
+		all = append(all, fmt.Sprintf("at least %d of these are missing, but it is not known which", c.Unnamed))
+	}
+	if c.Split > 0 {
+		all = append(all, Plural(c.Split, "claim")+" committed without all writes: see sekali inbox stats")
+	}
+
+	return append(all, c.Notes...)
 }

@@ -3,6 +3,10 @@ package ops
 import (
 	"context"
 	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -57,6 +61,8 @@ type Replayed struct {
 	Consumers []ReplayedTo
 	Producers []Producer
 	Unknown   []Unknown
+
+	replays []*replay // one for each of Consumers
 }
 
 // Total sums up all consumers.
@@ -69,12 +75,110 @@ func (r Replayed) Total() (planned, replayed int64) {
 }
 
 // Replay sends the chosen consumers what they have not accounted for, in the order of sending. It has no state: to
-// resume it, call it again.
+// resume it, call it again. A refusal wraps ErrRefused, and comes with the plan.
 func (s *System) Replay(ctx context.Context, sel Selection, c ReplayConfig) (Replayed, error) {
-	return Replayed{}, ErrNotKept
+	switch {
+	case !c.DryRun && (strings.TrimSpace(c.Note.Who) == "" || strings.TrimSpace(c.Note.Why) == ""):
+		return Replayed{}, fmt.Errorf("%w: say who replays, and why", ErrRefused)
+	case c.Rate < 0 || math.IsNaN(c.Rate):
+		return Replayed{}, fmt.Errorf("%w: the rate must not be negative", ErrRefused)
+	}
+
+	sc, err := s.scope(ctx, sel)
+	if err != nil {
+		return Replayed{}, err
+	}
+	r, err := sc.plan(ctx, c)
+	planned, _ := r.Total()
+	if err != nil || c.DryRun || planned == 0 {
+		return r, err
+	}
+	if c.Confirm != nil {
+		if err := c.Confirm(r); err != nil {
+			return r, err
+		}
+	}
+
+	pace := &pace{config: c, total: planned, begun: time.Now()}
+	for i, one := range r.replays {
+		if one.planned == 0 {
+			continue
+		}
+		err := one.send(ctx, pace)
+		if r.Consumers[i].Replayed = one.replayed; err != nil {
+			return r, fmt.Errorf("replay to %q: %w", one.Consumer, err)
+		}
+	}
+
+	return r, nil
+}
+
+// plan compares and checks all consumers.
+func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err error) {
+	var refusals []string
+	for _, c := range sc.comparisons {
+		one := &replay{comparison: c, config: config}
+		if err := c.run(ctx, one.consider); err != nil {
+			if ctx.Err() != nil {
+				return r, context.Cause(ctx)
+			}
+			sc.failed(c, err)
+		}
+
+		for _, why := range one.refusals() {
+			refusals = append(refusals, fmt.Sprintf("consumer %q: %s", c.Consumer, why))
+		}
+		to := ReplayedTo{Compared: c.Compared, Planned: one.planned}
+		if c.state != nil {
+			to.Stopped = c.state.stopped
+		}
+		r.Consumers, r.replays = append(r.Consumers, to), append(r.replays, one)
+	}
+	r.Producers = sc.producerReports(ctx)
+	r.Unknown = sc.allUnknown()
+
+	// Without a producer, later messages would overtake its own. Without a consumer's tables, too much would be sent.
+	for _, u := range sc.unknown {
+		if u.What != TheBroker {
+			refusals = append(refusals, u.Error()+": wait for it, or leave that database out")
+		}
+	}
+	if len(refusals) > 0 {
+		return r, fmt.Errorf("%w: %s", ErrRefused, strings.Join(refusals, "; "))
+	}
+
+	return r, nil
 }
 
 // Outstanding counts the messages of a replay that are neither accounted for nor retrying yet. Call it until it is 0.
-func (s *System) Outstanding(ctx context.Context, r Replayed) (int64, error) {
-	return 0, ErrNotKept
+// It is not safe for concurrent use.
+func (s *System) Outstanding(ctx context.Context, r Replayed) (n int64, err error) {
+	for _, one := range r.replays {
+		if one.replayed == 0 {
+			continue
+		}
+
+		own, err := one.outstanding(ctx)
+		if n += own; err != nil {
+			return n, fmt.Errorf("look up the replay to %q: %w", one.Consumer, one.site.explain(err))
+		}
+	}
+
+	return n, nil
+}
+
+// outstanding moves rest on, so that the next call need not look at the same messages.
+func (r *replay) outstanding(ctx context.Context) (n int64, err error) {
+	err = r.walk(ctx, r.rest.clone(), r.needsBodies(), func(page []*sent) error {
+		for _, m := range page {
+			if r.sends(m) && !r.taken(m) {
+				n++
+			} else if n == 0 {
+				r.rest[m.from] = m.ID
+			}
+		}
+		return nil
+	})
+
+	return n, err
 }

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"database/sql"
 	"iter"
 	"strings"
 	"time"
@@ -43,6 +44,8 @@ type Database struct {
 	Outbox Outbox
 	Calls  *calls.Ledger
 	Order  *order.Store
+	// Pool finds the dead letters and the audit log for a replay. It defaults to that of the Outbox.
+	Pool *sql.DB
 	// Responses is needed only to erase.
 	Responses *endpoint.Store
 	// Explain adds the server's name and the likely fix to an error of its driver.

@@ -129,7 +129,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
+	"internal/ops":   {"internal/firstid", "internal/sqldb", "middleware/inbox/driver", "internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},
@@ -141,7 +141,11 @@ var imports = map[string][]string{
 
 	"internal/testkit/courier": {"middleware/calls", "middleware/inbox", "github.com/ThreeDotsLabs/watermill/message", "github.com/google/uuid"},
 	// The page gets its transport from the service.
-	"dlq/erase":   {"internal/ops", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/outbox"},
+	"dlq/erase": {"internal/ops", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/outbox"},
+	"dlq/replay": {
+		"internal/ops", "internal/port", "internal/recovery", "dlq", "middleware/broker", "middleware/calls", "middleware/inbox",
+		"middleware/inbox/driver", "middleware/order", "middleware/outbox",
+	},
 	"dlq/console": {"internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":                  {"internal/sqldb", "middleware/inbox/driver"},
@@ -204,6 +208,9 @@ var linked = map[string][]string{
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/sync", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
 	"dlq/erase": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
+		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),
+	"dlq/replay": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",

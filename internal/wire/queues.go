@@ -16,6 +16,17 @@ func QueueName(virtualHost, queue string) string {
 	return "/" + url.PathEscape(virtualHost) + "/" + queue
 }
 
+// SplitQueueName is the reverse of QueueName. A broker without a name is taken for the virtual host "/".
+func SplitQueueName(name string) (virtualHost, queue string) {
+	if parts := strings.SplitN(name, "/", 3); len(parts) == 3 && parts[0] == "" {
+		if host, err := url.PathUnescape(parts[1]); err == nil {
+			return host, parts[2]
+		}
+	}
+
+	return "/", name
+}
+
 // Unstorable follows the name of a dead letter queue in that of the queue for letters that the database refuses.
 const Unstorable = ".unstorable"
 

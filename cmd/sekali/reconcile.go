@@ -1,0 +1,266 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/port"
+)
+
+const reconcileLong = `Compares the messages that services with KeepSent have sent with what each consumer has:
+claims, dead letters, held and skipped messages. It lists those that are missing, as after
+a restore or the loss of a queue, and changes nothing.
+
+Give the databases of producers and consumers with --inbox, and the broker's URL so that
+it can count the queues. --in chooses the consumers of one database.
+
+A message that may still be on its way counts as possibly queued, with the reason. If a
+consumer runs, a message is missing once the consumer has been past it for --grace. If it
+is stopped, the broker's count decides at once.
+
+The period begins at the consumer's last purge, or else at its first registration.
+
+It exits with status 3 if a message is missing or a claim is split, and with 1 if
+something is unreachable or the named consumer cannot be compared.`
+
+// selection is the flags that choose consumers and sent messages.
+type selection struct {
+	ops.Selection
+
+	since, until string
+}
+
+func (s *selection) register(c *cobra.Command) {
+	fs := c.Flags()
+	fs.StringArrayVar(&s.Topics, "topic", nil, "compare with this `topic` instead of the declared ones; can be repeated")
+	fs.StringArrayVar(&s.From, "from", nil, "take only what the inbox with this `name` has sent, to any broker; can be repeated")
+	fs.StringVar(&s.since, "since", "", "only messages sent since this `time`, such as \"2h ago\"")
+	fs.StringVar(&s.until, "until", "", "only messages sent before this `time`, such as \"2h ago\"")
+	s.Grace = ops.DefaultGrace
+	fs.Var((*duration)(&s.Grace), "grace", "how long a running consumer may hold a message without a trace")
+}
+
+func (s *selection) read(a *app, args []string) (err error) {
+	if s.Database = a.flags.in; len(args) > 0 {
+		s.Consumer = args[0]
+	}
+	read := func(flag, text string) time.Time {
+		at, wrong := ops.ParseTime(text, time.Now(), time.UTC)
+		if text != "" && wrong != nil {
+			err = usagef("%s: %s", flag, wrong)
+		}
+		return at
+	}
+
+	switch s.Since, s.Until = read("--since", s.since), read("--until", s.until); {
+	case err != nil:
+	case s.Grace <= 0:
+		return usagef("--grace is %s: must be positive", s.Grace)
+	case len(s.Topics) > 0 && s.Consumer == "":
+		return usagef("--topic belongs to one consumer: name it")
+	case !s.Until.IsZero() && !s.Since.Before(s.Until):
+		return usagef("--since must be before --until")
+	}
+
+	return err
+}
+
+// atMostConsumer accepts the name of a consumer, or nothing.
+func atMostConsumer(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+
+	return exactly("CONSUMER")(c, args)
+}
+
+func (a *app) reconcileCommand() *cobra.Command {
+	var sel selection
+	var limit int
+	c := &cobra.Command{
+		Use:   "reconcile [CONSUMER]",
+		Short: "List sent messages that a consumer does not have",
+		Long:  reconcileLong,
+		Example: `  sekali reconcile
+  sekali reconcile orders.placed.stock --since "2h ago" --json`,
+		Args: atMostConsumer,
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := sel.read(a, args); err != nil {
+				return err
+			}
+			if limit < 0 {
+				return usagef("--limit must not be negative")
+			}
+			if a.flags.json && !c.Flags().Changed("limit") {
+				limit = 0
+			}
+			return a.reconcile(c.Context(), sel.Selection, int64(limit))
+		},
+	}
+	sel.register(c)
+	c.Flags().IntVar(&limit, "limit", 100, "list at most so many messages, and count all; 0 means no limit, as with --json")
+
+	return c
+}
+
+// wholeSystem opens all inboxes, also with --in, because the others are producers. It goes on without those that do not
+// answer. The broker is nil if none is named.
+func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
+	if _, err := a.givenInboxes(); err != nil { // checks --in
+		return nil, nil, err
+	}
+	defer func(in string) { a.flags.in = in }(a.flags.in)
+	a.flags.in, a.tolerant = "", true
+
+	b, err := a.namedBroker()
+	if err != nil {
+		return nil, nil, err
+	}
+
+	l := new(openLetters)
+	if dsn, _ := a.either("--db", a.flags.db, "SEKALI_DB"); dsn == "" { // each database has its own dead letters
+		l.inboxes, err = a.inboxes(ctx)
+	} else if l, err = a.letters(ctx); errors.Is(err, dlq.ErrNoTable) {
+		l.Letters, err = nil, nil
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+
+	s := a.system(ctx, l)
+	if b == nil {
+		return s, nil, nil
+	}
+	if err := b.connect(ctx); err != nil {
+		s.Unknown = append(s.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
+		return s, nil, nil
+	}
+	s.Broker, s.Host = port.DepthsOf(b.port), b.name()
+
+	return s, b, nil
+}
+
+func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) error {
+	system, _, err := a.wholeSystem(ctx)
+	if err != nil {
+		return err
+	}
+
+	var listed int64
+	table := a.out.Table("CONSUMER", "SENT AT", "TOPIC", "EVENT ID", "KEY")
+	r, err := system.Reconcile(ctx, sel, func(m ops.Missing) error {
+		if limit == 0 || listed < limit {
+			listed++
+			key := m.Key
+			if key == m.EventID {
+				key = "(the same)"
+			}
+			table.Row(m, m.Consumer, report.Time(m.SentAt), m.Topic, m.EventID, key)
+		}
+		return a.out.Err()
+	})
+	if listed > 0 {
+		table.End("")
+	}
+	if err != nil {
+		return err
+	}
+
+	if n := r.Total().Missing - listed; n > 0 {
+		a.stderr.Linef("sekali: %d more are not listed: give --limit 0", n)
+	}
+	for _, c := range r.Consumers {
+		a.out.Object(c, func() { a.printCompared(c, tallyText(c), true) })
+	}
+	a.printProducers(r.Producers)
+
+	return a.reconciled(r, sel)
+}
+
+// reconciled returns the exit status.
+func (a *app) reconciled(r ops.Reconciliation, sel ops.Selection) error {
+	a.warnUnknown(r.Unknown)
+
+	var problems []string
+	for _, p := range r.Problems() {
+		problems = append(problems, p.Text)
+	}
+	compared := 0
+	for _, c := range r.Consumers {
+		if c.NotCompared == "" {
+			compared++
+		}
+	}
+
+	switch {
+	case len(r.Unknown) > 0:
+		return failf("the answer is incomplete, see above")
+	case len(problems) == 1:
+		return leftf("%s", problems[0])
+	case len(problems) > 0:
+		return leftf("several consumers need an operator, see above; to send all that is missing: sekali replay --why ...")
+	case compared == 0 && sel.Consumer != "":
+		return failf("%s was not compared: %s", sel.Consumer, r.Consumers[0].NotCompared)
+	case compared == 0:
+		return failf("no consumer was compared: give the consumers' databases, and set KeepSent in their services")
+	}
+
+	return nil
+}
+
+// tallyText names the numbers that are not 0, and always the missing ones.
+func tallyText(c ops.Compared) string {
+	parts := []string{fmt.Sprintf("%d sent since %s", c.Sent, report.Time(c.Since))}
+	for _, part := range []struct {
+		n    int64
+		what string
+	}{
+		{c.Processed, "processed"}, {c.Dead, "dead"}, {c.Held, "held"}, {c.Skipped, "skipped"}, {c.Expired, "expired"},
+		{c.Split, "split"}, {c.Purged, "possibly purged"}, {c.Retrying, "retrying"}, {c.Queued, "possibly queued"},
+	} {
+		if part.n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", part.n, part.what))
+		}
+	}
+
+	return fmt.Sprintf("%s, %d missing", strings.Join(parts, ", "), c.Missing)
+}
+
+func (a *app) printCompared(c ops.Compared, summary string, fix bool) {
+	name := report.Printable(c.Consumer) + " (" + report.Printable(c.Database) + ")"
+	if c.NotCompared != "" {
+		a.out.Linef("%s: not compared: %s", name, report.Printable(c.NotCompared))
+		return
+	}
+
+	a.out.Linef("%s: %s", name, summary)
+	for _, remark := range c.Remarks() {
+		a.out.Linef("  %s", report.Printable(remark))
+	}
+	if fix && c.Fix != "" {
+		a.out.Linef("  to send them: %s", report.Printable(c.Fix))
+	}
+}
+
+func (a *app) printProducers(all []ops.Producer) {
+	for _, p := range all {
+		a.out.Object(p, func() {
+			if name := report.Printable(p.Database); p.Oldest.IsZero() {
+				a.out.Linef("%s keeps no sent message", name)
+			} else {
+				a.out.Linef("%s keeps what it has sent since %s", name, report.Time(p.Oldest))
+			}
+			if len(p.Unread) > 0 {
+				a.out.Linef("  no known consumer reads %s", report.Printable(strings.Join(p.Unread, ", ")))
+			}
+		})
+	}
+}
