@@ -191,3 +191,18 @@ func TestLettersOfOneKeyThatAreSentAsNewGetDifferentKeys(t *testing.T) {
 		t.Errorf("two messages were sent under the keys %v, so only one of them is processed", keys)
 	}
 }
+
+// After a restore, the age of a message decides whether its call is in doubt.
+func TestOnlyALetterThatIsSentAsNewGetsANewFirstTime(t *testing.T) {
+	t.Parallel()
+	r, old := newRig(t, databases[3], dlq.Config{}), wire.FormatFirstTime(time.Now().Add(-time.Hour))
+	for _, asNew := range []bool{false, true} {
+		l := r.store(r.died(fmt.Sprint(asNew), "x", map[string]any{wire.HeaderFirstTime: old}))
+		r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{l.ID}}, AsNew: asNew, Note: note})
+
+		_, h := toWire(r.pub.take()[0])
+		if got, _ := h[wire.HeaderFirstTime].(string); got < old || (got > old) != asNew {
+			t.Errorf("as new: %t; first time %q, was %q", asNew, got, old)
+		}
+	}
+}

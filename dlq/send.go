@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -218,6 +219,10 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 	headers := maps.Clone(m.Headers)
 	for _, name := range []string{poisonReason, poisonTopic, poisonHandler, poisonSubscriber} {
 		delete(headers, name)
+	}
+	// A letter that is sent as new is not older than any restore. If an earlier run has given the key, it may be.
+	if headers[wire.HeaderFirstTime] != nil && it.given != it.sentKey && strings.Contains(it.given, redriveMark) {
+		headers[wire.HeaderFirstTime] = wire.FormatFirstTime(time.Now())
 	}
 	ported := !it.amqp && (m.header(firstid.Header) != "" || it.VirtualHost != "") // see letter.Ported
 	for name, v := range headers {

@@ -178,6 +178,9 @@ It never changes anything.`,
 				} else if call.State == "uncertain" {
 					a.out.Fields("Its dead letter", "not in the table: collect it to see the body and the error")
 				}
+				if call.Forgotten {
+					a.out.Fields("Restore", "it may have lost requests with other keys: search by the message's content")
+				}
 				if call.State == "uncertain" {
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
 					a.out.Linef("  sekali calls resolve %d --made FILE --why ...   it took effect; FILE has the answer", call.ID)

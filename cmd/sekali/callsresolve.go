@@ -88,6 +88,10 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 	if f.made != "" {
 		question = "This publishes the answer of " + plural(len(all), "call")
 	}
+	if f.notMade && slices.ContainsFunc(chosen, func(c calls.Call) bool { return c.Forgotten }) {
+		a.stderr.Linef("sekali: a restore has made calls uncertain, and they may have been made with other keys: " +
+			"--not-made is right only for those that the other service cannot find by their content")
+	}
 	if f.consumer != "" || len(all) > few {
 		ask = a.confirm
 	}

@@ -1,6 +1,12 @@
 package calls
 
 import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"time"
+
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/identity"
@@ -19,6 +25,40 @@ func (m *caller) nextKey(c inbox.Claim, in arrival, previous string) string {
 
 	content := string(identity.PrintsOf(c).Value())
 	return identity.Derive(inbox.StoredKey(c.Key), "call", in.origin, m.link.Database, content, previous)
+}
+
+// newKey returns the key of a request that no attempt has sent.
+//
+// With KeepSent, a derived key replaces one that an SDK has just made up, which a restore would lose. Any other key
+// stays: it may be signed, or be the ID of a payment that other messages send, too.
+func (a *attempt) newKey(s *send) string {
+	if !a.caller.link.On() || s.declared || !madeUpSince(s.own, a.row.began) {
+		return cmp.Or(s.own, s.step)
+	}
+
+	what := s.digest // not its position: the requests of a rerun can come in another order
+	if a.named(s) {
+		what = s.endpoint
+	}
+	for n, taken := 0, a.row.journal.keys(); ; n++ {
+		if key := identity.Derive(s.step, "request", what, strconv.Itoa(n)); !slices.Contains(taken, key) {
+			return key
+		}
+	}
+}
+
+// stampedKey is the form of stripe-go's keys: the time in nanoseconds, and random characters.
+var stampedKey = regexp.MustCompile(`^(\d{19})_[\w-]{6}$`)
+
+// madeUpSince reports whether a key shows that it was made between a time and now.
+func madeUpSince(key string, since time.Time) bool {
+	parts := stampedKey.FindStringSubmatch(key)
+	if parts == nil {
+		return false
+	}
+
+	made, _ := strconv.ParseInt(parts[1], 10, 64) // too large a number is in the future
+	return since.UnixNano() <= made && made <= time.Now().UnixNano()
 }
 
 // replaced returns a key that takes the place of a row's key, and is not sent. It is derived if that one is.

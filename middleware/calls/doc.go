@@ -18,9 +18,11 @@
 // # What happens if the answer is lost
 //
 //	the service remembers keys (Remembers)  the request is made again with the same key, as long as that lasts
-//	the service can be searched (Find)      it is asked first
+//	the service can be searched (Find)      it is asked first, by the key or by your reference (FindBy)
 //	a repeat does no harm (MayRepeat)       the request is made again with the same key
 //	none of these                           the call is uncertain: it is not repeated, and an operator decides
+//
+// After a restore of the database, only FindBy can prove that an older message has had no effect.
 //
 // See the [guide]. Operators use the command "sekali calls".
 //

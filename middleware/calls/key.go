@@ -69,7 +69,7 @@ func (a *attempt) chooseKey(s *send) (string, error) {
 	if a.row.journal.Unrecorded && !a.asReleased(s) && !s.declared {
 		return "", errUnknownKey
 	}
-	return cmp.Or(s.own, s.step), nil
+	return a.newKey(s), nil
 }
 
 // warnOfTwins reports a request that equals an answered one. It may be a poll, or a second item that gets lost.

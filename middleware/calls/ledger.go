@@ -139,6 +139,8 @@ type Call struct {
 	// SentKeys are the keys of an SDK or of steps that the other service got, separated by commas. They are kept
 	// until the call is answered or resolved.
 	SentKeys string `json:"sent_keys,omitempty"`
+	// Forgotten says that a restore of the database may have lost requests of the call, also with other keys.
+	Forgotten bool `json:"forgotten,omitempty"`
 }
 
 // Filter chooses calls. Empty fields choose all.
@@ -176,7 +178,7 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 			var data []byte
 			scan(&data, &c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, sqldb.Micros{Into: &c.First}, sqldb.Micros{Into: &c.Until})
 			if j, ok := readJournal(data, c.CallKey); ok {
-				c.SentKeys = j.otherKeys(c.CallKey)
+				c.SentKeys, c.Forgotten = j.otherKeys(c.CallKey), j.Forgotten
 			}
 			if key, ok := keys[aliasID{c.Consumer, c.Key}]; ok {
 				c.Key = key

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -26,6 +27,7 @@ type arrival struct {
 	origin    string         // see txn.Scope
 	firstTime time.Time      // zero if the producer does not send it
 	replayed  bool
+	asNew     bool // an operator wants a second effect
 }
 
 func arrivalOf(ctx context.Context) arrival {
@@ -41,6 +43,7 @@ func arrivalOf(ctx context.Context) arrival {
 
 	in.firstTime, _ = headers.ParseFirstTime(header(headers.HeaderFirstTime))
 	in.replayed = header(headers.HeaderReplay) != ""
+	in.asNew = strings.Contains(header(headers.HeaderKey), headers.RedriveMark)
 	return in
 }
 
@@ -98,18 +101,19 @@ func (m *caller) inDoubt(in arrival, restore recovery.Restore) bool {
 	switch {
 	case restore.ID == 0:
 		return false
-	case !in.firstTime.IsZero():
-		return !in.firstTime.After(restore.At)
-	case in.replayed:
+	case in.firstTime.IsZero() && in.replayed, !in.firstTime.IsZero() && !in.firstTime.After(restore.At):
 		return true
+	case m.config.FindBy == nil, in.asNew:
+		return false
 	}
 
-	// Its age is unknown. It counts as new, unless a doubt costs only a lookup.
+	// A producer or an HTTP client that sends again knows no first time, so this message or its cause may be old all the
+	// same. With FindBy, that doubt costs only a lookup.
 	var keep time.Duration
 	if m.link.On() {
 		keep = m.link.Keep
 	}
-	return m.config.FindBy != nil && restore.Now.Before(restore.At.Add(cmp.Or(keep, defaultSearchPeriod)))
+	return restore.Now.Before(restore.At.Add(cmp.Or(keep, defaultSearchPeriod)))
 }
 
 // doubt rewrites the row of a call that may have gone on in the time that a restore has lost.

@@ -1,6 +1,7 @@
 package sekalitest_test
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"errors"
@@ -97,6 +98,16 @@ func TestRightCalls(t *testing.T) {
 			return message.NewMessage(watermill.NewUUID(), []byte("label")), nil
 		}}
 		sekalitest.OnceCall(t, sqlite(t), order(), config, right(c), &c.booked)
+	})
+	t.Run("a service that can be searched by a reference", func(t *testing.T) {
+		c, sent := newCourier(t), order()
+		config := calls.Config{FindBy: func(_ context.Context, request *message.Message) (*message.Message, error) {
+			if !bytes.Equal(request.Payload, sent.Payload) {
+				return nil, nil
+			}
+			return message.NewMessage(watermill.NewUUID(), []byte("label")), nil
+		}}
+		sekalitest.OnceCall(t, sqlite(t), sent, config, right(c), &c.booked)
 	})
 }
 

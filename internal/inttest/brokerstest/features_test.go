@@ -45,6 +45,7 @@ func TestAllOfServiceWorks(t *testing.T) {
 			{"a dead letter is collected, and redriven in the console", s.console},
 			{"status shows a retry", s.statusOfRetry},
 			{"a paused consumer loses nothing", s.pause},
+			{"a first time outlasts retries and a redrive", s.firstTime},
 			{"a shutdown waits for a running handler", s.shutdown},
 		} {
 			passed := t.Run(feature.name, func(t *testing.T) {

@@ -56,7 +56,7 @@ var handlersOf = map[string]func(p *program){
 	"shop": func(p *program) {
 		p.pipelines()
 		p.record(paid, voided, charged)
-		service.HandleCall(p.app, charges, charged, charge, calls.Config{}, service.Options{})
+		service.HandleCall(p.app, charges, charged, charge, calls.Config{Timeout: 3 * time.Second}, service.Options{})
 		service.HandleBatch(p.app, lines, p.batch, service.Options{})
 	},
 	"audit": func(p *program) { p.record(jobs, early) },
@@ -125,6 +125,10 @@ func (p *program) batch(ctx context.Context, all []job) error {
 
 func charge(_ context.Context, j job) (job, error) {
 	fmt.Println("called", j.ID)
+	if j.broken() {
+		return job{}, calls.NotMade(errors.New("the bank is closed"))
+	}
+
 	return job{ID: "receipt of " + j.ID}, nil
 }
 

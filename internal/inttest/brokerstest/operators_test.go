@@ -7,7 +7,9 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
@@ -78,6 +80,26 @@ func (s *shop) console() {
 	s.audit.await(jobs.Name, "broken", "after broken")
 	if copies, letters := s.audit.reported("outcome duplicate"), s.audit.count("sekali_dead_letters"); copies+letters > 0 {
 		s.t.Errorf("the other service got %d copies and %d dead letters", copies, letters)
+	}
+}
+
+// firstTime sends a call that is refused until it is a dead letter. Only its first time makes it uncertain after a restore.
+func (s *shop) firstTime() {
+	const waiting = "sekali_dead_letters WHERE state = 'waiting'"
+	s.send(outgoing{topic: charges.Name, job: job{ID: "old", Fails: maxAttempts}, eventID: "old", firstTime: time.Now()})
+	s.until("the letter is collected", func() bool { return s.count(waiting) == 1 })
+
+	testkit.Must(s.t, recovery.Tables.Migrate(s.t.Context(), s.db))
+	testkit.Exec(s.t, s.db, "INSERT INTO sekali_restores (restored_at, phase, changed_at) VALUES (now(), 'done', now())")
+	s.until("the service looks for a restore again", func() bool {
+		return s.count("sekali_calls WHERE message_key = 'old' AND until_at < now() - interval '1 s'") == 1
+	})
+
+	id := testkit.Count(s.t, s.db, "SELECT max(id) FROM "+waiting)
+	s.post("/sekali/send", url.Values{"id": {strconv.Itoa(id)}, "why": {"the bank is open"}})
+	s.until("the call is uncertain", func() bool { return s.count("sekali_calls WHERE state = 'uncertain'") == 1 })
+	if n := s.reported("called old"); n != maxAttempts {
+		s.t.Errorf("%d requests, want %d", n, maxAttempts)
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
@@ -182,6 +183,8 @@ type outgoing struct {
 
 	topic   string
 	eventID string // without one, the key is the UUID or the broker's message ID
+
+	firstTime time.Time
 }
 
 func (o outgoing) message(t *testing.T) *message.Message {
@@ -191,6 +194,9 @@ func (o outgoing) message(t *testing.T) *message.Message {
 	msg := message.NewMessage(watermill.NewUUID(), body)
 	if o.eventID != "" {
 		msg.Metadata.Set("event_id", o.eventID)
+	}
+	if !o.firstTime.IsZero() {
+		msg.Metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(o.firstTime))
 	}
 	if o.Group != "" {
 		msg.Metadata.Set(order.GroupHeader, o.Group)

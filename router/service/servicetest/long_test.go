@@ -125,7 +125,12 @@ func TestCallsWithFindOrWithoutAPromisePass(t *testing.T) {
 	o := Order{ID: "o-1"}
 	find := func(ctx context.Context, _ string) (*message.Message, error) { return paid.Message(ctx, o) }
 
-	for want, c := range map[string]calls.Config{"FindAfter": {Find: find, FindAfter: time.Millisecond}, "needs an operator": {}} {
+	findBy := service.FindBy(charge, paid, func(_ context.Context, got Order) (Order, bool, error) { return o, got.ID == o.ID, nil })
+
+	for want, c := range map[string]calls.Config{
+		"FindAfter": {Find: find, FindAfter: time.Millisecond}, "FindAfter (2ms)": {FindBy: findBy, FindAfter: 2 * time.Millisecond},
+		"needs an operator": {},
+	} {
 		url, charged := provider(t)
 		got := deliver(t, on(t, "sqlite", paying(url, sendsKeys, c), charged), servicetest.Send(charge, o, "tenant", "acme"))
 		if mentions(t, got.log, want); got.failure != "" {
