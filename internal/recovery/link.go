@@ -21,6 +21,9 @@ type Link struct {
 	Owner string
 	// Database is the random name of the outbox's database. A restore keeps it.
 	Database string
+	// InTest leaves out what runs on a timer, because a test kit controls each statement: there is no restore, no
+	// subscription and no receipt.
+	InTest bool
 
 	Pool   *sql.DB
 	MySQL  bool // which hides a table from a user without privileges on it
@@ -35,6 +38,9 @@ type Link struct {
 
 // On reports whether the setting is on. l may be nil.
 func (l *Link) On() bool { return l != nil && l.Keep > 0 }
+
+// follows reports whether this process takes part in recoveries.
+func (l *Link) follows() bool { return l.On() && !l.InTest }
 
 // Store opens the tables at its first success, so they may be created later. If l is nil, the error is ErrNoTable.
 func (l *Link) Store(ctx context.Context) (*Store, error) {

@@ -56,7 +56,7 @@ type reading struct {
 //
 // It needs a connection then, so do not call it in a transaction: see Known.
 func (l *Link) Restore(ctx context.Context) (Restore, error) {
-	if !l.On() {
+	if !l.follows() {
 		return Restore{Phase: Done}, nil
 	}
 
@@ -102,7 +102,7 @@ func (l *Link) RestoreSince(ctx context.Context, since time.Time) (Restore, erro
 
 // Known returns the latest restore that was read, and whether that was at most Notice ago. It never waits.
 func (l *Link) Known() (r Restore, fresh bool) {
-	if !l.On() {
+	if !l.follows() {
 		return Restore{Phase: Done}, true
 	}
 

@@ -75,6 +75,10 @@ type receiptID struct{ consumer, event string }
 
 // Note replaces the receipt of an event, soon. It never waits for the database. An empty Key keeps the earlier one.
 func (l *Link) Note(consumer, eventID string, r Receipt) {
+	if !l.follows() {
+		return
+	}
+
 	b, id := &l.receipts, receiptID{consumer, eventID}
 	b.mu.Lock()
 	defer b.mu.Unlock()

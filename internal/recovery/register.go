@@ -29,9 +29,9 @@ type registered struct {
 // Register calls register, which enters a consumer into the registry, and records whether this process derives IDs.
 // l may be nil.
 func (l *Link) Register(ctx context.Context, box *inbox.Inbox, consumer string, register func() error) error {
-	if !l.On() {
+	if !l.follows() {
 		err := register()
-		if err == nil && l != nil {
+		if err == nil && l != nil && !l.InTest {
 			l.stopDeriving(ctx, box, consumer)
 		}
 
@@ -60,6 +60,12 @@ func (l *Link) Register(ctx context.Context, box *inbox.Inbox, consumer string, 
 	l.consumers.Store(consumer, &registered{inbox: box})
 
 	return nil
+}
+
+// Knows reports whether Register has recorded a consumer, which then obeys the phases of a recovery.
+func (l *Link) Knows(consumer string) bool {
+	_, known := l.consumers.Load(consumer)
+	return known
 }
 
 // declareError makes the consumer pause, or its start fail.

@@ -75,6 +75,7 @@ func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (defe
 
 	restore, err := link.Restore(ctx)
 	for began := time.Now(); err == nil && restore.Phase != recovery.Done && !restore.Phase.Admits(isReplayed(m)); {
+		_ = m.Register(ctx) // so that operators see the consumer; the run meets an error again
 		if restore.Phase == recovery.Replay || time.Since(began) > maxPause {
 			// The relay may know already that the recovery has ended, and the message may be one that it has sent back.
 			if restore, err = link.RestoreSince(ctx, time.Now()); err != nil || restore.Phase.Admits(isReplayed(m)) {
@@ -85,7 +86,6 @@ func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (defe
 			}
 		}
 
-		_ = m.Register(ctx) // so that operators see the consumer; the run meets an error again
 		if err = backoff.Sleep(ctx, recovery.PollEvery/2); err == nil {
 			restore, err = link.Restore(ctx)
 		}

@@ -14,6 +14,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -40,7 +42,10 @@ func (r *relay) flushReceipts(ctx context.Context) {
 // checkPhase refuses a number that was given out before a restore, or that would overtake replayed work.
 func (p publication) checkPhase(rows []*row, msgs []*message.Message) error {
 	link := recovery.Of(p.outbox)
-	if !link.On() || !slices.ContainsFunc(rows, func(r *row) bool { return r.counter.Key != "" }) {
+	if !link.On() {
+		return nil
+	}
+	if p.warnOfStranger(link); !slices.ContainsFunc(rows, func(r *row) bool { return r.counter.Key != "" }) {
 		return nil
 	}
 
@@ -57,6 +62,20 @@ func (p publication) checkPhase(rows []*row, msgs []*message.Message) error {
 	}
 }
 
+// warnOfStranger names a consumer of a running service that publishes here, but knows nothing of the setting.
+func (p publication) warnOfStranger(link *recovery.Link) {
+	if p.tx.Owner == nil || p.outbox.sender.Load() == nil {
+		return
+	}
+
+	claim, _ := inbox.Current(p.tx.Owner)
+	if _, consumed := broker.DeliveryOf(p.tx.Owner); consumed && claim.Consumer != "" && !link.Knows(claim.Consumer) {
+		p.outbox.warnOnce(p.ctx, claim.Consumer, "outbox: a consumer does not have this outbox, so sekali recover cannot hold "+
+			"it: set Outbox in middleware.Config, and embed *outbox.Outbox in a wrapper; with rabbit.Handle, stop it instead",
+			"consumer", claim.Consumer)
+	}
+}
+
 // phase asks in the transaction if this process does not know: the pool may have no second connection.
 func (p publication) phase(link *recovery.Link) (recovery.Phase, error) {
 	if known, fresh := link.Known(); fresh {
@@ -65,7 +84,7 @@ func (p publication) phase(link *recovery.Link) (recovery.Phase, error) {
 
 	store, err := link.Store(p.ctx) // Open has opened it
 	if err == nil && store.DB.Dialect == sqldb.SQLite {
-		_, err = p.run("UPDATE " + numbersTable + " SET last_number = 0 WHERE 1 = 0") // see checkDatabase
+		_, err = p.run("UPDATE sekali_restores SET id = id WHERE 1 = 0") // see checkDatabase
 	}
 	if err != nil {
 		return "", err

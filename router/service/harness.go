@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/inprocess"
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router"
 )
@@ -22,7 +23,9 @@ const testAttempts = 100
 // onHarness is inProcess with a test in the place of the relay.
 func (a *App) onHarness(b harness.Broker) error {
 	routes := a.withoutRabbitMQ(func(err error) error { return err })
-	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox}
+	link := recovery.Of(a.outbox)
+	link.InTest = true
+	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox, recovery.LinkedTo(link)}
 
 	newRouter := a.newRouter
 	a.newRouter = func() (*router.Router, error) {
@@ -39,7 +42,10 @@ func (a *App) onHarness(b harness.Broker) error {
 }
 
 // unrelayed is an outbox whose messages stay.
-type unrelayed struct{ middleware.Outbox }
+type unrelayed struct {
+	middleware.Outbox
+	recovery.Linked
+}
 
 // Relay implements middleware.Outbox.
 func (unrelayed) Relay(ctx context.Context, _ middleware.Confirmed) error {

@@ -36,6 +36,7 @@ func (a *App) retain(ctx context.Context) {
 		wait := purgeInterval
 		switch err := a.purge(ctx); {
 		case errors.Is(err, recovery.ErrInProgress):
+			a.config.Logger.InfoContext(ctx, "the purge waits", "why", err)
 			wait = purgeRetry
 		case err != nil && ctx.Err() == nil:
 			a.config.Logger.ErrorContext(ctx, "the purge failed, and will be retried", "err", err)
