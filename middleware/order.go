@@ -30,6 +30,7 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 		return err
 	}
 
+	consumer := cmp.Or(s.config.Consumer, queue)
 	release := func(ctx context.Context, held []letter.Held) []error {
 		msgs := make([]*message.Message, len(held))
 		for i, h := range held {
@@ -37,12 +38,12 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 			msgs[i] = message.NewMessageWithContext(released, h.UUID, h.Payload)
 			maps.Copy(msgs[i].Metadata, metadata)
 			s.config.markHeld(msgs[i])
+			s.config.noteReleased(consumer, h)
 			firstid.Renew(msgs[i])
 		}
 		return s.letters.PublishEach(letter.ToQueue(ctx, queue), queue, msgs...)
 	}
 
-	consumer := cmp.Or(s.config.Consumer, queue)
 	sequencer, err := s.settler.Bind(ctx, s.config.Order, settle.Ordered{Consumer: consumer, Release: release})
 	if err == nil {
 		s.ordered.Store(consumer, sequencer)

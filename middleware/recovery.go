@@ -2,9 +2,11 @@ package middleware
 
 import (
 	"context"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -28,6 +30,13 @@ func (c Config) subscribe(ctx context.Context, b *inbox.Inbox, consumer, handler
 func (c Config) markHeld(msg *message.Message) {
 	if known, _ := c.recovery().Known(); known.Phase == recovery.Replay {
 		msg.Metadata.Set(wire.HeaderReplay, "1")
+	}
+}
+
+// noteReleased leaves a receipt for a held message that goes back to its queue, where it waits behind later ones.
+func (c Config) noteReleased(consumer string, h letter.Held) {
+	if id := h.Header("event_id"); id != "" && c.recovery().On() {
+		c.recovery().Note(consumer, inbox.StoredKey(id), recovery.Receipt{RetryAt: time.Now()})
 	}
 }
 

@@ -34,7 +34,8 @@ type Receipt struct {
 	Key string
 	// Skipped: it was acknowledged without a claim.
 	Skipped bool
-	// RetryAt is when its latest delayed retry is due, or zero.
+	// RetryAt is when its latest delayed retry is due, or zero. It is also set when the message becomes a dead letter, and
+	// when a held one goes back to its queue.
 	RetryAt time.Time
 }
 

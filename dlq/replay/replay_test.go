@@ -1,0 +1,264 @@
+package replay_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+func TestSchemaIsWhatMigrateCreates(t *testing.T) {
+	t.Parallel()
+	db := testkit.PoolOf(t, 1, "sqlite", ":memory:")
+	text, err := replay.Schema("sqlite")
+	testkit.Must(t, err)
+	testkit.Exec(t, db, text)
+	testkit.Must(t, replay.Migrate(t.Context(), db))
+
+	if _, err := replay.Schema("oracle"); err == nil {
+		t.Error("an unknown dialect has a schema")
+	}
+}
+
+func TestReplayKeepsTheOrderOfSendingAcrossProducersAndReachesOneQueue(t *testing.T) {
+	r := newRig(t, "sqlite", uncounted)
+	r.options.Concurrency = 1
+	shop, mail := r.node("shop"), r.node("mail")
+	mailed := make(chan inbox.Outcome, 99)
+	mail.config.Hooks.Done = func(_ context.Context, e inbox.Event) { mailed <- e.Outcome }
+	mail.handle = func(app *service.App) {
+		service.Handle(app, r.topic, func(context.Context, string) error { return nil }, service.Options{Concurrency: 1})
+	}
+	r.others = []*node{shop}
+	mail.start()
+	r.start()
+	shop.start()
+
+	var all []string
+	for i, producer := range []*node{r.orders, shop, shop, r.orders, shop} {
+		all = append(all, fmt.Sprint("z", 9-i))
+		producer.publish(r.topic, all[i])
+		r.pass(time.Second)
+	}
+	r.awaitClaims(5)
+	r.lose(all...)
+
+	r.replays(replay.Options{}, 5)
+	if r.ranOnce(all); !slices.Equal(r.ran(), all) {
+		t.Errorf("they ran as %q, want %q", r.ran(), all)
+	}
+	r.place(1)
+	for range 6 {
+		if outcome := <-mailed; outcome != inbox.Processed {
+			t.Fatalf("another consumer got a copy: %s", outcome)
+		}
+	}
+
+	actions, err := r.stock.Inbox().Actions(t.Context(), 2)
+	testkit.Must(t, err)
+	testkit.Says(t, fmt.Sprint(actions), "ada ticket 7 replay-end", "5 of 5 sent", "5 messages of", r.topic.Name)
+}
+
+func TestAPurgedPeriodIsRefused(t *testing.T) {
+	onEach(t, uncounted, func(t *testing.T, r *rig) {
+		t.Helper()
+		r.start()
+		purged := r.process(3)
+		r.pass(72 * time.Hour)
+		lost := r.process(2)
+		if done, err := r.stock.Inbox().Purge(t.Context(), r.consumer(), inbox.PurgeOptions{Keep: 48 * time.Hour, Note: note}); done.Deleted != 3 {
+			t.Fatalf("%+v, %v", done, err)
+		}
+		r.lose(lost...)
+		r.replays(replay.Options{DryRun: true}, 2)
+
+		r.config.Since = time.Now().Add(-100 * time.Hour)
+		r.lists(nil, 5, "3 messages may have been processed")
+		err := r.refuses(replay.Options{Intact: true}, "3 messages may run twice", "--force")
+		r.replays(replay.Options{DryRun: true, Force: true}, 5)
+
+		r.config.Since, err = time.Parse(time.RFC3339, regexp.MustCompile(`--since (\S+),`).FindStringSubmatch(err.Error())[1])
+		testkit.Must(t, err)
+		r.replays(replay.Options{}, 2)
+		r.ranOnce(purged, lost)
+	})
+}
+
+// A relay that crashes sends a message again, and keeps it with that later time.
+func TestAMessageThatWasFirstSentBeforeThePurgeIsLeftOut(t *testing.T) {
+	r := newRig(t, "sqlite", uncounted).start()
+	r.lose(r.process(1)...)
+	r.change(inbox.Change{Horizon: new(time.Now())})
+	r.orders.shift("sekali_sent.sent_at", -time.Second, "1 = 1")
+
+	r.replays(replay.Options{}, 0)
+	r.lists(nil, 1, "may be purged")
+}
+
+func TestAnotherKeyRuleHidesClaimsAsAPurgeDoes(t *testing.T) {
+	r := newRig(t, "sqlite", uncounted).start()
+	r.process(2)
+	r.stock.stop()
+	r.pass(time.Second)
+	r.change(inbox.Change{KeyRule: new("message-id")})
+
+	r.replays(replay.Options{}, 0)
+	r.config.Since = time.Now().Add(-time.Hour)
+	r.refuses(replay.Options{}, "its key rule was changed")
+}
+
+func TestAConsumerThatRanWithoutTheSettingNeedsADeclaration(t *testing.T) {
+	for name, on := range testkit.Size(map[string]func(*testing.T) connect{"memory": uncounted},
+		map[string]func(*testing.T) connect{"memory": uncounted, "RabbitMQ": onRabbitMQ, "ActiveMQ": onActiveMQ}) {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, "sqlite", on)
+			r.stock.config.KeepSent = 0
+			r.start()
+			first := r.process(2)
+			r.lose(first...)
+
+			// It has no subscription, so the messages go to its broker.
+			r.config.Consumer = r.consumer()
+			r.refuses(replay.Options{}, "--topic")
+			r.config.Topics = []string{r.topic.Name}
+			r.refuses(replay.Options{}, "new IDs", "--intact", "--force")
+			b := r.config.Broker
+			r.config.Broker = nil
+			r.refuses(replay.Options{Intact: true}, "give the URL")
+			r.config.Broker = b
+			r.replays(replay.Options{Intact: true}, 2)
+			r.awaitClaims(2)
+			r.ranOnce(first)
+
+			r.stock.stop()
+			r.stock.config.KeepSent = service.Day
+			r.stock.start()
+			second := r.process(1)
+			r.lose(second...)
+			r.replays(replay.Options{DryRun: true}, 1)
+			r.lose(first[0])
+			r.refuses(replay.Options{}, "1 message without KeepSent")
+			r.replays(replay.Options{Force: true}, 2)
+			r.awaitClaims(3)
+			r.ranOnce(first, second)
+
+			r.lose(second...)
+			r.change(inbox.Change{Mode: new(inbox.Observe)})
+			r.refuses(replay.Options{Intact: true, Force: true}, "mode observe")
+		})
+	}
+}
+
+// calling makes stock a consumer that makes calls.
+func (r *rig) calling() {
+	answers := service.Topic[string]{Name: r.topic.Name + "-answers"}
+	r.stock.handle = func(app *service.App) {
+		service.HandleCall(app, r.topic, answers, func(ctx context.Context, order string) (string, error) {
+			return order, r.handle(ctx, order)
+		}, calls.Config{}, service.Options{})
+	}
+}
+
+func (r *rig) restore(phase recovery.Phase) {
+	r.t.Helper()
+	store, err := recovery.Of(r.stock.Outbox()).Store(r.t.Context())
+	testkit.Must(r.t, err)
+	testkit.Must(r.t, store.DB.Write(r.t.Context(), func(q *sqldb.Tx) error {
+		if phase == recovery.Hold {
+			store.BeginRestore(q, time.Time{})
+		} else {
+			store.SetPhase(q, store.RestoreIn(q).ID, phase)
+		}
+		return nil
+	}))
+}
+
+func TestCallsNeedARecordedRestoreOrADeclaration(t *testing.T) {
+	r := newRig(t, "sqlite", uncounted)
+	r.calling()
+	r.start()
+	r.lose(r.process(2)...)
+	r.stock.stop()
+	dry := replay.Options{DryRun: true}
+
+	r.refuses(replay.Options{Force: true}, "it makes calls", "--intact", "sekali recover")
+	r.replays(replay.Options{DryRun: true, Intact: true}, 2)
+
+	r.restore(recovery.Hold)
+	r.refuses(replay.Options{}, "phase hold")
+	r.place(1)
+	r.restore(recovery.Replay)
+	r.refuses(replay.Options{Intact: true}, "not intact")
+	r.replays(dry, 3)
+
+	r.restore(recovery.Done)
+	r.refuses(replay.Options{}, "those of 1 message")
+}
+
+// Not even one that makes calls, and has live traffic.
+func TestANewConsumerIsFilledWithoutAnOverride(t *testing.T) {
+	r := newRig(t, "postgres", uncounted)
+	mail := r.node("mail")
+	mail.handle = func(app *service.App) {
+		service.Handle(app, r.topic, func(context.Context, string) error { return nil }, service.Options{})
+	}
+	mail.start()
+	r.orders.start()
+	history := r.place(3)
+
+	r.calling()
+	r.stock.start()
+	release := r.blocks(func(order string) bool { return order == "order-00004" })
+	live := r.place(1)
+	r.lists(nil, 1, "3 messages sent before its first registration")
+
+	r.config.Since = time.Now().Add(-time.Hour)
+	r.replays(replay.Options{}, 3)
+	release()
+	r.ranOnce(history, live)
+}
+
+func TestOutstandingEndsWhenAllAreHandledOrRetrying(t *testing.T) {
+	r := newRig(t, "postgres", uncounted).start()
+	lost := r.process(3)
+	r.lose(lost...)
+	r.stock.stop()
+
+	var system ops.System
+	for _, n := range []*node{r.orders, r.stock} {
+		system.Databases = append(system.Databases, ops.Database{Name: n.name, Inbox: n.Inbox(), Outbox: n.Outbox()})
+	}
+	done, err := system.Replay(t.Context(), ops.Selection{Database: "stock"}, ops.ReplayConfig{Note: note})
+	testkit.Must(t, err)
+	outstanding := func() int64 {
+		n, err := system.Outstanding(t.Context(), done)
+		testkit.Must(t, err)
+		return n
+	}
+	if n := outstanding(); n != 3 || done.Consumers[0].Stopped == "" {
+		t.Fatalf("%d are outstanding: %+v", n, done)
+	}
+
+	r.setFail(func(_ context.Context, order string) error { return map[string]error{lost[1]: errors.New("later")}[order] })
+	r.place(1) // it is not part of the replay
+	r.stock.start()
+	testkit.Until(t, "none is outstanding", func() bool { return outstanding() == 0 })
+
+	r.awaitClaims(3)
+	newest, err := system.Reconcile(t.Context(), ops.Selection{Newest: 3}, nil)
+	if want := (ops.Tally{Sent: 3, Processed: 2, Retrying: 1}); err != nil || newest.Total() != want {
+		t.Errorf("the newest are %+v, want %+v: %v", newest.Total(), want, err)
+	}
+}
