@@ -23,6 +23,7 @@ func (a *app) statusCommand() *cobra.Command {
 retried after a failure, and how many are dead letters, in the dead letter queue and
 in the table. Below, it says what is wrong, since when, and what to do next. It also
 shows messages that wait in an outbox or for their turn, and uncertain calls.
+With KeepSent, it reconciles the latest messages of each producer.
 
 WAITING needs the URL of RabbitMQ or ActiveMQ, and RETRYING that of RabbitMQ: give
 --broker, or set SEKALI_BROKER_URL. What is not known is shown as "?". A failing
@@ -93,6 +94,14 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 	}
 	for _, w := range h.Order {
 		a.orderStatus(w)
+	}
+	for _, r := range h.Recovering {
+		a.out.Object(r, func() { a.out.Wrap("Recovery of ", report.Printable(r.String())) })
+	}
+	for _, c := range h.Missing {
+		a.out.Object(map[string]ops.Compared{"missing_at": c}, func() {
+			a.out.Wrap("Missing at "+report.Printable(c.Consumer)+": ", "at least "+plural(c.Missing, "sent message")+": sekali reconcile")
+		})
 	}
 
 	a.problems(h.Problems())

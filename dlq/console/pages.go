@@ -14,6 +14,7 @@ var pages = map[string]func(*Handler, context.Context, *http.Request) (view, err
 	"": (*Handler).queues, "kind": (*Handler).kind, "letter": (*Handler).letter, "redrives": (*Handler).redrives, "redrive": (*Handler).redrive,
 	"actions": (*Handler).actions, "key": (*Handler).key,
 	"letters": (*Handler).search, "queue": (*Handler).queue, "outbox": (*Handler).outbox, "calls": (*Handler).calls,
+	"missing": (*Handler).reconcile,
 }
 
 const (

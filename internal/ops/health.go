@@ -18,7 +18,12 @@ type Health struct {
 	Outboxes  []OutboxHealth
 	Uncertain []UncertainCalls
 	Order     []WaitingGroups
-	Unknown   []Unknown
+	// Missing has the consumers that lack some of the latest sent messages, see HealthSample.
+	Missing    []Compared
+	Recovering []Recovering
+	Unknown    []Unknown
+
+	keepsSent bool
 }
 
 // Queue with its consumer and dead letters.
@@ -130,8 +135,12 @@ func (s *System) Health(ctx context.Context) Health {
 		if err := h.readOrder(limited, d); err != nil {
 			h.Unknown = append(h.Unknown, d.unknown("ordering", err))
 		}
+		if err := h.readRestore(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.unknown("the record of restores in", err))
+		}
 		cancel()
 	}
+	h.readMissing(ctx, s)
 
 	return h
 }

@@ -28,6 +28,7 @@ const (
 	InOutbox    Area = "outbox"
 	InCalls     Area = "calls"
 	InOrder     Area = "order"
+	InSent      Area = "missing"
 	Unreachable Area = "unreachable"
 )
 
@@ -55,6 +56,12 @@ func (h Health) Problems() []Problem {
 	}
 	for _, w := range h.Order {
 		p.addOrder(w)
+	}
+	for _, r := range h.Recovering {
+		p.addf(InSent, "%s", r)
+	}
+	for _, c := range h.Missing {
+		p.addf(InSent, "%s lacks at least %s", c.Consumer, Plural(c.Missing, "sent message"))
 	}
 
 	return p

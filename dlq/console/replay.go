@@ -1,0 +1,114 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+const (
+	// reconciled limits the messages of each producer that a page compares, because a person waits.
+	reconciled   = 50_000
+	shownMissing = 100
+)
+
+type replayPage struct {
+	ops.Reconciliation
+
+	Missing    []ops.Missing
+	Since      string // as it was typed
+	Began      string // the consumer of a replay that was just begun
+	Reconciled int
+	Unusable   string // why nothing can be compared
+}
+
+// periodOf returns the selection with the beginning that a form names.
+func periodOf(r *http.Request) (sel ops.Selection, err error) {
+	if text := strings.TrimSpace(r.FormValue("since")); text != "" {
+		if sel.Since, err = ops.ParseTime(text, time.Now(), time.UTC); err != nil {
+			return sel, fmt.Errorf("read the beginning of the period: %w", err)
+		}
+	}
+
+	return sel, nil
+}
+
+// reconcile answers: what was sent, and has not arrived?
+func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) {
+	sel, err := periodOf(r)
+	if err != nil {
+		return view{Name: "error", Status: http.StatusBadRequest, Title: "Since when?", Data: err.Error()}, nil //nolint:nilerr // the page shows it
+	}
+	sel.Newest = reconciled
+
+	p := replayPage{Since: r.FormValue("since"), Began: r.FormValue("began"), Reconciled: reconciled}
+	if err = h.checkPaired(); err == nil {
+		p.Reconciliation, err = h.system.Reconcile(ctx, sel, func(m ops.Missing) error {
+			if len(p.Missing) < shownMissing {
+				p.Missing = append(p.Missing, m)
+			}
+			return nil
+		})
+	}
+	if errors.Is(err, ops.ErrNotKept) || errors.Is(err, errUnpaired) {
+		p.Unusable, err = err.Error(), nil
+	}
+
+	return view{Name: "replay", Title: "Missing messages", Data: p}, err
+}
+
+var errUnpaired = errors.New("this console does not know which outbox belongs to which inbox: use sekali console")
+
+func (h *Handler) checkPaired() error {
+	if slices.ContainsFunc(h.system.Databases, func(d ops.Database) bool { return d.Outbox != nil && d.Inbox == nil }) {
+		return errUnpaired
+	}
+
+	return nil
+}
+
+// replay answers when the checks have passed. The replay continues after the request.
+func (h *Handler) replay(r *http.Request, note dlq.Note) (string, error) {
+	sel, err := periodOf(r)
+	sel.Database, sel.Consumer = r.PostFormValue("database"), r.PostFormValue("consumer")
+	switch {
+	case err != nil:
+		return "", err
+	case note.Why == "":
+		return "", dlq.ErrNoNote
+	case sel.Consumer == "":
+		return "", errors.New("choose a consumer")
+	}
+
+	checked := make(chan error, 2)
+	c := ops.ReplayConfig{Note: note, Intact: r.PostFormValue("intact") != ""}
+	c.Confirm = func(ops.Replayed) error {
+		checked <- nil
+		return nil
+	}
+
+	err = h.start(func() {
+		_, err := h.system.Replay(h.ctx, sel, c)
+		if checked <- err; err != nil && !errors.Is(err, ops.ErrRefused) {
+			h.config.Logger.Warn("a replay of the web console has stopped: start it again", "consumer", sel.Consumer, "err", err)
+		}
+	})
+	if err != nil {
+		return "", err
+	}
+
+	select {
+	case err := <-checked:
+		return "missing?" + url.Values{"since": {r.PostFormValue("since")}, "began": {sel.Consumer}}.Encode(), err
+	case <-r.Context().Done():
+		return "", r.Context().Err()
+	}
+}
