@@ -66,3 +66,15 @@ func TestAMillionSentMessagesArePagedErasedAndExpired(t *testing.T) {
 		})
 	}
 }
+
+func TestReadyNamesTheMissingTableOfSentMessages(t *testing.T) {
+	t.Parallel()
+	k := newKeeping(t, "sqlite")
+	k.write(k.writer(time.Hour), "c", "marked", nil)
+	testkit.Exec(t, k.db, "DROP TABLE sekali_sent")
+
+	k.outbox = k.writer(0)
+	k.relay(k)
+	k.eventually("the relay is not ready", func() bool { return k.outbox.Ready() != nil })
+	wantError(t, k.outbox.Ready(), "sekali migrate replay --apply")
+}
