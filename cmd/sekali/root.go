@@ -23,6 +23,7 @@ const rootLong = `Begin here:
   sekali explain KEY      everything that is known about one message
   sekali calls list       calls to other services that need a decision
   sekali actions          what operators did, when and why
+  sekali recover          after a restore from a backup, or the loss of a broker
 
 Services keep running, whatever you do. Every change needs a reason: --why.
 
@@ -48,7 +49,7 @@ Exit codes
 
 func (a *app) root() *cobra.Command {
 	root := group("sekali", "Look at claims and dead letters, and send dead letters back", rootLong, "  sekali status --inbox stock=postgres://db/shop --amqp amqp://rabbit/",
-		a.statusCommand(), a.consoleCommand(), a.dlqCommand(), a.explainCommand(), a.eraseCommand(), a.reconcileCommand(), a.replayCommand(), a.actionsCommand(), a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.migrateAll())
+		a.statusCommand(), a.consoleCommand(), a.dlqCommand(), a.explainCommand(), a.eraseCommand(), a.reconcileCommand(), a.replayCommand(), a.actionsCommand(), a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.recoverCommand(), a.migrateAll())
 	root.Version = version()
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.PersistentPreRunE = a.begin

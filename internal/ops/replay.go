@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -35,6 +36,8 @@ type ReplayConfig struct {
 	Confirm func(plan Replayed) error
 	// Progress is called after each batch, and while the replay waits. It may be nil.
 	Progress func(ReplayProgress)
+
+	assumed *recovery.Restore // in place of the recorded one, for the dry run of a recovery
 }
 
 // ReplayProgress is the state of a running replay.
@@ -117,6 +120,9 @@ func (s *System) Replay(ctx context.Context, sel Selection, c ReplayConfig) (Rep
 func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err error) {
 	var refusals []string
 	for _, c := range sc.comparisons {
+		if config.assumed != nil {
+			c.site.restore = *config.assumed
+		}
 		one := &replay{comparison: c, config: config}
 		if err := c.run(ctx, one.consider); err != nil {
 			if ctx.Err() != nil {
@@ -158,7 +164,7 @@ func (s *System) Outstanding(ctx context.Context, r Replayed) (n int64, err erro
 			continue
 		}
 
-		own, err := one.outstanding(ctx)
+		own, err := one.outstanding(ctx, (*replay).taken)
 		if n += own; err != nil {
 			return n, fmt.Errorf("look up the replay to %q: %w", one.Consumer, one.site.explain(err))
 		}
@@ -168,10 +174,10 @@ func (s *System) Outstanding(ctx context.Context, r Replayed) (n int64, err erro
 }
 
 // outstanding moves rest on, so that the next call need not look at the same messages.
-func (r *replay) outstanding(ctx context.Context) (n int64, err error) {
+func (r *replay) outstanding(ctx context.Context, over func(*replay, *sent) bool) (n int64, err error) {
 	err = r.walk(ctx, r.rest.clone(), r.needsBodies(), func(page []*sent) error {
 		for _, m := range page {
-			if r.sends(m) && !r.taken(m) {
+			if r.sends(m) && !over(r, m) {
 				n++
 			} else if n == 0 {
 				r.rest[m.from] = m.ID

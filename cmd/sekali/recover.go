@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+const recoverLong = `Takes services with KeepSent through a disaster, and says when to do what. Give the
+databases of all services with --inbox, and the broker's URL if it has one.
+
+After a restore from a backup, name the inbox, or all that were restored. Run it before
+their services start. Its steps:
+  check     refuses what cannot be recovered; --dry-run ends here
+  hold      records the restore: no handler runs, and no timer fires
+  drain     waits until ordered consumers have what the service had sent
+  counters  advances its counters past their numbers
+  start     waits until you have started the service
+  replay    sends it what it lacks, while newer messages are deferred
+  resume    lets all messages and timers run
+  catch-up  waits for the deferred messages
+  gaps      asks before it releases groups whose messages exist nowhere
+  verify    reconciles, and lists uncertain calls and dead letters
+
+With --lost-broker, it waits until the services have declared their queues again, and
+replays to all consumers. If a database was restored, too, recover that first.
+
+Interrupt it at any time, and run it again to continue. A restore is known by its time:
+without --at, it never records a second one, and continues only a recovery of the last
+hour. For a later restore, give a later --at.
+
+It exits with status 3 if a wait has timed out, or something is left for you.`
+
+func (a *app) recoverCommand() *cobra.Command {
+	config, at := ops.RecoverConfig{Wait: ops.DefaultRecoverWait}, ""
+	c := &cobra.Command{
+		Use:   "recover [INBOX...] --why TEXT",
+		Short: "Guide through a restore from a backup, or the loss of a broker",
+		Long:  recoverLong,
+		Example: `  sekali recover stock --why "restored last night's backup"
+  sekali recover --lost-broker --why "the queues were deleted"`,
+		Args: atLeast(),
+	}
+
+	fs := c.Flags()
+	fs.BoolVar(&config.LostBroker, "lost-broker", false, "the broker has lost messages, and no database was restored")
+	fs.StringVar(&at, "at", "", "the `time` at which the lost database stopped, or a later one; defaults to now")
+	fs.BoolVar(&config.DryRun, "dry-run", false, "only check and count")
+	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, or were handled without KeepSent")
+	fs.Var((*duration)(&config.Wait), "wait", "how long each step may wait")
+	fs.StringArrayVar(&config.Skip, "skip", nil, "do not wait in this `step`; can be repeated")
+	fs.BoolVar(&config.Abandon, "abandon", false, "give the recovery up, and let the services work")
+
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		if config.Restored = args; at != "" {
+			if config.At, err = fixedTime(at); err != nil {
+				return err
+			}
+		}
+		if !config.DryRun {
+			if config.Note, err = a.note(); err != nil {
+				return err
+			}
+		}
+
+		switch err := config.Check(); {
+		case a.flags.in != "":
+			return usagef("a recovery needs all inboxes: leave out --in, and name the restored one as an argument")
+		case len(args) == 0 && !config.LostBroker:
+			return usagef("INBOX is missing: name the one that was restored, or give --lost-broker")
+		case config.Wait <= 0:
+			return usagef("--wait must be positive")
+		case err != nil:
+			return usagef("%s", err)
+		}
+
+		return a.guide(c.Context(), config)
+	}
+
+	return c
+}
+
+// fixedTime refuses a time that would mean another restore each time the command is run.
+func fixedTime(text string) (time.Time, error) {
+	now := time.Now()
+	at, err := ops.ParseTime(text, now, nil)
+	if err != nil {
+		return at, usagef("--at: %s", err)
+	}
+	if later, _ := ops.ParseTime(text, now.Add(time.Hour), nil); !later.Equal(at) {
+		return at, usagef("--at %q would be another restore in each run: write it as %s", text, at.UTC().Add(time.Second).Format(time.RFC3339))
+	}
+
+	return at, nil
+}
+
+func (a *app) guide(ctx context.Context, c ops.RecoverConfig) error {
+	system, _, err := a.wholeSystem(ctx)
+	if err != nil {
+		return err
+	}
+
+	c.Report = a.printStep
+	c.Confirm = func(question string) error { return a.confirm(ctx, question) }
+	c.Release = func(question string) bool { return a.confirm(ctx, question) == nil }
+
+	switch err := system.Recover(ctx, c); {
+	case errors.Is(err, ops.ErrUnfinished):
+		return leftf("%w", err)
+	case err == nil && c.DryRun:
+		a.out.Linef("This was a dry run: nothing was changed.")
+		return nil
+	default:
+		return err
+	}
+}
+
+func (a *app) printStep(s ops.RecoverStep) {
+	s.Text = a.secrets.Hide(s.Text)
+	a.out.Object(s, func() {
+		text := report.Printable(s.Text)
+		if s.Kind != ops.Result {
+			text = string(s.Kind) + ": " + text
+		}
+		a.out.Wrap(s.Name+strings.Repeat(" ", 10-len(s.Name)), text)
+	})
+}

@@ -1,0 +1,81 @@
+//go:build long
+
+package drilltest
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/examples/brokers/servers"
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
+
+// server is a broker that no other test uses.
+type server struct {
+	url string
+	// reachable by the CLI.
+	reachable bool
+	// retrying counts the messages in the retry queues of an hour. It is nil if retries wait in the outbox.
+	retrying func() int
+	// lose destroys all queues, and returns the broker that is left or takes its place.
+	lose func() server
+}
+
+func onRabbitMQ(t *testing.T) server {
+	s := server{url: testkit.NewVirtualHost(t), reachable: true}
+	ch := testkit.Channel(t, s.url)
+
+	s.retrying = func() (n int) {
+		for _, queue := range queuesOf(t, s.url) {
+			if strings.HasSuffix(queue, ".retry.1h") {
+				n += testkit.Depth(t, ch, queue)
+			}
+		}
+		return n
+	}
+	s.lose = func() server {
+		for _, queue := range queuesOf(t, s.url) {
+			_, err := ch.QueueDelete(queue, false, false, false)
+			testkit.Must(t, err)
+		}
+		return s
+	}
+
+	return s
+}
+
+func queuesOf(t *testing.T, vhost string) (names []string) {
+	u, err := url.Parse(vhost)
+	testkit.Must(t, err)
+	res, err := http.Get(strings.TrimSuffix(testkit.RabbitMQManagement(t), "/") + "/api/queues" + u.Path + "?columns=name")
+	testkit.Must(t, err)
+	defer res.Body.Close()
+
+	var queues []struct {
+		Name string `json:"name"`
+	}
+	testkit.Must(t, json.NewDecoder(res.Body).Decode(&queues))
+	for _, q := range queues {
+		names = append(names, q.Name)
+	}
+
+	return names
+}
+
+func onActiveMQ(t *testing.T) server {
+	private := testkit.Start(t, "activemq")
+
+	return server{url: private.URL(), reachable: true, lose: func() server { private.Kill(); return onActiveMQ(t) }}
+}
+
+// onNATS is a Watermill Pub/Sub, to which the CLI has no connection.
+func onNATS(t *testing.T) server {
+	n, err := servers.StartNATS(t.TempDir())
+	testkit.Must(t, err)
+	t.Cleanup(n.Stop)
+
+	return server{url: n.Address(), lose: func() server { n.Stop(); return onNATS(t) }}
+}
