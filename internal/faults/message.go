@@ -142,8 +142,8 @@ func asReceived(msg any, metadata map[string]string) inbound.Received {
 	received := inbound.Received{Metadata: inbound.From(ctx).Metadata}
 	if m := envelope(msg); m != nil {
 		received.UUID, received.Body = m.MessageID(), m.Body()
-	} else {
-		received.Body, _ = json.Marshal(msg) // without a body, FindBy says what it lacks
+	} else if body, err := json.Marshal(msg); err == nil {
+		received.Body = body
 	}
 
 	return received

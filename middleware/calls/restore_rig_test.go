@@ -157,7 +157,7 @@ var restoredTables = []string{"sekali_calls", "processed_messages", "sekali_outb
 func (r *restoreRig) backUp() (backup int) {
 	r.backups++
 	for _, table := range restoredTables {
-		testkit.Exec(r, r.db, fmt.Sprintf("CREATE TABLE %s_%d AS SELECT * FROM %[1]s", table, r.backups))
+		testkit.Exec(r, r.db, fmt.Sprintf("CREATE TABLE %s_%d AS SELECT * FROM %[1]s", table, r.backups)) //nolint:unqueryvet // a backup
 	}
 	return r.backups
 }
@@ -166,7 +166,7 @@ func (r *restoreRig) backUp() (backup int) {
 func (r *restoreRig) setBack(backup int) {
 	for _, table := range restoredTables {
 		testkit.Exec(r, r.db, "DELETE FROM "+table)
-		testkit.Exec(r, r.db, fmt.Sprintf("INSERT INTO %s SELECT * FROM %[1]s_%d", table, backup))
+		testkit.Exec(r, r.db, fmt.Sprintf("INSERT INTO %s SELECT * FROM %[1]s_%d", table, backup)) //nolint:unqueryvet // a backup
 	}
 }
 
