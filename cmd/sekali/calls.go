@@ -224,16 +224,19 @@ func (a *app) describeCalls(ctx context.Context, all ...calls.Call) (described [
 	return described
 }
 
-// redriveSystem is lettersSystem with the call ledgers. A redrive also works without permission to read them.
+// redriveSystem is lettersSystem with the call ledgers and ordering. A redrive also works without permission to read them.
 func (a *app) redriveSystem(ctx context.Context, l *openLetters, b *broker) *ops.System {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
 
 	s := a.lettersSystem(l, b)
 	for _, o := range l.inboxes {
+		d := ops.Database{Name: o.name, Explain: o.source.Explain}
 		if ledger, err := calls.Open(ctx, o.db); err == nil {
-			s.Databases = append(s.Databases, ops.Database{Name: o.name, Calls: ledger, Explain: o.source.Explain})
+			d.Calls = ledger
 		}
+		d.Order, _ = o.ordering(ctx)
+		s.Databases = append(s.Databases, d)
 	}
 	return s
 }

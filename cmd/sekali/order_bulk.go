@@ -17,14 +17,14 @@ func (a *app) orderRelease() *cobra.Command {
 	sel := ops.GroupSelection{MinAge: ops.DefaultGapAge}
 	c := &cobra.Command{
 		Use:   "release CONSUMER --why TEXT",
-		Short: "Give up the missing numbers of all waiting groups of a consumer",
-		Long: `Lets each waiting group continue with its held messages, and passes the numbers of
-discarded letters. It cannot be undone: a message that comes after all becomes a dead
-letter. For a group with several gaps, it waits while the consumer catches up.
+		Short: "Give up the missing numbers of all groups of a consumer",
+		Long: `Lets each waiting group continue with its held messages, and passes the numbers
+of discarded letters. It cannot be undone: a message that comes after all
+becomes a dead letter. With several gaps, it waits for the consumer to catch up.
 
-It passes no number whose message is an open dead letter, is in the outbox of a given
-database, or is kept for a replay. Those groups are listed with what to do. Name the
-databases of the producers, and the broker, so that it can look there.
+It never passes a number whose message is an open dead letter, is in the outbox
+of a given database, or is kept for a replay. It lists those groups, with what
+to do. Name the producers' databases and the broker, so that it can look there.
 
 With --stopped, it resumes each stopped group at the first of its dead letters.
 Redrive these afterwards: they are applied once, and in order.
@@ -133,17 +133,18 @@ func (a *app) orderAdvance() *cobra.Command {
 	var streams, consumers []string
 	c := &cobra.Command{
 		Use:   "advance PRODUCER --why TEXT",
-		Short: "Raise the counters of a restored producer to those of its consumers",
-		Long: `A restored producer would give numbers again that its consumers have used. This raises
-each of its counters to the highest number that is applied, skipped, held, delayed or
-a dead letter in any given database. It lowers none, and can be repeated.
+		Short: "Raise the counters of a restored producer",
+		Long: `A restored producer would give numbers again that its consumers have used. This
+raises each of its counters to the highest number that is applied, skipped,
+held, delayed or a dead letter in any given database. It never lowers one, and
+can be repeated. It needs no KeepSent.
 
-PRODUCER is the name of its database, as in sekali status. Give the databases of all
-consumers, too. Run it while the producer is stopped, after the queues have drained.
-It needs no KeepSent.
+PRODUCER is the name of its database, as given to --inbox. Give the databases
+of all consumers, too. Run it while the producer is stopped, after the queues
+have drained.
 
-It exits with status 3 if it has left out groups that may be the producer's, or if
-their queues still have messages, and with 1 if a database is unreachable.`,
+It exits with status 3 if it has left out groups that may be the producer's, or
+if their queues still have messages, and with 1 if a database is unreachable.`,
 		Example: `  sekali order advance shop --dry-run
   sekali order advance shop --stream orders --why "restored from the backup of 03:00"`,
 		Args: exactly("PRODUCER"),

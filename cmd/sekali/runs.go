@@ -67,9 +67,12 @@ func (a *app) dryRun(p ops.Preflight) error {
 		Faults      []string `json:"faults,omitempty"`
 		Warnings    []string `json:"warnings,omitempty"`
 		Uncollected int64    `json:"uncollected,omitempty"`
-	}{plan, true, faults, warnings, p.Uncollected}, func() {
+		FailAgain   int64    `json:"fail_again,omitempty"`
+	}{plan, true, faults, warnings, p.Uncollected, p.FailAgain}, func() {
 		a.out.Linef("Dry run: nothing is changed.")
+		plan.Sent = p.Helps()
 		a.totals(append(totals(plan.Counts, "would be sent", ""),
+			total{p.FailAgain, "would fail again", "see the warning below"},
 			total{p.Uncollected, "would be collected first, and sent if they are new", ""}))
 		if len(targets) > 0 {
 			a.out.Linef("")

@@ -62,10 +62,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		if err != nil {
 			return l.explain(err)
 		}
-		s := a.lettersSystem(l, nil)
-		if letter.State == dlq.Discarded {
-			s, _ = a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
-		}
+		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
 		a.show(letter, judged[0], events, s.Next(c.Context(), letter, judged[0]))
 		return nil
 	}

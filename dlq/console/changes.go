@@ -21,7 +21,8 @@ var changes = map[string]func(*Handler, *http.Request, dlq.Note) (next string, e
 	"send": (*Handler).send, "resume": (*Handler).resume, "cancel": (*Handler).cancelRun,
 	"consumer": (*Handler).changeConsumer, "set": (*Handler).setState, "edit": (*Handler).edit, "collect": (*Handler).collect,
 	"refused": (*Handler).changeRefused, "resolve": (*Handler).resolve, "release": (*Handler).releaseGroup,
-	"replay": (*Handler).replay,
+	"replay":      (*Handler).replay,
+	"release-all": (*Handler).releaseGroups,
 }
 
 // change makes a change if the request is authorized and says why.

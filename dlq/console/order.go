@@ -1,11 +1,14 @@
 package console
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
@@ -39,4 +42,33 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 	}
 
 	return "./", store.Start(r.Context(), gap.Consumer, group, number, note)
+}
+
+// releasePatience is short, because a person waits.
+const releasePatience = 3 * time.Second
+
+// releaseGroups releases the waiting groups of a consumer. If some stay, its error says why.
+func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, err error) {
+	sel := ops.GroupSelection{
+		Database: r.PostFormValue("database"), Consumer: r.PostFormValue("consumer"), MinAge: ops.DefaultGapAge,
+		Anyway: r.PostFormValue("anyway") != "", Stopped: r.PostFormValue("stopped") != "", Patience: releasePatience,
+	}
+	if sel.Consumer == "" {
+		return "", errors.New("the form names no consumer")
+	}
+
+	done, err := h.system.ReleaseGroups(r.Context(), sel, false, note)
+	moved, left := done.Total()
+	if err != nil || left == 0 {
+		return "./", err
+	}
+
+	var reasons []string
+	for _, c := range done.Consumers {
+		for _, l := range c.Left {
+			reasons = append(reasons, l.String())
+		}
+	}
+
+	return "", fmt.Errorf("released %s. Left: %s", plural(int(moved), "group"), strings.Join(reasons, ". "))
 }

@@ -53,7 +53,7 @@ func Parse(text string) (n int64, ok bool) {
 // Counter has the keys of a group in Table.
 type Counter struct {
 	Key string
-	// Floor is set if consumers store the group as a hash, from which nobody can compute Key. If that row exists, the
+	// Floor is set if consumers store the group as a hash, from which no one can compute Key. If that row exists, the
 	// counter continues above it.
 	Floor string
 }

@@ -60,6 +60,10 @@ func (s *System) Next(ctx context.Context, l *dlq.Letter, j dlq.Judgement) strin
 	}
 	switch j.Verdict {
 	case dlq.New:
+		doomed, _ := s.doomed(ctx, dlq.Filter{IDs: []int64{l.ID}})
+		for why := range doomed {
+			return "a redrive would fail again, because " + why
+		}
 		if strings.Contains(l.Error, calls.ErrUncertain.Error()) {
 			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %d --why ...", l.ID)
 		}

@@ -103,7 +103,11 @@ func (s *System) AdvanceCounters(
 
 	at := slices.IndexFunc(s.Databases, func(d Database) bool { return d.Name == producer && recovery.Of(d.Outbox) != nil })
 	if at < 0 {
-		return a.report, fmt.Errorf("database %q is unreachable, or has no outbox: check its name with sekali status", producer)
+		var names []string
+		for _, d := range s.Databases {
+			names = append(names, d.Name)
+		}
+		return a.report, fmt.Errorf("database %q is unreachable, or has no outbox: check its name among %q", producer, names)
 	}
 	d, link := s.Databases[at], recovery.Of(s.Databases[at].Outbox)
 	if a.box, a.failed = numbering.OpenOutbox(ctx, link.Pool); a.failed != nil {

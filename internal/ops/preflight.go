@@ -23,6 +23,8 @@ type Preflight struct {
 	Incomplete bool
 	// Uncollected letters that are collected first. They are not in the Plan, because they have no verdict yet.
 	Uncollected int64
+	// FailAgain counts those of Plan.Sent that an ordered consumer would refuse. A warning says why.
+	FailAgain int64
 }
 
 // Target is a queue that letters are sent to.
@@ -81,6 +83,9 @@ func (s *System) preflight(ctx context.Context, c dlq.RedriveConfig, collected [
 		return p, err
 	}
 	p.warnUncollected(c.Ramp)
+	if err := s.warnDoomed(ctx, &p, c); err != nil {
+		return p, err
+	}
 
 	if !c.AsNew { // a new key makes a new call
 		undecided, err := s.undecided(ctx, c.Filter)

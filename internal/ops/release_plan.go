@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/numbering"
 )
 
-const isStopped = "it is stopped: see its first dead letter, and release with --stopped"
+const isStopped = "it is stopped: see its first dead letter, and use sekali order release --stopped"
 
 // waitingGroup is what is known of a group that holds messages, is stopped, or waits for a discarded letter.
 type waitingGroup struct {
@@ -28,6 +28,7 @@ type waitingGroup struct {
 type heldNumber struct {
 	number, counter int64
 	digest          string
+	elsewhere       bool // its producer is none of the given databases
 	age             time.Duration
 }
 
@@ -119,7 +120,7 @@ func (r *release) obstacle(g *waitingGroup, gap span, behind []heldNumber) obsta
 	case unexplained >= gap.to: // an operator has given them all up
 		return obstacle{}
 	case g.Idle < r.sel.MinAge || !slices.ContainsFunc(behind, old):
-		return obstacle{number: unexplained, text: "the gap is young, and may close by itself: wait, or lower --older-than"}
+		return obstacle{number: unexplained, text: "the gap is young, and may close by itself: wait, or use sekali order release --older-than"}
 	case r.broker.dead > 0:
 		return obstacle{number: unexplained, text: "a message " + r.broker.collectFirst()}
 	case r.sel.Anyway:
@@ -133,7 +134,9 @@ func (r *release) obstacle(g *waitingGroup, gap span, behind []heldNumber) obsta
 	case g.Failed && unexplained == g.Next:
 		doubt = "it has failed, and may wait for a retry or be an uncollected dead letter"
 	case len(r.unknown) > 0:
-		doubt = "it may be where nobody has looked: " + r.unknown[0].Error()
+		doubt = "it may be in a part that was not read: " + r.unknown[0].Error()
+	case behind[0].elsewhere:
+		doubt = "it may be unsent or kept at its producer, whose database is not given"
 	case reordered(behind):
 		doubt = "a held message has come again with a later number, so one between them may be the missing one, and would run too late"
 	case r.broker.doubt() != "":

@@ -8,8 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/ThreeDotsLabs/watermill/message"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/numbering"
@@ -24,8 +23,11 @@ func (r *release) survey(ctx context.Context) error {
 	r.waiting = make(map[string]*waitingGroup)
 	err := r.groups.EachHeld(ctx, r.Name, func(h numbering.Held) error {
 		held := heldNumber{number: h.Number, digest: h.Digest, age: h.Age}
-		if numbering.Counted(r.Number) {
-			held.counter = numbering.Hash(numbering.NameOf(h.Header))
+		if name := numbering.NameOf(h.Header); name != "" && numbering.Counted(r.Number) {
+			held.counter, held.elsewhere = numbering.Hash(name), !slices.ContainsFunc(r.Databases, func(d Database) bool {
+				link := recovery.Of(d.Outbox)
+				return link != nil && strings.HasSuffix(name, numbering.Name("", link.Database))
+			})
 		}
 		g := r.group(h.Group)
 		g.held = append(g.held, held)
@@ -38,7 +40,7 @@ func (r *release) survey(ctx context.Context) error {
 	if err := r.readPositions(ctx); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context) error{r.readOutboxes, r.readBroker, r.readLetters, r.readSent} {
+	for _, step := range []func(context.Context) error{r.readOutboxes, r.readSent, r.readBroker, r.readLetters} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -106,30 +108,19 @@ func (r *release) holds() bool {
 }
 
 // missed returns the group that lacks a message of an outbox, or nil.
-func (r *release) missed(topic string, msg *message.Message) (*waitingGroup, int64) {
-	p, ok := r.Place(outgoing{msg})
+func (r *release) missed(topic string, m inbox.Message) (*waitingGroup, int64) {
+	p, ok := r.Place(m)
 	g := r.waiting[p.Group]
 	if !ok || g == nil || !g.lacks(p.Number) || differ(p.Counter, g.counter()) {
 		return nil, 0
 	}
 
-	sameCounter, forAQueue := p.Counter != 0 && p.Counter == g.counter(), msg.Metadata[wire.HeaderQueue] != ""
+	sameCounter, forAQueue := p.Counter != 0 && p.Counter == g.counter(), numbering.Headers(m)(wire.HeaderQueue) != ""
 	if !sameCounter && !forAQueue && len(r.topics) > 0 && !slices.Contains(r.topics, topic) {
 		return nil, 0
 	}
 
 	return g, p.Number
-}
-
-// outgoing shows a message of an outbox to key rules.
-type outgoing struct{ msg *message.Message }
-
-func (o outgoing) MessageID() string { return o.msg.UUID }
-func (o outgoing) Body() []byte      { return o.msg.Payload }
-
-func (o outgoing) Header(name string) (any, bool) {
-	text, ok := o.msg.Metadata[name]
-	return text, ok
 }
 
 func (r *release) readOutboxes(ctx context.Context) error {
@@ -143,7 +134,7 @@ func (r *release) readOutboxes(ctx context.Context) error {
 			if u.Aside {
 				text = "the outbox of %s has set it aside: retry or discard it, see sekali outbox list"
 			}
-			if g, n := r.missed(u.Topic, u.Message); g != nil {
+			if g, n := r.missed(u.Topic, sentView{sent: &sent{Sent: recovery.Sent{Message: u.Message}}}); g != nil {
 				g.block(obstacle{number: n, text: fmt.Sprintf(text, d.Name)})
 			}
 			return nil
@@ -212,53 +203,40 @@ func (r *release) readSent(ctx context.Context) error {
 		return nil
 	}
 
-	for _, d := range r.Databases {
-		err := d.eachSentPage(ctx, recovery.SentFilter{Topics: r.topics, Bodies: r.needsBodies()}, func(page []recovery.Sent) (bool, error) {
-			page = slices.DeleteFunc(slices.Clone(page), func(sent recovery.Sent) bool {
-				g, n := r.missed(sent.Topic, sent.Message)
-				return g == nil || g.discarded[n]
-			})
-			page, err := r.unaccounted(ctx, page)
-			for _, sent := range page {
-				g, n := r.missed(sent.Topic, sent.Message)
-				if sent.At.Before(r.row.Horizon) {
-					g.block(obstacle{n, "it is kept, and was sent before the consumer's horizon: to get it, see sekali replay --since", true})
-				} else {
-					g.block(obstacle{number: n, text: "it is kept by " + d.Name + ": replay first, see sekali reconcile"})
-				}
-			}
-			return true, err
-		})
-		if err != nil {
-			r.unknown = append(r.unknown, d.unknown("sent messages", err))
-		}
+	sc, err := r.scope(ctx, Selection{Database: r.db.Name, Consumer: r.row.Name})
+	if err == nil {
+		r.unknown = append(r.unknown, sc.unknown...)
+		err = r.compare(ctx, sc.comparisons[0])
+	}
+
+	if unknown, ok := errors.AsType[Unknown](err); ok {
+		r.unknown = append(r.unknown, unknown)
+	} else if err != nil && !errors.Is(err, ErrNotKept) {
+		r.unknown = append(r.unknown, r.db.unknown("database", err))
 	}
 
 	return nil
 }
 
-func (r *release) needsBodies() bool {
-	return !r.ByHeaders() || !strings.HasPrefix(r.row.KeyRule, "header:event_id")
-}
-
-// unaccounted drops the messages that have a claim.
-func (r *release) unaccounted(ctx context.Context, page []recovery.Sent) (rest []recovery.Sent, err error) {
-	rule, err := inbox.ParseKey(r.row.KeyRule)
-	if err != nil || len(page) == 0 {
-		return page, nil //nolint:nilerr // only the consumer knows its keys
+func (r *release) compare(ctx context.Context, c *comparison) error {
+	if err := c.readClocks(ctx); err != nil {
+		return err
 	}
+	c.sel.Since = time.Unix(1, 0) // also before c.Since, where a replay begins
 
-	claims := make([]inbox.Claim, len(page))
-	for i, sent := range page {
-		key, _ := inbox.ReadKey(rule, outgoing{sent.Message})
-		claims[i] = inbox.Claim{Consumer: r.row.Name, Key: cmp.Or(inbox.StoredKey(key.Key), "-")}
-	}
-	records, err := r.db.Inbox.Lookup(ctx, claims...)
-	for i, record := range records {
-		if !record.Found {
-			rest = append(rest, page[i])
+	return c.walk(ctx, c.start(), c.needsBodies(), func(page []*sent) error {
+		for _, m := range page {
+			switch g, n := r.missed(m.Topic, c.view(m)); {
+			case g == nil || g.discarded[n]:
+			case m.fate == held:
+				g.block(obstacle{number: n, text: "it is held by now, perhaps with another number: release again"})
+			case m.fate.accounted():
+			case m.at.Before(c.Since) || m.fate == purged:
+				g.block(obstacle{n, "it is kept, but older than the consumer's claims: to get it, see sekali replay --since", true})
+			default:
+				g.block(obstacle{number: n, text: "it is kept by " + m.from.name + ": replay first, see sekali reconcile"})
+			}
 		}
-	}
-
-	return rest, err
+		return nil
+	})
 }

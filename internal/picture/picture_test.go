@@ -94,7 +94,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"middleware/order": {
-		"internal/numbering",
+		"internal/numbering", "internal/shell",
 		"internal/txn", "middleware", "middleware/inbox", "middleware/inbox/driver", "internal/backoff", "internal/sqldb",
 		"internal/identity", "internal/letter", "internal/wire", "internal/settle", "dlq",
 	},

@@ -100,7 +100,7 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 		if st.last >= at.Next {
 			changed = append(changed, consumer, skippedKey(group, at.Next), st.last)
 		}
-		stale = append(stale, failedKey(group), formerKey(group))
+		stale = append(stale, at.notes...)
 		actions = append(actions, n.Who, n.Why, st.action, consumer, group, fmt.Sprintf("next number %d -> %d", at.Next, st.last+1))
 	}
 

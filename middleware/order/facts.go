@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/url"
@@ -48,7 +49,7 @@ func skippedKey(group string, first int64) string {
 
 func groupFact(name, group string) string {
 	sum := sha256.Sum256([]byte(group))
-	return fmt.Sprintf("%s%s/%x", factPrefix, name, sum[:16])
+	return factPrefix + name + "/" + hex.EncodeToString(sum[:16])
 }
 
 // selectDone is a subquery for the value of a row. Its arguments are the consumer and the key.

@@ -46,15 +46,18 @@ func (b bulk) Consumers(ctx context.Context) (all []numbering.Consumer, err erro
 	return all, wrap("list ordered consumers", err)
 }
 
-func (s *Store) firstNumber(q *sqldb.Tx, consumer string) (first int64) {
-	q.One([]any{&first}, "SELECT coalesce("+s.selectDone()+", 1)", consumer, firstKey)
-	return first
-}
-
-func (b bulk) Names(ctx context.Context, consumer, after string) ([]string, error) {
-	return list(ctx, b.Store, func(name *string) []any { return []any{name} },
-		"SELECT group_key FROM "+b.groups+" WHERE consumer = ? AND group_key > ? ORDER BY group_key LIMIT ?",
-		consumer, max(after, afterFacts), numbering.Page)
+func (b bulk) Names(ctx context.Context, consumer, after string) (names []string, err error) {
+	err = b.db.Read(ctx, func(q *sqldb.Tx) {
+		if q.Dialect == sqldb.Postgres { // see eachOf
+			q.Exec("SET LOCAL enable_sort = off")
+		}
+		q.Each(func(scan func(...any)) {
+			names = append(names, "")
+			scan(&names[len(names)-1])
+		}, "SELECT group_key FROM "+b.groups+" WHERE consumer = ? AND group_key > ? ORDER BY group_key LIMIT ?",
+			consumer, max(after, afterFacts), numbering.Page)
+	})
+	return names, wrap("list groups", err)
 }
 
 func (b bulk) Positions(ctx context.Context, consumer string, groups []string) (all []numbering.Position, err error) {
@@ -69,55 +72,6 @@ func (b bulk) Positions(ctx context.Context, consumer string, groups []string) (
 		}
 	}
 	return all, nil
-}
-
-// position is a numbering.Position with the rows that it was read from.
-type position struct {
-	numbering.Position
-
-	begun bool
-	was   counter
-}
-
-// positions reads a page of groups. lock ends the statement that reads their own rows.
-func (s *Store) positions(q *sqldb.Tx, consumer string, groups []string, lock string) []position {
-	type row struct {
-		done int64
-		idle time.Duration
-	}
-	rows := make(map[string]row, 2*len(groups))
-	read := func(keys []string, lock string) {
-		q.Each(func(scan func(...any)) {
-			var key string
-			var done, micros int64
-			scan(&key, &done, &micros)
-			rows[key] = row{done, time.Duration(micros) * time.Microsecond}
-		}, "SELECT group_key, done, "+q.Now()+" - "+q.Time("sweep_at")+" FROM "+s.groups+
-			" WHERE consumer = ? AND group_key IN ? ORDER BY group_key"+lock, consumer, keys)
-	}
-
-	facts := make([]string, 0, 3*len(groups))
-	for _, group := range groups {
-		facts = append(facts, counterKey(group), failedKey(group), formerKey(group))
-	}
-	read(groups, lock)
-	read(facts, "")
-	first := s.firstNumber(q, consumer)
-
-	all := make([]position, len(groups))
-	for i, group := range groups {
-		p := position{Position: numbering.Position{Group: group, Next: first, Idle: maxNumber}, was: counter(rows[facts[3*i]].done)}
-		if own, begun := rows[group]; begun {
-			p.begun, p.Next, p.Idle = true, own.done+1, own.idle+followGrace
-		}
-		failed, noted := rows[facts[3*i+1]]
-		p.Failed, p.Stopped, p.Counter = noted && failed.done == p.Next, p.was == stopped, max(int64(p.was), 0)
-		if p.Stopped {
-			p.Counter = rows[facts[3*i+2]].done
-		}
-		all[i] = p
-	}
-	return all
 }
 
 func (b bulk) EachHeld(ctx context.Context, consumer string, visit func(numbering.Held) error) error {
@@ -196,7 +150,7 @@ func (b bulk) Move(ctx context.Context, consumer string, moves []numbering.Move,
 			for i, at := range b.lock(q, consumer, groups) {
 				m, seen := page[i], page[i].From
 				unchanged := at.Next == seen.Next && at.Stopped == seen.Stopped && (seen.Failed || !at.Failed)
-				if unchanged && at.check(m.To-1) == nil {
+				if unchanged && (at.Idle >= 0 || at.Stopped) && at.check(m.To-1) == nil {
 					steps, made = append(steps, step{at.position, m.To - 1, "order-release"}), append(made, m)
 				}
 			}
@@ -209,29 +163,4 @@ func (b bulk) Move(ctx context.Context, consumer string, moves []numbering.Move,
 		done = append(done, made...)
 	}
 	return done, nil
-}
-
-// locked is a position that no handler can move.
-type locked struct {
-	position
-
-	lowest sql.NullInt64 // of its held numbers that are not done
-}
-
-func (s *Store) lock(q *sqldb.Tx, consumer string, groups []string) []locked {
-	positions, lowest := s.positions(q, consumer, groups, " FOR UPDATE"), make(map[string]sql.NullInt64)
-	q.Each(func(scan func(...any)) {
-		var group string
-		var n sql.NullInt64
-		scan(&group, &n)
-		lowest[group] = n
-	}, "SELECT h.group_key, min(h.number) FROM "+s.held+" h LEFT JOIN "+s.groups+
-		" g ON g.consumer = h.consumer AND g.group_key = h.group_key"+
-		" WHERE h.consumer = ? AND h.group_key IN ? AND (g.done IS NULL OR h.number > g.done) GROUP BY h.group_key", consumer, groups)
-
-	all := make([]locked, len(groups))
-	for i, p := range positions {
-		all[i] = locked{p, lowest[p.Group]}
-	}
-	return all
 }

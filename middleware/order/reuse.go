@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
@@ -44,10 +45,19 @@ func (t *turn) stopIfReused(ctx context.Context, refused error) error {
 		return refused
 	}
 
-	return fmt.Errorf("%w: number %d of group %q was used already by another message, so the group is stopped. "+
-		"Probably the producer's database was restored: run sekali order release --stopped, redrive the letters, "+
-		"and run sekali order advance", settle.ErrUnordered, t.n, t.key)
+	return reusedError{refused, fmt.Sprintf("%s: number %d of group %q was used already by another message, so the group is stopped. "+
+		"Probably the producer's database was restored: run %s, redrive the letters, and run sekali order advance",
+		settle.ErrUnordered, t.n, t.key, shell.Command("sekali order release", "--stopped", shell.Word(t.Consumer)))}
 }
+
+// reusedError rewords a refusal. That has the time of the claim, which lets a redrive send the letter.
+type reusedError struct {
+	refused error
+	text    string
+}
+
+func (e reusedError) Error() string { return e.text }
+func (e reusedError) Unwrap() error { return e.refused }
 
 // madeAt returns a time before which no copy of the message was processed, or zero.
 func (t *turn) madeAt() time.Time {

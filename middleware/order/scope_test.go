@@ -44,9 +44,12 @@ type producer struct {
 	sent chan *message.Message
 }
 
-func (s shop) producer(t *testing.T) producer {
+func (s shop) producer(t *testing.T) producer { return s.producerWith(t, outbox.Config{}) }
+
+func (s shop) producerWith(t *testing.T, c outbox.Config) producer {
+	c.Logger = quiet
 	testkit.Must(t, outbox.Migrate(t.Context(), s.db))
-	out, err := outbox.Open(t.Context(), s.db, outbox.Config{Logger: quiet})
+	out, err := outbox.Open(t.Context(), s.db, c)
 	testkit.Must(t, err)
 
 	broker := &rig{released: make(chan *message.Message, 100)}
