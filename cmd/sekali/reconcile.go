@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,11 +14,12 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 const reconcileLong = `Compares the messages that services with KeepSent have sent with what each consumer has:
 claims, dead letters, held and skipped messages. It lists those that are missing, as after
-a restore or the loss of a queue, and changes nothing.
+a restore or the loss of a queue. It never changes anything.
 
 Give the databases of producers and consumers with --inbox, and the broker's URL so that
 it can count the queues. --in chooses the consumers of one database.
@@ -136,6 +138,7 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 	}
 
 	s := a.system(ctx, l)
+	a.addProducers(ctx, s)
 	if b == nil {
 		return s, nil, nil
 	}
@@ -146,6 +149,30 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 	s.Broker, s.Host = port.DepthsOf(b.port), b.name()
 
 	return s, b, nil
+}
+
+// addProducers adds the databases that could not be opened only because they have an outbox, and no inbox.
+func (a *app) addProducers(ctx context.Context, s *ops.System) {
+	all, _ := a.sources()
+	for _, o := range all {
+		if what := "inbox " + o.name; s.Lacks(what) && a.onlyProduces(ctx, &o) {
+			s.Unknown = slices.DeleteFunc(s.Unknown, func(u ops.Unknown) bool { return u.What == what })
+			a.addDatabase(ctx, s, o)
+		}
+	}
+}
+
+func (a *app) onlyProduces(ctx context.Context, o *openInbox) bool {
+	if a.connect(ctx, o, false) != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
+	defer cancel()
+
+	_, noOutbox := sqldb.Open(ctx, o.db, "sekali_outbox")
+	_, noInbox := sqldb.Open(ctx, o.db, "sekali_actions")
+
+	return noOutbox == nil && noInbox != nil && ops.UnlessAbsent(ctx, o.db, noInbox, sqldb.ErrNoTable, "inbox", "sekali_actions") == nil
 }
 
 func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) error {

@@ -13,16 +13,16 @@ import (
 const replayLong = `Sends a consumer the kept messages that it has not accounted for: to its queue only, and
 in the order of sending. Without a name, it does so for all consumers, or for those of --in.
 Messages that may still be queued are sent, too, because the consumer recognises copies.
-Expired ones are not. With --since, it fills a new consumer with history.
+It never sends expired ones. With --since, it fills a new consumer with history.
 
 The messages go through the consumer's own outbox, so its service sends them, on any broker.
 Only a consumer without KeepSent needs the broker's URL and --topic. The replay waits while
 it is 5,000 messages ahead of the consumer.
 
-It checks all consumers before it sends anything, and refuses what could double an effect:
-  messages whose claims may be purged       begin later with --since, or --force
-  messages handled without KeepSent         --intact, or --force
-  a consumer that makes calls               --intact, or sekali recover
+It checks all consumers first, and refuses what could double an effect:
+  messages whose claims may be purged   begin later with --since, or --force
+  messages handled without KeepSent     --intact, or --force
+  a consumer that makes calls           --intact, or sekali recover
 
 --intact declares that the consumer's database was not restored, as when only the broker
 has lost its queues. After a restore, use sekali recover, which also replays.

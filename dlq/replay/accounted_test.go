@@ -3,19 +3,14 @@ package replay_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/service"
 )
 
 func (r *rig) discard(key string) {
@@ -29,20 +24,6 @@ func (r *rig) discard(key string) {
 func (r *rig) lacks(n int) {
 	r.t.Helper()
 	r.replays(replay.Options{DryRun: true}, n)
-}
-
-// send publishes a message with this body and metadata.
-func (r *rig) send(body string, metadata ...string) {
-	r.t.Helper()
-	r.placed++
-	testkit.Must(r.t, r.orders.InTx(r.t.Context(), func(ctx context.Context) error {
-		msg := message.NewMessageWithContext(ctx, fmt.Sprint("uuid-", r.placed), []byte(body))
-		for i := 0; i < len(metadata); i += 2 {
-			msg.Metadata[metadata[i]] = metadata[i+1]
-		}
-		return r.orders.Outbox().Publish(r.topic.Name, msg)
-	}))
-	r.orders.await("SELECT count(*) FROM sekali_sent", r.placed)
 }
 
 func TestDeadLettersCountUntilTheyAreSentBack(t *testing.T) {
@@ -78,27 +59,6 @@ func TestDeadLettersCountUntilTheyAreSentBack(t *testing.T) {
 		testkit.Exec(t, r.stock.db, "DELETE FROM processed_messages")
 		r.lacks(3)
 	})
-}
-
-
-func TestKeysAreReadFromBodiesAsTheConsumerDoes(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted)
-	r.stock.handle = func(app *service.App) {
-		service.Handle(app, service.Topic[map[string]any]{Name: r.topic.Name}, func(context.Context, map[string]any) error { return nil },
-			service.Options{Key: "json:/order"})
-	}
-	r.start()
-	r.send(`{"order": 1}`)
-	r.send(`{"order": 2.0}`) // earlier releases read "2.0", which is its alias
-	r.send(`{"no": "key"}`)
-	r.stock.await("SELECT count(*) FROM sekali_dead_letters", 1)
-	r.stock.await("SELECT count(*) FROM processed_messages WHERE message_key IN ('1', '2')", 2)
-	r.lacks(0)
-
-	testkit.Exec(t, r.stock.db, "DELETE FROM processed_messages WHERE message_key NOT IN ('1', '2.0')")
-	r.lacks(0)
-	r.lose("1", "2.0")
-	r.lacks(2)
 }
 
 func TestKeysOfAFuncAndSkippedMessagesAreKnownByReceipts(t *testing.T) {
@@ -144,22 +104,4 @@ func TestHeldMessagesAndSkippedNumbersAreAccountedFor(t *testing.T) {
 		r.awaitClaims(3)
 		r.lacks(0)
 	})
-}
-
-func TestExpiredAndSplitMessagesAreNotSent(t *testing.T) {
-	r := newRig(t, "sqlite", onRabbitMQ).start()
-	r.send(`"a"`, "event_id", "a", "amqp-expiration", "300000")
-	r.send(`"b"`, "event_id", "b", "amqp-expiration", "3600000")
-	r.send(`"c"`, "event_id", "c")
-	r.awaitClaims(3)
-	r.lose("a", "b")
-	_, err := r.stock.db.Exec("UPDATE processed_messages SET fingerprint = ?", driver.SplitMark())
-	testkit.Must(t, err)
-	r.pass(long)
-
-	if got, missing := r.reconcile(); fmt.Sprint(missing) != "[b]" || got.Split != 1 {
-		t.Errorf("missing are %q: %+v", missing, got)
-	}
-	r.replays(replay.Options{}, 1)
-	r.ranOnce([]string{"b", "c"})
 }

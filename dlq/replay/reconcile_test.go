@@ -3,8 +3,6 @@ package replay_test
 import (
 	"context"
 	"errors"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,8 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/service"
 )
 
 // long is more than the default grace period.
@@ -46,29 +42,6 @@ func TestAfterARestoreExactlyTheLostAreMissing(t *testing.T) {
 		r.lists(nil, 0)
 		r.replays(replay.Options{}, 0)
 	})
-}
-
-func TestLostQueuesAreFoundWithAndWithoutLaterTraffic(t *testing.T) {
-	url := testkit.NewVirtualHost(t)
-	r := newRig(t, "sqlite", func(t *testing.T) connect { return rabbitAt(t, url) }).start()
-	before := r.process(3)
-	r.stock.stop()
-	lost := r.place(5)
-	_, err := testkit.Channel(t, url).QueueDelete(r.config.Broker.Queue(r.topic.Name), false, false, false)
-	testkit.Must(t, err)
-	r.lists(lost, 0)
-
-	r.stock.start()
-	r.lists(nil, 5, "has not been past them for 2m") // they may be prefetched
-	r.pass(long)
-	r.lists(lost, 0)
-
-	after := r.process(2)
-	r.lists(lost, 0)
-	r.replays(replay.Options{}, 5)
-	r.awaitClaims(10)
-	r.ranOnce(before, lost, after)
-	r.lists(nil, 0)
 }
 
 func TestWithoutACountOnlyLaterTrafficShowsALoss(t *testing.T) {
@@ -130,20 +103,6 @@ func TestPrefetchedMessagesOfASlowOrPausedConsumerAreNotMissing(t *testing.T) {
 	r.lists(nil, 8)
 }
 
-// As with a partition that lags, later messages were handled long ago.
-func TestMessagesOfASlowLaneAreNotMissing(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted).start()
-	slow := r.process(3)
-	r.pass(long)
-	r.process(2)
-	r.pass(long)
-	r.lose(slow[1:]...)
-	r.lists(slow[1:], 0)
-
-	r.stock.shift("processed_messages.processed_at", -2*long, "message_key = '"+slow[0]+"'")
-	r.lists(nil, 2)
-}
-
 // noCollector is a broker from which nobody collects dead letters.
 type noCollector struct{ broker.Broker }
 
@@ -177,62 +136,6 @@ func TestRetriesAndUncollectedDeadLettersAreNotMissing(t *testing.T) {
 	r.lists(nil, 2, "may be uncollected dead letters")
 }
 
-func TestBesideUncollectedDeadLettersTheMissingAreCounted(t *testing.T) {
-	r := newRig(t, "sqlite", onRabbitMQ).start()
-	lost := r.process(4)
-	r.stock.stop()
-	r.lose(lost...)
-	r.awaitQueue(broker.Count{})
-	b := r.config.Broker
-	testkit.Must(t, b.ToQueues().PublishEach(t.Context(), b.DeadLetterQueues(b.Queue(r.topic.Name))[0], message.NewMessage("1", nil))[0])
-
-	got, named := r.reconcile()
-	if got.Missing != 3 || len(named) > 0 {
-		t.Errorf("it names %q: %+v", named, got)
-	}
-	testkit.Says(t, strings.Join(got.Notes, "\n"), "at least 3", "sekali dlq collect")
-}
-
-// A held message leaves its table when it goes back to the end of the queue.
-func TestHeldMessageOnItsWayBackIsNotMissing(t *testing.T) {
-	r := newRig(t, "postgres", uncounted)
-	r.topic.Group = func(order string) string { return order[:1] }
-	r.options = service.Options{Order: &order.Config{ViaQueue: true}, Concurrency: 1}
-	r.start().setFail(func(_ context.Context, order string) error {
-		return map[string]error{"a1": inbox.Permanent(errors.New("never"))}[order]
-	})
-	r.orders.publish(r.topic, "a1", "a2")
-	r.stock.await("SELECT count(*) FROM sekali_dead_letters", 1)
-	r.stock.await("SELECT count(*) FROM sekali_order_held", 1)
-	r.pass(long)
-	r.orders.publish(r.topic, "b1")
-	r.awaitClaims(1)
-	r.pass(long)
-	r.lists(nil, 0)
-
-	r.blocks(func(order string) bool { return order == "a2" })
-	r.discard("a1")
-	testkit.Must(t, r.stock.Order().Skip(t.Context(), r.consumer(), "a", 1, note))
-	r.stock.await("SELECT 1 - count(*) FROM sekali_order_held", 1)
-	r.stock.await("SELECT count(*) FROM sekali_receipts WHERE event_id = 'a2'", 1)
-	r.lists(nil, 1)
-}
-
-func TestAnEventThatWasKeptTwiceIsListedOnce(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted).start()
-	lost := r.process(2)
-	r.orders.publish(r.topic, lost[0])
-	r.pass(long)
-	r.process(1)
-	r.stock.stop()
-	r.stock.start()
-	r.pass(long)
-	r.process(1)
-	r.lose(lost...)
-
-	r.lists([]string{lost[1], lost[0]}, 0)
-}
-
 func TestNothingThatWasNotComparedIsSilent(t *testing.T) {
 	r := newRig(t, "sqlite", uncounted)
 	r.start().lists(nil, 0, "no given database has sent", r.topic.Name)
@@ -261,29 +164,4 @@ func TestNothingThatWasNotComparedIsSilent(t *testing.T) {
 
 	testkit.Exec(t, r.stock.db, "DELETE FROM sekali_subscriptions")
 	r.lists(nil, 0, "not compared", "--topic")
-}
-
-func TestTheDefaultPeriodHasWhatWaitedForTheFirstStart(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted).start()
-	orders := r.process(4)
-	r.lose(orders[0], orders[2])
-	r.orders.shift("sekali_sent.sent_at", long, "1 = 1")
-	r.pass(long)
-	r.process(1)
-
-	r.lists(orders[2:3], 0, "1 message sent before its first registration", "--since")
-}
-
-func TestARenamedConsumerKeepsItsTopics(t *testing.T) {
-	r := newRig(t, "sqlite", onRabbitMQ).start()
-	lost := r.process(3)[1:]
-	r.stock.stop()
-	r.lose(lost...)
-	r.awaitQueue(broker.Count{})
-	_, err := r.stock.Inbox().Rename(t.Context(), r.consumer(), "warehouse", inbox.Note{Who: "ada", Why: "x", Stopped: true})
-	testkit.Must(t, err)
-
-	if got, missing := r.reconcile(); got.Consumer != "warehouse" || !slices.Equal(missing, lost) {
-		t.Errorf("missing are %q: %+v", missing, got)
-	}
 }

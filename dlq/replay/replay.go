@@ -31,8 +31,8 @@ import (
 // of the CLI: Options and Config have a field for each.
 var ErrRefused = ops.ErrRefused
 
-// brokerTimeout limits the wait for a broker or a database at the start.
-const brokerTimeout = 30 * time.Second
+// startTimeout limits the wait for a broker or a database at the start.
+const startTimeout = 30 * time.Second
 
 // Migrate creates or upgrades the tables of KeepSent. It is safe to call from several processes at once, and at every start.
 func Migrate(ctx context.Context, db *sql.DB) error {
@@ -225,7 +225,7 @@ func (c Config) warnUnread(ctx context.Context, producers []ops.Producer) {
 
 // open finds the tables that each database has, so that none can be forgotten.
 func (c Config) open(ctx context.Context, services []Service) (*ops.System, error) {
-	system := &ops.System{Letters: c.Letters, Timeout: brokerTimeout}
+	system := &ops.System{Letters: c.Letters, Timeout: startTimeout}
 	if c.Broker != nil {
 		system.Broker, system.Host = port.DepthsOf(c.Broker), c.Broker.Name()
 	}
@@ -253,15 +253,14 @@ func (c Config) database(ctx context.Context, s Service) (d ops.Database, err er
 	box, err := outbox.Open(ctx, s.DB, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: c.logger()})
 	if err == nil {
 		d.Outbox = box
-	} else if !errors.Is(err, outbox.ErrNoTable) {
+	} else if err = ops.UnlessAbsent(ctx, s.DB, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err != nil {
 		return d, err
 	}
-	if d.Calls, err = calls.Open(ctx, s.DB); err != nil && !errors.Is(err, calls.ErrNoTable) {
+	d.Calls, err = calls.Open(ctx, s.DB)
+	if err = ops.UnlessAbsent(ctx, s.DB, err, calls.ErrNoTable, "calls", "sekali_calls"); err != nil {
 		return d, err
 	}
-	if d.Order, err = order.Open(ctx, s.DB); err != nil && !errors.Is(err, order.ErrNoTable) {
-		return d, err
-	}
+	d.Order, err = order.Open(ctx, s.DB)
 
-	return d, nil
+	return d, ops.UnlessAbsent(ctx, s.DB, err, order.ErrNoTable, "order", "sekali_order_held")
 }

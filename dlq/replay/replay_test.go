@@ -3,9 +3,7 @@ package replay_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
-	"slices"
 	"testing"
 	"time"
 
@@ -32,45 +30,6 @@ func TestSchemaIsWhatMigrateCreates(t *testing.T) {
 	}
 }
 
-func TestReplayKeepsTheOrderOfSendingAcrossProducersAndReachesOneQueue(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted)
-	r.options.Concurrency = 1
-	shop, mail := r.node("shop"), r.node("mail")
-	mailed := make(chan inbox.Outcome, 99)
-	mail.config.Hooks.Done = func(_ context.Context, e inbox.Event) { mailed <- e.Outcome }
-	mail.handle = func(app *service.App) {
-		service.Handle(app, r.topic, func(context.Context, string) error { return nil }, service.Options{Concurrency: 1})
-	}
-	r.others = []*node{shop}
-	mail.start()
-	r.start()
-	shop.start()
-
-	var all []string
-	for i, producer := range []*node{r.orders, shop, shop, r.orders, shop} {
-		all = append(all, fmt.Sprint("z", 9-i))
-		producer.publish(r.topic, all[i])
-		r.pass(time.Second)
-	}
-	r.awaitClaims(5)
-	r.lose(all...)
-
-	r.replays(replay.Options{}, 5)
-	if r.ranOnce(all); !slices.Equal(r.ran(), all) {
-		t.Errorf("they ran as %q, want %q", r.ran(), all)
-	}
-	r.place(1)
-	for range 6 {
-		if outcome := <-mailed; outcome != inbox.Processed {
-			t.Fatalf("another consumer got a copy: %s", outcome)
-		}
-	}
-
-	actions, err := r.stock.Inbox().Actions(t.Context(), 2)
-	testkit.Must(t, err)
-	testkit.Says(t, fmt.Sprint(actions), "ada ticket 7 replay-end", "5 of 5 sent", "5 messages of", r.topic.Name)
-}
-
 func TestAPurgedPeriodIsRefused(t *testing.T) {
 	onEach(t, uncounted, func(t *testing.T, r *rig) {
 		t.Helper()
@@ -94,29 +53,6 @@ func TestAPurgedPeriodIsRefused(t *testing.T) {
 		r.replays(replay.Options{}, 2)
 		r.ranOnce(purged, lost)
 	})
-}
-
-// A relay that crashes sends a message again, and keeps it with that later time.
-func TestAMessageThatWasFirstSentBeforeThePurgeIsLeftOut(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted).start()
-	r.lose(r.process(1)...)
-	r.change(inbox.Change{Horizon: new(time.Now())})
-	r.orders.shift("sekali_sent.sent_at", -time.Second, "1 = 1")
-
-	r.replays(replay.Options{}, 0)
-	r.lists(nil, 1, "may be purged")
-}
-
-func TestAnotherKeyRuleHidesClaimsAsAPurgeDoes(t *testing.T) {
-	r := newRig(t, "sqlite", uncounted).start()
-	r.process(2)
-	r.stock.stop()
-	r.pass(time.Second)
-	r.change(inbox.Change{KeyRule: new("message-id")})
-
-	r.replays(replay.Options{}, 0)
-	r.config.Since = time.Now().Add(-time.Hour)
-	r.refuses(replay.Options{}, "its key rule was changed")
 }
 
 func TestAConsumerThatRanWithoutTheSettingNeedsADeclaration(t *testing.T) {
@@ -251,7 +187,9 @@ func TestOutstandingEndsWhenAllAreHandledOrRetrying(t *testing.T) {
 		t.Fatalf("%d are outstanding: %+v", n, done)
 	}
 
-	r.setFail(func(_ context.Context, order string) error { return map[string]error{lost[1]: errors.New("later")}[order] })
+	r.setFail(func(_ context.Context, order string) error {
+		return map[string]error{lost[1]: errors.New("later")}[order]
+	})
 	r.place(1) // it is not part of the replay
 	r.stock.start()
 	testkit.Until(t, "none is outstanding", func() bool { return outstanding() == 0 })

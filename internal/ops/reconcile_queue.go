@@ -1,11 +1,8 @@
 package ops
 
 import (
-	"cmp"
-	"container/heap"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -16,16 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-// A message that is not accounted for is missing if it lies before a limit. There are two ways to find one:
-//
-//   - If no consumer is connected, nothing is unacknowledged. The broker's count says how many are queued, and these are
-//     the newest.
-//   - If the consumer runs, the limit is the oldest message that it has handled within the grace period. That holds with
-//     prefetch, lanes and partitions. If it has handled none and its queue is empty, the limit is the grace period itself.
-//
-// Dead letter queues and retry queues can hold messages of any age. While they have some that no receipt explains, the
-// missing ones can be counted, but not named.
 
 const (
 	// countTries limits the search for a moment at which no producer is between publishing and keeping.
@@ -59,27 +46,6 @@ type queueState struct {
 	doubt    string
 }
 
-// place is the position of a message in the queue.
-type place struct {
-	micros int64
-	row
-}
-
-func (m *sent) place() place { return place{m.due.UnixMicro(), m.row()} }
-
-func (p place) compare(o place) int {
-	return cmp.Or(cmp.Compare(p.micros, o.micros), cmp.Compare(p.producer, o.producer), cmp.Compare(p.id, o.id))
-}
-
-// places is a heap with the earliest at the top.
-type places []place
-
-func (h *places) Len() int           { return len(*h) }
-func (h *places) Less(i, j int) bool { return (*h)[i].compare((*h)[j]) < 0 }
-func (h *places) Swap(i, j int)      { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }
-func (h *places) Push(p any)         { *h = append(*h, p.(place)) } //nolint:forcetypeassert,errcheck // only observe pushes
-func (h *places) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
-
 // readQueue fixes the end of the comparison, and then counts. So each message is counted, or has left the queue before
 // its claim is looked up.
 func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
@@ -89,19 +55,16 @@ func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 		c.producers[i] = new(*p)
 	}
 
-	for try := 1; ; try++ {
-		if err := c.readClocks(ctx); err != nil {
+	if err := c.readClocks(ctx); err != nil {
+		return nil, err
+	}
+	if c.site.store != nil {
+		if q.outbox, err = c.site.store.Queued(ctx, c.queue); err != nil {
 			return nil, err
 		}
-		if c.site.store != nil {
-			if q.outbox, err = c.site.store.Queued(ctx, c.queue); err != nil {
-				return nil, err
-			}
-		}
-		if q.count(ctx); !q.unattended() || q.depth.Waiting == 0 || try == countTries || c.quiet(ctx) {
-			break
-		}
-		if err := backoff.Sleep(ctx, time.Duration(try)*time.Millisecond); err != nil {
+	}
+	if q.count(ctx); q.unattended() && q.depth.Waiting > 0 {
+		if err := q.recount(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -136,19 +99,65 @@ func (c *comparison) readClocks(ctx context.Context) (err error) {
 	return nil
 }
 
-// quiet reports that the count has no message that is not part of the comparison.
-func (c *comparison) quiet(ctx context.Context) bool {
-	return !slices.ContainsFunc(c.producers, func(p *producer) bool {
-		if box, ok := p.site.Outbox.(OutboxMonitor); ok {
-			// A row that has waited for long is not being sent.
-			if n, oldest, err := box.Waiting(ctx); err != nil || n > 0 && p.Now.Sub(oldest) < time.Minute {
-				return true
+// recount takes off the count what was published after the end of the comparison. A relay keeps a message a moment after
+// it has published it, so each try can only be too high, and the lowest is the best.
+func (q *queueState) recount(ctx context.Context) error {
+	after, since, settled := make(cursor), 0, false
+	for _, p := range q.producers {
+		after[p] = p.Last
+	}
+
+	for try := range countTries {
+		n, err := q.sentAfter(ctx, after)
+		if since += n; err != nil || settled && n == 0 {
+			return err
+		}
+
+		now, err := port.Count(ctx, q.system.broker(), q.queue)
+		if err != nil || now.Consumers > 0 {
+			break // the count so far is safe
+		}
+		q.depth.Waiting = max(0, min(q.depth.Waiting, now.Waiting-since))
+
+		if settled = !slices.ContainsFunc(q.producers, func(p *producer) bool { return p.sending(ctx) }); !settled {
+			if err := backoff.Sleep(ctx, time.Duration(try)*time.Millisecond); err != nil {
+				return err
 			}
 		}
-		now, err := p.site.store.Bounds(ctx)
+	}
 
-		return err != nil || now.Last != p.Last
-	})
+	return nil
+}
+
+// sentAfter counts the next messages for the consumer, and moves the cursor past them.
+func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err error) {
+	for _, p := range q.producers {
+		page, err := p.site.store.SentPage(ctx, recovery.SentFilter{Topics: q.Topics, After: after[p]})
+		if err != nil {
+			return n, p.site.unknown("database", err)
+		}
+		for _, m := range page {
+			if after[p] = m.ID; q.reaches(m.Broker) {
+				n++
+			}
+		}
+	}
+
+	return n, nil
+}
+
+// sending reports whether its relay may have published a message that is not kept yet.
+func (p *producer) sending(ctx context.Context) bool {
+	box, ok := p.site.Outbox.(OutboxMonitor)
+	if !ok {
+		return true
+	}
+	if n, _, err := box.Waiting(ctx); err != nil || n == 0 {
+		return err != nil
+	}
+	relay, err := box.Target(ctx)
+
+	return err != nil || relay != ""
 }
 
 // count asks the broker. Without its answer, less can be decided.
@@ -214,123 +223,4 @@ func (q *queueState) readState(ctx context.Context) (since time.Time, err error)
 	}
 
 	return since, err
-}
-
-// observe takes note of a message in the first pass.
-func (q *queueState) observe(m *sent) {
-	switch {
-	case m.fate == retrying:
-		q.retrying++
-	case m.fate == queued && q.unattended():
-		if heap.Push(&q.newest, m.place()); len(q.newest) > q.depth.Waiting+1 {
-			heap.Pop(&q.newest)
-		}
-	case m.fate != processed || m.claimed.Before(m.at.Add(-maxSkew)): // an earlier copy has made the claim
-	case m.claimed.Before(q.now.Add(-q.sel.Grace)):
-		q.newestHandled = later(q.newestHandled, m.at)
-	case q.oldestRecent.IsZero() || m.at.Before(q.oldestRecent):
-		q.oldestRecent = m.at
-	}
-}
-
-// decide sets the limit, after the first pass.
-func (q *queueState) decide(ctx context.Context) error {
-	var d dlq.Depth
-	if q.depth != nil {
-		d = *q.depth
-	}
-	delayed := max(0, int64(d.Retrying)+q.outbox.Waiting()+q.outbox.Aside-q.retrying)
-	q.spare = int64(d.Dead)
-
-	switch {
-	case q.sub == nil && (q.depth == nil || d.RetriesUnknown):
-		q.doubt = "its retries cannot be counted, and it records them only with KeepSent"
-	case q.unattended():
-		q.spare += delayed
-		q.doubt = "its queue has " + Plural(d.Waiting, "message")
-		if len(q.newest) > d.Waiting {
-			q.limit = q.newest[0]
-			q.nameless = d.Waiting > 0 && q.replayed().UnixMicro() > q.limit.micros // copies of old ones are among them
-		}
-	case q.stopped != "":
-		q.doubt = q.stopped + ", and it may hold messages that no broker counts"
-	case q.site.restore.Phase != recovery.Done:
-		q.doubt = "its database is being recovered, and it may hold messages that no broker counts"
-	default:
-		switch {
-		case q.sub == nil: // its retries leave no receipt, and come back at the end of the queue
-			q.spare += delayed + int64(d.Waiting)
-		case !q.replayed().IsZero() || q.site.restore.ID != 0:
-			q.spare += q.outbox.Replayed + q.outbox.Aside + max(0, q.outbox.Others-q.retrying)
-		default:
-			q.spare += q.outbox.Aside
-		}
-
-		return q.decideRunning(ctx)
-	}
-
-	return nil
-}
-
-func (q *queueState) decideRunning(ctx context.Context) error {
-	slack, idle := q.sel.Grace/10, q.now.Add(-q.sel.Grace) // slack: a relay notes the time after it has published
-	limit := q.newestHandled.Add(-slack)
-	q.doubt = fmt.Sprintf("it has not been past them for %s", q.sel.Grace)
-
-	switch {
-	case !q.oldestRecent.IsZero():
-		limit = q.oldestRecent.Add(-slack)
-	case q.depth == nil:
-		q.doubt += ", and " + q.why
-	case q.depth.Waiting == 0 && idle.After(q.requeued):
-		stats, err := q.site.Inbox.Stats(ctx, q.Consumer) // it may be busy with messages that are not compared
-		if err != nil {
-			return err
-		}
-		if stats.Newest.Before(idle) {
-			limit = idle
-		}
-	}
-	if limit.After(idle) {
-		limit = idle
-	}
-
-	if limit.After(q.requeued) {
-		q.limit = place{micros: limit.UnixMicro()}
-	}
-
-	return nil
-}
-
-// judge tells missing messages from queued ones, in the second pass.
-func (q *queueState) judge(m *sent, counts bool) {
-	switch {
-	case m.fate != queued || m.place().compare(q.limit) > 0:
-	case m.failed && q.depth == nil:
-		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why
-	case q.rule == nil && !q.derivedFor(m):
-		q.doubt = "a func makes its keys, which it has recorded only since it has KeepSent"
-	case q.spare == 0 && !q.nameless:
-		m.fate = missing
-	case counts:
-		q.suspects++
-	}
-}
-
-// unnamed is how many of the queued ones are missing at least.
-func (q *queueState) unnamed() int64 { return max(0, q.suspects-q.spare) }
-
-// reason says why messages count as queued.
-func (q *queueState) reason() string {
-	switch {
-	case q.suspects == 0:
-		return q.doubt
-	case q.depth != nil && q.depth.Dead > 0:
-		return "it has " + Plural(q.depth.Dead, "uncollected dead letter") + ": " +
-			SuggestCollect("--until-empty", q.depth.DeadLetterQueue)
-	case q.spare == 0:
-		return "its queue may have replayed messages"
-	}
-
-	return "retries or replayed messages are on their way, and it is not known which"
 }

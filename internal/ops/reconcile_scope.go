@@ -3,16 +3,19 @@ package ops
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"hash/maphash"
 	"log/slog"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
 // scope is what a Selection means in a System.
@@ -105,6 +108,19 @@ func (sc *scope) allUnknown() []Unknown {
 	return all
 }
 
+// needs reports whether a replay must not go on without an unreachable part. Without a producer, later messages would
+// overtake its own. Without a consumer's tables, too much would be sent.
+func (sc *scope) needs(u Unknown) bool {
+	names := slices.Clone(sc.sel.From)
+	for _, c := range sc.comparisons {
+		names = append(names, c.Database)
+	}
+	named := len(sc.sel.From) > 0 && sc.sel.Database+sc.sel.Consumer != ""
+
+	return u.What != TheBroker && (!named || u.What == LettersTable ||
+		slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(u.What, " "+name) }))
+}
+
 // failed records that a consumer's numbers mean nothing.
 func (sc *scope) failed(c *comparison, err error) {
 	u, ok := errors.AsType[Unknown](err)
@@ -177,7 +193,7 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 		if c.names, err = identity.OwnedNames(ctx, at.Inbox, row); err != nil {
 			return nil, err
 		}
-		c.names = append(c.names, row.Name)
+		c.consumer.FormerNames, c.names = slices.Clone(c.names), append(c.names, row.Name)
 		if at.audit != nil {
 			if c.actions, err = at.audit.Latest(ctx, c.names); err != nil {
 				return nil, err
@@ -199,6 +215,18 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 	return names, nil
 }
 
+// UnlessAbsent returns nil for the error noTable, unless MySQL only hides that table from this user.
+func UnlessAbsent(ctx context.Context, pool *sql.DB, err, noTable error, component, table string) error {
+	if !errors.Is(err, noTable) {
+		return err
+	}
+	if dialect, _ := sqldb.Survey(ctx, pool, ""); dialect != sqldb.MySQL.Name {
+		return nil
+	}
+
+	return sqldb.CheckHidden(ctx, pool, component, table)
+}
+
 // open finds the consumers' tables. Their dead letters may be in the system's table, and in their own database.
 func (at *site) open(ctx context.Context, shared *dlq.Letters) (all []recovery.Subscription, err error) {
 	if shared != nil {
@@ -211,7 +239,7 @@ func (at *site) open(ctx context.Context, shared *dlq.Letters) (all []recovery.S
 		own, err := dlq.Open(ctx, at.Pool, dlq.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
 			at.letters = append(at.letters, own)
-		} else if !errors.Is(err, dlq.ErrNoTable) {
+		} else if err = UnlessAbsent(ctx, at.Pool, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters"); err != nil {
 			return nil, err
 		}
 		if at.audit, err = recovery.OpenAudit(ctx, at.Pool); err != nil {

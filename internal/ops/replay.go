@@ -143,10 +143,9 @@ func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err
 	r.Producers = sc.producerReports(ctx)
 	r.Unknown = sc.allUnknown()
 
-	// Without a producer, later messages would overtake its own. Without a consumer's tables, too much would be sent.
 	for _, u := range sc.unknown {
-		if u.What != TheBroker {
-			refusals = append(refusals, u.Error()+": wait for it, or leave that database out")
+		if sc.needs(u) {
+			refusals = append(refusals, u.Error()+": wait for it, or name a consumer, and its producers with --from")
 		}
 	}
 	if len(refusals) > 0 {
