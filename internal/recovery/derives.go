@@ -24,7 +24,10 @@ func (s *Store) DerivesSince(ctx context.Context, box *inbox.Inbox, c inbox.Cons
 	processes, err := box.Processes(ctx)
 	var p past
 	if err == nil {
-		p, err = s.pastOf(ctx, box, c, processes)
+		p, err = s.pastOf(ctx, c, processes)
+	}
+	if err == nil {
+		p.observed, err = observedUntil(ctx, box, c)
 	}
 	if err != nil {
 		return time.Time{}, fmt.Errorf("find out since when consumer %q derives IDs: %w", c.Name, err)
@@ -41,11 +44,11 @@ func (s *Store) DerivesSince(ctx context.Context, box *inbox.Inbox, c inbox.Cons
 type past struct {
 	others   []inbox.Process // without the setting
 	observes bool
-	observed time.Time // the last change of mode
+	observed time.Time // see observedUntil
 	restored time.Time
 }
 
-func (s *Store) pastOf(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, all []inbox.Process) (p past, err error) {
+func (s *Store) pastOf(ctx context.Context, c inbox.Consumer, all []inbox.Process) (p past, err error) {
 	names := namesOf(c)
 	for _, process := range all {
 		if slices.Contains(names, process.Consumer) && !strings.HasSuffix(process.Name, identity.DerivesMark) {
@@ -53,19 +56,23 @@ func (s *Store) pastOf(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, 
 		}
 	}
 
-	actions, err := box.Actions(ctx, searchedActions)
-	if err != nil {
-		return p, err
-	}
-	changesMode := func(a inbox.Action) bool { return a.Action == "mode" && slices.Contains(names, a.Consumer) }
-	if i := slices.IndexFunc(actions, changesMode); i >= 0 {
-		p.observed = actions[i].At.Add(inbox.ReportEvery) // instances read their mode about as often
-	}
-
 	restore, err := s.Restore(ctx)
 	p.observes, p.restored = c.Mode == inbox.Observe, restore.At
 
 	return p, err
+}
+
+// observedUntil returns when all instances had the consumer's present mode, or zero if that never changed. A start does
+// not need it: actions are kept, and a service may have no privilege on them.
+func observedUntil(ctx context.Context, box *inbox.Inbox, c inbox.Consumer) (time.Time, error) {
+	actions, err := box.Actions(ctx, searchedActions)
+	for _, a := range actions {
+		if a.Action == "mode" && slices.Contains(namesOf(c), a.Consumer) {
+			return a.At.Add(inbox.ReportEvery), nil // instances read their mode about as often
+		}
+	}
+
+	return time.Time{}, err
 }
 
 // after moves a time past the traces, and reports whether such work goes on.

@@ -81,7 +81,7 @@ func (l *Link) RestoreSince(ctx context.Context, since time.Time) (Restore, erro
 		restore, fresh := w.restore, !w.at.Before(since)
 		if w.reading == nil && (!fresh || time.Since(w.at) > PollEvery) {
 			w.reading = &reading{done: make(chan struct{})}
-			go l.read(w.reading) //nolint:contextcheck // others wait for it, too
+			go l.read(w.reading) //nolint:contextcheck,gosec // others wait for it, too
 		}
 		r := w.reading
 		w.mu.Unlock()

@@ -113,7 +113,7 @@ func (s *Store) start(ctx context.Context, box *inbox.Inbox, name string, first 
 	}
 
 	c := all[i]
-	past, err := s.pastOf(ctx, box, c, processes)
+	past, err := s.pastOf(ctx, c, processes)
 	if err != nil {
 		return err
 	}
