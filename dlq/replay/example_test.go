@@ -38,3 +38,16 @@ func Example() {
 		log.Printf("%s: %d replayed %q", r.Consumer, r.Replayed, r.Notes)
 	}
 }
+
+func ExampleRecover() {
+	services := []replay.Service{{Name: "orders", DB: ordersDB}, {Name: "stock", DB: stockDB, Inbox: stockInbox}}
+	recovery := replay.Recovery{Restored: []string{"stock"}, Start: func(context.Context) error {
+		log.Print("scale up the deployment of stock here")
+		return nil
+	}}
+
+	note := dlq.Note{Who: "restore job", Why: "restored last night's backup"}
+	if err := replay.Recover(context.Background(), replay.Config{Broker: rabbitMQ}, recovery, note, services...); err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,4 +1,4 @@
-// Package replay does for programs what "sekali reconcile" and "sekali replay" do. It finds the messages that a producer
+// Package replay does for programs what "sekali reconcile", "replay" and "recover" do. It finds the messages that a producer
 // with KeepSent has sent and a consumer does not have, as after a restore or the loss of a queue, and sends them again.
 // It also has the migrations for the tables of KeepSent.
 //

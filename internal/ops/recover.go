@@ -62,6 +62,8 @@ type RecoverConfig struct {
 	Confirm func(question string) error
 	// Release is asked before ordered groups give up their missing numbers. If it is nil, they keep waiting.
 	Release func(question string) bool
+	// Start is called when the services that need a replay may start. It may be nil.
+	Start func(context.Context) error
 	// Report gets the result of each step, and what a step waits for. It may be nil.
 	Report func(RecoverStep)
 }
@@ -228,13 +230,17 @@ func (r *recoverer) confirm(question string) error {
 const (
 	// A wait looks so often, and less often if a look is costly.
 	lookEvery, lookAtLeast = 200 * time.Millisecond, 10 * time.Second
-	// sayEvery is how often a wait says what it waits for.
-	sayEvery = 10 * time.Second
+	// A wait says what it waits for after sayFirst, and then every sayEvery.
+	sayFirst, sayEvery = time.Second, 10 * time.Second
 )
 
 // await looks until nothing is pending. risk says what may happen if the step is skipped.
 func (r *recoverer) await(ctx context.Context, risk string, look func(context.Context) (pending string, err error)) error {
-	var said time.Time
+	next := time.Now().Add(sayFirst)
+	if r.step == stepStart { // that is for the operator to do
+		next = time.Time{}
+	}
+
 	for end := time.Now().Add(cmp.Or(r.Wait, DefaultRecoverWait)); ; {
 		began := time.Now()
 		pending, err := look(ctx)
@@ -249,9 +255,9 @@ func (r *recoverer) await(ctx context.Context, risk string, look func(context.Co
 			r.reportf(Left, "%s", pending)
 			r.reportf(Warning, "If you go on without that, %s: %s", risk, r.command("--skip "+r.step+" "))
 			return fmt.Errorf("%w: the wait has timed out", ErrUnfinished)
-		case time.Since(said) > sayEvery:
+		case time.Now().After(next):
 			r.reportf(Waiting, "%s", pending)
-			said = time.Now()
+			next = time.Now().Add(sayEvery)
 		}
 
 		if err := backoff.Sleep(ctx, min(lookEvery+2*time.Since(began), lookAtLeast)); err != nil {

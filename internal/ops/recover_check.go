@@ -208,7 +208,7 @@ func (r *recoverer) examine(ctx context.Context, d *restored) error {
 	}
 
 	var planned int64
-	if len(d.topics) > 0 {
+	if d.Inbox != nil {
 		if err := r.checkReach(ctx, d, bounds.Now); err != nil {
 			return err
 		}
@@ -250,10 +250,10 @@ func (r *recoverer) choose(d *restored, now time.Time, behind int64) error {
 
 	switch {
 	case behind > 0 && last.Phase != recovery.Hold && len(r.Skip) == 0:
-		return fmt.Errorf("%s %s, but has %s behind, as after another restore. To recover from that: %s", d.Name, state,
-			Plural(behind, "counter"), r.commandAt(later(upNow, last.At.Add(time.Second)), ""))
+		return fmt.Errorf("%s %s, but has %s behind, as after another restore. %s", d.Name, state, Plural(behind, "counter"), again)
 	case r.At.IsZero() && now.Sub(last.Changed) > freshRecord:
-		return fmt.Errorf("%s %s, but a backup would have that record, too. %s or else: %s", d.Name, state, again, r.commandAt(last.At, ""))
+		return fmt.Errorf("%s %s, but a backup would have that record, too. %s If not: %s",
+			d.Name, state, again, r.commandAt(last.At, ""))
 	}
 	r.reportf(Warning, "%s %s, so no new one is recorded. %s", d.Name, state, again)
 
@@ -267,7 +267,7 @@ func wholeSecond(t time.Time) time.Time { return t.Add(time.Second - 1).Truncate
 func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) error {
 	for _, producer := range r.Databases {
 		store, _ := producer.keeps(ctx) // checkOthers has opened it
-		if store == nil || d.backup.IsZero() || slices.Contains(r.Restored, producer.Name) {
+		if store == nil || len(d.topics) == 0 || d.backup.IsZero() || slices.Contains(r.Restored, producer.Name) {
 			continue
 		}
 
@@ -302,9 +302,9 @@ func (r *recoverer) plan(ctx context.Context, d *restored) (Replayed, error) {
 	if err == nil && len(plan.Unknown) > 0 {
 		err = plan.Unknown[0]
 	}
-	for _, c := range plan.Consumers {
-		if c.NotCompared != "" {
-			r.reportf(Warning, "%s gets no replay: %s", c.Consumer, c.NotCompared)
+	for _, one := range plan.replays {
+		if one.NotCompared != "" && !one.consumer.Paused() {
+			r.reportf(Left, "%s gets no replay: %s", one.Consumer, one.NotCompared)
 		}
 	}
 

@@ -18,7 +18,7 @@ type server struct {
 	url string
 	// reachable by the CLI.
 	reachable bool
-	// retrying counts the messages in the retry queues of an hour. It is nil if retries wait in the outbox.
+	// retrying counts the events of stock that wait for a retry in billing. It is nil if retries wait in the outbox.
 	retrying func() int
 	// lose destroys all queues, and returns the broker that is left or takes its place.
 	lose func() server
@@ -30,7 +30,7 @@ func onRabbitMQ(t *testing.T) server {
 
 	s.retrying = func() (n int) {
 		for _, queue := range queuesOf(t, s.url) {
-			if strings.HasSuffix(queue, ".retry.1h") {
+			if strings.Contains(queue, "stock_billing.retry.") {
 				n += testkit.Depth(t, ch, queue)
 			}
 		}

@@ -119,14 +119,14 @@ func (p *program) billing() {
 	service.Handle(p.app, reminders, p.effect, service.Options{})
 }
 
-// invoice waits in a retry queue for an hour while the table closed has a row.
+// invoice waits in a retry queue for long while the table closed has a row.
 func (p *program) invoice(ctx context.Context, e event) error {
 	var closed int
 	if err := p.app.DB().QueryRowContext(ctx, "SELECT count(*) FROM closed").Scan(&closed); err != nil {
 		return err
 	}
 	if closed > 0 {
-		return inbox.RetryAfter(errors.New("the office is closed"), time.Hour)
+		return inbox.RetryAfter(errors.New("the office is closed"), 90*time.Minute)
 	}
 
 	return p.effect(ctx, e)

@@ -1,0 +1,58 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// Recovery says what has happened. Set Restored or LostBroker.
+type Recovery struct {
+	// Restored names the services whose databases were restored from backups. Defaults to none.
+	Restored []string
+	// LostBroker says that the broker has lost messages, and that no database was restored. Defaults to false.
+	LostBroker bool
+	// At is when the lost database stopped, or later. A later time than that of its recorded restore is a new restore.
+	// Defaults to now if it has none, and otherwise to a recovery of the last hour.
+	At time.Time
+	// Start is called when the restored consumers may start. Other services may after Recover. Defaults to a line in the log.
+	Start func(ctx context.Context) error
+	// Release lets ordered groups continue without messages that no database has. Defaults to false: they are reported.
+	Release bool
+	// DryRun checks and counts, and changes nothing. Defaults to false.
+	DryRun bool
+	// Force accepts that kept messages have expired, and that handlers ran without KeepSent. Defaults to false.
+	Force bool
+	// Wait limits each wait. Defaults to 10 min.
+	Wait time.Duration
+}
+
+// Recover does what "sekali recover" does, and logs its steps. Pass all services, and of c only Broker, Letters and Logger.
+// It returns nil if nothing is left for an operator. After an error or a crash, the restored services may be held: call
+// it again, or continue with the CLI.
+func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...Service) error {
+	if c.Service != "" || c.Consumer != "" || len(c.Topics)+len(c.From) > 0 || !c.Since.IsZero() || !c.Until.IsZero() {
+		return errors.New("recover: a recovery covers all that was lost: set only Broker, Letters and Logger of the Config")
+	}
+
+	system, err := c.open(ctx, services)
+	if err == nil {
+		levels := map[ops.StepKind]slog.Level{ops.Warning: slog.LevelWarn, ops.Left: slog.LevelError}
+		err = system.Recover(ctx, ops.RecoverConfig{
+			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
+			Start:   r.Start,
+			Release: func(string) bool { return r.Release },
+			Report:  func(s ops.RecoverStep) { c.logger().Log(ctx, levels[s.Kind], "recover: "+s.Text, "step", s.Name) },
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("recover: %w", err)
+	}
+
+	return nil
+}
