@@ -99,7 +99,7 @@ func spans(name string) (all []string) {
 }
 
 // positions raises the counters of a consumer's groups, and reports the groups that it cannot tell from others'.
-func (a *advance) positions(ctx context.Context, r *reader) error {
+func (a *advance) positions(ctx context.Context, r *reader) (err error) {
 	declared := slices.IndexFunc(a.declared, func(s Stream) bool { return s.Consumer == r.row.Name })
 	var usual int64 // the counter of its groups that name none
 	if seen := slices.Collect(maps.Keys(r.seen)); declared >= 0 {
@@ -108,7 +108,7 @@ func (a *advance) positions(ctx context.Context, r *reader) error {
 		usual = seen[0]
 	}
 
-	sameGroups, err := declared >= 0 || r.ByHeaders(), error(nil)
+	sameGroups := declared >= 0 || r.ByHeaders()
 	if !sameGroups {
 		if sameGroups, err = a.sharesGroups(ctx, r); err != nil {
 			return err

@@ -71,7 +71,7 @@ func eachOf(q *sqldb.Tx, row func(scan func(...any)), columnsFrom, consumer stri
 		return
 	}
 
-	// No stored group has a line break.
+	//nolint:unqueryvet // the columns are named inside; no stored group has a line break
 	q.Each(row, "SELECT r.* FROM unnest(string_to_array(?, chr(10))) AS k, LATERAL (SELECT group_key, "+columnsFrom+
 		" WHERE consumer = ? AND group_key = k OFFSET 0"+lock+") AS r", strings.Join(keys, "\n"), consumer)
 }

@@ -64,14 +64,14 @@ func (p producer) backup(t *testing.T) (restore func()) {
 	}
 	for _, table := range tables {
 		testkit.Exec(t, p.db, "DROP TABLE IF EXISTS old_"+table)
-		testkit.Exec(t, p.db, "CREATE TABLE old_"+table+" AS SELECT * FROM "+table)
+		testkit.Exec(t, p.db, "CREATE TABLE old_"+table+" AS SELECT * FROM "+table) //nolint:unqueryvet // a backup
 	}
 
 	return func() {
 		p.drained(t)
 		for _, table := range tables {
 			testkit.Exec(t, p.db, "DELETE FROM "+table)
-			testkit.Exec(t, p.db, "INSERT INTO "+table+" SELECT * FROM old_"+table)
+			testkit.Exec(t, p.db, "INSERT INTO "+table+" SELECT * FROM old_"+table) //nolint:unqueryvet // a backup
 		}
 	}
 }
