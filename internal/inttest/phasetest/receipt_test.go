@@ -66,16 +66,20 @@ func TestReceiptsTellWhatClaimsCannot(t *testing.T) {
 
 		got := r.receipts("done", "skipped", "retried", "dead", "once retried", "ignored", "held",
 			"k done", "k skipped", "k retried", "k dead", "k held", "b done")
-		due := time.Unix(1, 0)
+		now, due := time.Unix(1, 0), time.Unix(2, 0)
 		for id, receipt := range got {
-			if time.Until(receipt.RetryAt).Round(10*time.Minute) == time.Hour {
+			switch time.Until(receipt.RetryAt).Round(10 * time.Minute) {
+			case 0: // a dead letter is on its way to the collector
+				receipt.RetryAt = now
+			case time.Hour:
 				receipt.RetryAt = due
 			}
 			got[id] = receipt
 		}
 		want := map[string]recovery.Receipt{
 			"skipped": {Skipped: true}, "retried": {RetryAt: due}, "once retried": {Skipped: true}, "ignored": {Skipped: true},
-			"k done": {Key: "key k done"}, "k skipped": {Key: "key k skipped", Skipped: true}, "k dead": {Key: "key k dead"},
+			"k done": {Key: "key k done"}, "k skipped": {Key: "key k skipped", Skipped: true},
+			"dead": {RetryAt: now}, "k dead": {Key: "key k dead", RetryAt: now},
 			"k retried": {Key: "key k retried", RetryAt: due}, "k held": {Key: "key k held"}, "b done": {Key: "key b done"},
 		}
 		if !maps.Equal(got, want) {
