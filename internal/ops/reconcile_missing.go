@@ -5,8 +5,10 @@ import (
 	"container/heap"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/recovery"
 )
 
@@ -18,7 +20,7 @@ import (
 //     prefetch, lanes and partitions. If it has handled none and its queue is empty, the limit is the grace period itself.
 //
 // Dead letter queues and retry queues can hold messages of any age. While they have some that no receipt explains, the
-// missing ones can be counted, but not named.
+// missing ones can be counted, but not named. A message that waits for a retry is missing if all of its queues are empty.
 
 // place is the position of a message in the queue.
 type place struct {
@@ -45,7 +47,9 @@ func (h *places) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
 func (q *queueState) observe(m *sent) {
 	switch {
 	case m.fate == retrying:
-		q.retrying++
+		if q.retrying++; m.failed && m.due.After(q.now.Add(q.sel.Grace)) && len(q.postponed) < maxRemembered {
+			q.postponed[m.place()] = true
+		}
 	case m.fate == queued && q.unattended():
 		if heap.Push(&q.newest, m.place()); len(q.newest) > q.depth.Waiting+1 {
 			heap.Pop(&q.newest)
@@ -60,6 +64,12 @@ func (q *queueState) observe(m *sent) {
 
 // decide sets the limit, after the first pass.
 func (q *queueState) decide(ctx context.Context) error {
+	if lost, err := q.retriesLost(ctx); err != nil {
+		return err
+	} else if !lost {
+		clear(q.postponed)
+	}
+
 	var d dlq.Depth
 	if q.depth != nil {
 		d = *q.depth
@@ -97,6 +107,32 @@ func (q *queueState) decide(ctx context.Context) error {
 	return nil
 }
 
+// retriesLost reports that no queue has the postponed messages. It counts again, because they may have failed since the
+// first count, and several times, because a long delay passes through the consumer between two retry queues.
+func (q *queueState) retriesLost(ctx context.Context) (lost bool, err error) {
+	const counts, apart = 4, 300 * time.Millisecond
+
+	if len(q.postponed) == 0 || q.stopped != "" && !q.unattended() || q.requeued.After(q.now.Add(-q.sel.Grace)) {
+		return false, nil
+	}
+
+	again := &queueState{comparison: q.comparison}
+	for range counts {
+		again.count(ctx)
+		if d := again.depth; d == nil || d.RetriesUnknown || d.Waiting+d.Retrying+d.Dead > 0 {
+			return false, nil
+		}
+		if n, err := q.site.store.Queued(ctx, q.queue); err != nil || n.Waiting()+n.Aside > 0 {
+			return false, err
+		}
+		if err := backoff.Sleep(ctx, apart); err != nil {
+			return false, err
+		}
+	}
+
+	return true, nil
+}
+
 func (q *queueState) decideRunning(ctx context.Context) error {
 	slack, idle := q.sel.Grace/10, q.now.Add(-q.sel.Grace) // slack: a relay notes the time after it has published
 	limit := q.newestHandled.Add(-slack)
@@ -130,6 +166,8 @@ func (q *queueState) decideRunning(ctx context.Context) error {
 // judge tells missing messages from queued ones, in the second pass.
 func (q *queueState) judge(m *sent, counts bool) {
 	switch {
+	case m.fate == retrying && q.postponed[m.place()]:
+		m.fate = missing
 	case m.fate != queued || m.place().compare(q.limit) > 0:
 	case m.failed && q.depth == nil:
 		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why

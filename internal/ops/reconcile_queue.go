@@ -37,6 +37,8 @@ type queueState struct {
 	retrying                    int64
 	newest                      places // of those that are not accounted for; one more than the queue has
 	oldestRecent, newestHandled time.Time
+	// postponed have the receipt of a retry that is not due soon. In the second pass, they are the lost ones.
+	postponed map[place]bool
 
 	// limit is the last place of a missing message. Up to spare of these may be elsewhere.
 	limit    place
@@ -49,7 +51,7 @@ type queueState struct {
 // readQueue fixes the end of the comparison, and then counts. So each message is counted, or has left the queue before
 // its claim is looked up.
 func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
-	q = &queueState{comparison: c}
+	q = &queueState{comparison: c, postponed: make(map[place]bool)}
 	c.producers = slices.Clone(c.producers)
 	for i, p := range c.producers {
 		c.producers[i] = new(*p)

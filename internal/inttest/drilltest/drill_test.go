@@ -102,6 +102,9 @@ func (s *shop) loseBroker() {
 		testkit.Exec(s.t, billing, "INSERT INTO closed VALUES (1)")
 		s.pass(closedAfter)
 		s.until("messages wait for a retry", func() bool { return s.server.retrying() > 10 })
+		if got := s.missing("--grace", "10s"); len(got) > 0 {
+			s.t.Errorf("these wait for a retry, and are listed as missing: %q", got)
+		}
 	}
 
 	s.nodes["stock"].kill()
