@@ -10,9 +10,10 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Accounts serves package replay, which compares sent messages with letters. It visits the letters of a registered
-// consumer in all states, also those that were edited to go to another queue.
-func (l *Letters) Accounts(ctx context.Context, c inbox.Consumer, visit func(letter.Account)) (err error) {
+type linkedAccounts = letter.Linked
+
+// accounts implements letter.Accounts.
+func (l *Letters) accounts(ctx context.Context, c inbox.Consumer, visit func(letter.Account)) (err error) {
 	defer explainf(&err, "read the letters of consumer %q", c.Name)
 
 	// Another queue's letter can have the same event_id, and another service's consumer the same name.

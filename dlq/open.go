@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"maps"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -34,6 +35,8 @@ type Config struct {
 // Letters is the table of dead letters. It is safe for concurrent use, and several
 // processes can use it at once.
 type Letters struct {
+	linkedAccounts
+
 	db     *sqldb.DB
 	config Config
 	links  bool     // see hasLinks
@@ -62,6 +65,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 		return nil, driver.ConfigErrorf(opOpen, "%s, so a crash can lose dead letters that have left their queue: change it, or set AllowLossOnCrash", found.Loss)
 	}
 	l := &Letters{db: found, config: c}
+	l.linkedAccounts = letter.LinkedTo(l.accounts)
 	if l.links, err = l.hasLinks(ctx); err != nil {
 		return nil, fmt.Errorf("%s: read the links of letters: %w", opOpen, err)
 	}

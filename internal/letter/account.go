@@ -1,6 +1,11 @@
 package letter
 
-import "time"
+import (
+	"context"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
 
 // Account is what a dead letter says about its message.
 type Account struct {
@@ -14,3 +19,19 @@ type Account struct {
 	// Changed is when its state last changed.
 	Changed time.Time
 }
+
+// Accounts visits the letters of a registered consumer in all states, also those that were edited to go to another queue.
+type Accounts func(ctx context.Context, c inbox.Consumer, visit func(Account)) error
+
+// Linked is embedded in dlq.Letters, which it gives no exported name.
+type Linked struct{ read Accounts }
+
+// LinkedTo returns the value to embed.
+func LinkedTo(a Accounts) Linked { return Linked{a} }
+
+func (l Linked) letterAccounts() Accounts { return l.read }
+
+type linked interface{ letterAccounts() Accounts }
+
+// AccountsOf returns those of a dlq.Letters.
+func AccountsOf(letters linked) Accounts { return letters.letterAccounts() }

@@ -231,7 +231,7 @@ func (l *lookup) readLetters(ctx context.Context) error {
 		}
 	}
 	for _, table := range l.site.letters {
-		err := table.Accounts(ctx, l.consumer, func(a letter.Account) {
+		err := letter.AccountsOf(table)(ctx, l.consumer, func(a letter.Account) {
 			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil {
 				add('i', a.EventID, a)
 			}

@@ -32,6 +32,26 @@ func mayFire(p recovery.Phase) string {
 	}
 }
 
+// phase is that of the database. A relay without KeepSent obeys it, too, because it may send another service's timers.
+func (r *relay) phase(ctx context.Context) (recovery.Phase, error) {
+	link := recovery.Of(r.outbox)
+	if link.On() || !r.expiry.needed {
+		restore, err := link.Restore(ctx)
+		return restore.Phase, err
+	}
+
+	var restore recovery.Restore
+	store, err := link.Store(ctx)
+	if err == nil {
+		restore, err = store.Restore(ctx)
+	}
+	if errors.Is(err, recovery.ErrNoTable) || sqldb.IsDenied(err) { // then it cannot be sending for such a service
+		return recovery.Done, nil
+	}
+
+	return restore.Phase, err
+}
+
 // flushReceipts is for a router of the user's own, whose end nothing else of ours sees.
 func (r *relay) flushReceipts(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)

@@ -129,8 +129,7 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	// What was begun is finished when ctx ends, because a message whose result is not known is sent again.
 	begun, cancel := lasting(ctx)
 	defer cancel()
-	link := recovery.Of(r.outbox)
-	if _, err := link.Restore(begun); err != nil { // so that a process without messages learns of a recovery, too
+	if _, err := recovery.Of(r.outbox).Restore(begun); err != nil { // so that a process without messages learns of a recovery, too
 		return 0, err
 	}
 	leads, err := r.renew(begun)
@@ -139,7 +138,7 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 		return leaseTime / 5, err
 	}
 	began := time.Now()
-	if err := r.table.due(begun, link); err != nil {
+	if err := r.table.due(begun, r.phase); err != nil {
 		return 0, fmt.Errorf("read the messages whose time has come: %w", err)
 	}
 	page, err := r.table.page(begun)

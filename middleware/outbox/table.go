@@ -230,16 +230,16 @@ func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) erro
 }
 
 // due moves messages whose time has come into the outbox.
-func (t *table) due(ctx context.Context, link *recovery.Link) error {
+func (t *table) due(ctx context.Context, phase func(context.Context) (recovery.Phase, error)) error {
 	if time.Now().Before(t.dueAt) {
 		return nil
 	}
-	restore, err := link.Restore(ctx)
+	now, err := phase(ctx)
 	if err != nil {
 		return err
 	}
 
-	due := "send_at <= now()" + t.owner.own() + mayFire(restore.Phase)
+	due := "send_at <= now()" + t.owner.own() + mayFire(now)
 	var some, more bool
 	err = t.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE "+due+")")
