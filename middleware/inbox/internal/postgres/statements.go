@@ -128,15 +128,24 @@ func Micros(expr string) string { return "(date_part('epoch', " + expr + ") * 10
 // them yet: its own COMMIT may have been cancelled while it waited.
 const replicate = "(SELECT count(pg_logical_emit_message(true, 'sekali', '')) WHERE current_setting('synchronous_standby_names') <> '' AND NOT pg_is_in_recovery()) >= 0"
 
+// fewClaims are as many as one message can have.
+const fewClaims = 5
+
 // Lookup is sqlstore.Backend's. It also makes the settings, because a handler can run although
 // the claim exists.
 func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
+	const own = " p.consumer_name = v.c AND p.message_key = v.k"
+	claims := t.Claims + " p ON" + own
+	if len(cs) > fewClaims { // or the planner reads a table of some 100,000 claims whole, for each page
+		claims = "LATERAL (SELECT * FROM " + t.Claims + " p WHERE" + own + " LIMIT 1) p ON true"
+	}
+
 	prints := t.Prints("NULL::bytea")
 	return "SELECT v.n, (p.message_key IS NOT NULL)::int, " + prints + ", " + Micros("p.processed_at") + ", " +
 		Micros("clock_timestamp() - p.processed_at") + ", " + Micros("r.horizon") + " FROM (VALUES " +
 		sqlstore.Join(cs, ", ", func(n int, c driver.Claim) string {
 			return "(" + strconv.Itoa(n) + ", " + b.Text(c.Consumer) + ", " + b.Text(c.Key) + ")"
-		}) + ") v(n, c, k) LEFT JOIN " + t.Claims + " p ON p.consumer_name = v.c AND p.message_key = v.k" +
+		}) + ") v(n, c, k) LEFT JOIN " + claims +
 		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c WHERE concat(" + c.settings() + ") <> '' AND " + replicate
 }
 
