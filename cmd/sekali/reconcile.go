@@ -182,21 +182,14 @@ func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) err
 	}
 
 	var listed int64
-	table := a.out.Table("CONSUMER", "SENT AT", "TOPIC", "EVENT ID", "KEY")
+	var last ops.Missing
 	r, err := system.Reconcile(ctx, sel, func(m ops.Missing) error {
 		if limit == 0 || listed < limit {
-			listed++
-			key := m.Key
-			if key == m.EventID {
-				key = "(the same)"
-			}
-			table.Row(m, m.Consumer, report.Time(m.SentAt), m.Topic, m.EventID, key)
+			a.out.Object(m, func() { a.printMissing(m, last) })
+			listed, last = listed+1, m
 		}
 		return a.out.Err()
 	})
-	if listed > 0 {
-		table.End("")
-	}
 	if err != nil {
 		return err
 	}
@@ -210,6 +203,19 @@ func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) err
 	a.printProducers(r.Producers)
 
 	return a.reconciled(r, sel)
+}
+
+// printMissing prints no table, because that would cut the IDs.
+func (a *app) printMissing(m, before ops.Missing) {
+	if m.Consumer != before.Consumer || m.Database != before.Database {
+		a.out.Linef("Missing at %s:", report.Printable(m.Consumer))
+	}
+
+	id := m.EventID
+	if m.Key != "" && m.Key != id {
+		id += "  key " + m.Key
+	}
+	a.out.Linef("  %s  %s  %s", report.Time(m.SentAt), report.Printable(m.Topic), report.Printable(id))
 }
 
 // reconciled returns the exit status.

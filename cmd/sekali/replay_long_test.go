@@ -188,7 +188,8 @@ func TestReconcileTakesLinearTimeAndBoundedMemory(t *testing.T) {
 		series := fmt.Sprintf("generate_series(%d, %d) n", have+1, n)
 		testkit.Exec(t, k.ordersDB, "INSERT INTO sekali_sent (event_id, topic, uuid, metadata, payload, broker, sent_at, keep_until) "+
 			"SELECT md5(n::text), topic, md5(n::text), metadata, convert_to(repeat('x', 200), 'UTF8'), broker, clock_timestamp(), keep_until "+
-			"FROM (SELECT * FROM sekali_sent ORDER BY id LIMIT 1) s, "+series+" ORDER BY n", "VACUUM ANALYZE sekali_sent")
+			"FROM (SELECT topic, metadata, broker, keep_until FROM sekali_sent ORDER BY id LIMIT 1) s, "+series+" ORDER BY n",
+			"VACUUM ANALYZE sekali_sent")
 
 		claimed := 1
 		for _, c := range []struct {

@@ -143,10 +143,11 @@ func (c *comparison) count(m *sent) {
 
 	t := &c.Tally
 	t.Sent++
-	*[...]*int64{
+	counters := [...]*int64{
 		processed: &t.Processed, dead: &t.Dead, held: &t.Held, skipped: &t.Skipped, expired: &t.Expired, split: &t.Split,
 		purged: &t.Purged, retrying: &t.Retrying, queued: &t.Queued, missing: &t.Missing,
-	}[m.fate] += 1
+	}
+	*counters[m.fate]++
 
 	if m.fate == missing {
 		if c.LastMissing = m.At; c.FirstMissing.IsZero() {

@@ -116,19 +116,19 @@ func (l *lookup) claims(ctx context.Context, page []*sent) error {
 	}
 
 	var paired []*sent
-	rows = nil
+	var more []inbox.Claim
 	for i, m := range page {
 		r := records[i]
 		if r.Horizon.After(l.consumer.Horizon) { // a purge runs
 			l.cutoff = later(l.cutoff, r.Horizon)
 		}
 		if p := m.keys; p != nil && (p.Alias != "" || r.Found && p.Yields(r.Content, true, false)) {
-			paired, rows = append(paired, m), append(rows, p.Rows(l.Consumer)...)
+			paired, more = append(paired, m), append(more, p.Rows(l.Consumer)...)
 		} else {
 			m.setClaim(r)
 		}
 	}
-	if records, err = l.site.Inbox.Lookup(ctx, rows...); err != nil {
+	if records, err = l.site.Inbox.Lookup(ctx, more...); err != nil {
 		return err
 	}
 

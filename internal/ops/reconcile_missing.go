@@ -40,7 +40,7 @@ type places []place
 func (h *places) Len() int           { return len(*h) }
 func (h *places) Less(i, j int) bool { return (*h)[i].compare((*h)[j]) < 0 }
 func (h *places) Swap(i, j int)      { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }
-func (h *places) Push(p any)         { *h = append(*h, p.(place)) } //nolint:forcetypeassert,errcheck // only observe pushes
+func (h *places) Push(p any)         { *h = append(*h, p.(place)) } //nolint:forcetypeassert // only observe pushes
 func (h *places) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
 
 // observe takes note of a message in the first pass.

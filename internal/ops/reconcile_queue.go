@@ -117,7 +117,7 @@ func (q *queueState) recount(ctx context.Context) error {
 
 		now, err := port.Count(ctx, q.system.broker(), q.queue)
 		if err != nil || now.Consumers > 0 {
-			break // the count so far is safe
+			return context.Cause(ctx) // the count so far is safe
 		}
 		q.depth.Waiting = max(0, min(q.depth.Waiting, now.Waiting-since))
 

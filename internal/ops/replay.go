@@ -155,24 +155,7 @@ func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err
 	return r, nil
 }
 
-// Outstanding counts the messages of a replay that are neither accounted for nor retrying yet. Call it until it is 0.
-// It is not safe for concurrent use.
-func (s *System) Outstanding(ctx context.Context, r Replayed) (n int64, err error) {
-	for _, one := range r.replays {
-		if one.replayed == 0 {
-			continue
-		}
-
-		own, err := one.outstanding(ctx, (*replay).taken)
-		if n += own; err != nil {
-			return n, fmt.Errorf("look up the replay to %q: %w", one.Consumer, one.site.explain(err))
-		}
-	}
-
-	return n, nil
-}
-
-// outstanding moves rest on, so that the next call need not look at the same messages.
+// outstanding counts the replayed messages that are not over. It moves rest on, so the next call looks at fewer.
 func (r *replay) outstanding(ctx context.Context, over func(*replay, *sent) bool) (n int64, err error) {
 	err = r.walk(ctx, r.rest.clone(), r.needsBodies(), func(page []*sent) error {
 		for _, m := range page {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
@@ -131,7 +130,7 @@ func (r *replay) describe() string {
 }
 
 func (r *replay) publish(ctx context.Context, msgs []*sent, pace *pace) (b batch, err error) {
-	var to broker.Publisher = r.config.Queues
+	to := r.config.Queues
 	if r.sub != nil {
 		to = r.site.store.ToQueue(r.sub.Owner)
 	}
