@@ -169,6 +169,7 @@ func (k *keeping) measure(words string) (took time.Duration, peak int) {
 			peak = max(peak, peakMemory(command.Process.Pid))
 		case <-ended:
 			testkit.Says(k.t, out.String(), words)
+			k.t.Logf("its own CPU time: %s", command.ProcessState.UserTime()+command.ProcessState.SystemTime())
 			return time.Since(begun), peak
 		}
 	}

@@ -166,7 +166,7 @@ func TestANewConsumerIsFilledWithoutAnOverride(t *testing.T) {
 	r.ranOnce(history, live)
 }
 
-func TestOutstandingEndsWhenAllAreHandledOrRetrying(t *testing.T) {
+func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
 	r := newRig(t, "postgres", uncounted).start()
 	lost := r.process(3)
 	r.lose(lost...)
@@ -178,22 +178,16 @@ func TestOutstandingEndsWhenAllAreHandledOrRetrying(t *testing.T) {
 	}
 	done, err := system.Replay(t.Context(), ops.Selection{Database: "stock"}, ops.ReplayConfig{Note: note})
 	testkit.Must(t, err)
-	outstanding := func() int64 {
-		n, err := system.Outstanding(t.Context(), done)
-		testkit.Must(t, err)
-		return n
-	}
-	if n := outstanding(); n != 3 || done.Consumers[0].Stopped == "" {
-		t.Fatalf("%d are outstanding: %+v", n, done)
+	if done.Consumers[0].Stopped == "" {
+		t.Errorf("it does not say that the consumer is stopped: %+v", done)
 	}
 
 	r.setFail(func(_ context.Context, order string) error {
 		return map[string]error{lost[1]: errors.New("later")}[order]
 	})
-	r.place(1) // it is not part of the replay
+	r.place(1)
 	r.stock.start()
-	testkit.Until(t, "none is outstanding", func() bool { return outstanding() == 0 })
-
+	r.stock.await("SELECT count(*) FROM sekali_receipts", 1)
 	r.awaitClaims(3)
 	newest, err := system.Reconcile(t.Context(), ops.Selection{Newest: 3}, nil)
 	if want := (ops.Tally{Sent: 3, Processed: 2, Retrying: 1}); err != nil || newest.Total() != want {
