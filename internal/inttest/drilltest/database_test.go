@@ -118,7 +118,7 @@ func copySnapshot(t *testing.T, from, to *sql.DB) {
 	for _, table := range selectAll(t, from, "SHOW TABLES") {
 		name := table[0].String
 		testkit.Exec(t, to, selectAll(t, from, "SHOW CREATE TABLE "+name)[0][1].String, "BEGIN")
-		for _, row := range selectAll(t, from, "SELECT * FROM "+name) {
+		for _, row := range selectAll(t, from, "SELECT * FROM "+name) { //nolint:unqueryvet // a backup has all columns
 			args := make([]any, len(row))
 			for i, value := range row {
 				args[i] = value

@@ -52,7 +52,7 @@ func (s *shop) sekali(args ...string) *process {
 	return p
 }
 
-// operator is sekali for a command that must stand on the page. The page calls the first restored service stock.
+// operator is sekali for a command that must be on the page. The page calls the first restored service stock.
 func (s *shop) operator(args ...string) *process {
 	s.t.Helper()
 	if s.commands++; s.commands > mostCommands {
