@@ -69,7 +69,7 @@ func (r *recoverer) hasQueue(ctx context.Context, c *comparison, since time.Time
 
 // refill replays to all consumers.
 func (r *recoverer) refill(ctx context.Context) error {
-	replayed, err := r.send(ctx, Selection{})
+	replayed, err := r.send(ctx, Selection{}, nil)
 	if err != nil {
 		return err
 	}

@@ -3,12 +3,14 @@ package ops
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // maxRounds ends the replay to handlers that keep each other busy forever.
@@ -55,8 +57,9 @@ func (r *recoverer) start(ctx context.Context) error {
 	return err
 }
 
-// replay goes in rounds. What the repeated work sends to a restored consumer is deferred like any other message, but may
-// be the one that cancels a timer of the backup. So that is replayed, too.
+// replay goes in rounds, for two reasons. Another service's answer to lost work must wait until that work is done again, or
+// it would cancel a timer before it is set. And what the repeated work sends to a restored consumer is deferred like any
+// other message, but may be the one that cancels a timer of the backup.
 func (r *recoverer) replay(ctx context.Context) error {
 	all := r.consuming()
 	if len(all) == 0 {
@@ -64,37 +67,106 @@ func (r *recoverer) replay(ctx context.Context) error {
 	}
 
 	var total int64
+	var before, last round
 	seen := make(map[*restored]int64) // the last row of sekali_sent
-	for round := 0; ; round++ {
+	for n := 0; ; n++ {
 		more, err := r.repeatedWork(ctx, all, seen)
 		if err != nil {
 			return err
 		}
-		if round > 0 && (!more || slices.Contains(r.Skip, r.step)) {
+		skips := slices.Contains(r.Skip, r.step)
+		if n > 0 && len(last.heldBack) == 0 && (!more || skips) {
 			break
 		}
-		if round == maxRounds {
-			r.reportf(Warning, "After %d rounds, old messages still cause new ones. These follow with the timers.", round)
+		if n > maxRounds {
+			r.reportf(Warning, "After %d rounds, old messages still cause new ones. These follow with the timers.", maxRounds)
 			break
 		}
 
-		var replays []*replay
-		for _, d := range all {
-			replayed, err := r.send(ctx, Selection{Database: d.Name})
-			if err != nil {
-				return err
-			}
-			_, n := replayed.Total()
-			replays, total = append(replays, replayed.replays...), total+n
-		}
-		const risk = "timers that they cancel may fire, and newer messages overtake them"
-		if err := r.handled(ctx, risk, func(_ *replay, m *sent) bool { return m.fate.accounted() }, replays...); err != nil {
+		causesFirst := !skips && !last.stuckSince(before) && n < maxRounds
+		before = last
+		if last, err = r.round(ctx, all, causesFirst); err != nil {
 			return err
 		}
+		total += last.sent
 	}
 	r.reportf(Result, "%s replayed to %s.", Plural(total, "message"), namesOf(all))
 
 	return nil
+}
+
+// round is the result of one.
+type round struct {
+	sent     int64
+	heldBack map[row]bool
+}
+
+// stuckSince reports that all messages that were held back still are, as behind a gap.
+func (r round) stuckSince(before round) bool {
+	for m := range before.heldBack {
+		if !r.heldBack[m] {
+			return false
+		}
+	}
+
+	return len(before.heldBack) > 0
+}
+
+// round replays, and waits until that is handled. With causesFirst, it holds back each message that another one of them,
+// or a held one, has caused.
+func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool) (result round, err error) {
+	seed, lacking := maphash.MakeSeed(), make(map[uint64]bool)
+	result.heldBack = make(map[row]bool)
+	note := func(one *replay, m *sent) bool {
+		for _, name := range one.names {
+			lacking[maphash.Comparable(seed, wire.Cause{Consumer: name, Key: m.key})] = m.key != "" && one.riskOf(m) == safe
+		}
+		return true
+	}
+	ready := func(one *replay, m *sent) bool {
+		waits := slices.ContainsFunc(wire.LineageOf(m.Message.Metadata.Get), func(c wire.Cause) bool {
+			return lacking[maphash.Comparable(seed, c)] && (c.Key != m.key || !slices.Contains(one.names, c.Consumer))
+		})
+		if waits {
+			result.heldBack[m.row()] = true
+		}
+		return !waits
+	}
+
+	for _, d := range all {
+		if !causesFirst {
+			break
+		}
+		if _, err := r.Replay(ctx, Selection{Database: d.Name}, ReplayConfig{DryRun: true, Force: r.Force, only: note}); err != nil {
+			return result, err
+		}
+		if d.Order == nil {
+			continue
+		}
+
+		held, err := d.Order.Held(ctx, order.Filter{})
+		if err != nil {
+			return result, d.unknown("ordering", err)
+		}
+		for _, h := range held {
+			lacking[maphash.Comparable(seed, wire.Cause{Consumer: h.Consumer, Key: h.Key})] = true
+		}
+	}
+
+	var replays []*replay
+	for _, d := range all {
+		replayed, err := r.send(ctx, Selection{Database: d.Name}, ready)
+		if err != nil {
+			return result, err
+		}
+		_, n := replayed.Total()
+		replays, result.sent = append(replays, replayed.replays...), result.sent+n
+	}
+
+	const risk = "timers that they cancel may fire, and newer messages overtake them"
+	err = r.handled(ctx, risk, func(_ *replay, m *sent) bool { return m.fate.accounted() }, replays...)
+
+	return result, err
 }
 
 // repeatedWork reports whether the restored databases have sent each other more messages of chains that began before the
@@ -142,10 +214,10 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 	return more, nil
 }
 
-func (r *recoverer) send(ctx context.Context, sel Selection) (Replayed, error) {
+func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, *sent) bool) (Replayed, error) {
 	said := time.Now()
 	replayed, err := r.Replay(ctx, sel, ReplayConfig{
-		Note: r.Note, Force: r.Force, Intact: r.LostBroker,
+		Note: r.Note, Force: r.Force, Intact: r.LostBroker, only: only,
 		Progress: func(p ReplayProgress) {
 			if time.Since(said) > sayEvery {
 				r.reportf(Waiting, "%s", strings.TrimSpace(fmt.Sprintf("%d of %s are sent. %s", p.Sent, Plural(p.Total, "message"), p.Waiting)))

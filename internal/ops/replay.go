@@ -37,7 +37,9 @@ type ReplayConfig struct {
 	// Progress is called after each batch, and while the replay waits. It may be nil.
 	Progress func(ReplayProgress)
 
-	assumed *recovery.Restore // in place of the recorded one, for the dry run of a recovery
+	// These are for a recovery.
+	assumed *recovery.Restore         // in place of the recorded one, in a dry run
+	only    func(*replay, *sent) bool // chooses among the messages that are not accounted for
 }
 
 // ReplayProgress is the state of a running replay.

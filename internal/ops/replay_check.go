@@ -65,7 +65,9 @@ func (r *replay) leavesOut(m *sent, why risk) bool {
 
 // wants reports whether a message that is not accounted for is among those that were asked for.
 func (r *replay) wants(m *sent) bool {
-	return !r.config.OnlyMissing || m.fate == missing || m.fate == purged
+	asked := !r.config.OnlyMissing || m.fate == missing || m.fate == purged
+
+	return asked && (r.config.only == nil || r.config.only(r, m))
 }
 
 // consider adds a message to the plan.

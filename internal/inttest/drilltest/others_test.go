@@ -111,7 +111,8 @@ func TestAGapThatNoReplayFillsIsReleasedOnlyWithConsent(t *testing.T) {
 	}{{nil, 3, []string{"placed"}}, {[]string{"--yes"}, 0, []string{"placed", "closed"}}} {
 		testkit.Says(t, s.sekali(append(command, run.flags...)...).exits(run.status), "1 group")
 		s.until(fmt.Sprint("the effects ", run.effects), func() bool {
-			return slices.Equal(effectsIn(t, s.nodes["stock"].db)[order], run.effects)
+			got, _ := without(effectsIn(t, s.nodes["stock"].db)[order], "confirmed")
+			return slices.Equal(got, run.effects)
 		})
 	}
 }

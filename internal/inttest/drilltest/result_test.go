@@ -29,7 +29,9 @@ func effectsIn(t *testing.T, db *sql.DB) map[int][]string {
 }
 
 // consumerOf has the topics whose messages have an effect with their own body.
-var consumerOf = map[string]string{"orders": "stock", "timeouts": "stock", "stock": "billing", "charged": "billing"}
+var consumerOf = map[string]string{
+	"orders": "stock", "timeouts": "stock", "confirmed": "stock", "stock": "billing", "charged": "billing",
+}
 
 // unhandled returns the sent events that have had no effect and are not held. It knows nothing of claims and queues.
 func (s *shop) unhandled() (all []string) {
@@ -154,10 +156,12 @@ func (s *shop) faults(last int) (all []string) {
 
 		// A note that only the second run makes comes after the events of the first one.
 		inStock, notes := without(stock[order], "noted")
+		early := slices.Index(inStock, "confirmed") < slices.Index(inStock, "paid") // no answer comes before its cause
+		inStock, confirmations := without(inStock, "confirmed")
 		inBilling, notesGot := without(billing[order], "noted")
 		inBilling, answers := without(inBilling, "charged")
 		if !slices.Equal(inStock, wantStock) || !slices.Equal(inBilling, wantBilling) || notes > 1 || notesGot != notes ||
-			answers != charges || s.provider.charged(order) != charges {
+			early || confirmations != charges || answers != charges || s.provider.charged(order) != charges {
 			all = append(all, fmt.Sprintf("order %d: stock %v, billing %v, %d charges",
 				order, stock[order], billing[order], s.provider.charged(order)))
 		}

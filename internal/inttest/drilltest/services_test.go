@@ -38,6 +38,7 @@ var (
 	timeouts    = service.Topic[event]{Name: "timeouts"}
 	charges     = service.Topic[event]{Name: "charges"}
 	charged     = service.Topic[event]{Name: "charged"}
+	confirmed   = service.Topic[event]{Name: "confirmed"}
 	reminders   = service.Topic[event]{Name: "reminders"}
 )
 
@@ -66,7 +67,7 @@ func (p *program) orders() {
 	})
 }
 
-// stock has a timeout for each order, which its payment cancels.
+// stock has a timeout for each order, which its payment cancels. The payment has one, which the answer of billing cancels.
 func (p *program) stock() {
 	tell := func(ctx context.Context, e event) error { return stockEvents(e.What).Publish(ctx, p.app, e) }
 
@@ -89,8 +90,14 @@ func (p *program) stock() {
 		}
 
 		_, cancelErr := p.app.Cancel(ctx, e.group())
-		return errors.Join(err, cancelErr, tell(ctx, e.as("picked")))
+		return errors.Join(err, cancelErr, tell(ctx, e.as("picked")),
+			timeouts.PublishAt(ctx, p.app, time.Now().Add(time.Hour), "paid "+e.group(), e.as("expired")))
 	}, service.Options{Order: &order.Config{}})
+
+	service.Handle(p.app, confirmed, func(ctx context.Context, e event) error {
+		_, err := p.app.Cancel(ctx, "paid "+e.group())
+		return errors.Join(err, p.effect(ctx, e))
+	}, service.Options{})
 
 	service.Handle(p.app, timeouts, func(ctx context.Context, e event) error {
 		return errors.Join(p.effect(ctx, e), tell(ctx, e))
@@ -105,6 +112,7 @@ func (p *program) billing() {
 	}
 	service.Handle(p.app, stockEvents("picked"), func(ctx context.Context, e event) error {
 		return errors.Join(p.effect(ctx, e), charges.Publish(ctx, p.app, e.as("charge")),
+			confirmed.Publish(ctx, p.app, e.as("confirmed")),
 			reminders.PublishAt(ctx, p.app, time.Now().Add(time.Hour), e.group(), e.as("reminded")))
 	}, ordered)
 	service.Handle(p.app, stockEvents("shipped"), p.invoice, ordered)

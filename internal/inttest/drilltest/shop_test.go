@@ -174,8 +174,9 @@ func (s *shop) settle() {
 	s.t.Helper()
 	s.pause()
 	s.until("all messages are handled", func() bool {
-		return s.count("orders", "sekali_outbox")+s.count("stock", "sekali_outbox") == 0 &&
+		return s.count("orders", "sekali_outbox")+s.count("stock", "sekali_outbox")+s.count("billing", "sekali_outbox") == 0 &&
 			s.count("stock", "effects WHERE what = 'expired'") == int(s.placed.Load())/abandonedEvery &&
+			s.count("billing", "effects WHERE what = 'picked'") == s.count("billing", "effects WHERE what = 'charged'") &&
 			len(s.unhandled()) == 0 && s.count("stock", "sekali_order_held") == 0
 	})
 }
