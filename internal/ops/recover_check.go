@@ -30,7 +30,7 @@ type restored struct {
 	former  int64    // the ID of the one before
 	topics  []string // that its consumers read
 	raised  int64    // counters
-	// backup is the last sign of life in it, or zero. running says that its service was running at the check.
+	// backup is the last sign of life in it, or zero. running says that its relay runs: heartbeats begin later.
 	backup  time.Time
 	running bool
 }
@@ -160,7 +160,6 @@ func (d *restored) read(ctx context.Context) (err error) {
 	}
 
 	processes, err := d.Inbox.Processes(ctx)
-	d.running = d.running && (len(d.topics) == 0 || slices.ContainsFunc(processes, inbox.Running))
 	for _, p := range processes {
 		if !d.running || !inbox.Running(p) {
 			d.backup = later(d.backup, p.Seen)

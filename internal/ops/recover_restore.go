@@ -65,6 +65,11 @@ func (r *recoverer) hold(ctx context.Context) error {
 	}
 
 	for _, d := range held {
+		relaying, err := d.store.Relaying(ctx) // it may have started while the operator read the question
+		if d.running = d.running || relaying; err != nil {
+			return d.unknown("database", err)
+		}
+
 		// An instance that runs obeys only after a while, and then its handlers must end.
 		wait := 2 * recovery.Notice
 		if d.running && len(d.topics) > 0 {
@@ -72,7 +77,7 @@ func (r *recoverer) hold(ctx context.Context) error {
 		}
 		end := time.Now().Add(d.restore.Changed.Add(wait).Sub(d.restore.Now))
 
-		err := r.await(ctx, "handlers that still run may repeat numbers", func(context.Context) (string, error) {
+		err = r.await(ctx, "handlers that still run may repeat numbers", func(context.Context) (string, error) {
 			if time.Until(end) <= 2*recovery.Notice {
 				return "", backoff.Sleep(ctx, time.Until(end))
 			}
