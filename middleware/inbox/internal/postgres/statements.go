@@ -137,7 +137,7 @@ func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Cla
 	const own = " p.consumer_name = v.c AND p.message_key = v.k"
 	claims := t.Claims + " p ON" + own
 	if len(cs) > fewClaims { // or the planner reads a table of some 100,000 claims whole, for each page
-		claims = "LATERAL (SELECT * FROM " + t.Claims + " p WHERE" + own + " LIMIT 1) p ON true"
+		claims = "LATERAL (SELECT * FROM " + t.Claims + " p WHERE" + own + " LIMIT 1) p ON true" //nolint:unqueryvet // tables differ
 	}
 
 	prints := t.Prints("NULL::bytea")
