@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
@@ -279,7 +280,8 @@ func (a *app) printCompared(c ops.Compared, summary string, fix bool) {
 		a.out.Linef("  %s", report.Printable(remark))
 	}
 	if fix && c.Fix != "" {
-		a.out.Linef("  to send them: %s", report.Printable(c.Fix))
+		a.out.Linef("  if its database was restored: %s", report.Printable(shell.Command("sekali recover", "--why ...", shell.Word(c.Database))))
+		a.out.Linef("  otherwise, to send them: %s", report.Printable(c.Fix))
 	}
 }
 

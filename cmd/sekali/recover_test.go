@@ -130,6 +130,8 @@ func TestARecoveryThatWaitsInVainStaysHeldUntilItIsAbandoned(t *testing.T) {
 
 	b.recover("--wait", "1ms").wants(exitLeft, "stock lacks 1 message", "Start the service", "--skip start", "--abandon")
 	b.recover("--wait", "1ms", "--skip", "start").wants(exitLeft, "orders.stock has yet to handle 1 message", "--skip replay")
+	b.call("pause", "orders.stock", "--in", "stock", "--why", "in the backup").wants(exitDone)
+	b.recover("--wait", "1ms", "--skip", "start").wants(exitLeft, "because it is paused: sekali resume")
 	b.wantsRestores(1, recovery.Replay)
 	for _, other := range []string{"orders", "--lost-broker"} {
 		b.call("recover", other, "--dry-run").wants(exitFailed, "the recovery of stock is not finished")
@@ -148,6 +150,7 @@ func TestRecoverChecksBeforeItHolds(t *testing.T) {
 	b, producer := newBackup(t, places[0]), newBackup(t, places[0])
 	b.consumed(age)
 	b.env = append(b.env, "SEKALI_INBOX_ORDERS="+producer.dsn)
+	b.recover().wants(exitFailed, "may have expired", "--force")
 	producer.hasSent(time.Hour, 24*time.Hour)
 
 	b.recover().wants(exitFailed, "older ones have expired", "--force")

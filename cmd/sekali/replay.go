@@ -22,7 +22,7 @@ it is 5,000 messages ahead of the consumer.
 It checks all consumers first, and refuses what could double an effect:
   messages whose claims may be purged   begin later with --since, or --force
   messages handled without KeepSent     --intact, or --force
-  a consumer that makes calls           --intact, or sekali recover
+  a service that makes calls            --intact, or sekali recover
 
 --intact declares that the consumer's database was not restored, as when only the broker
 has lost its queues. After a restore, use sekali recover, which also replays.

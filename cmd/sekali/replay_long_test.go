@@ -87,7 +87,7 @@ func TestALargeReplayWaitsForItsConsumerAndSaysSo(t *testing.T) {
 
 	waiting := k.caller
 	waiting.interruptAt = "start or resume it"
-	waiting.call("replay", "--why", "lost", "--yes").wants(exitLeft, "has yet to take 5000", "interrupted after 5000 of 6000")
+	waiting.call("replay", "--why", "lost", "--yes").wants(exitLeft, "has yet to handle 5000", "interrupted after 5000 of 6000")
 	if n := testkit.Count(t, k.db, "SELECT count(*) FROM sekali_outbox"); n != 5000 {
 		t.Fatalf("%d messages are in its outbox", n)
 	}

@@ -129,7 +129,7 @@ func TestCallsNeedARecordedRestoreOrADeclaration(t *testing.T) {
 	r.stock.stop()
 	dry := replay.Options{DryRun: true}
 
-	r.refuses(replay.Options{Force: true}, "it makes calls", "--intact", "sekali recover")
+	r.refuses(replay.Options{Force: true}, "its service makes calls", "--intact", "sekali recover")
 	r.replays(replay.Options{DryRun: true, Intact: true}, 2)
 
 	r.restore(recovery.Hold)

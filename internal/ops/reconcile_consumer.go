@@ -39,9 +39,8 @@ type comparison struct {
 	ordered  *numbering.Consumer    // nil if it is not
 	rule     inbox.Key              // nil for a func
 
-	// registered is its first registration, if that is known. cutoff is the time before which it may lack claims.
-	registered, cutoff time.Time
-	actions            map[string]time.Time
+	cutoff  time.Time // before which it may lack claims
+	actions map[string]time.Time
 
 	producers []*producer
 	state     *queueState
@@ -51,7 +50,6 @@ type comparison struct {
 
 	// The first pass sets these.
 	begun     bool
-	earlier   int64
 	seen      map[string]bool      // topics
 	elsewhere map[string]*producer // that sent a topic to another broker
 	rest      cursor               // nil if all are accounted for

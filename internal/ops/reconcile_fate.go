@@ -305,7 +305,7 @@ func (l *lookup) passedNumbers(ctx context.Context, page []*sent) error {
 
 // remainder sorts the messages of which the consumer has nothing.
 func (l *lookup) remainder(ctx context.Context, page []*sent) error {
-	if l.calls == nil && l.site.Calls != nil && l.makesCalls() {
+	if l.calls == nil && l.site.Calls != nil && makesCalls(l.consumer) {
 		l.calls = make(map[string]time.Time)
 		for call, err := range EachCall(ctx, l.site.Calls, "open") {
 			if err != nil {
@@ -334,7 +334,7 @@ func (l *lookup) remainder(ctx context.Context, page []*sent) error {
 	return nil
 }
 
-func (c *comparison) makesCalls() bool { return strings.HasPrefix(c.consumer.KeyRule, "call ") }
+func makesCalls(c inbox.Consumer) bool { return strings.HasPrefix(c.KeyRule, "call ") }
 
 // sentView shows a kept message to a key rule, as the consumer gets it.
 type sentView struct {

@@ -83,6 +83,10 @@ type Compared struct {
 	Notes []string `json:"notes,omitempty"`
 	// Fix is the command that sends the missing messages.
 	Fix string `json:"fix,omitempty"`
+
+	// earlier counts the messages that were left out because they are older than registered, its first registration.
+	earlier    int64
+	registered time.Time
 }
 
 // Producer is a database that keeps sent messages.
@@ -121,7 +125,7 @@ func (r Reconciliation) Problems() []Problem {
 	var p problems
 	for _, c := range r.Consumers {
 		if n := c.Missing + c.Unnamed; n > 0 {
-			p.addf(InConsumer, "%s: %s missing: %s", c.Consumer, Plural(n, "sent message"), c.Fix)
+			p.addf(InConsumer, "%s: %s missing; unless its database was restored: %s", c.Consumer, Plural(n, "sent message"), c.Fix)
 		}
 		if c.Split > 0 {
 			p.addf(InConsumer, "%s: %s committed without all writes", c.Consumer, Plural(c.Split, "claim"))

@@ -35,6 +35,7 @@ type site struct {
 	audit   *recovery.Audit // nil without a pool
 	letters []*dlq.Letters
 	restore recovery.Restore
+	calls   bool // one of its consumers makes them, perhaps for the events of another
 }
 
 func (sel Selection) check() error {
@@ -177,6 +178,7 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 		}
 	}
 
+	at.calls = slices.ContainsFunc(consumers, makesCalls)
 	for _, row := range consumers {
 		if row.KeyRule == identity.RequestRule {
 			continue

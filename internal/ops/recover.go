@@ -229,6 +229,7 @@ func (r *recoverer) confirm(question string) error {
 
 const (
 	// A wait looks so often, and less often if a look is costly.
+	lookFirst              = 5 * time.Millisecond
 	lookEvery, lookAtLeast = 200 * time.Millisecond, 10 * time.Second
 	// A wait says what it waits for after sayFirst, and then every sayEvery.
 	sayFirst, sayEvery = time.Second, 10 * time.Second
@@ -241,7 +242,7 @@ func (r *recoverer) await(ctx context.Context, risk string, look func(context.Co
 		next = time.Time{}
 	}
 
-	for end := time.Now().Add(cmp.Or(r.Wait, DefaultRecoverWait)); ; {
+	for end, pause := time.Now().Add(cmp.Or(r.Wait, DefaultRecoverWait)), lookFirst; ; pause = min(2*pause, lookEvery) {
 		began := time.Now()
 		pending, err := look(ctx)
 
@@ -260,7 +261,7 @@ func (r *recoverer) await(ctx context.Context, risk string, look func(context.Co
 			next = time.Now().Add(sayEvery)
 		}
 
-		if err := backoff.Sleep(ctx, min(lookEvery+2*time.Since(began), lookAtLeast)); err != nil {
+		if err := backoff.Sleep(ctx, min(pause+2*time.Since(began), lookAtLeast)); err != nil {
 			return err
 		}
 	}

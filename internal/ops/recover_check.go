@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -264,9 +265,14 @@ func wholeSecond(t time.Time) time.Time { return t.Add(time.Second - 1).Truncate
 
 // checkReach refuses a backup that is older than the kept messages.
 func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) error {
+	if len(d.topics) == 0 || d.backup.IsZero() {
+		return nil
+	}
+
+	some, shortest := false, time.Duration(0)
 	for _, producer := range r.Databases {
 		store, _ := producer.keeps(ctx) // checkOthers has opened it
-		if store == nil || len(d.topics) == 0 || d.backup.IsZero() || slices.Contains(r.Restored, producer.Name) {
+		if store == nil {
 			continue
 		}
 
@@ -275,7 +281,10 @@ func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) 
 		if err := errors.Join(err, periodErr); err != nil {
 			return producer.unknown("database", err)
 		}
-		if len(first) == 0 || !first[0].At.After(d.backup.Add(nearly)) {
+		if some = some || len(first) > 0; period > 0 {
+			shortest = min(period, cmp.Or(shortest, period))
+		}
+		if len(first) == 0 || slices.Contains(r.Restored, producer.Name) || !first[0].At.After(d.backup.Add(nearly)) {
 			continue
 		}
 
@@ -285,6 +294,11 @@ func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) 
 			return fmt.Errorf("%s: older ones have expired. Restore a newer backup, or accept their loss with --force", gap)
 		}
 		r.reportf(Warning, "%s: anything that it sent in between cannot be replayed.", gap)
+	}
+
+	if !some && now.Sub(d.backup) > shortest && !r.Force {
+		return fmt.Errorf("no given database keeps a message for %s, so those since its backup of about %s may have expired, "+
+			"or have another producer. Give that database, or accept their loss with --force", d.Name, stamp(d.backup))
 	}
 
 	return nil

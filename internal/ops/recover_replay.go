@@ -216,7 +216,7 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 
 func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, *sent) bool) (Replayed, error) {
 	said := time.Now()
-	replayed, err := r.Replay(ctx, sel, ReplayConfig{
+	c := ReplayConfig{
 		Note: r.Note, Force: r.Force, Intact: r.LostBroker, only: only,
 		Progress: func(p ReplayProgress) {
 			if time.Since(said) > sayEvery {
@@ -224,7 +224,14 @@ func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, 
 				said = time.Now()
 			}
 		},
-	})
+	}
+	if !r.LostBroker && !slices.Contains(r.Skip, r.step) { // after a lost broker, each wait would be one for live traffic
+		c.between = func(ctx context.Context, pending func(context.Context) (string, error)) error {
+			return r.await(ctx, "messages of one queue may overtake older ones of another", pending)
+		}
+	}
+
+	replayed, err := r.Replay(ctx, sel, c)
 	if err == nil && len(replayed.Unknown) > 0 {
 		err = replayed.Unknown[0]
 	}

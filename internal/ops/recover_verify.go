@@ -58,19 +58,16 @@ func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay,
 			if one.planned == 0 {
 				continue
 			}
-			n, err := one.outstanding(ctx, over)
+			n, retries, err := one.outstanding(ctx, over)
 			if err != nil {
 				return "", one.site.unknown("database", err)
 			}
 			if n > 0 {
-				pending = append(pending, one.Consumer+" has yet to handle "+Plural(n, "message"))
+				pending = append(pending, one.lags(ctx, n, retries))
 			}
 		}
-		if len(pending) == 0 {
-			return "", nil
-		}
 
-		return strings.Join(pending, ", and ") + ". If that stays so, see its log, and sekali status", nil
+		return strings.Join(pending, "; "), nil
 	})
 }
 
@@ -114,11 +111,31 @@ func (r *recoverer) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := r.reachOthers(ctx); err != nil {
+		return err
+	}
 	if len(selections) > 0 {
 		r.reportf(Result, "The consumers have caught up.")
 	}
 
 	return nil
+}
+
+// reachOthers waits until the running consumers of other databases have what the restored ones sent, so that verify sees
+// their conflicts.
+func (r *recoverer) reachOthers(ctx context.Context) error {
+	only := func(one *replay, m *sent) bool {
+		return slices.Contains(r.Restored, m.from.name) && !slices.Contains(r.Restored, one.Database) &&
+			one.state.stopped == "" && m.fate != missing && !m.At.Before(m.from.site.restore.At)
+	}
+	plan, err := r.Replay(ctx, Selection{}, ReplayConfig{DryRun: true, Intact: true, Force: true, only: only})
+	if err != nil && !errors.Is(err, ErrRefused) {
+		return err
+	}
+
+	over := func(_ *replay, m *sent) bool { return m.fate.accounted() || m.fate == retrying }
+
+	return r.handled(ctx, "conflicts of the repeated events may go unreported", over, plan.replays...)
 }
 
 // gaps releases the groups of the restored consumers and their readers whose missing messages exist nowhere.
@@ -217,6 +234,7 @@ func (r *recoverer) verify(ctx context.Context) error {
 		r.reportf(Left, "%s", u)
 	}
 	for _, c := range result.Consumers {
+		r.verifyHistory(c)
 		for _, note := range c.Notes {
 			if r.LostBroker || slices.Contains(r.Restored, c.Database) {
 				r.reportf(Warning, "%s: %s", c.Consumer, note)
@@ -238,6 +256,16 @@ func (r *recoverer) verify(ctx context.Context) error {
 	return nil
 }
 
+// verifyHistory reports a consumer that the backup does not know. Only an operator knows since when it had been running.
+func (r *recoverer) verifyHistory(c Compared) {
+	for _, d := range r.sites {
+		if d.Name == c.Database && c.earlier > 0 && c.registered.After(d.restore.At.Add(-time.Second)) {
+			r.reportf(Left, "%s is newer than the backup, so what it had handled was not replayed. Give the time of its "+
+				"first deployment: %s", c.Consumer, shell.Command("sekali replay", "--since TIME --why ...", shell.Word(c.Consumer)))
+		}
+	}
+}
+
 func (r *recoverer) verifyCalls(ctx context.Context) error {
 	var h Health
 	for _, d := range r.Databases {
@@ -252,7 +280,7 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 	return nil
 }
 
-// verifyLetters looks at the tables of the affected services, or else at the only one.
+// verifyLetters counts the letters of the affected services. Of the others, it counts those that died since the restore.
 func (r *recoverer) verifyLetters(ctx context.Context) error {
 	tables := r.letters
 	if r.shared != nil {
@@ -260,24 +288,27 @@ func (r *recoverer) verifyLetters(ctx context.Context) error {
 	}
 
 	for _, t := range tables {
+		var age time.Duration
 		if t.database != "" && !r.LostBroker && !slices.Contains(r.Restored, t.database) &&
 			!slices.ContainsFunc(r.readers, func(o Reader) bool { return o.Database == t.database }) {
-			continue
+			for _, d := range r.sites {
+				age = max(age, time.Since(d.restore.At)+time.Second)
+			}
 		}
 		where, sekali := LettersTable, "sekali"
 		if t.database != "" {
 			where, sekali = t.database, "sekali --in "+shell.Word(t.database)
 		}
 
-		open, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}})
-		lost, lostErr := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Sent}, Verdicts: []dlq.Verdict{dlq.New}})
+		open, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}, MaxAge: age})
+		lost, lostErr := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Sent}, Verdicts: []dlq.Verdict{dlq.New}, MaxAge: age})
 		if err := errors.Join(err, lostErr); err != nil {
 			return Unknown{where, err}
 		}
 
 		if open > 0 {
-			r.reportf(Left, "%s has %s, which no replay sends. One that a backup has brought back may have been "+
-				"redriven or discarded before, so decide again: %s dlq kinds", where, Plural(open, "dead letter"), sekali)
+			r.reportf(Left, "%s has %s, which no replay sends. A conflict may be a repeated event, and a letter of the "+
+				"backup may have been redriven or discarded since: %s dlq kinds", where, Plural(open, "dead letter"), sekali)
 		}
 		if lost > 0 {
 			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: "+

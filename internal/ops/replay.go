@@ -40,6 +40,8 @@ type ReplayConfig struct {
 	// These are for a recovery.
 	assumed *recovery.Restore         // in place of the recorded one, in a dry run
 	only    func(*replay, *sent) bool // chooses among the messages that are not accounted for
+	// between is called before each window of time. It waits until pending says nothing.
+	between func(ctx context.Context, pending func(context.Context) (string, error)) error
 }
 
 // ReplayProgress is the state of a running replay.
@@ -104,18 +106,12 @@ func (s *System) Replay(ctx context.Context, sel Selection, c ReplayConfig) (Rep
 		}
 	}
 
-	pace := &pace{config: c, total: planned, begun: time.Now()}
+	err = sendAll(ctx, r.replays, &pace{config: c, total: planned, begun: time.Now()})
 	for i, one := range r.replays {
-		if one.planned == 0 {
-			continue
-		}
-		err := one.send(ctx, pace)
-		if r.Consumers[i].Replayed = one.replayed; err != nil {
-			return r, fmt.Errorf("replay to %q: %w", one.Consumer, err)
-		}
+		r.Consumers[i].Replayed = one.replayed
 	}
 
-	return r, nil
+	return r, err
 }
 
 // plan compares and checks all consumers.
@@ -158,11 +154,13 @@ func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err
 }
 
 // outstanding counts the replayed messages that are not over. It moves rest on, so the next call looks at fewer.
-func (r *replay) outstanding(ctx context.Context, over func(*replay, *sent) bool) (n int64, err error) {
+func (r *replay) outstanding(ctx context.Context, over func(*replay, *sent) bool) (n, retries int64, err error) {
 	err = r.walk(ctx, r.rest.clone(), r.needsBodies(), func(page []*sent) error {
 		for _, m := range page {
 			if r.sends(m) && !over(r, m) {
-				n++
+				if n++; m.fate == retrying {
+					retries++
+				}
 			} else if n == 0 {
 				r.rest[m.from] = m.ID
 			}
@@ -170,5 +168,5 @@ func (r *replay) outstanding(ctx context.Context, over func(*replay, *sent) bool
 		return nil
 	})
 
-	return n, err
+	return n, retries, err
 }

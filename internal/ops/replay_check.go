@@ -16,6 +16,7 @@ type replay struct {
 	planned, replayed int64
 	risks             [riskKinds]risky
 	begun             time.Time // by the consumer's clock
+	oldest, newest    time.Time // of the planned messages
 }
 
 // risk is a way in which a replayed message could take effect twice.
@@ -46,7 +47,7 @@ func (r *replay) riskOf(m *sent) risk {
 	case r.config.Intact || history:
 	case r.site.Outbox != nil && !r.derivedFor(m) && !r.config.Force:
 		return notDerived
-	case r.makesCalls() && (r.sub == nil || restore.Phase != recovery.Replay && !m.first().Before(restore.At)):
+	case makesCalls(r.consumer) && r.sub == nil, r.site.calls && restore.Phase != recovery.Replay && !m.first().Before(restore.At):
 		return callForgotten
 	}
 
@@ -78,7 +79,10 @@ func (r *replay) consider(m *sent) error {
 
 	switch why := r.riskOf(m); {
 	case why == safe:
-		r.planned++
+		if r.planned++; r.planned == 1 {
+			r.oldest = m.at
+		}
+		r.newest = m.at
 	case r.leavesOut(m, why):
 		r.risks[why].leftOut++
 	default:
@@ -132,7 +136,7 @@ func (r *replay) refusals() (all []string) {
 		if r.sub == nil {
 			fix = "otherwise set KeepSent in its service, and run sekali recover"
 		}
-		add("it makes calls, and after a restore it would repeat those of %s: give --intact if its database was not "+
+		add("its service makes calls, and after a restore it would repeat those of %s: give --intact if its database was not "+
 			"restored; %s", Plural(k.n, "message"), fix)
 	}
 	if why := r.obstacle(); why != "" && (r.planned > 0 || len(all) > 0) {

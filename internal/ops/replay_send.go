@@ -67,35 +67,16 @@ type batch struct {
 	bytes int
 }
 
-// send looks the messages up once more, so it sends none that was handled since the plan.
-func (r *replay) send(ctx context.Context, pace *pace) (err error) {
+func (r *replay) begin(ctx context.Context) (err error) {
 	if r.begun, err = r.site.Inbox.Clock(ctx); err != nil {
 		return r.site.explain(err)
 	}
-	if err := r.record(ctx, actionReplay, r.describe()); err != nil {
-		return err
-	}
 
-	var ahead []batch
-	err = r.walk(ctx, r.rest, true, func(page []*sent) error {
-		for msgs := range slices.Chunk(slices.DeleteFunc(page, func(m *sent) bool { return !r.sends(m) }), pace.batchRows()) {
-			if ahead, err = r.awaitRoom(ctx, ahead, pace); err != nil {
-				return err
-			}
-			if err := pace.await(ctx); err != nil {
-				return err
-			}
+	return r.record(ctx, actionReplay, r.describe())
+}
 
-			b, err := r.publish(ctx, msgs, pace)
-			if err != nil {
-				return err
-			}
-			ahead = append(ahead, b)
-			pace.report(r.Consumer, "")
-		}
-		return nil
-	})
-
+// end records the result, and returns the error that ended the replay.
+func (r *replay) end(ctx context.Context, err error) error {
 	detail := fmt.Sprintf("%d of %d sent", r.replayed, r.planned)
 	if err != nil {
 		detail += ", then it was interrupted or failed"
@@ -192,7 +173,7 @@ func (r *replay) awaitRoom(ctx context.Context, ahead []batch, pace *pace) ([]ba
 		}
 
 		if time.Since(since) > silentWait {
-			pace.report(r.Consumer, r.whyWaiting(ctx, rows))
+			pace.report(r.Consumer, r.lags(ctx, int64(rows), 0))
 		}
 		if err := backoff.Sleep(ctx, pause); err != nil {
 			return ahead, err
@@ -200,16 +181,22 @@ func (r *replay) awaitRoom(ctx context.Context, ahead []batch, pace *pace) ([]ba
 	}
 }
 
-func (r *replay) whyWaiting(ctx context.Context, rows int) string {
+// lags says that the consumer has yet to handle messages, of which some are retrying, and why.
+func (r *replay) lags(ctx context.Context, n, retrying int64) string {
 	now := &queueState{comparison: r.comparison}
 	if row, ok, err := r.site.Inbox.Consumer(ctx, r.Consumer); ok && err == nil {
 		r.consumer.PausedSince = row.PausedSince
 	}
 
 	why := "it has older messages to handle first, or its relay cannot send: see sekali status"
-	if _, err := now.readState(ctx); err == nil && now.stopped != "" {
-		why = now.stopped + ": start or resume it, or interrupt the replay and run it again later"
+	switch _, err := now.readState(ctx); {
+	case r.consumer.Paused():
+		why = "it is paused: " + SuggestResume(r.Consumer)
+	case err == nil && now.stopped != "":
+		why = now.stopped + ": start it, or see its log"
+	case retrying > 0:
+		why = fmt.Sprintf("%d of them wait for a retry or a call: see its log", retrying)
 	}
 
-	return fmt.Sprintf("%s has yet to take %s, because %s", r.Consumer, Plural(rows, "replayed message"), why)
+	return fmt.Sprintf("%s has yet to handle %s, because %s", r.Consumer, Plural(n, "message"), why)
 }
