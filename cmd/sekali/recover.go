@@ -15,8 +15,8 @@ import (
 const recoverLong = `Takes services with KeepSent through a disaster, and says when to do what. Give the
 databases of all services with --inbox, and the broker's URL if it has one.
 
-After a restore from a backup, name the inbox, or all that were restored. Run it before
-their services start. Its steps:
+After a restore from a backup, name the inbox, or all that were restored. Run it
+before their services start. Its steps:
   check     refuses what cannot be recovered; --dry-run ends here
   hold      records the restore: no handler runs, and no timer fires
   drain     waits until ordered consumers have what the service had sent
@@ -25,7 +25,7 @@ their services start. Its steps:
   replay    sends it what it lacks, while newer messages are deferred
   resume    lets all messages and timers run
   catch-up  waits for the deferred messages
-  gaps      asks before it releases groups whose messages exist nowhere
+  gaps      releases groups whose messages exist nowhere; asks without --yes
   verify    reconciles, and lists uncertain calls and dead letters
 
 With --lost-broker, it waits until the services have declared their queues again, and

@@ -39,7 +39,7 @@ func (a *app) replayCommand() *cobra.Command {
 		Long:  replayLong,
 		Example: `  sekali replay --dry-run
   sekali replay --intact --why "the broker lost its queues"
-  sekali replay orders.placed.search --since "7d ago" --why "a new consumer"`,
+  sekali replay orders.placed_search --since "7d ago" --why "a new consumer"`,
 		Args: atMostConsumer,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if err := sel.read(a, args); err != nil {
