@@ -39,6 +39,10 @@ loses or doubles a letter.`,
 		if err != nil {
 			return err
 		}
+		if a.tablePerService() {
+			return usagef("the console shows one table of dead letters: choose a service's own with --in NAME, or give " +
+				"--db DSN, which keeps all inboxes for the page Missing; sekali status and sekali reconcile read all tables")
+		}
 		l, err := a.letters(c.Context())
 		if err != nil {
 			return err
@@ -63,6 +67,7 @@ loses or doubles a letter.`,
 		}
 		system := a.system(c.Context(), l)
 		a.warnUnknown(system.Unknown)
+		a.warnOwnLetters(c.Context(), *l)
 		system.Broker = config.Broker
 		page, err := console.New(l.Letters, config)
 		if err != nil {
@@ -72,6 +77,17 @@ loses or doubles a letter.`,
 		return a.serveSystem(c.Context(), listen, page, system)
 	}
 	return c
+}
+
+// warnOwnLetters names the tables with letters that the console does not show. It changes only its copy of l.
+func (a *app) warnOwnLetters(ctx context.Context, l openLetters) {
+	a.addOwnTables(ctx, &l)
+	for _, t := range l.own {
+		if n, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}}); err != nil || n > 0 {
+			a.stderr.Linef("sekali: warning: the console does not show the dead letters in %s: %s",
+				a.ownTable(t.Database), a.forTable(t.Database, "sekali dlq kinds"))
+		}
+	}
 }
 
 func onOtherBroker(s dlq.Status) bool { return s.BrokerName != "" }

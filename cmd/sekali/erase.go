@@ -23,7 +23,7 @@ func (a *app) eraseCommand() *cobra.Command {
 		Use:   "erase KEY --why TEXT",
 		Short: "Delete the personal data of one message",
 		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
-in any service: dead letters in every state with their history, timers, unsent and held messages,
+in every given database: dead letters in every state with their history, timers, unsent and held messages,
 those that KeepSent has kept, and answers that operators gave to calls. It cannot be undone.
 The list of changes keeps the key, your name and the reason.
 
@@ -41,7 +41,7 @@ collect dead letters first. Your own tables are yours.`,
 			if err != nil {
 				return err
 			}
-			l, err := a.letters(c.Context())
+			l, err := a.allLetters(c.Context(), a.letters)
 			if err != nil {
 				return err
 			}
@@ -82,8 +82,8 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 
 	if done.Kept > 0 {
 		a.stderr.Linef("sekali: kept, because only the correlation id matches: %s", plural(done.Kept, "message"))
-		for _, command := range done.Advice {
-			a.stderr.Linef("  %s", report.Printable(command))
+		for i, command := range done.Advice {
+			a.stderr.Linef("  %s", report.Printable(a.forTable(done.AdviceIn[i], command)))
 		}
 	}
 	if err := done.Unreached(); err != nil {

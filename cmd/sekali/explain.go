@@ -80,6 +80,8 @@ type explained struct {
 	Event  *dlq.Event       `json:"event,omitempty"`
 	Step   *ops.Step        `json:"step,omitempty"`
 	Gap    *ops.Gap         `json:"gap,omitempty"`
+	// In names the inbox in whose own table a letter or an event is.
+	In string `json:"in,omitempty"`
 }
 
 func (a *app) explainJourney(j ops.Journey) {
@@ -166,7 +168,7 @@ func (a *app) explainCalls(all []ops.Call) {
 		}
 		callRow(table, explained{Kind: "call", Call: &c.Call}, c.Call)
 		if c.State == "uncertain" {
-			table.Notef("Next: sekali calls show %d", c.ID)
+			table.Notef("Next: %s %d", a.forInbox(c.Database, "sekali calls show"), c.ID)
 		}
 		if i == len(all)-1 || c.Database != all[i+1].Database {
 			table.End("")
@@ -184,7 +186,7 @@ func (a *app) explainOutbox(all []ops.Unsent) {
 		state := "waits for the relay"
 		switch {
 		case u.Aside != 0:
-			state = fmt.Sprintf("set aside: sekali outbox show %d", u.Aside)
+			state = a.forInbox(u.Database, fmt.Sprintf("set aside: sekali outbox show %d", u.Aside))
 		case !u.SendAt.IsZero():
 			state = "will be sent at " + report.Time(u.SendAt)
 		}
@@ -227,18 +229,22 @@ func (a *app) explainActions(all []inbox.Action) {
 }
 
 func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.Letter) {
-	if len(all) > 0 {
-		a.out.Linef("\nDead letters")
-	}
-	for _, l := range all {
-		a.out.Object(explained{Kind: "letter", Letter: &letterOut{l.Letter, l.Judgement}}, func() {
+	for i, l := range all {
+		switch {
+		case i > 0 && l.In == all[i-1].In:
+		case l.In == "":
+			a.out.Linef("\nDead letters")
+		default:
+			a.out.Linef("\nDead letters in %s", a.ownTable(l.In))
+		}
+		a.out.Object(explained{Kind: "letter", Letter: &letterOut{l.Letter, l.Judgement}, In: l.In}, func() {
 			a.out.Wrap(fmt.Sprintf("%d  ", l.ID), report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
 			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != "" {
 				a.out.Wrap("   ", report.Printable(text))
 			}
 		})
 		for _, e := range l.History {
-			a.out.Object(explained{Kind: "event", Event: &e}, func() {
+			a.out.Object(explained{Kind: "event", Event: &e, In: l.In}, func() {
 				by := ""
 				if e.Who != "" {
 					by = " (" + e.Who + ": " + e.Why + ")"
@@ -246,6 +252,6 @@ func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.
 				a.out.Wrap("   "+report.Time(e.At)+"  ", report.Printable(e.What+" "+e.Text+by))
 			})
 		}
-		a.out.Linef("   Next: %s", report.Printable(system.Next(ctx, l.Letter, l.Judgement)))
+		a.out.Linef("   Next: %s", report.Printable(a.forTable(l.In, system.In(l.In).Next(ctx, l.Letter, l.Judgement))))
 	}
 }

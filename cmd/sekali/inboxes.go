@@ -122,6 +122,8 @@ type openLetters struct {
 
 	source  source.Source
 	inboxes []openInbox
+	home    openInbox      // the database of Letters, if it is open
+	own     []ops.OwnTable // see allLetters
 }
 
 // lettersSource returns the database of the dead letters: --db, or that of the only inbox.
@@ -131,7 +133,7 @@ func (a *app) lettersSource(inboxes []openInbox) (o openInbox, err error) {
 	case dsn == "" && len(inboxes) == 0:
 		return o, usagef("where are the dead letters? Give --db DSN or --inbox name=DSN, or set SEKALI_DB or SEKALI_INBOX")
 	case dsn == "" && len(inboxes)+len(a.unreachable) > 1:
-		return o, usagef("there are several inboxes: name the dead letters' database with --db DSN")
+		return o, usagef("there are several inboxes: name the dead letters' database with --db DSN, or a service's own with --in NAME")
 	case dsn == "":
 		return inboxes[0], nil
 	}
@@ -208,7 +210,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (*openLetters, er
 	}
 	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	l.source = o.source
+	l.source, l.home = o.source, o
 	l.Letters, err = dlq.Open(limited, o.db, a.lettersConfig(l.inboxes, allowLoss))
 	return &l, l.explain(o.unlessHidden(limited, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters"))
 }

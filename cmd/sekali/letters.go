@@ -94,7 +94,7 @@ func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlo
 	backlog, err = system.Backlog(ctx, f)
 	a.warnUnasked(backlog.Unasked, "dead letters that are not collected yet are not shown", ": set SEKALI_AMQP_URL")
 	for _, s := range backlog.Uncollected {
-		uncollected(a.stderr.Linef, s)
+		a.uncollected(a.stderr.Linef, s)
 	}
 	a.problems(backlog.Problems())
 

@@ -23,7 +23,8 @@ func (a *app) statusCommand() *cobra.Command {
 retried after a failure, and how many are dead letters, in the dead letter queue and
 in the table. Below, it says what is wrong, since when, and what to do next. It also
 shows messages that wait in an outbox or for their turn, and uncertain calls.
-With KeepSent, it reconciles the latest messages of each producer.
+With KeepSent, it reconciles the latest messages of each producer. It counts the tables
+of --db and of all inboxes.
 
 WAITING needs the URL of RabbitMQ or ActiveMQ, and RETRYING that of RabbitMQ: give
 --broker, or set SEKALI_BROKER_URL. What is not known is shown as "?". A failing
@@ -38,7 +39,7 @@ the rest and exits with status 1. It never changes anything, and takes no messag
 		Example: "  sekali status\n  sekali status --json",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			l, err := a.lettersIfAny(c.Context())
+			l, err := a.allLetters(c.Context(), a.lettersIfAny)
 			if err != nil {
 				return err
 			}
@@ -62,7 +63,7 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 		if !system.Lacks(ops.LettersTable) {
 			dead = q.Dead()
 		}
-		if q.MayHaveMore() && dead != "?" {
+		if (q.MayHaveMore() || h.Lacks(ops.OwnLetters(q.Inbox))) && dead != "?" {
 			dead = fmt.Sprint(dead, "+?")
 		}
 		if q.Broker != nil {
@@ -71,8 +72,8 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 		if q.Broker != nil && !q.Broker.RetriesUnknown {
 			retrying = q.Broker.Retrying
 		}
-		table.Row(q.Status, q.Label(), cmp.Or(q.KnownState(), "?"), waiting, retrying, dead)
-		notes(table, q)
+		table.Row(queueOut{q.Status, q.Tables}, q.Label(), cmp.Or(q.KnownState(), "?"), waiting, retrying, dead)
+		a.notes(table, q)
 	}
 	table.End("No consumer is registered yet: a service registers its own when it starts.")
 	if unasked := h.Unasked(); a.lacksAMQP(unasked) {
@@ -114,8 +115,20 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 	return nil
 }
 
+// queueOut is a queue in JSON.
+type queueOut struct {
+	dlq.Status
+
+	Tables []ops.Share `json:"tables,omitempty"`
+}
+
 // notes say what is wrong with a queue, and what to do.
-func notes(table *report.Table, s ops.Queue) {
+func (a *app) notes(table *report.Table, s ops.Queue) {
+	own := ""
+	if len(s.Tables) > 0 {
+		own = s.Tables[0].In
+	}
+	s.Inbox = cmp.Or(s.Inbox, own) // where a queue without a consumer is collected
 	since := ""
 	if !s.Since.IsZero() {
 		since = " since " + report.Time(s.Since)
@@ -123,7 +136,8 @@ func notes(table *report.Table, s ops.Queue) {
 	switch s.KnownState() {
 	case dlq.Runs, "":
 		if s.Name == ops.Nameless {
-			table.Notef("These letters do not say where they died. Before a redrive: sekali dlq edit ID --to QUEUE --why ...")
+			table.Notef("These letters do not say where they died. Before a redrive: %s",
+				a.forTable(own, "sekali dlq edit ID --to QUEUE --why ..."))
 		} else if s.Why != "" {
 			table.Notef("Its letters get no verdict: %s", s.Why)
 		}
@@ -148,33 +162,41 @@ func notes(table *report.Table, s ops.Queue) {
 				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
 		}
 	}
-	if s.Letters > 0 {
-		last := "the last one"
-		if s.Uncollected() > 0 {
-			last = "the last collected one"
-		}
-		table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
-		table.Notef("Next: sekali dlq show %d", s.Top.Example)
+	for _, share := range s.Shares() {
+		a.letterNotes(table, share)
 	}
-	if s.Parked > 0 {
-		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
-		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", shell.Word(s.Top.Queue))
-	}
-	uncollected(table.Notef, s.Status)
+	a.uncollected(table.Notef, s.Status)
 	if s.Broker != nil && s.Broker.Retrying > 0 {
 		table.Notef("Failed, tried again later: %s. The log of the service says why. To see them here, and send them yourself, end their automatic retries:", plural(s.Broker.Retrying, "message"))
-		table.Notef("%s", ops.SuggestCollect("--until-empty", s.Broker.RetryQueues...))
+		table.Notef("%s", a.forInbox(s.Inbox, ops.SuggestCollect("--until-empty", s.Broker.RetryQueues...)))
+	}
+}
+
+// letterNotes say what one table has of a queue.
+func (a *app) letterNotes(table *report.Table, s ops.Share) {
+	if s.In != "" {
+		table.Notef("In %s: %s", a.ownTable(s.In), plural(s.Letters, "dead letter"))
+	}
+	last := "the last one"
+	if s.Uncollected() > 0 {
+		last = "the last collected one"
+	}
+	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
+	table.Notef("Next: %s %d", a.forTable(s.In, "sekali dlq show"), s.Top.Example)
+	if s.Parked > 0 {
+		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
+		table.Notef("%s --queue %s --state parked --why ...", a.forTable(s.In, "sekali dlq reopen"), shell.Word(s.Top.Queue))
 	}
 }
 
 // uncollected prints how many dead letters are not in the table.
-func uncollected(notef func(format string, args ...any), s dlq.Status) {
+func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) {
 	if s.Broker == nil {
 		return
 	}
 	for _, queue := range sorted(s.Broker.DeadIn) {
 		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
-		notef("Next: %s", ops.SuggestCollect("--until-empty", queue))
+		notef("Next: %s", a.forInbox(s.Inbox, ops.SuggestCollect("--until-empty", queue)))
 	}
 }
 
@@ -211,7 +233,7 @@ func (a *app) outboxStatus(out ops.OutboxHealth) {
 			text += "; " + ops.UnroutedText(out.Unrouted)
 		}
 		if out.Aside > 0 {
-			text += fmt.Sprintf("; %d were refused by the broker: sekali outbox list", out.Aside)
+			text += fmt.Sprintf("; %d were refused by the broker: %s", out.Aside, a.forInbox(out.Database, "sekali outbox list"))
 		}
 		a.out.Wrap("Outbox "+out.Database+": ", text)
 	})

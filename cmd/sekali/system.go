@@ -31,7 +31,7 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 
 // lettersSystem is enough for commands about dead letters. The broker can be nil.
 func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
-	s := &ops.System{Letters: l.Letters, Timeout: a.flags.timeout, Unknown: slices.Clone(a.unreachable)}
+	s := &ops.System{Letters: l.Letters, Own: l.own, Timeout: a.flags.timeout, Unknown: slices.Clone(a.unreachable)}
 	if b != nil {
 		s.Broker = port.DepthsOf(b.port)
 	}
@@ -94,10 +94,15 @@ func (a *app) explainSystem(ctx context.Context) (*ops.System, error) {
 		return nil, err
 	}
 
-	l, err := a.letters(ctx)
+	l, err := a.allLetters(ctx, a.letters)
 	if _, ok := errors.AsType[*exitError](err); ok {
-		a.stderr.Linef("sekali: dead letters are not shown: %s", err)
-		l, err = &openLetters{inboxes: all}, nil
+		l = &openLetters{inboxes: all}
+		which := "dead letters"
+		if a.addOwnTables(ctx, l); len(l.own) > 0 {
+			which = "the dead letters of --db"
+		}
+		a.stderr.Linef("sekali: %s are not shown: %s", which, err)
+		err = nil
 	}
 	if err != nil {
 		return nil, err

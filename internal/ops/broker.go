@@ -140,8 +140,15 @@ func (s *System) Backlog(ctx context.Context, f dlq.Filter) (Backlog, error) {
 		read = s.Letters.Queues
 	}
 	all, err := read(ctx, s.broker())
+	queues := s.named(all)
+	if err == nil && s.Broker != nil {
+		var unknown []Unknown
+		if queues, unknown = s.addOwn(ctx, queues, s.broker()); len(unknown) > 0 {
+			err = unknown[0]
+		}
+	}
 
-	return backlogOf(slices.DeleteFunc(s.named(all), func(q Queue) bool { return !q.matches(f) })), err
+	return backlogOf(slices.DeleteFunc(queues, func(q Queue) bool { return !q.matches(f) })), err
 }
 
 // matches looks only at the queue and the consumer of f.

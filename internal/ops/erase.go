@@ -34,6 +34,8 @@ type Erased struct {
 	Kept int64 `json:"kept,omitempty"`
 	// Advice has commands for the first of them.
 	Advice []string `json:"-"`
+	// AdviceIn names the OwnTable that each of them needs, if any.
+	AdviceIn []string `json:"-"`
 	// Unknown lists what could not be reached.
 	Unknown []Unknown `json:"-"`
 
@@ -71,18 +73,15 @@ func (e Erased) Unreached() error {
 	return fmt.Errorf("%w; data may be left there: when it is back, erase each of %q", errors.Join(all...), keys)
 }
 
-// PlanErase returns what Erase would delete. It fails only if the dead letters cannot be read.
+// PlanErase returns what Erase would delete. It fails only if s.Letters cannot be read.
 func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), sentIn: make(map[int]int64)}
-	for r, err := range s.Letters.Related(ctx, key) {
-		switch {
-		case err != nil:
-			return plan, err
-		case r.Own || r.Caused:
-			plan.Letters++
-			plan.follow(r.Causes, r.Letter.Key)
-		default:
-			plan.keep(r.Letter.Key, fmt.Sprintf("sekali dlq show %d", r.Letter.ID))
+	if err := plan.countLetters(ctx, OwnTable{Letters: s.Letters}); err != nil {
+		return plan, err
+	}
+	for _, t := range s.Own {
+		if err := plan.countLetters(ctx, t); err != nil {
+			plan.Unknown = append(plan.Unknown, t.unknown(err))
 		}
 	}
 
@@ -101,6 +100,22 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	return plan, nil
 }
 
+func (e *Erased) countLetters(ctx context.Context, t OwnTable) error {
+	for r, err := range t.Related(ctx, e.Key) {
+		switch {
+		case err != nil:
+			return err
+		case r.Own || r.Caused:
+			e.Letters++
+			e.follow(r.Causes, r.Letter.Key)
+		default:
+			e.keep(r.Letter.Key, fmt.Sprintf("sekali dlq show %d", r.Letter.ID), t.Database)
+		}
+	}
+
+	return nil
+}
+
 // follow notes the keys from the erased message to one that it caused.
 func (e *Erased) follow(causes, key string) {
 	for _, c := range append(wire.ParseLineage(causes).From(e.Key), wire.Cause{Key: key}) {
@@ -110,13 +125,13 @@ func (e *Erased) follow(causes, key string) {
 	}
 }
 
-// keep notes a message that stays. Without a key, command shows it.
-func (e *Erased) keep(key, command string) {
+// keep notes a message that stays. Without a key, command shows it, in that OwnTable if one is named.
+func (e *Erased) keep(key, command, in string) {
 	if key != "" {
-		command = shell.Command("sekali erase", "--why ...", shell.Quote(key))
+		command, in = shell.Command("sekali erase", "--why ...", shell.Quote(key)), ""
 	}
 	if e.Kept++; e.Kept <= namedKept {
-		e.Advice = append(e.Advice, command)
+		e.Advice, e.AdviceIn = append(e.Advice, command), append(e.AdviceIn, in)
 	}
 }
 
@@ -128,7 +143,7 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 		}
 		for _, u := range found {
 			if key := cmp.Or(u.Key, u.EventID); u.Correlated {
-				e.keep(key, "sekali outbox list")
+				e.keep(key, "sekali outbox list", "")
 			} else {
 				e.Unsent++
 				e.follow(u.Causes, wire.StoredForms(key)[0])
@@ -164,9 +179,17 @@ func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done 
 	}
 
 	// The letters go last: after a crash, they lead to the rest again.
-	done.Letters, err = s.Letters.Erase(ctx, plan.Key, note)
+	if done.Letters, err = s.Letters.Erase(ctx, plan.Key, note); err != nil {
+		return done, err
+	}
+	for _, t := range s.Own {
+		n, err := t.Erase(ctx, plan.Key, note)
+		if done.Letters += n; err != nil {
+			done.Unknown = addUnknown(done.Unknown, t.unknown(err))
+		}
+	}
 
-	return done, err
+	return done, nil
 }
 
 // erase takes the number of sent messages from the plan, because an outbox returns one sum.

@@ -24,7 +24,7 @@ type Explanation struct {
 	Actions []inbox.Action
 	// Sent messages that outboxes keep, the oldest of each first.
 	Sent []SentMessage
-	// Letters of the journey, the oldest first.
+	// Letters of the journey, the oldest of each table first.
 	Letters []Letter
 	Journey Journey
 	// Gaps are the waiting groups that have this name, or hold a message of the journey.
@@ -61,6 +61,8 @@ type Unsent struct {
 type Letter struct {
 	Judged
 	History []dlq.Event
+	// In names the database of its OwnTable, if it is in one.
+	In string
 }
 
 // Known reports whether anything was found.
@@ -77,9 +79,9 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		return e
 	}
 
-	if s.Letters != nil {
-		if err := e.readLetters(ctx, s, key, maxLetters); err != nil {
-			e.Unknown = append(e.Unknown, Unknown{LettersTable, err})
+	for _, t := range s.everyTable() {
+		if err := e.readLetters(ctx, t, key, maxLetters); err != nil {
+			e.Unknown = append(e.Unknown, t.unknown(err))
 		}
 	}
 	for _, u := range e.Unsent[:min(len(e.Unsent), journeyLimit)] {
@@ -114,8 +116,29 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 			e.Unknown = addUnknown(e.Unknown, Unknown{LettersTable, err})
 		}
 	}
+	e.findInOwn(ctx, s)
 
 	return e
+}
+
+// findInOwn looks for the missing message of a gap in the own table of its database.
+func (e *Explanation) findInOwn(ctx context.Context, s *System) {
+	for i, g := range e.Gaps {
+		own := s.In(g.Database)
+		if own == s || g.Letter != 0 {
+			continue
+		}
+
+		found := []Gap{g}
+		if err := own.FindMissing(ctx, found); err != nil {
+			e.Unknown = addUnknown(e.Unknown, Unknown{OwnLetters(g.Database), err})
+		} else if found[0].Letter != 0 {
+			found[0].In = g.Database
+			e.Gaps[i] = found[0]
+		} else {
+			e.Gaps[i].Doubt = found[0].Doubt
+		}
+	}
 }
 
 func (e *Explanation) readLedger(ctx context.Context, d Database) {
@@ -162,10 +185,10 @@ func (e *Explanation) readInbox(ctx context.Context, d Database, key string) err
 	return err
 }
 
-func (e *Explanation) readLetters(ctx context.Context, s *System, key string, maxOwn int) error {
+func (e *Explanation) readLetters(ctx context.Context, t OwnTable, key string, maxOwn int) error {
 	var all []*dlq.Letter
 	others := 0
-	for r, err := range s.Letters.Related(ctx, key) {
+	for r, err := range t.Related(ctx, key) {
 		if err != nil {
 			return err
 		}
@@ -178,20 +201,20 @@ func (e *Explanation) readLetters(ctx context.Context, s *System, key string, ma
 		}
 
 		all = append(all, r.Letter)
-		e.Journey.addLetter(r)
+		e.Journey.addLetter(r, t.Database)
 	}
 	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 
-	verdicts, err := s.Letters.Judge(ctx, all...)
+	verdicts, err := t.Judge(ctx, all...)
 	if err != nil {
 		return err
 	}
 	for i, l := range all {
-		history, err := s.Letters.History(ctx, l.ID)
+		history, err := t.History(ctx, l.ID)
 		if err != nil {
 			return err
 		}
-		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history})
+		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history, t.Database})
 	}
 
 	return nil

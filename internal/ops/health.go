@@ -32,6 +32,8 @@ type Queue struct {
 
 	// Name as the broker knows it, if it is in the broker's virtual host.
 	Name string
+	// Tables is set if an OwnTable has some of its letters. Status then has their sum.
+	Tables []Share
 }
 
 // Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
@@ -123,6 +125,7 @@ var errOutboxWrapped = errors.New("it has only some methods of an outbox: pass t
 func (s *System) Health(ctx context.Context) Health {
 	h := Health{Unknown: slices.Clone(s.Unknown)}
 	h.readQueues(ctx, s)
+	h.readOwn(ctx, s)
 
 	for _, d := range s.Databases {
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
@@ -165,6 +168,19 @@ func (h *Health) readQueues(ctx context.Context, s *System) {
 	}
 	h.Queues = s.named(all)
 }
+
+func (h *Health) readOwn(ctx context.Context, s *System) {
+	b := s.broker()
+	if h.Lacks(TheBroker) {
+		b = nil
+	}
+
+	queues, unknown := s.addOwn(ctx, h.Queues, b)
+	h.Queues, h.Unknown = queues, append(h.Unknown, unknown...)
+}
+
+// Lacks reports whether a part is among the Unknown.
+func (h Health) Lacks(what string) bool { return (&System{Unknown: h.Unknown}).Lacks(what) }
 
 func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 	if d.Outbox == nil {

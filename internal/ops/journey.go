@@ -92,11 +92,15 @@ func (j *Journey) step(cause *Step, s Step) *Step {
 	return &s
 }
 
-func (j *Journey) addLetter(r dlq.Relative) {
+func (j *Journey) addLetter(r dlq.Relative, database string) {
 	l, step := r.Letter, j.reach(r.Causes, r.Letter.Key)
+	name := fmt.Sprint("dead letter ", l.ID)
+	if database != "" {
+		name += " in " + database
+	}
 	step.Facts = append(step.Facts, Fact{
 		What: "letter", Where: cmp.Or(l.Consumer, l.Queue), At: cmp.Or(l.DiedAt, l.CollectedAt), Letter: l.ID,
-		Text:  fmt.Sprintf("dead letter %d, %s", l.ID, l.State),
+		Text: fmt.Sprintf("%s, %s", name, l.State), Database: database,
 		Stuck: l.State == dlq.Waiting || l.State == dlq.Parked,
 	})
 }

@@ -32,6 +32,8 @@ type Gap struct {
 	Letter int64 `json:"letter,omitempty"`
 	// Doubt says why a missing message may still come, if there is no Letter.
 	Doubt string `json:"doubt,omitempty"`
+	// In names the OwnTable that has Letter, if one does.
+	In string `json:"in,omitempty"`
 }
 
 // Due reports that nothing is missing: the consumer has yet to take the first held message.
@@ -67,7 +69,7 @@ func (d Database) Gaps(ctx context.Context, f order.Filter) (all []Gap, err erro
 
 	found, err := d.Order.Waiting(ctx, f)
 	for _, g := range found {
-		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0, ""})
+		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0, "", ""})
 	}
 
 	return all, err

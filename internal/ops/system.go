@@ -19,6 +19,8 @@ import (
 type System struct {
 	// Letters is the table of dead letters. Only Explain works without it.
 	Letters *dlq.Letters
+	// Own has the further tables in the services' databases, each once. Health, Backlog, Explain and Erase use them.
+	Own []OwnTable
 	// Databases of the services.
 	Databases []Database
 	// Broker is nil if none was named.
