@@ -103,7 +103,7 @@ func TestPrefetchedMessagesOfASlowOrPausedConsumerAreNotMissing(t *testing.T) {
 	r.lists(nil, 8)
 }
 
-// noCollector is a broker from which nobody collects dead letters.
+// noCollector is a broker from which no one collects dead letters.
 type noCollector struct{ broker.Broker }
 
 func (b noCollector) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
