@@ -88,10 +88,13 @@ const (
 	CopyLink LinkKind = 0xa2
 )
 
+// linkPrefix begins the keys of links and spares.
+const linkPrefix = "sekali-alias:"
+
 // LinkOf returns the row to look up for the link of c.
 func LinkOf(c driver.Claim) driver.Claim {
 	sum := sha256.Sum256([]byte(c.Key))
-	return driver.Claim{Consumer: c.Consumer, Key: "sekali-alias:" + hex.EncodeToString(sum[:16])}
+	return driver.Claim{Consumer: c.Consumer, Key: linkPrefix + hex.EncodeToString(sum[:16])}
 }
 
 // Link returns the row that leads from c to another key.

@@ -205,7 +205,9 @@ func (l *lookup) deadLetters(ctx context.Context, page []*sent) error {
 
 	records, err := l.site.Inbox.Lookup(ctx, rows...)
 	for i, r := range records {
-		rekeyed[i].setClaim(r)
+		if rekeyed[i].setClaim(r); r.Found {
+			rekeyed[i].key = r.Claim.Key
+		}
 	}
 
 	return err

@@ -32,3 +32,16 @@ func (s *Store) Bounds(ctx context.Context) (b Bounds, err error) {
 
 	return b, nil
 }
+
+// LastSent returns when the last kept message before a time was sent, or zero.
+func (s *Store) LastSent(ctx context.Context, before time.Time) (at time.Time, err error) {
+	err = s.DB.Poll(ctx, func(q *sqldb.Tx) {
+		q.One([]any{sqldb.Micros{Into: &at}},
+			"SELECT "+q.Time("sent_at")+" FROM "+s.sent()+" WHERE sent_at < ? ORDER BY sent_at DESC LIMIT 1", before)
+	})
+	if err != nil {
+		return at, fmt.Errorf("read sent messages: %w", err)
+	}
+
+	return at, nil
+}

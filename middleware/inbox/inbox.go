@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -97,6 +98,8 @@ func (c Config) withDefaults() (Config, error) {
 // Inbox runs handlers inside claims. The Open function of a store returns it. It is
 // safe for concurrent use.
 type Inbox struct {
+	linkedClaims
+
 	store    driver.Store
 	config   Config
 	copies   copies
@@ -111,6 +114,9 @@ type Inbox struct {
 	outboxes sync.Map // see txn.Tx.Checked
 }
 
+// linkedClaims lets a recovery read the claims of a period.
+type linkedClaims = identity.Claims
+
 // New is for implementers of stores. Services call the Open function of their
 // store, which also checks the tables.
 func New(store driver.Store, c Config) (*Inbox, error) {
@@ -124,7 +130,7 @@ func New(store driver.Store, c Config) (*Inbox, error) {
 }
 
 func newInbox(store driver.Store, c Config) *Inbox {
-	b := &Inbox{store: store, config: c, slots: slotsOf(store)}
+	b := &Inbox{linkedClaims: identity.ClaimsIn(store), store: store, config: c, slots: slotsOf(store)}
 	b.reporter.timer = time.AfterFunc(time.Hour, b.report)
 	b.reporter.timer.Stop() // until a consumer is registered
 	return b

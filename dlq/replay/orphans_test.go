@@ -1,0 +1,76 @@
+package replay_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// Stock joins "paid" and "reserved" to one event. The second causes it at first, and the first after the restore.
+func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		cause, body string // in the second run
+		problem     bool
+		says        []string
+	}{
+		"same cause":    {"reserved", "confirmed", false, []string{"Recovered"}},
+		"another cause": {"paid", "confirmed", true, []string{"ERROR", "1 event took effect twice", "EventID"}},
+		"other content": {"paid", "changed", true, []string{"ERROR", "up to 1 event possibly took effect twice", "EventID"}},
+		"no cause":      {"", "", false, []string{"WARN", "handled 1 event that stock does not know of"}},
+	} {
+		if name != "another cause" && testkit.Size(true, false) { // each waits for some seconds
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			onEach(t, uncounted, func(t *testing.T, r *rig) {
+				joined := service.Topic[string]{Name: "joined-" + testkit.Name(t)}
+				publishes := func(cause, body string) {
+					r.setFail(func(ctx context.Context, order string) error {
+						if order != cause {
+							return nil
+						}
+						return joined.Publish(ctx, r.stock.App, body)
+					})
+				}
+				report := r.node("report")
+				report.handle = func(app *service.App) {
+					service.Handle(app, joined, func(context.Context, string) error { return nil }, service.Options{})
+				}
+				r.others = append(r.others, report)
+				report.start()
+
+				r.start().stock.publish(joined, "before the backup")
+				publishes("reserved", "confirmed")
+				r.orders.publish(r.topic, "paid", "reserved")
+				report.await(countClaims, 2)
+				r.awaitClaims(2)
+				r.stock.await("SELECT count(*) FROM sekali_sent", 2)
+
+				r.stock.stop()
+				r.lose("paid", "reserved")
+				last := testkit.Count(t, r.stock.db, "SELECT max(id) FROM sekali_sent")
+				testkit.Exec(t, r.stock.db, fmt.Sprint("DELETE FROM sekali_sent WHERE id = ", last))
+				r.stock.shift("sekali_sent.sent_at", time.Second, "1 = 1") // the claim of that row lies in the period, too
+				publishes(c.cause, c.body)
+
+				var log testkit.Log
+				r.config.Logger = log.Logger()
+				err := replay.Recover(t.Context(), r.config, replay.Recovery{Restored: []string{"stock"}, Start: func(context.Context) error {
+					r.stock.start()
+					return nil
+				}}, note, r.services()...)
+
+				if (err != nil) != c.problem || (log.Count("does not know of") > 0) != (c.cause == "") {
+					t.Fatalf("error %v after:\n%s", err, log.String())
+				}
+				log.Line(t, c.says...)
+			})
+		})
+	}
+}
