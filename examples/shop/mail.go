@@ -11,6 +11,7 @@ import (
 
 // Mail is a notice to a customer.
 type Mail struct {
+	OrderID string `json:"order_id"`
 	To      string `json:"to"`
 	Subject string `json:"subject"`
 }

@@ -68,5 +68,5 @@ func (s *shop) giveUp(ctx context.Context, o Order, state string) error {
 }
 
 func (s *shop) notify(ctx context.Context, o Order, what string) error {
-	return mail.Publish(ctx, s.app, Mail{To: o.Email, Subject: "Order " + o.ID + " " + what})
+	return mail.Publish(ctx, s.app, Mail{OrderID: o.ID, To: o.Email, Subject: "Order " + o.ID + " " + what})
 }

@@ -27,7 +27,7 @@ type Order struct {
 // Each part of the shop has a queue. Several types can share one.
 var (
 	reserve = service.Topic[Order]{Name: "stock", Type: "reserve"}
-	release = service.Topic[Order]{Name: "stock", Type: "release"}
+	release = service.Topic[Order]{Name: "stock", Type: "release", EventID: releaseID}
 
 	reserved = service.Topic[Order]{Name: "orders", Type: "reserved"}
 	soldOut  = service.Topic[Order]{Name: "orders", Type: "sold-out"}
@@ -36,10 +36,15 @@ var (
 
 	charge = service.Topic[Order]{Name: "payments.charge"}
 	refund = service.Topic[Order]{Name: "payments.refund"}
-	mail   = service.Topic[Mail]{Name: "mail"}
+	mail   = service.Topic[Mail]{Name: "mail", EventID: mailID}
 
 	noAnswer = service.Topic[struct{}]{}
 )
+
+// The refusal or the timeout causes these events, whichever comes first. After a restore with KeepSent that may be the
+// other one, so their IDs come from the order, and not from the cause.
+func releaseID(o Order) string { return "release-" + o.ID }
+func mailID(m Mail) string     { return "outcome-" + m.OrderID } // an order gets one mail
 
 // tenantHeader follows from the request to every message that it causes.
 const tenantHeader = "Tenant"
