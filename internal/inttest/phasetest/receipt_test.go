@@ -68,7 +68,7 @@ func TestReceiptsTellWhatClaimsCannot(t *testing.T) {
 			"k done", "k skipped", "k retried", "k dead", "k held", "b done")
 		now, due := time.Unix(1, 0), time.Unix(2, 0)
 		for id, receipt := range got {
-			switch time.Until(receipt.RetryAt).Round(10 * time.Minute) {
+			switch time.Until(receipt.RetryAt).Round(10 * time.Minute) { //nolint:exhaustive // a duration is no enumeration
 			case 0: // a dead letter is on its way to the collector
 				receipt.RetryAt = now
 			case time.Hour:
