@@ -133,9 +133,14 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 	}
 }
 
-// untaken says which consumer has yet to deal with what it was sent, or is "".
+// untaken says which consumer has yet to deal with what it was sent, or is "". Calls do not count: they are slow, and
+// change no rows that another handler reads.
 func untaken(ctx context.Context, all []*sender) (pending string, err error) {
 	for _, s := range all {
+		if makesCalls(s.consumer) {
+			continue
+		}
+
 		look := &lookup{comparison: s.comparison}
 		for ; len(s.ahead) > 0; s.ahead = s.ahead[1:] {
 			b := &s.ahead[0]
