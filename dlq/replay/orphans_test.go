@@ -56,7 +56,7 @@ func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
 				r.lose("paid", "reserved")
 				last := testkit.Count(t, r.stock.db, "SELECT max(id) FROM sekali_sent")
 				testkit.Exec(t, r.stock.db, fmt.Sprint("DELETE FROM sekali_sent WHERE id = ", last))
-				r.stock.shift("sekali_sent.sent_at", time.Second, "1 = 1") // the claim of that row lies in the period, too
+				r.stock.shift("sekali_sent.sent_at", time.Second, "1 = 1") // the claim of that row is in the period, too
 				publishes(c.cause, c.body)
 
 				var log testkit.Log
