@@ -146,7 +146,7 @@ func (w world) notAdvanced(t *testing.T) {
 
 // lateMessages have a used number and no claim, too.
 func (w world) lateMessages(t *testing.T) {
-	p, r := w.from, w.consumer(t, "late", order.Config{}, "given up", "purged", "replayed")
+	p, r := w.from, w.consumer(t, "late", order.Config{}, "given up", "older", "purged", "replayed")
 	const old = "0189f7c1-6e00-7000-8000-000000000001" // made in 2023
 
 	sent := p.publish(t, "late", "given up", 1, 2, 3, 4)
@@ -154,6 +154,14 @@ func (w world) lateMessages(t *testing.T) {
 	testkit.Must(t, w.store.Skip(t.Context(), r.name, "given up", 2, note))
 	r.deliver(sent[2], sent[1], sent[3])
 	r.has("given up", 134)
+
+	sent = p.publish(t, "late", "older", 1, 2, 3) // an older release skips its 2
+	r.deliver(sent[0])
+	testkit.Exec(t, w.db, "UPDATE sekali_order_groups SET done = 2 WHERE group_key = 'older'")
+	testkit.Exec(t, w.db, "INSERT INTO sekali_actions (at, who, why, action, consumer, message_key, detail) "+
+		"SELECT at, who, why, action, consumer, 'older', 'next number 2 -> 3' FROM sekali_actions WHERE message_key = 'given up'")
+	r.deliver(sent[1], sent[2])
+	r.has("older", 13)
 
 	purged, replayed := p.send(t, "late", "purged", 1, "event_id", old), p.send(t, "late", "replayed", 1)
 	r.deliver(copies(purged, replayed)...)
@@ -163,12 +171,12 @@ func (w world) lateMessages(t *testing.T) {
 	r.has("purged", 12)
 	r.has("replayed", 12)
 
-	for _, reason := range w.collect(r, 3) {
+	for _, reason := range w.collect(r, 4) {
 		says(t, reason, "If the producer's database was restored, run sekali order advance")
 	}
 	checked, err := w.system.Preflight(t.Context(), dlq.RedriveConfig{Filter: dlq.Filter{Consumer: r.name}})
 	testkit.Must(t, err)
-	says(t, checked.Warnings, "3 letters would fail again, because the ordered group has used or skipped the number")
+	says(t, checked.Warnings, "4 letters would fail again, because the ordered group has used or skipped the number")
 }
 
 func (w world) unmapped(t *testing.T) {

@@ -76,6 +76,9 @@ func (at locked) check(last int64) error {
 	return nil
 }
 
+// movedDetail describes a step in the audit log. It is stored data: it tells skipped numbers from used ones.
+const movedDetail = "next number %d -> %d"
+
 // step marks the numbers of a locked group up to last as done.
 type step struct {
 	from   position
@@ -97,11 +100,8 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 		if at.was == unnamed || at.was == stopped {
 			changed = append(changed, consumer, counterKey(group), int64(moved))
 		}
-		if st.last >= at.Next {
-			changed = append(changed, consumer, skippedKey(group, at.Next), st.last)
-		}
 		stale = append(stale, at.notes...)
-		actions = append(actions, n.Who, n.Why, st.action, consumer, group, fmt.Sprintf("next number %d -> %d", at.Next, st.last+1))
+		actions = append(actions, n.Who, n.Why, st.action, consumer, group, fmt.Sprintf(movedDetail, at.Next, st.last+1))
 	}
 
 	insert := func(into, row, end string, args []any) {

@@ -42,11 +42,6 @@ func failedKey(group string) string { return groupFact("failed", group) }
 // formerKey is the key of the counter that a stopped group had.
 func formerKey(group string) string { return groupFact("former", group) }
 
-// skippedKey is the key of the last number that an operator gave up together with first. They sort by first.
-func skippedKey(group string, first int64) string {
-	return fmt.Sprintf("%s/%019d", groupFact("skipped", group), first)
-}
-
 func groupFact(name, group string) string {
 	sum := sha256.Sum256([]byte(group))
 	return factPrefix + name + "/" + hex.EncodeToString(sum[:16])

@@ -6,10 +6,12 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // stopIfReused stops the group if its own counter gave a used number to another message: the counter was set back, and
@@ -20,34 +22,52 @@ func (t *turn) stopIfReused(ctx context.Context, refused error) error {
 		return refused
 	}
 
-	if made := t.madeAt(); !made.IsZero() {
-		row, _, err := t.Inbox.Consumer(ctx, t.Consumer)
-		if err != nil {
-			return err
-		}
-		if made.Before(row.Horizon.Truncate(time.Millisecond)) { // it may be a duplicate whose claim was purged
-			return refused
-		}
+	row, _, err := t.Inbox.Consumer(ctx, t.Consumer)
+	if err != nil {
+		return err
+	}
+	if made := t.madeAt(); !made.IsZero() && made.Before(row.Horizon.Truncate(time.Millisecond)) {
+		return refused // it may be a duplicate whose claim was purged
 	}
 
-	var skipped bool
-	err := t.alone(ctx, func(q *inboxTx) {
-		skipped = q.one([]any{new(int)}, "SELECT 1 FROM "+t.groups+whereKeys+" AND done >= ? LIMIT 1",
-			sqldb.UTF8(t.Consumer), sqldb.UTF8(skippedKey(t.key, 0)), sqldb.UTF8(skippedKey(t.key, t.n+1)), t.n)
-		if !skipped {
-			t.stop(q)
-		}
-	})
-	switch {
+	switch skipped, err := t.skipped(ctx, row); {
 	case err != nil:
-		return err
+		return &inbox.Error{Op: "order", Class: t.Inbox.Class(err), Claimed: true, Err: err}
 	case skipped:
 		return refused
+	}
+	if err := t.alone(ctx, t.stop); err != nil {
+		return err
 	}
 
 	return reusedError{refused, fmt.Sprintf("%s: number %d of group %q was used already by another message, so the group is stopped. "+
 		"Probably the producer's database was restored: run %s, redrive the letters, and run sekali order advance",
 		settle.ErrUnordered, t.n, t.key, shell.Command("sekali order release", "--stopped", shell.Word(t.Consumer)))}
+}
+
+// skipped reports whether an operator gave up the number. Every release writes that into the audit log.
+func (t *turn) skipped(ctx context.Context, row inbox.Consumer) (skipped bool, err error) {
+	former, err := identity.OwnedNames(ctx, t.Inbox, row)
+	if err != nil {
+		return false, err
+	}
+	actions, err := t.db.Beside(ctx, "sekali_actions")
+	if err != nil {
+		return false, err
+	}
+
+	err = t.db.Read(ctx, func(q *sqldb.Tx) {
+		q.Each(func(scan func(...any)) {
+			var detail string
+			var from, to int64
+			scan(&detail)
+			if _, err := fmt.Sscanf(detail, movedDetail, &from, &to); err == nil && from <= t.n && t.n < to {
+				skipped = true
+			}
+		}, "SELECT detail FROM "+actions.Schema+"sekali_actions WHERE consumer IN ? AND message_key = ? AND action LIKE 'order-%'",
+			append(former, t.Consumer), t.key)
+	})
+	return skipped, err
 }
 
 // reusedError rewords a refusal. That has the time of the claim, which lets a redrive send the letter.
