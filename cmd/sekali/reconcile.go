@@ -20,14 +20,15 @@ import (
 
 const reconcileLong = `Compares the messages that services with KeepSent have sent with what each consumer has:
 claims, dead letters, held and skipped messages. It lists those that are missing, as after
-a restore or the loss of a queue. It never changes anything.
+a restore or the loss of a queue. It never changes a database.
 
 Give the databases of producers and consumers with --inbox, and the broker's URL so that
 it can count the queues. --in chooses the consumers of one database.
 
 A message that may still be on its way counts as possibly queued, with the reason. If a
 consumer runs, a message is missing once the consumer has been past it for --grace. If it
-is stopped, the broker's count decides at once.
+is stopped, the broker's count decides at once. A crash returns older messages to the
+queue: --peek tells them from lost ones. Give it more than the consumer had prefetched.
 
 The period begins at the consumer's last purge, or else at its first registration.
 
@@ -99,8 +100,8 @@ func (a *app) reconcileCommand() *cobra.Command {
 			if err := sel.read(a, args); err != nil {
 				return err
 			}
-			if limit < 0 {
-				return usagef("--limit must not be negative")
+			if limit < 0 || sel.Peek < 0 {
+				return usagef("--limit and --peek must not be negative")
 			}
 			if a.flags.json && !c.Flags().Changed("limit") {
 				limit = 0
@@ -109,6 +110,7 @@ func (a *app) reconcileCommand() *cobra.Command {
 		},
 	}
 	sel.register(c)
+	c.Flags().IntVar(&sel.Peek, "peek", 0, "read so many messages of a stopped consumer's queue, and return them; each counts as a delivery")
 	c.Flags().IntVar(&limit, "limit", 100, "list at most so many messages, and count all; 0 means no limit, as with --json")
 
 	return c
@@ -147,7 +149,7 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 		s.Unknown = append(s.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
 		return s, nil, nil
 	}
-	s.Broker, s.Host = port.DepthsOf(b.port), b.name()
+	s.Broker, s.Transport, s.Host = port.DepthsOf(b.port), b.port, b.name()
 
 	return s, b, nil
 }

@@ -79,6 +79,9 @@ type Config struct {
 	Until time.Time
 	// Grace is how long a running consumer may hold a message without a trace. Defaults to 2 min.
 	Grace time.Duration
+	// Peek is how many messages of a stopped consumer's queue are read and returned, to tell those that a crash has
+	// requeued from lost ones. That counts towards their delivery limit. It needs Broker. Defaults to none.
+	Peek int
 	// Broker counts the queues, and takes the replay to a consumer without KeepSent. Defaults to none: more messages
 	// count as possibly queued.
 	Broker broker.Broker
@@ -203,7 +206,8 @@ func resultOf(c ops.Compared, replayed int64) Result {
 
 func (c Config) selection() ops.Selection {
 	return ops.Selection{
-		Database: c.Service, Consumer: c.Consumer, Topics: c.Topics, From: c.From, Since: c.Since, Until: c.Until, Grace: c.Grace,
+		Database: c.Service, Consumer: c.Consumer, Topics: c.Topics, From: c.From, Since: c.Since, Until: c.Until,
+		Grace: c.Grace, Peek: c.Peek,
 	}
 }
 
@@ -227,7 +231,7 @@ func (c Config) warnUnread(ctx context.Context, producers []ops.Producer) {
 func (c Config) open(ctx context.Context, services []Service) (*ops.System, error) {
 	system := &ops.System{Letters: c.Letters, Timeout: startTimeout}
 	if c.Broker != nil {
-		system.Broker, system.Host = port.DepthsOf(c.Broker), c.Broker.Name()
+		system.Broker, system.Transport, system.Host = port.DepthsOf(c.Broker), c.Broker, c.Broker.Name()
 	}
 
 	names := make(map[string]bool)

@@ -2,7 +2,6 @@ package ops
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
@@ -24,11 +23,8 @@ func (r Recovering) String() string {
 }
 
 func (h *Health) readRestore(ctx context.Context, d Database) error {
-	store, err := recovery.Of(d.Outbox).Store(ctx)
-	if errors.Is(err, recovery.ErrNoTable) {
-		return nil
-	}
-	if err != nil {
+	store, err := d.keeps(ctx)
+	if store == nil {
 		return err
 	}
 

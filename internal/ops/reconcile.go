@@ -7,6 +7,8 @@ import (
 	"hash/maphash"
 	"slices"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/shell"
 )
 
 // ErrNotKept means that no database has the tables of KeepSent.
@@ -163,6 +165,10 @@ func (c *comparison) conclude(q *queueState) {
 	}
 	if c.Missing+c.Unnamed > 0 {
 		c.Fix = c.command(c.sel.Since, "--why ...")
+	}
+	if c.Missing > 0 && q.unattended() && q.depth.Waiting > 0 && q.peeked == 0 {
+		c.notef("the number is exact, but if it was killed, some that are listed may be queued, and as many others lost: "+
+			"to tell them apart, %s", shell.Command("sekali reconcile", "--peek 1000", shell.Word(c.Consumer)))
 	}
 	if c.Purged > 0 {
 		c.notef("%s may have been processed, because %s", Plural(c.Purged, "message"), c.whyCutoff())

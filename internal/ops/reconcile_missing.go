@@ -15,7 +15,7 @@ import (
 // A message that is not accounted for is missing if it lies before a limit. There are two ways to find one:
 //
 //   - If no consumer is connected, nothing is unacknowledged. The broker's count says how many are queued, and these are
-//     the newest.
+//     the newest, except for those that a crash has returned to its head.
 //   - If the consumer runs, the limit is the oldest message that it has handled within the grace period. That holds with
 //     prefetch, lanes and partitions. If it has handled none and its queue is empty, the limit is the grace period itself.
 //
@@ -50,8 +50,9 @@ func (q *queueState) observe(m *sent) {
 		if q.retrying++; m.failed && m.due.After(q.now.Add(q.sel.Grace)) && len(q.postponed) < maxRemembered {
 			q.postponed[m.place()] = true
 		}
+	case m.fate == queued && q.head[m.eventID()]:
 	case m.fate == queued && q.unattended():
-		if heap.Push(&q.newest, m.place()); len(q.newest) > q.depth.Waiting+1 {
+		if heap.Push(&q.newest, m.place()); len(q.newest) > q.unseen()+1 {
 			heap.Pop(&q.newest)
 		}
 	case m.fate != processed || m.claimed.Before(m.at.Add(-maxSkew)): // an earlier copy has made the claim
@@ -83,9 +84,9 @@ func (q *queueState) decide(ctx context.Context) error {
 	case q.unattended():
 		q.spare += delayed
 		q.doubt = "its queue has " + Plural(d.Waiting, "message")
-		if len(q.newest) > d.Waiting {
+		if len(q.newest) > q.unseen() {
 			q.limit = q.newest[0]
-			q.nameless = d.Waiting > 0 && q.replayed().UnixMicro() > q.limit.micros // copies of old ones are among them
+			q.nameless = q.unseen() > 0 && q.replayed().UnixMicro() > q.limit.micros // copies of old ones are among them
 		}
 	case q.stopped != "":
 		q.doubt = q.stopped + ", and it may hold messages that no broker counts"
@@ -168,7 +169,7 @@ func (q *queueState) judge(m *sent, counts bool) {
 	switch {
 	case m.fate == retrying && q.postponed[m.place()]:
 		m.fate = missing
-	case m.fate != queued || m.place().compare(q.limit) > 0:
+	case m.fate != queued || q.head[m.eventID()] || m.place().compare(q.limit) > 0:
 	case m.failed && q.depth == nil:
 		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why
 	case q.rule == nil && !q.derivedFor(m):

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -28,6 +29,9 @@ type queueState struct {
 	depth  *dlq.Depth // nil if the broker has not counted
 	why    string     // it has not
 	outbox recovery.Queued
+	// head has the event IDs of the messages that were peeked at.
+	head   map[string]bool
+	peeked int
 	// stopped says why the consumer may not be taking messages, or is "".
 	stopped string
 	// requeued is the last time at which old messages may have entered the queue again.
@@ -67,6 +71,9 @@ func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 	}
 	if q.count(ctx); q.unattended() && q.depth.Waiting > 0 {
 		if err := q.recount(ctx); err != nil {
+			return nil, err
+		}
+		if err := q.peek(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -125,6 +132,29 @@ func (q *queueState) recount(ctx context.Context) error {
 			if err := backoff.Sleep(ctx, time.Duration(try)*time.Millisecond); err != nil {
 				return err
 			}
+		}
+	}
+
+	return nil
+}
+
+// peek reads the head of the queue. A crash returns messages there that are older than some which were acknowledged.
+func (q *queueState) peek(ctx context.Context) error {
+	n := min(q.sel.Peek, q.depth.Waiting)
+	if n == 0 || q.system.Transport == nil {
+		return nil
+	}
+
+	head, err := port.Peek(ctx, q.system.Transport, q.queue, n)
+	if err != nil {
+		return Unknown{TheBroker, fmt.Errorf("peek at %q: %w", q.queue, err)}
+	}
+
+	q.head = make(map[string]bool, len(head))
+	for _, metadata := range head {
+		if id := metadata["event_id"]; id != "" {
+			q.head[id] = true
+			q.peeked++
 		}
 	}
 
@@ -198,6 +228,9 @@ func (q *queueState) count(ctx context.Context) {
 		q.why, q.unreached = err.Error(), err
 	}
 }
+
+// unseen is how many of the queue's messages are behind its head.
+func (q *queueState) unseen() int { return q.depth.Waiting - q.peeked }
 
 // unattended reports that the broker has counted, and no message can be unacknowledged.
 func (q *queueState) unattended() bool { return q.depth != nil && q.depth.Consumers == 0 }

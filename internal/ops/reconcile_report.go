@@ -23,6 +23,8 @@ type Selection struct {
 	Newest int
 	// Grace is how long a message may be on its way without a trace, as when it is prefetched. Defaults to DefaultGrace.
 	Grace time.Duration
+	// Peek is how many messages at the head of a stopped consumer's queue are read and returned. It needs System.Transport.
+	Peek int
 }
 
 // Missing is a sent message that a consumer does not have, and that is in none of its queues.

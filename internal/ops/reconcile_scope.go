@@ -42,7 +42,7 @@ func (sel Selection) check() error {
 	switch {
 	case len(sel.Topics) > 0 && sel.Consumer == "":
 		return errors.New("topics belong to one consumer: name it")
-	case sel.Grace < 0 || sel.Newest < 0:
+	case sel.Grace < 0 || sel.Newest < 0 || sel.Peek < 0:
 		return errors.New("the grace period and the number of messages must not be negative")
 	case !sel.Until.IsZero() && !sel.Since.Before(sel.Until):
 		return errors.New("the period ends before it begins: swap its times")
@@ -141,7 +141,7 @@ func (sc *scope) add(ctx context.Context, d Database) (names []string, err error
 	}
 
 	at := &site{Database: d, restore: recovery.Restore{Phase: recovery.Done}}
-	if at.store, err = recovery.Of(d.Outbox).Store(ctx); err != nil && !errors.Is(err, recovery.ErrNoTable) {
+	if at.store, err = d.keeps(ctx); err != nil {
 		return nil, err
 	}
 	if at.store != nil && (len(sc.sel.From) == 0 || slices.Contains(sc.sel.From, d.Name)) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -25,6 +26,8 @@ type System struct {
 	Databases []Database
 	// Broker is nil if none was named.
 	Broker dlq.Broker
+	// Transport is the broker that Broker counts, if its messages can be read.
+	Transport broker.Broker
 	// Host names the virtual host or broker that is meant while Broker is nil, if any.
 	Host string
 	// Unknown lists what could not be opened.

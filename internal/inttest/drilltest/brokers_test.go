@@ -20,6 +20,8 @@ type server struct {
 	reachable bool
 	// retrying counts the events of stock that wait for a retry in billing. It is nil if retries wait in the outbox.
 	retrying func() int
+	// queued returns the bodies in a queue once no one consumes it, and leaves them there. It is nil if it cannot.
+	queued func(queue string) [][]byte
 	// lose destroys all queues, and returns the broker that is left or takes its place.
 	lose func() server
 }
@@ -35,6 +37,23 @@ func onRabbitMQ(t *testing.T) server {
 			}
 		}
 		return n
+	}
+	s.queued = func(queue string) (bodies [][]byte) {
+		own := testkit.Channel(t, s.url)
+		testkit.Until(t, "the broker has noticed the kill", func() bool {
+			q, err := own.QueueDeclarePassive(queue, true, false, false, false, nil)
+			return err == nil && q.Consumers == 0
+		})
+		for {
+			d, ok, err := own.Get(queue, false)
+			if testkit.Must(t, err); !ok {
+				break
+			}
+			bodies = append(bodies, d.Body)
+		}
+		testkit.Must(t, own.Close())
+		testkit.Until(t, "they are back", func() bool { return testkit.Depth(t, ch, queue) == len(bodies) })
+		return bodies
 	}
 	s.lose = func() server {
 		for _, queue := range queuesOf(t, s.url) {

@@ -3,6 +3,7 @@
 package drilltest
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -41,7 +42,7 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 	for _, run := range []struct {
 		name, restored, driver string
 		on                     func(*testing.T) server
-		// idle kills the service when it has handled all. Only then does the test know what is left in its queue.
+		// idle kills the service when it has handled all. Its queue then has only newer messages.
 		idle bool
 	}{
 		{"rabbitmq-stock", "stock", postgres, onRabbitMQ, false},
@@ -59,6 +60,9 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 			if !run.idle {
 				s.restore(run.restored, backup)
 				s.pass(closedAfter)
+				if run.restored == "stock" && s.server.queued != nil {
+					s.wantLostByAKill()
+				}
 			} else {
 				s.settle()
 				s.missing() // takes longer than the last acknowledgement
@@ -74,6 +78,22 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 			s.finish()
 		})
 	}
+}
+
+// wantLostByAKill compares the list with what is neither in the database of stock nor in its queue.
+func (s *shop) wantLostByAKill() {
+	s.t.Helper()
+	s.pause()
+	s.until("the relays have sent all", s.quiet())
+
+	var queued []string
+	for _, body := range s.server.queued("orders_stock") {
+		var e event
+		testkit.Must(s.t, json.Unmarshal(body, &e))
+		queued = append(queued, e.at("stock"))
+	}
+	s.wantMissing(except(s.unhandled(), queued), "--peek", "1000")
+	s.resume()
 }
 
 func TestALostBrokerIsRefilled(t *testing.T) {
