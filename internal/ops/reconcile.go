@@ -183,8 +183,8 @@ func (c *comparison) noteTopics() {
 			c.notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, give --from",
 				elsewhere.name, topic, c.broker)
 		case !c.seen[topic] && c.sel.Newest == 0:
-			c.notef("no given database has sent %q in this period: give its producer's database, and set KeepSent "+
-				"there; for a pattern, name the topics with --topic", topic)
+			c.notef("no given database has sent %q in this period: if it had messages, give its producer's database, "+
+				"and set KeepSent there; for a pattern, name the topics with --topic", topic)
 		}
 	}
 
