@@ -283,6 +283,7 @@ func (a *app) printCompared(c ops.Compared, summary string, fix bool) {
 	}
 	if fix && c.Fix != "" {
 		a.out.Linef("  if its database was restored: %s", report.Printable(shell.Command("sekali recover", "--why ...", shell.Word(c.Database))))
+		a.out.Linef("  if the broker lost its queues: sekali recover --lost-broker --why ...")
 		a.out.Linef("  otherwise, to send them: %s", report.Printable(c.Fix))
 	}
 }

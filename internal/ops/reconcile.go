@@ -166,9 +166,13 @@ func (c *comparison) conclude(q *queueState) {
 	if c.Missing+c.Unnamed > 0 {
 		c.Fix = c.command(c.sel.Since, "--why ...")
 	}
-	if c.Missing > 0 && q.unattended() && q.depth.Waiting > 0 && q.peeked == 0 {
-		c.notef("the number is exact, but if it was killed, some that are listed may be queued, and as many others lost: "+
-			"to tell them apart, %s", shell.Command("sekali reconcile", "--peek 1000", shell.Word(c.Consumer)))
+	switch {
+	case c.Missing == 0 || !q.unattended() || q.unseen() == 0:
+	case q.peeked == 0:
+		c.notef("the count is exact, but after a crash the list may not be: check with %s",
+			shell.Command("sekali reconcile", "--peek 1000", shell.Word(c.Consumer)))
+	default:
+		c.notef("%d of %s were read: the list is exact unless more were prefetched", q.peeked, Plural(q.depth.Waiting, "queued message"))
 	}
 	if c.Purged > 0 {
 		c.notef("%s may have been processed, because %s", Plural(c.Purged, "message"), c.whyCutoff())

@@ -153,6 +153,9 @@ func (q *queueState) decideRunning(ctx context.Context) error {
 			limit = idle
 		}
 	}
+	if q.depth != nil && q.depth.Waiting == 0 {
+		q.doubt += "; its queue is empty, so they are prefetched or lost: look again then"
+	}
 	if limit.After(idle) {
 		limit = idle
 	}

@@ -231,8 +231,8 @@ const (
 	// A wait looks so often, and less often if a look is costly.
 	lookFirst              = 5 * time.Millisecond
 	lookEvery, lookAtLeast = 200 * time.Millisecond, 10 * time.Second
-	// A wait says what it waits for after sayFirst, and then every sayEvery.
-	sayFirst, sayEvery = time.Second, 10 * time.Second
+	// A wait says what it waits for after sayFirst, when a new process has sent a heartbeat, and then every sayEvery.
+	sayFirst, sayEvery = 3 * time.Second, 10 * time.Second
 )
 
 // await looks until nothing is pending. risk says what may happen if the step is skipped.

@@ -218,7 +218,7 @@ func (r *recoverer) examine(ctx context.Context, d *restored) error {
 		}
 		planned, _ = plan.Total()
 	}
-	r.reportf(Result, "%s lacks %s, and has %s to advance.", d.Name, Plural(planned, "message"), Plural(counters.Raised, "counter"))
+	r.reportf(Result, "%s lacks %s, queued ones included, and has %s to advance.", d.Name, Plural(planned, "message"), Plural(counters.Raised, "counter"))
 
 	return nil
 }

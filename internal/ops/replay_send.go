@@ -188,7 +188,7 @@ func (r *replay) lags(ctx context.Context, n, retrying int64) string {
 		r.consumer.PausedSince = row.PausedSince
 	}
 
-	why := "it has older messages to handle first, or its relay cannot send: see sekali status"
+	why := "they are on their way: if the number does not fall, see sekali status"
 	switch _, err := now.readState(ctx); {
 	case r.consumer.Paused():
 		why = "it is paused: " + SuggestResume(r.Consumer)
