@@ -109,5 +109,5 @@ func (h *Handler) redrive(ctx context.Context, r *http.Request) (view, error) {
 
 func (h *Handler) actions(ctx context.Context, _ *http.Request) (view, error) {
 	all, err := h.letters.Actions(ctx, shownActions)
-	return view{Name: "actions", Title: "Actions", Data: all}, err
+	return view{Name: "actions", Title: "Audit log", Data: all}, err
 }

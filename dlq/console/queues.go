@@ -49,7 +49,7 @@ func (h *Handler) queues(ctx context.Context, _ *http.Request) (view, error) {
 	p.MoreKinds = max(0, len(p.Kinds)-shownKinds)
 	p.Kinds = p.Kinds[:len(p.Kinds)-p.MoreKinds]
 	if h.system.Lacks(ops.LettersTable) {
-		return view{Name: "queues", Title: "Queues", Data: p}, nil
+		return view{Name: "queues", Title: "Overview", Data: p}, nil
 	}
 
 	runs, err := h.letters.Runs(ctx, shownRuns)
@@ -58,5 +58,5 @@ func (h *Handler) queues(ctx context.Context, _ *http.Request) (view, error) {
 			p.Running = append(p.Running, r)
 		}
 	}
-	return view{Name: "queues", Title: "Queues", Data: p}, err
+	return view{Name: "queues", Title: "Overview", Data: p}, err
 }

@@ -91,16 +91,16 @@ func Offer(j Judged) (offer, exception string) {
 
 	switch j.Verdict {
 	case dlq.New:
-		return "Send it back", ""
+		return "Redrive", ""
 	case dlq.Processed:
 		if !j.Compared {
 			exception = "trust-key"
 		}
-		return "Resolve it: its work is done", exception
+		return "Resolve: it was processed", exception
 	case dlq.Conflict:
-		return "Process it as a new message", "as-new"
+		return "Redrive as a new message", "as-new"
 	case dlq.Unknown:
-		return "Send it although nothing is proven", "accept-unknown"
+		return "Redrive although nothing is proven", "accept-unknown"
 	default: // an operator must find out what was written, and forget the claim
 		return "", ""
 	}

@@ -167,7 +167,7 @@ func TestALetterThatWasSentIsNotOfferedAgain(t *testing.T) {
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	page := s.page("ada").URL
-	for state, want := range map[string]string{"sent": "It was sent back", "resolved": "Nothing is left to do"} {
+	for state, want := range map[string]string{"sent": "It was redriven", "resolved": "Nothing is left to do"} {
 		_, err := s.db.Exec("UPDATE sekali_dead_letters SET state = $1", state)
 		s.must(err)
 		if _, text := s.get(page + "letter?id=1"); !strings.Contains(text, want) || strings.Contains(text, "never processed") {

@@ -39,7 +39,7 @@ func (b *tab) search() {
 }
 
 func (b *tab) searchAndSendTwo() {
-	b.click("Letters")
+	b.click("Dead letters")
 	b.sees("50 letters on this page")
 	b.click("Older letters")
 	b.sees("3 letters on this page")
@@ -47,7 +47,7 @@ func (b *tab) searchAndSendTwo() {
 	b.fill("since", "an hour")
 	b.search()
 	b.sees("is not a time")
-	b.click("Letters")
+	b.click("Dead letters")
 	b.sees("50 letters on this page")
 	b.fill("text", "grace@example.com")
 	b.fill("since", "2h ago")
@@ -57,12 +57,12 @@ func (b *tab) searchAndSendTwo() {
 	b.check("order-4711")
 	b.check("order-4713")
 	b.fits("search")
-	b.press("Send selected")
+	b.press("Redrive selected")
 	b.sees("Done")
 	b.sees("2 processed")
 	b.sees("1 letter of this kind waits")
 
-	b.click("Letters")
+	b.click("Dead letters")
 	b.sees("50 letters on this page")
 	b.fill("header", "tenant = acme")
 	b.search()
@@ -73,12 +73,12 @@ func (b *tab) searchAndSendTwo() {
 }
 
 func (b *tab) sendTheQueue() {
-	b.click("Queues")
+	b.click("Overview")
 	b.sees("51 dead letters")
-	b.click("Send the whole queue")
+	b.click("Redrive the whole queue")
 	b.sees("50 would be sent")
 	b.fits("queue")
-	b.press("Send all")
+	b.press("Redrive all")
 	b.sees("Done")
 	b.sees("50 processed")
 
@@ -123,9 +123,9 @@ func (s *shop) courier(n int) (requests *atomic.Int64) {
 
 func (b *tab) resolveCalls() {
 	requests := b.courier(3)
-	b.click("Queues")
+	b.click("Overview")
 	b.sees("3 dead letters not collected")
-	b.do("collect", chromedp.Click(`//button[.="Collect them"]`))
+	b.do("collect", chromedp.Click(`//button[.="Collect"]`))
 	b.sees("courier.book · since")
 	b.click("3 uncertain calls")
 	b.sees("shop: 3 uncertain calls")
@@ -174,7 +174,7 @@ func (b *tab) clearTheOutbox() {
 	b.sees("The broker refused 3 messages")
 	b.check("label-1")
 	b.fits("outbox")
-	b.click("Delete them")
+	b.click("Delete selected")
 	b.press("Delete permanently")
 	b.sees("The broker refused 2 messages")
 
