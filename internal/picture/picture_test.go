@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/shell"},
+	"middleware/inbox":           {"internal/history", "internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"internal/txn", "internal/sqldb", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
@@ -47,6 +47,7 @@ var imports = map[string][]string{
 		"middleware/broker", "internal/backoff", "internal/hostlist", "internal/pump", "internal/stomp", "internal/wire",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
+	"internal/history":  {},
 	"internal/hostlist": {},
 	"internal/stomp":    {},
 	"internal/outrow":   {"internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},

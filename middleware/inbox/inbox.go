@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -99,6 +100,7 @@ func (c Config) withDefaults() (Config, error) {
 // safe for concurrent use.
 type Inbox struct {
 	linkedClaims
+	linkedHistory
 
 	store    driver.Store
 	config   Config
@@ -116,6 +118,9 @@ type Inbox struct {
 
 // linkedClaims lets a recovery read the claims of a period.
 type linkedClaims = identity.Claims
+
+// linkedHistory lets other packages record and read the history.
+type linkedHistory = history.Link
 
 // New is for implementers of stores. Services call the Open function of their
 // store, which also checks the tables.

@@ -1,0 +1,132 @@
+// Package history keeps what operators see of running services: counts of messages by outcome, the latest errors, and
+// stalls. The heartbeat of each process writes them to the inbox's database. No message waits for that.
+package history
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// Counts of one consumer, over all of its instances.
+type Counts struct {
+	Processed int64 `json:"processed"`
+	Duplicate int64 `json:"duplicate"`
+	// Failed counts attempts, so one message can fail several times and then be processed. A wait is no failure.
+	Failed int64 `json:"failed"`
+	// Dead counts messages that became dead letters. Their last attempt is also in Failed.
+	Dead int64 `json:"dead"`
+}
+
+// Add adds other to c.
+func (c *Counts) Add(other Counts) {
+	c.Processed += other.Processed
+	c.Duplicate += other.Duplicate
+	c.Failed += other.Failed
+	c.Dead += other.Dead
+}
+
+// Bucket has the counts of one step.
+type Bucket struct {
+	Start time.Time `json:"start"`
+	Counts
+}
+
+// Failure stands for errors of one shape.
+type Failure struct {
+	// Text is the shape: the error without secrets, numbers, IDs and quoted values.
+	Text string `json:"text"`
+	// Cause is a word of inbox.Event.Cause, such as "handler".
+	Cause string    `json:"cause"`
+	Count int64     `json:"count"`
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+}
+
+// Consumer is the history of one consumer.
+type Consumer struct {
+	// Buckets are the steps of the span that had messages, the oldest first. The last one may still grow.
+	Buckets []Bucket `json:"buckets"`
+	// Errors are the latest few that occurred in the span, the newest first.
+	Errors []Failure `json:"errors"`
+}
+
+// Span is how far a Report looks back.
+type Span time.Duration
+
+// The spans.
+const (
+	Hour = Span(time.Hour)
+	Day  = Span(24 * time.Hour)
+)
+
+// Step is the width of a bucket. Buckets start at its multiples.
+func (s Span) Step() time.Duration {
+	if s == Day {
+		return 15 * time.Minute
+	}
+	return time.Minute
+}
+
+// Part is what has stalled.
+type Part string
+
+// The parts.
+const (
+	Handlers     Part = "handlers"     // of one consumer
+	Subscription Part = "subscription" // of one consumer
+	Broker       Part = "broker"       // the connection, flow control, or a queue that Text names
+	Relay        Part = "relay"
+)
+
+// Stall is a reason for which an instance is not ready. A paused consumer is none: see inbox.Process.Stopped.
+type Stall struct {
+	Part Part `json:"part"`
+	// Consumer is empty if the stall concerns the whole instance.
+	Consumer string `json:"consumer,omitempty"`
+	// Text has the cause, without secrets.
+	Text string `json:"text"`
+	// Since is when the instance stopped being ready.
+	Since time.Time `json:"since"`
+}
+
+// Instance is one process of a service. A service that only publishes has them, too.
+type Instance struct {
+	Service string `json:"service"`
+	// Process is the host and the process ID.
+	Process string `json:"process"`
+	// Running is false if it has shut down or missed three heartbeats. It has no Stalls then.
+	Running bool      `json:"running"`
+	Seen    time.Time `json:"seen"`
+	Stalls  []Stall   `json:"stalls,omitempty"`
+}
+
+// Report is the history of one inbox. Its times are those of the database's clock.
+type Report struct {
+	Now  time.Time
+	Step time.Duration
+	// Consumers lacks those that had no messages. It can have names that are no longer registered.
+	Consumers map[string]Consumer
+	// Instances are ordered by service and process. The last ones of a service that has stopped stay for a day.
+	Instances []Instance
+	// Unrecorded names, by consumer, running processes that write no history: they have an older release, or lack the
+	// privilege. Their counts and stalls are unknown, not zero.
+	Unrecorded map[string][]string
+}
+
+// ErrNoTable matches the error of Read if the store keeps no history, is not migrated, or refuses this user. The text
+// of that error has the fix.
+var ErrNoTable = errors.New("no history")
+
+// Read returns the history of all consumers of an *inbox.Inbox. It only sends SELECTs.
+func Read(ctx context.Context, box Linked, span Span) (Report, error) {
+	return Report{}, ErrNoTable
+}
+
+// Link is embedded in an inbox.Inbox, which it gives no exported name.
+type Link struct{}
+
+func (l Link) historyLink() Link { return l }
+
+// Linked is an *inbox.Inbox.
+type Linked interface{ historyLink() Link }
