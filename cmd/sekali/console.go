@@ -85,7 +85,7 @@ func (a *app) warnOwnLetters(ctx context.Context, l openLetters) {
 	for _, t := range l.own {
 		if n, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}}); err != nil || n > 0 {
 			a.stderr.Linef("sekali: warning: the console does not show the dead letters in %s: %s",
-				a.ownTable(t.Database), a.forTable(t.Database, "sekali dlq kinds"))
+				a.ownTable(t.Name), a.forTable(t.Name, "sekali dlq kinds"))
 		}
 	}
 }

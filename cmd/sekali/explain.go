@@ -252,6 +252,8 @@ func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.
 				a.out.Wrap("   "+report.Time(e.At)+"  ", report.Printable(e.What+" "+e.Text+by))
 			})
 		}
-		a.out.Linef("   Next: %s", report.Printable(a.forTable(l.In, system.In(l.In).Next(ctx, l.Letter, l.Judgement))))
+		if part, err := system.In(l.In); err == nil {
+			a.out.Linef("   Next: %s", report.Printable(a.forTable(l.In, part.Next(ctx, l.Letter, l.Judgement))))
+		}
 	}
 }

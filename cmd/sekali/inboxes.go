@@ -122,8 +122,9 @@ type openLetters struct {
 
 	source  source.Source
 	inboxes []openInbox
-	home    openInbox      // the database of Letters, if it is open
-	own     []ops.OwnTable // see allLetters
+	home    openInbox   // the database of Letters, if it is open
+	own     []ops.Table // see allLetters
+	standIn bool
 }
 
 // lettersSource returns the database of the dead letters: --db, or that of the only inbox.
@@ -168,6 +169,7 @@ func (a *app) noLetters(ctx context.Context, l *openLetters) (*openLetters, erro
 	if err := dlq.Migrate(ctx, memory); err != nil {
 		return nil, err
 	}
+	l.standIn = true
 	l.Letters, err = dlq.Open(ctx, memory, a.lettersConfig(l.inboxes, true))
 	if err == nil {
 		_, err = memory.ExecContext(ctx, "PRAGMA query_only = ON")

@@ -56,7 +56,7 @@ func (a *app) addOwnTables(ctx context.Context, l *openLetters) {
 		own, err := dlq.Open(limited, o.db, a.lettersConfig([]openInbox{o}, true))
 		switch err = o.unlessHidden(limited, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters"); {
 		case err == nil:
-			l.own, seen[id] = append(l.own, ops.OwnTable{Letters: own, Database: o.name}), true
+			l.own, seen[id] = append(l.own, ops.Table{Letters: own, Name: o.name}), true
 		case !errors.Is(err, dlq.ErrNoTable):
 			a.unreachable = append(a.unreachable, ops.Unknown{What: ops.OwnLetters(o.name), Err: o.source.Explain(err)})
 		}

@@ -76,12 +76,12 @@ func (e Erased) Unreached() error {
 // PlanErase returns what Erase would delete. It fails only if s.Letters cannot be read.
 func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), sentIn: make(map[int]int64)}
-	if err := plan.countLetters(ctx, OwnTable{Letters: s.Letters}); err != nil {
+	if err := plan.countLetters(ctx, Table{Letters: s.Letters}); err != nil {
 		return plan, err
 	}
 	for _, t := range s.Own {
 		if err := plan.countLetters(ctx, t); err != nil {
-			plan.Unknown = append(plan.Unknown, t.unknown(err))
+			plan.Unknown = append(plan.Unknown, Unknown{OwnLetters(t.Name), err})
 		}
 	}
 
@@ -100,7 +100,7 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	return plan, nil
 }
 
-func (e *Erased) countLetters(ctx context.Context, t OwnTable) error {
+func (e *Erased) countLetters(ctx context.Context, t Table) error {
 	for r, err := range t.Related(ctx, e.Key) {
 		switch {
 		case err != nil:
@@ -109,7 +109,7 @@ func (e *Erased) countLetters(ctx context.Context, t OwnTable) error {
 			e.Letters++
 			e.follow(r.Causes, r.Letter.Key)
 		default:
-			e.keep(r.Letter.Key, fmt.Sprintf("sekali dlq show %d", r.Letter.ID), t.Database)
+			e.keep(r.Letter.Key, fmt.Sprintf("sekali dlq show %d", r.Letter.ID), t.Name)
 		}
 	}
 
@@ -185,7 +185,7 @@ func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done 
 	for _, t := range s.Own {
 		n, err := t.Erase(ctx, plan.Key, note)
 		if done.Letters += n; err != nil {
-			done.Unknown = addUnknown(done.Unknown, t.unknown(err))
+			done.Unknown = addUnknown(done.Unknown, Unknown{OwnLetters(t.Name), err})
 		}
 	}
 

@@ -79,7 +79,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		return e
 	}
 
-	for _, t := range s.everyTable() {
+	for _, t := range s.Tables() {
 		if err := e.readLetters(ctx, t, key, maxLetters); err != nil {
 			e.Unknown = append(e.Unknown, t.unknown(err))
 		}
@@ -124,8 +124,8 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 // findInOwn looks for the missing message of a gap in the own table of its database.
 func (e *Explanation) findInOwn(ctx context.Context, s *System) {
 	for i, g := range e.Gaps {
-		own := s.In(g.Database)
-		if own == s || g.Letter != 0 {
+		own, err := s.In(g.Database)
+		if err != nil || own.Letters == s.Letters || g.Letter != 0 {
 			continue
 		}
 
@@ -185,7 +185,7 @@ func (e *Explanation) readInbox(ctx context.Context, d Database, key string) err
 	return err
 }
 
-func (e *Explanation) readLetters(ctx context.Context, t OwnTable, key string, maxOwn int) error {
+func (e *Explanation) readLetters(ctx context.Context, t Table, key string, maxOwn int) error {
 	var all []*dlq.Letter
 	others := 0
 	for r, err := range t.Related(ctx, key) {
@@ -201,7 +201,7 @@ func (e *Explanation) readLetters(ctx context.Context, t OwnTable, key string, m
 		}
 
 		all = append(all, r.Letter)
-		e.Journey.addLetter(r, t.Database)
+		e.Journey.addLetter(r, t.in())
 	}
 	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 
@@ -214,7 +214,7 @@ func (e *Explanation) readLetters(ctx context.Context, t OwnTable, key string, m
 		if err != nil {
 			return err
 		}
-		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history, t.Database})
+		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history, t.in()})
 	}
 
 	return nil

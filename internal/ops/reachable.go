@@ -34,7 +34,7 @@ func (s *System) Reachable(ctx context.Context) *System {
 		} else {
 			rest.Unknown = append(rest.Unknown, d.unknown("inbox", errs[i]))
 			rest.Letters = rest.Letters.WithoutInbox(d.Name)
-			rest.Own = slices.DeleteFunc(slices.Clone(rest.Own), func(t OwnTable) bool { return t.Database == d.Name })
+			rest.Own = slices.DeleteFunc(slices.Clone(rest.Own), func(t Table) bool { return t.Inbox(d.Name) != nil })
 		}
 	}
 	if err != nil {

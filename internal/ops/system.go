@@ -20,8 +20,14 @@ import (
 type System struct {
 	// Letters is the table of dead letters. Only Explain works without it.
 	Letters *dlq.Letters
-	// Own has the further tables in the services' databases, each once. Health, Backlog, Explain and Erase use them.
-	Own []OwnTable
+	// Name of that table. Defaults to SharedTable.
+	Name string
+	// StandIn says that Letters is empty and not one of the Tables: it only lists the consumers of all inboxes.
+	StandIn bool
+	// Own has the further tables in the services' databases, each once.
+	Own []Table
+	// Aliases maps other names of a table to its name.
+	Aliases map[string]string
 	// Databases of the services.
 	Databases []Database
 	// Broker is nil if none was named.
@@ -34,6 +40,8 @@ type System struct {
 	Unknown []Unknown
 	// Timeout limits the wait for one server that may be unavailable.
 	Timeout time.Duration
+
+	part bool // of a system with several tables, see In
 }
 
 // Visit is what the program around the console knows of one request. An empty field leaves it to the console's Config.

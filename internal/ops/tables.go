@@ -4,17 +4,25 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 )
 
-// OwnTable is the table of dead letters in a service's database. It knows only that service's inbox.
-type OwnTable struct {
+// SharedTable is the default of System.Name.
+const SharedTable = "shared"
+
+// Table of dead letters. Its Inboxes judge them.
+type Table struct {
 	*dlq.Letters
 
-	// Database is the first of those that have this table.
-	Database string
+	// Name is that of the first inbox in its database, or System.Name.
+	Name string
+
+	own bool
 }
 
 // OwnLetters is the Unknown.What of a database's table of dead letters.
@@ -24,7 +32,7 @@ func OwnLetters(database string) string { return LettersTable + " of " + databas
 type Share struct {
 	dlq.Status `json:"-"`
 
-	// In names the database of an OwnTable, and is empty for System.Letters.
+	// In names one of System.Own, and is empty for System.Letters.
 	In      string `json:"in,omitempty"`
 	Count   int64  `json:"letters"`
 	Example int64  `json:"example"`
@@ -39,33 +47,103 @@ func (q Queue) Shares() []Share {
 	return []Share{{q.Status, "", q.Letters, q.Top.Example}}
 }
 
-// everyTable returns Letters, if any, and then Own.
-func (s *System) everyTable() []OwnTable {
-	if s.Letters == nil {
-		return s.Own
+// Tables returns every table that is open, once: Letters, unless it is a stand-in, and then Own.
+func (s *System) Tables() (all []Table) {
+	if s.Letters != nil && !s.StandIn {
+		all = append(all, Table{Letters: s.Letters, Name: cmp.Or(s.Name, SharedTable)})
+	}
+	for _, t := range s.Own {
+		all = append(all, Table{t.Letters, t.Name, true})
 	}
 
-	return append([]OwnTable{{Letters: s.Letters}}, s.Own...)
+	return all
 }
 
-func (t OwnTable) unknown(err error) Unknown {
-	if t.Database == "" {
+// Several reports that letters can be in more than one table, so that an id needs the name of its table.
+func (s *System) Several() bool {
+	return s.part || len(s.Own) > 0 || s.StandIn && len(s.Letters.Inboxes()) > 1 ||
+		slices.ContainsFunc(s.Unread(), func(u Unknown) bool { return u.What != LettersTable })
+}
+
+// Unread returns the Unknown that may hide dead letters.
+func (s *System) Unread() []Unknown {
+	return slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
+		return !strings.HasPrefix(u.What, LettersTable) && !strings.HasPrefix(u.What, "inbox ")
+	})
+}
+
+// Ref is how an operator names a letter of a table: "mail:7", or "7" if there is only one table. An empty name
+// stands for Letters.
+func (s *System) Ref(table string, id int64) string {
+	if !s.Several() {
+		return strconv.FormatInt(id, 10)
+	}
+
+	return cmp.Or(table, s.Name, SharedTable) + ":" + strconv.FormatInt(id, 10)
+}
+
+// label is the name that output shows for a table: none if there is only one.
+func (s *System) label(name string) string {
+	if !s.Several() {
+		return ""
+	}
+
+	return name
+}
+
+func (t Table) unknown(err error) Unknown {
+	if !t.own {
 		return Unknown{LettersTable, err}
 	}
 
-	return Unknown{OwnLetters(t.Database), err}
+	return Unknown{OwnLetters(t.Name), err}
 }
 
-// In returns the system as a command sees it that has only the own table of a database. Without one, it is s.
-func (s *System) In(database string) *System {
-	i := slices.IndexFunc(s.Own, func(t OwnTable) bool { return t.Database == database })
-	if i < 0 {
-		return s
+// ErrNoTable means that no table has a name.
+var ErrNoTable = errors.New("there is no table of dead letters with this name")
+
+// In returns the part of the system that one table belongs to: its Letters are that table, and its Databases those
+// that judge it. An empty name stands for Letters, or else the only table. The error is an Unknown if the table may
+// exist, and otherwise ErrNoTable.
+func (s *System) In(name string) (*System, error) {
+	tables := s.Tables()
+	var names []string
+	for _, t := range tables {
+		if t.Name == cmp.Or(s.Aliases[name], name) || name == "" && (!t.own || len(tables) == 1) {
+			return s.only(t), nil
+		}
+		names = append(names, t.Name)
+	}
+	for _, u := range s.Unknown {
+		if u.What == "inbox "+name || u.What == OwnLetters(name) || u.What == LettersTable && (name == "" || name == s.Name) {
+			return nil, u
+		}
 	}
 
+	return nil, fmt.Errorf("%q: %w; there are: %s", name, ErrNoTable, cmp.Or(strings.Join(names, ", "), "none"))
+}
+
+// Parts returns In for each of the Tables.
+func (s *System) Parts() (all []*System) {
+	for _, t := range s.Tables() {
+		all = append(all, s.only(t))
+	}
+
+	return all
+}
+
+func (s *System) only(t Table) *System {
 	one := *s
-	one.Letters, one.Own = s.Own[i].Letters, nil
-	one.Databases = slices.DeleteFunc(slices.Clone(s.Databases), func(d Database) bool { return d.Name != database })
+	one.Letters, one.Name, one.StandIn, one.Own, one.part = t.Letters, t.Name, false, nil, s.Several()
+	one.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
+		if !t.own {
+			return strings.HasPrefix(u.What, OwnLetters(""))
+		}
+		return u.What != TheBroker && !strings.HasSuffix(u.What, " "+t.Name)
+	})
+	if t.own {
+		one.Databases = slices.DeleteFunc(slices.Clone(s.Databases), func(d Database) bool { return t.Inbox(d.Name) == nil })
+	}
 
 	return &one
 }
@@ -79,7 +157,7 @@ func (s *System) addOwn(ctx context.Context, queues []Queue, b dlq.Broker) (_ []
 			all, err = t.Status(ctx, nil)
 		}
 		if err != nil {
-			unknown = append(unknown, t.unknown(err))
+			unknown = append(unknown, Unknown{OwnLetters(t.Name), err})
 			continue
 		}
 
@@ -91,7 +169,7 @@ func (s *System) addOwn(ctx context.Context, queues []Queue, b dlq.Broker) (_ []
 				i, queues = len(queues), append(queues, own)
 				queues[i].Letters, queues[i].Parked, queues[i].Top, queues[i].Kinds = 0, 0, nil, nil
 			}
-			queues[i].add(t.Database, own.Status)
+			queues[i].add(t.Name, own.Status)
 		}
 		slices.SortStableFunc(queues, func(x, y Queue) int { return cmp.Compare(x.Queue, y.Queue) })
 	}
@@ -118,4 +196,12 @@ func (q *Queue) add(database string, own dlq.Status) {
 	if own.LastDeath.After(q.LastDeath) {
 		q.LastDeath = own.LastDeath
 	}
+}
+
+func (t Table) in() string {
+	if !t.own {
+		return ""
+	}
+
+	return t.Name
 }
