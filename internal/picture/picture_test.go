@@ -158,6 +158,7 @@ var imports = map[string][]string{
 	"internal/wire":                 {"middleware/inbox", "middleware/inbox/driver"},
 	"internal/settle":               {"internal/recovery", "internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
 	"internal/shell":                {},
+	"internal/secret":               {},
 	"internal/stall":                {},
 	"internal/nodes":                {"github.com/rabbitmq/amqp091-go"},
 	"internal/picture":              {},
@@ -171,6 +172,9 @@ var imports = map[string][]string{
 		"middleware/inbox/sqliteinbox", "github.com/jackc/pgx/v5/pgxpool", "github.com/jackc/pgx/v5/stdlib", "github.com/lib/pq",
 	},
 }
+
+// everywhere is the package that all may import: whatever logs or stores an error masks it.
+const everywhere = "internal/secret"
 
 // free are the folders whose packages may import everything: no package imports them.
 var free = []string{"cmd/", "examples/"}
@@ -317,7 +321,7 @@ func TestImportsKeepTheRules(t *testing.T) {
 			continue
 		}
 		for _, imported := range all[path.Join(module, name)].Imports {
-			if !all[imported].Standard && !permitted(rules, folder(imported)) {
+			if !all[imported].Standard && folder(imported) != everywhere && !permitted(rules, folder(imported)) {
 				t.Errorf("%s imports %s: it may import only the standard library and %v", name, folder(imported), rules)
 			}
 		}
