@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/firstid"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/shape"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -164,7 +164,7 @@ func (d *death) assign(all []registered) {
 			d.NoKey = clean(fmt.Sprintf("key rule %q: %v", c.KeyRule, err), maxText)
 		}
 	}
-	d.Shape = errorShape(d.Error, d.Key)
+	d.Shape = shape.Error(d.Error, d.Key)
 	d.Kind = d.kind()
 	d.identity = d.identify()
 }
@@ -260,40 +260,5 @@ func storedText(text string, limit int) bool {
 		strings.IndexFunc(text, func(r rune) bool { return r < 0x20 || r == 0x7f }) < 0
 }
 
-// clean returns text that every database accepts: UTF-8 without NUL, at most limit bytes.
-func clean(text string, limit int) string {
-	text = strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
-	if len(text) <= limit {
-		return text
-	}
-	for limit > 0 && !utf8.RuneStart(text[limit]) {
-		limit--
-	}
-	return text[:limit]
-}
-
-// maxShape is the longest shape, in bytes.
-const maxShape = 400
-
-var (
-	uuids      = regexp.MustCompile(`[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}`)
-	hexWords   = regexp.MustCompile(`\b[0-9a-fA-F]{8,}\b`) // also those without a digit
-	withDigits = regexp.MustCompile(`[\pL\pN_]*[0-9][\pL\pN_]*`)
-	digits     = regexp.MustCompile(`[0-9]+`)
-	joined     = regexp.MustCompile(`#(?:[-.:]?#)+`)
-)
-
-// shape replaces what differs between errors of one kind: the key, ids and numbers.
-func shape(text, key string) string {
-	if key != "" {
-		text = strings.ReplaceAll(text, key, "#")
-	}
-	text = hexWords.ReplaceAllString(uuids.ReplaceAllString(clean(text, 2*maxShape), "#"), "#")
-	text = withDigits.ReplaceAllStringFunc(text, func(word string) string {
-		if len(word) >= 6 { // an id; shorter words keep their letters
-			return "#"
-		}
-		return digits.ReplaceAllString(word, "#")
-	})
-	return clean(joined.ReplaceAllString(text, "#"), maxShape)
-}
+// clean returns text that every database accepts, at most limit bytes.
+func clean(text string, limit int) string { return shape.Clean(text, limit) }

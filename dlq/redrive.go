@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/shape"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -303,7 +304,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:
-				p.Why[strings.ReplaceAll(shape(s.why, letter.Key), "#T#Z", "...")]++ // that is a time
+				p.Why[strings.ReplaceAll(shape.Plain(s.why, letter.Key), "#T#Z", "...")]++ // that is a time
 			case resolve:
 			}
 		}

@@ -48,6 +48,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"internal/history":  {},
+	"internal/shape":    {},
 	"internal/hostlist": {},
 	"internal/stomp":    {},
 	"internal/outrow":   {"internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
@@ -122,7 +123,7 @@ var imports = map[string][]string{
 	},
 	// Dead letters know no transport.
 	"dlq": {
-		"internal/port", "internal/firstid",
+		"internal/shape", "internal/port", "internal/firstid",
 		"middleware/broker",
 		"internal/drain",
 		"internal/sqldb", "internal/identity",
