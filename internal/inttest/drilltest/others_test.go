@@ -106,10 +106,16 @@ func TestAGapThatNoReplayFillsIsReleasedOnlyWithConsent(t *testing.T) {
 
 	for _, run := range []struct {
 		flags   []string
-		status  int
+		says    []string
 		effects []string
-	}{{nil, 3, []string{"placed"}}, {[]string{"--yes"}, 0, []string{"placed", "closed"}}} {
-		testkit.Says(t, s.sekali(append(command, run.flags...)...).exits(run.status), "1 group")
+	}{
+		{nil, []string{"To let 1 group", "the 2 problems"}, []string{"placed"}},
+		// Billing has the event that the lost message caused. No tool can tell that none of the new events repeats it.
+		{[]string{"--yes"}, []string{"1 group released", "possibly took effect twice", "the 1 problem"}, []string{"placed", "closed"}},
+	} {
+		p := s.sekali(append(command, run.flags...)...)
+		p.exits(3)
+		testkit.Says(t, p.both(), run.says...)
 		s.until(fmt.Sprint("the effects ", run.effects), func() bool {
 			got, _ := without(effectsIn(t, s.nodes["stock"].db)[order], "confirmed")
 			return slices.Equal(got, run.effects)
