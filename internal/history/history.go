@@ -14,6 +14,9 @@ type Counts struct {
 	Duplicate int64 `json:"duplicate"`
 	// Failed counts attempts, so one message can fail several times and then be processed. A wait is no failure.
 	Failed int64 `json:"failed"`
+	// FirstFailed is the part of Failed with Event.Attempt 1, so it counts messages. The rule for "failing" needs it:
+	// one message that fails again and again is not many.
+	FirstFailed int64 `json:"first_failed"`
 	// Dead counts messages that became dead letters. Their last attempt is also in Failed.
 	Dead int64 `json:"dead"`
 }
@@ -23,6 +26,7 @@ func (c *Counts) Add(other Counts) {
 	c.Processed += other.Processed
 	c.Duplicate += other.Duplicate
 	c.Failed += other.Failed
+	c.FirstFailed += other.FirstFailed
 	c.Dead += other.Dead
 }
 

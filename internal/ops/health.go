@@ -9,21 +9,32 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/port"
 )
 
-// Health is the state of the whole system. It is healthy if it has no Problems.
+// Health is the state of the whole system. See Problems and Headline.
 type Health struct {
+	// At is when it was read, and Span how far the History of its queues looks back.
+	At   time.Time
+	Span history.Span
+
 	Queues    []Queue
 	Outboxes  []OutboxHealth
 	Uncertain []UncertainCalls
 	Order     []WaitingGroups
 	// Missing has the consumers that lack some of the latest sent messages, see HealthSample.
-	Missing    []Compared
+	Missing []Compared
+	// ComparedAt is when Missing was found. It is before At in a large system, and zero if nothing was compared.
+	ComparedAt time.Time
 	Recovering []Recovering
-	Unknown    []Unknown
+	// Instances run now. Each is listed once, also one that only publishes.
+	Instances []Instance
+	Unknown   []Unknown
+	// Caveats say what is not known although its server answers. Unasked adds to them.
+	Caveats []Caveat
 
-	keepsSent bool
+	embedded, keepsSent bool
 }
 
 // Queue with its consumer and dead letters.
@@ -34,6 +45,22 @@ type Queue struct {
 	Name string
 	// Tables is set if an OwnTable has some of its letters. Status then has their sum.
 	Tables []Share
+
+	// Service of its consumer. Empty if it has none.
+	Service string
+	// Instances run its consumer now. Their Stalls are those of this consumer.
+	Instances []Instance
+	// History over the Span. Nil if it is not known: Rate and LastError say nothing then.
+	History *history.Consumer
+	// Rate is that of the last minutes.
+	Rate Rate
+	// LastError in the Span, or nil.
+	LastError *history.Failure
+	Retries   Retries
+	// Failing is nil unless too many of its messages fail.
+	Failing *Failing
+	// Untouched says that messages wait, and its running consumer takes none.
+	Untouched bool
 }
 
 // Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
@@ -96,6 +123,8 @@ type OutboxHealth struct {
 	Aside    int64     `json:"aside"`
 	Relay    string    `json:"relay"`
 	Unrouted []string  `json:"unrouted,omitempty"` // topics that no queue takes yet
+	// Setbacks say why its relay cannot send.
+	Setbacks []history.Setback `json:"setbacks,omitempty"`
 }
 
 // UnroutedText says which topics wait for a queue, or is empty.
@@ -121,9 +150,12 @@ type UncertainCalls struct {
 
 var errOutboxWrapped = errors.New("it has only some methods of an outbox: pass the *outbox.Outbox itself, or embed it")
 
-// Health reads as much of the state as it can.
-func (s *System) Health(ctx context.Context) Health {
-	h := Health{Unknown: slices.Clone(s.Unknown)}
+// Health reads as much of the state as it can, with the history of an hour.
+func (s *System) Health(ctx context.Context) Health { return s.HealthOver(ctx, history.Hour) }
+
+// HealthOver is Health with the history of a span. The Problems do not depend on it.
+func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
+	h := Health{At: time.Now(), Span: span, Unknown: slices.Clone(s.Unknown), embedded: s.Embedded}
 	h.readQueues(ctx, s)
 	h.readOwn(ctx, s)
 

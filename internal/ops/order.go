@@ -110,7 +110,8 @@ func (h *Health) readOrder(ctx context.Context, d Database) error {
 
 func (p *problems) addOrder(w WaitingGroups) {
 	if time.Since(w.Since) > maxGapAge {
-		p.addf(InOrder, "%s, the oldest since %s", w, w.Since.UTC().Format(time.DateTime+"Z"))
+		p.addf(Problem{Area: InOrder, Kind: KindOrderGap, Database: w.Database, Consumer: w.Consumer},
+			"%s, the oldest since %s", w, w.Since.UTC().Format(time.DateTime+"Z"))
 	}
 }
 

@@ -127,10 +127,10 @@ func (r Reconciliation) Problems() []Problem {
 	var p problems
 	for _, c := range r.Consumers {
 		if n := c.Missing + c.Unnamed; n > 0 {
-			p.addf(InConsumer, "%s: %s missing; unless its database was restored: %s", c.Consumer, Plural(n, "sent message"), c.Fix)
+			p.addf(Problem{Area: InConsumer}, "%s: %s missing; unless its database was restored: %s", c.Consumer, Plural(n, "sent message"), c.Fix)
 		}
 		if c.Split > 0 {
-			p.addf(InConsumer, "%s: %s committed without all writes", c.Consumer, Plural(c.Split, "claim"))
+			p.addf(Problem{Area: InConsumer}, "%s: %s committed without all writes", c.Consumer, Plural(c.Split, "claim"))
 		}
 	}
 

@@ -42,6 +42,10 @@ type System struct {
 	Timeout time.Duration
 
 	part bool // of a system with several tables, see In
+	// Embedded says that these are only the parts of the program that serves the console.
+	Embedded bool
+	// Memory lets Health use what it has seen before. Copies of a System share it. It can be nil.
+	Memory *Memory
 }
 
 // Visit is what the program around the console knows of one request. An empty field leaves it to the console's Config.

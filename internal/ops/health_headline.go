@@ -1,0 +1,62 @@
+package ops
+
+import (
+	"slices"
+	"strings"
+)
+
+// Caveat is a fact that is not known, with the fix. It is no Problem, but a system that has one is not called healthy.
+type Caveat struct {
+	Database string `json:"inbox,omitempty"`
+	Text     string `json:"not_known"`
+}
+
+// Healthy reports that there are no Problems, and that everything was read.
+func (h Health) Healthy() bool {
+	return len(h.Problems())+len(h.Caveats)+len(h.Unasked()) == 0
+}
+
+// Headline sums up in a few words. It claims nothing about what was not read.
+func (h Health) Headline() string {
+	all := h.Problems()
+	switch {
+	case len(all) > 0:
+		return h.summary(all)
+	case !h.Healthy():
+		return "No known problems"
+	case len(h.Queues)+len(h.Outboxes) == 0:
+		return "No consumers yet"
+	case h.embedded:
+		return "This service is healthy"
+	}
+
+	return "Healthy"
+}
+
+func (h Health) summary(all []Problem) string {
+	take := func(kinds ...ProblemKind) (n int) {
+		n = len(all)
+		all = slices.DeleteFunc(all, func(p Problem) bool { return slices.Contains(kinds, p.Kind) })
+		return n - len(all)
+	}
+
+	var parts []string
+	if n := take(KindAbsent, KindSilent, KindPaused, KindStopped); n > 0 {
+		parts = append(parts, Plural(n, "consumer")+" not running")
+	}
+	if n := take(KindFailing); n > 0 {
+		parts = append(parts, Plural(n, "consumer")+" failing")
+	}
+	if take(KindDeadLetters, KindUnstorable) > 0 {
+		parts = append(parts, Plural(h.Dead(), "dead letter"))
+	}
+
+	switch {
+	case len(parts) == 0:
+		return Plural(len(all), "problem")
+	case len(all) > 0:
+		parts = append(parts, Plural(len(all), "other problem"))
+	}
+
+	return strings.Join(parts, ", ")
+}
