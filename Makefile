@@ -26,11 +26,12 @@ MODULES := $(PUBLISHED) examples/brokers examples/more examples/shop internal/ap
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "%-14s %s\n", $$1, $$2 }'
 
-# Short on two processors, also on a new machine. More packages than processors run at once, because tests wait, too. Vet is part
-# of lint. Only the standard library and SQLite are worth inlining (-l is without it). DWARF is for debuggers, and the code has no
-# unsafe pointers to check. The race detector leaves out SQLite and its C library, which are C made into Go.
-QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off -gcflags="all=-dwarf=false -d=checkptr=0 -l" \
-	-gcflags="std=-dwarf=false -d=checkptr=0" \
+# More packages than processors run at once, because tests wait, too. Vet is part of lint.
+QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off
+
+# The race detector, as cheaply as possible. Only the standard library and SQLite are worth inlining (-l is without it). DWARF is for
+# debuggers, and the code has no unsafe pointers to check. It leaves out SQLite and its C library, which are C made into Go.
+RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=false -d=checkptr=0" \
 	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
@@ -43,14 +44,18 @@ LONGEST := cmd/sekali middleware/sekalitest router/service/servicetest router dl
 IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/dev/null | \
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
-# By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
 .PHONY: test
-test: cc chromium ## Run all tests with -race on real servers, which it starts and stops
-	$(IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='-race $(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
+test: chromium ## Run all tests on real servers, which it starts and stops
+	$(IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='$(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
+
+# By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
+.PHONY: test-race
+test-race: cc ## Run the same tests with the race detector, which takes twice as long
+	GORACE="atexit_sleep_ms=0 $${GORACE:-}" $(MAKE) --no-print-directory test TESTFLAGS='$(RACE) $(TESTFLAGS)'
 
 .PHONY: test-long
-test-long: ## Run the tests that take long, too
-	$(MAKE) test TESTFLAGS='-tags long -timeout 2h $(TESTFLAGS)'
+test-long: ## Run the tests that take long, too, with the race detector
+	$(MAKE) test-race TESTFLAGS='-tags long -timeout 2h $(TESTFLAGS)'
 	$(MAKE) test-mysql
 	$(MAKE) test-million
 	$(MAKE) test-cluster

@@ -12,7 +12,7 @@ concurrency:
 jobs:
   # docs/versions.md lists the versions of all jobs.
   #
-  # The same as on a new Debian machine: all tests with -race, then the linters. It has the oldest servers: PostgreSQL 15,
+  # The same as on a new Debian machine: all tests, also with -race, then the linters. It has the oldest servers: PostgreSQL 15,
   # MariaDB 10.11, RabbitMQ 3.10.
   debian:
     runs-on: ubuntu-latest
@@ -42,7 +42,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: "**/go.sum" }
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
-      - run: make test
+      - run: make test-race
 
   mysql:
     runs-on: ubuntu-latest
@@ -63,4 +63,4 @@ jobs:
             mysql:${{ matrix.mysql }} --max-connections=300 --max-connect-errors=1000000000 --skip-name-resolve
           timeout 120 sh -c 'until docker exec mysql mysqladmin ping --host=127.0.0.1 --password=sekali; do sleep 1; done'
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
-      - run: make test
+      - run: make test-race
