@@ -45,7 +45,7 @@ IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/de
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
 .PHONY: test
-test: chromium ## Run all tests on real servers, which it starts and stops
+test: chromium prometheus ## Run all tests on real servers, which it starts and stops
 	$(IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='$(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
@@ -143,6 +143,20 @@ chromium:
 			apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium >/dev/null; \
 		else \
 			echo "the browser tests are skipped: install the package chromium, or set SEKALI_CHROMIUM to the path of Chrome"; \
+		fi; }
+
+# The alerts are tested with promtool, which newer releases of Debian package separately. The policy keeps the package from starting
+# its server.
+.PHONY: prometheus
+prometheus:
+	@command -v promtool >/dev/null || { \
+		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
+			policy=/usr/sbin/policy-rc.d; \
+			[ -e $$policy ] || { trap 'rm -f $$policy' EXIT; printf '#!/bin/sh\nexit 101\n' >$$policy; chmod 755 $$policy; }; \
+			get() { DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$$1" >/dev/null; }; \
+			apt-get update -qq && get prometheus && { command -v promtool >/dev/null || get promtool; }; \
+		else \
+			echo "the tests of the alerts are skipped: install promtool, which is part of Prometheus"; \
 		fi; }
 
 # The race detector needs cgo, and cgo a C compiler.

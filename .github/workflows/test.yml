@@ -42,6 +42,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: "**/go.sum" }
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
+      - run: sudo make prometheus
       - run: make test-race
 
   mysql:
@@ -63,4 +64,5 @@ jobs:
             mysql:${{ matrix.mysql }} --max-connections=300 --max-connect-errors=1000000000 --skip-name-resolve
           timeout 120 sh -c 'until docker exec mysql mysqladmin ping --host=127.0.0.1 --password=sekali; do sleep 1; done'
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
+      - run: sudo make prometheus
       - run: make test-race

@@ -81,6 +81,7 @@ type Handler struct { // each request works on a copy, see forRequest
 	guard   *http.CrossOriginProtection
 	readers chan struct{}
 	live    *live
+	reading *reading
 
 	ctx    context.Context // of the redrives that were begun here
 	cancel context.CancelFunc
@@ -95,7 +96,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	}
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
-	h.mu, h.runs = new(sync.Mutex), new(sync.WaitGroup)
+	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.guard = http.NewCrossOriginProtection()
 	return h, nil
@@ -145,6 +146,8 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) {
 		h.show(w, r, show)
 	case name == "events":
 		h.events(w, r)
+	case name == "metrics":
+		h.metrics(w, r)
 	case name == "curve":
 		h.curve(w, r)
 	case name == "console.css", name == "console.js":

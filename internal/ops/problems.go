@@ -24,6 +24,8 @@ type Problem struct {
 	Service  string `json:"service,omitempty"`
 	Consumer string `json:"consumer,omitempty"`
 	Queue    string `json:"queue,omitempty"`
+	// Part is the Unknown.What of one that is unreachable.
+	Part string `json:"part,omitempty"`
 }
 
 // Area says where a problem is solved.
@@ -80,7 +82,7 @@ func (q Queue) problem(area Area, kind ProblemKind) Problem {
 func (h Health) Problems() []Problem {
 	var p problems
 	for _, u := range h.Unknown {
-		p.addf(Problem{Area: Unreachable, Kind: KindUnreachable}, "%s", u)
+		p.addf(Problem{Area: Unreachable, Kind: KindUnreachable, Part: u.What}, "%s", u)
 	}
 	for _, q := range h.Queues {
 		p.addQueue(q)

@@ -50,6 +50,7 @@ var imports = map[string][]string{
 	"internal/history":  {},
 	"internal/shape":    {},
 	"internal/hostlist": {},
+	"internal/gauges":   {},
 	"internal/stomp":    {},
 	"internal/outrow":   {"internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/recovery": {
@@ -65,7 +66,7 @@ var imports = map[string][]string{
 	},
 	"router/service": {
 		"internal/ops", "internal/inprocess", "internal/harness", "internal/recovery",
-		"internal/port",
+		"internal/port", "internal/gauges",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
 		"internal/drain", "internal/shell",
@@ -131,7 +132,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"internal/firstid", "internal/sqldb", "middleware/inbox/driver", "internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
+	"internal/ops":   {"internal/gauges", "internal/history", "internal/firstid", "internal/sqldb", "middleware/inbox/driver", "internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},
@@ -148,7 +149,7 @@ var imports = map[string][]string{
 		"internal/ops", "internal/port", "internal/recovery", "dlq", "middleware/broker", "middleware/calls", "middleware/inbox",
 		"middleware/inbox/driver", "middleware/order", "middleware/outbox",
 	},
-	"dlq/console": {"internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/console": {"internal/gauges", "internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":                  {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/sqldb":                {"middleware/inbox/driver"},
@@ -166,6 +167,7 @@ var imports = map[string][]string{
 	"internal/testkit/memorybroker": {"internal/pump", "middleware/broker", "github.com/ThreeDotsLabs/watermill/..."},
 	"internal/testkit/pinned":       {},
 	"internal/testkit/dashboard":    {},
+	"internal/testkit/alerts":       {"internal/testkit"},
 	"internal/testkit/jms":          {"internal/testkit"},
 	"internal/testkit":              {"github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5", "github.com/rabbitmq/amqp091-go"},
 	"internal/testkit/testinbox": {

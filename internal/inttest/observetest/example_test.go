@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // Metrics of a service.
@@ -39,6 +40,17 @@ func Example_tables() {
 		prometheus.MustRegister(sekaliprom.Outbox(out), sekaliprom.Calls(ledger))
 	}
 	_ = run
+}
+
+// Queue depths, open dead letters and problems of a service.
+func Example_health() {
+	withPrometheus := func(app *service.App) {
+		prometheus.MustRegister(sekaliprom.Health(app))
+	}
+	withOpenTelemetry := func(app *service.App, telemetry *sekaliotel.Telemetry) error {
+		return telemetry.Health(app)
+	}
+	_, _ = withPrometheus, withOpenTelemetry
 }
 
 // Traces through a service.

@@ -74,6 +74,7 @@ func TestMetrics(t *testing.T) {
 		return err
 	}))
 	r.must(r.svc.Handle("paused", func(msg *message.Message) error { return write(msg.Context(), "") }))
+	r.must(r.svc.Handle("failing", func(*message.Message) error { return errors.New("no stock") }))
 	stop := r.run()
 
 	before := r.scrape(r.prometheus)
@@ -85,7 +86,12 @@ func TestMetrics(t *testing.T) {
 	server := httptest.NewServer(promhttp.HandlerFor(r.prometheus, promhttp.HandlerOpts{}))
 	defer server.Close()
 	prom := r.startPrometheus()
-	r.must(prom.Scrape(map[string][]string{"shop": {strings.TrimPrefix(server.URL, "http://")}}))
+	late := prometheus.NewRegistry() // of a second service
+	lateServer := httptest.NewServer(promhttp.HandlerFor(late, promhttp.HandlerOpts{}))
+	defer lateServer.Close()
+	r.must(prom.Scrape(map[string][]string{
+		"shop": {server.Listener.Addr().String()}, "mail": {lateServer.Listener.Addr().String()},
+	}))
 	testkit.Until(r, "the first scrape", func() bool {
 		answer, err := prom.Query(t.Context(), "sekali_paused")
 		return err == nil && len(answer) > 0
@@ -94,6 +100,9 @@ func TestMetrics(t *testing.T) {
 	yes := true
 	_, err := r.box.Change(t.Context(), "paused", inbox.Change{Paused: &yes}, inbox.Note{Who: "ann", Why: "test"})
 	r.must(err)
+	for i := range 5 {
+		r.sell(t.Context(), "failing", fmt.Sprint("f", i), "")
+	}
 	for _, m := range [][3]string{
 		{"orders", "1", "sold"},
 		{"orders", "1", "sold"}, // a duplicate
@@ -120,6 +129,7 @@ func TestMetrics(t *testing.T) {
 		"sekali_dead_letters_total cause=conflict consumer=orders":              1,
 		"sekali_dead_letters_total cause=uncertain_call consumer=labels":        1,
 		"sekali_delayed_total cause=handler consumer=orders":                    2,
+		"sekali_dead_letters_total cause=handler consumer=failing":              5,
 		"sekali_paused cause=configuration consumer=broken":                     1,
 		"sekali_attempts consumer=orders":                                       3,
 		"sekali_uncertain_calls":                                                1,
@@ -155,7 +165,8 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("%s is %v, and %v through OpenTelemetry", series, value, got)
 		}
 	}
-	r.must(r.prometheus.Register(sekaliprom.Ready(r.svc.Ready))) // 0, because the service has stopped
+	r.must(late.Register(sekaliprom.Health(everyGauge{})))
+	r.must(late.Register(sekaliprom.Ready(r.svc.Ready))) // 0, because the service has stopped
 	r.must(r.prometheus.Register(sekaliprom.Order(oldGaps{})))
 	r.askEverything(prom)
 }
@@ -168,6 +179,7 @@ func (r *rig) askEverything(prom *dashboard.Prometheus) {
 	if len(queries) == 0 {
 		r.Error("there are no alerts")
 	}
+	delete(queries, "SekaliServiceAbsent") // it asks for what is not there: see package alerts
 	panels, err := dashboard.Panels("../../../docs/dashboards/sekali.json", "1m")
 	r.must(err)
 	for _, p := range panels {

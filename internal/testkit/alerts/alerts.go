@@ -28,27 +28,27 @@ type Alert struct {
 
 func (a Alert) String() string { return a.Name + ": " + a.Summary }
 
-// steps of one hour pass before the alerts are read: that is longer than any rule waits.
-const steps = 5
+// A rule fires in the second evaluation if they are further apart than any rule waits.
+const lasting = "5h"
 
 // Firing returns, for each text in Prometheus's format, the alerts that fire when all scrapes of the last hours have
 // returned that text. One call for many texts is cheaper than many calls.
 func Firing(t testing.TB, texts ...string) [][]Alert {
 	t.Helper()
-	rules, err := os.ReadFile(RulesFile())
-	testkit.Must(t, err)
 
 	// promtool cannot list alerts. So the tests expect none, and their failures name those that fire.
 	var none, tests []any
-	for _, name := range alertName.FindAllSubmatch(rules, -1) {
-		none = append(none, map[string]string{"alertname": string(name[1]), "eval_time": fmt.Sprint(steps, "h")})
+	for _, name := range names(t) {
+		none = append(none, map[string]string{"alertname": name, "eval_time": lasting})
 	}
 	for i, text := range texts {
 		tests = append(tests, map[string]any{
-			"name": fmt.Sprint("text ", i), "interval": "1h", "input_series": seriesOf(text), "alert_rule_test": none,
+			"name": fmt.Sprint("text ", i), "interval": lasting, "input_series": seriesOf(text), "alert_rule_test": none,
 		})
 	}
-	plan, err := json.Marshal(map[string]any{"rule_files": []string{RulesFile()}, "evaluation_interval": "1h", "tests": tests})
+	plan, err := json.Marshal(map[string]any{
+		"rule_files": []string{RulesFile()}, "evaluation_interval": lasting, "tests": tests,
+	})
 	testkit.Must(t, err)
 	file := filepath.Join(t.TempDir(), "test.yml")
 	testkit.Must(t, os.WriteFile(file, plan, 0o600))
@@ -60,6 +60,20 @@ func Firing(t testing.TB, texts ...string) [][]Alert {
 	}
 
 	return firing
+}
+
+// names returns each name once, although several rules can have it.
+func names(t testing.TB) (all []string) {
+	t.Helper()
+	rules, err := os.ReadFile(RulesFile())
+	testkit.Must(t, err)
+
+	for _, match := range alertName.FindAllSubmatch(rules, -1) {
+		all = append(all, string(match[1]))
+	}
+	slices.Sort(all)
+
+	return slices.Compact(all)
 }
 
 // RulesFile returns the path of the alerts.
@@ -76,7 +90,11 @@ func Promtool(t testing.TB, input string, args ...string) (string, error) {
 
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, exec.ErrNotFound) {
-		testkit.Missingf(t, `promtool is not installed: run "make prometheus"`)
+		end := t.Skip
+		if os.Getenv("CI") != "" {
+			end = t.Fatal
+		}
+		end(`promtool is not installed: run "make prometheus"`)
 	}
 
 	return string(bytes.TrimSpace(out)), err
@@ -93,8 +111,8 @@ func seriesOf(text string) (all []map[string]string) {
 
 		name, labels, _ := strings.Cut(strings.TrimSuffix(line[:i], "}"), "{")
 		all = append(all, map[string]string{
-			"series": name + `{job="sekali",instance="console",` + labels + "}",
-			"values": strings.TrimSpace(strings.Repeat(line[i:], steps+1)),
+			"series": name + `{job="sekali-console",instance="console",` + labels + "}",
+			"values": line[i+1:] + line[i:],
 		})
 	}
 

@@ -114,12 +114,15 @@ func (p *Prometheus) Range(ctx context.Context, expression string, from, to time
 	})
 }
 
-// Alerts returns the expressions of the alerts, by name.
+// Alerts returns the expressions of the alerts on the metrics of processes, by name.
 func (p *Prometheus) Alerts(ctx context.Context) (map[string]string, error) {
 	var answer struct {
 		Data struct {
 			Groups []struct {
-				Rules []struct{ Name, Query string }
+				Rules []struct {
+					Name, Query string
+					Labels      map[string]string
+				}
 			}
 		}
 	}
@@ -127,7 +130,9 @@ func (p *Prometheus) Alerts(ctx context.Context) (map[string]string, error) {
 	alerts := make(map[string]string)
 	for _, g := range answer.Data.Groups {
 		for _, r := range g.Rules {
-			alerts[r.Name] = r.Query
+			if r.Labels["source"] == "process" {
+				alerts[r.Name] = r.Query
+			}
 		}
 	}
 	return alerts, err

@@ -1,0 +1,46 @@
+package sekaliotel
+
+import (
+	"context"
+	"errors"
+
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/metric"
+
+	"github.com/sekali-mq/sekali/internal/gauges"
+)
+
+// Health adds the queue depths, open dead letters and problems of a *service.App or a *console.Handler. Collections
+// share a reading for some seconds. What cannot be read has no values, and is reported in sekali.problems.
+func (t *Telemetry) Health(app interface {
+	Gauges(ctx context.Context) []gauges.Sample
+},
+) error {
+	if absent(app) {
+		return errors.New("add the health metrics: app is nil: open it first")
+	}
+
+	var all []metric.Observable
+	instruments := make(map[*gauges.Family]metric.Float64ObservableGauge)
+	for _, f := range gauges.Families {
+		gauge, err := t.meter.Float64ObservableGauge(f.Name, metric.WithUnit(f.Unit), metric.WithDescription(f.Help))
+		if err != nil {
+			return err
+		}
+		instruments[f], all = gauge, append(all, gauge)
+	}
+
+	_, err := t.meter.RegisterCallback(isolated("the health", func(ctx context.Context, to metric.Observer) error {
+		for _, s := range app.Gauges(ctx) {
+			attributes := make([]attribute.KeyValue, len(s.Labels))
+			for i, value := range s.Labels {
+				attributes[i] = attribute.String(s.Family.Labels[i], value)
+			}
+			to.ObserveFloat64(instruments[s.Family], s.Value, metric.WithAttributes(attributes...))
+		}
+
+		return nil
+	}), all...)
+
+	return err
+}
