@@ -10,10 +10,11 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/textfile"
 )
 
 // ErrPasswordFile means that the file of the URL parameter password_file cannot be read.
@@ -67,9 +68,9 @@ func (d *Dialer) dialHost(ctx context.Context, raw, lastIP string, user *url.Use
 	if err != nil {
 		return node{}, errors.New("the URL is not valid") // err would quote the password
 	}
-	login, err := withCredentials(raw, uri.Username, user)
-	if err != nil {
-		return node{}, err
+	login, doubt := withCredentials(raw, uri.Username, user)
+	if doubt != nil && !errors.Is(doubt, textfile.ErrPadded) {
+		return node{}, fmt.Errorf("%w: %w", ErrPasswordFile, doubt)
 	}
 
 	lookup := d.Lookup
@@ -83,25 +84,27 @@ func (d *Dialer) dialHost(ctx context.Context, raw, lastIP string, user *url.Use
 
 	return race(ctx, after(ips, lastIP), balancerTries, func(ctx context.Context, ip string) (node, error) {
 		conn, err := d.dialAddress(ctx, login, net.JoinHostPort(ip, strconv.Itoa(uri.Port)))
+		if doubt != nil && errors.Is(err, amqp.ErrCredentials) {
+			err = fmt.Errorf("%w: %w", err, doubt)
+		}
 		return node{conn, raw, ip}, err
 	})
 }
 
-func withCredentials(raw, name string, user *url.Userinfo) (string, error) {
+// withCredentials returns the URL to log in with. The error is that of textfile.Password.
+func withCredentials(raw, name string, user *url.Userinfo) (login string, err error) {
 	u, _ := url.Parse(raw) // ParseURI has accepted it
 	if file := u.Query().Get("password_file"); user == nil && file != "" {
-		password, err := os.ReadFile(file)
-		if err != nil {
-			return "", fmt.Errorf("%w: %w", ErrPasswordFile, err)
-		}
-		user = url.UserPassword(name, strings.TrimRight(string(password), "\r\n"))
+		var password string
+		password, err = textfile.Password(file)
+		user = url.UserPassword(name, password)
 	}
 	if user == nil {
 		return raw, nil
 	}
 
 	u.User = user
-	return u.String(), nil
+	return u.String(), err
 }
 
 // dialAddress logs in at one address. TLS verifies the host of the URL.
