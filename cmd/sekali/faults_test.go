@@ -66,7 +66,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	s.exec("CREATE ROLE " + role + " LOGIN PASSWORD 'only-looking'")
 	t.Cleanup(func() { s.exec("DROP ROLE " + role) })
 	looking := changed(t, dsn, func(u *url.URL) { u.User = url.UserPassword(role, "only-looking") })
-	stats(looking).sentence(exitFailed, "GRANT SELECT, INSERT, UPDATE, DELETE ON")
+	stats(looking).sentence(exitFailed, "GRANT SELECT ON")
 	c.call("dlq", "list", "--db", looking).sentence(exitFailed, "there is no table sekali_dead_letters", `run "sekali dlq migrate"`)
 	c.call("inbox", "migrate", "--inbox", "stock="+looking).wants(exitDone) // nothing is missing
 	c.call("dlq", "migrate", "--db", looking).wants(exitFailed, "permission denied")

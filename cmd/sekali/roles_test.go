@@ -119,7 +119,7 @@ func TestARoleThatReadsCanLookAtEverything(t *testing.T) {
 			}
 		}
 		for _, command := range []string{"pause orders.stock", "dlq park 1", "dlq redrive 1"} {
-			c.call(append(strings.Fields(command), "--why", "x")...).wants(exitFailed, "denied", "GRANT SELECT, INSERT, UPDATE, DELETE")
+			c.call(append(strings.Fields(command), "--why", "x")...).wants(exitFailed, "denied", "GRANT ")
 		}
 		c.call("dlq", "collect", "orders.stock.dlq", "--until-empty").wants(exitFailed)
 	})

@@ -21,7 +21,9 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
+	"github.com/sekali-mq/sekali/internal/nodes"
 	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/internal/textfile"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -58,7 +60,6 @@ func explain(name string, err error, known func(error) string) error {
 const (
 	login     = "login refused: check user and password, and whether the server accepts that user from this host"
 	migrate   = `is this the database that the services use? If it is, run "sekali inbox migrate" and, if you use them, "sekali dlq migrate" and "sekali outbox migrate"`
-	asOwner   = `connect as the owner of the tables, or give the owner the output of "sekali migrate --print"`
 	startsNow = "the server is starting or stopping: try again in a moment"
 	full      = "the server has no free connection: try again, or raise its limit"
 	noAnswer  = "no answer in time: check host, port and firewalls, or allow more time with --timeout"
@@ -91,10 +92,7 @@ func postgres(e *pgconn.PgError) string {
 	case "3D000":
 		return "there is no such database: check the name at the end of the URL"
 	case "42501":
-		if strings.HasPrefix(e.Message, "must be owner") { // no GRANT allows ALTER TABLE
-			return e.Message + ": " + asOwner
-		}
-		return e.Message + ": grant this user the privilege, as the owner: GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO the user"
+		return e.Message + ": " + postgresGrant(e)
 	case "42P01", "42703":
 		return e.Message + ": " + migrate
 	case "53300":
@@ -107,21 +105,16 @@ func postgres(e *pgconn.PgError) string {
 	return e.Message + " (SQLSTATE " + e.Code + ")"
 }
 
-var deniedDDL = regexp.MustCompile(`^(ALTER|CREATE|DROP|INDEX)\b`)
-
 func mySQL(e *mysql.MySQLError) string {
 	switch e.Number {
 	case 1045, 1698:
 		return login
 	case 1044:
-		return "this user may not use the database: GRANT ALL ON the database TO the user, or check the name after the slash"
+		return "this user may not use the database: check the name after the slash, or " + seeRoles
 	case 1049:
 		return "there is no such database: check the name after the slash"
 	case 1142, 1143, 1227:
-		if deniedDDL.MatchString(e.Message) {
-			return e.Message + ": " + asOwner
-		}
-		return e.Message + ": grant this user the privilege, as an administrator: GRANT SELECT, INSERT, UPDATE, DELETE ON the database TO the user"
+		return e.Message + ": " + mySQLGrant(e)
 	case 1146, 1054:
 		return e.Message + ": " + migrate
 	case 1040, 1203:
@@ -158,6 +151,10 @@ func broker(err error) string {
 	}
 
 	switch {
+	case errors.Is(err, nodes.ErrPasswordFile): // not a fault of the network, whatever it wraps
+		return err.Error()
+	case errors.Is(err, textfile.ErrPadded):
+		return "login refused: " + textfile.ErrPadded.Error()
 	case errors.Is(err, amqp.ErrVhost):
 		return noVhost
 	case errors.Is(err, amqp.ErrCredentials) || errors.Is(err, amqp.ErrSASL):
@@ -181,6 +178,14 @@ func broker(err error) string {
 	return ""
 }
 
+// Sockets of Windows have error numbers of their own. No other system uses them.
+const (
+	wsaNoNetwork syscall.Errno = 10051
+	wsaReset     syscall.Errno = 10054
+	wsaRefused   syscall.Errno = 10061
+	wsaNoHost    syscall.Errno = 10065
+)
+
 // network explains what happened to a connection.
 func network(err error) string {
 	if e, ok := errors.AsType[*net.DNSError](err); ok && !e.IsTimeout {
@@ -200,17 +205,18 @@ func network(err error) string {
 	switch {
 	case refused || unknown:
 		return "the server's certificate is not trusted: check it, and the authorities of this machine"
-	case is(syscall.ECONNREFUSED):
+	case is(syscall.ECONNREFUSED, wsaRefused):
 		return "nothing listens there (connection refused): check that the server is running, and host and port"
 	case is(os.ErrDeadlineExceeded, context.DeadlineExceeded) || ok && timeout.Timeout():
 		return noAnswer
-	case is(syscall.EHOSTUNREACH, syscall.ENETUNREACH):
+	case is(syscall.EHOSTUNREACH, syscall.ENETUNREACH, wsaNoHost, wsaNoNetwork):
 		return "the host cannot be reached: check the address and the network"
 	case is(syscall.ENOENT) && ok:
 		return "there is no such socket: check that the server is running, and its directory"
 	case is(fs.ErrPermission):
 		return "no permission: run the command as another user"
-	case is(io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.EPIPE, net.ErrClosed, driver.ErrBadConn, mysql.ErrInvalidConn):
+	case is(io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, wsaReset, syscall.EPIPE,
+		net.ErrClosed, driver.ErrBadConn, mysql.ErrInvalidConn):
 		return hungUp
 	}
 	return ""

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -25,7 +26,7 @@ const maxConnections = 8
 func (s Source) Open(ctx context.Context, create bool) (*sql.DB, error) {
 	if !create {
 		if err := s.exists(); err != nil {
-			return nil, s.Explain(err)
+			return nil, &ExplainedError{text: s.String() + ": " + cmp.Or(network(err), err.Error()), err: err}
 		}
 	}
 	db, err := s.pool(ctx)
@@ -53,6 +54,7 @@ func (s Source) pool(ctx context.Context) (*sql.DB, error) {
 			return nil, err
 		}
 		s.findPrimary(&c.Config, timeout)
+		c.Tracer = refusals{}
 		if c.RuntimeParams["application_name"] == "" {
 			c.RuntimeParams["application_name"] = "sekali"
 		}

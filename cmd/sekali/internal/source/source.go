@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -46,8 +47,12 @@ func (s Source) String() string { return s.Kind.String() + " at " + s.Address + 
 // Parse reads a DSN. from is the flag or the variable that had it. The error contains no part of
 // the DSN.
 func Parse(from, dsn string) (Source, error) {
-	s := Source{From: from, dsn: strings.TrimSpace(dsn)}
-	var err error
+	dsn, err := withPasswordFile(strings.TrimSpace(dsn))
+	if err != nil {
+		return Source{}, fmt.Errorf("%s: %w", from, err)
+	}
+
+	s := Source{From: from, dsn: dsn}
 	switch s.Kind = kindOf(s.dsn); s.Kind {
 	case Postgres:
 		err = s.postgres()
@@ -66,9 +71,10 @@ func Parse(from, dsn string) (Source, error) {
 }
 
 var (
-	keyValue = regexp.MustCompile(`(?i)^\s*(host|hostaddr|port|user|password|dbname|service|sslmode)\s*=`)
-	mysqlDSN = regexp.MustCompile(`^[^/]*@?(tcp|tcp6|unix)\(.*\)/|@/`)
-	named    = regexp.MustCompile(`^[A-Za-z0-9_.-]+=`)
+	keyValue  = regexp.MustCompile(`(?i)^\s*(host|hostaddr|port|user|password|dbname|service|sslmode)\s*=`)
+	mysqlDSN  = regexp.MustCompile(`(^[^/]*|@)(tcp|tcp6|unix)\(.*\)/|@/`)
+	hasScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
+	named     = regexp.MustCompile(`^[A-Za-z0-9_.-]+=`)
 )
 
 // Name splits "name=DSN". The name may be missing.
@@ -82,13 +88,12 @@ func Name(text string) (name, dsn string) {
 }
 
 func kindOf(dsn string) Kind {
-	scheme, _, hasScheme := strings.Cut(dsn, "://")
-	switch scheme = strings.ToLower(scheme); {
+	switch scheme := strings.ToLower(hasScheme.FindString(dsn)); {
 	case dsn == "":
 		return Unknown
-	case hasScheme && (scheme == "postgres" || scheme == "postgresql"):
+	case scheme == "postgres://" || scheme == "postgresql://":
 		return Postgres
-	case hasScheme && (scheme == "mysql" || scheme == "mariadb"):
+	case scheme == "mysql://" || scheme == "mariadb://":
 		return MySQL
 	case strings.HasPrefix(dsn, "file:") || strings.HasPrefix(dsn, "sqlite:"):
 		return SQLite
@@ -96,7 +101,7 @@ func kindOf(dsn string) Kind {
 		return Postgres
 	case mysqlDSN.MatchString(dsn):
 		return MySQL
-	case hasScheme || strings.ContainsAny(dsn, "@="):
+	case strings.Contains(dsn, "://") || strings.ContainsAny(dsn, "@="):
 		return Unknown
 	}
 	return SQLite
@@ -118,7 +123,7 @@ func (s *Source) postgres() error {
 func (s *Source) mysql() error {
 	bad := errors.New("cannot be read as user:password@tcp(host:3306)/database?param=value")
 	dsn := s.dsn
-	if _, rest, ok := strings.Cut(dsn, "://"); ok {
+	if _, rest, _ := strings.Cut(dsn, "://"); hasScheme.MatchString(dsn) {
 		dsn = rest
 		if !mysqlDSN.MatchString(rest) {
 			u, err := url.Parse(s.dsn)
@@ -151,7 +156,9 @@ func (s *Source) sqlite() error {
 	path = strings.TrimPrefix(path, "file:")
 	path, query, hasQuery := strings.Cut(path, "?")
 	if strings.HasPrefix(path, "//") {
-		path = "/" + strings.TrimLeft(path, "/")
+		if path = strings.TrimLeft(path, "/"); filepath.VolumeName(path) == "" { // not file:///C:/shop.db
+			path = "/" + path
+		}
 	}
 	if strings.HasPrefix(s.dsn, "file:") {
 		if plain, err := url.PathUnescape(path); err == nil {

@@ -48,6 +48,9 @@ func (a *Admin) Ready(ctx context.Context, pkg string) error {
 	if err == nil || sqldb.IsPoolerError(err) {
 		return err
 	}
+	if sqldb.IsDenied(err) { // wrapped, because the CLI advises a reader to get less
+		return fmt.Errorf("%w: if the table exists, let this user read and change it; otherwise call %s.Migrate", err, pkg)
+	}
 	if c := a.d.Class(err); c == driver.Plain || c == driver.Config { // SQLite has no class for a missing table
 		return fmt.Errorf("%v: create the table with %s.Migrate or %s.Schema, and let this user read and change it", err, pkg, pkg) //nolint:errorlint // its class says less
 	}
