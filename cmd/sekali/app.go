@@ -27,7 +27,8 @@ type app struct {
 	stdout  io.Writer
 	stderr  *report.Stderr
 	out     *report.Printer
-	env     map[string]string
+	env     map[string]string // our own variables
+	environ map[string]string // all, for references in the configuration file
 	flags   flags
 	started bool // the arguments are right
 	secrets source.Secrets
@@ -39,18 +40,21 @@ type app struct {
 	args       []string
 	deprecated deprecatedFlags
 
+	defaultConfig string // empty in tests, which must not read the developer's file
+
 	virtualTopics bool // of ActiveMQ, for outbox relay
 	tolerant      bool // see tolerantCommands
 	unreachable   []ops.Unknown
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {
-	a := &app{stdin: stdin, stdout: stdout, env: make(map[string]string)}
+	a := &app{stdin: stdin, stdout: stdout, env: make(map[string]string), environ: make(map[string]string)}
 	a.stderr = report.NewStderr(stderr, func(text string) string { return a.commands(a.secrets.Hide(text)) })
 	a.canAsk = func() bool { return report.IsTerminal(a.stdin) && report.IsTerminal(a.stderr) }
 	a.onTerminal = func() bool { return report.IsTerminal(a.stdout) }
 	for _, entry := range environ {
-		if name, value, ok := strings.Cut(entry, "="); ok && strings.HasPrefix(name, "SEKALI_") {
+		name, value, _ := strings.Cut(entry, "=")
+		if a.environ[name] = value; strings.HasPrefix(name, "SEKALI_") {
 			a.env[name] = value
 		}
 	}
@@ -110,6 +114,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 	}
 	a.stderr.Linef("sekali: %s", source.Sentence(err))
 	if code == exitUsage {
+		if a.started && a.flags.system == "" {
+			a.unusedConfig(command)
+		}
 		a.stderr.Linef("Try: %s --help", command.CommandPath())
 	}
 	return code
@@ -126,24 +133,52 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 	if a.patience > 0 && !c.Flags().Changed("timeout") {
 		a.flags.timeout = a.patience
 	}
+	if needsSystem(c) {
+		if err := a.chooseSystem(c); err != nil {
+			return err
+		}
+	}
 	a.out, a.started = report.New(a.stdout, a.flags.json), true
 	a.out.Edit = a.commands
+	a.nameSystem(c)
 	a.tolerant = slices.Contains(tolerantCommands, c.CommandPath())
 	return nil
 }
 
-// printed matches a suggested command up to its last quoted word, so that nothing in quotes is taken for a command.
-var printed = regexp.MustCompile(`\bsekali (status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay)\b` +
-	`(?:(?: ` + shell.Any + `)* ` + shell.Quoted + `)?`)
+// needsSystem reports whether a command works on a system, unlike help and completion.
+func needsSystem(c *cobra.Command) bool {
+	return !c.HasSubCommands() && !c.DisableFlagParsing && c.Name() != "help" && c.Parent().Name() != "completion"
+}
 
-// commands adds --in to the commands in a text, if this one was called with it. So they work as they are printed.
+// printed matches a suggested command up to its last quoted word, so that nothing in quotes is taken for a command.
+var printed = suggestions(`(status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay)`)
+
+// printedForSystem also matches commands that have --in already, or that cover all inboxes.
+var printedForSystem = suggestions(`(?:--in ` + shell.Any + ` )?` +
+	`(status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay|recover|migrate|console)`)
+
+func suggestions(start string) *regexp.Regexp {
+	return regexp.MustCompile(`\bsekali ` + start + `\b(?:(?: ` + shell.Any + `)* ` + shell.Quoted + `)?`)
+}
+
+// commands adds this call's --config, --system and --in to the commands in a text. So they work as they are printed.
 func (a *app) commands(text string) string {
-	if a.flags.in == "" {
-		return text
+	add := func(commands *regexp.Regexp, flags string) {
+		if flags != "" {
+			text = commands.ReplaceAllStringFunc(text, func(c string) string { return "sekali" + flags + strings.TrimPrefix(c, "sekali") })
+		}
 	}
-	return printed.ReplaceAllStringFunc(text, func(command string) string {
-		return "sekali --in " + shell.Word(a.flags.in) + strings.TrimPrefix(command, "sekali")
-	})
+	flag := func(name, value string) string {
+		if value == "" {
+			return ""
+		}
+		return " --" + name + " " + shell.Word(value)
+	}
+
+	add(printed, flag("in", a.flags.in))
+	add(printedForSystem, flag("config", a.flags.config)+flag("system", a.flags.system))
+
+	return text
 }
 
 // logger shows what libraries log for operators.
@@ -158,6 +193,9 @@ func (a *app) logger() *slog.Logger {
 func (a *app) confirm(ctx context.Context, what string) error {
 	if a.flags.yes {
 		return nil
+	}
+	if a.flags.system != "" {
+		what = "System " + a.flags.system + ": " + what
 	}
 	if !a.canAsk() {
 		return usagef("%s: give --yes to do this in a script", what)

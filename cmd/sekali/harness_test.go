@@ -44,6 +44,8 @@ type caller struct {
 	terminal bool
 	// interruptAt is a text on standard error at which the command's context ends.
 	interruptAt string
+	// config is the default place of the configuration file.
+	config string
 }
 
 // watcher calls seen when a text has been written to it.
@@ -78,7 +80,7 @@ func (c caller) callContext(ctx context.Context, args ...string) result {
 		a.canAsk = func() bool { return true }
 	}
 	a.onTerminal = func() bool { return c.terminal }
-	a.patience = patience
+	a.patience, a.defaultConfig = patience, c.config
 	r := result{t: c.t, args: args, exit: a.run(ctx, args)}
 	r.out, r.errText, r.both = out.String(), errOut.String(), both.String()
 	for _, secret := range c.secrets(args) {

@@ -7,6 +7,8 @@
 //	sekali dlq kinds
 //	sekali dlq redrive --queue orders.stock --dry-run
 //
+// A configuration file can name several systems, see docs/cli.md.
+//
 // Exit codes: 0 done, 1 failed, 2 wrong use, 3 done as far as possible, but an operator must look
 // at the rest.
 //
@@ -29,5 +31,8 @@ func main() {
 
 // run is main with its surroundings as arguments. It returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer, environ []string) int {
-	return newApp(stdin, stdout, stderr, environ).run(ctx, args)
+	a := newApp(stdin, stdout, stderr, environ)
+	a.defaultConfig = defaultConfig()
+
+	return a.run(ctx, args)
 }

@@ -17,18 +17,23 @@ import (
 )
 
 //nolint:gosec // its URLs are examples
-const rootLong = `Begin here:
+const rootLong = `Sekali is a Go library for idempotent messaging: a transactional inbox and outbox,
+retries and dead letters. This CLI operates the services that use it. It needs only
+their databases and their broker.
+
+Begin here:
   sekali status           stopped consumers and dead letters, since when and why
   sekali dlq kinds        dead letters by queue and error
   sekali explain KEY      everything that is known about one message
   sekali calls list       calls to other services that need a decision
-  sekali actions          what operators did, when and why
-  sekali recover          after a restore from a backup, or the loss of a broker
 
 Services keep running, whatever you do. Every change needs a reason: --why.
 
 A command asks before it changes more than 10 dead letters or messages, and if
 nothing chooses them, such as --queue. Without a terminal, it then needs --yes.
+
+Name your systems in a configuration file, and choose one with --system: see
+docs/cli.md. Without a file, give the databases and the broker yourself.
 
 DSN is one of
   postgres://user:password@host:5432/database
@@ -48,21 +53,30 @@ Exit codes
   3  done as far as possible, but something is left that needs an operator`
 
 func (a *app) root() *cobra.Command {
-	root := group("sekali", "Look at claims and dead letters, and send dead letters back", rootLong, "  sekali status --inbox stock=postgres://db/shop --amqp amqp://rabbit/",
-		a.statusCommand(), a.consoleCommand(), a.dlqCommand(), a.explainCommand(), a.eraseCommand(), a.reconcileCommand(), a.replayCommand(), a.actionsCommand(), a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.recoverCommand(), a.migrateAll())
+	root := group("sekali", "Operate services that use Sekali", rootLong,
+		"  sekali status --system production\n  sekali status --inbox stock=postgres://db/shop --amqp amqp://rabbit/")
+	section := func(title string, commands ...*cobra.Command) {
+		root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+		for _, c := range commands {
+			c.GroupID = title
+			root.AddCommand(c)
+		}
+	}
+	section("Inspect", a.statusCommand(), a.consoleCommand(), a.explainCommand(), a.actionsCommand())
+	section("Messages", a.dlqCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.eraseCommand())
+	section("Consumers and schema", a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.migrateAll())
+	section("Disaster recovery", a.recoverCommand(), a.reconcileCommand(), a.replayCommand())
+
 	root.Version = version()
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.PersistentPreRunE = a.begin
-	root.CompletionOptions = cobra.CompletionOptions{HiddenDefaultCmd: true}
 	root.SetIn(a.stdin)
 	root.SetOut(a.stdout)
 	root.SetErr(a.stderr)
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
-		line, _, _ := strings.Cut(err.Error(), "\n")
-		return usagef("%s", line)
-	})
+	root.SetFlagErrorFunc(flagError)
 	a.flags.register(root)
 	a.addDeprecated(root)
+	a.addCompletion(root)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprintf(".FlagUsagesWrapped %d", report.Width)))
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) { fit(c); help(c, args) })
@@ -88,10 +102,12 @@ func fit(c *cobra.Command) {
 
 // group returns a command that only holds others.
 func group(use, short, long, example string, commands ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: use, Short: short, Long: long, Example: example, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
+	c := &cobra.Command{Use: use, Short: short, Long: long, Example: example, Args: subcommand, RunE: showHelp}
 	c.AddCommand(commands...)
 	return c
 }
+
+func showHelp(c *cobra.Command, _ []string) error { return c.Help() }
 
 // flags of every command. Values from the environment are read later, so that no help shows them.
 type flags struct {
@@ -99,10 +115,17 @@ type flags struct {
 	db, amqp, broker, in, who, why, table string
 	json, yes, verbose                    bool
 	timeout                               time.Duration
+
+	// chooseSystem completes these. The system is empty if the configuration file is not used.
+	system, config string
+	systemInboxes  []given
+	origins        map[string]string // of the variables that the system has replaced
 }
 
 func (f *flags) register(root *cobra.Command) {
 	fs := root.PersistentFlags()
+	fs.StringVar(&f.system, "system", "", "the `name` of a system in the configuration file ($SEKALI_SYSTEM); defaults to the file's default")
+	fs.StringVar(&f.config, "config", "", "the configuration `file` ($SEKALI_CONFIG); defaults to sekali/config.yaml in your configuration folder")
 	fs.StringArrayVar(&f.inboxes, "inbox", nil, "an inbox, as `name=DSN`; can be repeated ($SEKALI_INBOX, or $SEKALI_INBOX_<NAME> for each)")
 	fs.StringVar(&f.in, "in", "", "use only the inbox with this `name`")
 	fs.StringVar(&f.db, "db", "", "`DSN` of the dead letters' database ($SEKALI_DB); defaults to the only inbox's")
@@ -123,7 +146,7 @@ func (a *app) either(flag, value, variable string) (got, from string) {
 	if value != "" {
 		return value, flag
 	}
-	return a.env[variable], "$" + variable
+	return a.env[variable], cmp.Or(a.flags.origins[variable], "$"+variable)
 }
 
 // who makes a change.
@@ -139,11 +162,14 @@ func (a *app) who() (string, error) {
 }
 
 // given is a DSN and where it came from.
-type given struct{ from, name, dsn string }
+type given struct {
+	from, name, dsn string
+	err             error // the configuration file refers to a secret that is missing
+}
 
-// givenInboxes returns the inboxes that the flags name, or else the environment.
-func (a *app) givenInboxes() ([]given, error) {
-	var all []given
+// namedInboxes returns the inboxes of the system, or those that the flags name, or else the environment.
+func (a *app) namedInboxes() []given {
+	all := slices.Clone(a.flags.systemInboxes)
 	add := func(from, name, text string) {
 		own, dsn := source.Name(text)
 		a.secrets.Add(dsn)
@@ -159,6 +185,13 @@ func (a *app) givenInboxes() ([]given, error) {
 			add("$"+variable, strings.ToLower(strings.TrimPrefix(name, "_")), a.env[variable])
 		}
 	}
+
+	return all
+}
+
+// givenInboxes returns the named inboxes, or the one that --in chooses.
+func (a *app) givenInboxes() ([]given, error) {
+	all := a.namedInboxes()
 	names := make(map[string]bool)
 	for _, g := range all {
 		if names[g.name] {
@@ -170,6 +203,11 @@ func (a *app) givenInboxes() ([]given, error) {
 		all = slices.DeleteFunc(all, func(g given) bool { return g.name != a.flags.in })
 		if len(all) == 0 {
 			return nil, usagef("--in %q: there is no inbox with this name (there are: %s)", a.flags.in, strings.Join(slices.Sorted(maps.Keys(names)), ", "))
+		}
+	}
+	for _, g := range all {
+		if g.err != nil {
+			return nil, g.err
 		}
 	}
 	return all, nil

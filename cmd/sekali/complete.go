@@ -1,0 +1,202 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/config"
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/wire"
+)
+
+// completionTimeout is how long a press of Tab waits for databases.
+const completionTimeout = time.Second
+
+// addCompletion shows cobra's command, and completes flags and operands by the placeholders in their help. So a new
+// flag that takes a `queue` needs nothing here.
+func (a *app) addCompletion(root *cobra.Command) {
+	root.CompletionOptions.SetDefaultShellCompDirective(cobra.ShellCompDirectiveNoFileComp)
+	root.InitDefaultCompletionCmd()
+	c, _, _ := root.Find([]string{"completion"})
+	c.Short, c.Args, c.RunE = "Print the completion script for a shell", subcommand, showHelp
+	c.Long = "The script completes commands, flags, systems, inboxes, consumers, queues, kinds and states. " +
+		"Completion only reads, and waits at most a second for a database."
+	c.Example = "  source <(sekali completion bash)"
+
+	walk(root, func(c *cobra.Command) {
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			placeholder, _ := pflag.UnquoteUsage(f)
+			switch {
+			case placeholder != "name":
+			case f.Name == "in" || f.Name == "from":
+				placeholder = "inbox"
+			default:
+				placeholder = f.Name
+			}
+			_ = c.RegisterFlagCompletionFunc(f.Name, func(c *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+				return a.complete(c, placeholder, f.Usage, typed)
+			})
+		})
+
+		c.ValidArgsFunction = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+			return a.complete(c, operand(c.Use, len(args)), "", typed)
+		}
+	})
+}
+
+// operand returns the placeholder of the nth operand in a usage line, in lower case.
+func operand(use string, n int) string {
+	use, _, _ = strings.Cut(use, " --")
+	if strings.HasPrefix(use, "rename FROM") {
+		use = "rename CONSUMER"
+	}
+	for i, word := range strings.Fields(use)[1:] {
+		if i == n || i < n && strings.Contains(word, "...") {
+			return strings.ToLower(strings.Trim(word, "[.]"))
+		}
+	}
+
+	return ""
+}
+
+func (a *app) complete(c *cobra.Command, placeholder, usage, typed string) ([]string, cobra.ShellCompDirective) {
+	var all []string
+	switch placeholder {
+	case "file":
+		return nil, cobra.ShellCompDirectiveDefault
+	case "state", "verdict", "reason", "database":
+		if _, list, ok := strings.Cut(usage[strings.LastIndex(usage, "`"):], ": "); ok { // as in "`state`: a, b or c"
+			all = strings.Fields(strings.NewReplacer(",", "", " or ", " ").Replace(list))
+		}
+	case "enforce|observe":
+		all = strings.Split(placeholder, "|")
+	case "system":
+		if file, err := config.Read(a.configPath()); err == nil {
+			all = file.Names()
+		}
+	case "inbox", "consumer", "queue", "dlq", "kind":
+		all = a.lookUp(c, placeholder)
+	}
+
+	return offers(all, typed), cobra.ShellCompDirectiveNoFileComp
+}
+
+// lookUp returns the names that the system has. What fails or takes long is left out.
+func (a *app) lookUp(c *cobra.Command, what string) (all []string) {
+	a.stderr = report.NewStderr(io.Discard, a.secrets.Hide)
+	a.flags.inboxes = slices.Compact(slices.Sorted(slices.Values(a.flags.inboxes))) // cobra has parsed them twice
+	if a.chooseSystem(c) != nil {
+		return nil
+	}
+
+	places := a.namedInboxes()
+	if what == "inbox" {
+		for _, g := range places {
+			all = append(all, g.name)
+		}
+		return all
+	}
+	places = slices.DeleteFunc(places, func(g given) bool { return a.flags.in != "" && g.name != a.flags.in })
+	if dsn, _ := a.either("", a.flags.db, "SEKALI_DB"); dsn != "" {
+		places = append(places, given{dsn: dsn})
+	}
+
+	ctx, cancel := context.WithTimeout(c.Context(), cmp.Or(a.patience, completionTimeout))
+	defer cancel()
+	found := make(chan []string, len(places))
+	for _, g := range places {
+		go func() { found <- a.namesIn(ctx, g.dsn, what) }()
+	}
+	for range places {
+		select {
+		case names := <-found:
+			all = append(all, slices.DeleteFunc(names, func(name string) bool { // a tab begins a description
+				return what != "kind" && strings.Contains(name, "\t")
+			})...)
+		case <-ctx.Done(): // SQLite waits for a lock without looking at ctx
+			return all
+		}
+	}
+
+	return all
+}
+
+// namesIn reads one database. A kind is followed by a tab and its description.
+func (a *app) namesIn(ctx context.Context, dsn, what string) (all []string) {
+	s, err := source.Parse("", dsn)
+	if err != nil {
+		return nil
+	}
+	db, err := s.Open(ctx, false)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = db.Close() }()
+
+	table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
+	if box, err := s.Inbox(ctx, db, source.Options{Table: table, Logger: a.logger()}); err == nil && what != "kind" {
+		consumers, _ := box.Consumers(ctx)
+		for _, c := range consumers {
+			switch _, queue := wire.SplitQueueName(c.Queue); {
+			case what == "consumer":
+				all = append(all, c.Name)
+			case what == "queue":
+				all = append(all, queue)
+			case queue != "":
+				all = append(all, queue+".dlq")
+			}
+		}
+	}
+	if what != "kind" && (what != "queue" || len(all) > 0) { // grouping many letters is slow
+		return all
+	}
+
+	letters, err := dlq.Open(ctx, db, a.lettersConfig(nil, true))
+	if err != nil {
+		return all
+	}
+	kinds, _ := letters.Kinds(ctx, dlq.Filter{States: open})
+	for _, k := range kinds {
+		if what == "queue" {
+			all = append(all, k.Queue)
+		} else {
+			all = append(all, k.ID+"\t"+report.Printable(k.Queue+": "+report.Short(secret.Mask(k.Shape), 50)))
+		}
+	}
+
+	return all
+}
+
+// offers returns the candidates that begin with what was typed, and that reach the command as text.
+//
+// Shells quote a whole name. But of several names, bash and PowerShell insert the common start without quotes, and the
+// next Tab evaluates it. So a name with a shell's syntax is offered only if no other such name matches.
+func offers(all []string, typed string) []string {
+	plain, odd := make(map[string]string), make(map[string]string)
+	for _, candidate := range all {
+		switch name, _, _ := strings.Cut(candidate, "\t"); {
+		case name == "" || !strings.HasPrefix(name, typed) || name[0] == '-' || strings.HasPrefix(name, "_activeHelp_"):
+		case name != strings.TrimSpace(report.Printable(name)):
+		case strings.ContainsAny(name, "$`;&|<>(){}[]*?!~'\"\\“”„‘’‚‛"):
+			odd[name] = candidate
+		default:
+			plain[name] = candidate
+		}
+	}
+	if len(odd) == 1 {
+		maps.Copy(plain, odd)
+	}
+
+	return slices.Sorted(maps.Values(plain))
+}

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestATypoGetsASuggestion(t *testing.T) {
+	t.Parallel()
+
+	for line, meant := range map[string]string{
+		"stauts":                "sekali status",
+		"STATUS":                "sekali status",
+		"stauts --json":         "sekali status",
+		"dql list --queue q":    "sekali dlq",
+		"dlq replay --queue q":  "sekali dlq redrive",
+		"dlq retry 1":           "sekali dlq redrive",
+		"dlq ls":                "sekali dlq list",
+		"dlq red":               "sekali dlq redrive",
+		"outbox redrive":        "sekali outbox retry",
+		"kinds":                 "sekali dlq kinds",
+		"inbox pause x":         "sekali pause",
+		"version":               "sekali --version",
+		"completion bahs":       "sekali completion bash",
+		"--system prod dlq lst": "sekali --system prod dlq list",
+		"dlq list --qeue q":     "--queue",
+		"dlq list -queue q":     "--queue",
+		"dlq redrive --dryrun":  "--dry-run",
+		"status --context prod": "--system",
+		"bogus":                 "",
+		"dlq histroy":           "", // deprecated
+		"status --bogus":        "",
+		"status -x":             "",
+	} {
+		r := caller{t: t}.call(strings.Fields(line)...).wants(exitUsage, "unknown")
+		_, got, _ := strings.Cut(r.errText, "did you mean ")
+		if got, _, _ = strings.Cut(got, "?\n"); got != meant {
+			t.Errorf("sekali %s suggests %q, want %q", line, got, meant)
+		}
+	}
+}
+
+func TestTheRootHelpSaysWhatSekaliIs(t *testing.T) {
+	t.Parallel()
+
+	out := caller{t: t}.call().wants(exitDone, "Disaster recovery: reconcile").out
+	_, ungrouped, _ := strings.Cut(out, "Additional Commands:\n")
+	ungrouped, _, _ = strings.Cut(ungrouped, "\n\n")
+	if !strings.HasPrefix(out, "Sekali is ") || strings.Count(ungrouped, "\n") != 1 || !strings.Contains(ungrouped, "completion") {
+		t.Errorf("only completion and help should be in no group:\n%s", out)
+	}
+}
