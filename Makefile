@@ -16,6 +16,8 @@ MYSQL_BIN ?= /var/tmp/mysql84/bin
 GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 ACTIONLINT := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1
+# The version of .github/workflows/release.yml. Set GORELEASER=goreleaser if you have it installed.
+GORELEASER ?= go run github.com/goreleaser/goreleaser/v2@v2.11.2
 # Licences that companies can use without further questions.
 LICENCES := MIT,BSD-2-Clause,BSD-3-Clause,Apache-2.0,ISC,MPL-2.0
 # The published modules, and all modules: also those for tests, tools and examples with other dependencies.
@@ -24,7 +26,7 @@ MODULES := $(PUBLISHED) examples/brokers examples/more examples/shop internal/ap
 
 .PHONY: help
 help: ## List the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "%-14s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "%-16s %s\n", $$1, $$2 }'
 
 # More packages than processors run at once, because tests wait, too. Vet is part of lint.
 QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off
@@ -99,6 +101,12 @@ api: ## Check that the published modules keep the Go API of the releases
 .PHONY: api-record
 api-record: api ## Record the Go API of a new release, as in: make api-record VERSION=v0.2.0
 	go -C internal/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../%)
+
+.PHONY: release-snapshot
+release-snapshot: ## Build the CLI's archives for Linux, macOS and Windows into dist/, and publish nothing
+	GORELEASER_CURRENT_TAG=$$(git describe --tags --abbrev=0 --match 'v[0-9]*' 2>/dev/null || echo v0.0.0) \
+		$(GORELEASER) release --snapshot --clean
+	dist/sekali_$$(go env GOHOSTOS)_$$(go env GOHOSTARCH)*/sekali --version | grep SNAPSHOT
 
 .PHONY: licences
 licences: ## Check the licence of each dependency of the published modules
