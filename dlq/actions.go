@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -22,7 +23,7 @@ type action struct {
 func (q *tx) act(a *action, letters int64) (id int64) {
 	if a.id == 0 {
 		return q.Insert("INSERT INTO sekali_letter_actions (at, who, why, action, letters, detail) VALUES (?, ?, ?, ?, ?, ?)",
-			now, clean(a.note.Who, maxText), clean(a.note.Why, maxText), a.what, letters, clean(a.detail, maxText))
+			now, clean(a.note.Who, maxText), clean(a.note.Why, maxText), a.what, letters, errorText(a.detail))
 	}
 	q.Exec("UPDATE sekali_letter_actions SET letters = letters + ? WHERE id = ?", letters, a.id)
 	return a.id
@@ -40,7 +41,7 @@ func (l *Letters) Actions(ctx context.Context, limit int) (all []inbox.Action, e
 			var a inbox.Action
 			var letters int64
 			scan(sqldb.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
-			if letters == 1 {
+			if a.Detail = secret.Mask(a.Detail); letters == 1 {
 				a.Detail = "1 letter: " + a.Detail
 			} else if letters > 0 {
 				a.Detail = fmt.Sprintf("%d letters: %s", letters, a.Detail)
@@ -85,7 +86,7 @@ func (f Filter) String() string {
 	add("min-age", f.MinAge)
 	add("max-age", f.MaxAge)
 	if len(f.Headers) > 0 {
-		add("header", f.Headers)
+		add("header", secret.Metadata(f.Headers))
 	}
 	add("verdict", f.Verdicts)
 	add("run", f.Run)

@@ -125,17 +125,17 @@ func (d *death) origin(queue string) {
 	d.Queue = cmp.Or(m.header(wire.HeaderQueue), died, m.header(poisonTopic), queue, m.foreignQueue(d.Source))
 	switch {
 	case m.header(wire.HeaderReason) != "":
-		d.Reason, d.Error = Failed, clean(m.header(wire.HeaderReason), maxText)
+		d.Reason, d.Error = Failed, errorText(m.header(wire.HeaderReason))
 		d.DiedAt = textTime(m.header(wire.HeaderDiedAt))
 	case m.header(wire.HeaderLastError) != "": // it was taken from a retry queue, or the broker gave it up
-		d.Error = clean(m.header(wire.HeaderLastError), maxText)
+		d.Error = errorText(m.header(wire.HeaderLastError))
 		if d.Reason == Unexplained {
 			d.Reason = Failed
 		}
 	case m.header(poisonReason) != "":
-		d.Reason, d.Error = Poisoned, clean(m.header(poisonReason), maxText)
+		d.Reason, d.Error = Poisoned, errorText(m.header(poisonReason))
 	case m.foreignError() != "":
-		d.Reason, d.Error = Poisoned, clean(m.foreignError(), maxText)
+		d.Reason, d.Error = Poisoned, errorText(m.foreignError())
 	}
 }
 
@@ -153,7 +153,7 @@ func (d *death) assign(all []registered) {
 	}
 	switch key := m.header(wire.HeaderLetterKey); {
 	case d.Consumer == "":
-		d.NoKey = clean(err.Error(), maxText)
+		d.NoKey = errorText(err.Error())
 	case name != "" && storedText(key, driver.MaxKeyBytes):
 		d.Key = key
 	case name != "":
@@ -161,7 +161,7 @@ func (d *death) assign(all []registered) {
 	default:
 		d.Key, err = c.keyOf(d)
 		if err != nil {
-			d.NoKey = clean(fmt.Sprintf("key rule %q: %v", c.KeyRule, err), maxText)
+			d.NoKey = errorText(fmt.Sprintf("key rule %q: %v", c.KeyRule, err))
 		}
 	}
 	d.Shape = shape.Error(d.Error, d.Key)
@@ -259,6 +259,9 @@ func storedText(text string, limit int) bool {
 	return len(text) <= limit && !blank(text) && utf8.ValidString(text) &&
 		strings.IndexFunc(text, func(r rune) bool { return r < 0x20 || r == 0x7f }) < 0
 }
+
+// errorText returns an error as it is stored. It is masked before it is cut.
+func errorText(text string) string { return clean(wire.MaskReason(text), maxText) }
 
 // clean returns text that every database accepts, at most limit bytes.
 func clean(text string, limit int) string { return shape.Clean(text, limit) }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -68,7 +69,7 @@ func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) error {
 
 	err := v.count(ctx, s, t)
 	if errors.Is(err, errors.ErrUnsupported) {
-		s.Broker, s.Uncounted = nil, err.Error()
+		s.Broker, s.Uncounted = nil, secret.Mask(err.Error())
 		return nil
 	}
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -103,7 +104,7 @@ func (e Edit) String() string {
 		all = append(all, fmt.Sprintf("body of %d bytes", len(e.Body)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.Headers)) {
-		all = append(all, "header "+name+"="+e.Headers[name])
+		all = append(all, "header "+name+"="+secret.Text(name, e.Headers[name]))
 	}
 	for _, name := range e.Remove {
 		all = append(all, "without header "+name)
@@ -153,6 +154,9 @@ func (l *Letter) edited(e Edit, all []registered) (*death, error) {
 		m.Headers = make(map[string]any)
 	}
 	for name, text := range e.Headers {
+		if strings.Contains(text, secret.Masked) && !reflect.DeepEqual(secret.Headers(l.Message.Headers), l.Message.Headers) {
+			return nil, fmt.Errorf("header %q has the mask %s in place of a secret: give its whole value, or leave it as it is", name, secret.Masked)
+		}
 		m.Headers[name] = sameType(m.Headers[name], text)
 	}
 	for _, name := range e.Remove {
@@ -180,12 +184,14 @@ func (l *Letter) edited(e Edit, all []registered) (*death, error) {
 		}
 	}
 	if err != nil && d.Key == "" {
-		d.NoKey = clean(err.Error(), maxText)
+		d.NoKey = errorText(err.Error())
 	}
 	if d.Key != l.Key || moved {
 		d.ClaimedAt = time.Time{} // it proves nothing about this key
 	}
-	d.Kind = d.kind()
+	if moved { // otherwise it keeps its kind, although the shape may have been masked since
+		d.Kind = d.kind()
+	}
 	d.envelope, err = m.encode()
 	return d, err
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // eventStep limits the rows of one INSERT, because the number of arguments is limited.
@@ -17,7 +18,7 @@ func (q *tx) log(events ...Event) {
 	for part := range slices.Chunk(events, eventStep) {
 		args := make([]any, 0, len(part)*7)
 		for _, e := range part {
-			args = append(args, e.Letter, e.What, e.State, e.Run, clean(e.Who, maxText), clean(e.Why, maxText), clean(e.Text, maxText))
+			args = append(args, e.Letter, e.What, e.State, e.Run, clean(e.Who, maxText), clean(e.Why, maxText), errorText(e.Text))
 		}
 		q.Exec("INSERT INTO sekali_dead_letter_events (letter_id, what, state, run_id, who, why, note, at) VALUES "+
 			strings.Repeat(", (?, ?, ?, ?, ?, ?, ?, now())", len(part))[2:], args...)
@@ -31,6 +32,7 @@ func (l *Letters) History(ctx context.Context, id int64) (events []Event, err er
 		q.Each(func(scan func(...any)) {
 			e := Event{Letter: id}
 			scan(sqldb.Micros{Into: &e.At}, &e.What, &e.State, &e.Run, &e.Who, &e.Why, &e.Text)
+			e.Text = wire.MaskReason(e.Text)
 			events = append(events, e)
 		}, "SELECT "+q.Time("at")+", what, state, run_id, who, why, note FROM sekali_dead_letter_events WHERE letter_id = ? ORDER BY id", id)
 	})

@@ -191,7 +191,7 @@ func (r *runner) interrupt(ctx context.Context) (Run, error) {
 
 		now := runs[0]
 		if now.run.State == Running {
-			now.run.State, now.run.Reason, now.run.Stale = Paused, clean(cause.Error(), maxText), false
+			now.run.State, now.run.Reason, now.run.Stale = Paused, errorText(cause.Error()), false
 		}
 		now.run.count(q)
 		run = now.run

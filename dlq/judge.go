@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -72,7 +73,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		j.Verdict = Unknown
 		c, err := consumerOf(all, letter.Consumer, letter.queueAmong(all), "", letter.amqp)
 		if err != nil {
-			j.Why = err.Error()
+			j.Why = secret.Mask(err.Error())
 			continue
 		}
 		if j.Inbox = c.name; lookups[c.name] == nil {

@@ -63,7 +63,9 @@ func (l *Letters) Kinds(ctx context.Context, f Filter) (kinds []Kind, err error)
 	err = l.read(ctx, func(q *tx) {
 		q.Each(func(scan func(...any)) {
 			var k Kind
-			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, sqldb.Micros{Into: &k.Since}, sqldb.Micros{Into: &k.Last}, &k.Example)
+			var text, key string
+			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, sqldb.Micros{Into: &k.Since}, sqldb.Micros{Into: &k.Last}, &k.Example, &text, &key)
+			_, k.Shape = masked(text, k.Shape, key)
 			if !k.amqp {
 				k.Broker = k.virtualHost
 			}
@@ -72,7 +74,7 @@ func (l *Letters) Kinds(ctx context.Context, f Filter) (kinds []Kind, err error)
 			} else {
 				found[k.ID].add(k)
 			}
-		}, "SELECT kind, queue, virtual_host, amqp, reason, shape, letters, "+q.Time("since")+", "+q.Time("last")+", id FROM ("+from+") g JOIN sekali_dead_letters ON id = newest", args...)
+		}, "SELECT kind, queue, virtual_host, amqp, reason, shape, letters, "+q.Time("since")+", "+q.Time("last")+", id, error_text, message_key FROM ("+from+") g JOIN sekali_dead_letters ON id = newest", args...)
 	})
 	for _, k := range found {
 		kinds = append(kinds, *k)

@@ -9,6 +9,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // Order in which letters are listed.
@@ -30,7 +32,7 @@ var ErrNoLetter = errors.New("there is no such letter")
 // explainf puts the failed operation before an error.
 func explainf(err *error, format string, args ...any) {
 	if *err != nil {
-		*err = fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), *err)
+		*err = fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), secret.Error(*err))
 	}
 }
 

@@ -1,7 +1,6 @@
 package dlq
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"embed"
@@ -11,6 +10,7 @@ import (
 	"maps"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -54,7 +54,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 			return nil, driver.ConfigErrorf(opOpen, "Inboxes[%q] is nil: open it first", name)
 		}
 	}
-	c.Inboxes, c.Logger = maps.Clone(c.Inboxes), cmp.Or(c.Logger, slog.Default())
+	c.Inboxes, c.Logger = maps.Clone(c.Inboxes), secret.Logger(c.Logger)
 	found, err := migrations.Open(ctx, db, "sekali_dead_letters", c.Logger)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):

@@ -35,6 +35,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 			sqldb.Micros{Into: &l.sentAt}, sqldb.Micros{Into: &l.FirstFailure}, sqldb.Micros{Into: &l.DiedAt}, sqldb.Micros{Into: &l.ClaimedAt}, sqldb.Micros{Into: &l.CollectedAt}, sqldb.Micros{Into: &l.ChangedAt}, sqldb.Micros{Into: &now},
 		}
 		scan(append(into, []any{&envelope, &body}[:p]...)...)
+		l.Error, l.Shape = masked(l.Error, l.Shape, l.Key)
 		l.Age = max(0, now.Sub(l.died()))
 		letters = append(letters, l)
 		if p == withoutMessage || q.Err != nil {

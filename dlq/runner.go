@@ -331,10 +331,10 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 func (r *runner) end(ctx context.Context, cause error) error {
 	r.run.State, r.run.Reason = Done, ""
 	if cause != nil {
-		r.run.State, r.run.Reason = Paused, clean(cause.Error(), maxText)
+		r.run.State, r.run.Reason = Paused, errorText(cause.Error())
 	}
 	if errors.Is(ctx.Err(), context.Canceled) && (errors.Is(cause, context.Canceled) || errors.Is(cause, context.Cause(ctx))) {
-		r.run.Reason = clean(context.Cause(ctx).Error(), maxText) // wherever it was interrupted
+		r.run.Reason = errorText(context.Cause(ctx).Error()) // wherever it was interrupted
 	}
 	passOn := r.run.Delegated && cause != nil && ctx.Err() != nil && !errors.Is(cause, ErrPaused) // the instance stops
 	if passOn {

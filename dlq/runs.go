@@ -8,6 +8,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
@@ -46,6 +47,7 @@ func (q *tx) runs(where string, args ...any) (runs []*runner) {
 		}
 		r.run.State, r.run.BegunAt, r.run.ChangedAt, r.run.Stale = state, begun, changed, state == Running && live == 0
 		r.run.Silent, r.age = max(0, now.Sub(changed)), max(0, now.Sub(begun))
+		r.run.Reason = secret.Mask(r.run.Reason)
 		r.run.fillDeprecated()
 		runs = append(runs, r)
 	}, "SELECT state, details, "+q.Time("begun_at")+", "+q.Time("changed_at")+", "+q.Time("now()")+

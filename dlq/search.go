@@ -14,7 +14,7 @@ type Query struct {
 	// Filter narrows the search. Its Limit is the size of a page, and defaults to 50.
 	Filter Filter
 	// Text that the key, the error, a header's value or the first 4 MiB of the body must contain, in any case. Bodies
-	// may be compressed, in UTF-16, or JSON with escapes.
+	// may be compressed, in UTF-16, or JSON with escapes. Secrets in errors and headers are not searched.
 	Text string
 	// Since (inclusive) and Until (exclusive) limit when the letters died.
 	Since, Until time.Time

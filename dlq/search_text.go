@@ -13,6 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // searchedBody is how much of a body is searched.
@@ -47,7 +49,7 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 		}
 
 		found, truncated := want.inBody(body)
-		if found || want.inEnvelope(&l) {
+		if found || want.inEnvelope(&l) && want.inEnvelope(l.withoutSecrets()) {
 			ids = append(ids, last)
 		} else if truncated {
 			s.truncated++
@@ -67,6 +69,12 @@ func (n needle) inEnvelope(l *Letter) bool {
 	texts := []string{l.Key, l.Error, m.UUID, m.RoutingKey, p.MessageID, p.CorrelationID, p.Type}
 
 	return slices.ContainsFunc(texts, n.in) || n.inHeader(m.Headers)
+}
+
+// withoutSecrets masks the letter, so that nobody can spell out a secret by searching for its beginnings.
+func (l *Letter) withoutSecrets() *Letter {
+	l.Error, l.Message.Headers = wire.MaskReason(l.Error), secret.Headers(l.Message.Headers)
+	return l
 }
 
 func (n needle) inHeader(value any) bool {

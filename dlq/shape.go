@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/shape"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // joinStoredKind gives d the kind that older releases compute, as long as letters of that kind wait. So an upgrade
@@ -23,4 +24,12 @@ func (q *tx) joinStoredKind(d *death) {
 			return
 		}
 	}
+}
+
+// masked returns a stored error and its shape without secrets, which older releases stored. The kind stays.
+func masked(text, stored, key string) (maskedText, maskedShape string) {
+	if maskedText = wire.MaskReason(text); maskedText == text {
+		return text, stored
+	}
+	return maskedText, shape.Error(maskedText, key)
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/millguard"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -115,7 +115,7 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
 	settler := settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Recovery: c.recovery(), Logger: slog.Default(),
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Recovery: c.recovery(), Logger: secret.Logger(nil),
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler}, nil
 }
@@ -141,7 +141,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		}
 		return i.config.subscribe(ctx, b, consumer, handler, on.Broker)
 	}}
-	h.guard = millguard.New(slog.Default())
+	h.guard = millguard.New(secret.Logger(nil))
 	return func(msg *message.Message) ([]*message.Message, error) {
 		h.arrive(msg)
 		consumer, err := i.config.consumer(msg.Context())

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/millguard"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -79,7 +80,7 @@ func (c StackConfig) withDefaults() (StackConfig, error) {
 	c.MaxAttempts = cmp.Or(c.MaxAttempts, policy.MaxAttempts)
 	c.InPlace = cmp.Or(c.InPlace, policy.InPlace)
 	c.PublishTimeout = cmp.Or(c.PublishTimeout, 30*time.Second)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	return c, errors.Join(errs...)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -79,7 +80,7 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
 	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
 	c.CloseTimeout = cmp.Or(c.CloseTimeout, 25*time.Second)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	c.Stack.Logger = cmp.Or(c.Stack.Logger, c.Logger)
 	if c.Outbox == nil {
 		c.Outbox = c.Stack.Outbox

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -62,7 +63,7 @@ func (r *Router) Run(ctx context.Context) error {
 	if r.rabbit != nil {
 		closing = errors.Join(closing, r.rabbit.Close())
 	}
-	return errors.Join(err, closing)
+	return secret.Error(errors.Join(err, closing))
 }
 
 func (r *Router) closeSubscribers() error {
@@ -105,7 +106,7 @@ func (r *Router) Ready() error {
 		default:
 		}
 	}
-	return errors.Join(errs...)
+	return secret.Error(errors.Join(errs...))
 }
 
 // inboxes returns that of the service, and one for each HandleCall.

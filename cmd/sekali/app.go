@@ -42,6 +42,7 @@ type app struct {
 
 	defaultConfig string // empty in tests, which must not read the developer's file
 
+	showSecrets   bool // in the headers of a message
 	virtualTopics bool // of ActiveMQ, for outbox relay
 	tolerant      bool // see tolerantCommands
 	unreachable   []ops.Unknown

@@ -176,7 +176,7 @@ func (a *app) original(c *cobra.Command, l *openLetters, id int64, bodyOnly bool
 	a.out.Object(struct {
 		Queue   string     `json:"queue"`
 		Message messageOut `json:"message"`
-	}{queue, newMessageOut(m)}, func() {
+	}{queue, a.newMessageOut(m)}, func() {
 		a.out.Fields("Letter", number(id)+", before it was edited", "Died in", queue)
 		a.message(m, fmt.Sprintf("sekali dlq show %d --original --body", id))
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -290,7 +291,7 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (
 	switch {
 	case err != nil || doubt != "":
 	case brokerErr != nil:
-		doubt = "it may wait for a retry or be an uncollected dead letter: " + brokerErr.Error()
+		doubt = "it may wait for a retry or be an uncollected dead letter: " + secret.Mask(brokerErr.Error())
 	default:
 		var backlog ops.Backlog
 		backlog, err = s.Backlog(ctx, dlq.Filter{Consumer: g.Consumer})

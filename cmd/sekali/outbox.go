@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -263,6 +264,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		Args:    exactly("ID"),
 	}
 	c.Flags().BoolVar(&bodyOnly, "body", false, "print only the body")
+	c.Flags().BoolVar(&a.showSecrets, "show-secrets", false, showSecretsUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		id, err := asideID(args[0])
 		if err != nil {
@@ -281,7 +283,10 @@ pipe byte by byte, and on a terminal without control characters.`,
 			return a.body(payload)
 		}
 		out := newAsideOut(m)
-		if out.Metadata = m.Message.Metadata; utf8.Valid(payload) {
+		if out.Metadata = m.Message.Metadata; !a.showSecrets {
+			out.Metadata = secret.Metadata(out.Metadata)
+		}
+		if utf8.Valid(payload) {
 			out.Text = string(payload)
 		} else {
 			out.Bytes = payload

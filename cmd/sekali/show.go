@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 func (a *app) dlqShow() *cobra.Command {
@@ -34,6 +35,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		Args:    exactly("ID"),
 	}
 	c.Flags().BoolVar(&bodyOnly, "body", false, "print only the body")
+	c.Flags().BoolVar(&a.showSecrets, "show-secrets", false, showSecretsUsage)
 	c.Flags().BoolVar(&original, "original", false, "the message as it was before an operator edited it")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		id, err := letterID(args[0])
@@ -69,6 +71,8 @@ pipe byte by byte, and on a terminal without control characters.`,
 	return c
 }
 
+const showSecretsUsage = "do not mask credentials in headers, such as Authorization"
+
 // showOut is a letter with its message in JSON.
 type showOut struct {
 	letterOut
@@ -91,7 +95,7 @@ type headerOut struct {
 	Text string `json:"text"`
 }
 
-func newMessageOut(m *dlq.Message) messageOut {
+func (a *app) newMessageOut(m *dlq.Message) messageOut {
 	out := messageOut{UUID: m.UUID, Exchange: m.Exchange, RoutingKey: m.RoutingKey, Properties: map[string]string{}, Headers: map[string]headerOut{}}
 	p := m.Properties
 	for name, text := range map[string]string{
@@ -103,7 +107,11 @@ func newMessageOut(m *dlq.Message) messageOut {
 			out.Properties[name] = text
 		}
 	}
-	for name, v := range m.Headers {
+	headers := m.Headers
+	if !a.showSecrets {
+		headers = secret.Headers(headers)
+	}
+	for name, v := range headers {
 		out.Headers[name] = newHeaderOut(v)
 	}
 	out.bodyOut = newBodyOut(m.Body)
@@ -140,7 +148,7 @@ func newHeaderOut(v any) headerOut {
 }
 
 func (a *app) show(l *dlq.Letter, j dlq.Judgement, events []dlq.Event, next string) {
-	out := showOut{letterOut{l, j}, newMessageOut(l.Message), events, next}
+	out := showOut{letterOut{l, j}, a.newMessageOut(l.Message), events, next}
 	a.out.Object(out, func() {
 		fingerprint := hex.EncodeToString(l.Fingerprint)
 		if l.FingerprintGuessed {
@@ -172,7 +180,7 @@ func (a *app) history(events []dlq.Event) {
 
 // message prints properties, headers and the beginning of the body. all is the command for the rest.
 func (a *app) message(m *dlq.Message, all string) {
-	out := newMessageOut(m)
+	out := a.newMessageOut(m)
 	a.out.Linef("\nProperties")
 	var fields []string
 	for _, name := range slices.Sorted(maps.Keys(out.Properties)) {

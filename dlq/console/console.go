@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -94,7 +95,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	if l == nil {
 		return nil, errors.New("new console: letters is nil: open them first")
 	}
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
 	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
@@ -201,7 +202,7 @@ func (h *Handler) read(r *http.Request, f func(context.Context) error) error {
 }
 
 func (h *Handler) fail(w http.ResponseWriter, r *http.Request, status int, err error) {
-	h.write(w, r, status, view{Name: "error", Title: http.StatusText(status), Data: err.Error()})
+	h.write(w, r, status, view{Name: "error", Title: http.StatusText(status), Data: secret.Mask(err.Error())})
 }
 
 func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v view) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
@@ -51,7 +52,7 @@ func (h *Handler) editForm(ctx context.Context, l *dlq.Letter) (*editForm, error
 
 func version(l *dlq.Letter) string { return strconv.FormatInt(l.ChangedAt.UnixMicro(), 10) }
 
-// lines returns the headers that can be edited as text, with their values.
+// lines returns the headers that can be edited as text, with their masked values.
 func lines(l *dlq.Letter) map[string]string {
 	all := make(map[string]string)
 	for name, v := range l.Message.Headers {
@@ -67,7 +68,7 @@ func lines(l *dlq.Letter) map[string]string {
 		if line := name + text; wire.Ours(name) || wire.Broker(name) || strings.ContainsAny(line, "\r\n") || strings.Contains(name, "=") || !isText([]byte(line)) {
 			continue
 		}
-		all[name] = text
+		all[name] = secret.Text(name, text) // a line that comes back unchanged changes nothing
 	}
 	return all
 }

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"reflect"
 	"slices"
 	"strconv"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
@@ -21,6 +23,7 @@ type letterPage struct {
 
 	History []dlq.Event
 	Headers map[string]any
+	Masked  bool // Headers has a mask in place of a secret
 	Edited  bool
 	Edit    *editForm // nil if it cannot be edited now
 	Offer   string    // what a redrive does with it
@@ -45,6 +48,10 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	}
 	p.Headers = maps.Clone(l.Message.Headers)
 	maps.DeleteFunc(p.Headers, func(name string, _ any) bool { return wire.Ours(name) }) // the page shows their facts
+	if _, refused := h.operator(r); refused != nil || r.FormValue("secrets") != "show" {
+		masked := secret.Headers(p.Headers)
+		p.Headers, p.Masked = masked, len(masked) > 0 && !reflect.DeepEqual(masked, p.Headers)
+	}
 	p.Edited = slices.ContainsFunc(p.History, func(e dlq.Event) bool { return e.What == "edited" })
 	chain, _ := letter.Text(l.Message.Headers[wire.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 const (
@@ -59,7 +60,7 @@ func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) 
 		})
 	}
 	if errors.Is(err, ops.ErrNotKept) || errors.Is(err, errUnpaired) {
-		p.Unusable, err = err.Error(), nil
+		p.Unusable, err = secret.Mask(err.Error()), nil
 	}
 
 	return view{Name: "replay", Title: "Missing messages", Data: p}, err

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // pageSize is the number of rows of a list.
@@ -52,6 +53,9 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	p := &searchPage{Form: r.URL.Query()}
 	v := view{Name: "letters", Title: "Dead letters", Data: p}
 	q, mistake := readQuery(p.Form)
+	if _, refused := h.operator(r); refused != nil && mistake == nil {
+		mistake = guessesSecret(q.Filter.Headers)
+	}
 	if mistake != nil {
 		p.Mistake, v.Status = mistake.Error(), http.StatusBadRequest
 		return v, nil //nolint:nilerr // the form shows it
@@ -69,6 +73,17 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	}
 
 	return v, err
+}
+
+// guessesSecret refuses a search that would tell a viewer whether a guessed credential is right.
+func guessesSecret(headers map[string]string) error {
+	for name, value := range headers {
+		if secret.Text(name, value) != value {
+			return fmt.Errorf("header %q holds a secret, for which only operators can search: search for something else", name)
+		}
+	}
+
+	return nil
 }
 
 func readQuery(form url.Values) (q dlq.Query, err error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // Recovery says what has happened. Set Restored or LostBroker.
@@ -47,7 +48,9 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
-			Report:  func(s ops.RecoverStep) { c.logger().Log(ctx, levels[s.Kind], "recover: "+s.Text, "step", s.Name) },
+			Report: func(s ops.RecoverStep) {
+				secret.Logger(c.Logger).Log(ctx, levels[s.Kind], "recover: "+s.Text, "step", s.Name)
+			},
 		})
 	}
 	if err != nil {

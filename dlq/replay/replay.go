@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -178,7 +179,7 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 	var said string
 	config.Progress = func(p ops.ReplayProgress) {
 		if p.Waiting != "" && p.Waiting != said {
-			c.logger().WarnContext(ctx, "replay waits: "+p.Waiting)
+			secret.Logger(c.Logger).WarnContext(ctx, "replay waits: "+p.Waiting)
 		}
 		said = p.Waiting
 	}
@@ -211,18 +212,10 @@ func (c Config) selection() ops.Selection {
 	}
 }
 
-func (c Config) logger() *slog.Logger {
-	if c.Logger == nil {
-		return slog.Default()
-	}
-
-	return c.Logger
-}
-
 func (c Config) warnUnread(ctx context.Context, producers []ops.Producer) {
 	for _, p := range producers {
 		if len(p.Unread) > 0 {
-			c.logger().WarnContext(ctx, "no consumer of the given services reads these topics", "service", p.Database, "topics", p.Unread)
+			secret.Logger(c.Logger).WarnContext(ctx, "no consumer of the given services reads these topics", "service", p.Database, "topics", p.Unread)
 		}
 	}
 }
@@ -254,7 +247,7 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 func (c Config) database(ctx context.Context, s Service) (d ops.Database, err error) {
 	d = ops.Database{Name: s.Name, Inbox: s.Inbox, Pool: s.DB}
 
-	box, err := outbox.Open(ctx, s.DB, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: c.logger()})
+	box, err := outbox.Open(ctx, s.DB, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)})
 	if err == nil {
 		d.Outbox = box
 	} else if err = ops.UnlessAbsent(ctx, s.DB, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err != nil {

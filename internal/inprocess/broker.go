@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -42,7 +43,7 @@ type offer struct {
 }
 
 // New returns a broker without queues.
-func New() broker.Broker { return NewRouted(Routes{}, slog.Default()) }
+func New() broker.Broker { return NewRouted(Routes{}, secret.Logger(nil)) }
 
 // NewRouted is New with exchanges. The logger is told of topics without a handler.
 func NewRouted(r Routes, logger *slog.Logger) broker.Broker {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -174,7 +175,7 @@ func (b inBroker) collectFirst() string {
 func (b inBroker) doubt() string {
 	switch {
 	case b.err != nil:
-		return "it may wait for a retry or be an uncollected dead letter, and " + b.err.Error()
+		return "it may wait for a retry or be an uncollected dead letter, and " + secret.Mask(b.err.Error())
 	case b.dead > 0:
 		return fmt.Sprintf("it may be among the %s in %s", Plural(b.dead, "uncollected dead letter"), strings.Join(b.deadIn, ", "))
 	case b.retrying > 0:

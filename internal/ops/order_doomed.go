@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/numbering"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -86,7 +87,7 @@ func (s *System) warnDoomed(ctx context.Context, p *Preflight, c dlq.RedriveConf
 
 	doomed, err := s.doomed(ctx, c.Filter)
 	if err != nil {
-		p.Warnings = append(p.Warnings, "ordered consumers may refuse some letters again: "+err.Error())
+		p.Warnings = append(p.Warnings, "ordered consumers may refuse some letters again: "+secret.Mask(err.Error()))
 	}
 
 	c.Progress = nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -84,7 +85,7 @@ func (c *comparison) subscribe(all []recovery.Subscription) {
 	case byFunc && c.sub == nil:
 		c.NotCompared = "a func makes its keys, which it records only with KeepSent: set that in its service"
 	case err != nil && !byFunc:
-		c.NotCompared = err.Error()
+		c.NotCompared = secret.Mask(err.Error())
 	case len(c.Topics) == 0:
 		c.NotCompared = "its topics are not known: set KeepSent in its service, or name them: " +
 			shell.Command("sekali reconcile", "--topic ...", shell.Word(c.Consumer))

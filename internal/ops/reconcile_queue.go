@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -225,7 +226,7 @@ func (q *queueState) count(ctx context.Context) {
 	case err == nil:
 		q.depth = &d
 	case !errors.Is(err, errors.ErrUnsupported):
-		q.why, q.unreached = err.Error(), err
+		q.why, q.unreached = secret.Mask(err.Error()), err
 	}
 }
 

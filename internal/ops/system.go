@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -104,7 +105,7 @@ const (
 	LettersTable = "the table of dead letters"
 )
 
-func (u Unknown) Error() string { return u.What + " is unreachable: " + u.Err.Error() }
+func (u Unknown) Error() string { return u.What + " is unreachable: " + secret.Mask(u.Err.Error()) }
 func (u Unknown) Unwrap() error { return u.Err }
 
 // unknown says that a part of the database could not be read.

@@ -5,6 +5,7 @@ import "strings"
 // fields finds the values of credentials by their names: in connection strings, header dumps, JSON, and what fmt
 // prints for maps and structs.
 func (f *finder) fields() {
+	bracket := strings.IndexAny(f.text, "[{")
 	for i := 0; i < len(f.text); i++ {
 		sign := f.text[i]
 		if sign != ':' && sign != '=' {
@@ -27,7 +28,8 @@ func (f *finder) fields() {
 			i = max(i, to-1)
 			continue
 		}
-		if f.isPlaceholder(from) || sign == ':' && (quoted || from > i+1 && !f.isDump(start, end, from)) {
+		member := from == i+1 && 0 <= bracket && bracket < start && strings.IndexByte(" [{", f.at(start-1)) >= 0 // as fmt prints it
+		if f.isPlaceholder(from) || sign == ':' && (quoted || !member && !f.isDump(start, end, from)) {
 			continue
 		}
 		to := f.unquoted(name, from)
@@ -91,14 +93,15 @@ func (f *finder) isPlaceholder(i int) bool {
 	return (f.at(i) == '?' || f.at(i) == '$') && end-i <= 3 && strings.IndexByte(" ,)\n\"\x00", f.at(end)) >= 0
 }
 
-// isDump tells a header, "Cookie: a=1", from a wrapped error, "refresh token: connection refused".
+// isDump tells a header, "Cookie: a=1", from a wrapped error, "refresh token: timeout", and from a key, "token:17".
 func (f *finder) isDump(start, end, value int) bool {
 	name, first := strings.ToLower(f.text[start:end]), f.text[value:f.word(value)]
 	before := strings.TrimRight(f.text[:start], `\`) // the n of an escaped CRLF is read as part of the name
 	line := strings.HasSuffix(before, "\r\n") || strings.HasSuffix(before, `\r`)
 	standard := strings.HasSuffix(name, "authorization") || strings.HasSuffix(name, "cookie")
 	return line || standard && name != f.text[start:end] || strings.HasPrefix(name, "x-") || strings.HasSuffix(name, "-key") ||
-		name == "set-cookie" || name == "proxy-authorization" || isScheme(first) || isToken(first)
+		name == "set-cookie" || name == "proxy-authorization" || isScheme(first) ||
+		isToken(first) && (isBlank(f.at(value-1)) || standard)
 }
 
 func isScheme(word string) bool {

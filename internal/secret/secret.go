@@ -34,7 +34,9 @@ type finder struct {
 }
 
 func (f *finder) add(from, to int) {
-	if from < to {
+	form := strings.HasSuffix(f.text[:from], "user:") && f.text[from:max(from, to)] == "password" ||
+		strings.HasSuffix(f.text[:from], "?param=") && f.text[from:max(from, to)] == "value" // errors show the right form so
+	if from < to && !form {
 		f.spans = append(f.spans, [2]int{from, to})
 	}
 }
@@ -90,6 +92,57 @@ var endings = []string{
 	"authorization", "authentication", "auth", "cookie", "cookies", "token", "jwt", "bearer", "signature", "sessionid",
 	"password", "passwd", "pwd", "passphrase", "passcode", "secret", "credential", "credentials",
 	"apikey", "accesskey", "accountkey", "authkey", "secretkey", "privatekey", "subscriptionkey", "functionskey",
+}
+
+// Text masks the value of a header. Any header may hold a URL or an error.
+func Text(name, value string) string {
+	if value != "" && Header(name) {
+		return Masked
+	}
+	return Mask(value)
+}
+
+// Headers returns a masked copy of typed headers, which may be nested.
+func Headers(headers map[string]any) map[string]any {
+	masked := make(map[string]any, len(headers))
+	for name, v := range headers {
+		masked[name] = maskValue(name, v)
+	}
+	return masked
+}
+
+func maskValue(name string, value any) any {
+	switch v := value.(type) {
+	case nil, bool:
+		return v
+	case string:
+		return Text(name, v)
+	case []byte: // it is shown in hex, in which nobody would recognise the mask
+		if masked := Text(name, string(v)); masked != string(v) {
+			return masked
+		}
+	case []any:
+		masked := make([]any, len(v))
+		for i := range v {
+			masked[i] = maskValue(name, v[i])
+		}
+		return masked
+	case map[string]any:
+		value = Headers(v)
+	}
+	if Header(name) {
+		return Masked
+	}
+	return value
+}
+
+// Metadata returns a masked copy of headers that are texts.
+func Metadata(headers map[string]string) map[string]string {
+	masked := make(map[string]string, len(headers))
+	for name, text := range headers {
+		masked[name] = Text(name, text)
+	}
+	return masked
 }
 
 // Error returns err with a masked text, or err itself if it has no secret. [errors.Is] and [errors.As] see through the

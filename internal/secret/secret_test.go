@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -79,6 +80,8 @@ var ordinary = []string{
 	`add ?sslmode=disable to the URL, or set password_file=/run/secrets/mq`,
 	`Idempotency-Key: 7f3a9c21, partition_key=17, authorization_id=a1b2c3`,
 	`mail to:ann@shop.test failed at 12:30:01. Is it right? a=b`,
+	`handle payments/"auth:9f8a7b6c": key token:9f8a7b6c is early (number 3 of group "auth:42")`,
+	`dsn is not of the form user:password@tcp(host:port)/database?param=value`,
 	`basic authentication failed: the bearer token is missing`,
 	`main.go:17 github.com/lib/pq@v1.10.9/conn.go:12 +0x1d`,
 }
@@ -172,6 +175,22 @@ func TestHeadersAreKnownByName(t *testing.T) {
 		if Header(name) {
 			t.Errorf("%s is masked", name)
 		}
+	}
+}
+
+func TestHeadersAreMaskedInACopy(t *testing.T) {
+	with := func(s string, bytes, number any) map[string]any {
+		return map[string]any{
+			"Authorization": s, "cookie": bytes, "pin-secret": number, "count": 7, "raw": []byte{1},
+			"callback": "https://shop.test/?sig=" + s, "http": map[string]any{"X-Api-Key": []any{s}},
+		}
+	}
+	headers := with("s3cr3t", []byte("s3cr3t"), 1234)
+	if got, want := Headers(headers), with(Masked, Masked, Masked); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if !reflect.DeepEqual(headers, with("s3cr3t", []byte("s3cr3t"), 1234)) {
+		t.Errorf("the headers became %v", headers)
 	}
 }
 

@@ -1,12 +1,11 @@
 package settle
 
 import (
-	"cmp"
 	"context"
-	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -45,7 +44,7 @@ func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbo
 
 	if _, logged := s.keyWarned.LoadOrStore([2]string{consumer, found.Warning}, true); !logged {
 		s.keyWarnings.Add(1)
-		logger := cmp.Or(s.config.Logger, slog.Default()) // Idempotent has none
+		logger := secret.Logger(s.config.Logger) // Idempotent has none
 		logger.WarnContext(ctx, "a source of the key rule was passed over, so copies may not be recognised",
 			"consumer", consumer, "why", found.Warning)
 	}

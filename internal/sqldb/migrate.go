@@ -6,9 +6,10 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // lockWaits limit how long DDL waits for a table in each attempt, because writers queue behind it.
@@ -41,7 +42,7 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 		return s.ShadowError()
 	}
 	if state.Shadowed > 1 {
-		log := slog.Default()
+		log := secret.Logger(nil)
 		log.WarnContext(ctx, "new tables hide the rows of those further down the search path: "+
 			"unless that is intended, drop the new ones and correct search_path", "component", s.Component)
 	}

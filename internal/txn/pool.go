@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -43,10 +44,7 @@ func (p *Pool) AdmitOutside(ctx context.Context) error {
 
 	NoteRefusal()
 	p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
-		log := p.Logger
-		if log == nil {
-			log = slog.Default()
-		}
+		log := secret.Logger(p.Logger)
 		log.WarnContext(ctx, "a strict pool refused a statement", "err", driver.ErrNoTransaction)
 	})
 	return driver.ErrNoTransaction

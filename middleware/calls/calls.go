@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -79,7 +80,7 @@ func (c Config) sendsOnce() bool { return c.Remembers == 0 && !c.MayRepeat }
 
 func (c Config) withDefaults() (Config, error) {
 	c.Timeout = cmp.Or(c.Timeout, DefaultTimeout)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	switch {
 	case c.Timeout < 0 || c.Remembers < 0:
 		return c, fmt.Errorf("Timeout is %s, Remembers %s: must not be negative", c.Timeout, c.Remembers)

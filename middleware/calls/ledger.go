@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -73,7 +74,7 @@ var ErrNoTable = errors.New("there is no table sekali_calls")
 //
 // Open creates nothing, see Migrate. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
-	found, err := migrations.Open(ctx, db, "sekali_calls", slog.Default())
+	found, err := migrations.Open(ctx, db, "sekali_calls", secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf("open ledger of calls", "%w: call calls.Migrate, or run the statements of calls.Schema with your migration tool", ErrNoTable)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // Config of one middleware. Only Caller is required.
@@ -49,7 +51,7 @@ func (c Config) withDefaults(service string) (Config, error) {
 
 	c.Name = cmp.Or(c.Name, service+".http")
 	c.MaxBody, c.MaxResponse = cmp.Or(c.MaxBody, defaultLimit), cmp.Or(c.MaxResponse, defaultLimit)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 
 	return c, errors.Join(errs...)
 }

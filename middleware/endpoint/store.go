@@ -6,9 +6,9 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -34,7 +34,7 @@ type Store struct {
 // stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	const op = "open responses"
-	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, slog.Default())
+	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate endpoint --apply", ErrNoTable)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -92,7 +93,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.LockWait >= c.Deadline && len(errs) == 0 {
 		errs = append(errs, fmt.Errorf("LockWait %s must be shorter than Deadline %s", c.LockWait, c.Deadline))
 	}
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	return c, errors.Join(errs...)
 }
 

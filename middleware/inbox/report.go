@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -42,7 +43,7 @@ func (b *Inbox) Stopped(consumer string, why error) {
 	if e != nil {
 		e.stopped = ""
 		if why != nil && !errors.Is(why, ErrPaused) { // operators know their own pauses
-			e.stopped = why.Error()
+			e.stopped = secret.Mask(why.Error())
 		}
 	}
 	b.registry.mu.Unlock()
@@ -144,6 +145,9 @@ func (g *registry) processes() (all []Process) {
 func (b *Inbox) Processes(ctx context.Context) (all []Process, err error) {
 	err = b.admin("read the states of the processes", func() (err error) {
 		all, err = b.store.Processes(ctx)
+		for i := range all {
+			all[i].Stopped = secret.Mask(all[i].Stopped) // older releases stored it as it was
+		}
 		return err
 	})
 	return all, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/numbering"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -187,7 +188,7 @@ func (s *Store) checkLetters(ctx context.Context, consumer, group string, last i
 	})
 	if err != nil {
 		if !errors.Is(err, dlq.ErrNoTable) { // this user need not have access to it
-			slog.Default().WarnContext(ctx, "a number is given up without a look at the dead letters",
+			secret.Logger(nil).WarnContext(ctx, "a number is given up without a look at the dead letters",
 				"consumer", consumer, "err", err)
 		}
 		return nil

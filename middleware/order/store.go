@@ -6,9 +6,9 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/numbering"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -42,7 +42,7 @@ type Store struct {
 // stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	const op = "open ordering"
-	found, err := migrations.Open(ctx, db, heldTable.Name, slog.Default())
+	found, err := migrations.Open(ctx, db, heldTable.Name, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call order.Migrate, or run the statements of order.Schema", ErrNoTable)

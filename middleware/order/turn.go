@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -294,12 +293,10 @@ func (e placedError) Error() string {
 	return strings.ToValidUTF8(text[:min(len(text), room)], "") + e.place
 }
 
-var described = regexp.MustCompile(`\(number (\d+) of group ("(?:[^"\\]|\\.)*")\)$`)
-
 // Position reads from the reason of a dead letter which number its group lacks. ok is false if the reason does not say,
 // as when the broker made the letter. Store.Missing reads the message itself.
 func Position(reason string) (group string, number int64, ok bool) {
-	m := described.FindStringSubmatch(reason)
+	m := wire.Place.FindStringSubmatch(reason)
 	if m == nil {
 		return "", 0, false
 	}

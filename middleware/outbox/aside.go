@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -37,7 +38,7 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 			var r row
 			scan(&a.ID, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.payload, sqldb.Micros{Into: &a.WrittenAt}, sqldb.Micros{Into: &a.RefusedAt}, &a.Reason)
 			a.Topic, a.Message = r.message()
-			a.Reason = decode(a.Reason)
+			a.Reason = secret.Mask(decode(a.Reason))
 			all = append(all, a)
 		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+o.owner.visible()+" AND id > ? ORDER BY id LIMIT ?", after, limit)
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/stall"
 	"github.com/sekali-mq/sekali/middleware"
@@ -107,7 +108,7 @@ var _ middleware.Outbox = (*Outbox)(nil)
 // and closes it.
 func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	const op = "open outbox"
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	c.UnroutableWait = cmp.Or(c.UnroutableWait, unroutableWait)
 	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
@@ -222,7 +223,7 @@ func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) erro
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		for i, r := range rows {
 			q.Exec("INSERT INTO sekali_outbox_aside ("+t.owner.moved()+", created_at, refused_at, reason) SELECT "+t.owner.moved()+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
-				time.Duration(0), url.QueryEscape(reasons[i].Error()), r.id, r.eventID)
+				time.Duration(0), url.QueryEscape(secret.Mask(reasons[i].Error())), r.id, r.eventID)
 		}
 		t.delete(q, rows)
 		return nil

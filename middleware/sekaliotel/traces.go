@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -20,7 +21,7 @@ import (
 func (t *Telemetry) Middleware(h message.HandlerFunc) message.HandlerFunc {
 	return func(msg *message.Message) ([]*message.Message, error) {
 		ctx, span := t.consume(msg.Context(), propagation.MapCarrier(msg.Metadata), message.HandlerNameFromCtx(msg.Context()))
-		defer span.End()
+		defer end(span)
 		msg.SetContext(ctx)
 		produced, err := h(msg)
 		fail(span, err)
@@ -46,7 +47,7 @@ func (t *Telemetry) Batch(h func(ctx context.Context, msgs []*message.Message) e
 
 func (t *Telemetry) batch(ctx context.Context, links []trace.Link, h func(ctx context.Context) error) error {
 	ctx, span := t.tracer.Start(ctx, fmt.Sprintf("handle batch of %d", len(links)), trace.WithNewRoot(), trace.WithLinks(links...), trace.WithSpanKind(trace.SpanKindConsumer))
-	defer span.End()
+	defer end(span)
 	err := h(ctx)
 	fail(span, err)
 	return err
@@ -57,7 +58,7 @@ func (t *Telemetry) Handle(h func(ctx context.Context, d amqp.Delivery) error) f
 	return func(ctx context.Context, d amqp.Delivery) error {
 		claim, _ := inbox.Current(ctx)
 		ctx, span := t.consume(ctx, headers(d.Headers), claim.Consumer)
-		defer span.End()
+		defer end(span)
 		err := h(ctx, d)
 		fail(span, err)
 		return err
@@ -105,9 +106,18 @@ func (t *Telemetry) Publish(topics []string, msgs []*message.Message) (done func
 	}
 }
 
+// end is deferred in place of span.End, which would record the value of a panic without masking it.
+func end(span trace.Span) {
+	if v := recover(); v != nil {
+		fail(span, fmt.Errorf("panic: %v", v))
+		defer panic(v)
+	}
+	span.End()
+}
+
 func fail(span trace.Span, err error) {
 	if err != nil {
-		if text := validText(err.Error()); text != err.Error() {
+		if text := validText(secret.Mask(err.Error())); text != err.Error() {
 			err = errors.New(text)
 		}
 		span.RecordError(err)
@@ -127,7 +137,7 @@ func annotate(ctx context.Context, e inbox.Event) {
 		attribute.String("sekali.cause", e.Cause()), attribute.Int("sekali.attempt", e.Attempt),
 		attribute.Float64("sekali.claim_wait", e.Wait.Seconds()), attribute.Float64("sekali.handler", e.Handler.Seconds())))
 	if e.Err != nil {
-		span.SetStatus(codes.Error, validText(e.Err.Error()))
+		span.SetStatus(codes.Error, validText(secret.Mask(e.Err.Error())))
 	} else {
 		span.SetStatus(codes.Ok, "") // an earlier attempt may have failed
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/hostlist"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/stomp"
 )
 
@@ -40,7 +41,7 @@ const maxDataLength = 100 << 20
 func (c Config) withDefaults() (Config, error) {
 	c.Timeout = cmp.Or(c.Timeout, 15*time.Second)
 	c.MaxMessageSize = cmp.Or(c.MaxMessageSize, 32<<20)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 
 	var errs []error
 	if c.Timeout < 100*time.Millisecond {

@@ -1,7 +1,6 @@
 package pubsub
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -79,7 +79,7 @@ func New(publisher message.Publisher, newSubscriber func(Subscription) (message.
 		return nil, fmt.Errorf("new pubsub broker: %w", err)
 	}
 
-	c.Logger = cmp.Or(c.Logger, slog.Default()).With("broker", c.Name)
+	c.Logger = secret.Logger(c.Logger).With("broker", c.Name)
 	b := &Broker{config: c, publisher: publisher, newSubscriber: newSubscriber}
 	b.lifetime, b.end = context.WithCancel(context.Background())
 	b.publishing, b.close = make(chan struct{}, maxPublishing), sync.OnceValue(b.closePublisher)
@@ -103,7 +103,7 @@ func (b *Broker) Ready() error {
 		return fmt.Errorf("broker %q: %w", b.config.Name, broker.ErrClosed)
 	}
 
-	return b.health.err()
+	return secret.Error(b.health.err())
 }
 
 // Close stops the subscribers that still run, and closes the publisher.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/hostlist"
 	"github.com/sekali-mq/sekali/internal/nodes"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/stall"
 )
 
@@ -102,7 +103,7 @@ func NewConnection(url string, c ConnectionConfig) (*Connection, error) {
 	}
 	c.DialTimeout = cmp.Or(c.DialTimeout, 15*time.Second)
 	c.ReconnectMax = cmp.Or(c.ReconnectMax, 5*time.Second)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	conn := &Connection{config: c, urls: urls, addr: addr, vhost: uri.Vhost}
 	conn.consume, conn.publish = newLink(conn, Consume), newLink(conn, Publish)
 	return conn, nil

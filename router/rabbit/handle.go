@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -105,7 +106,7 @@ func (c HandleConfig) withDefaults() (HandleConfig, settle.Policy, error) {
 		c.DeadLetterQueue = DeadLetterQueue
 	}
 	c.Consumer = cmp.Or(c.Consumer, c.Queue)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	policy := settle.DefaultPolicy()
 	policy.MaxAttempts, policy.InPlace = cmp.Or(c.MaxAttempts, policy.MaxAttempts), cmp.Or(c.InPlace, policy.InPlace)
 	if c.Delayer != nil {

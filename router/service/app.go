@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -91,7 +92,7 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 		err = a.openConsole()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open service: %w", errors.Join(err, a.Close()))
+		return nil, fmt.Errorf("open service: %w", secret.Error(errors.Join(err, a.Close())))
 	}
 
 	return a, nil

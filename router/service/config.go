@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
@@ -94,7 +95,7 @@ func (c Config) check(db inbox.Database) error {
 }
 
 func (c Config) withDefaults() Config {
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	c.DB.Strict = c.DB.Strict || !c.Lenient
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
 	c.Outbox.KeepSent = cmp.Or(c.KeepSent, c.Outbox.KeepSent)

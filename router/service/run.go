@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/router"
 )
 
@@ -36,7 +37,7 @@ func (a *App) Run(ctx context.Context) error {
 			group.Go(func() error { a.retain(ctx); return nil })
 		}
 
-		return group.Wait()
+		return secret.Error(group.Wait())
 	}
 
 	if err := a.checkFormerQueues(ctx); err != nil {
@@ -71,13 +72,13 @@ func (a *App) Run(ctx context.Context) error {
 		group.Go(func() error { a.serveRedrives(ctx); return nil })
 	}
 
-	return group.Wait()
+	return secret.Error(group.Wait())
 }
 
 // Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
 func (a *App) Ready() error {
 	if a.relaying.Load() {
-		return errors.Join(a.broker.Ready(), a.outbox.Ready())
+		return secret.Error(errors.Join(a.broker.Ready(), a.outbox.Ready()))
 	}
 	if r := a.router.Load(); r != nil {
 		return r.Ready()

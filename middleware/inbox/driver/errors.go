@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // Class groups errors by what can be done about them. Stores derive it from
@@ -75,12 +77,13 @@ type Error struct {
 	Err error
 }
 
-// Error names the operation and the claim before the cause.
+// Error names the operation and the claim before the cause, in which secrets are masked.
 func (e *Error) Error() string {
+	cause := secret.Mask(e.Err.Error())
 	if e.Claim.Consumer == "" && e.Claim.Key == "" {
-		return e.Op + ": " + e.Err.Error()
+		return e.Op + ": " + cause
 	}
-	return e.Op + " " + e.Claim.String() + ": " + e.Err.Error()
+	return e.Op + " " + e.Claim.String() + ": " + cause
 }
 
 // Unwrap returns the cause.

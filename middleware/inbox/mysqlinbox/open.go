@@ -6,10 +6,10 @@ import (
 	"database/sql"
 	"embed"
 	"errors"
-	"log/slog"
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -58,7 +58,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 
 // openStore uses only statements that MySQL has, too, if plain is true.
 func openStore(ctx context.Context, db *sql.DB, c Config, plain bool) (driver.Store, error) {
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	store, err := newStore(ctx, db, c, plain)
 	if err == nil {
 		err = store.Ready(ctx, "mysqlinbox")

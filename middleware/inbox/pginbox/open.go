@@ -1,12 +1,11 @@
 package pginbox
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
-	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -52,7 +51,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	default:
 		return nil, driver.ConfigErrorf(opOpen, "Isolation is %s: use READ COMMITTED, REPEATABLE READ or SERIALIZABLE", c.Isolation)
 	}
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pginbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
 	claims := claimer{commit: server.Commit}
 	if err == nil {

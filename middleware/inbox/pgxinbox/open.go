@@ -1,17 +1,16 @@
 package pgxinbox
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
-	"log/slog"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -56,7 +55,7 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	default:
 		return nil, driver.ConfigErrorf(opOpen, "Isolation is %q: use pgx.ReadCommitted, pgx.RepeatableRead or pgx.Serializable", c.Isolation)
 	}
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	db := stdlib.OpenDBFromPool(pool)
 	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pgxinbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
 	var idle postgres.Idle

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -35,7 +35,7 @@ func Open(ctx context.Context, client *redis.Client, c Config) (*inbox.Inbox, er
 		return nil, driver.ConfigErrorf(opOpen, "Keep is %s: must not be negative", c.Keep)
 	}
 	c.Keep = cmp.Or(c.Keep, 7*24*time.Hour)
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	s := &store{client: client, keep: c.Keep}
 	if err := s.check(ctx, c.Logger); err != nil {
 		return nil, err

@@ -1,19 +1,18 @@
 package sqliteinbox
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"embed"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/url"
 	"strings"
 	"time"
 
 	"modernc.org/sqlite"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -76,7 +75,7 @@ const opOpen = "open sqliteinbox"
 // creates nothing, see Migrate. An existing table without the column fingerprint is accepted; the log
 // says what is missing then. ctx limits only the check. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
-	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Logger = secret.Logger(c.Logger)
 	var store *sqlstore.Store
 	err := patiently(ctx, func() (err error) {
 		if store, err = newStore(ctx, db, c); err != nil {

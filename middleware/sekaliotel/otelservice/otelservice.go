@@ -9,6 +9,7 @@ package otelservice
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,6 +19,7 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
@@ -51,10 +53,15 @@ func (s spans) Around(ctx context.Context, in service.Incoming, next func(contex
 
 	claim, _ := inbox.Current(in.Messages[0].Context())
 	ctx, span := s.start(ctx, in.Messages[0].Metadata, claim)
-	defer span.End()
-
 	result := errPanic
-	defer func() { fail(span, result) }()
+	defer func() { // a deferred span.End would record the value of a panic without masking it
+		if v := recover(); v != nil {
+			span.RecordError(errors.New(validText(secret.Mask(fmt.Sprint(v)))))
+			defer panic(v)
+		}
+		fail(span, result)
+		span.End()
+	}()
 	result = next(ctx)
 
 	return result
@@ -112,7 +119,7 @@ func (s spans) start(ctx context.Context, metadata message.Metadata, c inbox.Cla
 
 func fail(span trace.Span, err error) {
 	if err != nil && !errors.Is(err, inbox.Skip) {
-		span.SetStatus(codes.Error, validText(err.Error()))
+		span.SetStatus(codes.Error, validText(secret.Mask(err.Error())))
 	}
 }
 

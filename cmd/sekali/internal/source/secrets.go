@@ -8,6 +8,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // Secrets are texts that must not be printed. Our own sentences do not contain them, but those of
@@ -69,10 +71,10 @@ func (s *Secrets) add(texts ...string) {
 	slices.SortStableFunc(s.texts, func(a, b string) int { return len(b) - len(a) })
 }
 
-// Hide replaces all secrets in a text.
+// Hide replaces the known secrets in a text, also where they stand alone, and masks the others.
 func (s *Secrets) Hide(text string) string {
-	for _, secret := range s.texts {
-		text = strings.ReplaceAll(text, secret, "xxxxx")
+	for _, known := range s.texts {
+		text = strings.ReplaceAll(text, known, secret.Masked)
 	}
-	return text
+	return secret.Mask(text)
 }
