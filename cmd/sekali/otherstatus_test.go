@@ -60,7 +60,7 @@ func (c counting) Count(_ context.Context, queue string) (transport.Count, error
 func TestTheConsoleOfAServiceShowsWhatItsBrokerKnows(t *testing.T) {
 	t.Parallel()
 	for want, count := range map[string]func(string) (transport.Count, error){
-		`"Retrying">?</td> <td class="n" data-label="Dead"><b>2</b></td>`: func(queue string) (transport.Count, error) {
+		`"Retrying">?</td><td data-label="Dead letters"><b>2</b></td>`: func(queue string) (transport.Count, error) {
 			if queue == "lost:stock" {
 				return transport.Count{Waiting: 2}, nil
 			}
@@ -77,7 +77,7 @@ func TestTheConsoleOfAServiceShowsWhatItsBrokerKnows(t *testing.T) {
 
 		text := strings.Join(strings.Fields(page.Body.String()), " ")
 		if !strings.Contains(text, want) || strings.Contains(text, "unreachable") || strings.Contains(text, "there is no queue") ||
-			strings.Contains(text, "sekali dlq collect") || strings.Contains(text, "Everything runs") {
+			strings.Contains(text, "sekali dlq collect") || strings.Contains(text, "headline good") {
 			t.Errorf("want %q:\n%s", want, text)
 		}
 	}

@@ -130,7 +130,7 @@ func TestStatusAndTheConsoleListTheSameProblems(t *testing.T) {
 			if !slices.EqualFunc(printed, want, strings.HasPrefix) || !slices.Equal(printed, shown) {
 				t.Errorf("want %q\nstatus: %q\nconsole: %q", want, printed, shown)
 			}
-			if green := strings.Contains(page, "Everything runs"); green != (c.want == "") {
+			if green := strings.Contains(page, "headline good"); green != (c.want == "") {
 				t.Errorf("wrong headline:\n%s", page)
 			}
 		})

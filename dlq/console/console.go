@@ -145,6 +145,8 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) {
 		h.fail(w, r, http.StatusMethodNotAllowed, errors.New("this page cannot do that"))
 	case show != nil:
 		h.show(w, r, show)
+	case name == "live":
+		h.poll(w, r)
 	case name == "events":
 		h.events(w, r)
 	case name == "metrics":
@@ -240,5 +242,5 @@ var files embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"text": letter.Printable, "when": when, "exactly": exactly, "ago": ago, "count": count, "plural": plural, "cause": cause, "body": body, "header": header,
-	"cut": cut, "callVersion": callVersion, "version": version,
+	"cut": cut, "rate": rate, "callVersion": callVersion, "version": version,
 }).ParseFS(files, "files/*.html"))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/history"
 )
 
 const (
@@ -23,16 +24,17 @@ const (
 	slowest = 5 * time.Second
 )
 
-// live gives the progress of redrives to any number of readers. The database is asked once for all.
+// live gives the overview and the progress of redrives to any number of readers. The database is asked once for all.
 type live struct {
-	streams chan struct{}
+	snapshots map[history.Span]*snapshots
+	streams   chan struct{}
 
 	mu   sync.Mutex
 	seen map[string]*progress
 }
 
 func newLive() *live {
-	return &live{streams: make(chan struct{}, maxStreams), seen: make(map[string]*progress)}
+	return &live{snapshots: newSnapshots(), streams: make(chan struct{}, maxStreams), seen: make(map[string]*progress)}
 }
 
 // progress of one run.

@@ -4,59 +4,220 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"net/url"
 	"slices"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 )
 
-// urgency puts consumers first that do not run, and of these the ones that no operator has paused. Queues
-// with dead letters come next.
-func urgency(q ops.Queue) int {
+const (
+	// shownQueues is how many queues a system can have before those without a problem share one row for each service.
+	shownQueues = 30
+	// shownGraphs limits the rows with a graph, which is most of their bytes.
+	shownGraphs = 60
+	// shownProblems are not folded away.
+	shownProblems = 8
+)
+
+// urgency orders the rows and the services.
+type urgency int
+
+const (
+	down urgency = iota
+	unwell
+	paused
+	otherProblem
+	retrying
+	calm
+)
+
+func urgencyOf(p ops.Problem) urgency {
 	switch {
-	case q.Down() && q.State == dlq.PausedByOperator:
-		return 1
-	case q.Down():
-		return 0
-	case q.Dead() > 0:
-		return 2
+	case p.Area != ops.InConsumer:
+		return otherProblem
+	case p.Kind == ops.KindPaused:
+		return paused
+	case p.Kind == ops.KindAbsent, p.Kind == ops.KindSilent, p.Kind == ops.KindStopped:
+		return down
+	default:
+		return unwell
 	}
-	return 3
 }
 
-type queuesPage struct {
-	ops.Health
+// overviewPage shows the system, one service, or one queue.
+type overviewPage struct {
+	*snapshot
 
-	Kinds      []dlq.Kind
-	MoreKinds  int
-	Running    []dlq.Run
-	Stopped    int // consumers that do not run
-	WithBroker bool
+	Sum              figures
+	Scope            scope
+	Problems, Folded []ops.Problem
+	Services         []serviceRows
+	Kinds            []ops.Kind
+	MoreKinds        int
 }
 
-// queues answers: is anything stopped, what is dying, since when, and why?
-func (h *Handler) queues(ctx context.Context, _ *http.Request) (view, error) {
-	p := queuesPage{Health: h.system.Health(ctx), WithBroker: h.system.Broker != nil}
-	for _, q := range p.Queues {
-		p.Kinds = append(p.Kinds, q.Kinds...)
-		if q.Down() {
-			p.Stopped++
+type serviceRows struct {
+	ops.Service
+
+	Rows []queueRow
+	// Rest sums up the Folded queues, which have no row.
+	Rest   figures
+	Folded int
+
+	urgency urgency
+}
+
+type queueRow struct {
+	ops.Queue
+
+	Sum figures
+	// Badge is its state or its worst problem, and Tone the class of its colour.
+	Badge, Tone string
+
+	urgency urgency
+}
+
+// rowOnPage is for a template that needs both.
+type rowOnPage struct {
+	Page view
+	Row  *queueRow
+}
+
+// On returns the row with its page.
+func (q *queueRow) On(page view) rowOnPage { return rowOnPage{page, q} }
+
+// ErrorShown reports that the last error is that of the retrying messages.
+func (q *queueRow) ErrorShown() bool {
+	return q.LastError != nil && q.Retries.Count > 0 && len(q.Retries.Errors) > 0 && q.Retries.Errors[0].Text == q.LastError.Text
+}
+
+// queues answers: is anything wrong, where, since when, and why?
+func (h *Handler) queues(ctx context.Context, r *http.Request) (view, error) {
+	span := spanOf(r.URL.Query())
+	return overview(h.live.snapshots[span].read(ctx, h.system, span, time.Now()), r.URL.Query()), nil
+}
+
+func overview(s *snapshot, query url.Values) view {
+	p := overviewPage{snapshot: s, Scope: scopeOf(query)}
+	problems := slices.DeleteFunc(s.Problems(), func(about ops.Problem) bool { return !p.Scope.concerns(about) })
+	shown := min(len(problems), shownProblems)
+	p.Problems, p.Folded = problems[:shown], problems[shown:]
+
+	var queues []ops.Queue
+	for _, service := range s.Services() {
+		service.Queues = slices.DeleteFunc(service.Queues, func(q ops.Queue) bool { return !p.Scope.hasQueue(q) })
+		if len(service.Queues) > 0 || p.Scope.Queue == "" && p.Scope.hasService(service.Name, service.Database) {
+			p.Services = append(p.Services, s.rows(service, problems, p.Scope.All() && len(s.Queues) > shownQueues))
+			queues = append(queues, service.Queues...)
+		}
+	}
+	slices.SortStableFunc(p.Services, func(x, y serviceRows) int { return cmp.Compare(x.urgency, y.urgency) })
+
+	if p.Scope.All() {
+		p.limitGraphs()
+	}
+
+	p.Sum = s.figures(queues...)
+	if p.Scope.Queue == "" { // also those that only publish
+		p.Sum.Instances.N = 0
+		for _, service := range p.Services {
+			p.Sum.Instances.add(float64(len(service.Instances)), true)
+		}
+	}
+	if p.Scope.All() && len(s.Unknown) > 0 {
+		p.Sum.incomplete()
+	}
+	p.addKinds(queues)
+
+	title := cmp.Or(p.Scope.Queue, p.Scope.Service, s.Headline()+" – Overview")
+
+	return view{Name: "queues", Title: title, Data: p}
+}
+
+func (p *overviewPage) limitGraphs() {
+	rows := 0
+	for _, service := range p.Services {
+		for i := range service.Rows {
+			if rows++; rows > shownGraphs {
+				service.Rows[i].Sum.Graph = nil
+			}
+		}
+	}
+}
+
+func (p *overviewPage) addKinds(queues []ops.Queue) {
+	for _, q := range queues {
+		for _, share := range q.Shares() {
+			for _, kind := range share.Kinds {
+				p.Kinds = append(p.Kinds, ops.Kind{Kind: kind, In: share.In})
+			}
 		}
 	}
 
-	slices.SortStableFunc(p.Queues, func(x, y ops.Queue) int { return cmp.Compare(urgency(x), urgency(y)) })
-	slices.SortStableFunc(p.Kinds, func(x, y dlq.Kind) int { return cmp.Compare(y.Count, x.Count) })
+	slices.SortStableFunc(p.Kinds, func(x, y ops.Kind) int { return cmp.Compare(y.Count, x.Count) })
 	p.MoreKinds = max(0, len(p.Kinds)-shownKinds)
 	p.Kinds = p.Kinds[:len(p.Kinds)-p.MoreKinds]
-	if h.system.Lacks(ops.LettersTable) {
-		return view{Name: "queues", Title: "Overview", Data: p}, nil
-	}
+}
 
-	runs, err := h.letters.Runs(ctx, shownRuns)
-	for _, r := range runs {
-		if r.State == dlq.Running {
-			p.Running = append(p.Running, r)
+// rows puts the queues first that need an operator.
+func (s *snapshot) rows(service ops.Service, problems []ops.Problem, fold bool) serviceRows {
+	all := serviceRows{Service: service, urgency: calm}
+	for _, p := range problems {
+		if p.Service == service.Name && p.Database == service.Database {
+			all.urgency = min(all.urgency, urgencyOf(p))
 		}
 	}
-	return view{Name: "queues", Title: "Overview", Data: p}, err
+
+	var rest []ops.Queue
+	for _, q := range service.Queues {
+		row := newRow(q, problems)
+		if fold && row.urgency == calm && service.Name != "" && len(service.Queues) > 1 {
+			rest = append(rest, q)
+			continue
+		}
+		if row.Sum = s.figures(q); row.urgency >= retrying && row.Sum.Unrecorded == 0 && q.State == dlq.Runs {
+			row.Tone = "good"
+		}
+		all.Rows, all.urgency = append(all.Rows, row), min(all.urgency, row.urgency)
+	}
+	slices.SortStableFunc(all.Rows, func(x, y queueRow) int { return cmp.Compare(x.urgency, y.urgency) })
+	all.Rest, all.Folded = s.figures(rest...), len(rest)
+
+	return all
+}
+
+func newRow(q ops.Queue, problems []ops.Problem) queueRow {
+	row := queueRow{Queue: q, Badge: string(q.KnownState()), Tone: "plain", urgency: calm}
+	if q.Retries.Count > 0 {
+		row.urgency = retrying
+	}
+
+	label := q.Label()
+	for _, p := range problems {
+		if p.Consumer != q.Consumer || p.Database != q.Inbox || p.Queue != label && p.Queue != "" || urgencyOf(p) >= row.urgency {
+			continue
+		}
+		if p.Queue == "" && p.Consumer == "" { // of the whole database
+			continue
+		}
+		if row.urgency = urgencyOf(p); p.Area == ops.InConsumer {
+			row.Badge, row.Tone = string(p.Kind), string(p.Kind)
+		}
+	}
+
+	return row
+}
+
+// Tone is the class of the headline's colour.
+func (p overviewPage) Tone() string {
+	switch {
+	case len(p.Problems) > 0:
+		return "bad"
+	case p.Healthy() && len(p.Services) > 0:
+		return "good"
+	default:
+		return "plain"
+	}
 }

@@ -153,7 +153,7 @@ func (s *shop) pause() {
 		s.t.Errorf("sekali status exits with status %d for a paused consumer with at least %d messages:\n%s", status, backlog, r.text)
 	}
 	s.t.Logf("status shows %s waiting and %s retrying", r.waiting, r.retrying)
-	const cell = `data-label="Waiting">`
+	const cell = `data-label="Backlog">`
 	if page := s.get("/sekali/"); strings.Contains(page, cell) && strings.Count(page, cell+"0<") == strings.Count(page, cell) {
 		s.t.Error("the console shows that no message waits")
 	}

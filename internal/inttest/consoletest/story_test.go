@@ -53,6 +53,7 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			}
 
 			// While Bob has paused the consumer, Ada cannot send the rest.
+			bob.do("look closer", chromedp.Click(`//td/a[.="orders.stock"]`))
 			bob.click("Pause")
 			bob.press("Pause orders.stock")
 			bob.sees("by bob: fixed in 1.4")

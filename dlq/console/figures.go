@@ -1,0 +1,97 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// figure is a sum of which parts can be unknown.
+type figure struct {
+	N            float64
+	some, partly bool
+}
+
+func (f *figure) add(n float64, known bool) {
+	f.N, f.some, f.partly = f.N+n, f.some || known || n > 0, f.partly || !known
+}
+
+// String never shows 0 for what was not read.
+func (f figure) String() string {
+	switch {
+	case !f.partly:
+		return rate(f.N)
+	case !f.some:
+		return "?"
+	default:
+		return rate(f.N) + "+?"
+	}
+}
+
+// figures of one queue, or the sums of several.
+type figures struct {
+	Processed, Duplicate, Failed       figure // per minute
+	Backlog, Retrying, Dead, Instances figure
+	// Graph is nil if no history is known. Unrecorded counts the queues that it lacks, in whole or in part.
+	Graph      *graph
+	Unrecorded int
+	// Failing reports that the failures are a problem. A few are not.
+	Failing bool
+}
+
+func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
+	lettersRead := !slices.ContainsFunc(s.Unknown, func(u ops.Unknown) bool { return strings.HasPrefix(u.What, ops.LettersTable) })
+	f.Dead.N = float64(ops.Health{Queues: queues}.Dead())
+
+	var histories [][]history.Bucket
+	complete := false
+	instances, asked := make(map[[3]string]bool), make(map[string]bool)
+	for _, q := range queues {
+		recorded := q.History != nil && !slices.ContainsFunc(q.Instances, func(in ops.Instance) bool { return in.Unrecorded })
+		if q.Consumer != "" || len(queues) == 1 {
+			f.Processed.add(q.Rate.Processed, recorded)
+			f.Duplicate.add(q.Rate.Duplicate, recorded)
+			f.Failed.add(q.Rate.Failed, recorded)
+			f.Instances.add(0, q.Consumer != "")
+			if !recorded {
+				f.Unrecorded++
+			}
+		}
+		f.Failing = f.Failing || q.Failing != nil
+		if q.History != nil {
+			histories, complete = append(histories, q.History.Buckets), complete || recorded
+		}
+		for _, in := range q.Instances {
+			instances[[3]string{in.Database, in.Service, in.Process}] = true
+		}
+
+		f.Dead.add(0, lettersRead)
+		f.Dead.add(0, lettersRead && (q.Broker != nil || q.Name == ops.Nameless))
+		if q.Queue != "" && asked[q.Queue] || q.Name == ops.Nameless && len(queues) > 1 { // consumers can share a queue
+			continue
+		}
+		asked[q.Queue] = true
+		f.Retrying.add(float64(q.Retries.Count), q.Retries.Known)
+		if q.Broker == nil {
+			f.Backlog.add(0, false)
+		} else {
+			f.Backlog.add(float64(q.Broker.Waiting), true)
+		}
+	}
+
+	f.Instances.N, f.Dead.some = float64(len(instances)), f.Dead.some || f.Dead.N > 0
+	if histories != nil {
+		f.Graph = newGraph(s.Span, s.At, complete, histories...)
+	}
+
+	return f
+}
+
+// incomplete marks all sums: whole queues may be missing from them.
+func (f *figures) incomplete() {
+	for _, sum := range []*figure{&f.Processed, &f.Duplicate, &f.Failed, &f.Backlog, &f.Retrying, &f.Dead, &f.Instances} {
+		sum.partly = true
+	}
+}

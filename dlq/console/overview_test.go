@@ -1,0 +1,200 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
+
+var noon = time.Date(2026, 3, 1, 12, 0, 20, 0, time.UTC)
+
+// processed returns buckets that end with the unfinished one.
+func processed(span history.Span, counts ...int64) (buckets []history.Bucket) {
+	for i, n := range counts {
+		if start := noon.Truncate(span.Step()).Add(time.Duration(i+1-len(counts)) * span.Step()); n > 0 {
+			buckets = append(buckets, history.Bucket{Start: start, Counts: history.Counts{Processed: n}})
+		}
+	}
+	return buckets
+}
+
+// points reads the line of processed messages back: the step at which it begins, and its values.
+func points(g *graph) (from int, values []float64) {
+	numbers := regexp.MustCompile(`-?\d+`).FindAllString(g.Series[0].Line, -1)
+	y := 0
+	for i := 1; i < len(numbers); i += 2 {
+		dy, _ := strconv.Atoi(numbers[i])
+		if y += dy; i == 1 {
+			from, _ = strconv.Atoi(numbers[0])
+		} else {
+			values = append(values, float64(graphHeight-y)*g.Top/graphHeight)
+		}
+	}
+	return from / 2, values
+}
+
+func TestAGraphDrawsOnlyWhatIsKnown(t *testing.T) {
+	for name, c := range map[string]struct {
+		span     history.Span
+		counts   []int64
+		complete bool
+		from     int
+		want     []float64
+	}{
+		"the unfinished minute is no drop":  {history.Hour, []int64{100, 100, 30}, true, 57, []float64{100, 100}},
+		"a rise shows at once":              {history.Hour, []int64{100, 10, 30}, true, 57, []float64{100, 10, 30}},
+		"so do the first messages":          {history.Hour, []int64{100}, true, 59, []float64{100}},
+		"an idle consumer is at zero":       {history.Hour, []int64{100, 0, 50, 0, 0}, true, 55, []float64{100, 0, 50, 0}},
+		"a release without history is not":  {history.Hour, []int64{100, 50, 0, 0}, false, 56, []float64{100, 50}},
+		"a day is in messages per minute":   {history.Day, []int64{1500, 750, 1}, true, 93, []float64{100, 50}},
+		"nothing recorded is not zero":      {history.Hour, nil, true, 0, nil},
+		"one in a million is above nothing": {history.Hour, []int64{1e6, 1, 0}, true, 57, []float64{1e6, 5000}},
+	} {
+		if from, got := points(newGraph(c.span, noon, c.complete, processed(c.span, c.counts...))); from != c.from || !slices.Equal(got, c.want) {
+			t.Errorf("%s: %v from step %d, want %v from %d", name, got, from, c.want, c.from)
+		}
+	}
+}
+
+func TestEveryLineFitsItsScale(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 200 {
+		span, counts := []history.Span{history.Hour, history.Day}[random.IntN(2)], make([]int64, random.IntN(120))
+		for i, most := 0, int64(1)<<random.IntN(30); i < len(counts); i++ {
+			counts[i] = random.Int64N(most + 1)
+		}
+		skew := time.Duration(random.IntN(7)-3) * time.Minute
+		g := newGraph(span, noon.Add(skew), random.IntN(2) == 0, processed(span, counts...))
+
+		from, values := points(g)
+		if peak := g.Series[0].Peak; from+len(values) > len(g.Steps) || g.Top < peak || g.Top > max(1, 2*peak) ||
+			slices.ContainsFunc(values, func(v float64) bool { return v < 0 || v > g.Top }) {
+			t.Fatalf("%v: %v from step %d, on a scale of %v", counts, values, from, g.Top)
+		}
+	}
+}
+
+// busy returns a healthy system with a full history.
+func busy(span history.Span, services, queues int) *snapshot {
+	s, random := &snapshot{Health: ops.Health{At: noon, Span: span}}, rand.New(rand.NewPCG(3, 4))
+	for i := range services {
+		in := ops.Instance{Database: "db", Service: fmt.Sprint("service-", i), Process: "host/1", Seen: noon}
+		s.Instances = append(s.Instances, in)
+		for j := range queues {
+			name := fmt.Sprintf("queue-%d-%d", i, j)
+			buckets := processed(span, slices.Repeat([]int64{1}, int(time.Duration(span)/span.Step()))...)
+			for k := range buckets {
+				buckets[k].Counts = history.Counts{Processed: random.Int64N(999), Duplicate: random.Int64N(99), Failed: random.Int64N(9)}
+			}
+			s.Queues = append(s.Queues, ops.Queue{
+				Status: dlq.Status{Queue: name, Inbox: "db", Consumer: name, State: dlq.Runs, Broker: &dlq.Depth{Consumers: 1}},
+				Name:   name, Service: in.Service, Instances: []ops.Instance{in},
+				History: &history.Consumer{Buckets: buckets}, Retries: ops.Retries{Known: true},
+			})
+		}
+	}
+	return s
+}
+
+func render(t testing.TB, s *snapshot, address string) string {
+	t.Helper()
+	_, query, _ := strings.Cut(address, "?")
+	values, err := url.ParseQuery(query)
+	testkit.Must(t, err)
+	v := overview(s, values)
+	v.Operator = "ada"
+
+	var page strings.Builder
+	testkit.Must(t, templates.ExecuteTemplate(&page, "page", v))
+	return page.String()
+}
+
+func TestALargeSystemShowsWhatNeedsAnOperatorFirst(t *testing.T) {
+	s := busy(history.Hour, 10, 20)
+	s.Queues[45].Retries.Count = 2
+	s.Queues[66].State = dlq.PausedByOperator
+	s.Queues[150].Failing = &ops.Failing{Failed: 3, Of: 9}
+	s.Queues[199].State = dlq.Absent
+
+	page := render(t, s, "")
+	var rows []string
+	for _, row := range regexp.MustCompile(`<td class="name"><a [^>]*>([^<]*)`).FindAllStringSubmatch(page, 10) {
+		rows = append(rows, row[1])
+	}
+	want := "queue-9-19,19 queues,queue-7-10,19 queues,queue-3-6,19 queues,queue-2-5,19 queues,20 queues,20 queues"
+	if strings.Join(rows, ",") != want || len(page) > 60<<10 {
+		t.Errorf("%d bytes with the rows %q", len(page), rows)
+	}
+
+	if page := render(t, s, scope{}.ToService("service-9", "db")); strings.Count(page, `<td class="name">`) != 20 ||
+		strings.Count(page, "data-problem") != 1 {
+		t.Errorf("want the 20 queues and the problem of one service:\n%s", page)
+	}
+}
+
+func TestWhatWasNotReadIsNeitherZeroNorGreen(t *testing.T) {
+	for want, change := range map[string]func(s *snapshot){
+		`"Processed">?<`:    func(s *snapshot) { s.Queues[0].History = nil },
+		`"Failed">?<`:       func(s *snapshot) { s.Queues[0].Instances[0].Unrecorded = true },
+		`"Backlog">?<`:      func(s *snapshot) { s.Queues[0].Broker = nil },
+		`"Retrying">?<`:     func(s *snapshot) { s.Queues[0].Retries.Known = false },
+		`"Dead letters">?<`: func(s *snapshot) { s.Unknown = []ops.Unknown{{What: ops.OwnLetters("db"), Err: errors.New("down")}} },
+		"Dead letters</dt><dd>0&#43;?<": func(s *snapshot) {
+			s.Unknown = []ops.Unknown{{What: "inbox other", Err: errors.New("down")}}
+		},
+	} {
+		s := busy(history.Hour, 1, 1)
+		change(s)
+		if page := render(t, s, ""); !strings.Contains(page, want) || !s.Healthy() && strings.Contains(page, "headline good") {
+			t.Errorf("want %s and no green:\n%s", want, page)
+		}
+	}
+}
+
+func TestNamesAndErrorsStayText(t *testing.T) {
+	const hostile = `"'><x-evil a=b>&queue=#?`
+	s := busy(history.Hour, 1, 2)
+	failure := history.Failure{Text: hostile, Count: 1, First: noon, Last: noon}
+	q := &s.Queues[0]
+	q.Name, q.Consumer, q.Service, q.Inbox, q.Why, q.LastError = hostile, hostile, hostile, hostile, hostile, &failure
+	q.Instances = []ops.Instance{{Process: hostile, Stalls: []history.Stall{{Text: hostile}}}}
+	q.History.Errors = []history.Failure{failure}
+	q.Retries = ops.Retries{Known: true, Count: 7, Since: noon, Errors: q.History.Errors}
+
+	for _, address := range []string{"", scope{}.ToQueue(*q), scope{}.ToService(hostile, hostile)} {
+		if page := render(t, s, address); strings.Contains(page, "<x-evil") || !strings.Contains(page, "retrying since") {
+			t.Errorf("%s:\n%s", address, page)
+		}
+	}
+}
+
+// BenchmarkOverview is without the databases.
+func BenchmarkOverview(b *testing.B) {
+	for _, c := range []struct {
+		services, queues int
+		state            dlq.ConsumerState
+	}{{10, 20, dlq.Runs}, {10, 20, dlq.Absent}, {200, 1, dlq.Runs}} {
+		b.Run(fmt.Sprintf("%dx%d/%s", c.services, c.queues, c.state), func(b *testing.B) {
+			s, size := busy(history.Day, c.services, c.queues), 0
+			for i := range s.Queues {
+				s.Queues[i].State = c.state
+			}
+			for b.Loop() {
+				size = len(render(b, s, "?span=day"))
+			}
+			b.ReportMetric(float64(size)/1000, "kB/page")
+		})
+	}
+}
