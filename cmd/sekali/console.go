@@ -2,129 +2,137 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
-	"crypto/subtle"
 	"errors"
 	"net"
 	"net/http"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 )
 
+type consoleFlags struct {
+	listen, url, secretFile string
+	readOnly                bool
+	proxy                   proxyLogin
+}
+
 func (a *app) consoleCommand() *cobra.Command {
-	listen, readOnly := "", false
+	var f consoleFlags
 	c := &cobra.Command{
 		Use:   "console",
 		Short: "Serve the web console",
-		Long: `Serves the web console, which shows stopped consumers and dead letters, redrives letters,
-and pauses consumers. It prints a link with a secret. With this link, others can use
-the console under your name. The console runs until you interrupt it.
+		Long: `Serves the web console for all given databases, until you interrupt it. It prints a link
+with a secret, with which others can use the console under your name. The secret is new at each
+start, unless you set SEKALI_CONSOLE_SECRET or give --secret-file. As a bearer token, it lets
+Prometheus scrape the page "metrics".
 
-Only this machine can reach it, unless you give --listen. Then put a proxy with TLS
-before it. A redrive that was begun in the console pauses when the console ends, and never
-loses or doubles a letter.`,
-		Example: "  sekali console\n  sekali console --read-only --listen 127.0.0.1:8080",
-		Args:    cobra.NoArgs,
+For a team, put an authenticating proxy with TLS in front, and give --url and --user-header. Users
+are then viewers unless --operator or --operator-group names them, and the audit log has their names.
+Whoever connects from a --trusted-proxy address can claim any name.
+
+A redrive that was begun in the console pauses when the console ends, and never loses or doubles a letter.`,
+		Example: "  sekali console\n  sekali console --listen 127.0.0.1:8080 --url https://example.com/sekali/ \\\n" +
+			"    --user-header Remote-User --operator ada",
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return a.console(c.Context(), f) },
 	}
-	c.Flags().StringVar(&listen, "listen", "127.0.0.1:0", "the `address` of the console; port 0 means any free port")
-	c.Flags().BoolVar(&readOnly, "read-only", false, "the console changes nothing")
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		who, err := a.who()
-		if err != nil {
-			return err
-		}
-		if a.tablePerService() {
-			return usagef("the console shows one table of dead letters: choose a service's own with --in NAME, or give " +
-				"--db DSN, which keeps all inboxes for the page Missing; sekali status and sekali reconcile read all tables")
-		}
-		l, err := a.letters(c.Context())
-		if err != nil {
-			return err
-		}
-		config := console.Config{Logger: a.logger()}
-		if !readOnly {
-			config.Authorize = func(*http.Request) (string, error) { return who, nil }
-		}
-		if url, _ := a.brokerURL(); url != "" {
-			b, err := a.broker(c.Context())
-			if err != nil {
-				return err
-			}
-			sub, err := b.letters()
-			if err != nil {
-				return err
-			}
-			defer func() { _ = sub.Close() }()
-			config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
-		} else if queues, _ := l.Queues(c.Context(), nil); slices.ContainsFunc(queues, onOtherBroker) {
-			config.Publisher = port.Service{} // the console finds out which one
-		}
-		system := a.system(c.Context(), l)
-		a.warnUnknown(system.Unknown)
-		a.warnOwnLetters(c.Context(), *l)
-		system.Broker = config.Broker
-		page, err := console.New(l.Letters, config)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = page.Close() }()
-		return a.serveSystem(c.Context(), listen, page, system)
-	}
+	c.Flags().StringVar(&f.listen, "listen", "127.0.0.1:0", "the `address` of the console; port 0 means any free port")
+	c.Flags().BoolVar(&f.readOnly, "read-only", false, "the console changes nothing")
+	c.Flags().StringVar(&f.url, "url", "", "the `URL` that users open, if a proxy is in front")
+	c.Flags().StringVar(&f.secretFile, "secret-file", "", "a `file` with the secret, instead of $SEKALI_CONSOLE_SECRET")
+	f.proxy.register(c.Flags())
+
 	return c
 }
 
-// warnOwnLetters names the tables with letters that the console does not show. It changes only its copy of l.
-func (a *app) warnOwnLetters(ctx context.Context, l openLetters) {
-	a.addOwnTables(ctx, &l)
-	for _, t := range l.own {
-		if n, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}}); err != nil || n > 0 {
-			a.stderr.Linef("sekali: warning: the console does not show the dead letters in %s: %s",
-				a.ownTable(t.Name), a.forTable(t.Name, "sekali dlq kinds"))
-		}
+func (a *app) console(ctx context.Context, f consoleFlags) error {
+	login, err := a.newLogin(f)
+	if err != nil {
+		return err
 	}
+	b, err := a.namedBroker()
+	if err != nil {
+		return err
+	}
+	system, err := a.consoleSystem(ctx)
+	if err != nil {
+		return err
+	}
+	a.warnUnknown(system.Unknown)
+
+	config := console.Config{Logger: a.logger()}
+	if b != nil {
+		if err := b.connect(ctx); err != nil { // its port keeps trying
+			a.warnUnknown([]ops.Unknown{{What: ops.TheBroker, Err: err}})
+		}
+		sub, err := b.letters()
+		if err != nil {
+			return err
+		}
+		defer func() { _ = sub.Close() }()
+		config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
+	} else if queues, _ := system.Letters.Queues(ctx, nil); len(system.Unknown) > 0 || slices.ContainsFunc(queues, onOtherBroker) {
+		config.Publisher = port.Service{} // the console finds out which one
+	}
+	system.Broker = config.Broker
+
+	page, err := console.New(system.Letters, config)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = page.Close() }()
+
+	var current atomic.Pointer[ops.System]
+	current.Store(system)
+	var reopening sync.WaitGroup
+	defer reopening.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	reopening.Go(func() { a.reopen(ctx, &current) })
+
+	return a.serve(ctx, f.listen, login, func(v ops.Visit) http.Handler {
+		v.System = current.Load()
+		return ops.Console(page, v)
+	})
 }
 
 func onOtherBroker(s dlq.Status) bool { return s.BrokerName != "" }
 
-// serve a page to those who have the secret, until ctx ends.
-func (a *app) serve(ctx context.Context, address string, page http.Handler) error {
+// serve the console to those who log in, until ctx ends.
+func (a *app) serve(ctx context.Context, address string, l login, console func(ops.Visit) http.Handler) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return failf("--listen: %w", err)
 	}
-	secret := rand.Text()
-	_, port, _ := net.SplitHostPort(listener.Addr().String()) // browsers send a cookie to all ports of a host
-	server := &http.Server{Handler: secretly("sekali-"+port, secret, page), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute}
+	address = listener.Addr().String()
+	_, port, _ := net.SplitHostPort(address)
+	l.cookie = "sekali-" + port // browsers send a cookie to all ports of a host
+
+	server := &http.Server{Handler: l.guard(console), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute}
 	stop := context.AfterFunc(ctx, func() { _ = server.Close() })
 	defer stop()
-	link := "http://" + listener.Addr().String() + "/?secret=" + secret
-	a.out.Object(map[string]string{"url": link}, func() { a.out.Linef("Open %s\nTo end it, press Ctrl-C.", link) })
+
+	link, hints := l.link(address), ""
+	if l.given && l.proxy.userHeader == "" {
+		hints += "To log in, add ?secret= and your secret to it.\n"
+	}
+	if l.public != nil {
+		hints += "The proxy reaches the console at " + address + ".\n"
+	}
+	a.out.Object(map[string]string{"url": link, "listen": address}, func() {
+		a.out.Linef("Open %s\n%sTo end it, press Ctrl-C.", link, hints)
+	})
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return failf("serve the page: %w", err)
 	}
-	return nil
-}
 
-// secretly lets only those in who came by the link: other users of the machine can reach the page,
-// too, and so can other sites in your browser, under a name of theirs.
-func secretly(name, secret string, page http.Handler) http.Handler {
-	same := func(text string) bool { return subtle.ConstantTimeCompare([]byte(text), []byte(secret)) == 1 }
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if same(r.URL.Query().Get("secret")) {
-			http.SetCookie(w, &http.Cookie{Name: name, Value: secret, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode}) //nolint:gosec // there is no TLS on loopback
-			http.Redirect(w, r, "/", http.StatusSeeOther)
-			return
-		}
-		if cookie, err := r.Cookie(name); err != nil || !same(cookie.Value) {
-			http.Error(w, "Open the link that sekali console has printed.", http.StatusForbidden)
-			return
-		}
-		page.ServeHTTP(w, r)
-	})
+	return nil
 }

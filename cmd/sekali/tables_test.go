@@ -84,7 +84,6 @@ func TestCommandsForAServicesOwnTableAreSuggestedWithItsName(t *testing.T) {
 	stock, mail, c := twoServices(t, places[0])
 	c.call("status").wants(exitLeft, "sekali --in mail dlq show 1", "sekali --in stock dlq show 1")
 	c.call("explain", "order-1").wants(exitDone, "sekali --in mail dlq redrive 1", "sekali --in stock dlq redrive 1")
-	c.call("console").wants(exitUsage, "--in NAME", "sekali status")
 
 	shared := c.with("SEKALI_DB=" + stock.dsn)
 	shared.call("status").wants(exitLeft, "Next: SEKALI_DB= sekali --in mail dlq show 1", "Next: sekali dlq show 1")

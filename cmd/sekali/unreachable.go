@@ -3,15 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
-	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ops"
 )
 
@@ -48,44 +42,4 @@ func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 	}
 
 	return opened, nil
-}
-
-// reopenEvery is how often the console tries the databases that it could not open.
-const reopenEvery = 2 * time.Second
-
-// reopen replaces the console's system whenever more of it answers, until all of it does or ctx ends.
-func (a *app) reopen(ctx context.Context, current *atomic.Pointer[ops.System]) {
-	for len(current.Load().Unknown) > 0 && backoff.Sleep(ctx, reopenEvery) == nil {
-		try := newApp(a.stdin, a.stdout, a.stderr, nil)
-		try.env, try.flags, try.deprecated, try.tolerant = a.env, a.flags, a.deprecated, true
-
-		if l, err := try.letters(ctx); err == nil {
-			if s, before := try.system(ctx, l), current.Load(); len(s.Unknown) < len(before.Unknown) {
-				s.Broker = before.Broker
-				current.Store(s)
-				a.opened = append(a.opened, try.opened...)
-				continue
-			}
-		}
-
-		for _, c := range try.opened {
-			_ = c.Close()
-		}
-	}
-}
-
-// serveSystem serves the console, and reconnects meanwhile.
-func (a *app) serveSystem(ctx context.Context, address string, page *console.Handler, system *ops.System) error {
-	var current atomic.Pointer[ops.System]
-	current.Store(system)
-
-	var reopening sync.WaitGroup
-	defer reopening.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	reopening.Go(func() { a.reopen(ctx, &current) })
-
-	return a.serve(ctx, address, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		page.For(ops.Visit{System: current.Load()}).ServeHTTP(w, r)
-	}))
 }

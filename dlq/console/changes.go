@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,6 +32,10 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 	who, err := h.operator(r)
 	if err != nil {
 		h.fail(w, r, http.StatusForbidden, fmt.Errorf("nothing was changed: %w", err))
+		return
+	}
+	if err := h.system.Partial(); err != nil && !slices.Contains(withoutVerdicts, path.Base(r.URL.Path)) {
+		h.fail(w, r, http.StatusServiceUnavailable, fmt.Errorf("nothing was changed: %w", err))
 		return
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)

@@ -26,11 +26,12 @@ import (
 
 // Config of the page. With the zero value, operators can only look.
 type Config struct {
-	// Authorize returns the name of the operator who sends a request, or an error if this person may
-	// change nothing. The list of actions shows the name. Defaults to none: no one may.
+	// Authorize returns the name of the operator who sends a request, for the audit log, or an error if this person may
+	// change nothing. With ErrViewer, the console shows the name as a viewer's. Defaults to none: no one may.
 	Authorize func(*http.Request) (operator string, err error)
-	// AuthorizeRead guards every request: on an error, the answer is 403 and shows no data. Authorize alone is no
-	// login, because those whom it refuses can still read dead letters. Defaults to none: everyone may read.
+	// AuthorizeRead guards every request: on an error other than ErrViewer, the answer is 403 and shows no data.
+	// Authorize alone is no login, because those whom it refuses can still read dead letters.
+	// Defaults to none: everyone may read.
 	AuthorizeRead func(*http.Request) error
 	// Broker says what is in the queues, such as a rabbit.Connection. Defaults to none: the console
 	// shows only what the databases know.
@@ -79,7 +80,7 @@ type Handler struct { // each request works on a copy, see forRequest
 	letters *dlq.Letters
 	system  *ops.System
 	config  Config
-	guard   *http.CrossOriginProtection
+	base    string // see ops.Visit
 	readers chan struct{}
 	live    *live
 	reading *reading
@@ -99,7 +100,6 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
 	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
-	h.guard = http.NewCrossOriginProtection()
 	return h, nil
 }
 
@@ -117,16 +117,23 @@ func (h *Handler) Close() error {
 // ServeHTTP implements http.Handler. The page may have any path that ends with a slash.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
-	header.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'")
+	header.Set("Content-Security-Policy", "default-src 'self'; base-uri 'self'; form-action 'self'; frame-ancestors 'none'")
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Referrer-Policy", "same-origin")
 	header.Set("Cache-Control", "no-store")
-	if h.config.AuthorizeRead != nil && h.config.AuthorizeRead(r) != nil {
-		http.Error(w, "Log in as an operator.", http.StatusForbidden)
-		return
-	}
+	header.Set("X-Accel-Buffering", "no") // or nginx holds back live streams
 
-	h.guard.Handler(http.HandlerFunc(h.serve)).ServeHTTP(w, r)
+	switch err := sameOrigin(r); {
+	case !h.mayRead(r):
+		http.Error(w, "Log in as an operator.", http.StatusForbidden)
+	case err != nil:
+		http.Error(w, err.Error(), http.StatusForbidden)
+	case h.lacksSlash(r):
+		header.Set("Location", strings.TrimSuffix(h.base+"?"+r.URL.RawQuery, "?"))
+		w.WriteHeader(http.StatusSeeOther)
+	default:
+		h.serve(w, r)
+	}
 }
 
 // All links are relative and have no folder, so the handler does not need to know its own path.
@@ -166,6 +173,8 @@ type view struct {
 	Status              int    // defaults to 200
 	Title               string
 	Operator            string // who may make changes; "" if this person may not
+	Viewer              string // who has logged in, and may not
+	Base                string // of links, for a first page whose last slash a proxy may have added
 	CanSend, CanCollect bool
 	Refresh             bool // without a script, the page is loaded again and again
 	Data                any
@@ -210,6 +219,11 @@ func (h *Handler) fail(w http.ResponseWriter, r *http.Request, status int, err e
 func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v view) {
 	if operator, err := h.operator(r); err == nil {
 		v.Operator, v.CanSend, v.CanCollect = operator, h.config.Publisher != nil, h.config.DeadLetters != nil
+	} else if errors.Is(err, ErrViewer) {
+		v.Viewer = operator
+	}
+	if strings.HasSuffix(r.URL.Path, "/") {
+		v.Base = h.base
 	}
 	if status == http.StatusOK {
 		v.Unreachable = h.system.Unknown
@@ -223,18 +237,6 @@ func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v vi
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = page.WriteTo(w)
-}
-
-// operator returns who may make changes with this request.
-func (h *Handler) operator(r *http.Request) (string, error) {
-	if h.config.Authorize == nil {
-		return "", errors.New("this page is read-only")
-	}
-	name, err := h.config.Authorize(r)
-	if err == nil && strings.TrimSpace(name) == "" {
-		err = errors.New("your name is not known")
-	}
-	return name, err
 }
 
 //go:embed files

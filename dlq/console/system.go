@@ -99,16 +99,6 @@ func (h *Handler) publisherOn(broker string) middleware.Confirmed {
 	return port.Service{Broker: broker, Wait: patience}
 }
 
-// For returns the console for one request of the CLI or of package service. Other programs do not need it.
-func (h *Handler) For(v ops.Visit) http.Handler {
-	own := *h
-	own.system = cmp.Or(v.System, h.system)
-	if v.Operator != "" {
-		own.config.Authorize = func(*http.Request) (string, error) { return v.Operator, nil }
-	}
-	return &own
-}
-
 // withoutVerdicts are the changes that are safe while a database is unreachable.
 var withoutVerdicts = []string{"consumer", "cancel", "refused", "release"}
 
@@ -124,9 +114,6 @@ func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {
 	err := h.read(r, func(ctx context.Context) error {
 		own.system = system.Reachable(ctx)
 		own.letters = own.system.Letters
-		if err := own.system.Partial(); err != nil && r.Method == http.MethodPost && !slices.Contains(withoutVerdicts, route) {
-			return fmt.Errorf("nothing was changed: %w", err)
-		}
 		return nil
 	})
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"iter"
+	"net/http"
 	"strings"
 	"time"
 
@@ -51,9 +52,14 @@ type System struct {
 
 // Visit is what the program around the console knows of one request. An empty field leaves it to the console's Config.
 type Visit struct {
-	System   *System
-	Operator string // has logged in already
+	System *System
+	User   string // has logged in already
+	Viewer bool   // the user may change nothing
+	Base   string // the console's path in the browser, with its last slash
 }
+
+// Console returns a *console.Handler for one request. Package console sets it, to keep Visit out of its API.
+var Console func(console http.Handler, v Visit) http.Handler
 
 // Database of a service. Each part can be nil.
 type Database struct {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"path"
@@ -14,7 +15,8 @@ import (
 // Handler serves the web console below any path that ends with a slash, and a readiness probe at "ready" below it.
 //
 // authorize returns the name of the operator, or an error to refuse the request. It guards reading, too, because
-// dead letters hold customers' data. If it is nil, only the probe is served. The probe needs no authorization.
+// dead letters hold customers' data. With a name and [console.ErrViewer], the user may read, and change nothing. If
+// authorize is nil, only the probe is served. The probe needs no authorization.
 func (a *App) Handler(authorize func(r *http.Request) (operator string, err error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if path.Base(r.URL.Path) == "ready" {
@@ -26,13 +28,14 @@ func (a *App) Handler(authorize func(r *http.Request) (operator string, err erro
 			return
 		}
 
-		operator, err := authorize(r)
-		if err != nil || operator == "" {
+		user, err := authorize(r)
+		viewer := errors.Is(err, console.ErrViewer)
+		if err != nil && !viewer || user == "" {
 			http.Error(w, "log in as an operator", http.StatusForbidden)
 			return
 		}
 
-		a.console.For(ops.Visit{Operator: operator}).ServeHTTP(w, r)
+		ops.Console(a.console, ops.Visit{User: user, Viewer: viewer}).ServeHTTP(w, r)
 	})
 }
 

@@ -3,6 +3,7 @@ package service_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -15,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -227,4 +229,17 @@ func TestTheConsoleNeedsAnOperatorAndTheProbeDoesNot(t *testing.T) {
 	get(func(*http.Request) (string, error) { return "ana", nil }, "/sekali/", http.StatusOK)
 	stop()
 	get(nil, "/sekali/ready", http.StatusServiceUnavailable)
+}
+
+func TestAViewerOfTheConsoleReadsAndChangesNothing(t *testing.T) {
+	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop"})
+	page := app.Handler(func(*http.Request) (string, error) { return "ana", fmt.Errorf("not on call: %w", console.ErrViewer) })
+	for request, want := range map[string]int{"GET /sekali/": http.StatusOK, "POST /sekali/consumer": http.StatusForbidden} {
+		method, path, _ := strings.Cut(request, " ")
+		w := httptest.NewRecorder()
+		page.ServeHTTP(w, httptest.NewRequest(method, path, nil))
+		if w.Code != want || !strings.Contains(w.Body.String(), "ana · viewer") {
+			t.Errorf("%s: status %d, want %d:\n%s", request, w.Code, want, w.Body)
+		}
+	}
 }

@@ -1,0 +1,178 @@
+package main
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// login decides who a request to the console is from: by a proxy's header, or by the secret of the link. Loopback
+// alone is no login, because other users of the machine reach it too, and so do other sites in a browser.
+type login struct {
+	proxy  proxyLogin
+	public *url.URL // --url, ending with a slash; nil without it
+	secret string
+	given  bool   // the secret is not a random one
+	cookie string // its name
+	who    string // the operator of the link; "" if it is read-only
+}
+
+// bearerToken has the characters of RFC 6750, which are also safe in a link.
+var bearerToken = regexp.MustCompile(`^[A-Za-z0-9._~+/=-]{16,512}$`)
+
+// newLogin checks the flags of the console.
+func (a *app) newLogin(f consoleFlags) (l login, err error) {
+	if l.proxy, err = f.proxy.checked(f.readOnly); err != nil {
+		return l, err
+	}
+	if l.public, err = publicURL(f.url); err != nil {
+		return l, err
+	}
+	if l.secret, err = a.consoleSecret(f.secretFile); err != nil {
+		return l, err
+	}
+	l.given, l.secret = l.secret != "", cmp.Or(l.secret, rand.Text())
+	if l.proxy.userHeader == "" && !f.readOnly {
+		l.who, err = a.who()
+	}
+
+	return l, err
+}
+
+// consoleSecret returns "" if none is given.
+func (a *app) consoleSecret(file string) (string, error) {
+	text, from := a.env["SEKALI_CONSOLE_SECRET"], "$SEKALI_CONSOLE_SECRET"
+	if file != "" {
+		saved, err := ops.ReadFile(file, a.stdin)
+		if err == nil {
+			saved, err = identity.UTF8(saved)
+		}
+		if err != nil {
+			return "", usagef("--secret-file: %w", err)
+		}
+		text, from = string(saved), "--secret-file"
+	} else if text == "" {
+		return "", nil
+	}
+
+	if text = strings.TrimSpace(text); !bearerToken.MatchString(text) {
+		return "", usagef("%s: the secret must be one word of 16 to 512 letters, digits or ._~+/=-: make one with "+
+			"openssl rand -hex 16", from)
+	}
+
+	return text, nil
+}
+
+func publicURL(text string) (*url.URL, error) {
+	if text == "" {
+		return nil, nil
+	}
+
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil ||
+		strings.ContainsAny(text, "?#;") {
+		return nil, usagef("--url: give the address that users open, such as https://example.com/ops/sekali/")
+	}
+	// Browsers write an origin in lower case, and without the default port.
+	u.Host = strings.TrimSuffix(strings.ToLower(u.Host), map[string]string{"http": ":80", "https": ":443"}[u.Scheme])
+	u.Path = cmp.Or(u.Path, "/")
+
+	return u.JoinPath("/"), nil
+}
+
+// link returns what users open. A secret that was given stays out of it, and so out of logs.
+func (l login) link(address string) string {
+	link := "http://" + address + "/"
+	if l.public != nil {
+		link = l.public.String()
+	}
+	if l.given || l.proxy.userHeader != "" {
+		return link
+	}
+
+	return link + "?secret=" + l.secret
+}
+
+// base is the console's path in a browser, or "" if that is not known.
+func (l login) base() string {
+	if l.public == nil {
+		return ""
+	}
+
+	return l.public.EscapedPath()
+}
+
+// guard passes the requests of those who have logged in to the handler that console returns for them.
+func (l login) guard(console func(ops.Visit) http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// A + in a pasted link arrives as a blank.
+		if l.proxy.userHeader == "" && same(strings.ReplaceAll(r.URL.Query().Get("secret"), " ", "+"), l.secret) {
+			l.remember(w)
+			return
+		}
+
+		v, err := l.visit(r)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusForbidden)
+			return
+		}
+		if l.public != nil {
+			r = r.Clone(r.Context())
+			r.Host = l.public.Host // whatever the proxy made of it: forms must come from there
+		}
+		v.Base = l.base()
+		console(v).ServeHTTP(w, r)
+	})
+}
+
+func (l login) visit(r *http.Request) (ops.Visit, error) {
+	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	metrics := strings.HasSuffix(r.URL.Path, "/metrics")
+	if metrics && strings.EqualFold(scheme, "Bearer") && same(token, l.secret) {
+		return ops.Visit{}, nil
+	}
+
+	v, err := ops.Visit{User: l.who}, error(nil)
+	if l.proxy.userHeader != "" {
+		v, err = l.proxy.visit(r, l.public)
+	} else if !slices.ContainsFunc(r.CookiesNamed(l.cookie), func(c *http.Cookie) bool { return same(c.Value, l.session()) }) {
+		err = errors.New("open the link of sekali console, which ends with ?secret= and its secret")
+	}
+	if err != nil && metrics {
+		err = fmt.Errorf("%w. To scrape this page, send $SEKALI_CONSOLE_SECRET as a bearer token", err)
+	}
+
+	return v, err
+}
+
+// remember trades the secret for a cookie. Without --url, the browser works out the cookie's path and the next page.
+// With SameSite=Strict, a link in a chat or a wiki would not log in.
+func (l login) remember(w http.ResponseWriter) {
+	path := l.base()
+	if len(path) > 1 {
+		path = strings.TrimSuffix(path, "/")
+	}
+	http.SetCookie(w, &http.Cookie{ //nolint:gosec // there is no TLS on loopback
+		Name: l.cookie, Value: l.session(), Path: path, HttpOnly: true, SameSite: http.SameSiteLaxMode,
+		Secure: l.public != nil && l.public.Scheme == "https",
+	})
+	w.Header().Set("Location", cmp.Or(l.base(), "./"))
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(http.StatusSeeOther)
+}
+
+// session is the value of the cookie.
+func (l login) session() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(l.secret))) }
+
+func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }

@@ -1,0 +1,123 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/spf13/pflag"
+
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// proxyLogin believes the headers of an authenticating proxy.
+type proxyLogin struct {
+	userHeader, groupsHeader   string
+	operators, groups, trusted []string
+
+	peers []netip.Prefix // trusted, parsed
+}
+
+func (p *proxyLogin) register(fs *pflag.FlagSet) {
+	fs.StringVar(&p.userHeader, "user-header", "", "log in through a proxy, which puts the user's name into this `header`")
+	fs.StringVar(&p.groupsHeader, "groups-header", "", "the `header` with the user's groups, separated by commas")
+	fs.StringArrayVar(&p.operators, "operator", nil, "the `name` of a user who may make changes; can be repeated")
+	fs.StringArrayVar(&p.groups, "operator-group", nil, "a `group` whose members may make changes; can be repeated")
+	fs.StringSliceVar(&p.trusted, "trusted-proxy", nil,
+		"the proxy's `address` or CIDR range; can be repeated; defaults to 127.0.0.1 and ::1")
+}
+
+var headerName = regexp.MustCompile(`^[A-Za-z0-9_-]*$`)
+
+// checked refuses flags that would be ignored, or would let the wrong users in.
+func (p *proxyLogin) checked(readOnly bool) (proxyLogin, error) {
+	c, names := *p, slices.Concat(p.operators, p.groups)
+	switch {
+	case p.userHeader == "" && (p.groupsHeader != "" || len(names)+len(p.trusted) > 0):
+		return c, usagef("which header has the user's name? Give --user-header, such as X-Forwarded-Email or Remote-User")
+	case p.userHeader == "":
+		return c, nil
+	case !headerName.MatchString(p.userHeader + p.groupsHeader):
+		return c, usagef("--user-header and --groups-header take the name of a header, such as Remote-User")
+	case readOnly && len(names) > 0:
+		return c, usagef("--read-only has no operators: leave it out, or give no --operator and no --operator-group")
+	case !readOnly && len(names) == 0:
+		return c, usagef("who may make changes? Give --operator NAME or --operator-group GROUP, or --read-only for no one")
+	case (p.groupsHeader == "") != (len(p.groups) == 0):
+		return c, usagef("--groups-header and --operator-group need each other: give both")
+	case strings.Contains(strings.Join(names, ""), ","):
+		return c, usagef("--operator and --operator-group take one name without commas: repeat the flag for more")
+	}
+
+	if len(c.trusted) == 0 { // not 127.0.0.0/8, from where a service mesh passes on everyone's requests
+		c.trusted = []string{"127.0.0.1", "::1"}
+	}
+	for _, text := range c.trusted {
+		peer, err := netip.ParsePrefix(strings.TrimSpace(text))
+		if one, notOne := netip.ParseAddr(strings.TrimSpace(text)); notOne == nil {
+			peer, err = one.Unmap().Prefix(one.Unmap().BitLen())
+		}
+		if err != nil {
+			return c, usagef("--trusted-proxy %q: give an IP address or a range, such as 10.0.3.0/24", text)
+		}
+		c.peers = append(c.peers, peer)
+	}
+
+	return c, nil
+}
+
+// visit returns the user that the proxy names. public can be nil.
+func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v ops.Visit, err error) {
+	from, _ := netip.ParseAddrPort(r.RemoteAddr)
+	peer := from.Addr().Unmap().WithZone("")
+	if !slices.ContainsFunc(p.peers, func(trusted netip.Prefix) bool { return trusted.Contains(peer) }) {
+		return v, fmt.Errorf("open the console through its proxy. If %s is the proxy, give it to sekali console as "+
+			"--trusted-proxy", peer)
+	}
+	if host := (&url.URL{Host: r.Host}).Hostname(); !ownHost(host, public) {
+		return v, fmt.Errorf("this console is not %q: give sekali console the --url that users open, and let the proxy "+
+			"pass Host", host)
+	}
+
+	const repeated = "header %s is repeated: the proxy must replace the one that a client sends"
+	users, groups := r.Header.Values(p.userHeader), r.Header.Values(p.groupsHeader)
+	switch {
+	case len(users) > 1:
+		return v, fmt.Errorf(repeated, p.userHeader)
+	case len(groups) > 1:
+		return v, fmt.Errorf(repeated, p.groupsHeader)
+	case len(users) == 0 || users[0] == "":
+		return v, fmt.Errorf("log in through the proxy, which must set header %s", p.userHeader)
+	case !isUserName(users[0]):
+		return v, fmt.Errorf("header %s is not one user's name: let the proxy set it to a login name or an email "+
+			"address", p.userHeader)
+	}
+
+	v = ops.Visit{User: users[0], Viewer: !slices.Contains(p.operators, users[0])}
+	for group := range strings.SplitSeq(strings.Join(groups, ""), ",") {
+		v.Viewer = v.Viewer && !slices.Contains(p.groups, strings.TrimSpace(group))
+	}
+
+	return v, nil
+}
+
+// ownHost stops DNS rebinding: a site whose name resolves to a trusted address could send any header from a browser
+// there. Such a name has a dot, unlike localhost or the name of a proxy's upstream.
+func ownHost(host string, public *url.URL) bool {
+	_, err := netip.ParseAddr(host)
+	return err == nil || !strings.Contains(host, ".") || public != nil && strings.EqualFold(host, public.Hostname())
+}
+
+// isUserName refuses two names that a proxy has joined with a comma, and what proxies send for an unset variable.
+func isUserName(name string) bool {
+	const longest = 254 // of an email address
+	odd := func(r rune) bool { return r == ',' || r == utf8.RuneError || !unicode.IsPrint(r) }
+
+	return len(name) <= longest && !strings.ContainsFunc(name, odd) && strings.IndexAny(name, "({$") != 0 && name != "-"
+}

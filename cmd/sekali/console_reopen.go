@@ -1,0 +1,87 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+const (
+	// reopenEvery is how often the console tries the databases that it could not open.
+	reopenEvery = 2 * time.Second
+	// rescanEvery is how often it looks for tables that a deploy has added.
+	rescanEvery = time.Minute
+)
+
+// consoleSystem opens what answers, even if that is nothing. It fails only for wrong flags.
+func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
+	l, err := a.allLetters(ctx, a.letters)
+	if e, ok := errors.AsType[*exitError](err); ok && e.code == exitUsage {
+		return nil, err
+	}
+	if err != nil {
+		if l == nil {
+			l = new(openLetters)
+		}
+		a.unreachable = append(a.unreachable, ops.Unknown{What: ops.LettersTable, Err: err})
+		if l, err = a.noLetters(ctx, l); err != nil {
+			return nil, err
+		}
+	}
+
+	return a.system(ctx, l), nil
+}
+
+// reopen replaces the console's system whenever more of it answers, until ctx ends.
+func (a *app) reopen(ctx context.Context, current *atomic.Pointer[ops.System]) {
+	for {
+		before, wait := current.Load(), rescanEvery
+		if len(before.Unknown) > 0 {
+			wait = reopenEvery
+		}
+		if backoff.Sleep(ctx, wait) != nil {
+			return
+		}
+
+		try := *a
+		try.opened, try.unreachable, try.secrets = nil, nil, source.Secrets{}
+		try.stderr = report.NewStderr(io.Discard, strings.Clone) // or each try would repeat the warnings
+		if s, err := try.consoleSystem(ctx); err == nil && hasMore(s, before) {
+			s.Broker = before.Broker
+			current.Store(s)
+			a.opened = append(a.opened, try.opened...) // redrives may still use the old pools
+			continue
+		}
+
+		for _, c := range try.opened {
+			_ = c.Close()
+		}
+	}
+}
+
+// hasMore reports whether s has more databases and tables than before, or as many with fewer failures.
+func hasMore(s, before *ops.System) bool {
+	return cmp.Or(parts(s)-parts(before), len(before.Unknown)-len(s.Unknown)) > 0
+}
+
+func parts(s *ops.System) int {
+	n := len(s.Own)
+	for _, d := range s.Databases {
+		for _, open := range []bool{d.Inbox != nil, d.Outbox != nil, d.Calls != nil, d.Order != nil} {
+			if open {
+				n++
+			}
+		}
+	}
+
+	return n
+}

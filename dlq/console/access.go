@@ -1,0 +1,78 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// ErrViewer is returned with a user's name by [Config].Authorize, or by the function given to Handler in package
+// service. That user may read every page, and change nothing.
+var ErrViewer = errors.New("you are a viewer: ask an operator")
+
+func init() {
+	ops.Console = func(console http.Handler, v ops.Visit) http.Handler {
+		h, _ := console.(*Handler)
+		own := *h
+		own.system, own.base = cmp.Or(v.System, h.system), v.Base
+		if v.User != "" {
+			own.config.Authorize = func(*http.Request) (string, error) {
+				if v.Viewer {
+					return v.User, ErrViewer
+				}
+				return v.User, nil
+			}
+		}
+
+		return &own
+	}
+}
+
+// mayRead reports whether the request gets any answer.
+func (h *Handler) mayRead(r *http.Request) bool {
+	if h.config.AuthorizeRead == nil {
+		return true
+	}
+	err := h.config.AuthorizeRead(r)
+
+	return err == nil || errors.Is(err, ErrViewer)
+}
+
+// operator returns who may make changes with this request. With ErrViewer, it returns the viewer's name.
+func (h *Handler) operator(r *http.Request) (string, error) {
+	if h.config.Authorize == nil {
+		return "", errors.New("this page is read-only")
+	}
+	name, err := h.config.Authorize(r)
+	if err == nil && strings.TrimSpace(name) == "" {
+		err = errors.New("your name is not known")
+	}
+
+	return name, err
+}
+
+// sameOrigin refuses a form of another site. Without TLS, browsers send only Origin, which must be the host that they
+// asked for. X-Forwarded-Host can be believed here: no page can add it to a request to another site.
+func sameOrigin(r *http.Request) error {
+	asked := *r
+	forwarded, _, _ := strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
+	if origin, err := url.Parse(r.Header.Get("Origin")); err == nil && forwarded != "" && origin.Host == forwarded {
+		asked.Host = forwarded
+	}
+	if new(http.CrossOriginProtection).Check(&asked) != nil {
+		return errors.New("nothing was changed: this form came from another site. If it did not, let your proxy pass " +
+			"Host or X-Forwarded-Host with the port, or start sekali console with --url")
+	}
+
+	return nil
+}
+
+// lacksSlash reports a request for the console's own path without its last slash. Behind a proxy that strips the
+// path /letters/, the path /letters is a page.
+func (h *Handler) lacksSlash(r *http.Request) bool {
+	return h.base != "" && r.URL.EscapedPath()+"/" == h.base && pages[strings.Trim(h.base, "/")] == nil
+}
