@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -98,10 +99,11 @@ func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err er
 	return v.countDead(ctx, &d, t.DeadLetterQueues, sources)
 }
 
+// countRetries adds the retry queues of other steps than the default ones, which Depth has counted.
 func (v survey) countRetries(ctx context.Context, d *Depth, queue string, steps []time.Duration) error {
 	for _, step := range steps {
 		name := wire.RetryQueue(queue, step)
-		if d.RetriesUnknown || slices.Contains(d.RetryQueues, name) {
+		if d.RetriesUnknown || slices.Contains(settle.DefaultDelays(), step) || slices.Contains(d.RetryQueues, name) {
 			continue
 		}
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/identity"
@@ -21,11 +22,11 @@ import (
 type Depth = letter.Depth
 
 // Broker says what is in the queues. A rabbit.Connection is one. If it is a broker.Counter, too, single queues
-// are counted with that.
+// are counted with that. It must be safe for concurrent use.
 type Broker interface {
 	// VirtualHost of the queues.
 	VirtualHost() string
-	// Depth of one queue.
+	// Depth of one queue, with its dead letter queue and the retry queues of the default delays.
 	Depth(ctx context.Context, queue string) (Depth, error)
 }
 
@@ -179,23 +180,42 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 		}
 	}
 
-	for _, c := range consumers {
-		if c.KeyRule == identity.RequestRule && !c.Paused() { // nothing waits for an HTTP endpoint that is absent
-			continue
-		}
+	// Nothing waits for an HTTP endpoint that is absent.
+	consumers = slices.DeleteFunc(slices.Clone(consumers), func(c registered) bool {
+		return c.KeyRule == identity.RequestRule && !c.Paused()
+	})
+	all = slices.Grow(all, len(consumers))[:len(consumers)]
 
-		s, t := Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}, topologies[c.name][c.Name]
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	var asking sync.WaitGroup
+	slots := make(chan struct{}, askAtOnce)
+	for i, c := range consumers {
+		s, t := &all[i], topologies[c.name][c.Name]
+		*s = Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
 		if t.Broker == port.Unnamed || strings.HasPrefix(c.Queue, wire.QueueName(t.Broker, "")) { // or it has moved since
 			s.BrokerName = t.Broker
 		}
-		if err := v.ask(ctx, &s, t); err != nil {
-			return nil, v, err
-		}
-		s.judge(c.Consumer, processes[c.name])
-		all = append(all, s)
+
+		slots <- struct{}{}
+		asking.Go(func() {
+			defer func() { <-slots }()
+			if err := v.ask(ctx, s, t); err != nil {
+				fail(err)
+			}
+			s.judge(c.Consumer, processes[c.name])
+		})
+	}
+	asking.Wait()
+
+	if err := context.Cause(ctx); err != nil {
+		return nil, v, err
 	}
 	return all, v, nil
 }
+
+// askAtOnce is how many queues are counted concurrently. Each takes several round trips.
+const askAtOnce = 16
 
 // judge finds out whether the consumer runs.
 func (s *Status) judge(c inbox.Consumer, all []inbox.Process) {

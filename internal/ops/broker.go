@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -55,6 +56,37 @@ func (s *System) broker() dlq.Broker {
 	}
 
 	return limitedBroker{s.Broker, s.Timeout}
+}
+
+// countedOnce asks about each queue once, although several tables and consumers can name it. It serves one Health.
+type countedOnce struct {
+	dlq.Broker
+
+	depths, counts sync.Map // by name: functions that return the answer
+}
+
+func (s *System) countOnce() dlq.Broker {
+	if s.Broker == nil {
+		return nil
+	}
+
+	return &countedOnce{Broker: s.broker()}
+}
+
+func once[T any](answers *sync.Map, name string, ask func() (T, error)) (T, error) {
+	answer, _ := answers.LoadOrStore(name, sync.OnceValues(ask))
+	return answer.(func() (T, error))() //nolint:forcetypeassert // each map has one type
+}
+
+func (b *countedOnce) Depth(ctx context.Context, queue string) (dlq.Depth, error) {
+	d, err := once(&b.depths, queue, func() (dlq.Depth, error) { return b.Broker.Depth(ctx, queue) })
+	d.RetryQueues = slices.Clip(d.RetryQueues) // callers append
+
+	return d, err
+}
+
+func (b *countedOnce) Count(ctx context.Context, queue string) (broker.Count, error) {
+	return once(&b.counts, queue, func() (broker.Count, error) { return port.Count(ctx, b.Broker, queue) })
 }
 
 func (s *System) host() string {

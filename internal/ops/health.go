@@ -33,6 +33,8 @@ type Health struct {
 	Unknown   []Unknown
 	// Caveats say what is not known although its server answers. Unasked adds to them.
 	Caveats []Caveat
+	// Undecided says that a look after UntouchedAfter, with the same Memory, will know more.
+	Undecided bool
 
 	embedded, keepsSent bool
 }
@@ -61,6 +63,8 @@ type Queue struct {
 	Failing *Failing
 	// Untouched says that messages wait, and its running consumer takes none.
 	Untouched bool
+
+	idle bool // it looks Untouched at this moment
 }
 
 // Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
@@ -156,8 +160,10 @@ func (s *System) Health(ctx context.Context) Health { return s.HealthOver(ctx, h
 // HealthOver is Health with the history of a span. The Problems do not depend on it.
 func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 	h := Health{At: time.Now(), Span: span, Unknown: slices.Clone(s.Unknown), embedded: s.Embedded}
-	h.readQueues(ctx, s)
-	h.readOwn(ctx, s)
+	b := s.countOnce()
+	h.readQueues(ctx, s, b)
+	h.readOwn(ctx, s, b)
+	h.countRetryQueues()
 
 	for _, d := range s.Databases {
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
@@ -175,14 +181,23 @@ func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 		}
 		cancel()
 	}
+	for _, d := range s.Databases { // after all outboxes, which have the retries
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if err := h.readConsumers(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.unknown("the history in", err))
+		}
+		cancel()
+	}
+	h.noteUncounted()
+	h.watchBacklogs(s.Memory)
 	h.readMissing(ctx, s)
 
 	return h
 }
 
-func (h *Health) readQueues(ctx context.Context, s *System) {
+func (h *Health) readQueues(ctx context.Context, s *System, b dlq.Broker) {
 	if !s.Lacks(LettersTable) {
-		all, err := s.Letters.Status(ctx, s.broker())
+		all, err := s.Letters.Status(ctx, b)
 		if unknown, ok := errors.AsType[Unknown](err); ok {
 			h.Unknown = append(h.Unknown, unknown)
 			all, err = s.Letters.Status(ctx, nil)
@@ -201,8 +216,7 @@ func (h *Health) readQueues(ctx context.Context, s *System) {
 	h.Queues = s.named(all)
 }
 
-func (h *Health) readOwn(ctx context.Context, s *System) {
-	b := s.broker()
+func (h *Health) readOwn(ctx context.Context, s *System, b dlq.Broker) {
 	if h.Lacks(TheBroker) {
 		b = nil
 	}
@@ -238,9 +252,14 @@ func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 			return err
 		}
 	}
+	if o.Waiting > 0 {
+		if o.Setbacks, err = history.Setbacks(ctx, d.Outbox); err != nil {
+			return err
+		}
+	}
 	h.Outboxes = append(h.Outboxes, o)
 
-	return nil
+	return h.readRetries(ctx, d)
 }
 
 func (h *Health) readCalls(ctx context.Context, d Database) error {

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -9,6 +10,10 @@ import (
 type Caveat struct {
 	Database string `json:"inbox,omitempty"`
 	Text     string `json:"not_known"`
+}
+
+func (h *Health) caveatf(database, format string, args ...any) {
+	h.Caveats = append(h.Caveats, Caveat{database, fmt.Sprintf(format, args...)})
 }
 
 // Healthy reports that there are no Problems, and that everything was read.

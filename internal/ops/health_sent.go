@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
@@ -37,24 +38,44 @@ func (h *Health) readRestore(ctx context.Context, d Database) error {
 	return err
 }
 
+// sample is the result of comparing the latest sent messages.
+type sample struct {
+	at      time.Time
+	missing []Compared
+	unknown []Unknown
+}
+
 // readMissing needs all parts: without the dead letters or the broker's counts, healthy messages could look missing.
 func (h *Health) readMissing(ctx context.Context, s *System) {
 	if !h.keepsSent || len(h.Unknown) > 0 {
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	var found sample
+	if m := s.Memory; m == nil || m.Patient || len(h.Queues) <= compareAtOnce {
+		found = s.compare(ctx, s.Timeout*time.Duration(1+len(h.Queues)/compareAtOnce))
+	} else if found = m.latest(ctx, s); found.at.IsZero() {
+		h.caveatf("", "whether sent messages are missing: they are being compared")
+	}
+	h.ComparedAt, h.Missing, h.Unknown = found.at, found.missing, append(h.Unknown, found.unknown...)
+}
+
+func (s *System) compare(ctx context.Context, limit time.Duration) sample {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
+	result := sample{at: time.Now()}
 	found, err := s.Reconcile(ctx, Selection{Newest: HealthSample}, nil)
 	if err != nil {
-		h.Unknown = append(h.Unknown, Unknown{"the comparison with sent messages", err})
+		result.unknown = []Unknown{{"the comparison with sent messages", err}}
 	}
-	h.Unknown = append(h.Unknown, found.Unknown...)
+	result.unknown = append(result.unknown, found.Unknown...)
 
 	for _, c := range found.Consumers {
 		if c.Missing, c.Unnamed = c.Missing+c.Unnamed, 0; c.Missing > 0 {
-			h.Missing = append(h.Missing, c)
+			result.missing = append(result.missing, c)
 		}
 	}
+
+	return result
 }

@@ -26,7 +26,8 @@ type Link struct {
 	InTest bool
 
 	Pool   *sql.DB
-	MySQL  bool // which hides a table from a user without privileges on it
+	Outbox *sqldb.DB // on the Pool
+	MySQL  bool      // which hides a table from a user without privileges on it
 	Logger *slog.Logger
 
 	store     atomic.Pointer[Store]

@@ -157,7 +157,9 @@ func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) error {
 		return driver.ConfigErrorf("open outbox", "KeepSent is %s: set it to more than the age of your oldest backup", c.KeepSent)
 	}
 
-	link := &recovery.Link{Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, MySQL: o.db.MySQL(), Logger: c.Logger}
+	link := &recovery.Link{
+		Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, Outbox: o.db, MySQL: o.db.MySQL(), Logger: c.Logger,
+	}
 	if o.recoveryLink = recovery.LinkedTo(link); link.On() {
 		return o.checkKeeps(ctx)
 	}
