@@ -1,92 +1,128 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/shell"
 )
 
 func (a *app) statusCommand() *cobra.Command {
-	return &cobra.Command{
+	c := &cobra.Command{
 		Use:   "status",
-		Short: "Begin here: stopped consumers and dead letters, since when and why",
-		Long: `Shows each queue: whether its consumer runs, how many messages wait, how many are
-retried after a failure, and how many are dead letters, in the dead letter queue and
-in the table. Below, it says what is wrong, since when, and what to do next. It also
-shows messages that wait in an outbox or for their turn, and uncertain calls.
-With KeepSent, it reconciles the latest messages of each producer. It counts the tables
-of --db and of all inboxes.
+		Short: "Begin here: what runs, what fails, since when and why",
+		Long: `Shows each service with its instances and queues: whether the consumer runs, how
+many messages wait, how many wait for a retry, and how many are dead letters.
+OK/m, DUP/m and FAIL/m are the processed messages, duplicates and failed
+attempts per minute. Below a queue, it says what is wrong, since when, and what
+to do next. It also shows outboxes, ordering gaps and uncertain calls. With
+KeepSent, it reconciles the latest messages of each producer. It counts the dead
+letters of --db and of all inboxes.
 
-WAITING needs the URL of RabbitMQ or ActiveMQ, and RETRYING that of RabbitMQ: give
---broker, or set SEKALI_BROKER_URL. What is not known is shown as "?". A failing
-message is retried for hours before it becomes a dead letter, so RETRYING shows a
-problem first.
+WAITING needs the URL of RabbitMQ or ActiveMQ, and RETRYING on RabbitMQ, too:
+give --broker, or set SEKALI_BROKER_URL. What is not known is shown as "?", and
+the last line then does not say "Healthy".
 
-The commands that it suggests can change something: their --help says what. Above all,
-collecting from a retry queue ends the automatic retries of its messages.
+The commands that it suggests can change something: their --help says what.
+Above all, collecting from a retry queue ends the retries of its messages.
 
-It exits with status 3 if something needs an operator. If a server is unreachable, it shows
-the rest and exits with status 1. It never changes anything, and takes no message.`,
-		Example: "  sekali status\n  sekali status --json",
+It exits with status 3 if something needs an operator. If a server is
+unreachable, it shows the rest and exits with status 1. If messages wait for a
+consumer that has been idle, it looks again after 15 seconds. It never changes
+anything, and takes no message.
+
+With --watch, it repeats until Ctrl-C, also while servers are unreachable, and
+exits with status 0. It redraws a terminal, and otherwise appends. With --json,
+each round ends with an object that has "headline" and "problems".`,
+		Example: "  sekali status\n  sekali status --watch\n  sekali status --json",
 		Args:    cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			l, err := a.allLetters(c.Context(), a.lettersIfAny)
-			if err != nil {
-				return err
-			}
-			system := a.system(c.Context(), l).Reachable(c.Context())
-			if system.Broker, err = a.queues(c.Context()); err != nil {
-				if _, usage := errors.AsType[*exitError](err); usage {
-					return err
-				}
-				system.Unknown = append(system.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
-			}
-			return a.status(system, system.Health(c.Context()))
-		},
 	}
+	watch := c.Flags().BoolP("watch", "w", false, "repeat until Ctrl-C")
+	interval := c.Flags().Duration("interval", 5*time.Second, "the pause between two rounds of --watch")
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		switch {
+		case *interval <= 0:
+			return usagef("--interval is %s: must be positive", *interval)
+		case *watch:
+			return a.watchStatus(c.Context(), *interval)
+		case c.Flags().Changed("interval"):
+			return usagef("--interval is for --watch: add that")
+		}
+		return a.statusOnce(c.Context())
+	}
+
+	return c
+}
+
+func (a *app) statusOnce(ctx context.Context) error {
+	system, err := a.statusSystem(ctx, &ops.Memory{Patient: true})
+	if err != nil {
+		return err
+	}
+
+	h := system.Reachable(ctx).Health(ctx)
+	if h.Undecided && len(h.Problems()) == 0 { // the exit status depends on it
+		a.stderr.Linef("sekali: messages wait for a consumer that has been idle: looking again in %s", ops.UntouchedAfter)
+		if backoff.Sleep(ctx, ops.UntouchedAfter) == nil {
+			h = system.Reachable(ctx).Health(ctx)
+		}
+	}
+
+	a.status(system, h)
+	switch {
+	case len(h.Unknown) > 0:
+		return failf("the status is incomplete, see above")
+	case len(h.Problems()) > 0:
+		return leftf("something needs you, see above")
+	}
+	return nil
+}
+
+// statusSystem opens all that answers, and lists the rest in Unknown.
+func (a *app) statusSystem(ctx context.Context, memory *ops.Memory) (*ops.System, error) {
+	l, err := a.allLetters(ctx, a.lettersIfAny)
+	if err != nil {
+		return nil, err
+	}
+
+	system := a.system(ctx, l)
+	system.Memory = memory
+	if system.Broker, err = a.queues(ctx); err != nil {
+		if _, usage := errors.AsType[*exitError](err); usage {
+			return nil, err
+		}
+		system.Unknown = append(system.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
+	}
+
+	return system, nil
 }
 
 // status prints the health of a system.
-func (a *app) status(system *ops.System, h ops.Health) error {
-	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD")
-	for _, q := range h.Queues {
-		var waiting, retrying, dead any = "?", "?", "?"
-		if !system.Lacks(ops.LettersTable) {
-			dead = q.Dead()
-		}
-		if (q.MayHaveMore() || h.Lacks(ops.OwnLetters(q.Inbox))) && dead != "?" {
-			dead = fmt.Sprint(dead, "+?")
-		}
-		if q.Broker != nil {
-			waiting = q.Broker.Waiting
-		}
-		if q.Broker != nil && !q.Broker.RetriesUnknown {
-			retrying = q.Broker.Retrying
-		}
-		table.Row(queueOut{q.Status, q.Tables}, q.Label(), cmp.Or(q.KnownState(), "?"), waiting, retrying, dead)
-		a.notes(table, q)
-	}
-	table.End("No consumer is registered yet: a service registers its own when it starts.")
+func (a *app) status(system *ops.System, h ops.Health) {
+	a.queueTable(h)
 	if unasked := h.Unasked(); a.lacksAMQP(unasked) {
 		a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
 	} else if n := unasked.OnRabbitMQ(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
-	if !system.Lacks(ops.TheBroker) {
+	if !h.Lacks(ops.TheBroker) {
 		for _, b := range h.Unasked().Others() {
 			a.out.Wrap("Not counted: ", report.Printable(b.String())+".")
 		}
 	}
 
+	if len(h.Outboxes) > 0 {
+		a.out.Linef("")
+	}
 	for _, o := range h.Outboxes {
 		a.outboxStatus(o)
 	}
@@ -105,99 +141,22 @@ func (a *app) status(system *ops.System, h ops.Health) error {
 		})
 	}
 
+	if age := h.At.Sub(h.ComparedAt); !h.ComparedAt.IsZero() && age > time.Second {
+		a.out.Linef("Sent messages were compared %s ago.", report.Duration(age))
+	}
+	for _, c := range h.Caveats {
+		if a.out.Wrap("Not known: ", report.Printable(c.Text)+"."); a.flags.json {
+			a.stderr.Linef("sekali: not known: %s", c.Text)
+		}
+	}
+
+	a.out.Linef("")
+	a.headline(h)
+}
+
+func (a *app) headline(h ops.Health) {
+	a.out.Wrap("Status: ", h.Headline())
 	a.problems(h.Problems())
-	switch {
-	case len(h.Unknown) > 0:
-		return failf("the status is incomplete, see above")
-	case len(h.Problems()) > 0:
-		return leftf("something needs you, see above")
-	}
-	return nil
-}
-
-// queueOut is a queue in JSON.
-type queueOut struct {
-	dlq.Status
-
-	Tables []ops.Share `json:"tables,omitempty"`
-}
-
-// notes say what is wrong with a queue, and what to do.
-func (a *app) notes(table *report.Table, s ops.Queue) {
-	own := ""
-	if len(s.Tables) > 0 {
-		own = s.Tables[0].In
-	}
-	s.Inbox = cmp.Or(s.Inbox, own) // where a queue without a consumer is collected
-	since := ""
-	if !s.Since.IsZero() {
-		since = " since " + report.Time(s.Since)
-	}
-	switch s.KnownState() {
-	case dlq.Runs, "":
-		if s.Name == ops.Nameless {
-			table.Notef("These letters do not say where they died. Before a redrive: %s",
-				a.forTable(own, "sekali dlq edit ID --to QUEUE --why ..."))
-		} else if s.Why != "" {
-			table.Notef("Its letters get no verdict: %s", s.Why)
-		}
-	case dlq.PausedByOperator:
-		table.Notef("Paused%s %s", since, s.Why)
-		if s.Retired() {
-			table.Notef("Its queue does not exist, so nothing waits.")
-		} else {
-			table.Notef("To continue: %s", ops.SuggestResume(s.Consumer))
-		}
-		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
-			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
-		}
-	case dlq.StoppedItself:
-		table.Notef("Stopped by itself%s, in %d of %s: %s", since, s.Stopped, plural(s.Processes, "process"), s.Why)
-	case dlq.Silent:
-		table.Notef("Not heard of%s: %s", since, s.Why)
-	case dlq.Absent:
-		table.Notef("Nothing handles its messages%s: %s", since, s.Why)
-		if s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
-			table.Notef("If it is not needed any more: delete its queues, then %s",
-				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
-		}
-	}
-	for _, share := range s.Shares() {
-		a.letterNotes(table, share)
-	}
-	a.uncollected(table.Notef, s.Status)
-	if s.Broker != nil && s.Broker.Retrying > 0 {
-		table.Notef("Failed, tried again later: %s. The log of the service says why. To see them here, and send them yourself, end their automatic retries:", plural(s.Broker.Retrying, "message"))
-		table.Notef("%s", a.forInbox(s.Inbox, ops.SuggestCollect("--until-empty", s.Broker.RetryQueues...)))
-	}
-}
-
-// letterNotes say what one table has of a queue.
-func (a *app) letterNotes(table *report.Table, s ops.Share) {
-	if s.In != "" {
-		table.Notef("In %s: %s", a.ownTable(s.In), plural(s.Letters, "dead letter"))
-	}
-	last := "the last one"
-	if s.Uncollected() > 0 {
-		last = "the last collected one"
-	}
-	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
-	table.Notef("Next: %s %d", a.forTable(s.In, "sekali dlq show"), s.Top.Example)
-	if s.Parked > 0 {
-		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
-		table.Notef("%s --queue %s --state parked --why ...", a.forTable(s.In, "sekali dlq reopen"), shell.Word(s.Top.Queue))
-	}
-}
-
-// uncollected prints how many dead letters are not in the table.
-func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) {
-	if s.Broker == nil {
-		return
-	}
-	for _, queue := range sorted(s.Broker.DeadIn) {
-		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
-		notef("Next: %s", a.forInbox(s.Inbox, ops.SuggestCollect("--until-empty", queue)))
-	}
 }
 
 // problems go to standard error, so that they are also seen with --json.
@@ -229,8 +188,8 @@ func (a *app) outboxStatus(out ops.OutboxHealth) {
 		if out.Relay == "" {
 			text += "; no relay runs"
 		}
-		if len(out.Unrouted) > 0 {
-			text += "; " + ops.UnroutedText(out.Unrouted)
+		if cause := out.Cause(); cause != "" {
+			text += "; " + report.Printable(cause)
 		}
 		if out.Aside > 0 {
 			text += fmt.Sprintf("; %d were refused by the broker: %s", out.Aside, a.forInbox(out.Database, "sekali outbox list"))

@@ -31,7 +31,7 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 
 // lettersSystem is enough for commands about dead letters. The broker can be nil.
 func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
-	s := &ops.System{Letters: l.Letters, StandIn: l.standIn, Own: l.own, Timeout: a.flags.timeout, Unknown: slices.Clone(a.unreachable)}
+	s := &ops.System{Letters: l.Letters, StandIn: l.standIn, Own: l.own, Timeout: a.flags.timeout, Memory: new(ops.Memory), Unknown: slices.Clone(a.unreachable)}
 	if b != nil {
 		s.Broker = port.DepthsOf(b.port)
 	}

@@ -188,6 +188,7 @@ func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 		}
 		cancel()
 	}
+	h.explainOutboxes()
 	h.noteUncounted()
 	h.watchBacklogs(s.Memory)
 	h.readMissing(ctx, s)

@@ -114,6 +114,25 @@ func (h *Health) addInstances(
 	return of
 }
 
+func (h Health) outbox(database string) *OutboxHealth {
+	if i := slices.IndexFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Database == database }); i >= 0 {
+		return &h.Outboxes[i]
+	}
+
+	return nil
+}
+
+// explainOutboxes gives the stall of a relay to an outbox that knows no cause, as when a publish never returns.
+func (h *Health) explainOutboxes() {
+	for _, in := range h.Instances {
+		for _, stall := range in.Stalls {
+			if o := h.outbox(in.Database); stall.Part == history.Relay && o != nil && len(o.Setbacks) == 0 {
+				o.Setbacks = []history.Setback{{Text: stall.Text}}
+			}
+		}
+	}
+}
+
 func instances(names []string) string {
 	more := ""
 	if len(names) > 1 {
@@ -137,7 +156,10 @@ func (q *Queue) judge(p past, span history.Span) {
 	}
 	q.Failing = failing(&p, q.Retries)
 
-	_, stalls := q.stall()
+	stall, stalls := q.stall()
+	if stalls > 0 && q.State == dlq.Absent && (q.Broker == nil || !q.Broker.Missing) { // its service runs already
+		q.Why = stall.Text
+	}
 	q.idle = q.State == dlq.Runs && q.Broker != nil && q.Broker.Waiting > 0 && stalls == 0 &&
 		len(p.since(RecentWindow)) == 0 && !slices.ContainsFunc(q.Instances, func(in Instance) bool { return in.Unrecorded })
 }

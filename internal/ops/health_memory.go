@@ -26,7 +26,21 @@ type Memory struct {
 	idle      map[[2]string]time.Time // since when, by inbox and consumer
 	looked    time.Time
 	compared  sample
-	comparing bool
+	comparing chan struct{} // closed at its end; nil if none runs
+}
+
+// Wait returns when no comparison uses the databases in the background, or ctx ends.
+func (m *Memory) Wait(ctx context.Context) {
+	m.mu.Lock()
+	done := m.comparing
+	m.mu.Unlock()
+
+	if done != nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
 }
 
 // watchBacklogs sets Untouched. One look cannot tell a backlog that no one takes from one that has just come.
@@ -63,14 +77,15 @@ func (m *Memory) latest(ctx context.Context, s *System) sample {
 	defer m.mu.Unlock()
 
 	age := time.Since(m.compared.at)
-	if age >= compareEvery && !m.comparing {
-		m.comparing = true
+	if age >= compareEvery && m.comparing == nil {
+		m.comparing = make(chan struct{})
 		go func() {
 			found := s.compare(context.WithoutCancel(ctx), compareLimit)
 
 			m.mu.Lock()
 			defer m.mu.Unlock()
-			m.compared, m.comparing = found, false
+			close(m.comparing)
+			m.compared, m.comparing = found, nil
 		}()
 	}
 	if age > RecentWindow {

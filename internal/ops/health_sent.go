@@ -3,8 +3,10 @@ package ops
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
 )
@@ -36,6 +38,25 @@ func (h *Health) readRestore(ctx context.Context, d Database) error {
 	}
 
 	return err
+}
+
+// Caution says what to rule out before the service of a consumer that is down is started, or is empty.
+func (h Health) Caution(q Queue) string {
+	lacks := func(c Compared) bool { return c.Database == q.Inbox }
+	switch {
+	case q.Consumer == "" || q.State != dlq.Absent && q.State != dlq.Silent:
+		return ""
+	case q.Broker != nil && q.Broker.Missing && h.keepsSent:
+		return "If the broker has lost its queues: start the service, which declares them, and then send the lost " +
+			"messages again: sekali recover --lost-broker --why ..."
+	case q.Broker != nil && q.Broker.Missing:
+		return ""
+	case slices.ContainsFunc(h.Missing, lacks):
+		return "But sent messages are missing. If its database was restored from a backup, keep the service stopped " +
+			"until this tells you to start it: " + shell.Command("sekali recover", "--why ...", shell.Word(q.Inbox))
+	}
+
+	return ""
 }
 
 // sample is the result of comparing the latest sent messages.

@@ -88,7 +88,7 @@ func (h Health) Problems() []Problem {
 		p.addQueue(q)
 	}
 	for _, in := range h.Instances {
-		p.addInstance(in)
+		p.addInstance(h, in)
 	}
 	p = append(p, backlogOf(h.Queues).Problems()...)
 	for _, o := range h.Outboxes {
@@ -115,7 +115,7 @@ func (h Health) Problems() []Problem {
 func (p *problems) addQueue(q Queue) {
 	if q.Down() {
 		cause := ""
-		if q.State == dlq.StoppedItself {
+		if _, stalls := q.stall(); stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself {
 			cause = ": " + q.Why
 		}
 		p.addf(q.problem(InConsumer, ProblemKind(q.State)), "%s: the consumer is %s%s", q.Label(), q.State, cause)
@@ -168,10 +168,14 @@ func (q Queue) cause() string {
 	return "the log of its service has the error"
 }
 
-// addInstance adds the stalls that belong to no consumer and no outbox.
-func (p *problems) addInstance(in Instance) {
+// addInstance adds the stalls that no queue and no outbox shows.
+func (p *problems) addInstance(h Health, in Instance) {
 	for _, stall := range in.Stalls {
-		if stall.Consumer == "" && stall.Part != history.Relay {
+		shown := slices.ContainsFunc(h.Queues, func(q Queue) bool {
+			return q.Inbox == in.Database && q.Consumer == stall.Consumer &&
+				slices.ContainsFunc(q.Instances, func(o Instance) bool { return o.Process == in.Process })
+		}) || stall.Part == history.Relay && h.outbox(in.Database) != nil
+		if !shown {
 			p.addf(Problem{Area: InConsumer, Kind: KindStalled, Database: in.Database, Service: in.Service},
 				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since), stall.Text)
 		}

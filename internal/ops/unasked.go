@@ -4,11 +4,24 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
 )
 
 // Undelivered says what to do about messages that a dead letter queue counts, but does not deliver.
 const Undelivered = "another collector holds them, or they cannot be read whole, which the log says; " +
 	"look at them with the broker's own tools"
+
+// Uncollectable says which of a queue's uncollected letters a collector may leave behind, or is empty. ActiveMQ counts
+// them with the others.
+func Uncollectable(s dlq.Status) string {
+	if s.Uncollected() == 0 || s.BrokerName != "activemq" && !strings.HasPrefix(s.BrokerName, "activemq:") {
+		return ""
+	}
+
+	return "An ObjectMessage, StreamMessage or BlobMessage among them cannot be collected, because STOMP does not " +
+		"carry it: take it out with a JMS client."
+}
 
 // Unasked are queues of which no broker has said what they hold.
 type Unasked []Queue

@@ -116,6 +116,9 @@ const Width = 80
 // Table prints rows as they come: JSON at once, lines for people in portions. Lines are at most
 // Width wide.
 type Table struct {
+	// WholeNames keeps the first cells from being cut. One that does not fit gets a line of its own.
+	WholeNames bool
+
 	p     *Printer
 	lines []line
 	rows  int
@@ -125,6 +128,8 @@ type Table struct {
 type line struct {
 	cells []string
 	note  string
+	// heading makes the note one about the rows after it.
+	heading bool
 }
 
 // portion is how many rows are aligned with each other. A long table needs little memory.
@@ -153,6 +158,13 @@ func (t *Table) Row(object any, cells ...any) {
 func (t *Table) Notef(format string, args ...any) {
 	if note := Printable(fmt.Sprintf(format, args...)); !t.p.json && note != "" {
 		t.lines = append(t.lines, line{note: note})
+	}
+}
+
+// Headingf begins a group of rows, for people only.
+func (t *Table) Headingf(format string, args ...any) {
+	if !t.p.json {
+		t.lines = append(t.lines, line{note: Printable(fmt.Sprintf(format, args...)), heading: true})
 	}
 }
 
@@ -202,7 +214,7 @@ func (t *Table) flush() {
 	for ; total > Width; total-- {
 		widest := -1
 		for i, w := range widths {
-			if w > least[i] && (widest < 0 || w > widths[widest]) {
+			if w > least[i] && (widest < 0 || w > widths[widest] && !t.WholeNames) {
 				widest = i
 			}
 		}
@@ -212,12 +224,21 @@ func (t *Table) flush() {
 		widths[widest]--
 	}
 	for _, l := range t.lines {
+		if l.heading {
+			t.p.Verbatim("")
+			t.p.Wrap("", l.note)
+			continue
+		}
 		if l.cells == nil {
 			t.p.Wrap("  ", l.note)
 			continue
 		}
 		var out strings.Builder
 		for i, cell := range l.cells {
+			if i == 0 && t.WholeNames && utf8.RuneCountInString(cell) > widths[0] {
+				t.p.Verbatim(cell)
+				cell = ""
+			}
 			fmt.Fprintf(&out, "%-*s  ", widths[i], Short(cell, widths[i]))
 		}
 		t.p.Linef("%s", strings.TrimRight(out.String(), " "))

@@ -1,0 +1,234 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/shell"
+)
+
+// shownErrors is how many errors of a queue's retries are printed.
+const shownErrors = 3
+
+// queueTable prints the queues by service. JSON has them in the order of their names.
+func (a *app) queueTable(h ops.Health) {
+	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD", "OK/m", "DUP/m", "FAIL/m")
+	table.WholeNames = true
+
+	services, problems := h.Services(), h.Problems()
+	if a.flags.json {
+		services = []ops.Service{{Queues: h.Queues}}
+	}
+	for _, s := range services {
+		table.Headingf("%s", serviceHeading(s))
+		for _, q := range s.Queues {
+			table.Row(newQueueOut(q, problems), cellsOf(h, q)...)
+			a.notes(table, h, q)
+		}
+	}
+	table.End("No consumer is registered yet: a service registers its own when it starts.")
+}
+
+func serviceHeading(s ops.Service) string {
+	if s.Name == "" {
+		return "Without a registered consumer"
+	}
+
+	text := fmt.Sprintf("Service %s (inbox %s), %s", s.Name, s.Database, plural(len(s.Instances), "instance"))
+	names := make([]string, len(s.Instances))
+	for i, in := range s.Instances {
+		names[i] = in.Process
+	}
+	if len(names) > 0 {
+		text += ": " + strings.Join(names, ", ")
+	}
+
+	return text
+}
+
+func cellsOf(h ops.Health, q ops.Queue) []any {
+	waiting, retrying, dead := "?", "?", "?"
+	if q.Broker != nil {
+		waiting = strconv.Itoa(q.Broker.Waiting)
+	}
+	if q.Retries.Known || q.Retries.Count > 0 {
+		retrying = atLeastCount(q.Retries.Count, !q.Retries.Known)
+	}
+	if !h.Lacks(ops.LettersTable) {
+		dead = atLeastCount(q.Dead(), q.MayHaveMore() || h.Lacks(ops.OwnLetters(q.Inbox)))
+	}
+
+	rate := func(n float64) string {
+		switch {
+		case q.History == nil:
+			return "?"
+		case n > 0 && n < 9.95:
+			return strconv.FormatFloat(n, 'f', 1, 64)
+		}
+		return strconv.FormatFloat(n, 'f', 0, 64)
+	}
+
+	return []any{
+		q.Label(), cmp.Or(q.KnownState(), "?"), waiting, retrying, dead,
+		rate(q.Rate.Processed), rate(q.Rate.Duplicate), rate(q.Rate.Failed),
+	}
+}
+
+func atLeastCount(n int64, more bool) string {
+	if more {
+		return fmt.Sprint(n, "+?")
+	}
+
+	return strconv.FormatInt(n, 10)
+}
+
+// queueOut is a queue in JSON.
+type queueOut struct {
+	dlq.Status
+
+	Tables    []ops.Share      `json:"tables,omitempty"`
+	Service   string           `json:"service,omitempty"`
+	Instances []ops.Instance   `json:"instances,omitempty"`
+	Rate      *ops.Rate        `json:"per_minute,omitempty"` // nil if it is not known
+	LastError *history.Failure `json:"last_error,omitempty"`
+	Retries   ops.Retries      `json:"retries"`
+	Problems  []ops.Problem    `json:"problems,omitempty"`
+}
+
+func newQueueOut(q ops.Queue, all []ops.Problem) queueOut {
+	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, nil}
+	if q.History != nil {
+		out.Rate = &q.Rate
+	}
+	for _, p := range all {
+		if p.Queue == q.Label() && p.Database == q.Inbox && p.Consumer == q.Consumer {
+			out.Problems = append(out.Problems, p)
+		}
+	}
+
+	return out
+}
+
+// notes say what is wrong with a queue, and what to do.
+func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
+	own := ""
+	if len(s.Tables) > 0 {
+		own = s.Tables[0].In
+	}
+	s.Inbox = cmp.Or(s.Inbox, own) // where a queue without a consumer is collected
+	since := ""
+	if !s.Since.IsZero() {
+		since = " since " + report.Time(s.Since)
+	}
+	switch s.KnownState() {
+	case dlq.Runs, "":
+		if s.Name == ops.Nameless {
+			table.Notef("These letters do not say where they died. Before a redrive: %s",
+				a.forTable(own, "sekali dlq edit ID --to QUEUE --why ..."))
+		} else if s.Why != "" {
+			table.Notef("Its letters get no verdict: %s", s.Why)
+		}
+	case dlq.PausedByOperator:
+		table.Notef("Paused%s %s", since, s.Why)
+		if s.Retired() {
+			table.Notef("Its queue does not exist, so nothing waits.")
+		} else {
+			table.Notef("To continue: %s", ops.SuggestResume(s.Consumer))
+		}
+		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
+			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
+		}
+	case dlq.StoppedItself:
+		table.Notef("Stopped by itself%s, in %d of %s: %s", since, s.Stopped, plural(s.Processes, "process"), s.Why)
+	case dlq.Silent:
+		table.Notef("Not heard of%s: %s", since, s.Why)
+		table.Notef("%s", h.Caution(s))
+	case dlq.Absent:
+		table.Notef("Nothing handles its messages%s: %s", since, s.Why)
+		table.Notef("%s", h.Caution(s))
+		if s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
+			table.Notef("If it is not needed any more: delete its queues, then %s",
+				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
+		}
+	}
+	for _, share := range s.Shares() {
+		a.letterNotes(table, share)
+	}
+	a.uncollected(table.Notef, s.Status)
+	a.failureNotes(table, s)
+}
+
+// failureNotes print the stalls, retries and errors of a queue.
+func (a *app) failureNotes(table *report.Table, q ops.Queue) {
+	for _, in := range q.Instances {
+		for _, stall := range in.Stalls {
+			table.Notef("Stalled on %s since %s: %s", in.Process, report.Time(stall.Since), stall.Text)
+		}
+	}
+	if q.Failing != nil {
+		table.Notef("Failing: %s.", q.Failing)
+	}
+
+	r := q.Retries
+	if r.Count > 0 {
+		text := "Failed, tried again later: " + plural(r.Count, "message")
+		if !r.Since.IsZero() {
+			text += ", since " + report.Time(r.Since)
+		}
+		if len(r.Errors) == 0 {
+			text += ". The log of the service says why"
+		}
+		table.Notef("%s.", text)
+	}
+
+	shown := r.Errors[:min(len(r.Errors), shownErrors)]
+	for _, f := range shown {
+		table.Notef("Error (%s): %s", plural(f.Count, "time"), f.Text)
+	}
+	if last := q.LastError; last != nil && !slices.ContainsFunc(shown, func(f history.Failure) bool { return f.Text == last.Text }) {
+		table.Notef("Last error, at %s: %s", report.Time(last.Last), last.Text)
+	}
+
+	if q.Broker != nil && q.Broker.Retrying > 0 {
+		table.Notef("To inspect them and send them yourself, end their automatic retries:")
+		table.Notef("%s", a.forInbox(q.Inbox, ops.SuggestCollect("--until-empty", q.Broker.RetryQueues...)))
+	}
+}
+
+// letterNotes say what one table has of a queue.
+func (a *app) letterNotes(table *report.Table, s ops.Share) {
+	if s.In != "" {
+		table.Notef("In %s: %s", a.ownTable(s.In), plural(s.Letters, "dead letter"))
+	}
+	last := "the last one"
+	if s.Uncollected() > 0 {
+		last = "the last collected one"
+	}
+	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
+	table.Notef("Next: %s %d", a.forTable(s.In, "sekali dlq show"), s.Top.Example)
+	if s.Parked > 0 {
+		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
+		table.Notef("%s --queue %s --state parked --why ...", a.forTable(s.In, "sekali dlq reopen"), shell.Word(s.Top.Queue))
+	}
+}
+
+// uncollected prints how many dead letters are not in the table.
+func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) {
+	if s.Broker == nil {
+		return
+	}
+	for _, queue := range sorted(s.Broker.DeadIn) {
+		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
+		notef("Next: %s", a.forInbox(s.Inbox, ops.SuggestCollect("--until-empty", queue)))
+	}
+	if caution := ops.Uncollectable(s); caution != "" {
+		notef("%s", caution)
+	}
+}

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+const (
+	// watchReopens is how often a watch opens the databases anew, to find tables that were created meanwhile.
+	watchReopens = time.Minute
+	// clearScreen also moves the cursor home.
+	clearScreen = "\x1b[H\x1b[2J"
+)
+
+// roundOut ends a round of --watch in JSON.
+type roundOut struct {
+	At       time.Time     `json:"at"`
+	Headline string        `json:"headline"`
+	Healthy  bool          `json:"healthy"`
+	Problems []ops.Problem `json:"problems"`
+	Caveats  []ops.Caveat  `json:"caveats,omitempty"`
+}
+
+// watchStatus prints the status until ctx ends, or no one reads it.
+func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
+	var (
+		memory ops.Memory
+		system *ops.System
+		opened time.Time // zero: open it again
+	)
+	for first := true; ; first = false {
+		var err error
+		if time.Since(opened) > watchReopens {
+			a.closeOpened(ctx, &memory)
+			system, err = a.statusSystem(ctx, &memory)
+			opened = time.Now()
+		}
+		if e, ok := errors.AsType[*exitError](err); ok && first && e.code == exitUsage {
+			return err
+		}
+
+		h := ops.Health{At: time.Now()}
+		if err == nil {
+			h = system.Reachable(ctx).Health(ctx)
+		} else {
+			h.Unknown = []ops.Unknown{{What: "the system", Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
+		}
+		if ctx.Err() != nil {
+			return nil //nolint:nilerr // an interrupt is how a watch ends
+		}
+		if len(h.Unknown) > 0 {
+			opened = time.Time{}
+		}
+
+		a.round(system, h, first)
+		if a.out.Err() != nil || backoff.Sleep(ctx, interval) != nil {
+			return a.out.Err()
+		}
+	}
+}
+
+// round prints one Health. system is nil if nothing could be opened.
+func (a *app) round(system *ops.System, h ops.Health, first bool) {
+	if a.onTerminal() && !a.flags.json {
+		_, _ = io.WriteString(a.stdout, clearScreen)
+	} else if !first {
+		a.out.Linef("")
+	}
+
+	if system != nil {
+		a.status(system, h)
+	} else {
+		a.headline(h)
+	}
+
+	out := roundOut{h.At.UTC(), h.Headline(), h.Healthy(), append([]ops.Problem{}, h.Problems()...), h.Caveats}
+	for i, p := range out.Problems {
+		out.Problems[i].Text = a.secrets.Hide(p.Text)
+	}
+	a.out.Object(out, func() { a.out.Linef("Read at %s. Ctrl-C ends the watch.", report.Time(h.At)) })
+}
+
+// closeOpened lets a comparison in the background finish first.
+func (a *app) closeOpened(ctx context.Context, memory *ops.Memory) {
+	memory.Wait(ctx)
+	for _, c := range a.opened {
+		_ = c.Close()
+	}
+	a.opened, a.unreachable = nil, nil
+}
