@@ -69,7 +69,8 @@ func TestTheCLIWorksOnActiveMQ(t *testing.T) {
 	take(t, address, queue)()
 
 	r.until("the broker has given it up", func() bool { return strings.Contains(r.call("status").out, "ActiveMQ.DLQ") })
-	r.call("status").wants(exitLeft, "absent 0 ? 3", queue+" (activemq): 3 dead letters", "collect "+queue+".dlq", "'"+shared+"'")
+	r.call("status").wants(exitLeft, "absent 0 0 3", queue+" (activemq): 3 dead letters", "collect "+queue+".dlq", "'"+shared+"'",
+		"An ObjectMessage, StreamMessage or BlobMessage among them cannot be collected")
 	r.call("inbox", "purge", queue, "--keep", "90d", "--why", "x").wants(exitLeft, "2 uncollected dead letters")
 	r.call("erase", "nobody", "--why", "x").wants(exitLeft, "2 dead letters may have this key")
 	r.call("inbox", "check").wants(exitDone, "answers", `not checked 1 queue: it is on broker "activemq"`)
@@ -82,11 +83,11 @@ func TestTheCLIWorksOnActiveMQ(t *testing.T) {
 	r.fixed.Store(true)
 	r.start()
 	r.hasHandled(3)
-	r.call("status").wants(exitDone, "running 0 ? 0")
+	r.call("status").wants(exitDone, "running 0 0 0")
 
 	r.heard()
 	without := caller{t: t, env: r.env[:2]}
-	without.call("status").wants(exitDone, "running ? ? 0+?", "set SEKALI_BROKER_URL to its stomp:// URL")
+	without.call("status").wants(exitDone, "running ? 0 0+?", "set SEKALI_BROKER_URL to its stomp:// URL")
 }
 
 func TestARampOnActiveMQ(t *testing.T) {

@@ -22,14 +22,14 @@ func (a *app) queueTable(h ops.Health) {
 	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD", "OK/m", "DUP/m", "FAIL/m")
 	table.WholeNames = true
 
-	services, problems := h.Services(), h.Problems()
+	services := h.Services()
 	if a.flags.json {
 		services = []ops.Service{{Queues: h.Queues}}
 	}
 	for _, s := range services {
 		table.Headingf("%s", serviceHeading(s))
 		for _, q := range s.Queues {
-			table.Row(newQueueOut(q, problems), cellsOf(h, q)...)
+			table.Row(newQueueOut(q), cellsOf(h, q)...)
 			a.notes(table, h, q)
 		}
 	}
@@ -99,18 +99,14 @@ type queueOut struct {
 	Rate      *ops.Rate        `json:"per_minute,omitempty"` // nil if it is not known
 	LastError *history.Failure `json:"last_error,omitempty"`
 	Retries   ops.Retries      `json:"retries"`
-	Problems  []ops.Problem    `json:"problems,omitempty"`
+	Failing   *ops.Failing     `json:"failing,omitempty"`
+	Untouched bool             `json:"untouched,omitempty"`
 }
 
-func newQueueOut(q ops.Queue, all []ops.Problem) queueOut {
-	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, nil}
+func newQueueOut(q ops.Queue) queueOut {
+	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched}
 	if q.History != nil {
 		out.Rate = &q.Rate
-	}
-	for _, p := range all {
-		if p.Queue == q.Label() && p.Database == q.Inbox && p.Consumer == q.Consumer {
-			out.Problems = append(out.Problems, p)
-		}
 	}
 
 	return out

@@ -132,7 +132,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 
-	"internal/ops":   {"internal/gauges", "internal/history", "internal/firstid", "internal/sqldb", "middleware/inbox/driver", "internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
+	"internal/ops":   {"internal/outrow", "internal/shape", "internal/gauges", "internal/history", "internal/firstid", "internal/sqldb", "middleware/inbox/driver", "internal/numbering", "internal/backoff", "github.com/ThreeDotsLabs/watermill/message", "internal/recovery", "internal/identity", "middleware/broker", "internal/port", "dlq", "middleware/calls", "middleware/endpoint", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "internal/shell"},
 	"internal/drain": {"internal/backoff", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/inbound":             {},
