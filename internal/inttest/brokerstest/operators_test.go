@@ -5,6 +5,7 @@ package brokerstest
 import (
 	"fmt"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -20,11 +21,10 @@ func (s *shop) status(topic string) (row, int) {
 	s.t.Helper()
 	queue := s.queue(topic)
 	out, status := s.sekali("status")
-	for line := range strings.Lines(out) {
-		if f := strings.Fields(line); len(f) >= 5 && f[0] == queue {
-			f = f[len(f)-4:] // the name of the broker may follow that of the queue
-			return row{f[0], f[1], f[2], f[3], out}, status
-		}
+	// The name of the broker may follow that of the queue, and a long name has a line of its own.
+	line := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(queue) + `(?: \(.*\))?\s+(\S+) +(\S+) +(\S+) +(\S+)`)
+	if f := line.FindStringSubmatch(out); f != nil {
+		return row{f[1], f[2], f[3], f[4], out}, status
 	}
 	s.t.Fatalf("sekali status has no line for %s:\n%s", queue, out)
 
@@ -109,11 +109,11 @@ func (s *shop) statusOfRetry() {
 	s.until("the retry waits", func() bool { return s.reported("delayed") > delayed })
 
 	var r row
-	s.until("status shows the retry, or that it cannot", func() bool {
+	s.until("status shows the retry", func() bool {
 		r, _ = s.status(jobs.Name)
-		return r.retrying != "0" || s.server.name != "rabbitmq" // there it passes from one retry queue to the next
+		return r.retrying != "0" // on RabbitMQ, it passes from one retry queue to the next
 	})
-	if r.retrying != "1" && r.retrying != "?" {
+	if r.retrying != "1" {
 		s.t.Errorf("one retry waits:\n%s", r.text)
 	}
 }
