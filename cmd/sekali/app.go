@@ -134,6 +134,9 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 	if a.patience > 0 && !c.Flags().Changed("timeout") {
 		a.flags.timeout = a.patience
 	}
+	if c.DisableFlagParsing { // completion: PowerShell would show cobra's note
+		c.Root().SetErr(io.Discard)
+	}
 	if needsSystem(c) {
 		if err := a.chooseSystem(c); err != nil {
 			return err
@@ -158,6 +161,9 @@ var printed = suggestions(`(status|dlq|explain|erase|actions|pause|resume|inbox|
 var printedForSystem = suggestions(`(?:--in ` + shell.Any + ` )?` +
 	`(status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay|recover|migrate|console)`)
 
+// setBroker is advice that would lead away from a named system.
+var setBroker = regexp.MustCompile(`(Give --amqp URL, or )?set SEKALI_(AMQP|BROKER)_URL`)
+
 func suggestions(start string) *regexp.Regexp {
 	return regexp.MustCompile(`\bsekali ` + start + `\b(?:(?: ` + shell.Any + `)* ` + shell.Quoted + `)?`)
 }
@@ -178,6 +184,9 @@ func (a *app) commands(text string) string {
 
 	add(printed, flag("in", a.flags.in))
 	add(printedForSystem, flag("config", a.flags.config)+flag("system", a.flags.system))
+	if a.flags.system != "" {
+		text = setBroker.ReplaceAllString(text, `set "broker" in the configuration file`)
+	}
 
 	return text
 }

@@ -23,7 +23,7 @@ func offered(out string) (names []string) {
 func (c caller) completes(line string, want ...string) {
 	c.t.Helper()
 	r := c.call(append([]string{"__complete"}, strings.Split(line, " ")...)...).wants(exitDone)
-	if got := offered(r.out); !slices.Equal(got, want) || strings.Contains(r.errText, "sekali:") {
+	if got := offered(r.out); !slices.Equal(got, want) || r.errText != "" {
 		c.t.Errorf("sekali %s<Tab> offers %q, want %q\n%s", line, got, want, r.errText)
 	}
 }

@@ -65,7 +65,7 @@ func TestNamedSystems(t *testing.T) {
 	dirty := c.with(leftover...).with("SEKALI_AMQP_URL=amqp://127.0.0.1:1/", "SEKALI_TABLE=other")
 	only(stats(dirty, "--system", "staging"), "staging", "ignoring $SEKALI_AMQP_URL, $SEKALI_DB, $SEKALI_INBOX_MAIL")
 	only(stats(dirty, "--config", c.config), "staging")
-	dirty.call("dlq", "collect", "q.dlq", "--system", "staging").wants(exitUsage, "which broker?")
+	dirty.call("dlq", "collect", "q.dlq", "--system", "staging").wants(exitUsage, `which broker? set "broker" in the configuration file`)
 	stats(dirty.with("SEKALI_SYSTEM=staging")).wants(exitUsage, "$SEKALI_SYSTEM cannot be mixed with $SEKALI_AMQP_URL")
 	for _, flag := range []string{"--inbox", "--db", "--amqp", "--broker"} {
 		stats(c, "--system", "staging", flag, "x").wants(exitUsage, flag+" cannot be mixed")

@@ -165,8 +165,8 @@ func scalar(key, node *yaml.Node) (v Value, err error) {
 		err = fault(v.Line, "%s takes one text: write it after the colon, in single quotes if it begins with punctuation", v.Key)
 	case v.Text == "" || node.Tag == "!!null":
 		err = fault(v.Line, "%s has no value: give one, or remove the line", v.Key)
-	case strings.ContainsFunc(v.Text, func(r rune) bool { return !unicode.IsPrint(r) || strings.ContainsRune("“”‘’", r) }):
-		err = fault(v.Line, "%s has an invisible character or a typographic quote: type it again, in single quotes if any", v.Key)
+	case strings.ContainsFunc(v.Text, unicode.IsControl):
+		err = fault(v.Line, "%s has a line break or an escape: write it on one line, in single quotes if any", v.Key)
 	}
 
 	return v, err
@@ -175,11 +175,19 @@ func scalar(key, node *yaml.Node) (v Value, err error) {
 // syntaxLine finds the line in the parser's error. The rest may quote the file.
 var syntaxLine = regexp.MustCompile(`^yaml: line (\d+):`)
 
+// pasted reports whether a character is one that chats and word processors put in.
+func pasted(r rune) bool {
+	return !unicode.IsPrint(r) && r != '\t' || strings.ContainsRune("“”‘’", r)
+}
+
 // document returns the only YAML document of a text.
 func document(text string) (*yaml.Node, error) {
 	for i, line := range strings.Split(text, "\n") { // the parser would name no line
-		if !utf8.ValidString(line) || strings.ContainsFunc(line, func(r rune) bool { return unicode.IsControl(r) && r != '\t' }) {
+		if !utf8.ValidString(line) {
 			return nil, fault(i+1, "this is not text in UTF-8: save the file in that encoding")
+		}
+		if code, _, _ := strings.Cut(line, "#"); strings.ContainsFunc(code, pasted) {
+			return nil, fault(i+1, "there is an invisible character or a typographic quote: type the line again")
 		}
 	}
 
