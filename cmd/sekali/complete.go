@@ -162,7 +162,7 @@ func (a *app) namesIn(ctx context.Context, dsn, what string) (all []string) {
 		return all
 	}
 
-	letters, err := dlq.Open(ctx, db, a.lettersConfig(nil, true))
+	letters, err := dlq.Open(ctx, db, dlq.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 	if err != nil {
 		return all
 	}

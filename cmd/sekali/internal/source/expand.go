@@ -16,7 +16,7 @@ import (
 var (
 	reference    = regexp.MustCompile(`\$\{([A-Za-z_]\w*)\}`)
 	badReference = regexp.MustCompile(`\$\{|(^|[:=])\$[A-Z][A-Z0-9_]*($|[@& ])`)
-	passwordFile = regexp.MustCompile(`([?& ])password_file=([^& ,]*)(&?)`)
+	passwordFile = regexp.MustCompile(`[?&]password_file=[^&]*| password_file=\S*`)
 	userinfo     = regexp.MustCompile(`^([^:@/]+)(:.*)?@`)
 	inUserinfo   = regexp.MustCompile(`://[^/@]*\x00[^/@]*@`)
 	keywordValue = strings.NewReplacer(`\`, `\\`, `'`, `\'`)
@@ -48,18 +48,18 @@ func Expand(text, dir string, lookup func(name string) (string, error)) (string,
 		return "file:" + file.EscapedPath(), nil
 	}
 
-	dsn = passwordFile.ReplaceAllStringFunc(dsn, func(parameter string) string {
-		found := passwordFile.FindStringSubmatch(parameter)
-		return found[1] + "password_file=" + percentEncoded(absolute(dir, percentDecoded(found[2]))) + found[3]
-	})
-	if strings.HasPrefix(dsn, "amqp") { // the transport reads the file at each dial
-		return dsn, nil
-	}
-
 	nodes := hostlist.Split(dsn)
 	for i, node := range nodes {
+		nodes[i] = passwordFile.ReplaceAllStringFunc(node, func(parameter string) string {
+			key, file, _ := strings.Cut(parameter, "=")
+			return key + "=" + percentEncoded(absolute(dir, percentDecoded(file)))
+		})
+		if strings.HasPrefix(node, "amqp") { // the transport reads the file at each dial
+			continue
+		}
+
 		var err error
-		if nodes[i], err = withPasswordFile(node); err != nil {
+		if nodes[i], err = withPasswordFile(nodes[i]); err != nil {
 			return "", err
 		}
 	}
@@ -84,21 +84,18 @@ func escaped(before, value, after string) string {
 
 // withPasswordFile replaces the parameter password_file by the password in that file.
 func withPasswordFile(dsn string) (string, error) {
-	at := passwordFile.FindStringSubmatchIndex(dsn)
-	if at == nil {
+	parameter := passwordFile.FindString(dsn)
+	if parameter == "" {
 		return dsn, nil
 	}
 
-	password, err := textfile.Password(percentDecoded(dsn[at[4]:at[5]]))
+	_, file, _ := strings.Cut(parameter, "=")
+	password, err := textfile.Password(percentDecoded(file))
 	if err != nil {
 		return "", fmt.Errorf("password_file: %w", err)
 	}
 
-	if at[6] < at[7] { // more parameters follow
-		dsn = dsn[:at[3]] + dsn[at[1]:]
-	} else {
-		dsn = dsn[:at[0]] + dsn[at[1]:]
-	}
+	dsn = strings.NewReplacer(parameter+"&", parameter[:1], parameter, "").Replace(dsn)
 	if keyValue.MatchString(dsn) {
 		return dsn + " password=" + escaped("password=", password, ""), nil
 	}

@@ -69,6 +69,10 @@ func TestEveryPasswordReachesItsDriver(t *testing.T) {
 		}
 	}
 
+	if got, _ := loginOf(t, "postgres://u@h/db?password_file="+strings.NewReplacer("&", "%26", "+", "%2B").Replace(dir)+"/pw"); got == "" {
+		t.Error("a path with a blank and a comma is not read")
+	}
+
 	// The transport reads the file again at each dial.
 	dsn, err := Expand("amqp://u@h/?password_file=pw", dir, nil)
 	if u, _ := url.Parse(dsn); err != nil || u.Query().Get("password_file") != filepath.Join(dir, "pw") {
