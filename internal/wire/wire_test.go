@@ -111,3 +111,15 @@ func (h texts) Header(name string) (any, bool) { v, ok := h[name]; return v, ok 
 func (texts) MessageID() string { return "" }
 
 func (texts) Body() []byte { return nil }
+
+func TestAReasonIsMaskedBeforeItIsCutAndKeepsItsPlace(t *testing.T) {
+	const dsn, place = "shop:hushhush@tcp(db)/shop", ` (number 3 of group "https://shop.test/cart?id=7")`
+	for before := wire.MaxReason - len(dsn) - 8; before < wire.MaxReason; before++ {
+		if got := wire.Reason(errors.New(strings.Repeat(" ", before) + dsn)); strings.Contains(got, "hu") {
+			t.Fatalf("it ends with %q", got[len(got)-40:])
+		}
+	}
+	if got := wire.Reason(errors.New(dsn + place)); got != "shop:xxxxx@tcp(db)/shop"+place {
+		t.Error(got)
+	}
+}

@@ -108,8 +108,8 @@ func TestSecretsAppearNowhereAndARedriveStillSendsThem(t *testing.T) {
 		}
 	}
 
-	s.fixed.Store(true)
-	s.sekali("dlq", "redrive", "--queue", "placed", "--yes", "--why", "fixed")
+	s.fixed.Store(true) // nothing proves that a handler which panicked had no effect
+	s.sekali("dlq", "redrive", "--queue", "placed", "--accept-unknown", "--yes", "--why", "fixed")
 	for key, more := range map[string][2]string{"order-dsn": {"tenant", "7"}, "order-panic": {"X-Api-Key", hush}} {
 		testkit.Until(t, key+" is processed", func() bool { _, ok := s.arrived.Load(key); return ok })
 		arrived, _ := s.arrived.Load(key)
