@@ -43,7 +43,7 @@ func TestATypoGetsASuggestion(t *testing.T) {
 func TestTheRootHelpSaysWhatSekaliIs(t *testing.T) {
 	t.Parallel()
 
-	out := caller{t: t}.call().wants(exitDone, "Disaster recovery: reconcile").out
+	out := caller{t: t}.call("--help").wants(exitDone, "Disaster recovery: reconcile").out
 	_, ungrouped, _ := strings.Cut(out, "Additional Commands:\n")
 	ungrouped, _, _ = strings.Cut(ungrouped, "\n\n")
 	if !strings.HasPrefix(out, "Sekali is ") || strings.Count(ungrouped, "\n") != 1 || !strings.Contains(ungrouped, "completion") {
