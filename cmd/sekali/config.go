@@ -152,11 +152,16 @@ func (a *app) useSystem(c *cobra.Command, s config.System, path string) error {
 // nameSystem says which system a command works on: status in its result, the others to a person at a terminal.
 func (a *app) nameSystem(c *cobra.Command) {
 	switch {
-	case a.flags.system == "" || !needsSystem(c):
 	case c.CommandPath() == "sekali status":
-		a.out.Linef("System: %s", a.flags.system)
-	case a.canAsk():
+		a.systemLine()
+	case a.flags.system != "" && needsSystem(c) && a.canAsk():
 		a.stderr.Linef("System: %s", a.flags.system)
+	}
+}
+
+func (a *app) systemLine() {
+	if a.flags.system != "" {
+		a.out.Linef("System: %s", a.flags.system)
 	}
 }
 

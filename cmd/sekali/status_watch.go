@@ -70,6 +70,7 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 func (a *app) round(system *ops.System, h ops.Health, first bool) {
 	if a.onTerminal() && !a.flags.json {
 		_, _ = io.WriteString(a.stdout, clearScreen)
+		a.systemLine()
 	} else if !first {
 		a.out.Linef("")
 	}

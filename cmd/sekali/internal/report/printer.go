@@ -246,8 +246,10 @@ func (t *Table) flush() {
 	t.lines = nil
 }
 
-// command matches a suggested command, up to its last flag or quoted word.
-var command = regexp.MustCompile(`^sekali(?: ` + shell.Any + `)* (?:` + shell.Quoted + `|--[a-z-]+|\.\.\.)`)
+// command matches a suggested command, up to its last flag or quoted word. With a system, that is at least up to its name.
+var command = regexp.MustCompile(`^sekali(?: --(?:config|system) ` + shell.Any + `)+(?:` + lastFlag + `| [a-z]+)|^sekali` + lastFlag)
+
+const lastFlag = `(?: ` + shell.Any + `)* (?:` + shell.Quoted + `|--[a-z-]+|\.\.\.)`
 
 // unbroken splits a text at the blanks where a line may end. A command stays on one line: a shell would run each part
 // of it, and the first one could lack a filter.

@@ -150,3 +150,13 @@ func TestDurationsHaveTwoUnits(t *testing.T) {
 		}
 	}
 }
+
+func TestALineDoesNotEndInsideTheSystemOfACommand(t *testing.T) {
+	const command = "sekali --config /a/b.yaml --system production reconcile"
+	for indent := range 60 {
+		var out bytes.Buffer
+		if New(&out, false).Wrap(strings.Repeat("x", indent), "run "+command); !strings.Contains(out.String(), command) {
+			t.Fatalf("got:\n%s", &out)
+		}
+	}
+}

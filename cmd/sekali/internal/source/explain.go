@@ -180,10 +180,10 @@ func broker(err error) string {
 
 // Sockets of Windows have error numbers of their own. No other system uses them.
 const (
-	wsaNoNetwork syscall.Errno = 10051
-	wsaReset     syscall.Errno = 10054
-	wsaRefused   syscall.Errno = 10061
-	wsaNoHost    syscall.Errno = 10065
+	errWSANoNetwork syscall.Errno = 10051
+	errWSAReset     syscall.Errno = 10054
+	errWSARefused   syscall.Errno = 10061
+	errWSANoHost    syscall.Errno = 10065
 )
 
 // network explains what happened to a connection.
@@ -205,17 +205,17 @@ func network(err error) string {
 	switch {
 	case refused || unknown:
 		return "the server's certificate is not trusted: check it, and the authorities of this machine"
-	case is(syscall.ECONNREFUSED, wsaRefused):
+	case is(syscall.ECONNREFUSED, errWSARefused):
 		return "nothing listens there (connection refused): check that the server is running, and host and port"
 	case is(os.ErrDeadlineExceeded, context.DeadlineExceeded) || ok && timeout.Timeout():
 		return noAnswer
-	case is(syscall.EHOSTUNREACH, syscall.ENETUNREACH, wsaNoHost, wsaNoNetwork):
+	case is(syscall.EHOSTUNREACH, syscall.ENETUNREACH, errWSANoHost, errWSANoNetwork):
 		return "the host cannot be reached: check the address and the network"
 	case is(syscall.ENOENT) && ok:
 		return "there is no such socket: check that the server is running, and its directory"
 	case is(fs.ErrPermission):
 		return "no permission: run the command as another user"
-	case is(io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, wsaReset, syscall.EPIPE,
+	case is(io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, errWSAReset, syscall.EPIPE,
 		net.ErrClosed, driver.ErrBadConn, mysql.ErrInvalidConn):
 		return hungUp
 	}
