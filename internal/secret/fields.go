@@ -95,7 +95,8 @@ func (f *finder) isPlaceholder(i int) bool {
 
 // isDump tells a header, "Cookie: a=1", from a wrapped error, "refresh token: timeout", and from a key, "token:17".
 func (f *finder) isDump(start, end, value int) bool {
-	name, first := strings.ToLower(f.text[start:end]), f.text[value:f.word(value)]
+	head := finder{text: f.text[value:min(value+64, len(f.text))]} // a whole word could be read again for each name in it
+	name, first := strings.ToLower(f.text[start:end]), head.text[:head.word(0)]
 	before := strings.TrimRight(f.text[:start], `\`) // the n of an escaped CRLF is read as part of the name
 	line := strings.HasSuffix(before, "\r\n") || strings.HasSuffix(before, `\r`)
 	standard := strings.HasSuffix(name, "authorization") || strings.HasSuffix(name, "cookie")

@@ -34,11 +34,16 @@ type finder struct {
 }
 
 func (f *finder) add(from, to int) {
-	form := strings.HasSuffix(f.text[:from], "user:") && f.text[from:max(from, to)] == "password" ||
-		strings.HasSuffix(f.text[:from], "?param=") && f.text[from:max(from, to)] == "value" // errors show the right form so
-	if from < to && !form {
+	if from < to && !f.isExample(from, to) {
 		f.spans = append(f.spans, [2]int{from, to})
 	}
+}
+
+// isExample reports whether a value is part of the form that an error recommends.
+func (f *finder) isExample(from, to int) bool {
+	value := f.text[from:to]
+	return value == "user:password" || value == "password" && strings.HasSuffix(f.text[:from], "user:") ||
+		value == "value" && strings.HasSuffix(f.text[:from], "?param=")
 }
 
 func maskOnce(text string) string {

@@ -81,7 +81,7 @@ var ordinary = []string{
 	`Idempotency-Key: 7f3a9c21, partition_key=17, authorization_id=a1b2c3`,
 	`mail to:ann@shop.test failed at 12:30:01. Is it right? a=b`,
 	`handle payments/"auth:9f8a7b6c": key token:9f8a7b6c is early (number 3 of group "auth:42")`,
-	`dsn is not of the form user:password@tcp(host:port)/database?param=value`,
+	`dsn is not of the form user:password@tcp(host:port)/database?param=value or http://user:password@host`,
 	`basic authentication failed: the bearer token is missing`,
 	`main.go:17 github.com/lib/pq@v1.10.9/conn.go:12 +0x1d`,
 }
@@ -151,7 +151,7 @@ func FuzzMask(f *testing.F) {
 func BenchmarkMask(b *testing.B) {
 	for _, part := range []string{
 		ordinary[1], leaks[0].text, `a://`, `"a://`, `\"a://"`, `a?b=`, `a:@`, `token:`, `token: `, `token:[`, `;pwd=a `, `\`, `a="b`,
-		`token: a, b=`, `"token":a`, `Basic `, `token=? `, `a://b="c `,
+		`token: a, b=`, `"token":a`, `Basic `, `token=? `, `a://b="c `, `(token:`,
 	} {
 		for _, size := range []int{1 << 12, 1 << 18} {
 			text := ": " + strings.Repeat(part, size/len(part))
