@@ -46,6 +46,8 @@ type app struct {
 	virtualTopics bool // of ActiveMQ, for outbox relay
 	tolerant      bool // see tolerantCommands
 	unreachable   []ops.Unknown
+	aliases       map[string]string // of inboxes, see repeats
+	sharedName    string            // see givenInboxes
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {

@@ -3,7 +3,8 @@ package main
 import (
 	"context"
 	"errors"
-	"strconv"
+	"iter"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,44 +26,56 @@ Ask the other service what it did under the key of the call, and resolve the cal
 		a.callsMigrate(), a.callsList(), a.callsShow(), a.callsResolve(), a.callsPurge())
 }
 
-// openCalls is the ledger of calls that an operator named.
-type openCalls struct {
-	*calls.Ledger
-	openInbox
-}
+// openCalls is a ledger of calls in its database.
+type openCalls = store[*calls.Ledger]
 
-func (a *app) calls(ctx context.Context) (*openCalls, error) {
-	source, err := a.outboxSource()
-	if err != nil {
-		return nil, err
-	}
-	o := &openCalls{openInbox: source}
-	if err := a.connect(ctx, &o.openInbox, false); err != nil {
-		return nil, err
-	}
-	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
-	defer cancel()
-	o.Ledger, err = calls.Open(limited, o.db)
+// foundCall is a call with its ledger.
+type foundCall = stored[*calls.Ledger, calls.Call]
+
+// calls opens the ledgers of all given databases.
+func (a *app) calls(ctx context.Context) (stores[*calls.Ledger], error) {
+	open := func(ctx context.Context, o openInbox) (*calls.Ledger, error) { return o.ledger(ctx) }
+	s, err := openStores(ctx, a, storeKind[*calls.Ledger]{"call ledger", "sekali_calls", calls.ErrNoTable, open})
 	if errors.Is(err, calls.ErrNoTable) {
-		return o, failf(`%w in %s: name the database of a service that makes calls, or run "sekali calls migrate"`, calls.ErrNoTable, o.source)
+		return s, failf(`%w in %s: name the database of a service that makes calls, or run "sekali calls migrate"`, calls.ErrNoTable, s.place)
 	}
-	return o, o.source.Explain(err)
+	return s, err
 }
 
-// find returns one call.
-func (o *openCalls) find(ctx context.Context, text string) (calls.Call, error) {
-	id, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || id <= 0 {
-		return calls.Call{}, usagef("%q is not the id of a call: ids are the numbers in the first column of sekali calls list", text)
+// findCall returns one call.
+func findCall(ctx context.Context, s stores[*calls.Ledger], text string) (found foundCall, err error) {
+	refs, err := parseRefs("call", "calls", text)
+	if err != nil {
+		return found, err
 	}
-	found, err := o.List(ctx, calls.Filter{ID: id})
-	switch {
-	case err != nil:
-		return calls.Call{}, o.source.Explain(err)
-	case len(found) == 0:
-		return calls.Call{}, failf("there is no call with the id %d: see sekali calls list", id)
+
+	found.in, found.row, err = locate(s, refs[0], func(o *openCalls) (calls.Call, bool, error) {
+		all, err := o.table.List(ctx, calls.Filter{ID: refs[0].id})
+		if len(all) == 0 {
+			return calls.Call{}, false, err
+		}
+		return all[0], true, err
+	})
+	if found.in == nil && err == nil {
+		err = failf("there is no call with the id %s: see sekali calls list", refs[0])
 	}
-	return found[0], nil
+	return found, err
+}
+
+// callOut is a call in JSON. In and Ref are set if there are several ledgers.
+type callOut struct {
+	ops.DescribedCall
+
+	In  string `json:"in,omitempty"`
+	Ref string `json:"ref,omitempty"`
+}
+
+func newCallOut(c foundCall) callOut {
+	out := callOut{DescribedCall: ops.DescribedCall{Call: c.row}, In: c.in.label}
+	if out.In != "" {
+		out.Ref = ops.Ref(out.In, out.ID)
+	}
+	return out
 }
 
 func (a *app) callsTable() *report.Table {
@@ -70,12 +83,12 @@ func (a *app) callsTable() *report.Table {
 }
 
 // callRow has the key below the other facts, because people need all of it.
-func callRow(t *report.Table, object any, c calls.Call) {
+func callRow(t *report.Table, object any, c calls.Call, in string) {
 	first := "-"
 	if !c.First.IsZero() {
 		first = report.Time(c.First)
 	}
-	t.Row(object, number(c.ID), c.State, c.Consumer, first, number(int64(c.Requests)))
+	t.Row(object, ops.Ref(in, c.ID), c.State, c.Consumer, first, number(int64(c.Requests)))
 	t.Notef("%s", c.Key)
 }
 
@@ -104,41 +117,41 @@ It never changes anything.`,
 		if limit < 0 {
 			return usagef("--limit is %d: must not be negative", limit)
 		}
-		o, err := a.calls(c.Context())
+		s, err := a.calls(c.Context())
 		if errors.Is(err, calls.ErrNoTable) {
-			a.out.Linef("No call is %s: there is no table for calls in %s.", state, o.source)
+			a.out.Linef("No call is %s: there is no table for calls in %s.", state, s.place)
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		var uncertain []calls.Call // others are many, and are printed as they come
+		var uncertain []foundCall // others are many, and are printed as they come
 		table, rows, more := a.callsTable(), 0, false
-		for call, err := range ops.EachCall(c.Context(), o.Ledger, wanted) {
-			if err != nil {
-				return o.source.Explain(err)
-			}
+		each := func(o *openCalls) iter.Seq2[calls.Call, error] { return ops.EachCall(c.Context(), o.table, wanted) }
+		for call := range merged(&s, each, func(c calls.Call) time.Time { return c.First }) {
 			if more = limit > 0 && rows == limit; more {
 				break
 			}
 			if rows++; state == "uncertain" {
 				uncertain = append(uncertain, call)
 			} else {
-				callRow(table, call, call)
+				callRow(table, newCallOut(call), call.row, call.in.label)
 			}
 		}
 		for _, call := range a.describeCalls(c.Context(), uncertain...) {
-			callRow(table, call, call.Call)
+			callRow(table, call, call.Call, call.In)
 			table.Notef("%s", report.Short(string(call.Excerpt), report.Width-2))
 		}
-		table.End("No call is " + state + ".")
+		if rows > 0 || len(s.unread) == 0 {
+			table.End("No call is " + state + ".")
+		}
 		if more {
 			a.stderr.Linef("(the first %d; --limit 0 lists all)", limit)
 		}
 		if rows > 0 && state == "uncertain" {
 			a.out.Linef("Next: sekali calls show ID")
 		}
-		return nil
+		return s.lacking(a)
 	}
 	return c
 }
@@ -153,27 +166,28 @@ It never changes anything.`,
 		Example: "  sekali calls show 12",
 		Args:    exactly("ID"),
 		RunE: func(c *cobra.Command, args []string) error {
-			o, err := a.calls(c.Context())
+			s, err := a.calls(c.Context())
 			if err != nil {
 				return err
 			}
-			call, err := o.find(c.Context(), args[0])
+			found, err := findCall(c.Context(), s, args[0])
 			if err != nil {
 				return err
 			}
+			call, id := found.row, ops.Ref(found.in.label, found.row.ID)
 			until := "Could act until"
 			if call.State == "done" {
 				until = "Answered at"
 			}
-			described := a.describeCalls(c.Context(), call)[0]
+			described := a.describeCalls(c.Context(), found)[0]
 			a.out.Object(described, func() {
-				a.out.Fields("Call", number(call.ID), "State", call.State, "Consumer", call.Consumer, "Message", call.Key, "Key of the call", call.CallKey,
+				a.out.Fields("Call", id, "State", call.State, "Consumer", call.Consumer, "Message", call.Key, "Key of the call", call.CallKey,
 					"Requests", number(int64(call.Requests)), "First request", report.Time(call.First), until, report.Time(call.Until))
 				if call.SentKeys != "" {
 					a.out.Fields("Keys in requests", call.SentKeys)
 				}
 				if described.Letter != 0 {
-					a.out.Fields("Its dead letter", number(described.Letter), "Correlation id", described.CorrelationID,
+					a.out.Fields("Its dead letter", ops.Ref(described.LetterIn, described.Letter), "Correlation id", described.CorrelationID,
 						"Error", described.Error, "Body", string(described.Excerpt))
 				} else if call.State == "uncertain" {
 					a.out.Fields("Its dead letter", "not in the table: collect it to see the body and the error")
@@ -183,8 +197,8 @@ It never changes anything.`,
 				}
 				if call.State == "uncertain" {
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
-					a.out.Linef("  sekali calls resolve %d --made FILE --why ...   it took effect; FILE has the answer", call.ID)
-					a.out.Linef("  sekali calls resolve %d --not-made --why ...    it did nothing; the call is made again", call.ID)
+					a.out.Linef("  sekali calls resolve %s --made FILE --why ...   it took effect; FILE has the answer", id)
+					a.out.Linef("  sekali calls resolve %s --not-made --why ...    it did nothing; the call is made again", id)
 					a.out.Linef("It may not have got the key. Before --not-made, also search by the message's content.")
 				}
 			})
@@ -193,35 +207,47 @@ It never changes anything.`,
 	}
 }
 
-// callsSystem returns the dead letters for a command about calls. Without a table for them, the letters are nil.
-func (a *app) callsSystem(ctx context.Context) (*ops.System, *openLetters, error) {
+// callsLetters returns the dead letters for a command about calls. They can have no table at all.
+func (a *app) callsLetters(ctx context.Context) (*openLetters, error) {
 	l, err := a.letters(ctx)
-	if _, ok := errors.AsType[*exitError](err); ok {
-		return &ops.System{}, nil, nil
+	if errors.Is(err, dlq.ErrNoTable) {
+		err = nil
 	}
-	if err != nil {
-		return nil, nil, err
-	}
-	return a.lettersSystem(l, nil), l, nil
+	return l, err
 }
 
 // describeCalls adds what the dead letters say. The calls are an answer without that, too.
-func (a *app) describeCalls(ctx context.Context, all ...calls.Call) (described []ops.DescribedCall) {
+func (a *app) describeCalls(ctx context.Context, all ...foundCall) (out []callOut) {
 	if len(all) == 0 {
 		return nil
 	}
 
-	s, _, err := a.callsSystem(ctx)
+	places := make(map[*openCalls][]int) // in all
+	for i, call := range all {
+		out, places[call.in] = append(out, newCallOut(call)), append(places[call.in], i)
+	}
+
+	l, err := a.callsLetters(ctx)
+	for o, own := range places {
+		var rows []calls.Call
+		var described []ops.DescribedCall
+		for _, i := range own {
+			rows = append(rows, all[i].row)
+		}
+		if err == nil {
+			described, err = l.Of(o.name).DescribeCalls(ctx, rows)
+		}
+		for n, d := range described {
+			out[own[n]].DescribedCall = d
+		}
+	}
 	if err == nil {
-		described, err = s.DescribeCalls(ctx, all)
+		err = ops.Incomplete(l.Unread())
 	}
 	if err != nil {
 		a.stderr.Linef("sekali: dead letters are not shown: %s", err)
-		for _, call := range all {
-			described = append(described, ops.DescribedCall{Call: call})
-		}
 	}
-	return described
+	return out
 }
 
 // redriveSystem is lettersSystem with the call ledgers and ordering. A redrive also works without permission to read them.
@@ -243,7 +269,7 @@ func (a *app) redriveSystem(ctx context.Context, l *openLetters, b *broker) *ops
 
 // ids returns those of the letters that f chooses.
 func (l *openLetters) ids(ctx context.Context, f dlq.Filter) (all []int64, err error) {
-	for letter, err := range l.Each(ctx, f, dlq.OldestFirst) {
+	for letter, err := range l.Letters.Each(ctx, f, dlq.OldestFirst) {
 		if err != nil {
 			return nil, l.explain(err)
 		}

@@ -70,12 +70,7 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 	if err != nil {
 		return err
 	}
-	o, err := a.calls(ctx)
-	if err != nil {
-		return err
-	}
-
-	chosen, err := o.choose(ctx, ids, f.consumer)
+	o, chosen, err := a.chooseCalls(ctx, ids, f.consumer)
 	if err != nil {
 		return err
 	}
@@ -100,11 +95,13 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 	}
 	a.flags.yes = true // the answer also holds for their letters
 
-	resolved, err := ops.ResolveCalls(ctx, o.Ledger, all, note)
+	resolved, err := ops.ResolveCalls(ctx, o.table, all, note)
 	for _, r := range resolved {
-		a.out.Object(map[string]any{"call": r.Call.ID, "resolved": r.String()}, func() {
-			a.out.Linef("Resolved call %d: %s.", r.Call.ID, r)
-		})
+		out := map[string]any{"call": r.Call.ID, "resolved": r.String()}
+		if o.label != "" {
+			out["in"] = o.label
+		}
+		a.out.Object(out, func() { a.out.Linef("Resolved call %s: %s.", ops.Ref(o.label, r.Call.ID), r) })
 	}
 	switch {
 	case len(resolved) == 0:
@@ -114,39 +111,57 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 		err = leftf("only %d of %d calls were resolved: see sekali calls list", len(resolved), len(all))
 	}
 
-	if err := a.sendBack(ctx, resolved, note); err != nil {
+	if err := a.sendBack(ctx, o, resolved, note); err != nil {
 		return err
 	}
 	return err
 }
 
-// choose returns the calls with these ids, or else the uncertain ones of a consumer.
-func (o *openCalls) choose(ctx context.Context, ids []string, consumer string) (all []calls.Call, err error) {
-	for _, id := range ids {
-		call, err := o.find(ctx, id)
-		if err != nil {
-			return nil, err
+// chooseCalls returns the calls with these ids, or else the uncertain ones of a consumer. They must be of one ledger,
+// because the files of their answers are named by their numbers.
+func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o *openCalls, all []calls.Call, err error) {
+	s, err := a.calls(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	add := func(c foundCall) error {
+		if o != nil && o.name != c.in.name {
+			return usagef("these are calls of %s and of %s: resolve them separately, with --in NAME", o.name, c.in.name)
 		}
-		if !slices.ContainsFunc(all, func(c calls.Call) bool { return c.ID == call.ID }) {
-			all = append(all, call)
+		if o = c.in; len(all) <= ops.MaxCalls && !slices.ContainsFunc(all, func(old calls.Call) bool { return old.ID == c.row.ID }) {
+			all = append(all, c.row)
+		}
+		return nil
+	}
+
+	for _, id := range ids {
+		call, err := findCall(ctx, s, id)
+		if err == nil {
+			err = add(call)
+		}
+		if err != nil {
+			return nil, nil, err
 		}
 	}
 	if len(ids) > 0 {
-		return all, nil
+		return o, all, nil
 	}
 
-	for call, err := range ops.EachCall(ctx, o.Ledger, "uncertain") {
-		if err != nil {
-			return nil, o.source.Explain(err)
-		}
-		if call.Consumer == consumer && len(all) <= ops.MaxCalls {
-			all = append(all, call)
+	ledgers, err := s.toChange(a)
+	for _, in := range ledgers {
+		for call, err := range ops.EachCall(ctx, in.table, "uncertain") {
+			if err == nil && call.Consumer == consumer {
+				err = add(foundCall{&in, call})
+			}
+			if err != nil {
+				return nil, nil, in.source.Explain(err)
+			}
 		}
 	}
-	if len(all) == 0 {
-		return nil, failf("consumer %q has no uncertain call: see sekali calls list", consumer)
+	if err == nil && len(all) == 0 {
+		err = failf("consumer %q has no uncertain call: see sekali calls list", consumer)
 	}
-	return all, nil
+	return o, all, err
 }
 
 // resolutions reads and checks all answers, before any call changes.
@@ -192,30 +207,36 @@ func (a *app) answer(file string, raw bool) ([]byte, error) {
 }
 
 // sendBack redrives the dead letters of resolved calls.
-func (a *app) sendBack(ctx context.Context, resolved []ops.Resolution, note inbox.Note) error {
-	s, l, err := a.callsSystem(ctx)
+func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ops.Resolution, note inbox.Note) error {
+	l, err := a.callsLetters(ctx)
 	if err != nil {
 		return err
 	}
-	config, missing, err := s.RedriveOfCalls(ctx, resolved, note)
-	if url, _ := a.brokerURL(); err == nil && len(missing) > 0 && url != "" && l != nil {
+	own := l.Of(o.name)
+	found, missing, err := own.RedrivesOfCalls(ctx, resolved, note)
+	if url, _ := a.brokerURL(); err == nil && len(missing) > 0 && url != "" && len(own.Tables()) > 0 {
 		if err := a.collectOfCalls(ctx, l, missing); err != nil {
 			return err
 		}
-		config, missing, err = s.RedriveOfCalls(ctx, resolved, note)
+		found, missing, err = own.RedrivesOfCalls(ctx, resolved, note)
 	}
 	if err != nil {
 		return l.explain(err)
 	}
 
-	if len(config.Filter.IDs) > 0 {
-		f := redriveFlags{config: config}
-		f.Filter = config.Filter
+	var f redriveFlags
+	for _, one := range found {
+		f.config, f.States = one.Config, one.Config.Filter.States
+		for _, id := range one.Config.Filter.IDs {
+			f.refs = append(f.refs, ref{one.Name, id})
+		}
+	}
+	if len(f.refs) > 0 {
 		err = a.redrive(ctx, f)
 	}
 	for _, call := range missing {
-		a.stderr.Linef("sekali: call %d: its dead letter is not in the table: collect its dead letter queue "+
-			"(sekali dlq collect), or let its service do that, then: %s", call.ID, ops.SuggestRedrive(call.Key))
+		a.stderr.Linef("sekali: call %s: its dead letter is not in the table: collect its dead letter queue "+
+			"(sekali dlq collect), or let its service do that, then: %s", ops.Ref(o.label, call.ID), ops.SuggestRedrive(call.Key))
 	}
 	if err == nil && len(missing) > 0 {
 		return leftf("%s not sent, see above", plural(len(missing), "letter"))

@@ -45,7 +45,7 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 		}
 		management, from := a.either("--management", management, "SEKALI_MANAGEMENT_URL")
 		a.secrets.Add(management)
-		k := &checker{app: a, allowLoss: allowLoss, unchecked: make(map[string]int)}
+		k := &checker{app: a, allowLoss: allowLoss, unchecked: make(map[string]int), seen: make(map[string]string)}
 		queues := make(map[string]driver.Topology)
 		for i := range all {
 			if err := k.inbox(c.Context(), &all[i], queues); err != nil {
@@ -77,7 +77,8 @@ type checker struct {
 
 	allowLoss bool
 	faults    int
-	unchecked map[string]int // queues, by what was not checked
+	seen      map[string]string // see repeats
+	unchecked map[string]int    // queues, by what was not checked
 }
 
 // found prints one line about an inbox, the broker or a queue.
@@ -103,6 +104,10 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	var remarks remarks
 	if err := k.open(ctx, o, source.Options{Strict: true, AllowLoss: k.allowLoss, Logger: slog.New(&remarks)}); err != nil {
 		k.found("fault", "inbox", o.name, lossOption.ReplaceAllString(source.Sentence(err), "$0 and pass --allow-loss-on-crash"))
+		return nil
+	}
+	if k.repeats(ctx, *o, k.seen) {
+		k.found("ok", "inbox", o.name, "the same as inbox "+k.aliases[o.name])
 		return nil
 	}
 	for _, text := range remarks {

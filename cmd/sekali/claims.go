@@ -113,7 +113,7 @@ the services run. Keep claims for longer than any copy of a message can take to
 arrive: the longest wait in a queue, retries, the time in which producers send
 again, and the age of the oldest dead letter.
 
-It keeps the claims that open dead letters need, if it can see them (--db). It also
+It keeps the claims that open dead letters need, in all given databases. It also
 keeps split claims. Interrupt it at any time: the next call continues.
 
 It deletes nothing while the broker (--broker) has uncollected dead letters. If --keep
@@ -139,14 +139,15 @@ is shorter than the default retry window, it asks, and a script needs --yes.`,
 			return err
 		}
 		l, err := a.letters(c.Context())
-		dsn, _ := a.either("", a.flags.db, "SEKALI_DB")
 		switch {
 		case err == nil:
+			if o.Stay, err = l.Needs(consumer); err != nil {
+				return failf("nothing was deleted: %w; its letters may need old claims", err)
+			}
 			if err := a.allCollected(c.Context(), l, consumer.Name); err != nil {
 				return err
 			}
-			o.Stay = l.Needs(consumer)
-		case errors.Is(err, dlq.ErrNoTable) && dsn == "":
+		case errors.Is(err, dlq.ErrNoTable) && !a.hasDB():
 			a.stderr.Linef("sekali: warning: there are no dead letters in %s, so claims that dead letters need are not kept (name their database with --db)", in.source)
 		default:
 			return err
@@ -194,12 +195,15 @@ func (a *app) consequences(ctx context.Context, in openInbox, consumer inbox.Con
 		return "", err
 	}
 	n := 0
-	for letter, err := range l.Each(ctx, dlq.Filter{Consumer: consumer.Name, States: open, Verdicts: []dlq.Verdict{dlq.New}}, dlq.OldestFirst) {
-		if err != nil {
-			return "", l.explain(err)
-		}
-		if !letter.ClaimedAt.After(*horizon) {
-			n++
+	unproven := dlq.Filter{Consumer: consumer.Name, States: open, Verdicts: []dlq.Verdict{dlq.New}}
+	for _, table := range l.Of(in.name).Tables() {
+		for letter, err := range table.Each(ctx, unproven, dlq.OldestFirst) {
+			if err != nil {
+				return "", l.explain(err)
+			}
+			if !letter.ClaimedAt.After(*horizon) {
+				n++
+			}
 		}
 	}
 	if n == 0 {

@@ -32,6 +32,8 @@ type and byte. It acknowledges each one after its row is committed. It runs unti
 you interrupt it, or with --until-empty until the queues are empty. Several can run
 at once. On ActiveMQ, --until-empty also ends when no message comes within --timeout.
 
+The letters go into the table of --db, or else into that of their consumer.
+
 Alarms on the depth of these queues see nothing any more: use "sekali dlq count
 --fail-over N" instead. If the database refuses a letter, it goes to
 <DLQ>.unstorable. Without such a queue, it stays.
@@ -73,8 +75,11 @@ It never sends a letter back, and never runs a handler.`,
 				return err
 			}
 		}
+		tables, err := a.collecting(c.Context(), l, b, queues, diedIn)
+		if err != nil {
+			return err
+		}
 		pub := port.Queues(b.port)
-		a.stderr.Linef("sekali: collecting from %s into %s", strings.Join(queues, ", "), l.source)
 		if !untilEmpty {
 			a.stderr.Linef("sekali: running until it is interrupted (Ctrl-C)")
 		}
@@ -88,7 +93,7 @@ It never sends a letter back, and never runs a handler.`,
 		var running sync.WaitGroup
 		for i, queue := range queues {
 			all[i] = &collector{broker: b, queue: queue, untilEmpty: untilEmpty, stored: func() { show(total.Add(1), 0) }}
-			all[i].handle = l.Collector(dlq.CollectorConfig{
+			all[i].handle = tables[i].Collector(dlq.CollectorConfig{
 				Queue: diedIn, Unstorable: countedTopics{pub, &all[i].aside}, Merged: func() { all[i].merged.Add(1) },
 				Confirm: func(queue string) bool { return asked.given(ctx, queue) },
 			})
@@ -111,10 +116,27 @@ It never sends a letter back, and never runs a handler.`,
 	return c
 }
 
+// collecting returns the table of each queue, and prints where they are.
+func (a *app) collecting(ctx context.Context, l *openLetters, b *broker, queues []string, diedIn string) (tables []*dlq.Letters, err error) {
+	into := make(map[string][]string)
+	for _, queue := range queues {
+		part, err := a.lettersSystem(l, b).Collecting(ctx, queue, diedIn)
+		if err != nil {
+			return nil, l.explain(err)
+		}
+		tables, into[part.Name] = append(tables, part.Letters), append(into[part.Name], queue)
+	}
+
+	for _, name := range sorted(into) {
+		a.stderr.Linef("sekali: collecting from %s into %s", strings.Join(into[name], ", "), l.homes[name])
+	}
+	return tables, nil
+}
+
 // collectable refuses work queues and queues that do not exist, and says where letters stay that cannot be stored. It
 // returns a question if a retry queue is among them.
 func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues []string) (question string, err error) {
-	registered, err := l.Queues(ctx, nil)
+	registered, err := l.Letters.Queues(ctx, nil)
 	if err != nil {
 		return "", l.explain(err)
 	}
@@ -255,6 +277,6 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 
 // deadLetterQueue names that of a registered consumer, for a hint.
 func (l *openLetters) deadLetterQueue(ctx context.Context, s dlq.Status, queue string) string {
-	all, _ := l.Inbox(s.Inbox).Topologies(ctx)
+	all, _ := l.Letters.Inbox(s.Inbox).Topologies(ctx)
 	return cmp.Or(cmp.Or(all[s.Consumer].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -24,7 +25,7 @@ const (
 
 // consoleSystem opens what answers, even if that is nothing. It fails only for wrong flags.
 func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
-	l, err := a.allLetters(ctx, a.letters)
+	l, err := a.letters(ctx)
 	if e, ok := errors.AsType[*exitError](err); ok && e.code == exitUsage {
 		return nil, err
 	}
@@ -32,7 +33,7 @@ func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
 		if l == nil {
 			l = new(openLetters)
 		}
-		a.unreachable = append(a.unreachable, ops.Unknown{What: ops.LettersTable, Err: err})
+		l.Unknown = append(slices.Clone(a.unreachable), ops.Unknown{What: ops.LettersTable, Err: err})
 		if l, err = a.noLetters(ctx, l); err != nil {
 			return nil, err
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -132,16 +133,17 @@ show". It never changes anything.`,
 		if err != nil {
 			return err
 		}
-		actions, err := l.Actions(c.Context(), limit)
-		if err != nil {
-			return l.explain(err)
-		}
+		actions, unread := l.Actions(c.Context(), limit)
 		table := a.actions()
 		for _, action := range actions {
-			actionRow(table, action, action)
+			shown := action.Action
+			shown.Action += inTable(action.In)
+			actionRow(table, action, shown)
 		}
-		table.End("No operator has changed anything yet.")
-		return nil
+		if len(actions) > 0 || len(unread) == 0 {
+			table.End("No operator has changed anything yet.")
+		}
+		return a.lacking(l, unread)
 	}
 	return c
 }
@@ -250,10 +252,16 @@ message takes effect twice.`,
 			}
 			return []string{
 				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",
-				"Next: messages wait in queue " + report.Printable(after.Queue) + ". To continue: " + ops.SuggestResume(after.Name),
+				"Next: messages wait in queue " + report.Printable(queueName(after)) + ". To continue: " + ops.SuggestResume(after.Name),
 			}
 		},
 	})
+}
+
+// queueName is that of a consumer's queue at its broker.
+func queueName(c inbox.Consumer) string {
+	_, queue := wire.SplitQueueName(c.Queue)
+	return queue
 }
 
 func (a *app) resumeCommand() *cobra.Command {
@@ -278,7 +286,7 @@ To continue a redrive that stopped, use sekali dlq redrive --resume RUN.`,
 			if servesHTTP(after) {
 				return []string{"Resumed " + after.Name + ". It serves requests again within 10 s."}
 			}
-			return []string{"Resumed " + after.Name + ". It takes messages from queue " + after.Queue + " again within 10 s."}
+			return []string{"Resumed " + after.Name + ". It takes messages from queue " + queueName(after) + " again within 10 s."}
 		},
 	})
 }

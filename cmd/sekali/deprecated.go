@@ -126,16 +126,12 @@ func (a *app) dlqHistory() *cobra.Command {
 		Example: "  sekali dlq history 4711",
 		Args:    exactly("ID"),
 		RunE: func(c *cobra.Command, args []string) error {
-			id, err := letterID(args[0])
-			if err != nil {
-				return err
-			}
-			l, err := a.letters(c.Context())
+			l, id, err := a.letter(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
 
-			events, err := l.History(c.Context(), id)
+			events, err := l.Letters.History(c.Context(), id)
 			if err != nil {
 				return l.explain(err)
 			}

@@ -79,40 +79,32 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 const rawUsage = "take the file byte by byte: do not check JSON, nor convert it to UTF-8"
 
 func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note dlq.Note, raw bool) (err error) {
-	f.All = !f.chooses()
-	if f.UpTo, err = l.newest(c.Context()); err != nil {
-		return err
+	states := []dlq.State{dlq.Waiting}
+	if len(f.refs) > 0 {
+		states = append(states, dlq.Parked, dlq.Discarded)
 	}
-	chosen := f.Filter
-	if len(chosen.States) == 0 {
-		chosen.States = []dlq.State{dlq.Waiting}
-		if len(f.IDs) > 0 {
-			chosen.States = append(chosen.States, dlq.Parked, dlq.Discarded)
-		}
-	}
-	n, err := l.Count(c.Context(), chosen)
+	all, n, err := a.bound(c.Context(), l, f, states...)
 	switch {
-	case err == nil && n == 0:
-		err = l.known(c.Context(), f.Filter)
-	case err == nil && n > 1 && e.Body != nil:
-		err = usagef("--body would give the same body to %s: choose one", plural(n, "letter"))
+	case err != nil:
+		return err
+	case n > 1 && e.Body != nil:
+		return usagef("--body would give the same body to %s: choose one", plural(n, "letter"))
 	}
-	if err != nil {
-		return l.explain(err)
-	}
-	if n == 1 && e.Body != nil && !raw {
-		if e.Body, err = a.newBody(c.Context(), l, chosen, e.Body); err != nil {
-			return err
+	for _, one := range all {
+		if one.Found == 1 && e.Body != nil && !raw {
+			if e.Body, err = a.newBody(c.Context(), l.part(one.System), one.Within(states...), e.Body); err != nil {
+				return err
+			}
 		}
 	}
-	if err := a.sure(c.Context(), n, f.All, "This changes "+plural(n, "letter")+" ("+e.String()+")"); err != nil {
+	if err := a.sure(c.Context(), n, !f.chooses(), "This changes "+plural(n, "letter")+shares(all)+" ("+e.String()+")"); err != nil {
 		return err
 	}
 	_, end := a.stderr.Progress("editing " + plural(n, "letter"))
-	n, err = l.Edit(c.Context(), f.Filter, e, note)
+	n, err = l.changeEach(all, func(one ops.Choice) (int64, error) { return one.Letters.Edit(c.Context(), one.Filter, e, note) })
 	end()
 	if err != nil {
-		return l.explain(err)
+		return err
 	}
 	a.out.Object(map[string]any{"done": "edited", "letters": n}, func() {
 		if n == 0 {
@@ -121,8 +113,8 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 		}
 		a.out.Linef("%s edited.", plural(n, "letter"))
 		switch {
-		case n == 1 && len(f.IDs) == 1:
-			a.out.Linef("Next: sekali dlq show %d", f.IDs[0])
+		case n == 1 && len(f.refs) == 1:
+			a.out.Linef("Next: sekali dlq show %s", all[0].Ref("", f.refs[0].id))
 		case e.Queue != "":
 			a.out.Linef("Next: sekali dlq redrive --queue %s --dry-run", shell.Word(e.Queue))
 		default:
@@ -139,7 +131,7 @@ func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved [
 	if err != nil || len(ids) != 1 {
 		return saved, err
 	}
-	letter, err := l.Get(ctx, ids[0])
+	letter, err := l.Letters.Get(ctx, ids[0])
 	if err != nil {
 		return nil, l.explain(err)
 	}
@@ -154,20 +146,21 @@ func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved [
 
 	if json.Valid(letter.Message.Body) && !json.Valid(body) {
 		broken := json.Unmarshal(body, new(json.RawMessage))
-		return body, a.confirm(ctx, fmt.Sprintf("The body of letter %d is JSON, and the new one is not (%s)", letter.ID, broken))
+		return body, a.confirm(ctx, fmt.Sprintf("The body of letter %s is JSON, and the new one is not (%s)", l.Ref("", letter.ID), broken))
 	}
 	if doubt != nil {
-		return body, a.confirm(ctx, fmt.Sprintf("The new body of letter %d may be wrong (%s)", letter.ID, doubt))
+		return body, a.confirm(ctx, fmt.Sprintf("The new body of letter %s may be wrong (%s)", l.Ref("", letter.ID), doubt))
 	}
 	return body, nil
 }
 
 // original prints the message of a letter as it died.
 func (a *app) original(c *cobra.Command, l *openLetters, id int64, bodyOnly bool) error {
-	queue, m, err := l.Original(c.Context(), id)
+	ref := l.Ref("", id)
+	queue, m, err := l.Letters.Original(c.Context(), id)
 	switch {
 	case errors.Is(err, dlq.ErrNotEdited):
-		return failf("letter %d was never edited: sekali dlq show %d is the original", id, id)
+		return failf("letter %s was never edited: sekali dlq show %[1]s is the original", ref)
 	case err != nil:
 		return l.explain(err)
 	case bodyOnly:
@@ -177,8 +170,8 @@ func (a *app) original(c *cobra.Command, l *openLetters, id int64, bodyOnly bool
 		Queue   string     `json:"queue"`
 		Message messageOut `json:"message"`
 	}{queue, a.newMessageOut(m)}, func() {
-		a.out.Fields("Letter", number(id)+", before it was edited", "Died in", queue)
-		a.message(m, fmt.Sprintf("sekali dlq show %d --original --body", id))
+		a.out.Fields("Letter", ref+", before it was edited", "Died in", queue)
+		a.message(m, "sekali dlq show "+ref+" --original --body")
 	})
 	return nil
 }

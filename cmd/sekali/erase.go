@@ -41,7 +41,10 @@ collect dead letters first. Your own tables are yours.`,
 			if err != nil {
 				return err
 			}
-			l, err := a.allLetters(c.Context(), a.letters)
+			l, err := a.letters(c.Context())
+			if errors.Is(err, dlq.ErrNoTable) && l.Name == "" { // several services, and none collects
+				err = nil
+			}
 			if err != nil {
 				return err
 			}
@@ -82,8 +85,8 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 
 	if done.Kept > 0 {
 		a.stderr.Linef("sekali: kept, because only the correlation id matches: %s", plural(done.Kept, "message"))
-		for i, command := range done.Advice {
-			a.stderr.Linef("  %s", report.Printable(a.forTable(done.AdviceIn[i], command)))
+		for _, command := range done.Advice {
+			a.stderr.Linef("  %s", report.Printable(command))
 		}
 	}
 	if err := done.Unreached(); err != nil {

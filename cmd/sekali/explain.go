@@ -166,9 +166,9 @@ func (a *app) explainCalls(all []ops.Call) {
 			a.out.Linef("\nCalls (%s)", c.Database)
 			table = a.callsTable()
 		}
-		callRow(table, explained{Kind: "call", Call: &c.Call}, c.Call)
+		callRow(table, explained{Kind: "call", Call: &c.Call}, c.Call, "")
 		if c.State == "uncertain" {
-			table.Notef("Next: %s %d", a.forInbox(c.Database, "sekali calls show"), c.ID)
+			table.Notef("Next: sekali calls show %s", a.storeRef(c.Database, c.ID))
 		}
 		if i == len(all)-1 || c.Database != all[i+1].Database {
 			table.End("")
@@ -186,7 +186,7 @@ func (a *app) explainOutbox(all []ops.Unsent) {
 		state := "waits for the relay"
 		switch {
 		case u.Aside != 0:
-			state = a.forInbox(u.Database, fmt.Sprintf("set aside: sekali outbox show %d", u.Aside))
+			state = "set aside: sekali outbox show " + a.storeRef(u.Database, u.Aside)
 		case !u.SendAt.IsZero():
 			state = "will be sent at " + report.Time(u.SendAt)
 		}
@@ -230,15 +230,11 @@ func (a *app) explainActions(all []inbox.Action) {
 
 func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.Letter) {
 	for i, l := range all {
-		switch {
-		case i > 0 && l.In == all[i-1].In:
-		case l.In == "":
-			a.out.Linef("\nDead letters")
-		default:
-			a.out.Linef("\nDead letters in %s", a.ownTable(l.In))
+		if i == 0 || l.In != all[i-1].In {
+			a.out.Linef("\nDead letters%s", inTable(l.In))
 		}
-		a.out.Object(explained{Kind: "letter", Letter: &letterOut{l.Letter, l.Judgement}, In: l.In}, func() {
-			a.out.Wrap(fmt.Sprintf("%d  ", l.ID), report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
+		a.out.Object(explained{Kind: "letter", Letter: new(newLetterOut(l.Judged, l.In)), In: l.In}, func() {
+			a.out.Wrap(ops.Ref(l.In, l.ID)+"  ", report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
 			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != "" {
 				a.out.Wrap("   ", report.Printable(text))
 			}
@@ -253,7 +249,7 @@ func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.
 			})
 		}
 		if part, err := system.In(l.In); err == nil {
-			a.out.Linef("   Next: %s", report.Printable(a.forTable(l.In, part.Next(ctx, l.Letter, l.Judgement))))
+			a.out.Linef("   Next: %s", report.Printable(part.Next(ctx, l.Letter, l.Judgement)))
 		}
 	}
 }

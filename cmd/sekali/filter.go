@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 type filter struct {
 	dlq.Filter
 
+	refs                      []ref // instead of IDs, see choose
 	reason                    string
 	states, verdicts, headers []string
 	given                     func(flag string) bool
@@ -57,12 +57,8 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 	if f.MaxAge == 0 && f.given("max-age") {
 		return usagef("--max-age is 0: give a longer time, or leave the flag out")
 	}
-	for _, text := range ids {
-		id, err := letterID(text)
-		if err != nil {
-			return err
-		}
-		f.IDs = append(f.IDs, id)
+	if f.refs, err = parseRefs("letter", "dlq", ids...); err != nil {
+		return err
 	}
 	if f.reason != "" {
 		if f.Reason, err = oneOf("--reason", f.reason, reasons); err != nil {
@@ -108,16 +104,8 @@ func (a *app) final(ctx context.Context, n int64, all bool, what string) error {
 
 // chooses reports whether there is any condition but the limit.
 func (f *filter) chooses() bool {
-	return len(f.IDs)+len(f.States)+len(f.Verdicts)+len(f.Headers) > 0 || f.MinAge+f.MaxAge > time.Duration(0) ||
+	return len(f.refs)+len(f.IDs)+len(f.States)+len(f.Verdicts)+len(f.Headers) > 0 || f.MinAge+f.MaxAge > time.Duration(0) ||
 		f.Queue+f.Consumer+f.Kind+f.reason+f.Error+f.Key+f.Run != ""
-}
-
-func letterID(text string) (int64, error) {
-	id, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || id <= 0 {
-		return 0, usagef("%q is not the id of a letter: ids are the numbers in the first column of sekali dlq list", text)
-	}
-	return id, nil
 }
 
 func allOf[S ~string](flag string, texts []string, all []S) (chosen []S, err error) {

@@ -77,7 +77,7 @@ func (a *app) unattended(l *openLetters, run dlq.Run, err error) error {
 		return l.explain(err)
 	}
 
-	a.out.Object(run, func() {
+	a.out.Object(l.runOut(run), func() {
 		a.out.Linef("Run %s: not finished, %s sent so far.", run.ID, plural(run.Sent, "letter"))
 	})
 

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"fmt"
 	"slices"
-	"time"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -14,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/shell"
 )
 
 func (a *app) dlqCommand() *cobra.Command {
@@ -37,7 +36,10 @@ A letter is in one of these states:
   parked      set aside by an operator, or because it came back too often
   discarded   an operator gave it up
 
-A letter that is sent is a copy like any other: its consumer recognises its key.`,
+A letter that is sent is a copy like any other: its consumer recognises its key.
+
+The commands cover the table in each inbox's database, and that of --db. With
+several tables, an id has the name of its table, as in mail:7 or shared:7.`,
 		"  sekali dlq kinds\n  sekali dlq redrive --queue orders.stock --dry-run",
 		a.dlqMigrate(), a.dlqCollect(), a.dlqKinds(), a.dlqList(), a.dlqShow(), a.dlqCount(), a.dlqRedrive(), a.dlqRuns(),
 		a.dlqEdit(), a.dlqPark(), a.dlqReopen(), a.dlqDiscard(), a.dlqPurge())
@@ -59,6 +61,14 @@ func (a *app) filtered(c *cobra.Command, limit int, run func(ctx context.Context
 		return l.explain(run(c.Context(), l, f.Filter))
 	}
 	return c
+}
+
+// idCell is an id in a table, with the label of its table or database.
+func idCell(label string, id int64) any {
+	if label == "" {
+		return id
+	}
+	return ops.Ref(label, id)
 }
 
 // cause of a death: the reason in one word, and the error if there is one.
@@ -113,25 +123,25 @@ the id of the newest letter.
 It never changes a letter.`,
 		Example: "  sekali dlq kinds\n  sekali dlq kinds --queue orders.stock --max-age 24h",
 	}, -1, func(ctx context.Context, l *openLetters, f dlq.Filter) error {
-		kinds, err := l.Kinds(ctx, f)
-		if err != nil {
-			return err
-		}
+		kinds, unread := l.Kinds(ctx, f)
 		table := a.out.Table("KIND", "LETTERS", "QUEUE", "SINCE", "NEWEST")
 		for _, k := range kinds {
-			table.Row(k, k.ID, k.Count, ops.Label(k.Queue, k.Broker), k.Since, k.Example)
+			table.Row(k, k.ID, k.Count, ops.Label(k.Queue, k.Broker), k.Since, idCell(k.In, k.Example))
 			table.Notef("%s", cause(k.Reason, k.Shape))
 		}
-		if len(kinds) == 0 {
-			err = a.none(ctx, l, f)
-		} else {
+		if len(kinds) > 0 {
 			table.End("")
 			a.out.Linef("Next: sekali dlq show NEWEST, with a number of the last column")
 		}
-		if err == nil {
-			err = a.left(ctx, l, f)
+		if len(unread) > 0 {
+			return a.lacking(l, unread)
 		}
-		return err
+		if len(kinds) == 0 {
+			if err := a.none(ctx, l, f); err != nil {
+				return err
+			}
+		}
+		return a.left(ctx, l, f)
 	})
 }
 
@@ -152,8 +162,15 @@ in the table.
 It never changes a letter.`,
 		Example: "  sekali dlq count --fail-over 0\n  sekali dlq count --queue orders.stock --state parked",
 	}, 0, func(ctx context.Context, l *openLetters, f dlq.Filter) error {
-		n, err := l.Count(ctx, f)
-		if err == nil && n == 0 {
+		n, unread := l.Count(ctx, f)
+		if len(unread) > 0 { // a script must not read a number that is too low
+			if l.Several() {
+				a.stderr.Linef("sekali: the tables that answer have %s", plural(n, "dead letter"))
+			}
+			return a.lacking(l, unread)
+		}
+		var err error
+		if n == 0 {
 			err = l.known(ctx, f)
 		}
 		var backlog ops.Backlog
@@ -188,6 +205,18 @@ func mayBeUncollected(f dlq.Filter) bool {
 type letterOut struct {
 	*dlq.Letter
 	dlq.Judgement
+
+	// In and Ref are set if there are several tables. Other commands then take Ref for the id.
+	In  string `json:"in,omitempty"`
+	Ref string `json:"ref,omitempty"`
+}
+
+func newLetterOut(j ops.Judged, in string) letterOut {
+	out := letterOut{Letter: j.Letter, Judgement: j.Judgement, In: in}
+	if in != "" {
+		out.Ref = ops.Ref(in, j.ID)
+	}
+	return out
 }
 
 // listOut is a letter in a list. Its body is there only if it was asked for.
@@ -233,66 +262,35 @@ It never changes a letter, and takes nothing from the broker.`,
 			order = dlq.OldestFirst
 		}
 		table := a.out.Table("ID", "STATE", "VERDICT", "QUEUE", "KEY", "DIED")
-		rows, last := 0, int64(0)
-		var page []*dlq.Letter
-		flush := func() error {
-			judged, err := l.Judge(ctx, page...)
-			for i, j := range judged {
-				letter := page[i]
-				out := listOut{letterOut: letterOut{letter, j}}
-				if bodies {
-					full, err := l.Get(ctx, letter.ID)
-					if err != nil {
-						return err
-					}
-					out.bodyOut = new(newBodyOut(full.Message.Body))
-				}
-				table.Row(out, letter.ID, letter.State, verdict(letter, j, ""), letter.Queue, letter.Key, report.Duration(letter.Age)+" ago")
-				back := ""
-				if letter.Redrives > 0 {
-					back = fmt.Sprintf(" (sent again %d times)", letter.Redrives)
-				}
-				table.Notef("%s%s", cause(letter.Reason, letter.Error), back)
-				if out.bodyOut != nil {
-					table.Notef("%s", report.Short(cmp.Or(out.Text, hex.EncodeToString(out.Bytes), "(empty)"), shown))
-				}
-			}
-			page = page[:0]
-			return err
-		}
-		for letter, err := range a.search(ctx, l, search, f, order) {
-			if err != nil {
-				return err
-			}
-			rows, last = rows+1, letter.ID
-			if page = append(page, letter); len(page) == 200 {
-				if err := flush(); err != nil {
-					return err
-				}
-			}
-		}
-		if err := flush(); err != nil {
-			return err
-		}
-		switch {
-		case rows > 0:
+		rows, next, unread, err := a.search(ctx, l, search, f, order, func(found ops.Listed) error {
+			return a.listRow(ctx, table, l, found, bodies)
+		})
+		if rows > 0 {
 			table.End("")
-		case search.given():
-			if err := l.known(ctx, f); err != nil {
-				return err
-			}
-			a.out.Linef("No dead letter matches.")
-		default:
-			if err := a.none(ctx, l, f); err != nil {
-				return err
-			}
 		}
-		if f.Limit > 0 && rows == f.Limit {
+		if err != nil {
+			return err
+		}
+		if f.Limit > 0 && rows == f.Limit && next != "" {
 			a.stderr.Linef("(the first %d; --limit 0 lists all)", rows)
-			a.stderr.Linef("(the next page: --after %d)", last)
+			a.stderr.Linef("(the next page: --after %s)", shell.Word(next))
 		}
-		err := a.left(ctx, l, f)
-		return err
+
+		switch {
+		case len(unread) > 0:
+			return a.lacking(l, unread)
+		case rows > 0:
+		case search.given():
+			if err = l.known(ctx, f); err == nil {
+				a.out.Linef("No dead letter matches.")
+			}
+		default:
+			err = a.none(ctx, l, f)
+		}
+		if err != nil {
+			return err
+		}
+		return a.left(ctx, l, f)
 	})
 	search.register(c)
 	c.Flags().BoolVar(&oldest, "oldest", false, "the oldest first")
@@ -300,155 +298,29 @@ It never changes a letter, and takes nothing from the broker.`,
 	return c
 }
 
-// letterChange is a command that changes letters.
-type letterChange struct {
-	verb, done, next string
-	from             []dlq.State // that it changes, unless --state says others
-	change           func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
-}
-
-func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Command {
-	var f filter
-	f.register(c, 0)
-	c.RunE = func(c *cobra.Command, ids []string) error {
-		if err := f.read(ids); err != nil { // without --state, the library knows the states
-			return err
-		}
-		note, err := a.note()
+func (a *app) listRow(ctx context.Context, table *report.Table, l *openLetters, letter ops.Listed, body bool) error {
+	out := listOut{letterOut: newLetterOut(letter.Judged, letter.In)}
+	if body {
+		part, err := l.In(letter.In)
 		if err != nil {
 			return err
 		}
-		l, err := a.letters(c.Context())
+		full, err := part.Letters.Get(ctx, letter.ID)
 		if err != nil {
 			return err
 		}
-		f.All = !f.chooses()
-		if f.UpTo, err = l.newest(c.Context()); err != nil {
-			return err
-		}
-		chosen := f.Filter
-		if len(chosen.States) == 0 {
-			chosen.States = change.from
-		}
-		n, err := l.Count(c.Context(), chosen)
-		if err == nil && n == 0 {
-			err = l.known(c.Context(), f.Filter)
-		}
-		if err != nil {
-			return l.explain(err)
-		}
-		if err := a.sure(c.Context(), n, f.All, "This "+change.verb+" "+plural(n, "letter")); err != nil {
-			return err
-		}
-		var skips []string
-		if change.done == string(dlq.Discarded) {
-			if skips, err = a.skipsFor(c.Context(), l, chosen); err != nil {
-				return err
-			}
-		}
-		_, end := a.stderr.Progress(plural(n, "letter"))
-		n, err = change.change(l.Letters, c.Context(), f.Filter, note)
-		end()
-		if err != nil {
-			return l.explain(err)
-		}
-		a.out.Object(map[string]any{"done": change.done, "letters": n}, func() {
-			if n == 0 {
-				a.out.Linef("No letter was %s: none of them is in the right state (see sekali dlq list --state all).", change.done)
-				return
-			}
-			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
-			if len(skips) == 0 {
-				a.out.Linef("Next: %s", change.next)
-			}
-		})
-		return a.offerSkips(skips)
+		out.bodyOut = new(newBodyOut(full.Message.Body))
 	}
-	return c
-}
 
-func (a *app) dlqPark() *cobra.Command {
-	return a.changeLetters(&cobra.Command{
-		Use:   "park [ID...] --why TEXT",
-		Short: "Set letters aside, so that no redrive sends them",
-		Long: `Sets letters aside that must not be sent with the others: their bug is not fixed
-yet, or someone must decide. They still count as open.
-
-It never sends or deletes anything. To undo it, use sekali dlq reopen.`,
-		Example: "  sekali dlq park 4711 4712 --why \"asked the shop, ticket 881\"\n  sekali dlq park --kind K --why \"the fix is on its way\"",
-	}, letterChange{"parks", "parked", "a redrive does not send them. To undo this, call sekali dlq reopen with the same choice", []dlq.State{dlq.Waiting, dlq.Sending}, (*dlq.Letters).Park})
-}
-
-func (a *app) dlqReopen() *cobra.Command {
-	return a.changeLetters(&cobra.Command{
-		Use:   "reopen [ID...] --why TEXT",
-		Short: "Let parked or discarded letters wait again",
-		Long: `Lets letters wait again that were parked or discarded. The count of their redrives
-begins at 0. Letters in other states are reopened only with --state.
-
-It never sends anything: use sekali dlq redrive.`,
-		Example: "  sekali dlq reopen 4711 --why \"the shop confirmed\"\n  sekali dlq reopen --state parked --kind K --why \"fixed in 1.4\"",
-	}, letterChange{"reopens", "reopened", "sekali dlq redrive sends them.", []dlq.State{dlq.Parked, dlq.Discarded}, (*dlq.Letters).Reopen})
-}
-
-func (a *app) dlqDiscard() *cobra.Command {
-	return a.changeLetters(&cobra.Command{
-		Use:   "discard [ID...] --why TEXT",
-		Short: "Give letters up",
-		Long: `Gives letters up that must never be processed. They stay in the table, and can be
-read and reopened until sekali dlq purge deletes them. If an ordered group waits for
-one, it prints the command that skips its number, and exits with status 3.
-
-It never deletes anything itself, and does not touch the inbox or the broker.`,
-		Example: "  sekali dlq discard 4711 --why \"test order\"",
-	}, letterChange{"discards", "discarded", "nothing. To undo this, call sekali dlq reopen with the same choice", []dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending}, (*dlq.Letters).Discard})
-}
-
-func (a *app) dlqPurge() *cobra.Command {
-	keep := 30 * 24 * time.Hour
-	c := &cobra.Command{
-		Use:   "purge --why TEXT",
-		Short: "Delete old letters that need nothing any more",
-		Long: `Deletes letters that were resolved or discarded longer ago than --keep, with their
-messages and their history. Run it once a day.
-
-It never deletes letters that are waiting, sending, sent or parked.`,
-		Example: "  sekali dlq purge --keep 30d --why \"daily\"",
-		Args:    cobra.NoArgs,
+	table.Row(out, idCell(letter.In, letter.ID), letter.State, verdict(letter.Letter, letter.Judgement, ""), letter.Queue,
+		letter.Key, report.Duration(letter.Age)+" ago")
+	back := ""
+	if letter.Redrives > 0 {
+		back = " (sent again " + plural(letter.Redrives, "time") + ")"
 	}
-	c.Flags().Var((*duration)(&keep), "keep", "keep letters for this long after they were resolved or discarded")
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		if keep <= 0 {
-			return usagef("--keep must be positive")
-		}
-		note, err := a.note()
-		if err != nil {
-			return err
-		}
-		l, err := a.letters(c.Context())
-		if err != nil {
-			return err
-		}
-		n, err := l.Old(c.Context(), keep)
-		if err != nil {
-			return l.explain(err)
-		}
-		if n > 0 {
-			if err := a.confirmKeep(c.Context(), keep); err != nil {
-				return err
-			}
-			if err := a.ask(c.Context(), "This deletes "+plural(n, "letter")+" with their messages and history"); err != nil {
-				return err
-			}
-		}
-		_, end := a.stderr.Progress("deleting letters")
-		n, err = l.Purge(c.Context(), keep, note)
-		end()
-		if err != nil {
-			return l.explain(err)
-		}
-		a.out.Object(map[string]int64{"deleted": n}, func() { a.out.Linef("Deleted %s.", plural(n, "letter")) })
-		return nil
+	table.Notef("%s%s", cause(letter.Reason, letter.Error), back)
+	if out.bodyOut != nil {
+		table.Notef("%s", report.Short(cmp.Or(out.Text, hex.EncodeToString(out.Bytes), "(empty)"), shown))
 	}
-	return c
+	return nil
 }

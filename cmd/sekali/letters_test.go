@@ -29,7 +29,7 @@ func TestPrintedCommandsWorkWithSeveralInboxes(t *testing.T) {
 	d.exec("INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason) VALUES ('e', 'nowhere', 'u', '', 'x', 0, 0, 'no queue')")
 	other := newShop(t, places[0])
 	d.env = []string{"SEKALI_INBOX_SHIPPING=" + d.dsn, "SEKALI_INBOX_STOCK=" + other.dsn, "SEKALI_AMQP_URL=" + d.url, "SEKALI_WHO=ada"}
-	d.call("calls", "list").wants(exitUsage, "--in NAME")
+	d.call("calls", "list").wants(exitDone, "uncertain")
 
 	show := d.follow(d.call("calls", "list", "--in", "shipping").wants(exitDone), "calls show", "ID", "1").wants(exitDone)
 	d.follow(show, "calls resolve 1 --not-made").wants(exitDone, "Resolved call 1: not made", "collected 2 letters")

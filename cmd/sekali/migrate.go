@@ -45,7 +45,7 @@ func (a *app) dlqMigrate() *cobra.Command {
 	return a.migrateCommand(&cobra.Command{
 		Short: "Create the tables for dead letters, if they are missing",
 		Long: `Creates the tables for dead letters, their history and the runs of redrives. They
-are in the database of --db, or in that of the only inbox. The user of the DSN must
+are in the database of --db, or else in that of each inbox. The user of the DSN must
 be allowed to create tables.
 
 It also upgrades existing tables, see "sekali migrate", and never touches your own.
@@ -53,15 +53,10 @@ With --print, it only prints
 the statements that create new tables, for your own migration tool.`,
 		Example: "  sekali dlq migrate --db postgres://db/shop",
 	}, func() ([]openInbox, error) {
-		var inboxes []openInbox
-		given, err := a.givenInboxes()
-		if err == nil && len(given) > 0 {
-			inboxes, err = a.sources()
+		if given, err := a.givenInboxes(); err != nil || len(given) > 0 && !a.hasDB() {
+			return a.sources()
 		}
-		if err != nil {
-			return nil, err
-		}
-		o, err := a.lettersSource(inboxes)
+		o, err := a.sharedSource()
 		return []openInbox{o}, err
 	}, func(o openInbox) (string, error) { return dlq.Schema(dialects[o.source.Kind]) }, func(ctx context.Context, o openInbox) error {
 		return o.source.Explain(dlq.Migrate(ctx, o.db))
@@ -79,7 +74,7 @@ With --print, it only prints
 the statements that create new tables, for your own migration tool.`,
 		Example: "  sekali outbox migrate\n  sekali outbox migrate --print > migrations/0008_outbox.sql",
 	}, func() ([]openInbox, error) {
-		o, err := a.outboxSource()
+		o, err := a.storeSource()
 		return []openInbox{o}, err
 	}, func(o openInbox) (string, error) { return outbox.Schema(dialects[o.source.Kind]) }, func(ctx context.Context, o openInbox) error {
 		return o.source.Explain(outbox.Migrate(ctx, o.db))
@@ -97,7 +92,7 @@ With --print, it only prints
 the statements that create new tables, for your own migration tool.`,
 		Example: "  sekali calls migrate\n  sekali calls migrate --print > migrations/0009_calls.sql",
 	}, func() ([]openInbox, error) {
-		o, err := a.outboxSource()
+		o, err := a.storeSource()
 		return []openInbox{o}, err
 	}, func(o openInbox) (string, error) { return calls.Schema(dialects[o.source.Kind]) }, func(ctx context.Context, o openInbox) error {
 		return o.source.Explain(calls.Migrate(ctx, o.db))

@@ -150,7 +150,7 @@ func (a *app) migrationTargets() (all []openInbox, err error) {
 		}
 	}
 
-	letters, err := a.lettersSource(nil)
+	letters, err := a.sharedSource()
 	return append(all, letters), err
 }
 

@@ -27,7 +27,8 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 	l, lettersErr := a.letters(ctx)
 	waiting := int64(0)
 	if lettersErr == nil {
-		waiting, lettersErr = l.Count(ctx, dlq.Filter{Consumer: c.Name, States: open})
+		n, unread := l.Of(o.name).Count(ctx, dlq.Filter{Consumer: c.Name, States: open})
+		waiting, lettersErr = n, ops.Incomplete(unread)
 	}
 	if waiting > 0 {
 		a.stderr.Linef("sekali: warning: %s with keys of the old rule: redrive or discard them first", plural(waiting, "dead letter"))

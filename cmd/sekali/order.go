@@ -145,7 +145,7 @@ func (a *app) printGaps(gaps []ops.Gap, object func(ops.Gap) any) {
 		table.Row(object(g), g.Consumer, g.Group, g.Missing(), g.Held, g.Since)
 		switch {
 		case g.Letter != 0:
-			table.Notef("It is a dead letter: %s %d", a.forTable(g.In, "sekali dlq show"), g.Letter)
+			table.Notef("It is a dead letter: sekali dlq show %s", g.Ref())
 		case g.Doubt != "":
 			table.Notef("It can still come: %s", g.Doubt)
 		case !g.Due():
@@ -168,7 +168,7 @@ func (a *app) explainGaps(gaps []ops.Gap) {
 
 func (a *app) orderStatus(w ops.WaitingGroups) {
 	a.out.Object(w, func() {
-		a.out.Linef("Ordering %s: %s: %s", w.Database, report.Printable(w.String()), a.forInbox(w.Database, "sekali order list"))
+		a.out.Linef("Ordering %s: %s: sekali order list", w.Database, report.Printable(w.String()))
 		for _, g := range w.Oldest {
 			a.out.Linef("  %s waits for %s since %s", report.Printable(g.Group), g.Missing(), report.Time(g.Since))
 		}
@@ -313,7 +313,7 @@ func (a *app) skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (comma
 	}
 
 	for _, g := range gaps {
-		commands = append(commands, g.Release())
+		commands = append(commands, a.forInbox(g.Database, g.Release()))
 	}
 
 	return commands, ctx.Err()

@@ -170,7 +170,7 @@ if their queues still have messages, and with 1 if a database is unreachable.`,
 		if err != nil {
 			return err
 		}
-		done, err := s.AdvanceCounters(c.Context(), args[0], dryRun, note, declared...)
+		done, err := s.AdvanceCounters(c.Context(), a.firstNames(args[0])[0], dryRun, note, declared...)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -30,66 +30,62 @@ or as "sekali outbox relay".
 While the broker is unavailable, messages wait, and are sent later. If the broker refuses a
 message, it is set aside, and the others are sent. "list" shows both.
 
-The outbox is in the database of the inbox. If there are several, choose one with
---in. For a service without an inbox, give its database with --db.`,
+The outbox is in the database of the inbox. If there are several, an id has the
+name of its inbox, as in mail:7. For a service without an inbox, give its database with --db.`,
 		"  sekali outbox list",
 		a.outboxMigrate(), a.outboxList(), a.outboxShow(), a.outboxRetry(), a.outboxDiscard(), a.outboxRelay())
 }
 
-// openOutbox is the outbox that an operator named.
-type openOutbox struct {
-	*outbox.Outbox
-	openInbox
+// openOutbox is an outbox in its database.
+type openOutbox = store[*outbox.Outbox]
+
+func (a *app) outboxKind(c outbox.Config) storeKind[*outbox.Outbox] {
+	c.AllowLossOnCrash, c.AllowReadOnly, c.Logger = true, true, a.logger()
+
+	return storeKind[*outbox.Outbox]{"outbox", "sekali_outbox", outbox.ErrNoTable, func(ctx context.Context, o openInbox) (*outbox.Outbox, error) {
+		box, err := outbox.Open(ctx, o.db, c)
+		return box, o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox")
+	}}
 }
 
-// outboxSource returns the database of the outbox: that of an inbox, because handlers write to both in
-// one transaction. A service without an inbox has only --db.
-func (a *app) outboxSource() (openInbox, error) {
-	given, err := a.givenInboxes()
-	if dsn, _ := a.either("", a.flags.db, "SEKALI_DB"); err == nil && (a.flags.db != "" || dsn != "" && len(given) == 0) {
-		return a.lettersSource(nil)
-	}
-	all, err := a.sources()
-	if err != nil {
-		return openInbox{}, err
-	}
-	if len(all) > 1 {
-		return openInbox{}, usagef("there are several inboxes: choose the one whose service sends the messages with --in NAME")
-	}
-	return all[0], nil
+// outboxes opens those of all given databases.
+func (a *app) outboxes(ctx context.Context) (stores[*outbox.Outbox], error) {
+	s, err := openStores(ctx, a, a.outboxKind(outbox.Config{}))
+	return s, noOutbox(err, s.place)
 }
 
-func (a *app) outbox(ctx context.Context) (*openOutbox, error) {
-	return a.outboxOf(ctx, outbox.Config{})
-}
-
-func (a *app) outboxOf(ctx context.Context, c outbox.Config) (*openOutbox, error) {
-	source, err := a.outboxSource()
-	if err != nil {
+// outboxOf opens the only one, for its relay.
+func (a *app) outboxOf(ctx context.Context, c outbox.Config) (o *openOutbox, err error) {
+	o = new(openOutbox)
+	if o.openInbox, err = a.storeSource(); err != nil {
 		return nil, err
 	}
-	o := &openOutbox{openInbox: source}
 	if err := a.connect(ctx, &o.openInbox, false); err != nil {
 		return nil, err
 	}
-	limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
+
+	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	c.AllowLossOnCrash, c.AllowReadOnly, c.Logger = true, true, a.logger()
-	o.Outbox, err = outbox.Open(limited, o.db, c)
-	if errors.Is(err, outbox.ErrNoTable) {
-		return o, failf(`%w in %s: name the database of a service with an outbox, or run "sekali outbox migrate"`, outbox.ErrNoTable, o.source)
+	o.table, err = a.outboxKind(c).open(ctx, o.openInbox)
+
+	return o, noOutbox(o.source.Explain(err), o.source.String())
+}
+
+func noOutbox(err error, place string) error {
+	if !errors.Is(err, outbox.ErrNoTable) {
+		return err
 	}
-	return o, o.source.Explain(err)
+	return failf(`%w in %s: name the database of a service with an outbox, or run "sekali outbox migrate"`, outbox.ErrNoTable, place)
 }
 
 // page is how many messages are read or changed at once.
 const page = 100
 
-// each returns the messages that were set aside, the oldest first. An empty topic means all.
-func (o *openOutbox) each(ctx context.Context, topic string) iter.Seq2[outbox.Aside, error] {
+// eachAside returns the messages that were set aside, the oldest first. An empty topic means all.
+func eachAside(ctx context.Context, o *openOutbox, topic string) iter.Seq2[outbox.Aside, error] {
 	return func(yield func(outbox.Aside, error) bool) {
 		for after := int64(0); ; {
-			some, err := o.Aside(ctx, after, page)
+			some, err := o.table.Aside(ctx, after, page)
 			if err != nil {
 				yield(outbox.Aside{}, o.source.Explain(err))
 				return
@@ -106,24 +102,19 @@ func (o *openOutbox) each(ctx context.Context, topic string) iter.Seq2[outbox.As
 	}
 }
 
-// find returns one message that was set aside.
-func (o *openOutbox) find(ctx context.Context, id int64) (outbox.Aside, error) {
-	found, err := o.Aside(ctx, id-1, 1)
-	if err != nil {
-		return outbox.Aside{}, o.source.Explain(err)
+// findAside returns one message that was set aside.
+func findAside(ctx context.Context, s stores[*outbox.Outbox], r ref) (*openOutbox, outbox.Aside, error) {
+	o, m, err := locate(s, r, func(o *openOutbox) (outbox.Aside, bool, error) {
+		found, err := o.table.Aside(ctx, r.id-1, 1)
+		if len(found) == 0 {
+			return outbox.Aside{}, false, err
+		}
+		return found[0], found[0].ID == r.id, err
+	})
+	if o == nil && err == nil {
+		err = failf("no message with the id %s is set aside: see sekali outbox list", r)
 	}
-	if len(found) == 0 || found[0].ID != id {
-		return outbox.Aside{}, failf("no message with the id %d is set aside: see sekali outbox list", id)
-	}
-	return found[0], nil
-}
-
-func asideID(text string) (int64, error) {
-	id, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || id <= 0 {
-		return 0, usagef("%q is not the id of a message: ids are the numbers in the first column of sekali outbox list", text)
-	}
-	return id, nil
+	return o, m, err
 }
 
 // asideOut is a message in JSON.
@@ -138,12 +129,18 @@ type asideOut struct {
 	Metadata  map[string]string `json:"metadata,omitempty"`
 	Text      string            `json:"text,omitempty"`
 	Bytes     []byte            `json:"base64,omitempty"`
+	In        string            `json:"in,omitempty"`
+	Ref       string            `json:"ref,omitempty"`
 }
 
-func newAsideOut(m outbox.Aside) asideOut {
+func newAsideOut(m outbox.Aside, in string) asideOut {
 	// The reason begins with what the other fields say.
 	reason := strings.TrimPrefix(m.Reason, fmt.Sprintf("publish message %q to %q: ", m.Message.UUID, m.Topic))
-	return asideOut{ID: m.ID, Topic: m.Topic, EventID: m.Message.Metadata.Get("event_id"), UUID: m.Message.UUID, WrittenAt: m.WrittenAt, RefusedAt: m.RefusedAt, Reason: reason}
+	out := asideOut{In: in, ID: m.ID, Topic: m.Topic, EventID: m.Message.Metadata.Get("event_id"), UUID: m.Message.UUID, WrittenAt: m.WrittenAt, RefusedAt: m.RefusedAt, Reason: reason}
+	if in != "" {
+		out.Ref = ops.Ref(in, m.ID)
+	}
+	return out
 }
 
 // route is how the reason of our publisher begins. A table has no place for it.
@@ -161,7 +158,7 @@ func (a *app) outboxList() *cobra.Command {
 		Short: "Messages that were set aside, and how many wait to be sent",
 		Long: `Lists the messages that the broker refused, the oldest first, each with its topic
 and the reason. Below, it says how many messages wait to be sent, and whether a
-relay runs. With --json, that is the last line.
+relay runs. With --json, that is the last line, or one for each outbox.
 
 It never changes or sends a message.`,
 		Example: "  sekali outbox list\n  sekali outbox list --topic orders.shipped --limit 0",
@@ -170,39 +167,41 @@ It never changes or sends a message.`,
 	c.Flags().IntVar(&limit, "limit", limit, "at most this number; 0 means no limit")
 	topicFlag(c, &topic)
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		o, err := a.outbox(c.Context())
+		s, err := a.outboxes(c.Context())
 		if errors.Is(err, outbox.ErrNoTable) {
-			a.out.Linef("No message is set aside: there is no table for an outbox in %s.", o.source)
+			a.out.Linef("No message is set aside: there is no table for an outbox in %s.", s.place)
 			return nil
 		}
 		if err != nil {
 			return err
 		}
 		rows := 0
-		for m, err := range o.each(c.Context(), topic) {
-			if err != nil {
-				return err
-			}
+		each := func(o *openOutbox) iter.Seq2[outbox.Aside, error] { return eachAside(c.Context(), o, topic) }
+		for m := range merged(&s, each, func(m outbox.Aside) time.Time { return m.RefusedAt }) {
 			if rows == limit && limit > 0 {
 				a.stderr.Linef("(the first %d; --limit 0 lists all)", limit)
 				break
 			}
-			out := newAsideOut(m)
+			out := newAsideOut(m.row, m.in.label)
 			a.out.Object(out, func() {
 				if rows == 0 {
 					a.out.Linef("ID      SINCE                 EVENT ID")
 				}
-				a.out.Linef("%-6d  %s  %s", out.ID, report.Time(out.RefusedAt), report.Short(report.Printable(out.EventID), 50))
+				a.out.Linef("%-6s  %s  %s", ops.Ref(out.In, out.ID), report.Time(out.RefusedAt), report.Short(report.Printable(out.EventID), 50))
 				a.out.Linef("        %s", report.Short(out.cause(), 72))
 			})
 			rows++
 		}
-		if rows == 0 {
-			a.out.Linef("No message is set aside.")
-		} else {
+		if rows > 0 {
 			a.out.Linef("Next: fix the cause (sekali outbox show ID), then sekali outbox retry ID")
+		} else if len(s.unread) == 0 {
+			a.out.Linef("No message is set aside.")
 		}
-		return a.waiting(c.Context(), o)
+		var failed error
+		for i := range s.all {
+			failed = errors.Join(failed, a.waiting(c.Context(), &s.all[i]))
+		}
+		return cmp.Or(s.lacking(a), failed)
 	}
 	return c
 }
@@ -213,15 +212,15 @@ func topicFlag(c *cobra.Command, topic *string) {
 
 // waiting prints how many messages are not sent yet, and whether a relay sends them.
 func (a *app) waiting(ctx context.Context, o *openOutbox) error {
-	n, oldest, err := o.Waiting(ctx)
+	n, oldest, err := o.table.Waiting(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}
-	target, err := o.Target(ctx)
+	target, err := o.table.Target(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}
-	unrouted, err := o.Unrouted(ctx)
+	unrouted, err := o.table.Unrouted(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}
@@ -230,16 +229,17 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 		Oldest   time.Time `json:"oldest,omitzero"`
 		Relay    string    `json:"relay"`
 		Unrouted []string  `json:"unrouted,omitempty"`
-	}{n, oldest, target, unrouted}, func() {
+		In       string    `json:"in,omitempty"`
+	}{n, oldest, target, unrouted, o.label}, func() {
 		a.out.Linef("")
 		if n == 0 {
-			a.out.Linef("Waiting to be sent: none.")
+			a.out.Linef("Waiting to be sent%s: none.", inTable(o.label))
 		} else {
-			a.out.Linef("Waiting to be sent: %s, the oldest since %s.", plural(n, "message"), report.Time(oldest))
+			a.out.Linef("Waiting to be sent%s: %s, the oldest since %s.", inTable(o.label), plural(n, "message"), report.Time(oldest))
 		}
 		switch {
 		case target == "":
-			a.out.Linef("No relay runs: start the service that runs it, or sekali outbox relay.")
+			a.out.Linef("No relay runs: start the service that runs it, or %s.", a.forInbox(o.label, "sekali outbox relay"))
 		case n == 0:
 			a.out.Linef("A relay runs. It sends to %s.", report.Printable(target))
 		case len(unrouted) > 0:
@@ -266,15 +266,15 @@ pipe byte by byte, and on a terminal without control characters.`,
 	c.Flags().BoolVar(&bodyOnly, "body", false, "print only the body")
 	c.Flags().BoolVar(&a.showSecrets, "show-secrets", false, showSecretsUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		id, err := asideID(args[0])
+		refs, err := parseRefs("message", "outbox", args[0])
 		if err != nil {
 			return err
 		}
-		o, err := a.outbox(c.Context())
+		s, err := a.outboxes(c.Context())
 		if err != nil {
 			return err
 		}
-		m, err := o.find(c.Context(), id)
+		o, m, err := findAside(c.Context(), s, refs[0])
 		if err != nil {
 			return err
 		}
@@ -282,7 +282,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		if bodyOnly {
 			return a.body(payload)
 		}
-		out := newAsideOut(m)
+		out, id := newAsideOut(m, o.label), ops.Ref(o.label, m.ID)
 		if out.Metadata = m.Message.Metadata; !a.showSecrets {
 			out.Metadata = secret.Metadata(out.Metadata)
 		}
@@ -292,15 +292,15 @@ pipe byte by byte, and on a terminal without control characters.`,
 			out.Bytes = payload
 		}
 		a.out.Object(out, func() {
-			a.out.Fields("Message", number(out.ID), "Topic", out.Topic, "Event ID", out.EventID, "UUID", out.UUID,
+			a.out.Fields("Message", id, "Topic", out.Topic, "Event ID", out.EventID, "UUID", out.UUID,
 				"Written at", report.Time(out.WrittenAt), "Refused at", report.Time(out.RefusedAt), "Reason", out.Reason)
 			a.out.Linef("\nMetadata")
 			for _, name := range slices.Sorted(maps.Keys(out.Metadata)) {
 				a.out.Linef("  %s: %s", report.Printable(name), report.Printable(out.Metadata[name]))
 			}
-			a.bodyPart(payload, fmt.Sprintf("sekali outbox show %d --body", id))
-			a.out.Linef("\nNext: fix the cause, then sekali outbox retry %d", id)
-			a.out.Linef("To give it up: sekali outbox discard %d --why ...", id)
+			a.bodyPart(payload, fmt.Sprintf("sekali outbox show %s --body", id))
+			a.out.Linef("\nNext: fix the cause, then sekali outbox retry %s", id)
+			a.out.Linef("To give it up: sekali outbox discard %s --why ...", id)
 		})
 		return nil
 	}

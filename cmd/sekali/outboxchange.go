@@ -72,46 +72,40 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 		if named == (all || topic != "") {
 			return usagef("which messages? Give either their ids from sekali outbox list, or --topic, or --all")
 		}
-		ids := make([]int64, len(args))
-		for i, arg := range args {
-			var err error
-			if ids[i], err = asideID(arg); err != nil {
-				return err
-			}
+		refs, err := parseRefs("message", "outbox", args...)
+		if err != nil {
+			return err
 		}
 		note, err := ch.note()
 		if err != nil {
 			return err
 		}
-		o, err := a.outbox(c.Context())
+		s, err := a.outboxes(c.Context())
 		if err != nil {
 			return err
 		}
-		chosen, err := o.choose(c.Context(), ids, topic)
+		chosen, n, err := a.chooseAside(c.Context(), s, refs, topic)
 		if err != nil {
 			return err
 		}
-		n := int64(len(chosen))
 		if err := ch.ask(c.Context(), n, all, ch.question+plural(n, "message")); err != nil {
 			return err
 		}
-		for some := range slices.Chunk(chosen, page) {
-			ids := make([]int64, len(some))
-			for i, m := range some {
-				ids[i] = m.ID
-			}
-			if err := ch.change(o.Outbox, c.Context(), note, ids...); errors.Is(err, outbox.ErrNotAside) {
-				return failf("another operator has just changed one of these messages: see sekali outbox list, and try again")
-			} else if err != nil {
-				return o.source.Explain(err)
+		for _, o := range s.all {
+			for ids := range slices.Chunk(chosen[o.name], page) {
+				if err := ch.change(o.table, c.Context(), note, ids...); errors.Is(err, outbox.ErrNotAside) {
+					return failf("another operator has just changed one of these messages: see sekali outbox list, and try again")
+				} else if err != nil {
+					return o.source.Explain(err)
+				}
 			}
 		}
-		a.out.Object(map[string]any{"done": ch.done, "messages": len(chosen)}, func() {
-			if len(chosen) == 0 {
+		a.out.Object(map[string]any{"done": ch.done, "messages": n}, func() {
+			if n == 0 {
 				a.out.Linef("No message was %s: see sekali outbox list.", ch.done)
 				return
 			}
-			a.out.Linef("%s %s.", plural(len(chosen), "message"), ch.done)
+			a.out.Linef("%s %s.", plural(n, "message"), ch.done)
 			if ch.next != "" {
 				a.out.Linef("Next: %s", ch.next)
 			}
@@ -121,23 +115,32 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 	return c
 }
 
-// choose returns the messages with these ids, or all to a topic, without their bodies.
-func (o *openOutbox) choose(ctx context.Context, ids []int64, topic string) (chosen []asideOut, err error) {
-	for _, id := range ids {
-		m, err := o.find(ctx, id)
+// chooseAside returns the ids of the named messages, or of all to a topic, by the name of their database.
+func (a *app) chooseAside(
+	ctx context.Context, s stores[*outbox.Outbox], refs []ref, topic string,
+) (chosen map[string][]int64, n int64, err error) {
+	chosen = make(map[string][]int64)
+	for _, r := range refs {
+		o, m, err := findAside(ctx, s, r)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
-		chosen = append(chosen, newAsideOut(m))
-	}
-	if len(ids) > 0 {
-		return chosen, nil
-	}
-	for m, err := range o.each(ctx, topic) {
-		if err != nil {
-			return nil, err
+		if !slices.Contains(chosen[o.name], m.ID) {
+			chosen[o.name], n = append(chosen[o.name], m.ID), n+1
 		}
-		chosen = append(chosen, newAsideOut(m))
 	}
-	return chosen, nil
+	if len(refs) > 0 {
+		return chosen, n, nil
+	}
+
+	all, err := s.toChange(a)
+	for _, o := range all {
+		for m, err := range eachAside(ctx, &o, topic) {
+			if err != nil {
+				return nil, 0, err
+			}
+			chosen[o.name], n = append(chosen[o.name], m.ID), n+1
+		}
+	}
+	return chosen, n, err
 }

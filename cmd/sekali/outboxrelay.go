@@ -123,7 +123,7 @@ func (a *app) checkRelayBroker(ctx context.Context, o *openInbox, b *broker) err
 const tellEvery = 10 * time.Second
 
 func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target middleware.Confirmed, confirmed *counter) error {
-	other, err := o.Target(ctx)
+	other, err := o.table.Target(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}
@@ -132,7 +132,7 @@ func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target middle
 		a.stderr.Linef("sekali: another relay runs: this one waits, and takes over when that one stops")
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- o.Relay(ctx, target) }()
+	go func() { ended <- o.table.Relay(ctx, target) }()
 	tick := time.NewTicker(tellEvery)
 	defer tick.Stop()
 	for told := int64(0); ; {

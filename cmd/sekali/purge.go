@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -76,17 +77,25 @@ comes back when both are gone, its call is made again.`,
 		if keep <= 0 {
 			return usagef("how long are calls kept? Give --keep, for example --keep 90d")
 		}
-		o, err := a.calls(c.Context())
+		s, err := a.calls(c.Context())
 		if err != nil {
 			return err
 		}
-		if err := a.confirmCallsKeep(c.Context(), o, keep); err != nil {
+		all, err := s.toChange(a)
+		if err != nil {
+			return err
+		}
+		if err := a.confirmCallsKeep(c.Context(), all, keep); err != nil {
 			return err
 		}
 
-		n, err := o.PurgeWithNote(c.Context(), keep, a.optionalNote())
-		a.out.Object(map[string]int64{"deleted": n}, func() { a.out.Linef("Deleted %s.", plural(n, "call")) })
-		return o.source.Explain(err)
+		var sum int64
+		for _, o := range all {
+			n, failed := o.table.PurgeWithNote(c.Context(), keep, a.optionalNote())
+			sum, err = sum+n, errors.Join(err, o.source.Explain(failed))
+		}
+		a.out.Object(map[string]int64{"deleted": sum}, func() { a.out.Linef("Deleted %s.", plural(sum, "call")) })
+		return err
 	}
 	return c
 }
@@ -98,17 +107,19 @@ func (a *app) optionalNote() dlq.Note {
 }
 
 // confirmCallsKeep is confirmKeep if any call would be deleted.
-func (a *app) confirmCallsKeep(ctx context.Context, o *openCalls, keep time.Duration) error {
+func (a *app) confirmCallsKeep(ctx context.Context, all []openCalls, keep time.Duration) error {
 	if keep >= retryWindow() {
 		return nil
 	}
 
-	for call, err := range ops.EachCall(ctx, o.Ledger, "done") {
-		if err != nil {
-			return o.source.Explain(err)
-		}
-		if time.Since(call.Until) >= keep {
-			return a.confirmKeep(ctx, keep)
+	for _, o := range all {
+		for call, err := range ops.EachCall(ctx, o.table, "done") {
+			if err != nil {
+				return o.source.Explain(err)
+			}
+			if time.Since(call.Until) >= keep {
+				return a.confirmKeep(ctx, keep)
+			}
 		}
 	}
 	return nil

@@ -130,13 +130,11 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 		return nil, nil, err
 	}
 
-	l := new(openLetters)
-	if dsn, _ := a.either("--db", a.flags.db, "SEKALI_DB"); dsn == "" { // each database has its own dead letters
-		l.inboxes, err = a.inboxes(ctx)
-	} else if l, err = a.letters(ctx); errors.Is(err, dlq.ErrNoTable) {
-		l.Letters, err = nil, nil
+	if _, err := a.sources(); err != nil && !a.hasDB() {
+		return nil, nil, err
 	}
-	if err != nil {
+	l, err := a.letters(ctx)
+	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
 		return nil, nil, err
 	}
 
@@ -157,10 +155,13 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 // addProducers adds the databases that could not be opened only because they have an outbox, and no inbox.
 func (a *app) addProducers(ctx context.Context, s *ops.System) {
 	all, _ := a.sources()
+	seen := make(map[string]string)
 	for _, o := range all {
 		if what := "inbox " + o.name; s.Lacks(what) && a.onlyProduces(ctx, &o) {
 			s.Unknown = slices.DeleteFunc(s.Unknown, func(u ops.Unknown) bool { return u.What == what })
-			a.addDatabase(ctx, s, o)
+			if !a.repeats(ctx, o, seen) {
+				a.addDatabase(ctx, s, o)
+			}
 		}
 	}
 }
@@ -183,6 +184,8 @@ func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) err
 	if err != nil {
 		return err
 	}
+
+	sel.Database, sel.From = a.firstNames(sel.Database)[0], a.firstNames(sel.From...)
 
 	var listed int64
 	var last ops.Missing

@@ -106,7 +106,7 @@ func (a *app) guide(ctx context.Context, c ops.RecoverConfig) error {
 		return err
 	}
 
-	c.Report = a.printStep
+	c.Restored, c.Report = a.firstNames(c.Restored...), a.printStep
 	c.Confirm = func(question string) error { return a.confirm(ctx, question) }
 	c.Release = func(question string) bool { return a.confirm(ctx, question) == nil }
 

@@ -47,6 +47,9 @@ an instance of their service sends it, and the command shows its progress. If no
 instance takes it within --timeout, it exits with status 3, and the run waits for one.
 With the URL of ActiveMQ (--broker), the command sends them itself.
 
+Each table of letters gets a run of its own, one after the other. If one stops, the
+others are not begun: the same command finds their letters again.
+
 Nothing can be forced. Each exception has a name:
   --as-new          process letters again under a new key
   --accept-unknown  send letters although nothing is proven: you have looked
@@ -117,92 +120,6 @@ func (f *redriveFlags) readConfig(a *app) (err error) {
 		c.Note, err = a.note()
 	}
 	c.Cap, c.Batch = cmp.Or(c.Cap, a.deprecated.cap), a.deprecated.batch
-	c.Filter = f.Filter
-	c.Filter.All = !f.chooses()
-	return err
-}
-
-// redrive makes a plan, checks the queues, sends, and prints the result.
-func (a *app) redrive(ctx context.Context, f redriveFlags) error {
-	if err := f.readConfig(a); err != nil {
-		return err
-	}
-	l, err := a.letters(ctx)
-	if err != nil {
-		return err
-	}
-	via, err := a.sender(ctx, l, f.config.Filter, f.dryRun)
-	if err != nil {
-		return err
-	}
-	b := via.broker
-	f.config.Filter.VirtualHost = via.host() // the publisher reaches no other queues
-	if f.config.Ramp && !f.dryRun && len(f.IDs) == 0 && b != nil {
-		if err := a.collectFirst(ctx, l, b, f.Filter); err != nil {
-			return err
-		}
-	}
-	if f.config.Filter.UpTo, err = l.newest(ctx); err != nil {
-		return err
-	}
-	show, end := a.stderr.Progress("looking up what was processed")
-	f.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
-	system := via.of(a.redriveSystem(ctx, l, b))
-	preflight := system.Preflight
-	if f.config.Ramp && f.dryRun && len(f.IDs) == 0 {
-		preflight = system.PreflightCollecting
-	}
-	checked, err := preflight(ctx, f.config)
-	end()
-	plan := checked.Plan
-	if err == nil && plan.Looked == 0 {
-		err = l.known(ctx, f.config.Filter)
-	}
-	if err != nil {
-		return l.explain(err)
-	}
-	if plan.Looked+checked.Uncollected == 0 && via.service.Broker == "" { // a service collects by itself
-		if err := a.left(ctx, l, f.Filter); err != nil {
-			return l.explain(err)
-		}
-	}
-	if via.host() == "" && plan.Sent > 0 {
-		checked.Warnings = append(checked.Warnings, "no broker was named, so this counts the letters of all virtual hosts: "+
-			"a redrive sends only those of its own")
-	}
-	if f.dryRun {
-		return a.dryRun(checked)
-	}
-	if err := checked.Refusal(); err != nil {
-		return err
-	}
-	for _, warning := range checked.Warnings {
-		a.stderr.Linef("sekali: warning: %s", warning)
-	}
-	if err := a.sure(ctx, plan.Sent+plan.Resolved+plan.Parked, f.config.Filter.All, "This sends "+plural(plan.Sent, "letter")+" and resolves "+plural(plan.Resolved, "letter")); err != nil {
-		if f.config.Ramp {
-			return failf("no letter was sent, but some may have been collected: %w", err)
-		}
-		return err
-	}
-	show, end = a.stderr.Progress("letters")
-	f.config.Progress = a.results(dlq.Run{}, func(r dlq.Run) { show(r.Looked, plan.Looked) })
-	if f.config.Ramp && b != nil {
-		sub, err := b.letters()
-		if err != nil {
-			return err
-		}
-		defer func() { _ = sub.Close() }()
-		f.config.DeadLetters = sub
-	}
-	if f.config.Ramp || b == nil {
-		f.config.Progress = a.sayWhyItWaits(ctx, system, f.config.Progress)
-	}
-	run, err := l.Redrive(ctx, via.publisher(), f.config)
-	end()
-	if err = a.ended(ctx, l, run, err); err == nil && checked.Incomplete {
-		err = leftf("some letters stay, see the warnings above")
-	}
 	return err
 }
 
@@ -213,16 +130,20 @@ func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq
 		return l.explain(err)
 	}
 	for _, s := range all {
+		table, err := a.lettersSystem(l, b).Collecting(ctx, s.Broker.DeadLetterQueue, "")
+		if err != nil {
+			return l.explain(err)
+		}
 		n := int64(s.Uncollected())
 		enough, stop := context.WithCancel(ctx) // others may die meanwhile
 		show, end := a.stderr.Progress("letters collected")
-		c := &collector{broker: b, queue: s.Broker.DeadLetterQueue, untilEmpty: true, handle: l.Collector(dlq.CollectorConfig{})}
+		c := &collector{broker: b, queue: s.Broker.DeadLetterQueue, untilEmpty: true, handle: table.Letters.Collector(dlq.CollectorConfig{})}
 		c.stored = func() {
 			if show(c.done.Load(), n); c.done.Load() >= n {
 				stop()
 			}
 		}
-		err := c.run(enough)
+		err = c.run(enough)
 		stop()
 		end()
 		if err != nil && ctx.Err() == nil {
@@ -258,11 +179,11 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	if !f.rateGiven {
 		f.config.Rate = 0 // that of the run
 	}
-	l, err := a.letters(ctx)
+	l, err := a.findRun(ctx, f.resume)
 	if err != nil {
 		return err
 	}
-	run, err := l.Run(ctx, f.resume)
+	run, err := l.Letters.Run(ctx, f.resume)
 	switch {
 	case err != nil:
 		return l.explain(err)
@@ -296,7 +217,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 		defer func() { _ = sub.Close() }()
 	}
 	show, end := a.stderr.Progress("letters")
-	run, err = l.Resume(ctx, via.publisher(), f.resume, dlq.ResumeConfig{
+	run, err = l.Letters.Resume(ctx, via.publisher(), f.resume, dlq.ResumeConfig{
 		Note: f.config.Note, Rate: f.config.Rate, KeepGoing: f.config.KeepGoing, DeadLetters: sub,
 		Progress: a.sayWhyItWaits(ctx, system, a.results(run, func(r dlq.Run) { show(r.Looked, 0) })),
 	})
@@ -309,15 +230,15 @@ func (a *app) cancelRun(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	l, err := a.letters(ctx)
+	l, err := a.findRun(ctx, id)
 	if err != nil {
 		return err
 	}
-	run, err := l.Cancel(ctx, id, note)
+	run, err := l.Letters.Cancel(ctx, id, note)
 	if err != nil {
 		return l.explain(err)
 	}
-	a.out.Object(run, func() {
+	a.out.Object(l.runOut(run), func() {
 		a.out.Linef("Cancelled run %s. What it sent (%s) stays sent.", run.ID, plural(run.Sent, "letter"))
 		a.out.Linef("Next: the next redrive sends the letters that are left in sending: sekali dlq list --state sending")
 	})
@@ -356,8 +277,8 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 		a.stderr.Linef("sekali: run %s stopped; to continue: sekali dlq redrive --resume %s", run.ID, run.ID)
 		return l.explain(err)
 	}
-	a.out.Object(run, func() {
-		a.out.Linef("Run %s: %s, looked at %s.", run.ID, run.State, plural(run.Looked, "letter"))
+	a.out.Object(l.runOut(run), func() {
+		a.out.Linef("Run %s%s: %s, looked at %s.", run.ID, inTable(l.Label(l.Name)), run.State, plural(run.Looked, "letter"))
 		a.totals(totals(run.Counts, "sent", became(run)))
 	})
 	left := run.Parked + run.Failed + run.Unconfirmed + run.Back

@@ -73,6 +73,7 @@ func (a *app) replay(ctx context.Context, sel ops.Selection, config ops.ReplayCo
 	if err != nil {
 		return err
 	}
+	sel.Database, sel.From = a.firstNames(sel.Database)[0], a.firstNames(sel.From...)
 	if b != nil {
 		config.Queues = b.port.ToQueues()
 	}

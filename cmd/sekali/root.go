@@ -127,8 +127,8 @@ func (f *flags) register(root *cobra.Command) {
 	fs.StringVar(&f.system, "system", "", "the `name` of a system in the configuration file ($SEKALI_SYSTEM); defaults to the file's default")
 	fs.StringVar(&f.config, "config", "", "the configuration `file` ($SEKALI_CONFIG); defaults to sekali/config.yaml in your configuration folder")
 	fs.StringArrayVar(&f.inboxes, "inbox", nil, "an inbox, as `name=DSN`; can be repeated ($SEKALI_INBOX, or $SEKALI_INBOX_<NAME> for each)")
-	fs.StringVar(&f.in, "in", "", "use only the inbox with this `name`")
-	fs.StringVar(&f.db, "db", "", "`DSN` of the dead letters' database ($SEKALI_DB); defaults to the only inbox's")
+	fs.StringVar(&f.in, "in", "", "use only the inbox with this `name`; \"shared\" is the table of --db")
+	fs.StringVar(&f.db, "db", "", "`DSN` of a shared table of dead letters, beside the inboxes' own ($SEKALI_DB)")
 	fs.StringVar(&f.amqp, "amqp", "", "`URL` of RabbitMQ ($SEKALI_AMQP_URL)")
 	fs.StringVar(&f.broker, "broker", "", "`URL` of RabbitMQ (amqp://) or ActiveMQ (stomp://), instead of --amqp ($SEKALI_BROKER_URL)")
 	fs.StringVar(&f.table, "table", "", "`name` of the claims table ($SEKALI_TABLE); defaults to processed_messages")
@@ -199,7 +199,10 @@ func (a *app) givenInboxes() ([]given, error) {
 		}
 		names[g.name] = true
 	}
-	if a.flags.in != "" {
+	if a.sharedName = sharedName(names); a.hasDB() {
+		names[a.sharedName] = true
+	}
+	if a.flags.in != "" && (a.flags.in != a.sharedName || !a.hasDB()) {
 		all = slices.DeleteFunc(all, func(g given) bool { return g.name != a.flags.in })
 		if len(all) == 0 {
 			return nil, usagef("--in %q: there is no inbox with this name (there are: %s)", a.flags.in, strings.Join(slices.Sorted(maps.Keys(names)), ", "))

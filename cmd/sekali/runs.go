@@ -59,7 +59,7 @@ func (a *app) totals(all []total) {
 }
 
 // dryRun prints what would be done.
-func (a *app) dryRun(p ops.Preflight) error {
+func (a *app) dryRun(p ops.Preflight, in string) error {
 	plan, targets, faults, warnings := p.Plan, p.Targets, p.Faults, p.Warnings
 	a.out.Object(struct {
 		dlq.Plan
@@ -68,8 +68,9 @@ func (a *app) dryRun(p ops.Preflight) error {
 		Warnings    []string `json:"warnings,omitempty"`
 		Uncollected int64    `json:"uncollected,omitempty"`
 		FailAgain   int64    `json:"fail_again,omitempty"`
-	}{plan, true, faults, warnings, p.Uncollected, p.FailAgain}, func() {
-		a.out.Linef("Dry run: nothing is changed.")
+		In          string   `json:"in,omitempty"`
+	}{plan, true, faults, warnings, p.Uncollected, p.FailAgain, in}, func() {
+		a.out.Linef("Dry run%s: nothing is changed.", inTable(in))
 		plan.Sent = p.Helps()
 		a.totals(append(totals(plan.Counts, "would be sent", ""),
 			total{p.FailAgain, "would fail again", "see the warning below"},
@@ -106,6 +107,14 @@ func (a *app) dryRun(p ops.Preflight) error {
 	return nil
 }
 
+// inTable follows a noun with the label of its table, if it has one.
+func inTable(label string) string {
+	if label == "" {
+		return ""
+	}
+	return " in " + label
+}
+
 func sorted[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
 func (a *app) dlqRuns() *cobra.Command {
@@ -124,36 +133,40 @@ use sekali dlq redrive --resume RUN.`,
 	}
 	c.Flags().IntVar(&limit, "limit", limit, "how many to list")
 	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) == 1 {
+			l, err := a.findRun(c.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			return a.fates(c.Context(), l, args[0])
+		}
+
 		l, err := a.letters(c.Context())
 		if err != nil {
 			return err
 		}
-		if len(args) == 1 {
-			return a.fates(c.Context(), l, args[0])
-		}
-		runs, err := l.Runs(c.Context(), limit)
-		if err != nil {
-			return l.explain(err)
-		}
+		runs, unread := l.Runs(c.Context(), limit)
 		table := a.out.Table("RUN", "BEGUN", "WHO", "SENT", "STATE")
 		for _, r := range runs {
 			table.Row(r, r.ID, r.BegunAt, r.Who, r.Sent, r.State)
-			table.Notef("%s: %s; %s", cmp.Or(strings.Join(r.Queues, ", "), "no letters"), r.Why, state(r))
+			table.Notef("%s%s: %s; %s", cmp.Or(strings.Join(r.Queues, ", "), "no letters"), inTable(r.In), r.Why, state(r.Run))
 		}
-		table.End("There was no redrive yet.")
-		return nil
+		if len(runs) > 0 || len(unread) == 0 {
+			table.End("There was no redrive yet.")
+		}
+		return a.lacking(l, unread)
 	}
 	return c
 }
 
 func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	_, end := a.stderr.Progress("looking up claims")
-	_, err := l.Fates(ctx, id)
+	_, err := l.Letters.Fates(ctx, id)
 	end()
 	if err != nil {
 		return l.explain(err)
 	}
-	run, err := l.Run(ctx, id)
+	run, err := l.Letters.Run(ctx, id)
 	for _, queue := range run.Queues {
 		if err == nil && run.Open > 0 { // they may have died again
 			err = a.left(ctx, l, dlq.Filter{Queue: queue})
@@ -162,8 +175,9 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	if err != nil {
 		return l.explain(err)
 	}
-	a.out.Object(run, func() {
-		a.out.Wrap("", report.Printable(fmt.Sprintf("Run %s: %s, begun %s by %s: %s", run.ID, state(run), report.Time(run.BegunAt), run.Who, run.Why)))
+	a.warnUnknown(l.Unread())
+	a.out.Object(l.runOut(run), func() {
+		a.out.Wrap("", report.Printable(fmt.Sprintf("Run %s%s: %s, begun %s by %s: %s", run.ID, inTable(l.Label(l.Name)), state(run), report.Time(run.BegunAt), run.Who, run.Why)))
 		a.totals(totals(run.Counts, "sent", ""))
 		if run.Sent > 0 {
 			a.out.Linef("\nOf those that were sent:")
@@ -183,6 +197,8 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	})
 	return nil
 }
+
+func (l *openLetters) runOut(run dlq.Run) ops.Run { return ops.Run{Run: run, In: l.Label(l.Name)} }
 
 // state of a run, with the reason.
 func state(r dlq.Run) string {

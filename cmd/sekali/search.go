@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,7 +17,20 @@ import (
 // search is the flags that only a list has.
 type search struct {
 	text, since, until string
-	after              int64
+	after              position
+}
+
+// position is an id, or ops.Page.Next. The flag was released as a number.
+type position string
+
+func (p *position) String() string { return cmp.Or(string(*p), "0") }
+func (*position) Type() string     { return "int64" }
+
+func (p *position) Set(text string) error {
+	if *p = position(text); text == "0" {
+		*p = ""
+	}
+	return nil
 }
 
 func (s *search) register(c *cobra.Command) {
@@ -23,10 +38,10 @@ func (s *search) register(c *cobra.Command) {
 	fs.StringVar(&s.text, "text", "", "letters with this `text` in key, error, headers or body")
 	fs.StringVar(&s.since, "since", "", "letters that died at this `time` or later, as in \"2h ago\"")
 	fs.StringVar(&s.until, "until", "", "letters that died before this `time`; the default zone is UTC")
-	fs.Int64Var(&s.after, "after", 0, "continue the list after the letter with this `id`")
+	fs.Var(&s.after, "after", "continue the list after the letter with this `id`, or as the last page has printed")
 }
 
-func (s *search) given() bool { return *s != search{} }
+func (s *search) given() bool { return s.text+s.since+s.until != "" || s.after != "" }
 
 func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
 	var errs []error
@@ -38,55 +53,57 @@ func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
 		return at
 	}
 
-	q := dlq.Query{Filter: f, Order: order, Text: s.text, After: s.after}
+	q := dlq.Query{Filter: f, Order: order, Text: s.text}
 	q.Since, q.Until = read("--since", s.since), read("--until", s.until)
 	if !q.Until.IsZero() && !q.Since.Before(q.Until) {
 		errs = append(errs, usagef("--since must be before --until"))
-	}
-	if q.After < 0 {
-		errs = append(errs, usagef("--after must be the id of a letter"))
 	}
 
 	return q, errors.Join(errs...)
 }
 
-// search yields up to f.Limit letters, and reports its progress on standard error.
-func (a *app) search(ctx context.Context, l *openLetters, s search, f dlq.Filter, o dlq.Order) iter.Seq2[*dlq.Letter, error] {
-	if !s.given() && len(f.Headers) == 0 {
-		return l.Each(ctx, f, o)
+// search visits up to f.Limit letters of all tables, and reports its progress on standard error. next is for --after.
+func (a *app) search(
+	ctx context.Context, l *openLetters, s search, f dlq.Filter, o dlq.Order, visit func(ops.Listed) error,
+) (found int, next string, unread []ops.Unknown, err error) {
+	q, err := s.query(f, o)
+	if err != nil {
+		return 0, "", nil, err
+	}
+	if l.Several() && l.shared && s.after != "" && !strings.Contains(string(s.after), ":") {
+		a.stderr.Linef("sekali: warning: --after %s continues only in the table of --db: for all, give what the last page has printed", s.after)
 	}
 
-	return func(yield func(*dlq.Letter, error) bool) {
-		q, err := s.query(f, o)
+	for next = string(s.after); ; {
+		if q.Filter.Limit = 1000; f.Limit > 0 {
+			q.Filter.Limit = min(q.Filter.Limit, f.Limit-found)
+		}
+		p, err := l.Search(ctx, q, next)
 		if err != nil {
-			yield(nil, err)
-			return
+			return found, "", unread, usagef("--after must be the id of a letter, or what the last page has printed: %s", err)
+		}
+		for _, u := range p.Unread {
+			if !slices.ContainsFunc(unread, func(old ops.Unknown) bool { return old.What == u.What }) {
+				unread = append(unread, u)
+			}
+		}
+		for _, letter := range p.Letters {
+			if err := visit(letter); err != nil {
+				return found, "", unread, err
+			}
+			found++
 		}
 
-		for found := 0; f.Limit == 0 || found < f.Limit; {
-			if q.Filter.Limit = 1000; f.Limit > 0 {
-				q.Filter.Limit = min(q.Filter.Limit, f.Limit-found)
-			}
-			p, err := l.Search(ctx, q)
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			for _, letter := range p.Letters {
-				if found++; !yield(letter, nil) {
-					return
-				}
-			}
-
-			if p.Truncated > 0 {
-				a.stderr.Linef("(%s had a body too large to search in full)", plural(p.Truncated, "other letter"))
-			}
-			if q.After = p.Next; p.Next == 0 {
-				return
-			}
-			if len(p.Letters) < q.Filter.Limit {
-				a.stderr.Linef("(searched as far as letter %d, found %d)", p.Next, found)
-			}
+		if p.Truncated > 0 {
+			a.stderr.Linef("(%s had a body too large to search in full)", plural(p.Truncated, "other letter"))
+		}
+		switch next = p.Next; {
+		case f.Limit > 0 && found == f.Limit && !l.Several():
+			return found, number(p.Letters[len(p.Letters)-1].ID), unread, nil
+		case next == "" || f.Limit > 0 && found == f.Limit:
+			return found, next, unread, nil
+		case len(p.Letters) < q.Filter.Limit && (s.given() || len(f.Headers) > 0):
+			a.stderr.Linef("(searched as far as letter %s, found %d)", next, found)
 		}
 	}
 }

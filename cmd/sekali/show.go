@@ -38,34 +38,30 @@ pipe byte by byte, and on a terminal without control characters.`,
 	c.Flags().BoolVar(&a.showSecrets, "show-secrets", false, showSecretsUsage)
 	c.Flags().BoolVar(&original, "original", false, "the message as it was before an operator edited it")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		id, err := letterID(args[0])
-		if err != nil {
-			return err
-		}
-		l, err := a.letters(c.Context())
+		l, id, err := a.letter(c.Context(), args[0])
 		if err != nil {
 			return err
 		}
 		if original {
 			return a.original(c, l, id, bodyOnly)
 		}
-		letter, err := l.Get(c.Context(), id)
+		letter, err := l.Letters.Get(c.Context(), id)
 		if err != nil {
 			return l.explain(err)
 		}
 		if bodyOnly {
 			return a.body(letter.Message.Body)
 		}
-		judged, err := l.Judge(c.Context(), letter)
+		judged, err := l.Letters.Judge(c.Context(), letter)
 		if err != nil {
 			return l.explain(err)
 		}
-		events, err := l.History(c.Context(), id)
+		events, err := l.Letters.History(c.Context(), id)
 		if err != nil {
 			return l.explain(err)
 		}
 		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
-		a.show(letter, judged[0], events, s.Next(c.Context(), letter, judged[0]))
+		a.show(newLetterOut(ops.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events, s.Next(c.Context(), letter, judged[0]))
 		return nil
 	}
 	return c
@@ -147,22 +143,29 @@ func newHeaderOut(v any) headerOut {
 	return headerOut{fmt.Sprintf("%T", v), fmt.Sprint(v)} // the other types have the same name in Go
 }
 
-func (a *app) show(l *dlq.Letter, j dlq.Judgement, events []dlq.Event, next string) {
-	out := showOut{letterOut{l, j}, a.newMessageOut(l.Message), events, next}
+func (a *app) show(letter letterOut, events []dlq.Event, next string) {
+	l, j := letter.Letter, letter.Judgement
+	ref := func(id int64) string {
+		if id == 0 {
+			return ""
+		}
+		return ops.Ref(letter.In, id)
+	}
+	out := showOut{letter, a.newMessageOut(l.Message), events, next}
 	a.out.Object(out, func() {
 		fingerprint := hex.EncodeToString(l.Fingerprint)
 		if l.FingerprintGuessed {
 			fingerprint += " (of the body)"
 		}
-		a.out.Fields("Letter", number(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
+		a.out.Fields("Letter", ref(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
 			"Died in", l.Queue, "Collected from", l.Source, "Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
 			"Reason", string(l.Reason), "Error", l.Error, "Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Claim held at", moment(l.ClaimedAt),
 			"Collected at", moment(l.CollectedAt), "Seen", number(l.Seen), "Redrives", strconv.Itoa(l.Redrives), "Last run", l.Run,
-			"Copy of", number(l.CopyOf), "Merged into", number(l.MergedInto))
+			"Copy of", ref(l.CopyOf), "Merged into", ref(l.MergedInto))
 		a.out.Linef("\nHistory")
 		a.history(events)
-		a.message(l.Message, fmt.Sprintf("sekali dlq show %d --body", l.ID))
+		a.message(l.Message, "sekali dlq show "+ref(l.ID)+" --body")
 		a.out.Linef("")
 		a.out.Wrap("Next: ", report.Printable(out.Next))
 	})

@@ -89,7 +89,7 @@ func (a *app) statusOnce(ctx context.Context) error {
 
 // statusSystem opens all that answers, and lists the rest in Unknown.
 func (a *app) statusSystem(ctx context.Context, memory *ops.Memory) (*ops.System, error) {
-	l, err := a.allLetters(ctx, a.lettersIfAny)
+	l, err := a.lettersIfAny(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +192,7 @@ func (a *app) outboxStatus(out ops.OutboxHealth) {
 			text += "; " + report.Printable(cause)
 		}
 		if out.Aside > 0 {
-			text += fmt.Sprintf("; %d were refused by the broker: %s", out.Aside, a.forInbox(out.Database, "sekali outbox list"))
+			text += fmt.Sprintf("; %d were refused by the broker: sekali outbox list", out.Aside)
 		}
 		a.out.Wrap("Outbox "+out.Database+": ", text)
 	})

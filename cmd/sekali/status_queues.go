@@ -114,11 +114,6 @@ func newQueueOut(q ops.Queue) queueOut {
 
 // notes say what is wrong with a queue, and what to do.
 func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
-	own := ""
-	if len(s.Tables) > 0 {
-		own = s.Tables[0].In
-	}
-	s.Inbox = cmp.Or(s.Inbox, own) // where a queue without a consumer is collected
 	since := ""
 	if !s.Since.IsZero() {
 		since = " since " + report.Time(s.Since)
@@ -126,8 +121,7 @@ func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
 	switch s.KnownState() {
 	case dlq.Runs, "":
 		if s.Name == ops.Nameless {
-			table.Notef("These letters do not say where they died. Before a redrive: %s",
-				a.forTable(own, "sekali dlq edit ID --to QUEUE --why ..."))
+			table.Notef("These letters do not say where they died. Before a redrive: sekali dlq edit ID --to QUEUE --why ...")
 		} else if s.Why != "" {
 			table.Notef("Its letters get no verdict: %s", s.Why)
 		}
@@ -194,24 +188,24 @@ func (a *app) failureNotes(table *report.Table, q ops.Queue) {
 
 	if q.Broker != nil && q.Broker.Retrying > 0 {
 		table.Notef("To inspect them and send them yourself, end their automatic retries:")
-		table.Notef("%s", a.forInbox(q.Inbox, ops.SuggestCollect("--until-empty", q.Broker.RetryQueues...)))
+		table.Notef("%s", ops.SuggestCollect("--until-empty", q.Broker.RetryQueues...))
 	}
 }
 
 // letterNotes say what one table has of a queue.
 func (a *app) letterNotes(table *report.Table, s ops.Share) {
 	if s.In != "" {
-		table.Notef("In %s: %s", a.ownTable(s.In), plural(s.Letters, "dead letter"))
+		table.Notef("In the table of %s: %s", s.In, plural(s.Letters, "dead letter"))
 	}
 	last := "the last one"
 	if s.Uncollected() > 0 {
 		last = "the last collected one"
 	}
 	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
-	table.Notef("Next: %s %d", a.forTable(s.In, "sekali dlq show"), s.Top.Example)
+	table.Notef("Next: sekali dlq show %s", ops.Ref(s.In, s.Top.Example))
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
-		table.Notef("%s --queue %s --state parked --why ...", a.forTable(s.In, "sekali dlq reopen"), shell.Word(s.Top.Queue))
+		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", shell.Word(s.Top.Queue))
 	}
 }
 
@@ -222,7 +216,7 @@ func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) 
 	}
 	for _, queue := range sorted(s.Broker.DeadIn) {
 		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
-		notef("Next: %s", a.forInbox(s.Inbox, ops.SuggestCollect("--until-empty", queue)))
+		notef("Next: %s", ops.SuggestCollect("--until-empty", queue))
 	}
 	if caution := ops.Uncollectable(s); caution != "" {
 		notef("%s", caution)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -31,7 +32,8 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 
 // lettersSystem is enough for commands about dead letters. The broker can be nil.
 func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
-	s := &ops.System{Letters: l.Letters, StandIn: l.standIn, Own: l.own, Timeout: a.flags.timeout, Memory: new(ops.Memory), Unknown: slices.Clone(a.unreachable)}
+	s := new(l.System)
+	s.Timeout, s.Memory, s.Unknown = a.flags.timeout, new(ops.Memory), slices.Clone(l.Unknown)
 	if b != nil {
 		s.Broker = port.DepthsOf(b.port)
 	}
@@ -77,11 +79,13 @@ func (a *app) warnUnknown(all []ops.Unknown) {
 	}
 }
 
-// incomplete prints what an explanation lacks, and fails. An outbox is only worth the warning.
+var errIncomplete = failf("the answer is incomplete, see above")
+
+// incomplete prints what an answer lacks, and fails. An outbox is only worth the warning.
 func (a *app) incomplete(all []ops.Unknown) error {
 	a.warnUnknown(all)
 	if slices.ContainsFunc(all, func(u ops.Unknown) bool { return !strings.HasPrefix(u.What, "outbox ") }) {
-		return failf("the answer is incomplete, see above")
+		return errIncomplete
 	}
 
 	return nil
@@ -89,16 +93,14 @@ func (a *app) incomplete(all []ops.Unknown) error {
 
 // explainSystem needs no table of dead letters: the claims are an answer already.
 func (a *app) explainSystem(ctx context.Context) (*ops.System, error) {
-	all, err := a.inboxes(ctx)
-	if err != nil {
+	if _, err := a.sources(); err != nil {
 		return nil, err
 	}
 
-	l, err := a.allLetters(ctx, a.letters)
-	if _, ok := errors.AsType[*exitError](err); ok {
-		l = &openLetters{inboxes: all}
+	l, err := a.letters(ctx)
+	if errors.Is(err, dlq.ErrNoTable) {
 		which := "dead letters"
-		if a.addOwnTables(ctx, l); len(l.own) > 0 {
+		if len(l.Own) > 0 {
 			which = "the dead letters of --db"
 		}
 		a.stderr.Linef("sekali: %s are not shown: %s", which, err)

@@ -1,121 +1,259 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// tablePerService reports that there are several inboxes, and no --db.
-func (a *app) tablePerService() bool {
-	dsn, _ := a.either("--db", a.flags.db, "SEKALI_DB")
-	given, _ := a.givenInboxes()
+const lettersTable = "sekali_dead_letters"
 
-	return dsn == "" && len(given) > 1
+// openLetters is the tables of dead letters, or one of them, with the inboxes that judge them.
+type openLetters struct {
+	ops.System // without Databases and Broker
+
+	inboxes []openInbox
+	homes   map[string]source.Source // of the tables, by name
+	shared  bool                     // Letters is the table of --db
 }
 
-// allLetters opens the dead letters of every given database. named opens those of --db, or of the only inbox.
-func (a *app) allLetters(ctx context.Context, named func(context.Context) (*openLetters, error)) (l *openLetters, err error) {
-	if a.tablePerService() {
-		l = new(openLetters)
-		if l.inboxes, err = a.inboxes(ctx); err == nil {
-			l, err = a.noLetters(ctx, l) // it lists the consumers of all inboxes
-		}
-	} else {
-		l, err = named(ctx)
+// part returns l with only the table of s, see ops.System.In.
+func (l *openLetters) part(s *ops.System) *openLetters {
+	one := *l
+	one.System = *s
+	one.inboxes = slices.DeleteFunc(slices.Clone(l.inboxes), func(o openInbox) bool { return s.Letters.Inbox(o.name) == nil })
+
+	return &one
+}
+
+func (l *openLetters) source() source.Source { return l.homes[l.Name] }
+
+// hasDB reports that --db or its variable names a shared table.
+func (a *app) hasDB() bool {
+	dsn, _ := a.either("--db", a.flags.db, "SEKALI_DB")
+	return dsn != ""
+}
+
+// sharedName names the table of --db, for --in and in ids. It gives way to the names of inboxes.
+func sharedName(inboxes map[string]bool) string {
+	name := ops.SharedTable
+	for inboxes[name] {
+		name += "-db"
 	}
-	if err == nil {
-		a.addOwnTables(ctx, l)
+
+	return name
+}
+
+// sharedSource returns the database of --db. It is not open yet.
+func (a *app) sharedSource() (o openInbox, err error) {
+	dsn, from := a.either("--db", a.flags.db, "SEKALI_DB")
+	if dsn == "" {
+		return o, usagef("where are the dead letters? Give --db DSN or --inbox name=DSN, or set SEKALI_DB or SEKALI_INBOX")
+	}
+
+	a.secrets.Add(dsn)
+	if o.source, err = source.Parse(from, dsn); err != nil {
+		return o, usagef("%s", err)
+	}
+
+	return o, nil
+}
+
+// letters opens all inboxes and all tables of dead letters: that of --db, and those in the inboxes' databases. If the
+// error is dlq.ErrNoTable, because --db or all of them lack one, the result has the rest.
+func (a *app) letters(ctx context.Context) (*openLetters, error) { return a.openLetters(ctx, true) }
+
+// lettersIfAny is letters for a command that also works without them.
+func (a *app) lettersIfAny(ctx context.Context) (*openLetters, error) {
+	l, err := a.letters(ctx)
+	if !errors.Is(err, dlq.ErrNoTable) {
+		return l, err
+	}
+	if len(l.Own) > 0 {
+		a.stderr.Linef("sekali: --db has no dead letters: there is no table for them in %s", l.source())
+	} else {
+		a.stderr.Linef("sekali: no dead letters were collected: there is no table for them in %s", l.place())
+	}
+
+	return l, nil
+}
+
+func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, err error) {
+	given, err := a.givenInboxes()
+	if err != nil {
+		return nil, err
+	}
+	l = &openLetters{homes: make(map[string]source.Source), shared: a.hasDB()}
+	if len(given) > 0 {
+		if l.inboxes, err = a.inboxes(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	first, err := a.firstTable(ctx, l, len(given), allowLoss)
+	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
+		return l, err
+	}
+	if l.Letters == nil {
+		if _, err := a.noLetters(ctx, l); err != nil {
+			return nil, err
+		}
+	}
+	if l.Aliases = make(map[string]string); a.flags.in != l.Name || !l.shared {
+		a.ownTables(ctx, l, first, allowLoss)
+	}
+
+	l.Timeout, l.Unknown = a.flags.timeout, slices.Clone(a.unreachable)
+	if err == nil && len(l.Tables())+len(l.Unread()) == 0 {
+		err = l.explain(dlq.ErrNoTable)
 	}
 
 	return l, err
 }
 
-// addOwnTables opens the tables in the inboxes' databases, each once, and not that of l again.
-func (a *app) addOwnTables(ctx context.Context, l *openLetters) {
-	seen := make(map[string]bool)
-	if l.home.db != nil {
-		if len(l.inboxes) == 0 || l.home.db == l.inboxes[0].db {
-			return
+// firstTable opens the table that all inboxes judge, if there is one: that of --db, or of the only database.
+func (a *app) firstTable(ctx context.Context, l *openLetters, given int, allowLoss bool) (o openInbox, err error) {
+	switch {
+	case l.shared || given == 0:
+		if o, err = a.sharedSource(); err != nil {
+			return o, err
 		}
-		seen[a.tableID(ctx, l.home)] = true
+		l.Name = a.sharedName
+		if err = a.connect(ctx, &o, false); err != nil && a.tolerant && len(l.inboxes) > 0 {
+			a.unreachable = append(a.unreachable, ops.Unknown{What: ops.LettersTable, Err: err})
+			return o, nil
+		}
+	case len(l.inboxes)+len(a.unreachable) == 1:
+		o, l.Name = l.inboxes[0], l.inboxes[0].name
+	default:
+		return o, nil
 	}
 
-	for _, o := range l.inboxes {
-		id := a.tableID(ctx, o)
-		if seen[id] {
-			continue
-		}
+	if l.homes[l.Name] = o.source; err == nil {
+		l.Letters, err = a.openTable(ctx, o, l.inboxes, allowLoss)
+		err = l.explain(err)
+	}
 
-		limited, cancel := context.WithTimeout(ctx, a.flags.timeout)
-		own, err := dlq.Open(limited, o.db, a.lettersConfig([]openInbox{o}, true))
-		switch err = o.unlessHidden(limited, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters"); {
+	return o, err
+}
+
+// ownTables opens the tables in the inboxes' databases, each once, and not that in first again.
+func (a *app) ownTables(ctx context.Context, l *openLetters, first openInbox, allowLoss bool) {
+	var groups [][]openInbox // of those that have the same table
+	index := make(map[string]int)
+	if first.db != nil && len(l.inboxes) > 0 && first.db != l.inboxes[0].db {
+		index[a.tableID(ctx, first, lettersTable)] = -1
+	}
+	for _, o := range l.inboxes {
+		i, seen := -1, true
+		if o.db != first.db {
+			id := a.tableID(ctx, o, lettersTable)
+			if i, seen = index[id]; !seen {
+				i, index[id], groups = len(groups), len(groups), append(groups, nil)
+			}
+		}
+		if l.Aliases[o.name] = l.Name; i >= 0 {
+			groups[i] = append(groups[i], o)
+			l.Aliases[o.name] = groups[i][0].name
+		}
+	}
+	for alias, name := range a.aliases {
+		l.Aliases[alias] = l.Aliases[name]
+	}
+
+	for _, judges := range groups {
+		o := judges[0]
+		switch own, err := a.openTable(ctx, o, judges, allowLoss); {
 		case err == nil:
-			l.own, seen[id] = append(l.own, ops.Table{Letters: own, Name: o.name}), true
+			l.Own, l.homes[o.name] = append(l.Own, ops.Table{Letters: own, Name: o.name}), o.source
 		case !errors.Is(err, dlq.ErrNoTable):
 			a.unreachable = append(a.unreachable, ops.Unknown{What: ops.OwnLetters(o.name), Err: o.source.Explain(err)})
 		}
-		cancel()
 	}
+}
+
+func (a *app) openTable(ctx context.Context, o openInbox, judges []openInbox, allowLoss bool) (*dlq.Letters, error) {
+	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
+	defer cancel()
+
+	c := dlq.Config{Inboxes: make(map[string]*inbox.Inbox), AllowLossOnCrash: allowLoss, Logger: a.logger()}
+	c.AllowReadOnly = allowLoss // only the collector is strict
+	for _, judge := range judges {
+		c.Inboxes[judge.name] = judge.box
+	}
+	table, err := dlq.Open(ctx, o.db, c)
+
+	return table, o.unlessHidden(ctx, err, dlq.ErrNoTable, "dlq", lettersTable)
+}
+
+// noLetters gives l an empty table in memory that accepts no letter, see ops.System.StandIn.
+func (a *app) noLetters(ctx context.Context, l *openLetters) (*openLetters, error) {
+	memory, err := sql.Open("sqlite", ":memory:")
+	if err != nil {
+		return nil, err
+	}
+	a.opened = append(a.opened, memory)
+	memory.SetMaxOpenConns(1) // each connection has a memory of its own
+	if err := dlq.Migrate(ctx, memory); err != nil {
+		return nil, err
+	}
+
+	l.StandIn = true
+	if l.Letters, err = a.openTable(ctx, openInbox{db: memory}, l.inboxes, true); err == nil {
+		_, err = memory.ExecContext(ctx, "PRAGMA query_only = ON")
+	}
+
+	return l, err
+}
+
+// place says where a table of letters was looked for.
+func (l *openLetters) place() string {
+	if home, ok := l.homes[l.Name]; ok {
+		return home.String()
+	}
+
+	return "the databases of the inboxes"
+}
+
+// unlessHidden replaces the error noTable if MySQL only hides the table from this user.
+func (o openInbox) unlessHidden(ctx context.Context, err, noTable error, component, table string) error {
+	if o.source.Kind != source.MySQL || !errors.Is(err, noTable) {
+		return err
+	}
+
+	return cmp.Or(sqldb.CheckHidden(ctx, o.db, component, table), err)
 }
 
 // tableIDs need no privilege. DSNs cannot tell: a server has many addresses, and a search path chooses among tables.
 var tableIDs = map[source.Kind]string{
 	source.Postgres: "SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), current_database(), " +
-		"to_regclass('sekali_dead_letters')::oid)",
+		"to_regclass('TABLE')::oid)",
 	source.MySQL: "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id, DATABASE(), (SELECT UNIX_TIMESTAMP(create_time) " +
-		"FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'sekali_dead_letters'))",
+		"FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'TABLE'))",
 	source.SQLite: "SELECT file FROM pragma_database_list WHERE name = 'main'",
 }
 
-// tableID is equal for databases with the same table of dead letters. If the server does not say, the DSN decides.
-func (a *app) tableID(ctx context.Context, o openInbox) (id string) {
+// tableID is equal for databases in which these names mean the same tables. A server that does not say is its own.
+func (a *app) tableID(ctx context.Context, o openInbox, tables ...string) (all string) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	if o.db.QueryRowContext(ctx, tableIDs[o.source.Kind]).Scan(&id) != nil {
-		return o.source.Address
+
+	for _, table := range tables {
+		var id string
+		if o.db.QueryRowContext(ctx, strings.Replace(tableIDs[o.source.Kind], "'TABLE'", "'"+table+"'", 1)).Scan(&id) != nil {
+			return o.source.Address + " " + o.name
+		}
+		all += id + "\n"
 	}
 
-	return id
-}
-
-// forInbox adds --in to the commands in a text, if they would ask for a database without it.
-func (a *app) forInbox(name, text string) string {
-	if !a.tablePerService() {
-		return text
-	}
-
-	return a.forTable(name, text)
-}
-
-// forTable makes the commands in a text use the own table of an inbox, if one is named. SEKALI_DB would lead them to
-// other letters with the same ids.
-func (a *app) forTable(name, text string) string {
-	if name == "" {
-		return text
-	}
-
-	start := "sekali"
-	if a.env["SEKALI_DB"] != "" {
-		start = "SEKALI_DB= sekali"
-	}
-	if a.flags.in == "" { // or commands adds it
-		start += " --in " + shell.Word(name)
-	}
-
-	return printed.ReplaceAllStringFunc(text, func(command string) string { return start + strings.TrimPrefix(command, "sekali") })
-}
-
-// ownTable names the own table of an inbox.
-func (a *app) ownTable(name string) string {
-	if a.flags.db != "" {
-		return "the table of " + name + " (omit --db for it)"
-	}
-
-	return "the table of " + name
+	return all
 }

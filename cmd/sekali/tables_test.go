@@ -82,14 +82,14 @@ func TestStatusCountsTheLettersOfEveryDatabaseOnce(t *testing.T) {
 func TestCommandsForAServicesOwnTableAreSuggestedWithItsName(t *testing.T) {
 	t.Parallel()
 	stock, mail, c := twoServices(t, places[0])
-	c.call("status").wants(exitLeft, "sekali --in mail dlq show 1", "sekali --in stock dlq show 1")
-	c.call("explain", "order-1").wants(exitDone, "sekali --in mail dlq redrive 1", "sekali --in stock dlq redrive 1")
+	c.call("status").wants(exitLeft, "sekali dlq show mail:1", "sekali dlq show stock:1")
+	c.call("explain", "order-1").wants(exitDone, "sekali dlq redrive mail:1", "sekali dlq redrive stock:1")
 
 	shared := c.with("SEKALI_DB=" + stock.dsn)
-	shared.call("status").wants(exitLeft, "Next: SEKALI_DB= sekali --in mail dlq show 1", "Next: sekali dlq show 1")
-	shared.call("status", "--in", "mail").wants(exitLeft, "Next: SEKALI_DB= sekali --in mail dlq show 1")
-	shared.call("explain", "order-1").wants(exitDone, "Next: SEKALI_DB= sekali --in mail dlq redrive 1", "Next: sekali dlq redrive 1")
-	shared.with("SEKALI_DB=").call("--in", "mail", "dlq", "show", "1").wants(exitDone, "for orders.mail")
+	shared.call("status").wants(exitLeft, "Next: sekali dlq show mail:1", "Next: sekali dlq show shared:1")
+	shared.call("status", "--in", "mail").wants(exitLeft, "Next: sekali --in mail dlq show mail:1")
+	shared.call("explain", "order-1").wants(exitDone, "Next: sekali dlq redrive mail:1", "Next: sekali dlq redrive shared:1")
+	shared.call("--in", "mail", "dlq", "show", "mail:1").wants(exitDone, "for orders.mail")
 
 	mail.exec("ALTER TABLE sekali_dead_letters RENAME COLUMN envelope TO other")
 	c.call("status").wants(exitFailed, "0+?", "the table of dead letters of mail is unreachable")

@@ -10,15 +10,19 @@ import (
 )
 
 // tolerantCommands go on without a database that does not answer, and say so.
-var tolerantCommands = []string{"sekali status", "sekali explain", "sekali pause", "sekali resume", "sekali console"}
+var tolerantCommands = []string{
+	"sekali status", "sekali explain", "sekali pause", "sekali resume", "sekali console", "sekali actions",
+	"sekali dlq kinds", "sekali dlq list", "sekali dlq count", "sekali dlq runs",
+}
 
-// inboxes opens the inboxes that were named. A tolerant command needs only one of them.
+// inboxes opens the inboxes that were named, each once. A tolerant command needs only one of them.
 func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 	all, err := a.sources()
 	if err != nil {
 		return nil, err
 	}
 
+	seen := make(map[string]string)
 	for _, o := range all {
 		what := "inbox " + o.name
 		if slices.ContainsFunc(a.unreachable, func(u ops.Unknown) bool { return u.What == what }) {
@@ -26,6 +30,7 @@ func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 		}
 
 		switch err := a.open(ctx, &o, source.Options{Logger: a.logger()}); {
+		case err == nil && len(all) > 1 && a.repeats(ctx, o, seen):
 		case err == nil:
 			opened = append(opened, o)
 		case len(all) == 1:

@@ -234,7 +234,11 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 		}
 		names[s.Name] = true
 
-		if d, err := c.database(ctx, s); err != nil {
+		d, err := c.database(ctx, s)
+		if err == nil {
+			err = c.addLetters(ctx, system, s, services)
+		}
+		if err != nil {
 			system.Unknown = append(system.Unknown, ops.Unknown{What: "database " + s.Name, Err: err})
 		} else {
 			system.Databases = append(system.Databases, d)
@@ -242,6 +246,27 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 	}
 
 	return system, nil
+}
+
+// addLetters opens the table of a service. It knows all inboxes, so that the first can stand in for Config.Letters.
+func (c Config) addLetters(ctx context.Context, system *ops.System, s Service, all []Service) error {
+	config := dlq.Config{Inboxes: map[string]*inbox.Inbox{}, AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)}
+	for _, other := range all {
+		if other.Inbox != nil {
+			config.Inboxes[other.Name] = other.Inbox
+		}
+	}
+	letters, err := dlq.Open(ctx, s.DB, config)
+	if err != nil {
+		return ops.UnlessAbsent(ctx, s.DB, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters")
+	}
+
+	if system.Letters == nil {
+		system.Letters, system.StandIn = letters, true
+	}
+	system.Own = append(system.Own, ops.Table{Letters: letters, Name: s.Name})
+
+	return nil
 }
 
 func (c Config) database(ctx context.Context, s Service) (d ops.Database, err error) {

@@ -39,8 +39,9 @@ func (s *System) List(ctx context.Context, f dlq.Filter) (all []Judged, err erro
 	return all, err
 }
 
-// Next says what to do with a letter. If its ordered group cannot be looked up, it says what applies to any letter.
+// Next says what to do with a letter of s.Letters. If its ordered group cannot be looked up, it says what applies to any letter.
 func (s *System) Next(ctx context.Context, l *dlq.Letter, j dlq.Judgement) string {
+	id := s.Ref("", l.ID)
 	if l.State == dlq.Discarded {
 		if g, _ := s.GapOf(ctx, l); g != nil {
 			return "if its ordered group still waits for it: " + g.Release()
@@ -55,7 +56,7 @@ func (s *System) Next(ctx context.Context, l *dlq.Letter, j dlq.Judgement) strin
 	case dlq.Resolved:
 		return "nothing, it is done"
 	case dlq.Parked, dlq.Discarded:
-		return fmt.Sprintf("sekali dlq reopen %d --why ... lets it wait again", l.ID)
+		return fmt.Sprintf("sekali dlq reopen %s --why ... lets it wait again", id)
 	case dlq.Waiting, dlq.Sending:
 	}
 	switch j.Verdict {
@@ -65,22 +66,22 @@ func (s *System) Next(ctx context.Context, l *dlq.Letter, j dlq.Judgement) strin
 			return "a redrive would fail again, because " + why
 		}
 		if strings.Contains(l.Error, calls.ErrUncertain.Error()) {
-			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %d --why ...", l.ID)
+			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %s --why ...", id)
 		}
-		return fmt.Sprintf("sekali dlq redrive %d --why ... sends it", l.ID)
+		return fmt.Sprintf("sekali dlq redrive %s --why ... sends it", id)
 	case dlq.Processed:
 		if j.Compared {
-			return fmt.Sprintf("sekali dlq redrive %d --why ... resolves it without sending it: its work is done", l.ID)
+			return fmt.Sprintf("sekali dlq redrive %s --why ... resolves it without sending it: its work is done", id)
 		}
-		return fmt.Sprintf("if one key always means one content: sekali dlq redrive %d --trust-key --why ...", l.ID)
+		return fmt.Sprintf("if one key always means one content: sekali dlq redrive %s --trust-key --why ...", id)
 	case dlq.Conflict:
-		return fmt.Sprintf("this letter has the second content. The first one is not stored here: see what %s wrote for this key, and ask the producer which content is right. To process this one, too: sekali dlq redrive %d --as-new --why ...; to give it up: sekali dlq discard %d --why ...", cmp.Or(l.Consumer, "its consumer"), l.ID, l.ID)
+		return fmt.Sprintf("this letter has the second content. The first one is not stored here: see what %s wrote for this key, and ask the producer which content is right. To process this one, too: sekali dlq redrive %s --as-new --why ...; to give it up: sekali dlq discard %s --why ...", cmp.Or(l.Consumer, "its consumer"), id, id)
 	case dlq.Split:
 		forget := shell.Command("sekali inbox forget", "--why ...", shell.Word(l.Consumer), shell.Quote(l.Key))
-		return fmt.Sprintf("find out what its handler wrote; then %s and redrive it, or sekali dlq discard %d --why ...", forget, l.ID)
+		return fmt.Sprintf("find out what its handler wrote; then %s and redrive it, or sekali dlq discard %s --why ...", forget, id)
 	case dlq.Unknown:
 	}
-	return fmt.Sprintf("find out whether its work was done; then sekali dlq redrive %d --accept-unknown --why ..., or sekali dlq discard %d --why ...", l.ID, l.ID)
+	return fmt.Sprintf("find out whether its work was done; then sekali dlq redrive %s --accept-unknown --why ..., or sekali dlq discard %s --why ...", id, id)
 }
 
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.

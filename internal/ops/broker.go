@@ -160,25 +160,14 @@ func backlogOf(queues []Queue) Backlog {
 // Backlog asks the broker. Only the queue, the consumer and the kind of f count.
 func (s *System) Backlog(ctx context.Context, f dlq.Filter) (Backlog, error) {
 	if f.Queue == "" && f.Kind != "" {
-		kinds, err := s.Letters.Kinds(ctx, dlq.Filter{Kind: f.Kind})
-		if err != nil || len(kinds) == 0 {
-			return Backlog{}, err
+		kinds, unread := s.Kinds(ctx, dlq.Filter{Kind: f.Kind})
+		if len(kinds) == 0 {
+			return Backlog{}, Incomplete(unread)
 		}
 		f.Queue = kinds[0].Queue
 	}
 
-	read := s.Letters.Status
-	if s.Broker == nil { // no letter names a queue that could be asked for
-		read = s.Letters.Queues
-	}
-	all, err := read(ctx, s.broker())
-	queues := s.named(all)
-	if err == nil && s.Broker != nil {
-		var unknown []Unknown
-		if queues, unknown = s.addOwn(ctx, queues, s.broker()); len(unknown) > 0 {
-			err = unknown[0]
-		}
-	}
+	queues, err := s.queues(ctx)
 
 	return backlogOf(slices.DeleteFunc(queues, func(q Queue) bool { return !q.matches(f) })), err
 }

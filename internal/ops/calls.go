@@ -22,6 +22,7 @@ type DescribedCall struct {
 	calls.Call
 
 	Letter        int64  `json:"letter,omitempty"`
+	LetterIn      string `json:"letter_in,omitempty"` // its table, if there are several
 	Error         string `json:"error,omitempty"`
 	CorrelationID string `json:"correlation_id,omitempty"`
 	// Excerpt is the beginning of the message's body.
@@ -31,28 +32,32 @@ type DescribedCall struct {
 // excerptBytes limits DescribedCall.Excerpt.
 const excerptBytes = 200
 
-// DescribeCalls says what each call was for, and how it failed.
+// DescribeCalls says what each call was for, and how it failed. Call it on the part Of their database.
 func (s *System) DescribeCalls(ctx context.Context, all []calls.Call) ([]DescribedCall, error) {
-	letters, err := s.lettersOfCalls(ctx, all)
-	if err != nil {
-		return nil, err
-	}
-
 	described := make([]DescribedCall, len(all))
 	for i, call := range all {
 		described[i].Call = call
-		if len(letters[i]) == 0 {
-			continue
-		}
+	}
 
-		l, err := s.Letters.Peek(ctx, letters[i][0], excerptBytes)
+	for _, part := range s.Parts() {
+		letters, err := part.lettersOfCalls(ctx, all)
 		if err != nil {
 			return nil, err
 		}
-		correlation, _ := letter.Text(l.Message.Headers["correlation_id"])
-		described[i] = DescribedCall{
-			Call: call, Letter: l.ID, Error: l.Error, CorrelationID: cmp.Or(correlation, l.Message.Properties.CorrelationID),
-			Excerpt: l.Message.Body,
+		for i, ids := range letters {
+			if len(ids) == 0 || described[i].Letter != 0 {
+				continue
+			}
+
+			l, err := part.Letters.Peek(ctx, ids[0], excerptBytes)
+			if err != nil {
+				return nil, err
+			}
+			correlation, _ := letter.Text(l.Message.Headers["correlation_id"])
+			described[i] = DescribedCall{
+				Call: all[i], Letter: l.ID, LetterIn: s.Label(part.Name), Error: l.Error,
+				CorrelationID: cmp.Or(correlation, l.Message.Properties.CorrelationID), Excerpt: l.Message.Body,
+			}
 		}
 	}
 
@@ -162,7 +167,7 @@ func ResolveCalls(ctx context.Context, ledger *calls.Ledger, all []Resolution, n
 }
 
 // RedriveOfCalls reopens the letters of resolved calls, and returns the redrive that sends them. If it has no
-// Filter.IDs, there is nothing to send. The letters of the missing calls have to be collected first.
+// Filter.IDs, there is nothing to send. The letters of the missing calls are in another table, or not collected yet.
 func (s *System) RedriveOfCalls(
 	ctx context.Context, resolved []Resolution, n inbox.Note,
 ) (c dlq.RedriveConfig, missing []calls.Call, err error) {
@@ -190,6 +195,40 @@ func (s *System) RedriveOfCalls(
 	c.Note, c.Cap = n, math.MaxInt32 // earlier redrives could not succeed
 
 	return c, missing, err
+}
+
+// CallsRedrive sends the letters that one table has of resolved calls.
+type CallsRedrive struct {
+	*System
+
+	Config dlq.RedriveConfig
+}
+
+// RedrivesOfCalls is RedriveOfCalls for each table that has such letters. Call it on the part Of the calls' database.
+func (s *System) RedrivesOfCalls(
+	ctx context.Context, resolved []Resolution, n inbox.Note,
+) (all []CallsRedrive, missing []calls.Call, err error) {
+	for _, r := range resolved {
+		missing = append(missing, r.Call)
+	}
+
+	for _, part := range s.Parts() {
+		c, lacks, err := part.RedriveOfCalls(ctx, resolved, n)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(c.Filter.IDs) > 0 {
+			all = append(all, CallsRedrive{part, c})
+		}
+		missing = slices.DeleteFunc(missing, func(call calls.Call) bool {
+			return !slices.ContainsFunc(lacks, func(other calls.Call) bool { return other.ID == call.ID })
+		})
+	}
+	if len(missing) > 0 {
+		err = Incomplete(s.Unread())
+	}
+
+	return all, missing, err
 }
 
 // undecided warns of chosen letters whose call is still uncertain.

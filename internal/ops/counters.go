@@ -192,13 +192,13 @@ func (a *advance) letters(ctx context.Context, consumers []*reader) error {
 	read := make(map[*dlq.Letters]bool)
 	for _, r := range consumers {
 		for _, table := range r.tables {
-			if read[table] {
+			if read[table.Letters] {
 				continue
 			}
-			if err := eachLetter(ctx, table, dlq.Filter{}, visit); err != nil {
+			if err := eachLetter(ctx, table.Letters, dlq.Filter{}, visit); err != nil {
 				return err
 			}
-			read[table] = true
+			read[table.Letters] = true
 		}
 	}
 

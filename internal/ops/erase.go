@@ -34,8 +34,6 @@ type Erased struct {
 	Kept int64 `json:"kept,omitempty"`
 	// Advice has commands for the first of them.
 	Advice []string `json:"-"`
-	// AdviceIn names the OwnTable that each of them needs, if any.
-	AdviceIn []string `json:"-"`
 	// Unknown lists what could not be reached.
 	Unknown []Unknown `json:"-"`
 
@@ -63,25 +61,19 @@ func (e Erased) Unreached() error {
 		return nil
 	}
 
-	var all []error
-	for _, u := range e.Unknown {
-		all = append(all, u)
-	}
-
 	// The letters that led to these keys are gone.
 	keys := append([]string{e.Key}, e.Caused...)
-	return fmt.Errorf("%w; data may be left there: when it is back, erase each of %q", errors.Join(all...), keys)
+	return fmt.Errorf("%w; data may be left there: when it is back, erase each of %q", Incomplete(e.Unknown), keys)
 }
 
-// PlanErase returns what Erase would delete. It fails only if s.Letters cannot be read.
+// PlanErase returns what Erase would delete. Of the tables of letters, only s.Letters can make it fail.
 func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), sentIn: make(map[int]int64)}
-	if err := plan.countLetters(ctx, Table{Letters: s.Letters}); err != nil {
-		return plan, err
-	}
-	for _, t := range s.Own {
-		if err := plan.countLetters(ctx, t); err != nil {
-			plan.Unknown = append(plan.Unknown, Unknown{OwnLetters(t.Name), err})
+	for _, t := range s.Tables() {
+		if err := plan.countLetters(ctx, s, t); err != nil && !t.own {
+			return plan, err
+		} else if err != nil {
+			plan.Unknown = append(plan.Unknown, t.unknown(err))
 		}
 	}
 
@@ -100,7 +92,7 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 	return plan, nil
 }
 
-func (e *Erased) countLetters(ctx context.Context, t Table) error {
+func (e *Erased) countLetters(ctx context.Context, s *System, t Table) error {
 	for r, err := range t.Related(ctx, e.Key) {
 		switch {
 		case err != nil:
@@ -109,7 +101,7 @@ func (e *Erased) countLetters(ctx context.Context, t Table) error {
 			e.Letters++
 			e.follow(r.Causes, r.Letter.Key)
 		default:
-			e.keep(r.Letter.Key, fmt.Sprintf("sekali dlq show %d", r.Letter.ID), t.Name)
+			e.keep(r.Letter.Key, "sekali dlq show "+s.Ref(t.Name, r.Letter.ID))
 		}
 	}
 
@@ -125,13 +117,13 @@ func (e *Erased) follow(causes, key string) {
 	}
 }
 
-// keep notes a message that stays. Without a key, command shows it, in that OwnTable if one is named.
-func (e *Erased) keep(key, command, in string) {
+// keep notes a message that stays. Without a key, command shows it.
+func (e *Erased) keep(key, command string) {
 	if key != "" {
-		command, in = shell.Command("sekali erase", "--why ...", shell.Quote(key)), ""
+		command = shell.Command("sekali erase", "--why ...", shell.Quote(key))
 	}
 	if e.Kept++; e.Kept <= namedKept {
-		e.Advice, e.AdviceIn = append(e.Advice, command), append(e.AdviceIn, in)
+		e.Advice = append(e.Advice, command)
 	}
 }
 
@@ -143,7 +135,7 @@ func (e *Erased) count(ctx context.Context, d Database) error {
 		}
 		for _, u := range found {
 			if key := cmp.Or(u.Key, u.EventID); u.Correlated {
-				e.keep(key, "sekali outbox list", "")
+				e.keep(key, "sekali outbox list")
 			} else {
 				e.Unsent++
 				e.follow(u.Causes, wire.StoredForms(key)[0])
@@ -179,13 +171,13 @@ func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done 
 	}
 
 	// The letters go last: after a crash, they lead to the rest again.
-	if done.Letters, err = s.Letters.Erase(ctx, plan.Key, note); err != nil {
-		return done, err
-	}
-	for _, t := range s.Own {
+	done.Letters = 0
+	for _, t := range s.Tables() {
 		n, err := t.Erase(ctx, plan.Key, note)
-		if done.Letters += n; err != nil {
-			done.Unknown = addUnknown(done.Unknown, Unknown{OwnLetters(t.Name), err})
+		if done.Letters += n; err != nil && !t.own {
+			return done, err
+		} else if err != nil {
+			done.Unknown = addUnknown(done.Unknown, t.unknown(err))
 		}
 	}
 

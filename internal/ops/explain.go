@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -61,7 +62,7 @@ type Unsent struct {
 type Letter struct {
 	Judged
 	History []dlq.Event
-	// In names the database of its OwnTable, if it is in one.
+	// In names its table, if there are several.
 	In string
 }
 
@@ -80,7 +81,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 	}
 
 	for _, t := range s.Tables() {
-		if err := e.readLetters(ctx, t, key, maxLetters); err != nil {
+		if err := e.readLetters(ctx, s, t, key, maxLetters); err != nil {
 			e.Unknown = append(e.Unknown, t.unknown(err))
 		}
 	}
@@ -111,34 +112,15 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 	}
 	e.markUnclaimed()
 	e.Journey.finish()
-	if s.Letters != nil {
-		if err := s.FindMissing(ctx, e.Gaps); err != nil {
-			e.Unknown = addUnknown(e.Unknown, Unknown{LettersTable, err})
+	if err := s.FindMissing(ctx, e.Gaps); err != nil {
+		u, ok := errors.AsType[Unknown](err)
+		if !ok {
+			u = Unknown{LettersTable, err}
 		}
+		e.Unknown = addUnknown(e.Unknown, u)
 	}
-	e.findInOwn(ctx, s)
 
 	return e
-}
-
-// findInOwn looks for the missing message of a gap in the own table of its database.
-func (e *Explanation) findInOwn(ctx context.Context, s *System) {
-	for i, g := range e.Gaps {
-		own, err := s.In(g.Database)
-		if err != nil || own.Letters == s.Letters || g.Letter != 0 {
-			continue
-		}
-
-		found := []Gap{g}
-		if err := own.FindMissing(ctx, found); err != nil {
-			e.Unknown = addUnknown(e.Unknown, Unknown{OwnLetters(g.Database), err})
-		} else if found[0].Letter != 0 {
-			found[0].In = g.Database
-			e.Gaps[i] = found[0]
-		} else {
-			e.Gaps[i].Doubt = found[0].Doubt
-		}
-	}
 }
 
 func (e *Explanation) readLedger(ctx context.Context, d Database) {
@@ -185,7 +167,7 @@ func (e *Explanation) readInbox(ctx context.Context, d Database, key string) err
 	return err
 }
 
-func (e *Explanation) readLetters(ctx context.Context, t Table, key string, maxOwn int) error {
+func (e *Explanation) readLetters(ctx context.Context, s *System, t Table, key string, maxOwn int) error {
 	var all []*dlq.Letter
 	others := 0
 	for r, err := range t.Related(ctx, key) {
@@ -201,7 +183,7 @@ func (e *Explanation) readLetters(ctx context.Context, t Table, key string, maxO
 		}
 
 		all = append(all, r.Letter)
-		e.Journey.addLetter(r, t.in())
+		e.Journey.addLetter(r, s.Label(t.Name), s.Ref(t.Name, r.Letter.ID))
 	}
 	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 
@@ -214,7 +196,7 @@ func (e *Explanation) readLetters(ctx context.Context, t Table, key string, maxO
 		if err != nil {
 			return err
 		}
-		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history, t.in()})
+		e.Letters = append(e.Letters, Letter{Judged{l, verdicts[i]}, history, s.Label(t.Name)})
 	}
 
 	return nil

@@ -92,15 +92,11 @@ func (j *Journey) step(cause *Step, s Step) *Step {
 	return &s
 }
 
-func (j *Journey) addLetter(r dlq.Relative, database string) {
+func (j *Journey) addLetter(r dlq.Relative, table, ref string) {
 	l, step := r.Letter, j.reach(r.Causes, r.Letter.Key)
-	name := fmt.Sprint("dead letter ", l.ID)
-	if database != "" {
-		name += " in " + database
-	}
 	step.Facts = append(step.Facts, Fact{
 		What: "letter", Where: cmp.Or(l.Consumer, l.Queue), At: cmp.Or(l.DiedAt, l.CollectedAt), Letter: l.ID,
-		Text: fmt.Sprintf("%s, %s", name, l.State), Database: database,
+		Text: fmt.Sprintf("dead letter %s, %s", ref, l.State), Database: table,
 		Stuck: l.State == dlq.Waiting || l.State == dlq.Parked,
 	})
 }

@@ -29,7 +29,7 @@ func (s *System) GapsOf(ctx context.Context, f dlq.Filter) (all []Gap, err error
 			return nil, d.explain(err)
 		}
 		for _, m := range missing {
-			all = append(all, Gap{Database: d.Name, Consumer: m.Consumer, Group: m.Group, Next: m.Number, Letter: m.Letter})
+			all = append(all, Gap{Database: d.Name, Consumer: m.Consumer, Group: m.Group, Next: m.Number, Letter: m.Letter, In: s.Label(s.Name)})
 		}
 	}
 
@@ -80,7 +80,7 @@ func (s *System) findMissing(ctx context.Context, gaps []Gap) (last inBroker, er
 	}
 	brokerErr := err
 
-	letters := make(map[[2]string][]order.Missing) // by database and consumer
+	letters := make(map[[2]string][]missingIn) // by database and consumer
 	for i := range gaps {
 		g := &gaps[i]
 		at := slices.IndexFunc(s.Databases, func(d Database) bool { return d.Name == g.Database && d.Order != nil })
@@ -90,8 +90,7 @@ func (s *System) findMissing(ctx context.Context, gaps []Gap) (last inBroker, er
 
 		store, owner := s.Databases[at].Order, [2]string{g.Database, g.Consumer}
 		if _, read := letters[owner]; !read {
-			unresolved := dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked, dlq.Sent, dlq.Discarded}}
-			if letters[owner], err = store.Missing(ctx, s.Letters, g.Consumer, unresolved); err != nil {
+			if letters[owner], err = s.Of(g.Database).missing(ctx, store, g.Consumer); err != nil {
 				return last, err
 			}
 		}
@@ -109,8 +108,28 @@ func (s *System) findMissing(ctx context.Context, gaps []Gap) (last inBroker, er
 	return last, nil
 }
 
+// missingIn is a dead letter that a group lacks, with the label of its table.
+type missingIn struct {
+	order.Missing
+
+	in string
+}
+
+func (s *System) missing(ctx context.Context, store *order.Store, consumer string) (all []missingIn, err error) {
+	unresolved := dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked, dlq.Sent, dlq.Discarded}}
+	unread := s.eachTable(func(t Table) error {
+		found, err := store.Missing(ctx, t.Letters, consumer, unresolved)
+		for _, m := range found {
+			all = append(all, missingIn{m, s.Label(t.Name)})
+		}
+		return err
+	})
+
+	return all, Incomplete(unread)
+}
+
 // explain sets Letter or Doubt by what the databases know. It reports whether all missing messages are accounted for.
-func (g *Gap) explain(letters []order.Missing, p order.Progress) (accounted bool) {
+func (g *Gap) explain(letters []missingIn, p order.Progress) (accounted bool) {
 	group, discarded := wire.StoredForms(g.Group)[0], make(map[int64]bool)
 	for _, m := range letters {
 		switch {
@@ -118,9 +137,10 @@ func (g *Gap) explain(letters []order.Missing, p order.Progress) (accounted bool
 		case m.State == dlq.Discarded:
 			discarded[m.Number] = true
 		case m.State == dlq.Sent:
-			g.Doubt = fmt.Sprintf("number %d is dead letter %d, which was redriven and may be on its way", m.Number, m.Letter)
+			g.Doubt = fmt.Sprintf("number %d is dead letter %s, which was redriven and may be on its way",
+				m.Number, Ref(m.in, m.Letter))
 		case g.Letter == 0:
-			g.Letter = m.Letter
+			g.Letter, g.In = m.Letter, m.in
 		}
 	}
 
@@ -138,8 +158,7 @@ func (s *System) queuesOfGaps(ctx context.Context) ([]Queue, error) {
 		return nil, nil
 	}
 
-	all, err := s.Letters.Status(ctx, s.broker())
-	return s.named(all), err
+	return s.queues(ctx)
 }
 
 // inBroker is what the broker has for a consumer. It cannot say of which groups the messages are.
@@ -201,7 +220,7 @@ func (s *System) CheckRelease(ctx context.Context, store *order.Store, g Gap) (d
 	case err != nil:
 		return "", err
 	case g.Letter != 0:
-		return "", fmt.Errorf("a missing message of group %q is dead letter %d: redrive it, or discard it first", g.Group, g.Letter)
+		return "", fmt.Errorf("a missing message of group %q is dead letter %s: redrive it, or discard it first", g.Group, g.Ref())
 	case g.Doubt != "" && broker.dead > 0:
 		return "", fmt.Errorf("a missing message of group %q %s", g.Group, broker.collectFirst())
 	}

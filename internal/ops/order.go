@@ -32,9 +32,12 @@ type Gap struct {
 	Letter int64 `json:"letter,omitempty"`
 	// Doubt says why a missing message may still come, if there is no Letter.
 	Doubt string `json:"doubt,omitempty"`
-	// In names the OwnTable that has Letter, if one does.
+	// In names the table of Letter, if there are several.
 	In string `json:"in,omitempty"`
 }
+
+// Ref names Letter for a command.
+func (g Gap) Ref() string { return Ref(g.In, g.Letter) }
 
 // Due reports that nothing is missing: the consumer has yet to take the first held message.
 func (g Gap) Due() bool { return g.FirstHeld <= g.Next }

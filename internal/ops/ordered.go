@@ -2,11 +2,8 @@ package ops
 
 import (
 	"context"
-	"database/sql"
 	"errors"
-	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/numbering"
@@ -25,7 +22,7 @@ type ordered struct {
 	// topics are those of its subscriptions, if it has any.
 	topics []string
 	// tables may have its dead letters.
-	tables []*dlq.Letters
+	tables []Table
 }
 
 // orderedIn lists the ordered consumers of a database.
@@ -39,7 +36,7 @@ func (s *System) orderedIn(ctx context.Context, d Database) (all []ordered, err 
 	if err != nil {
 		return nil, err
 	}
-	tables, err := s.tablesBeside(ctx, groups.Pool())
+	tables, err := s.Of(d.Name).Complete()
 	if err != nil {
 		return nil, err
 	}
@@ -74,34 +71,6 @@ func (s *System) orderedIn(ctx context.Context, d Database) (all []ordered, err 
 	}
 
 	return all, nil
-}
-
-// tablesBeside returns the system's dead letters, and those of a database if it has others.
-func (s *System) tablesBeside(ctx context.Context, pool *sql.DB) ([]*dlq.Letters, error) {
-	own, err := dlq.Open(ctx, pool, dlq.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: slog.New(slog.DiscardHandler)})
-	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
-		return nil, err
-	}
-
-	var tables []*dlq.Letters
-	var oldest time.Time
-	for _, table := range []*dlq.Letters{s.Letters, own} {
-		if table == nil {
-			continue
-		}
-		for l, err := range table.Each(ctx, dlq.Filter{Limit: 1}, dlq.OldestFirst) {
-			if err != nil {
-				return nil, err
-			}
-			if l.CollectedAt.Equal(oldest) {
-				return tables, nil
-			}
-			oldest = l.CollectedAt
-		}
-		tables = append(tables, table)
-	}
-
-	return tables, nil
 }
 
 // keeps returns nil if the database does not have the tables of KeepSent.
@@ -157,7 +126,7 @@ func (o ordered) eachPlaced(ctx context.Context, states []dlq.State, visit func(
 	}
 	for _, table := range o.tables {
 		for _, name := range o.names() {
-			if err := eachLetter(ctx, table, dlq.Filter{Consumer: name, States: states}, placed); err != nil {
+			if err := eachLetter(ctx, table.Letters, dlq.Filter{Consumer: name, States: states}, placed); err != nil {
 				return err
 			}
 		}

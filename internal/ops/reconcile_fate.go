@@ -221,8 +221,9 @@ func (l *lookup) readLetters(ctx context.Context) error {
 	if l.letters != nil {
 		return nil
 	}
-	if l.system.Lacks(LettersTable) {
-		return Unknown{LettersTable, errors.New("the consumer's dead letters may be there")}
+	system := l.system.Of(l.site.Name)
+	if unread := system.Unread(); len(unread) > 0 {
+		return Unknown{unread[0].What, errors.New("the consumer's dead letters may be there")}
 	}
 
 	l.letters = make(map[uint64]account)
@@ -232,14 +233,14 @@ func (l *lookup) readLetters(ctx context.Context) error {
 			l.letters[hash] = account{a.Claim, changed, a.Kept}
 		}
 	}
-	for _, table := range l.site.letters {
-		err := letter.AccountsOf(table)(ctx, l.consumer, func(a letter.Account) {
+	for _, table := range system.Tables() {
+		err := letter.AccountsOf(table.Letters)(ctx, l.consumer, func(a letter.Account) {
 			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil {
 				add('i', a.EventID, a)
 			}
 		})
 		if err != nil {
-			return Unknown{LettersTable, err}
+			return table.unknown(err)
 		}
 	}
 

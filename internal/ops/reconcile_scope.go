@@ -7,11 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
-	"log/slog"
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/recovery"
@@ -33,7 +31,6 @@ type site struct {
 
 	store   *recovery.Store // nil without the tables
 	audit   *recovery.Audit // nil without a pool
-	letters []*dlq.Letters
 	restore recovery.Restore
 	calls   bool // one of its consumers makes them, perhaps for the events of another
 }
@@ -159,7 +156,7 @@ func (sc *scope) add(ctx context.Context, d Database) (names []string, err error
 }
 
 func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, err error) {
-	subscriptions, err := at.open(ctx, sc.system.Letters)
+	subscriptions, err := at.open(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -229,21 +226,12 @@ func UnlessAbsent(ctx context.Context, pool *sql.DB, err, noTable error, compone
 	return sqldb.CheckHidden(ctx, pool, component, table)
 }
 
-// open finds the consumers' tables. Their dead letters may be in the system's table, and in their own database.
-func (at *site) open(ctx context.Context, shared *dlq.Letters) (all []recovery.Subscription, err error) {
-	if shared != nil {
-		at.letters = append(at.letters, shared)
-	}
+// open finds the consumers' tables.
+func (at *site) open(ctx context.Context) (all []recovery.Subscription, err error) {
 	if link := recovery.Of(at.Outbox); at.Pool == nil && link != nil {
 		at.Pool = link.Pool
 	}
 	if at.Pool != nil {
-		own, err := dlq.Open(ctx, at.Pool, dlq.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: slog.New(slog.DiscardHandler)})
-		if err == nil {
-			at.letters = append(at.letters, own)
-		} else if err = UnlessAbsent(ctx, at.Pool, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters"); err != nil {
-			return nil, err
-		}
 		if at.audit, err = recovery.OpenAudit(ctx, at.Pool); err != nil {
 			return nil, err
 		}

@@ -95,10 +95,8 @@ type recoverer struct {
 	step     string
 	sites    []*restored
 	readers  []Reader // of the restored producers, in other databases
-	letters  []table
-	shared   *dlq.Letters // the table that the operator has named
-	planned  Replayed     // after the loss of a broker
-	missing  bool         // messages are, after the recovery
+	planned  Replayed // after the loss of a broker
+	missing  bool     // messages are, after the recovery
 	problems int
 }
 
@@ -113,7 +111,7 @@ func (s *System) Recover(ctx context.Context, c RecoverConfig) error {
 		return err
 	}
 
-	r := &recoverer{System: new(*s), RecoverConfig: c, shared: s.Letters}
+	r := &recoverer{System: new(*s), RecoverConfig: c}
 	for _, step := range r.steps() {
 		r.step = step.name
 		if err := step.run(ctx); err != nil {

@@ -93,9 +93,6 @@ func (r *recoverer) checkOthers(ctx context.Context) error {
 		if err != nil {
 			return d.unknown("database", err)
 		}
-		if err := r.openLetters(ctx, d); err != nil {
-			return d.unknown("database", err)
-		}
 		if slices.Contains(r.Restored, d.Name) {
 			continue
 		}

@@ -4,51 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // gapAge is how long a group may wait after its consumer has caught up, as for a retry.
 const gapAge = 10 * time.Second
-
-// table has the dead letters that a service collects in its own database.
-type table struct {
-	*dlq.Letters
-
-	database string
-}
-
-// openLetters finds those of a database. The system needs some table to ask the broker for the queues of consumers.
-func (r *recoverer) openLetters(ctx context.Context, d Database) error {
-	link := recovery.Of(d.Outbox)
-	if link == nil || d.Inbox == nil {
-		return nil
-	}
-
-	c := dlq.Config{Inboxes: map[string]*inbox.Inbox{}, AllowLossOnCrash: true, AllowReadOnly: true, Logger: slog.New(slog.DiscardHandler)}
-	for _, other := range r.Databases {
-		if other.Inbox != nil {
-			c.Inboxes[other.Name] = other.Inbox
-		}
-	}
-	own, err := dlq.Open(ctx, link.Pool, c)
-	if errors.Is(err, dlq.ErrNoTable) {
-		return nil
-	}
-	if r.letters = append(r.letters, table{own, d.Name}); r.Letters == nil {
-		r.Letters = own
-	}
-
-	return err
-}
 
 // handled waits until the messages of replays, or of their plans, are over.
 func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay, *sent) bool, all ...*replay) error {
@@ -282,22 +248,17 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 
 // verifyLetters counts the letters of the affected services. Of the others, it counts those that died since the restore.
 func (r *recoverer) verifyLetters(ctx context.Context) error {
-	tables := r.letters
-	if r.shared != nil {
-		tables = append(tables, table{Letters: r.shared})
-	}
-
-	for _, t := range tables {
+	for _, t := range r.Tables() {
 		var age time.Duration
-		if t.database != "" && !r.LostBroker && !slices.Contains(r.Restored, t.database) &&
-			!slices.ContainsFunc(r.readers, func(o Reader) bool { return o.Database == t.database }) {
+		where, sekali := LettersTable, "sekali"
+		if slices.ContainsFunc(r.Databases, func(d Database) bool { return d.Name == t.Name }) {
+			where, sekali = t.Name, "sekali --in "+shell.Word(t.Name)
+		}
+		if where != LettersTable && !r.LostBroker && !slices.Contains(r.Restored, t.Name) &&
+			!slices.ContainsFunc(r.readers, func(o Reader) bool { return o.Database == t.Name }) {
 			for _, d := range r.sites {
 				age = max(age, time.Since(d.restore.At)+time.Second)
 			}
-		}
-		where, sekali := LettersTable, "sekali"
-		if t.database != "" {
-			where, sekali = t.database, "sekali --in "+shell.Word(t.database)
 		}
 
 		open, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}, MaxAge: age})

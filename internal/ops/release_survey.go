@@ -21,7 +21,7 @@ import (
 // survey finds the waiting groups, and looks for their missing messages in the order in which those travel.
 func (r *release) survey(ctx context.Context) error {
 	r.waiting = make(map[string]*waitingGroup)
-	err := r.groups.EachHeld(ctx, r.Name, func(h numbering.Held) error {
+	err := r.groups.EachHeld(ctx, r.Consumer.Name, func(h numbering.Held) error {
 		held := heldNumber{number: h.Number, digest: h.Digest, age: h.Age}
 		if name := numbering.NameOf(h.Header); name != "" && numbering.Counted(r.Number) {
 			held.counter, held.elsewhere = numbering.Hash(name), !slices.ContainsFunc(r.Databases, func(d Database) bool {
@@ -68,7 +68,7 @@ func (r *release) readPositions(ctx context.Context) error {
 		return err
 	}
 
-	positions, err := r.groups.Positions(ctx, r.Name, slices.Sorted(maps.Keys(r.waiting)))
+	positions, err := r.groups.Positions(ctx, r.Consumer.Name, slices.Sorted(maps.Keys(r.waiting)))
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (r *release) readPositions(ctx context.Context) error {
 		}
 	}
 
-	if stopped, err := r.groups.HasStopped(ctx, r.Name); !stopped || err != nil {
+	if stopped, err := r.groups.HasStopped(ctx, r.Consumer.Name); !stopped || err != nil {
 		return err
 	}
 	return r.eachPage(ctx, func(page []numbering.Position) error { // the table cannot name them
@@ -170,7 +170,7 @@ func (r *release) readLetters(ctx context.Context) error {
 	open := []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}
 	var letters []order.Missing
 	for _, table := range r.tables {
-		found, err := r.db.Order.Missing(ctx, table, r.row.Name, dlq.Filter{States: append(open, dlq.Sent)})
+		found, err := r.db.Order.Missing(ctx, table.Letters, r.row.Name, dlq.Filter{States: append(open, dlq.Sent)})
 		if letters = append(letters, found...); err != nil {
 			return err
 		}

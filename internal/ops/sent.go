@@ -96,7 +96,7 @@ func (e *Explanation) markUnclaimed() {
 func (e *Erased) countSent(ctx context.Context, d Database) (n int64, err error) {
 	err = d.eachSent(ctx, e.Key, func(r recovery.Relative) bool {
 		if r.Correlated {
-			e.keep(r.EventID, "sekali explain", "")
+			e.keep(r.EventID, "sekali explain")
 		} else {
 			n++
 			e.follow(r.Causes, wire.StoredForms(r.EventID)[0])

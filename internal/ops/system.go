@@ -24,7 +24,7 @@ type System struct {
 	Letters *dlq.Letters
 	// Name of that table. Defaults to SharedTable.
 	Name string
-	// StandIn says that Letters is empty and not one of the Tables: it only lists the consumers of all inboxes.
+	// StandIn says that Letters is not one of the Tables: it only lists the consumers of all inboxes.
 	StandIn bool
 	// Own has the further tables in the services' databases, each once.
 	Own []Table

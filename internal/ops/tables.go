@@ -32,7 +32,7 @@ func OwnLetters(database string) string { return LettersTable + " of " + databas
 type Share struct {
 	dlq.Status `json:"-"`
 
-	// In names one of System.Own, and is empty for System.Letters.
+	// In names the table, if there are several.
 	In      string `json:"in,omitempty"`
 	Count   int64  `json:"letters"`
 	Example int64  `json:"example"`
@@ -67,23 +67,30 @@ func (s *System) Several() bool {
 
 // Unread returns the Unknown that may hide dead letters.
 func (s *System) Unread() []Unknown {
-	return slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
-		return !strings.HasPrefix(u.What, LettersTable) && !strings.HasPrefix(u.What, "inbox ")
-	})
+	return slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool { return !u.hidesLetters() })
+}
+
+func (u Unknown) hidesLetters() bool {
+	return strings.HasPrefix(u.What, LettersTable) || strings.HasPrefix(u.What, "inbox ")
 }
 
 // Ref is how an operator names a letter of a table: "mail:7", or "7" if there is only one table. An empty name
 // stands for Letters.
 func (s *System) Ref(table string, id int64) string {
-	if !s.Several() {
+	return Ref(s.Label(cmp.Or(table, s.Name, SharedTable)), id)
+}
+
+// Ref joins an id and the label of its table or database, which can be empty.
+func Ref(label string, id int64) string {
+	if label == "" {
 		return strconv.FormatInt(id, 10)
 	}
 
-	return cmp.Or(table, s.Name, SharedTable) + ":" + strconv.FormatInt(id, 10)
+	return label + ":" + strconv.FormatInt(id, 10)
 }
 
-// label is the name that output shows for a table: none if there is only one.
-func (s *System) label(name string) string {
+// Label is the name that output shows for a table: none if there is only one.
+func (s *System) Label(name string) string {
 	if !s.Several() {
 		return ""
 	}
@@ -148,8 +155,51 @@ func (s *System) only(t Table) *System {
 	return &one
 }
 
+// Of returns the system with only the tables that can have the letters of a database's consumers: Letters, and its own.
+func (s *System) Of(database string) *System {
+	table := cmp.Or(s.Aliases[database], database)
+	of := *s
+	of.part = s.Several()
+	of.Own = slices.DeleteFunc(slices.Clone(s.Own), func(t Table) bool { return t.Name != table })
+	of.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
+		return u.hidesLetters() && !slices.Contains([]string{LettersTable, OwnLetters(table), "inbox " + database}, u.What)
+	})
+
+	return &of
+}
+
+// Complete returns the Tables, and an error if one that may exist cannot be read.
+func (s *System) Complete() ([]Table, error) {
+	return s.Tables(), Incomplete(s.Unread())
+}
+
+// queues returns the status of each queue, with the letters of all tables.
+func (s *System) queues(ctx context.Context) (all []Queue, err error) {
+	read := s.Letters.Status
+	if s.Broker == nil || s.StandIn { // no letter names a queue that could be asked for
+		read = s.Letters.Queues
+	}
+	found, err := read(ctx, s.broker())
+	if err != nil || s.Broker == nil {
+		return s.named(found), err
+	}
+
+	all, unknown := s.addOwn(ctx, s.named(found), s.broker())
+	if len(unknown) > 0 {
+		return all, unknown[0]
+	}
+
+	return all, nil
+}
+
 // addOwn adds the letters of the own tables to queues. The broker can be nil.
 func (s *System) addOwn(ctx context.Context, queues []Queue, b dlq.Broker) (_ []Queue, unknown []Unknown) {
+	for i, q := range queues {
+		if s.Several() && q.Letters > 0 {
+			queues[i].Tables = []Share{{q.Status, cmp.Or(s.Name, SharedTable), q.Letters, q.Top.Example}}
+		}
+	}
+
 	for _, t := range s.Own {
 		all, err := t.Status(ctx, b)
 		if u, ok := errors.AsType[Unknown](err); ok {
@@ -196,12 +246,4 @@ func (q *Queue) add(database string, own dlq.Status) {
 	if own.LastDeath.After(q.LastDeath) {
 		q.LastDeath = own.LastDeath
 	}
-}
-
-func (t Table) in() string {
-	if !t.own {
-		return ""
-	}
-
-	return t.Name
 }

@@ -46,6 +46,15 @@ func (s *System) eachTable(read func(t Table) error) []Unknown {
 	return unread
 }
 
+// Incomplete returns what was not read as an error, or nil.
+func Incomplete(unread []Unknown) (err error) {
+	for _, u := range unread {
+		err = errors.Join(err, u)
+	}
+
+	return err
+}
+
 // Count counts the letters of all tables, up to f.Limit.
 func (s *System) Count(ctx context.Context, f dlq.Filter) (sum int64, unread []Unknown) {
 	unread = s.eachTable(func(t Table) error {
@@ -65,7 +74,7 @@ func (s *System) Kinds(ctx context.Context, f dlq.Filter) (all []Kind, unread []
 	unread = s.eachTable(func(t Table) error {
 		kinds, err := t.Kinds(ctx, f)
 		for _, k := range kinds {
-			all = append(all, Kind{k, s.label(t.Name)})
+			all = append(all, Kind{k, s.Label(t.Name)})
 		}
 		return err
 	})
@@ -79,7 +88,7 @@ func (s *System) Runs(ctx context.Context, limit int) (all []Run, unread []Unkno
 	unread = s.eachTable(func(t Table) error {
 		runs, err := t.Runs(ctx, limit)
 		for _, r := range runs {
-			all = append(all, Run{r, s.label(t.Name)})
+			all = append(all, Run{r, s.Label(t.Name)})
 		}
 		return err
 	})
@@ -93,7 +102,7 @@ func (s *System) Actions(ctx context.Context, limit int) (all []Action, unread [
 	add := func(in string, read func(context.Context, int) ([]inbox.Action, error)) error {
 		actions, err := read(ctx, cmp.Or(max(limit, 0), defaultLimit))
 		for _, a := range actions {
-			all = append(all, Action{a, s.label(in)})
+			all = append(all, Action{a, s.Label(in)})
 		}
 		return err
 	}
@@ -119,6 +128,29 @@ const defaultLimit = 100
 
 func first[T any](all []T, limit int) []T {
 	return all[:min(len(all), cmp.Or(max(limit, 0), defaultLimit))]
+}
+
+// Needs is dlq.Letters.Needs of all tables. It fails if one cannot be read.
+func (s *System) Needs(c inbox.Consumer) (func(context.Context, []inbox.Claim) ([]bool, error), error) {
+	tables, err := s.Complete()
+	var all []func(context.Context, []inbox.Claim) ([]bool, error)
+	for _, t := range tables {
+		all = append(all, t.Needs(c))
+	}
+
+	return func(ctx context.Context, claims []inbox.Claim) ([]bool, error) {
+		stay := make([]bool, len(claims))
+		for _, needs := range all {
+			needed, err := needs(ctx, claims)
+			if err != nil {
+				return nil, err
+			}
+			for i := range needed {
+				stay[i] = stay[i] || needed[i]
+			}
+		}
+		return stay, nil
+	}, err
 }
 
 // ErrAmbiguous means that an id needs the name of its table.

@@ -63,7 +63,7 @@ func (s *System) Search(ctx context.Context, q dlq.Query, after string) (p Page,
 	p.Unread, q.Filter.Limit = s.Unread(), cmp.Or(q.Filter.Limit, 50)
 	var open []*stream
 	for _, st := range streams {
-		truncated, err := st.read(ctx, q, s.label(st.Name))
+		truncated, err := st.read(ctx, q, s.Label(st.Name))
 		if p.Truncated += truncated; err != nil {
 			p.Unread, st.failed = addUnknown(p.Unread, st.unknown(err)), true
 		} else {

@@ -1,0 +1,163 @@
+package main
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// letterChange is a command that changes letters.
+type letterChange struct {
+	verb, done, next string
+	from             []dlq.State // that it changes, unless --state says others
+	change           func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
+}
+
+func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Command {
+	var f filter
+	f.register(c, 0)
+	c.RunE = func(c *cobra.Command, ids []string) error {
+		if err := f.read(ids); err != nil { // without --state, the library knows the states
+			return err
+		}
+		note, err := a.note()
+		if err != nil {
+			return err
+		}
+		l, err := a.letters(c.Context())
+		if err != nil {
+			return err
+		}
+		all, n, err := a.bound(c.Context(), l, f, change.from...)
+		if err != nil {
+			return err
+		}
+		if err := a.sure(c.Context(), n, !f.chooses(), "This "+change.verb+" "+plural(n, "letter")+shares(all)); err != nil {
+			return err
+		}
+		var skips []string
+		_, end := a.stderr.Progress(plural(n, "letter"))
+		n, err = l.changeEach(all, func(one ops.Choice) (int64, error) {
+			if change.done == string(dlq.Discarded) {
+				more, err := a.skipsFor(c.Context(), l.part(one.System), one.Within(change.from...))
+				if skips = append(skips, more...); err != nil {
+					return 0, err
+				}
+			}
+			return change.change(one.Letters, c.Context(), one.Filter, note)
+		})
+		end()
+		if err != nil {
+			return err
+		}
+		a.out.Object(map[string]any{"done": change.done, "letters": n}, func() {
+			if n == 0 {
+				a.out.Linef("No letter was %s: none of them is in the right state (see sekali dlq list --state all).", change.done)
+				return
+			}
+			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
+			if len(skips) == 0 {
+				a.out.Linef("Next: %s", change.next)
+			}
+		})
+		return a.offerSkips(skips)
+	}
+	return c
+}
+
+func (a *app) dlqPark() *cobra.Command {
+	return a.changeLetters(&cobra.Command{
+		Use:   "park [ID...] --why TEXT",
+		Short: "Set letters aside, so that no redrive sends them",
+		Long: `Sets letters aside that must not be sent with the others: their bug is not fixed
+yet, or someone must decide. They still count as open.
+
+It never sends or deletes anything. To undo it, use sekali dlq reopen.`,
+		Example: "  sekali dlq park 4711 4712 --why \"asked the shop, ticket 881\"\n  sekali dlq park --kind K --why \"the fix is on its way\"",
+	}, letterChange{"parks", "parked", "a redrive does not send them. To undo this, call sekali dlq reopen with the same choice", []dlq.State{dlq.Waiting, dlq.Sending}, (*dlq.Letters).Park})
+}
+
+func (a *app) dlqReopen() *cobra.Command {
+	return a.changeLetters(&cobra.Command{
+		Use:   "reopen [ID...] --why TEXT",
+		Short: "Let parked or discarded letters wait again",
+		Long: `Lets letters wait again that were parked or discarded. The count of their redrives
+begins at 0. Letters in other states are reopened only with --state.
+
+It never sends anything: use sekali dlq redrive.`,
+		Example: "  sekali dlq reopen 4711 --why \"the shop confirmed\"\n  sekali dlq reopen --state parked --kind K --why \"fixed in 1.4\"",
+	}, letterChange{"reopens", "reopened", "sekali dlq redrive sends them.", []dlq.State{dlq.Parked, dlq.Discarded}, (*dlq.Letters).Reopen})
+}
+
+func (a *app) dlqDiscard() *cobra.Command {
+	return a.changeLetters(&cobra.Command{
+		Use:   "discard [ID...] --why TEXT",
+		Short: "Give letters up",
+		Long: `Gives letters up that must never be processed. They stay in the table, and can be
+read and reopened until sekali dlq purge deletes them. If an ordered group waits for
+one, it prints the command that skips its number, and exits with status 3.
+
+It never deletes anything itself, and does not touch the inbox or the broker.`,
+		Example: "  sekali dlq discard 4711 --why \"test order\"",
+	}, letterChange{"discards", "discarded", "nothing. To undo this, call sekali dlq reopen with the same choice", []dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending}, (*dlq.Letters).Discard})
+}
+
+func (a *app) dlqPurge() *cobra.Command {
+	keep := 30 * 24 * time.Hour
+	c := &cobra.Command{
+		Use:   "purge --why TEXT",
+		Short: "Delete old letters that need nothing any more",
+		Long: `Deletes letters that were resolved or discarded longer ago than --keep, with their
+messages and their history. Run it once a day.
+
+It never deletes letters that are waiting, sending, sent or parked.`,
+		Example: "  sekali dlq purge --keep 30d --why \"daily\"",
+		Args:    cobra.NoArgs,
+	}
+	c.Flags().Var((*duration)(&keep), "keep", "keep letters for this long after they were resolved or discarded")
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		if keep <= 0 {
+			return usagef("--keep must be positive")
+		}
+		note, err := a.note()
+		if err != nil {
+			return err
+		}
+		l, err := a.letters(c.Context())
+		if err != nil {
+			return err
+		}
+		all, err := a.choose(c.Context(), l, filter{})
+		if err != nil {
+			return err
+		}
+		var n int64
+		for _, one := range all {
+			old, err := one.Letters.Old(c.Context(), keep)
+			if n += old; err != nil {
+				return l.part(one.System).explain(err)
+			}
+		}
+		if n > 0 {
+			if err := a.confirmKeep(c.Context(), keep); err != nil {
+				return err
+			}
+			if err := a.ask(c.Context(), "This deletes "+plural(n, "letter")+" with their messages and history"); err != nil {
+				return err
+			}
+		}
+		_, end := a.stderr.Progress("deleting letters")
+		n, err = l.changeEach(all, func(one ops.Choice) (int64, error) { return one.Letters.Purge(c.Context(), keep, note) })
+		end()
+		if err != nil {
+			return err
+		}
+		a.out.Object(map[string]int64{"deleted": n}, func() { a.out.Linef("Deleted %s.", plural(n, "letter")) })
+		return nil
+	}
+	return c
+}

@@ -1,0 +1,214 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// planned is the redrive of one table, before it begins.
+type planned struct {
+	ops.Preflight
+
+	letters *openLetters
+	system  *ops.System
+	via     sender
+	config  dlq.RedriveConfig
+}
+
+// redrive makes a plan for each table, checks the queues, asks once, sends, and prints the results.
+func (a *app) redrive(ctx context.Context, f redriveFlags) error {
+	if err := f.readConfig(a); err != nil {
+		return err
+	}
+	l, err := a.letters(ctx)
+	if err != nil {
+		return err
+	}
+	plans, err := a.planAll(ctx, l, f)
+	if err != nil {
+		return err
+	}
+
+	if f.dryRun {
+		for _, p := range plans {
+			err = cmp.Or(err, a.dryRun(p.Preflight, p.letters.Label(p.letters.Name)))
+		}
+		return err
+	}
+	if err := a.approve(ctx, plans, !f.chooses()); err != nil {
+		return err
+	}
+
+	var left error
+	for i, p := range plans {
+		done, err := a.send(ctx, p)
+		if left = cmp.Or(left, err); done {
+			continue
+		}
+		for _, rest := range plans[i+1:] {
+			a.stderr.Linef("sekali: %snot begun: a new redrive finds its %s again", rest.system.Prefix(), plural(rest.Plan.Looked, "letter"))
+		}
+		return err
+	}
+
+	return left
+}
+
+// planAll returns the plans of the tables that have chosen letters, or else one that is empty.
+func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plans []planned, err error) {
+	all, err := a.choose(ctx, l, f.filter)
+	if err != nil {
+		return nil, err
+	}
+	collects := f.config.Ramp && len(f.refs) == 0
+	if collects && !f.dryRun {
+		if err := a.collectForRamp(ctx, l, all[0].Filter); err != nil {
+			return nil, err
+		}
+	}
+
+	found, n, err := ops.Bound(ctx, all, dlq.Waiting, dlq.Sending)
+	if err == nil && f.config.AsNew {
+		err = ops.CheckAsNew(ctx, found)
+	}
+	if err != nil {
+		return nil, l.explain(err)
+	}
+	for i, c := range all { // in a dry run, letters are still in their queues
+		if collects && f.dryRun && !slices.ContainsFunc(found, func(o ops.Choice) bool { return o.Name == c.Name }) &&
+			(l.StandIn || i == 0) && (f.Limit == 0 || n < int64(f.Limit)) {
+			found = append(found, c)
+		}
+	}
+
+	var empty []planned
+	for _, c := range found {
+		p := planned{letters: l.part(c.System), config: f.config}
+		p.config.Filter = c.Filter
+		whose := p.letters
+		if n == 0 { // only the whole knows every consumer
+			whose = l
+		}
+		if p.via, err = a.sender(ctx, whose, c.Filter, f.dryRun); err != nil {
+			return nil, err
+		}
+		if err := a.plan(ctx, &p, collects && f.dryRun && (l.StandIn || c.Name == l.Name)); err != nil {
+			return nil, err
+		}
+
+		if p.Plan.Looked+p.Uncollected > 0 || len(c.Filter.IDs) > 0 || p.Incomplete {
+			plans = append(plans, p)
+		} else {
+			empty = append(empty, p)
+		}
+	}
+	if len(plans) == 0 {
+		plans = empty[:1]
+	}
+
+	return plans, a.ifNothingPlanned(ctx, l, f.Filter, found, plans)
+}
+
+// collectForRamp is collectFirst, unless the letters are of a broker whose service collects and sends them.
+func (a *app) collectForRamp(ctx context.Context, l *openLetters, f dlq.Filter) error {
+	if url, _ := a.brokerURL(); url == "" {
+		return nil
+	}
+	via, err := a.sender(ctx, l, f, false)
+	if err != nil || via.broker == nil {
+		return err
+	}
+
+	return a.collectFirst(ctx, l, via.broker, f)
+}
+
+func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error) {
+	p.config.Filter.VirtualHost = p.via.host() // the publisher reaches no other queues
+	p.system = p.via.of(a.redriveSystem(ctx, p.letters, p.via.broker))
+	preflight := p.system.Preflight
+	if collecting {
+		preflight = p.system.PreflightCollecting
+	}
+
+	show, end := a.stderr.Progress("looking up what was processed")
+	defer end()
+	p.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
+	if p.Preflight, err = preflight(ctx, p.config); p.via.host() == "" && p.Plan.Sent > 0 {
+		p.Warnings = append(p.Warnings, "no broker was named, so this counts the letters of all virtual hosts: "+
+			"a redrive sends only those of its own")
+	}
+
+	return p.letters.explain(err)
+}
+
+// ifNothingPlanned looks for a typing mistake, and for letters that are not collected yet.
+func (a *app) ifNothingPlanned(ctx context.Context, l *openLetters, f dlq.Filter, found []ops.Choice, plans []planned) error {
+	if slices.ContainsFunc(plans, func(p planned) bool { return p.Plan.Looked > 0 }) {
+		return nil
+	}
+
+	err := l.known(ctx, f, found...)
+	if p := plans[0]; err == nil && p.Uncollected == 0 && p.via.service.Broker == "" { // a service collects by itself
+		err = a.left(ctx, l, f)
+	}
+
+	return l.explain(err)
+}
+
+// approve refuses all plans if one has a fault, and asks one question for their sum.
+func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
+	var sum dlq.Counts
+	var tables []ops.Choice
+	for _, p := range plans {
+		if err := p.Refusal(); err != nil {
+			return err
+		}
+		sum.Sent, sum.Resolved, sum.Parked = sum.Sent+p.Plan.Sent, sum.Resolved+p.Plan.Resolved, sum.Parked+p.Plan.Parked
+		tables = append(tables, ops.Choice{System: p.system, Found: p.Plan.Sent})
+	}
+	for _, p := range plans {
+		for _, warning := range p.Warnings {
+			a.stderr.Linef("sekali: warning: %s%s", p.system.Prefix(), warning)
+		}
+	}
+
+	what := "This sends " + plural(sum.Sent, "letter") + shares(tables) + " and resolves " + plural(sum.Resolved, "letter")
+	err := a.sure(ctx, sum.Sent+sum.Resolved+sum.Parked, all, what)
+	if err != nil && plans[0].config.Ramp {
+		return failf("no letter was sent, but some may have been collected: %w", err)
+	}
+
+	return err
+}
+
+// send runs a plan. done reports that the run has ended by itself, also if letters stay.
+func (a *app) send(ctx context.Context, p planned) (done bool, err error) {
+	b := p.via.broker
+	if p.config.Ramp && b != nil {
+		sub, err := b.letters()
+		if err != nil {
+			return false, err
+		}
+		defer func() { _ = sub.Close() }()
+		p.config.DeadLetters = sub
+	}
+
+	show, end := a.stderr.Progress("letters")
+	p.config.Progress = a.results(dlq.Run{}, func(r dlq.Run) { show(r.Looked, p.Plan.Looked) })
+	if p.config.Ramp || b == nil {
+		p.config.Progress = a.sayWhyItWaits(ctx, p.system, p.config.Progress)
+	}
+	run, err := p.letters.Letters.Redrive(ctx, p.via.publisher(), p.config)
+	end()
+
+	done = err == nil
+	if err = a.ended(ctx, p.letters, run, err); err == nil && p.Incomplete {
+		err = leftf("some letters stay, see the warnings above")
+	}
+
+	return done, err
+}

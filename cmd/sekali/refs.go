@@ -1,0 +1,256 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+)
+
+// ref is an id as an operator gives it: 7, or mail:7 with the name of its table or database.
+type ref struct {
+	in string
+	id int64
+}
+
+func (r ref) String() string { return ops.Ref(r.in, r.id) }
+
+// parseRefs reads ids of a noun, which the command list prints.
+func parseRefs(noun, list string, texts ...string) (all []ref, err error) {
+	for _, text := range texts {
+		in, id, ok := ops.ParseRef(text)
+		if !ok || id == 0 {
+			return nil, usagef("%q is not the id of a %s: ids are the numbers in the first column of sekali %s list", text, noun, list)
+		}
+		all = append(all, ref{in, id})
+	}
+
+	return all, nil
+}
+
+// letter opens the table that has the letter which text names.
+func (a *app) letter(ctx context.Context, text string) (*openLetters, int64, error) {
+	refs, err := parseRefs("letter", "dlq", text)
+	if err != nil {
+		return nil, 0, err
+	}
+	l, err := a.letters(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+
+	part, err := a.find(ctx, l, refs[0])
+	if err != nil {
+		return nil, 0, l.explain(err)
+	}
+
+	return l.part(part), refs[0].id, nil
+}
+
+// find returns the part of the system that has a letter. A plain id means the letter of --db, if that has one.
+func (a *app) find(ctx context.Context, l *openLetters, r ref) (*ops.System, error) {
+	part, err := l.FindLetter(ctx, r.in, r.id)
+	if err == nil || r.in != "" || !l.shared || l.StandIn {
+		return part, err
+	}
+
+	n, sharedErr := l.Letters.Count(ctx, dlq.Filter{IDs: []int64{r.id}})
+	switch {
+	case sharedErr != nil || n == 0 && !errors.Is(err, dlq.ErrNoLetter):
+		return nil, cmp.Or(sharedErr, err)
+	case errors.Is(err, ops.ErrAmbiguous):
+		a.stderr.Linef("sekali: warning: %d is taken for %s, the letter of --db; %s", r.id, l.Ref("", r.id), err)
+	}
+
+	return l.In("")
+}
+
+// findRun opens the table that has a run.
+func (a *app) findRun(ctx context.Context, id string) (*openLetters, error) {
+	l, err := a.letters(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	part, err := l.FindRun(ctx, id)
+	if errors.Is(err, ops.ErrAmbiguous) && l.shared {
+		if _, inShared := l.Letters.Run(ctx, id); inShared == nil {
+			part, err = l.In("")
+		}
+	}
+	if err != nil {
+		return nil, l.explain(err)
+	}
+
+	return l.part(part), nil
+}
+
+// choose returns what a filter takes of each table. With ids, these are only the tables that have them.
+func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []ops.Choice, err error) {
+	if f.All = !f.chooses(); len(f.refs) == 0 {
+		if all, err = l.Choose(f.Filter); err != nil {
+			return nil, failf("nothing was done: %w; to work with another table, choose it with --in NAME", err)
+		}
+		return all, nil
+	}
+
+	for _, r := range f.refs {
+		part, err := a.find(ctx, l, r)
+		if errors.Is(err, dlq.ErrNoLetter) {
+			return nil, noLetter(r.String())
+		}
+		if err != nil {
+			return nil, l.explain(err)
+		}
+
+		i := slices.IndexFunc(all, func(c ops.Choice) bool { return c.Name == part.Name })
+		if i < 0 {
+			i, all = len(all), append(all, ops.Choice{System: part, Filter: f.Filter})
+		}
+		all[i].Filter.IDs = append(all[i].Filter.IDs, r.id)
+	}
+
+	return all, nil
+}
+
+func noLetter(ref string) error {
+	return failf("there is no letter %s: see sekali dlq list --state all", ref)
+}
+
+// bound is choose and ops.Bound. A name or an id that does not exist is an error.
+func (a *app) bound(ctx context.Context, l *openLetters, f filter, states ...dlq.State) ([]ops.Choice, int64, error) {
+	all, err := a.choose(ctx, l, f)
+	if err != nil {
+		return nil, 0, err
+	}
+
+	found, n, err := ops.Bound(ctx, all, states...)
+	if err == nil && n == 0 {
+		err = l.known(ctx, f.Filter, found...)
+	}
+
+	return found, n, l.explain(err)
+}
+
+// shares says how many letters each table has, for a question. It is empty if there is only one table.
+func shares(all []ops.Choice) string {
+	if !all[0].Several() {
+		return ""
+	}
+
+	var parts []string
+	for _, c := range all {
+		parts = append(parts, fmt.Sprint(c.Found, " in ", c.Name))
+	}
+
+	return " (" + strings.Join(parts, ", ") + ")"
+}
+
+// changeEach changes one table after the other, and returns the sum. An error says what was done before it.
+func (l *openLetters) changeEach(all []ops.Choice, change func(ops.Choice) (int64, error)) (sum int64, err error) {
+	for _, c := range all {
+		n, err := change(c)
+		if sum += n; err != nil && !l.Several() {
+			return sum, l.explain(err)
+		} else if err != nil {
+			return sum, failf("%s%w; %s changed before, and the same command finds the rest",
+				c.Prefix(), l.part(c.System).explain(err), plural(sum, "letter"))
+		}
+	}
+
+	return sum, nil
+}
+
+// known returns an error if a name in a filter, or an id of a choice, is in no table. It lists the names that are.
+func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...ops.Choice) error {
+	kinds, unread := l.Kinds(ctx, dlq.Filter{States: dlq.States()})
+	if len(unread) > 0 && len(chosen) == 0 {
+		return ops.Incomplete(unread)
+	}
+	registered, err := l.Letters.Queues(ctx, nil)
+	if err != nil {
+		return l.explain(err)
+	}
+
+	var queues, consumers, ids []string
+	for _, k := range kinds {
+		queues, ids = append(queues, k.Queue), append(ids, k.ID)
+	}
+	for _, s := range registered {
+		queues, consumers = append(queues, s.Queue[strings.LastIndex(s.Queue, "/")+1:]), append(consumers, s.Consumer)
+	}
+	for _, name := range []struct {
+		flag, given string
+		there       []string
+		filter      dlq.Filter
+	}{
+		{"--queue", f.Queue, queues, dlq.Filter{Queue: f.Queue}},
+		{"--consumer", f.Consumer, consumers, dlq.Filter{Consumer: f.Consumer}},
+		{"--kind", f.Kind, ids, dlq.Filter{Kind: f.Kind}},
+	} {
+		if name.given == "" || slices.Contains(name.there, name.given) {
+			continue
+		}
+		if n, unread := l.Count(ctx, name.filter); len(unread) > 0 || n > 0 {
+			return ops.Incomplete(unread)
+		}
+		slices.Sort(name.there)
+		return failf("%s %q: there is no such name; there are: %s", name.flag, name.given, cmp.Or(strings.Join(slices.Compact(name.there), ", "), "none"))
+	}
+
+	if f.Run != "" {
+		if _, err := l.FindRun(ctx, f.Run); err != nil && !errors.Is(err, ops.ErrAmbiguous) {
+			return l.explain(err)
+		}
+	}
+	for _, c := range chosen {
+		for _, id := range c.Filter.IDs {
+			if _, err := c.Letters.Peek(ctx, id, 0); err != nil {
+				return noLetter(c.Ref("", id))
+			}
+		}
+	}
+
+	return nil
+}
+
+// explain says what an error means at the command line.
+func (l *openLetters) explain(err error) error {
+	if _, ok := errors.AsType[*exitError](err); ok {
+		return err
+	}
+
+	switch {
+	case errors.Is(err, dlq.ErrNoTable):
+		return failf(`%w in %s: if this is the right database, run "sekali dlq migrate"; otherwise name it with --db`, dlq.ErrNoTable, l.place())
+	case errors.Is(err, dlq.ErrNoLetter):
+		return failf("there is no letter with this id: see sekali dlq list")
+	case errors.Is(err, dlq.ErrNoRun):
+		return failf("there is no run with this id: see sekali dlq runs")
+	case errors.Is(err, ops.ErrAmbiguous), errors.Is(err, ops.ErrNoTable), errors.Is(err, ops.ErrNoHome):
+		return usagef("%s", err)
+	case errors.Is(err, dlq.ErrBusy):
+		for inner := errors.Unwrap(err); inner != nil && errors.Unwrap(inner) != nil; inner = errors.Unwrap(inner) {
+			err = inner // without the names of operations
+		}
+		return failf("%s: sekali dlq redrive --cancel RUN --why ...", err)
+	case len(l.Own) > 0 || l.StandIn: // it can be of any database
+		return err
+	}
+
+	return l.source().Explain(err)
+}
+
+// lacking ends a command that has read what it could. With one table, the error is that of its database.
+func (a *app) lacking(l *openLetters, unread []ops.Unknown) error {
+	if len(unread) == 1 && !l.Several() && !l.StandIn && len(l.Unknown) == 0 {
+		return l.explain(unread[0].Err)
+	}
+
+	return a.incomplete(unread)
+}

@@ -1,0 +1,121 @@
+package ops
+
+import (
+	"context"
+	"fmt"
+	"maps"
+
+	"github.com/sekali-mq/sekali/dlq"
+)
+
+// Choice is what a selection takes of one table. No transaction spans two of them: each keeps what was done before a
+// crash, and the same selection then finds the rest.
+type Choice struct {
+	// System is the part of the table, see In.
+	*System
+
+	// Filter leaves out letters that come after Bound.
+	Filter dlq.Filter
+	// Found is the number of letters, as of Bound.
+	Found int64
+}
+
+// Choose returns a Choice of f for each table. It refuses while one cannot be read.
+func (s *System) Choose(f dlq.Filter) (all []Choice, err error) {
+	for _, part := range s.Parts() {
+		all = append(all, Choice{System: part, Filter: f})
+	}
+
+	return all, Incomplete(s.Unread())
+}
+
+// Bound counts the letters of the choices, which are in these states unless a Filter names others. It keeps later
+// letters out, and spends the limit on the tables in their order. It returns the choices that have letters or ids, or
+// else the first: an operation on that checks its arguments.
+func Bound(ctx context.Context, all []Choice, states ...dlq.State) (found []Choice, sum int64, err error) {
+	limit := all[0].Filter.Limit
+	for i := range all {
+		c := &all[i]
+		if limit > 0 && sum >= int64(limit) {
+			break
+		}
+		if err := c.limit(ctx, limit-int(sum)); err != nil {
+			return nil, 0, err
+		}
+
+		if c.Found, err = c.Letters.Count(ctx, c.Within(states...)); err != nil {
+			return nil, 0, fmt.Errorf("%s%w", c.Prefix(), err)
+		}
+		if sum += c.Found; c.Found > 0 || len(c.Filter.IDs) > 0 {
+			found = append(found, *c)
+		}
+	}
+	if len(found) == 0 {
+		return all[:1], 0, nil
+	}
+
+	if limit > 0 {
+		for i := range found[:len(found)-1] { // the rest of the limit belongs to the later ones
+			found[i].Filter.Limit = max(int(found[i].Found), 1)
+		}
+	}
+
+	return found, sum, nil
+}
+
+// limit keeps out the letters that die while an operator reads a question, and sets what is left of a limit.
+func (c *Choice) limit(ctx context.Context, left int) error {
+	c.Filter.Limit = max(left, 0)
+	for newest, err := range c.Letters.Each(ctx, dlq.Filter{Limit: 1}, dlq.NewestFirst) {
+		if err != nil {
+			return fmt.Errorf("%s%w", c.Prefix(), err)
+		}
+		c.Filter.UpTo = newest.ID
+	}
+
+	return nil
+}
+
+// Within returns the Filter with these states, unless it names others.
+func (c Choice) Within(states ...dlq.State) dlq.Filter {
+	if len(c.Filter.States) == 0 {
+		c.Filter.States = states
+	}
+
+	return c.Filter
+}
+
+// Prefix begins a sentence about Letters with its name, if there are several tables.
+func (s *System) Prefix() string {
+	if !s.Several() {
+		return ""
+	}
+
+	return "in " + s.Name + ": "
+}
+
+// CheckAsNew refuses to send a message under new keys from two tables: only the copies in one table are merged, so it
+// would take effect twice.
+func CheckAsNew(ctx context.Context, all []Choice) error {
+	if len(all) == 1 {
+		return nil
+	}
+
+	seen := make(map[[3]string]string)
+	for _, c := range all {
+		own := make(map[[3]string]string)
+		for l, err := range c.Letters.Each(ctx, c.Within(dlq.Waiting, dlq.Sending), dlq.OldestFirst) {
+			if err != nil {
+				return err
+			}
+			claim := [3]string{l.VirtualHost, l.Queue, l.Key}
+			if own[claim] = c.Ref("", l.ID); l.Key != "" && seen[claim] != "" {
+				return fmt.Errorf("%w: the letters %s and %s have the same queue and key, so one message would be "+
+					"processed twice: discard one of them first", ErrNotSent, seen[claim], own[claim])
+			}
+		}
+		maps.Copy(seen, own)
+	}
+
+	return nil
+}
