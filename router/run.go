@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -43,6 +44,7 @@ func (r *Router) Run(ctx context.Context) error {
 	switch {
 	case err == nil:
 		stopRelay = r.relay(ctx, closeRouter)
+		history.Of(r.inbox).Watch(r, r.stalls)
 		// Watermill's router must not wait for the subscriber before it waits for handlers.
 		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()
 		if err = cmp.Or(r.router.Run(context.WithValue(ctx, bindingKey{}, binding{router: r})), r.others.err()); err == nil && ctx.Err() == nil {
@@ -87,26 +89,53 @@ func (r *Router) abandoned() (n int64) {
 // Ready returns nil while the service handles messages, and otherwise what is wrong. Use it for a readiness
 // probe: a rollout then stops if the new version has a configuration error. Do not use it for a liveness
 // probe, because a restart does not bring a database back. It reports handlers, queues and a relay that have made no
-// progress for 12 s, see the Ready methods of the inbox, the outbox and the connection.
+// progress for 12 s, see the Ready methods of the inbox, the outbox and the connection. Each such stall is logged when
+// it begins and when it ends.
 func (r *Router) Ready() error {
 	if !r.router.IsRunning() || r.closing.Load() {
 		return errors.New("the service is starting or stopping")
 	}
-	errs := []error{r.broker.Ready()}
-	if o, ok := r.config.Outbox.(readyReporter); ok {
-		errs = append(errs, o.Ready())
-	}
+	errs := []error{r.broker.Ready(), r.relayReady()}
 	for _, b := range r.inboxes() {
 		errs = append(errs, b.Ready())
 	}
 	for _, c := range r.running {
-		select {
-		case <-c.handler.Stopped():
-			errs = append(errs, fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue))
-		default:
-		}
+		errs = append(errs, c.ended())
 	}
 	return secret.Error(errors.Join(errs...))
+}
+
+func (r *Router) relayReady() error {
+	if o, ok := r.config.Outbox.(readyReporter); ok {
+		return o.Ready()
+	}
+	return nil
+}
+
+func (c consumer) ended() error {
+	select {
+	case <-c.handler.Stopped():
+		return fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue)
+	default:
+		return nil
+	}
+}
+
+// stalls is Ready for the log and for operators. The inboxes watch their handlers themselves.
+func (r *Router) stalls() []history.Stall {
+	if r.closing.Load() {
+		return nil
+	}
+
+	all := append(history.Stalled(history.Broker, "", r.broker.Ready()), history.Stalled(history.Relay, "", r.relayReady())...)
+	if !r.router.IsRunning() {
+		return all
+	}
+	for _, c := range r.running {
+		err := cmp.Or(c.ended(), history.Leftover(r.broker, c.queue))
+		all = append(all, history.Stalled(history.Subscription, cmp.Or(r.stackConfig(c.queue).Consumer, c.queue), err)...)
+	}
+	return all
 }
 
 // inboxes returns that of the service, and one for each HandleCall.
@@ -124,6 +153,7 @@ func (r *Router) inboxes() []*inbox.Inbox {
 func (r *Router) ended() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
+	history.Of(r.inbox).Unwatch(r)
 	recovery.Of(r.config.Outbox).Flush(ctx)
 	consumers := append(slices.Collect(maps.Keys(r.others.stacks)), r.config.Stack.Consumer)
 	for _, h := range r.handlers {

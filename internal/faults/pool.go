@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -162,8 +163,8 @@ func (c *proxied) sender(statement string) site {
 	if strings.Contains(statement, "processed_messages") || c.link.claimed && (strings.EqualFold(statement, commit) || strings.EqualFold(statement, rollback)) {
 		return site{}
 	}
-	if strings.Contains(statement, heartbeats) || strings.Contains(statement, "sekali_consumers") ||
-		strings.Contains(statement, heldMessages) { // on a timer
+	names := func(table string) bool { return strings.Contains(statement, table) }
+	if slices.ContainsFunc(heartbeats, names) || names("sekali_consumers") || names(heldMessages) { // on a timer
 		return site{}
 	}
 	return c.wire.sender()

@@ -35,8 +35,8 @@ func (d *database) query(ctx context.Context, statement string) (*content, error
 	return c, c.scan(rows)
 }
 
-// heartbeats is the table that the inbox writes on a timer. It is neither compared nor restored.
-const heartbeats = "sekali_processes"
+// heartbeats are the tables that the inbox writes on a timer. They are neither compared nor restored.
+var heartbeats = []string{"sekali_processes", "sekali_history", "sekali_instances"}
 
 // list finds the tables and their columns.
 func (d *database) list(ctx context.Context) error {
@@ -47,7 +47,7 @@ func (d *database) list(ctx context.Context) error {
 
 	for _, row := range columns.rows {
 		name, plain, column, only := row[0], row[1], row[2], row[3]
-		if strings.HasSuffix("."+plain, "."+heartbeats) {
+		if slices.Contains(heartbeats, plain[strings.LastIndex(plain, ".")+1:]) {
 			continue
 		}
 		if n := len(d.tables); n == 0 || d.tables[n-1].name != name {

@@ -2,11 +2,7 @@
 // stalls. The heartbeat of each process writes them to the inbox's database. No message waits for that.
 package history
 
-import (
-	"context"
-	"errors"
-	"time"
-)
+import "time"
 
 // Counts of one consumer, over all of its instances.
 type Counts struct {
@@ -83,14 +79,14 @@ const (
 	Relay        Part = "relay"
 )
 
-// Stall is a reason for which an instance is not ready. A paused consumer is none: see inbox.Process.Stopped.
+// Stall is why an instance is not ready, or why messages stay in a queue. A pause is none: see inbox.Process.Stopped.
 type Stall struct {
 	Part Part `json:"part"`
 	// Consumer is empty if the stall concerns the whole instance.
 	Consumer string `json:"consumer,omitempty"`
 	// Text has the cause, without secrets.
 	Text string `json:"text"`
-	// Since is when the instance stopped being ready.
+	// Since is when the instance noticed it. Most stalls are noticed after 12 s.
 	Since time.Time `json:"since"`
 }
 
@@ -117,20 +113,3 @@ type Report struct {
 	// privilege. Their counts and stalls are unknown, not zero.
 	Unrecorded map[string][]string
 }
-
-// ErrNoTable matches the error of Read if the store keeps no history, is not migrated, or refuses this user. The text
-// of that error has the fix.
-var ErrNoTable = errors.New("no history")
-
-// Read returns the history of all consumers of an *inbox.Inbox. It only sends SELECTs.
-func Read(ctx context.Context, box Linked, span Span) (Report, error) {
-	return Report{}, ErrNoTable
-}
-
-// Link is embedded in an inbox.Inbox, which it gives no exported name.
-type Link struct{}
-
-func (l Link) historyLink() Link { return l }
-
-// Linked is an *inbox.Inbox.
-type Linked interface{ historyLink() Link }

@@ -22,7 +22,7 @@ var imports = map[string][]string{
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"internal/txn", "internal/sqldb", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
-	"middleware/inbox/internal/sqlstore": {"internal/identity", "internal/sqldb", "middleware/inbox/driver", "internal/txn"},
+	"middleware/inbox/internal/sqlstore": {"internal/history", "internal/identity", "internal/sqldb", "middleware/inbox/driver", "internal/txn"},
 	"middleware/inbox/internal/sqltest":  {"internal/txn", "middleware/inbox", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},
 	// A store links a driver only if it must read the driver's errors.
 	"middleware/inbox/pginbox":     {"internal/txn", "internal/sqldb", "middleware/inbox/..."},
@@ -38,16 +38,16 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
 	"router/rabbit": {
-		"middleware/broker", "internal/firstid", "internal/inbound",
+		"internal/history", "middleware/broker", "internal/firstid", "internal/inbound",
 		"internal/hostlist", "internal/nodes", "internal/stall", "internal/identity",
 		"middleware/inbox", "middleware/inbox/driver", "internal/shell", "internal/letter", "internal/wire", "internal/settle", "internal/backoff",
 		"github.com/ThreeDotsLabs/watermill", "github.com/ThreeDotsLabs/watermill/message", "github.com/rabbitmq/amqp091-go",
 	},
 	"router/activemq": {
-		"middleware/broker", "internal/backoff", "internal/hostlist", "internal/pump", "internal/stomp", "internal/wire",
+		"internal/history", "middleware/broker", "internal/backoff", "internal/hostlist", "internal/pump", "internal/stomp", "internal/wire",
 		"github.com/ThreeDotsLabs/watermill/message",
 	},
-	"internal/history":  {},
+	"internal/history":  {"internal/secret", "internal/shape", "middleware/inbox/driver"},
 	"internal/shape":    {},
 	"internal/hostlist": {},
 	"internal/gauges":   {},
@@ -60,12 +60,12 @@ var imports = map[string][]string{
 	},
 	"internal/pump": {"internal/backoff", "middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
 	"router": {
-		"middleware/broker", "internal/port", "internal/recovery",
+		"internal/history", "middleware/broker", "internal/port", "internal/recovery",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/wire", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
-		"internal/ops", "internal/inprocess", "internal/harness", "internal/recovery",
+		"internal/history", "internal/ops", "internal/inprocess", "internal/harness", "internal/recovery",
 		"internal/port", "internal/gauges",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
@@ -82,7 +82,7 @@ var imports = map[string][]string{
 	"router/service/protobuf": {"internal/identity", "google.golang.org/protobuf/..."},
 	// middleware and router know the outbox only as an interface, because it links two PostgreSQL drivers.
 	"middleware/outbox": {
-		"internal/numbering",
+		"internal/history", "internal/numbering",
 		"internal/recovery", "internal/outrow",
 		"internal/port", "internal/firstid",
 		"middleware/broker", "internal/inbound",
@@ -158,7 +158,7 @@ var imports = map[string][]string{
 	"internal/identity":             {"middleware/inbox/driver"},
 	"internal/millguard":            {"internal/inbound", "internal/letter", "internal/wire", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/wire":                 {"middleware/inbox", "middleware/inbox/driver"},
-	"internal/settle":               {"internal/recovery", "internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
+	"internal/settle":               {"internal/history", "internal/recovery", "internal/inbound", "middleware/broker", "internal/identity", "internal/txn", "internal/sqldb", "middleware/inbox", "middleware/inbox/driver", "internal/letter", "internal/wire", "internal/backoff"},
 	"internal/shell":                {},
 	"internal/secret":               {},
 	"internal/stall":                {},

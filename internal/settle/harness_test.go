@@ -74,13 +74,18 @@ func (d *delivered) DeadLetter(_ context.Context, f wire.Facts) error {
 	return nil
 }
 
+type noStore struct{ driver.Store }
+
+func (noStore) MaxOpen() int { return 0 }
+
 // newSettler returns a Settler whose runs end as run says. A run calls the handler first if
 // called is true.
 func newSettler(p Policy, log *slog.Logger, run func(attempt int) (inbox.Outcome, error)) *Settler {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	s := New(Config{Inbox: new(inbox.Inbox), Policy: p, PublishTimeout: time.Second, Logger: log})
+	box, _ := inbox.New(noStore{}, inbox.Config{}) // that Config is valid
+	s := New(Config{Inbox: box, Policy: p, PublishTimeout: time.Second, Logger: log})
 	s.stopped = func(string, error) {}
 	s.once = func(ctx context.Context, _ *inbox.Claim, _ Message, handle func(ctx context.Context) error) (inbox.Outcome, error) {
 		out, err := run(inbox.Attempt(ctx))

@@ -97,7 +97,9 @@ func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
 	case errors.Is(err, ErrHeld):
 		return decision{action: ack}
 	case errors.Is(err, ErrUnordered):
-		return decision{action: deadLetter, reason: err}
+		next := decision{action: deadLetter, reason: err}
+		d.count(out, err, next)
+		return next
 	case !errors.Is(err, ErrHeldLimit):
 		return d.decide(out, err, false)
 	case len(d.config.Policy.Delays) == 0: // in its queue, it would block the missing message

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -73,6 +74,7 @@ func (d *Delivery) deadLetter(next decision) bool {
 			if err == nil {
 				d.receipt.RetryAt = time.Now() // until it is collected, nothing else knows of it
 				d.log().Error("message became a dead letter", "attempts", facts.Attempts, "err", facts.Reason)
+				d.tally.Count(history.Counts{Dead: 1})
 				d.callHook(d.hooks.DeadLetter, facts.Reason)
 			}
 			return err

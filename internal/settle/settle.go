@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
@@ -27,6 +28,8 @@ type Delivery struct {
 	facts   wire.Facts       // attempts and waits so far, over all deliveries of the message
 	started time.Time        // of the retries in place; moves forward by waits that do not count
 	retries *backoff.Backoff // between retries in place
+
+	tally *history.Tally
 
 	breaker         *breaker
 	pauseDeadline   time.Time // ends the wait for the breaker; zero if it never waited
@@ -53,7 +56,9 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, hand
 	d := &Delivery{
 		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
 		claim: inbox.Claim{Consumer: consumer}, facts: wire.Before(m), started: time.Now(),
+		tally: history.Of(s.config.Inbox).Tally(consumer),
 	}
+	d.tally.Settled.Store(true)
 	if d.facts.Attempts+d.facts.Waits > 0 {
 		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)
@@ -188,6 +193,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		d.breaker.countDeadLetter(err) {
 		next = d.config.Policy.whileTripped(r, next)
 	}
+	d.count(out, err, next)
 	switch {
 	case next.action == ack:
 		d.receipt.Skipped = out == inbox.Unclaimed

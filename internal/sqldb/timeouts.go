@@ -45,3 +45,9 @@ type ConsumerRefresher interface {
 	// RefreshConsumer is driver.Admin.Consumer, but ends ReplyTimeout after it got a connection.
 	RefreshConsumer(ctx context.Context, name string) (c driver.Consumer, ok bool, err error)
 }
+
+// BatchReporter is a store that can write the heartbeats of many consumers at once.
+type BatchReporter interface {
+	// ReportAll is driver.Admin.Report for consumers that have the state of p.
+	ReportAll(ctx context.Context, p driver.Process, consumers []string) error
+}

@@ -4,6 +4,7 @@ package stall
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 )
@@ -35,6 +36,8 @@ type Meter struct {
 	since    time.Time // the last success, or the end of idleness
 	cause    error     // the last failure since then
 	failedAt time.Time
+	named    []Work // see Start
+	started  uint64
 }
 
 // Begin starts an attempt. Call End after it.
@@ -42,10 +45,58 @@ func (m *Meter) Begin() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
+	m.begin(time.Now())
+}
+
+func (m *Meter) begin(now time.Time) {
 	if !m.pending() {
-		m.since, m.cause = time.Now(), nil
+		m.since, m.cause = now, nil
 	}
 	m.active++
+}
+
+// Work is an attempt with a name.
+type Work struct {
+	meter *Meter
+	id    uint64
+	name  string
+	began time.Time
+}
+
+// Start is Begin for an attempt that Oldest can name. Call End of the result.
+func (m *Meter) Start(name string, now time.Time) Work {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	m.begin(now)
+	m.started++
+	w := Work{m, m.started, name, now}
+	m.named = append(m.named, w)
+
+	return w
+}
+
+// End is Meter.End.
+func (w Work) End(err error) {
+	m := w.meter
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	i := slices.IndexFunc(m.named, func(other Work) bool { return other.id == w.id })
+	m.named = slices.Delete(m.named, i, i+1)
+	m.active--
+	m.note(err)
+}
+
+// Oldest returns how many attempts of Start are running, and the name and the start of the oldest.
+func (m *Meter) Oldest() (running int, name string, began time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if len(m.named) == 0 {
+		return 0, "", m.since
+	}
+	return len(m.named), m.named[0].name, m.named[0].began
 }
 
 // End ends an attempt. A nil error is progress.

@@ -17,7 +17,7 @@ type Around func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Con
 // do is called only if the consumer is not paused. What it has begun, it can commit even if an operator
 // pauses the consumer meanwhile.
 func (b *Inbox) Around(do Around) *Inbox {
-	n := newInbox(b.store, b.config)
+	n := newInbox(b.store, b.config, b.linkedHistory)
 	n.around, n.slots = do, b.slots
 	return n
 }

@@ -47,8 +47,12 @@ type part struct {
 //
 // On PostgreSQL, batches of one consumer take turns, also those of other instances.
 func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn func(ctx context.Context, claimed []int) error) (done []bool, err error) {
-	meter := b.stalls.begin(consumer)
-	defer func() { meter.End(progress(slices.Contains(done, true), err)) }()
+	var first string
+	if len(cs) > 0 {
+		first = cs[0].Key
+	}
+	work := b.stalls.meter(consumer).Start(first, time.Now())
+	defer func() { work.End(progress(slices.Contains(done, true), err)) }()
 
 	done = make([]bool, len(cs))
 	r := &run{caller: ctx, unclaimed: true, inbox: b, claim: Claim{Consumer: consumer}, began: time.Now()}

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/stall"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -26,15 +27,16 @@ func TestMessagesWithoutEffectHideNoLockedRow(t *testing.T) {
 		"duplicate after an outage": {down, progress(false, nil), 0, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var s stalls
-			s.begin("c") // waits all the time
+			var b Inbox
+			begin := func() stall.Work { return b.stalls.meter("c").Start("k", time.Now()) }
+			begin() // waits all the time
 			<-time.After(10 * time.Second)
-			s.begin("c").End(progress(false, c.failure))
+			begin().End(progress(false, c.failure))
 			<-time.After(c.gap)
-			s.begin("c").End(c.next)
+			begin().End(c.next)
 			<-time.After(3 * time.Second)
 
-			if err := errors.Join(s.check(time.Minute)...); (err != nil) != c.stalled {
+			if err := b.Ready(); (err != nil) != c.stalled {
 				t.Errorf("%s: %v, want stalled: %t", name, err, c.stalled)
 			}
 		})

@@ -62,8 +62,8 @@ func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) er
 func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx context.Context) error) (out Outcome, err error) {
 	r := &run{caller: ctx, inbox: b, claim: c, unclaimed: unclaimed, began: time.Now()}
 	if r.request = b.registry.servesRequests(c.Consumer); !r.request { // a slow request holds up no queue
-		meter := b.stalls.begin(c.Consumer)
-		defer func() { meter.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
+		work := b.stalls.meter(c.Consumer).Start(c.Key, r.began)
+		defer func() { work.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
 	}
 
 	if b.around != nil {
@@ -420,8 +420,13 @@ func (r *run) mark(ctx context.Context, record *driver.Record, t *turn) (marked 
 
 var errLeft = errors.New("handler panicked or left its goroutine")
 
-// report calls the hook, and logs what was skipped.
+// report counts the outcome, calls the hook, and logs what was skipped.
 func (r *run) report(out Outcome, err error) {
+	left := out == Failed && err == nil
+	if left {
+		err = errLeft
+	}
+	r.count(out, err)
 	if out == Duplicate {
 		r.inbox.config.Logger.DebugContext(r.caller, "skipped a message that was processed before", "consumer", r.claim.Consumer, "key", r.claim.Key)
 	}
@@ -429,8 +434,8 @@ func (r *run) report(out Outcome, err error) {
 		return
 	}
 	e := Event{Claim: r.claim, Outcome: out, WouldBe: out, Err: err, Attempt: Attempt(r.caller), Duration: time.Since(r.began), Handler: r.took, Age: r.record.Age}
-	if out == Failed && err == nil {
-		e.Err, e.Handler = errLeft, time.Since(r.called)
+	if left {
+		e.Handler = time.Since(r.called)
 	}
 	if e.Wait = e.Duration; !r.called.IsZero() {
 		e.Wait = r.called.Sub(r.began)

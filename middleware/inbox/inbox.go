@@ -132,11 +132,12 @@ func New(store driver.Store, c Config) (*Inbox, error) {
 	}
 	c.warnDeprecated()
 	c.Hooks = c.Hooks.protected(c.Logger)
-	return newInbox(store, c), nil
+	kept, _ := store.(history.Store)
+	return newInbox(store, c, history.New(kept, c.Service, processName(), c.Logger)), nil
 }
 
-func newInbox(store driver.Store, c Config) *Inbox {
-	b := &Inbox{linkedClaims: identity.ClaimsIn(store), store: store, config: c, slots: slotsOf(store)}
+func newInbox(store driver.Store, c Config, h history.Link) *Inbox {
+	b := &Inbox{linkedClaims: identity.ClaimsIn(store), linkedHistory: h, store: store, config: c, slots: slotsOf(store)}
 	b.reporter.timer = time.AfterFunc(time.Hour, b.report)
 	b.reporter.timer.Stop() // until a consumer is registered
 	return b

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -93,6 +94,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	b.registry.set(row, origin, q.Derives)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
+	history.Of(b).Watch(b, b.stalled)
 	if row.Paused() {
 		b.config.Logger.WarnContext(ctx, "an operator paused the consumer: its messages wait until it is resumed", "consumer", c.Name, "by", row.PausedBy, "why", row.PausedWhy)
 	}

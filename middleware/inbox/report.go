@@ -9,8 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -54,8 +56,8 @@ func (b *Inbox) Stopped(consumer string, why error) {
 }
 
 // Ended tells operators that this process handles no more messages of these consumers, because it is
-// shutting down. Otherwise they would see its last state for a while. Ended waits for the database until
-// ctx ends. The Run of package router and rabbit.Handle call it. Call it yourself after the Run of a
+// shutting down, and writes its last counts. Otherwise they would see its last state for a while. Ended waits for the
+// database until ctx ends. The Run of package router and rabbit.Handle call it. Call it yourself after the Run of a
 // Watermill router of your own.
 func (b *Inbox) Ended(ctx context.Context, consumers ...string) {
 	b.registry.mu.Lock()
@@ -69,6 +71,7 @@ func (b *Inbox) Ended(ctx context.Context, consumers ...string) {
 	go func() {
 		defer close(done)
 		b.report()
+		history.Of(b).Flush(ctx)
 	}()
 	select {
 	case <-done:
@@ -87,9 +90,13 @@ func (b *Inbox) state(ctx context.Context, consumer string, why error) {
 //
 // A consumer that has messages and finishes none for 12 s, or a fifth of Deadline if that is longer, is an error, too.
 func (b *Inbox) Ready() error {
+	var errs []error
+	for _, err := range b.checkStalls() {
+		errs = append(errs, err)
+	}
+
 	b.registry.mu.Lock()
 	defer b.registry.mu.Unlock()
-	errs := b.stalls.check(b.config.Deadline)
 	for _, consumer := range slices.Sorted(maps.Keys(b.registry.m)) {
 		if why := b.registry.m[consumer].stopped; why != "" {
 			errs = append(errs, fmt.Errorf("consumer %q is paused: %s", consumer, why))
@@ -105,22 +112,48 @@ func (b *Inbox) report() {
 	defer r.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), ReportEvery)
 	defer cancel()
-	var errs []error
 	all := b.registry.processes()
-	for _, p := range all {
-		errs = append(errs, b.store.Report(ctx, p))
-	}
 	r.failed++
-	if err := errors.Join(errs...); err != nil {
+	if err := b.reportAll(ctx, all); err != nil {
 		b.config.Logger.Debug("operators cannot see the state of this process", "err", err)
 	} else {
 		r.failed = 0
 	}
+
 	// Another inbox of this process may have the consumers next, so this one does not report forever that they have ended.
-	ended := len(all) > 0 && !slices.ContainsFunc(all, func(p Process) bool { return !p.Ended })
-	if r.failed < reportTries && (!ended || r.failed > 0) {
+	runs := slices.ContainsFunc(all, func(p Process) bool { return !p.Ended })
+	if r.failed < reportTries && (runs || r.failed > 0) {
 		r.timer.Reset(ReportEvery)
 	}
+	if runs && r.failed < reportTries {
+		history.Of(b).Watch(b, b.stalled)
+	} else {
+		history.Of(b).Unwatch(b)
+	}
+}
+
+// reportAll writes the consumers that have the same state together, if the store can.
+func (b *Inbox) reportAll(ctx context.Context, all []Process) (err error) {
+	const step = 500 // the number of arguments is limited
+	store, batches := b.store.(sqldb.BatchReporter)
+
+	alike := make(map[Process][]string)
+	for _, p := range all {
+		if !batches {
+			err = errors.Join(err, b.store.Report(ctx, p))
+			continue
+		}
+		state := Process{Name: p.Name, Stopped: p.Stopped, Ended: p.Ended}
+		alike[state] = append(alike[state], p.Consumer)
+	}
+
+	for state, consumers := range alike {
+		slices.Sort(consumers)
+		for part := range slices.Chunk(consumers, step) {
+			err = errors.Join(err, store.ReportAll(ctx, state, part))
+		}
+	}
+	return err
 }
 
 // processes returns this process, once for each of its consumers.

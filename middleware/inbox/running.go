@@ -8,12 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/identity"
 )
 
 const (
 	// silentAfter is how long after its last heartbeat a process counts as gone.
-	silentAfter = 3 * ReportEvery
+	silentAfter = history.SilentAfter
 	// heartbeatDue is when the next heartbeat of a healthy process has arrived, and heartbeatPoll how often to look.
 	heartbeatDue, heartbeatPoll = ReportEvery + 2*time.Second, 100 * time.Millisecond
 )

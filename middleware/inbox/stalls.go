@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/stall"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -19,7 +21,7 @@ type stalls struct {
 	meters map[string]*stall.Meter
 }
 
-func (s *stalls) begin(consumer string) *stall.Meter {
+func (s *stalls) meter(consumer string) *stall.Meter {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -31,24 +33,48 @@ func (s *stalls) begin(consumer string) *stall.Meter {
 		m = new(stall.Meter)
 		s.meters[consumer] = m
 	}
-	m.Begin()
 
 	return m
 }
 
-// check allows more time if a long Deadline says that handlers are slow.
-func (s *stalls) check(deadline time.Duration) (errs []error) {
+// checkStalls returns the consumers that have stalled. It allows more time if a long Deadline says that handlers are slow.
+func (b *Inbox) checkStalls() iter.Seq2[string, error] {
+	b.stalls.mu.Lock()
+	meters := maps.Clone(b.stalls.meters)
+	b.stalls.mu.Unlock()
+
+	limit := max(stall.After, b.config.Deadline/5)
+	return func(yield func(string, error) bool) {
+		for _, name := range slices.Sorted(maps.Keys(meters)) {
+			if meters[name].Check(limit, "", "") == nil {
+				continue
+			}
+			err := meters[name].Check(limit, fmt.Sprintf("consumer %q", name), b.hanging(name))
+			if err != nil && !yield(name, err) {
+				return
+			}
+		}
+	}
+}
+
+// hanging describes the handlers of a consumer that do not return.
+func (b *Inbox) hanging(consumer string) string {
 	const guess = "handlers wait for the database, a lock or another service; " +
 		"if they are this slow by design, set Deadline to five times their duration"
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	for _, name := range slices.Sorted(maps.Keys(s.meters)) {
-		errs = append(errs, s.meters[name].Check(max(stall.After, deadline/5), fmt.Sprintf("consumer %q", name), guess))
+	n, key, since := b.stalls.meter(consumer).Oldest()
+	if key == "" {
+		return fmt.Sprintf("%d running, the oldest for %s: %s", n, time.Since(since).Round(time.Second), guess)
 	}
+	return fmt.Sprintf("%d running, the oldest for %s with key %.200q: %s", n, time.Since(since).Round(time.Second), key, guess)
+}
 
-	return errs
+// stalled is checkStalls for the history.
+func (b *Inbox) stalled() (all []history.Stall) {
+	for consumer, err := range b.checkStalls() {
+		all = append(all, history.Stalled(history.Handlers, consumer, err)...)
+	}
+	return all
 }
 
 // progress is stalling for an attempt that may have ended without an effect.

@@ -20,6 +20,8 @@ const (
 	sampleRoute   = "route"
 	serviceName   = "service"
 	unroutedTopic = "unrouted" // see Outbox.Unrouted
+	failedTopic   = "failed"   // see causes
+	failedCause   = "cause"
 )
 
 // routed is a target that maps topics to exchanges, as *rabbit.Publisher.
@@ -41,7 +43,7 @@ func (o *Outbox) newLease(service string, target middleware.Confirmed) lease {
 	}
 
 	l := lease{db: o.db, log: o.config.Logger, id: o.owner.leaseID(), holder: holder.Encode(), target: nameOf(target)}
-	l.checkLeader = o.checkLeader
+	l.checkLeader, l.causes = o.checkLeader, make(causes)
 	if o.owner.name != "" {
 		l.target += ", for " + o.owner.name
 	}
@@ -53,9 +55,9 @@ func parseHolder(holder string) url.Values {
 	return values
 }
 
-// holderNow returns the holder with the topics that wait for a queue.
+// holderNow returns the holder with the topics that wait, and why.
 func (l *lease) holderNow() string {
-	parts := []string{l.holder}
+	parts := append([]string{l.holder}, l.causes.query()...)
 	for _, topic := range l.unrouted() {
 		parts = append(parts, unroutedTopic+"="+url.QueryEscape(fmt.Sprintf("%.255s", topic)))
 	}

@@ -32,6 +32,7 @@ type lease struct {
 	wrapped        bool // the target has no method VirtualHost of its own
 
 	unrouted func() []string // topics, for the holder
+	causes   causes          // likewise
 	stored   string          // the holder as it was last written
 
 	checkLeader func(ctx context.Context, holder string) // when another relay leads

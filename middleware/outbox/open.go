@@ -15,6 +15,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
@@ -72,6 +73,7 @@ type Hooks struct {
 // Outbox keeps messages until they are sent. It is safe for concurrent use.
 type Outbox struct {
 	recoveryLink
+	relayLink
 
 	db     *sqldb.DB
 	config Config
@@ -123,6 +125,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1), maxPacket: math.MaxInt}
+	o.relayLink = history.LinkRelay(o.setbacks)
 	if err := o.checkWritable(ctx, op); err != nil {
 		return nil, err
 	}

@@ -64,6 +64,8 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {
 		idle, err := r.watchedStep(ctx)
+		r.causes.clear("", time.Now())
+		r.causes.note("", err)
 		r.expiry.follow(ctx, o, !r.renewed.IsZero())
 		switch {
 		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
@@ -222,17 +224,20 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		switch {
 		case err == nil:
 			sent = append(sent, page[i])
+			r.causes.clear(topics[i], began)
 			taken[page[i].topic] = page[i].id
 		case errors.Is(err, letter.ErrNotBegun): // the next page has it, without the topic that took the time
 		case errors.Is(err, broker.ErrFull):
 			nacked, full = append(nacked, page[i]), err
+			r.causes.note(topics[i], err)
 		case r.mayWait(err):
 			unrouted, noRoutes = append(unrouted, page[i]), append(noRoutes, err)
 		case broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
 			refused, reasons = append(refused, page[i]), append(reasons, err)
 			taken[page[i].topic] = page[i].id
 		default:
-			left, failed = append(left, page[i]), err
+			left, failed = append(left, page[i]), fmt.Errorf("topic %q: %w", topics[i], err)
+			r.causes.note(topics[i], err)
 		}
 	}
 	r.table.throttles.update(sent, nacked, time.Now())

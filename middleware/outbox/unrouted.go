@@ -29,13 +29,10 @@ const (
 // Unrouted returns topics whose messages wait because no queue takes them, at most ten for each relay. It works in any
 // process, and is a few seconds behind.
 func (o *Outbox) Unrouted(ctx context.Context) (topics []string, err error) {
-	err = o.db.Read(ctx, func(q *sqldb.Tx) {
-		q.Each(func(scan func(into ...any)) {
-			var holder string
-			scan(&holder)
-			topics = append(topics, parseHolder(holder)[unroutedTopic]...)
-		}, "SELECT holder FROM sekali_outbox_relay WHERE "+o.owner.leases()+" AND until > ?", -time.Minute)
-	})
+	holders, err := o.holders(ctx)
+	for _, h := range holders {
+		topics = append(topics, h[unroutedTopic]...)
+	}
 	slices.Sort(topics)
 
 	return slices.Compact(topics), err

@@ -27,6 +27,7 @@ var (
 // one for each subscription. Each reconnects by itself.
 type Broker struct {
 	location
+	leftovers
 
 	config         Config
 	closing        context.Context

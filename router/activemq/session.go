@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/pump"
 	"github.com/sekali-mq/sekali/internal/stomp"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -52,9 +53,9 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if s.transforms {
 		h["transformation"] = transformation
 	}
-	conditions := s.conditions()
-	if len(s.passedOver) > 0 {
-		conditions = append(conditions, "JMSMessageID NOT IN ("+strings.Join(s.passedOver, ",")+")")
+	conditions, passedOver := s.conditions(), s.passedOver // receive can add to it from here on
+	if len(passedOver) > 0 {
+		conditions = append(conditions, "JMSMessageID NOT IN ("+strings.Join(passedOver, ",")+")")
 	}
 	if len(conditions) > 0 {
 		h["selector"] = strings.Join(conditions, " AND ")
@@ -69,6 +70,11 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		return nil, fmt.Errorf("read queue %q: %w", s.queue, err)
 	}
 
+	if len(passedOver) > 0 && s.topic != "" {
+		go n.watchLeftovers(passedOver)
+	} else {
+		history.SetLeftover(s.broker, s.name, nil)
+	}
 	return n, nil
 }
 

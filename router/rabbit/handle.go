@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/inbound"
 	"github.com/sekali-mq/sekali/internal/letter"
@@ -210,7 +211,13 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	}
 	c.Letters.wire.conn.publish.upkeep.add(l.needs())
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused
-	context.AfterFunc(ctx, func() { b.Ended(context.WithoutCancel(ctx), c.Consumer) })
+	history.Of(b).Watch(l, func() []history.Stall {
+		return history.Stalled(history.Broker, c.Consumer, c.Letters.wire.conn.Ready())
+	})
+	context.AfterFunc(ctx, func() {
+		history.Of(b).Unwatch(l)
+		b.Ended(context.WithoutCancel(ctx), c.Consumer)
+	})
 	return l, nil
 }
 

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/internal/harness"
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/router"
@@ -30,6 +32,7 @@ func (a *App) Run(ctx context.Context) error {
 	if len(a.routes) == 0 {
 		a.relaying.Store(true)
 		defer a.relaying.Store(false)
+		defer a.watchRelay()()
 
 		group, ctx := errgroup.WithContext(ctx)
 		group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })
@@ -73,6 +76,21 @@ func (a *App) Run(ctx context.Context) error {
 	}
 
 	return secret.Error(group.Wait())
+}
+
+// watchRelay shows operators a service without handlers, and its stalls, until stop is called.
+func (a *App) watchRelay() (stop func()) {
+	recorder := history.Of(a.inbox)
+	recorder.Watch(a, func() []history.Stall {
+		return append(history.Stalled(history.Broker, "", a.broker.Ready()), history.Stalled(history.Relay, "", a.outbox.Ready())...)
+	})
+
+	return func() {
+		recorder.Unwatch(a)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		a.inbox.Ended(ctx)
+	}
 }
 
 // Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.

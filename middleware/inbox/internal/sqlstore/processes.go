@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -14,30 +15,50 @@ const processAge = 24 * time.Hour
 // wasEnded is in the column "stopped" of a process that was shut down.
 const wasEnded = "ended"
 
+var _ sqldb.BatchReporter = (*Admin)(nil)
+
 // Report implements driver.Admin.
 func (a *Admin) Report(ctx context.Context, p driver.Process) error {
+	return a.ReportAll(ctx, p, []string{p.Consumer})
+}
+
+// ReportAll implements sqldb.BatchReporter.
+func (a *Admin) ReportAll(ctx context.Context, p driver.Process, consumers []string) error {
 	now := a.d.TimeOf(a.d.Now())
+	if p.Ended {
+		p.Stopped = wasEnded
+	}
+	own := func(b *Binder) string {
+		return " WHERE process = " + b.Text(p.Name) + " AND " + IsIn(b, "consumer", consumers)
+	}
+
 	return a.write(ctx, "write the state of this process", func(ctx context.Context, tx *sql.Tx) error {
-		if p.Ended {
-			p.Stopped = wasEnded
-		}
 		n, err := a.exec(ctx, tx, func(b *Binder) string {
-			return "UPDATE " + a.t.Processes + " SET since = CASE WHEN stopped = " + b.Text(p.Stopped) + " THEN since ELSE " + now + " END, stopped = " + b.Text(p.Stopped) +
-				", seen = " + now + " WHERE consumer = " + b.Text(p.Consumer) + " AND process = " + b.Text(p.Name)
+			return "UPDATE " + a.t.Processes + " SET since = CASE WHEN stopped = " + b.Text(p.Stopped) + " THEN since ELSE " + now +
+				" END, stopped = " + b.Text(p.Stopped) + ", seen = " + now + own(b)
 		})
-		if err != nil || n > 0 {
+		if err != nil || n == int64(len(consumers)) {
 			return err
 		}
+
 		if _, err := a.exec(ctx, tx, func(b *Binder) string {
-			return "DELETE FROM " + a.t.Processes + " WHERE consumer = " + b.Text(p.Consumer) + " AND " + a.d.Time("seen") + " < " + a.d.Now() + " - " + b.Int(processAge.Microseconds())
+			return "DELETE FROM " + a.t.Processes + " WHERE " + IsIn(b, "consumer", consumers) + " AND " + a.silentFor(b, processAge)
 		}); err != nil {
 			return err
 		}
 		_, err = a.exec(ctx, tx, func(b *Binder) string {
-			return "INSERT INTO " + a.t.Processes + " (consumer, process, stopped, since, seen) VALUES (" + b.Text(p.Consumer) + ", " + b.Text(p.Name) + ", " + b.Text(p.Stopped) + ", " + now + ", " + now + ")"
+			values := Join(consumers, ", ", func(_ int, consumer string) string {
+				return "(" + b.Text(consumer) + ", " + b.Text(p.Name) + ", " + b.Text(p.Stopped) + ", " + now + ", " + now + ")"
+			})
+			return a.upsert(a.t.Processes, "consumer, process", "stopped, since, seen", values, "seen")
 		})
 		return err
 	})
+}
+
+// silentFor is the condition that a row was last written longer ago than age.
+func (a *Admin) silentFor(b *Binder, age time.Duration) string {
+	return "(" + a.d.Time("seen") + " < " + a.d.Now() + " - " + b.Int(age.Microseconds()) + ")"
 }
 
 // Processes implements driver.Admin.

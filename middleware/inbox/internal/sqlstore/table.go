@@ -12,6 +12,8 @@ const (
 	ConsumerTable = "sekali_consumers"
 	ActionTable   = "sekali_actions"
 	ProcessTable  = "sekali_processes"
+	HistoryTable  = "sekali_history"
+	InstanceTable = "sekali_instances"
 )
 
 // Table holds the names of the store's tables, quoted, and what the live table
@@ -19,8 +21,8 @@ const (
 type Table struct {
 	// Schema and Name as given, not quoted. Schema is "" without one.
 	Schema, Name string
-	// Claims, Consumers, Actions and Processes are quoted and qualified.
-	Claims, Consumers, Actions, Processes string
+	// These are quoted and qualified.
+	Claims, Consumers, Actions, Processes, History, Instances string
 	// Fingerprint: the claims table has the column.
 	Fingerprint bool
 	// Content: it has the column content_print, too.
@@ -73,6 +75,7 @@ func (t Table) In(schema string, quote func(string) string) Table {
 	}
 	t.Schema = schema
 	t.Claims, t.Consumers, t.Actions, t.Processes = full(t.Name), full(ConsumerTable), full(ActionTable), full(ProcessTable)
+	t.History, t.Instances = full(HistoryTable), full(InstanceTable)
 	return t
 }
 

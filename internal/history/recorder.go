@@ -1,0 +1,157 @@
+package history
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// sweepEvery is how often old rows are deleted, after the first write.
+const sweepEvery = time.Hour
+
+// Recorder writes the history of one inbox of this process. It runs while it has something to Watch. It has its own
+// timer and transactions, so that its failures cannot hide the process's row in sekali_processes.
+type Recorder struct {
+	store    Store // nil if the inbox has none
+	log      *slog.Logger
+	instance InstanceRow
+	tallies  sync.Map    // *Tally by consumer
+	asleep   atomic.Bool // the timer is stopped
+	timer    *time.Timer
+
+	mu      sync.Mutex
+	watches map[any]func() []Stall
+	stalls  map[stallID]*stalled
+	due     time.Time // of the next write
+
+	writing chan struct{}       // has a value during a Flush, and guards the rest
+	unsaved map[string]Consumer // by the clock of this process
+	swept   time.Time
+	warned  bool
+}
+
+// Link is embedded in an inbox.Inbox, which it gives no exported name.
+type Link struct{ recorder *Recorder }
+
+func (l Link) historyLink() Link { return l }
+
+// Linked is an *inbox.Inbox.
+type Linked interface{ historyLink() Link }
+
+// Of returns the recorder of an inbox.
+func Of(box Linked) *Recorder { return box.historyLink().recorder }
+
+// New returns the value to embed. Without a store, stalls are only logged.
+func New(store Store, service, process string, log *slog.Logger) Link {
+	r := &Recorder{
+		store: store, log: log, instance: InstanceRow{ID: rand.Text(), Service: service, Process: process},
+		writing: make(chan struct{}, 1),
+		watches: make(map[any]func() []Stall), stalls: make(map[stallID]*stalled), unsaved: make(map[string]Consumer),
+	}
+	r.timer = time.AfterFunc(time.Hour, r.tick)
+	r.timer.Stop()
+	r.asleep.Store(true)
+
+	return Link{r}
+}
+
+// Tally returns that of a consumer.
+func (r *Recorder) Tally(consumer string) *Tally {
+	t, ok := r.tallies.Load(consumer)
+	if !ok {
+		t, _ = r.tallies.LoadOrStore(consumer, &Tally{recorder: r})
+	}
+	return t.(*Tally) //nolint:forcetypeassert // nothing else is stored
+}
+
+func (r *Recorder) wake(after time.Duration) {
+	if r.asleep.Swap(false) {
+		r.timer.Reset(after)
+	}
+}
+
+// tick looks for stalls, and starts a write if one has begun or ended, or a heartbeat is due.
+func (r *Recorder) tick() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	changed, idle := r.check(), len(r.watches) == 0
+	if r.asleep.Store(idle); !idle {
+		r.timer.Reset(checkEvery)
+	}
+	if changed || idle || !time.Now().Before(r.due) {
+		r.due = time.Now().Add(Every - checkEvery/2)
+		go r.Flush(context.Background())
+	}
+}
+
+// Flush writes now. What it cannot write is kept for the next time.
+func (r *Recorder) Flush(ctx context.Context) {
+	if r.store == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, Every)
+	defer cancel()
+	select {
+	case r.writing <- struct{}{}:
+		defer func() { <-r.writing }()
+	case <-ctx.Done():
+		return
+	}
+
+	now := time.Now()
+	for consumer, tally := range r.tallies.Range {
+		name := consumer.(string) //nolint:forcetypeassert // see Tally
+		c := r.unsaved[name]
+		if tally.(*Tally).moveTo(&c, now); len(c.Buckets) > 0 || len(c.Errors) > 0 { //nolint:forcetypeassert // likewise
+			r.unsaved[name] = c
+		}
+	}
+
+	err := r.Write(ctx, r.unsaved)
+	if err == nil {
+		clear(r.unsaved)
+		if time.Since(r.swept) > sweepEvery {
+			if err = r.store.SweepHistory(ctx, r.instance.Service); err == nil {
+				r.swept = now
+			}
+		}
+	}
+
+	switch {
+	case errors.Is(err, ErrDenied) && !r.warned: // Open has logged missing tables
+		r.warned = true
+		r.log.WarnContext(ctx, "operators cannot see the rates, errors and stalls of this process", "err", err)
+	case err != nil:
+		r.log.DebugContext(ctx, "the history was not written", "err", err)
+	}
+}
+
+// Write adds counts and errors, whose times are those of this process, and writes the row of this instance.
+func (r *Recorder) Write(ctx context.Context, consumers map[string]Consumer) error {
+	if r.store == nil {
+		return errNoStore
+	}
+
+	return r.store.UpdateHistory(ctx, slices.Sorted(maps.Keys(consumers)), func(now time.Time, rows []Row) InstanceRow {
+		skew := now.Sub(time.Now().Round(0))
+		for i, row := range rows {
+			rec, _ := decode(row) // a damaged row starts anew
+			rec.add(consumers[row.Consumer], skew, now)
+			rows[i] = rec.encode(row.Consumer)
+		}
+
+		instance := r.instance
+		stalls, running := r.state(skew)
+		instance.Ended = !running
+		instance.Stalls, _ = json.Marshal(stalls) // it has only texts and times of today
+		return instance
+	})
+}

@@ -1,0 +1,118 @@
+package history
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+)
+
+const (
+	// Every is how often a process writes.
+	Every = 10 * time.Second
+	// SilentAfter is how long after its last heartbeat a process counts as gone.
+	SilentAfter = 3 * Every
+)
+
+// Store is a store of an inbox that keeps the history. Its times are those of the database's clock.
+type Store interface {
+	// UpdateHistory locks the rows of the consumers, and creates those that are missing. edit changes them in place,
+	// and returns the row of an instance. All are written in one transaction.
+	UpdateHistory(ctx context.Context, consumers []string, edit func(now time.Time, rows []Row) InstanceRow) error
+	// SweepHistory deletes the rows that nobody has written for a day, and those of a service's former instances.
+	SweepHistory(ctx context.Context, service string) error
+	// ReadHistory returns all rows.
+	ReadHistory(ctx context.Context) (Stored, error)
+}
+
+// Row is the history of a consumer as it is stored. A new one has only the name.
+type Row struct {
+	Consumer        string
+	Buckets, Errors []byte
+}
+
+// InstanceRow is an Instance as it is stored.
+type InstanceRow struct {
+	ID, Service, Process string
+	Ended                bool
+	Stalls               []byte
+	Seen                 time.Time // ignored as input
+}
+
+// Stored is what a Store has.
+type Stored struct {
+	Now       time.Time
+	Rows      []Row
+	Instances []InstanceRow
+	// Running has the consumers of each process that sends heartbeats, of any release.
+	Running map[string][]string
+}
+
+// ErrNoTable matches the error of Read if the store keeps no history, is not migrated, or refuses this user. The text
+// of that error has the fix.
+var ErrNoTable = errors.New("no history")
+
+// ErrDenied is the ErrNoTable of a user who lacks a privilege.
+var ErrDenied = fmt.Errorf("%w for this user", ErrNoTable)
+
+var errNoStore = fmt.Errorf("%w: only the SQL stores keep one, so use the metrics", ErrNoTable)
+
+// Read returns the history of all consumers of an *inbox.Inbox. It only sends SELECTs.
+func Read(ctx context.Context, box Linked, span Span) (Report, error) {
+	store := Of(box).store
+	if store == nil {
+		return Report{}, errNoStore
+	}
+	stored, err := store.ReadHistory(ctx)
+	if err != nil {
+		return Report{}, err
+	}
+
+	r := Report{Now: stored.Now, Step: span.Step(), Consumers: make(map[string]Consumer, len(stored.Rows))}
+	for _, row := range stored.Rows {
+		rec, err := decode(row)
+		if err != nil {
+			return Report{}, fmt.Errorf("read the history of %q: %w: delete its row in sekali_history", row.Consumer, err)
+		}
+		if c := rec.over(span, r.Now); len(c.Buckets)+len(c.Errors) > 0 {
+			r.Consumers[row.Consumer] = c
+		}
+	}
+
+	return r, r.addInstances(stored)
+}
+
+// addInstances joins the rows of one process, which has one for each inbox that it has opened.
+func (r *Report) addInstances(stored Stored) error {
+	slices.SortFunc(stored.Instances, func(a, b InstanceRow) int {
+		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Process, b.Process), a.Seen.Compare(b.Seen))
+	})
+	for i, row := range stored.Instances {
+		if i == 0 || row.Service != stored.Instances[i-1].Service || row.Process != stored.Instances[i-1].Process {
+			r.Instances = append(r.Instances, Instance{Service: row.Service, Process: row.Process})
+		}
+		in := &r.Instances[len(r.Instances)-1]
+		if in.Seen = row.Seen; r.Now.Sub(row.Seen) > SilentAfter {
+			continue
+		}
+
+		delete(stored.Running, row.Process)
+		var stalls []Stall
+		if err := json.Unmarshal(row.Stalls, &stalls); err != nil {
+			return fmt.Errorf("read the stalls of %s: %w", row.Process, err)
+		}
+		in.Running, in.Stalls = in.Running || !row.Ended, append(in.Stalls, stalls...)
+	}
+
+	r.Unrecorded = make(map[string][]string)
+	for process, consumers := range stored.Running {
+		for _, consumer := range consumers {
+			r.Unrecorded[consumer] = append(r.Unrecorded[consumer], process)
+			slices.Sort(r.Unrecorded[consumer])
+		}
+	}
+	return nil
+}

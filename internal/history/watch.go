@@ -1,0 +1,135 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// checkEvery is how often a Recorder looks for stalls.
+	checkEvery = time.Second
+	// firstCheck comes just before the first row in sekali_processes, so that a new process is not Unrecorded.
+	firstCheck = 1800 * time.Millisecond
+	// endsAfter is how many checks in a row must miss a stall. A subscription that keeps failing works for moments.
+	endsAfter = 2
+)
+
+// Stalled returns a Stall with the text of err, or none if that is nil.
+func Stalled(part Part, consumer string, err error) []Stall {
+	if err == nil {
+		return nil
+	}
+	return []Stall{{Part: part, Consumer: consumer, Text: Text(err)}}
+}
+
+type stallID struct {
+	owner    any
+	part     Part
+	consumer string
+}
+
+type stalled struct {
+	Stall
+
+	missed int
+}
+
+// Watch calls check every second, until Unwatch is called for the same owner. Each stall is logged once when it begins
+// and once when it ends. check must not wait, nor call the Recorder.
+func (r *Recorder) Watch(owner any, check func() []Stall) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if len(r.watches) == 0 {
+		r.due = time.Time{}
+	}
+	r.watches[owner] = check
+	r.wake(firstCheck)
+}
+
+// Unwatch ends a Watch. After the last one, the instance has ended: call Flush to wait until operators see that.
+func (r *Recorder) Unwatch(owner any) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	delete(r.watches, owner)
+	maps.DeleteFunc(r.stalls, func(id stallID, _ *stalled) bool { return id.owner == owner })
+	if len(r.watches) == 0 {
+		r.timer.Stop()
+		r.asleep.Store(true)
+	}
+}
+
+// check reports whether a stall has begun or ended. The caller holds r.mu.
+func (r *Recorder) check() (changed bool) {
+	for _, s := range r.stalls {
+		s.missed++
+	}
+
+	for owner, check := range r.watches {
+		for _, s := range check() {
+			id := stallID{owner, s.Part, s.Consumer}
+			if was := r.stalls[id]; was != nil {
+				s.Since = was.Since
+			} else {
+				s.Since, changed = time.Now(), true
+				r.log.Error("a stall has begun", append(s.names(), "cause", s.Text)...)
+			}
+			r.stalls[id] = &stalled{Stall: s}
+		}
+	}
+
+	for id, s := range r.stalls {
+		if s.missed >= endsAfter {
+			delete(r.stalls, id)
+			changed = true
+			r.log.Info("a stall has ended", append(s.names(), "after", time.Since(s.Since).Round(time.Second), "cause", s.Text)...)
+		}
+	}
+	return changed
+}
+
+func (s Stall) names() []any {
+	if s.Consumer == "" {
+		return []any{"part", string(s.Part)}
+	}
+	return []any{"part", string(s.Part), "consumer", s.Consumer}
+}
+
+// state returns the stalls by a clock that is ahead by skew.
+func (r *Recorder) state(skew time.Duration) (all []Stall, running bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	for _, s := range r.stalls {
+		all = append(all, Stall{s.Part, s.Consumer, s.Text, s.Since.Add(skew).UTC()})
+	}
+	slices.SortFunc(all, func(a, b Stall) int { return cmp.Or(cmp.Compare(a.Consumer, b.Consumer), cmp.Compare(a.Part, b.Part)) })
+
+	return all, len(r.watches) > 0
+}
+
+// Leftovers is embedded in a broker, which it gives no exported name. It knows the queues with messages that the broker
+// cannot deliver. They need an operator, but must not fail the readiness probe of every instance.
+type Leftovers struct{ queues sync.Map }
+
+func (l *Leftovers) leftovers() *Leftovers { return l }
+
+type leftBehind interface{ leftovers() *Leftovers }
+
+// SetLeftover says why messages stay in a queue, or with nil that none does.
+func SetLeftover(broker leftBehind, queue string, why error) {
+	broker.leftovers().queues.Store(queue, why)
+}
+
+// Leftover returns what SetLeftover has said. It is nil for other brokers.
+func Leftover(broker any, queue string) (why error) {
+	if b, ok := broker.(leftBehind); ok {
+		found, _ := b.leftovers().queues.Load(queue)
+		why, _ = found.(error)
+	}
+	return why
+}

@@ -1,0 +1,18 @@
+-- Counts of the last hour and day, and the shapes of the latest errors as JSON. Running instances add to a consumer's
+-- row every 10 s, and delete rows that nobody has written for a day.
+CREATE TABLE IF NOT EXISTS sekali_history (
+    consumer TEXT    NOT NULL PRIMARY KEY,
+    buckets  BLOB,
+    errors   TEXT    NOT NULL,
+    seen     INTEGER NOT NULL
+);
+
+-- The processes of each service, with their stalls as JSON. Each writes its own row every 10 s.
+CREATE TABLE IF NOT EXISTS sekali_instances (
+    id      TEXT    NOT NULL PRIMARY KEY,
+    service TEXT    NOT NULL,
+    process TEXT    NOT NULL,
+    ended   INTEGER NOT NULL,
+    stalls  TEXT    NOT NULL,
+    seen    INTEGER NOT NULL
+);
