@@ -89,6 +89,12 @@ func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
 	return f
 }
 
+// mayHideQueues is true of every part that is not known to have none.
+func mayHideQueues(u ops.Unknown) bool {
+	others := []string{ops.TheBroker, "outbox", "call ledger", "ordering", "the comparison"}
+	return !slices.ContainsFunc(others, func(part string) bool { return strings.HasPrefix(u.What, part) })
+}
+
 // incomplete marks all sums: whole queues may be missing from them.
 func (f *figures) incomplete() {
 	for _, sum := range []*figure{&f.Processed, &f.Duplicate, &f.Failed, &f.Backlog, &f.Retrying, &f.Dead, &f.Instances} {

@@ -126,7 +126,7 @@ func overview(s *snapshot, query url.Values) view {
 			p.Sum.Instances.add(float64(len(service.Instances)), true)
 		}
 	}
-	if p.Scope.All() && len(s.Unknown) > 0 {
+	if p.Scope.All() && slices.ContainsFunc(s.Unknown, mayHideQueues) {
 		p.Sum.incomplete()
 	}
 	p.addKinds(queues)

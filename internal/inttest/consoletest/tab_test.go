@@ -29,6 +29,9 @@ func browser(t *testing.T) context.Context {
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
+	if err := chromedp.Do(ctx); err != nil { // it ends with the context of its first action
+		t.Fatal(err)
+	}
 	return ctx
 }
 
