@@ -248,7 +248,7 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 	return system, nil
 }
 
-// addLetters opens the table of a service. It knows all inboxes, so that the first can stand in for Config.Letters.
+// addLetters opens the table of a service. It knows all inboxes, so that the first can replace Config.Letters.
 func (c Config) addLetters(ctx context.Context, system *ops.System, s Service, all []Service) error {
 	config := dlq.Config{Inboxes: map[string]*inbox.Inbox{}, AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)}
 	for _, other := range all {
