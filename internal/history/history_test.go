@@ -143,8 +143,8 @@ func TestHangingHandlersAreLoggedOnceAndNamed(t *testing.T) {
 	dsn := testinbox.NewSource(t, "sqlite")
 	testkit.Must(t, testinbox.Migrate(t, "sqlite", testinbox.Open(t, "sqlite", dsn)))
 	synctest.Test(t, func(t *testing.T) {
-		var log logged
-		box, err := testinbox.Inbox(t, "sqlite", testinbox.Open(t, "sqlite", dsn), inbox.Config{Service: "shop", Logger: log.logger()})
+		log := new(testkit.Log)
+		box, err := testinbox.Inbox(t, "sqlite", testinbox.Open(t, "sqlite", dsn), inbox.Config{Service: "shop", Logger: log.Logger()})
 		testkit.Must(t, err)
 
 		// Outside of a transaction, as in a call: on SQLite, a hanging one has the only write lock.

@@ -3,9 +3,6 @@ package history_test
 import (
 	"context"
 	"database/sql"
-	"log/slog"
-	"strings"
-	"sync"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/history"
@@ -53,24 +50,4 @@ func total(c history.Consumer) (sum history.Counts) {
 		sum.Add(b.Counts)
 	}
 	return sum
-}
-
-// logged collects a log.
-type logged struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (l *logged) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
-
-func (l *logged) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *logged) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
 }

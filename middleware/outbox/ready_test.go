@@ -14,6 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -60,10 +61,19 @@ func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 		if err := out.Ready(); !errors.Is(err, rabbit.ErrUnknown) {
 			t.Errorf("Ready during the stall: %v", err)
 		}
+		why, err := history.Setbacks(ctx, out)
+		if want := (history.Setback{Topic: "events", Text: rabbit.ErrUnknown.Error()}); err != nil || len(why) != 1 || why[0] != want {
+			t.Errorf("operators see %+v, %v", why, err)
+		}
 
 		<-time.After(8 * time.Second)
 		if err := out.Ready(); err != nil || out.Sent() != 1 {
 			t.Errorf("2 s after the second timeout: sent %d, Ready: %v", out.Sent(), err)
+		}
+
+		<-time.After(2 * time.Second)
+		if why, err := history.Setbacks(ctx, out); err != nil || len(why) > 0 {
+			t.Errorf("afterwards, operators see %+v, %v", why, err)
 		}
 
 		cancel()
