@@ -46,7 +46,7 @@ func (r *record) add(c Consumer, skew time.Duration, now time.Time) {
 	r.errors = r.over(Day, now).Errors
 }
 
-// over returns what lies in a span. Times far ahead are from a clock that was wrong.
+// over returns what is in a span. Times far ahead are from a clock that was wrong.
 func (r *record) over(span Span, now time.Time) (c Consumer) {
 	within := func(t time.Time) bool { return now.Sub(t) < time.Duration(span) && t.Sub(now) < time.Minute }
 

@@ -1,5 +1,5 @@
 -- Counts of the last hour and day, and the shapes of the latest errors as JSON. Running instances add to a consumer's
--- row every 10 s, and delete rows that nobody has written for a day.
+-- row every 10 s, and delete rows that no instance has written for a day.
 CREATE TABLE IF NOT EXISTS sekali_history (
     consumer VARBINARY(100) NOT NULL PRIMARY KEY,
     buckets  BLOB,
