@@ -2,16 +2,20 @@ package main
 
 import (
 	"context"
-	"slices"
+	"fmt"
+	"maps"
 	"strings"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-func TestStatusAndTheConsoleListTheSameProblems(t *testing.T) {
+func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 	t.Parallel()
 
 	const (
@@ -22,7 +26,7 @@ func TestStatusAndTheConsoleListTheSameProblems(t *testing.T) {
 	pause := func(s *situation) { s.run("pause $Q --why x").wants(exitDone) }
 	discard := func(s *situation) { s.run("dlq discard 1 --why x").wants(exitDone) }
 
-	newSituation := situationMaker(t)
+	newSituation, views := situationMaker(t), new(views)
 	for _, c := range []struct {
 		name string
 		want string // the beginnings of the problems, separated by |
@@ -116,23 +120,126 @@ func TestStatusAndTheConsoleListTheSameProblems(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newSituation(t)
+			s := newSituation(t, places[0])
 			c.make(s)
-			want, exit := strings.Split(s.name(c.want), "|"), exitLeft
-			if c.want == "" {
-				want, exit = nil, exitDone
-			}
 
-			printed := matches(`sekali: problem: (.*)`, s.run("status").wants(exit).errText)
-			_, page := s.visit("/", "")
-			shown := matches(`data-problem="\w+">(?:<a [^>]*>)?([^<]*)`, page)
-
-			if !slices.EqualFunc(printed, want, strings.HasPrefix) || !slices.Equal(printed, shown) {
-				t.Errorf("want %q\nstatus: %q\nconsole: %q", want, printed, shown)
-			}
-			if green := strings.Contains(page, "headline good"); green != (c.want == "") {
-				t.Errorf("wrong headline:\n%s", page)
-			}
+			get := func(path string) string { _, text := s.visit(path, ""); return text }
+			views.add(t, s.run("status"), get, s.name(c.want), map[bool]string{true: "This service is healthy"}[c.want == ""])
 		})
 	}
+	views.checkAlerts(t)
+}
+
+// TestProblemsAreFoundInEachOfThreeDatabases breaks one service of a system that has PostgreSQL, MariaDB and SQLite.
+func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
+	t.Parallel()
+
+	const (
+		failing = "$Q: 30 of 90 messages failed: no such item"
+		hanging = "handlers wait for a lock"
+	)
+	third := history.Counts{Processed: 60, Failed: 90, FirstFailed: 30}
+	cases := []struct {
+		name     string
+		quick    bool
+		want     string // as above
+		headline string
+		make     func(*situation)
+	}{
+		{"healthy", false, "", "Healthy", func(s *situation) { s.did(0, history.Counts{Processed: 100, Duplicate: 900}) }},
+		{"dead letters in its own table", true, "$Q: 21 dead letters", "21 dead letters", func(s *situation) {
+			s.fill("$Q.dlq", 21)
+			s.collect(s.name("$Q.dlq"), 21)
+		}},
+		{"scaled to zero", false, "$Q: the consumer is absent", "1 consumer not running", (*situation).disconnect},
+		{"a third fails", false, failing, "1 consumer failing", func(s *situation) { s.did(0, third); s.fill("$Q.retry.1h", 30) }},
+		{"a third has waited for three hours", true, failing, "1 consumer failing", func(s *situation) {
+			s.did(3*time.Hour, third)
+			s.did(50*time.Minute, history.Counts{Failed: 30})
+			s.fill("$Q.retry.1h", 30)
+		}},
+		{"a third waits in the outbox", true, failing, "1 consumer failing", func(s *situation) {
+			s.did(time.Hour, history.Counts{Processed: 60, FirstFailed: 30}) // the error is only in the rows
+			s.delay(30)
+		}},
+		{"a fix has worked them off", false, "", "Healthy", func(s *situation) {
+			s.did(2*time.Minute, third)
+			s.did(0, history.Counts{Processed: 30})
+		}},
+		{"one in a thousand", false, "", "Healthy", func(s *situation) {
+			s.did(0, history.Counts{Processed: 19_980, Failed: 100, FirstFailed: 20})
+			s.fill("$Q.retry.1h", 20)
+		}},
+		{"old tables", true, "", "No known problems", func(s *situation) {
+			s.sql("DROP TABLE sekali_history")
+			s.fill("$Q.retry.1h", 1)
+			s.run("status").wants(exitDone, "running 0 1 0 ? ? ?", "Not known: the rates, errors and stalls", "migrate")
+		}},
+		{"many retries on old tables", false, "$Q: 30 messages failed: the log of", "1 consumer failing", func(s *situation) {
+			s.sql("DROP TABLE sekali_history")
+			s.fill("$Q.retry.1h", 30)
+		}},
+		{"an instance of an old release", false, "", "No known problems", func(s *situation) {
+			s.instance()
+			s.sql("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +
+				"SELECT consumer, 'old/1', stopped, since, seen FROM sekali_processes")
+			s.run("status").wants(exitDone, "2 instances", "1 instance (old/1) in inbox stock: upgrade")
+		}},
+		{"hanging handlers", false, "$Q: stalled in 1 of 1 instance since * " + hanging, "1 problem", func(s *situation) {
+			s.instance(history.Stall{Part: history.Handlers, Consumer: s.queue, Text: hanging})
+		}},
+		{"a subscription that fails", false, "$Q: the consumer is absent: access refused", "1 consumer not running", func(s *situation) {
+			s.instance(history.Stall{Part: history.Subscription, Consumer: s.queue, Text: "access refused"})
+			s.disconnect()
+		}},
+		{"a broker that blocks", false, "sekali on * not ready since * low on disk", "1 problem", func(s *situation) {
+			s.instance(history.Stall{Part: history.Broker, Text: "low on disk"})
+		}},
+		{"an untouched backlog", false, "$Q: a backlog of 4 messages", "1 problem", func(s *situation) {
+			s.disconnect()
+			s.must(s.channel.Qos(1, 0, false))
+			_, err := s.channel.Consume(s.queue, "", false, false, false, false, nil)
+			s.must(err)
+			for i := range 5 {
+				s.publish(s.queue, fmt.Sprint(i), "x")
+			}
+			s.until("one is held", func() bool { return s.depth(s.queue) == 4 })
+		}},
+		{"a stuck outbox", false, `outbox $DB: 1 unsent message since *, topic "shipped": the queue is full`, "1 problem",
+			func(s *situation) { s.write("shipped", "a"); s.relayFails("the queue is full") }},
+	}
+
+	newSituation, views := situationMaker(t), new(views)
+	inboxes, healthy := map[string]string{"PostgreSQL": "billing", "MariaDB": "mail", "SQLite": "stock"}, map[string]string{}
+	for _, p := range places {
+		healthy[p.name] = newSituation(t, p).dsn
+	}
+
+	t.Run("in", func(t *testing.T) {
+		for _, p := range testkit.Size(places[:1], places) {
+			for _, c := range cases {
+				if !testkit.Size(c.quick, true) {
+					continue
+				}
+				t.Run(p.name+"/"+c.name, func(t *testing.T) {
+					t.Parallel()
+					s := newSituation(t, p)
+					c.make(s)
+
+					operator, dsns := caller{t: t, env: []string{"SEKALI_AMQP_URL=" + s.url}}, maps.Clone(healthy)
+					dsns[p.name] = s.dsn
+					for name, dsn := range dsns {
+						operator = operator.with("SEKALI_INBOX_" + strings.ToUpper(inboxes[name]) + "=" + dsn)
+					}
+
+					get := operator.console()
+					get("/metrics") // a backlog must be seen twice
+					status := operator.call("status")
+					views.add(t, status, get, strings.ReplaceAll(s.name(c.want), "$DB", inboxes[p.name]), c.headline)
+					status.wants(status.exit, "Status: "+c.headline)
+				})
+			}
+		}
+	})
+	views.checkAlerts(t)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"html"
@@ -9,13 +10,16 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
@@ -34,8 +38,9 @@ type situation struct {
 }
 
 // situationMaker returns a function that makes situations in one virtual host.
-func situationMaker(t *testing.T) func(*testing.T) *situation {
-	address, n := testkit.NewVirtualHost(t), 0
+func situationMaker(t *testing.T) func(*testing.T, place) *situation {
+	var n atomic.Int32
+	address := testkit.NewVirtualHost(t)
 	raw := testkit.Dial(t, address)
 	conn, err := rabbit.NewConnection(address, rabbit.ConnectionConfig{Logger: silent.Logger})
 	if err != nil {
@@ -43,13 +48,13 @@ func situationMaker(t *testing.T) func(*testing.T) *situation {
 	}
 	t.Cleanup(func() { conn.Close() })
 
-	return func(t *testing.T) *situation {
-		n++
-		s := &situation{&desk{shop: newShop(t, places[0]), url: address, queue: fmt.Sprint("q", n)}, conn}
+	return func(t *testing.T, p place) *situation {
+		s := &situation{&desk{shop: newShop(t, p), url: address, queue: fmt.Sprint("q", n.Add(1))}, conn}
 		s.env = append(s.env, "SEKALI_AMQP_URL="+address)
 		s.must(errors.Join(outbox.Migrate(t.Context(), s.db), calls.Migrate(t.Context(), s.db)))
-		s.channel, err = raw.Channel()
+		channel, err := raw.Channel()
 		s.must(err)
+		s.channel = channel
 
 		s.consume("$Q")
 		s.fill("$Q.dlq", 0)
@@ -122,18 +127,81 @@ func (s *situation) deploy(queue, dead string) {
 	s.must(stack.Register(s.t.Context(), s.name(queue)))
 }
 
+// did adds to the consumer's history. Its failures are "no such item".
+func (s *situation) did(ago time.Duration, c history.Counts) {
+	at := time.Now().Add(-ago)
+	past := history.Consumer{Buckets: []history.Bucket{{Start: at, Counts: c}}}
+	if c.Failed > 0 {
+		past.Errors = []history.Failure{{Text: "no such item", Cause: "handler", Count: c.Failed, First: at, Last: at}}
+	}
+	s.must(history.Of(s.box).Write(s.t.Context(), map[string]history.Consumer{s.queue: past}))
+}
+
+// instance makes this process a running one with these stalls.
+func (s *situation) instance(stalls ...history.Stall) {
+	s.deploy("$Q", "$Q.dlq")
+	history.Of(s.box).Watch(s, func() []history.Stall { return stalls })
+	s.t.Cleanup(func() {
+		history.Of(s.box).Unwatch(s)
+		s.box.Ended(context.Background(), s.queue)
+	})
+
+	s.until("its heartbeat is written", func() bool {
+		processes, _ := s.box.Processes(s.t.Context())
+		r, _ := history.Read(s.t.Context(), s.box, history.Hour)
+		return len(processes) == 1 && len(r.Instances) == 1 && len(r.Instances[0].Stalls) == len(stalls)
+	})
+}
+
+func (s *situation) outbox() *outbox.Outbox {
+	box, err := outbox.Open(s.t.Context(), s.db, outbox.Config{AllowLossOnCrash: true, Logger: silent.Logger})
+	s.must(err)
+
+	return box
+}
+
+// delay lets n failed messages wait in the outbox, as a broker without retry queues does.
+func (s *situation) delay(n int) {
+	box := s.outbox()
+	for i := range n {
+		msg := message.NewMessage(fmt.Sprint(i), nil)
+		wire.Facts{Attempts: 9, Queue: s.queue, FirstFailure: time.Now(), LastError: errors.New("no such item")}.Write(msg.Metadata)
+		_, err := box.Delay(s.t.Context(), msg, time.Hour)
+		s.must(err)
+	}
+}
+
+// refusing is a broker that takes no message now.
+type refusing struct{ why error }
+
+func (r refusing) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
+	return slices.Repeat([]error{r.why}, len(msgs))
+}
+
+// relayFails runs a relay that has not been able to send for two minutes.
+func (s *situation) relayFails(why string) {
+	s.sql("UPDATE sekali_outbox SET created_at = created_at - " +
+		map[string]string{"SQLite": "120000000", "PostgreSQL": "interval '2 minutes'", "MariaDB": "INTERVAL 2 MINUTE"}[s.place.name])
+
+	box := s.outbox()
+	ctx, cancel := context.WithCancel(s.t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- box.Relay(ctx, refusing{errors.New(why)}) }()
+	s.t.Cleanup(func() { cancel(); s.must(<-ended) })
+
+	s.until("the relay reports it", func() bool { all, _ := history.Setbacks(ctx, box); return len(all) > 0 })
+}
+
 // visit asks a console that is embedded as in a service. With a form, it posts.
 func (s *situation) visit(path, form string) (status int, page string) {
 	ctx := s.t.Context()
 	letters, err := dlq.Open(ctx, s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"stock": s.box}})
 	s.must(err)
-	box, err := outbox.Open(ctx, s.db, outbox.Config{Logger: silent.Logger})
-	s.must(err)
 	ledger, err := calls.Open(ctx, s.db)
 	s.must(err)
 
 	h, err := console.New(letters, console.Config{
-		Broker: s.conn, Publisher: s.publisher(), Outboxes: []console.Outbox{box}, Calls: []*calls.Ledger{ledger},
+		Broker: s.conn, Publisher: s.publisher(), Outboxes: []console.Outbox{s.outbox()}, Calls: []*calls.Ledger{ledger},
 		Authorize: func(*http.Request) (string, error) { return "ada", nil },
 	})
 	s.must(err)

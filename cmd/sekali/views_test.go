@@ -1,0 +1,121 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"html"
+	"io"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/alerts"
+)
+
+// views compares what status, the console and the alerts say of situations.
+type views struct {
+	mu      sync.Mutex
+	names   []string
+	wanted  [][]string
+	metrics []string
+}
+
+// wordsOfKinds are what the text of a problem has, if its alert has this kind.
+var wordsOfKinds = map[ops.ProblemKind]string{
+	ops.KindAbsent: "is absent", ops.KindSilent: "is silent", ops.KindPaused: "is paused", ops.KindStopped: "is stopped",
+	ops.KindFailing: "messages failed", ops.KindStalled: "stalled|not ready", ops.KindBacklog: "a backlog",
+	ops.KindDeadLetters: `: \d+ dead`, ops.KindUnstorable: "the database refused", ops.KindUncounted: "are not counted",
+	ops.KindOutboxStuck: "unsent", ops.KindOutboxRefused: "the broker refused", ops.KindUncertain: "uncertain call",
+}
+
+// add checks status and the console. want has the beginnings of the problems, separated by |, in which * is any text.
+// An empty headline is not checked.
+func (v *views) add(t *testing.T, status result, get func(path string) string, want, headline string) {
+	t.Helper()
+	wanted, exit := strings.Split(want, "|"), exitLeft
+	if want == "" {
+		wanted, exit = nil, exitDone
+	}
+	begins := func(text, pattern string) bool {
+		return regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*")).MatchString(text)
+	}
+
+	page := get("/")
+	printed := matches(`sekali: problem: (.*)`, status.wants(exit).errText)
+	shown := matches(`data-problem="\w+">(?:<a [^>]*>)?([^<]*)`, page)
+	if !slices.EqualFunc(printed, wanted, begins) || !slices.EqualFunc(shown, wanted, begins) {
+		t.Errorf("want %q\nstatus: %q\nconsole: %q", wanted, printed, shown)
+	}
+
+	found := matches(`data-headline>([^<]*)`, page)
+	if green := strings.Contains(page, "headline good"); green != strings.HasSuffix(headline, "ealthy") ||
+		headline != "" && !slices.Equal(found, []string{headline}) {
+		t.Errorf("the headline is %q, green: %t; want %q", found, green, headline)
+	}
+
+	metrics := get("/metrics")
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.names, v.wanted, v.metrics = append(v.names, t.Name()), append(v.wanted, printed), append(v.metrics, metrics)
+}
+
+// checkAlerts wants one alert of the right kind for each problem, and no other.
+func (v *views) checkAlerts(t *testing.T) {
+	t.Helper()
+	for i, firing := range alerts.Firing(t, v.metrics...) {
+		rest := slices.Clone(v.wanted[i])
+		for _, alert := range firing {
+			words, known := wordsOfKinds[ops.ProblemKind(alert.Labels["kind"])]
+			if at := slices.IndexFunc(rest, regexp.MustCompile(words).MatchString); known && at >= 0 {
+				rest = slices.Delete(rest, at, at+1)
+			} else {
+				t.Errorf("%s: the alert %v has no problem among %q", v.names[i], alert, v.wanted[i])
+			}
+		}
+		if len(rest) > 0 {
+			t.Errorf("%s: no alert fires for %q", v.names[i], rest)
+		}
+	}
+}
+
+// console runs that command until the test ends, and returns a function that gets its pages.
+func (c caller) console() (get func(path string) string) {
+	const secret = "the-secret-of-a-console-in-a-test"
+	ctx, cancel := context.WithCancel(c.t.Context())
+	out, in := io.Pipe()
+	var running sync.WaitGroup
+	running.Go(func() {
+		a := newApp(strings.NewReader(""), in, io.Discard, c.with("SEKALI_CONSOLE_SECRET="+secret).env)
+		a.patience = patience
+		a.run(ctx, []string{"console", "--read-only", "--json"})
+		in.Close()
+	})
+	c.t.Cleanup(func() { cancel(); running.Wait() })
+
+	line, err := bufio.NewReader(out).ReadString('\n')
+	testkit.Must(c.t, err)
+	address := matches(`"listen":"([^"]*)"`, line)[0]
+
+	return func(path string) string {
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
+		testkit.Must(c.t, err)
+		r.Header.Set("Authorization", "Bearer "+secret)
+		res, err := http.DefaultClient.Do(r)
+		testkit.Must(c.t, err)
+		defer res.Body.Close()
+
+		text, err := io.ReadAll(res.Body)
+		if err != nil || res.StatusCode != http.StatusOK {
+			c.t.Fatalf("%s: %s, %v\n%s", path, res.Status, err, text)
+		}
+		if path == "/metrics" {
+			return string(text)
+		}
+		return html.UnescapeString(string(text))
+	}
+}
