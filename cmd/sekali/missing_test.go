@@ -94,7 +94,8 @@ func TestStatusAndTheConsoleShowWhatTheBrokerHasLost(t *testing.T) {
 
 	_, err := testkit.Channel(t, k.url).QueuePurge("orders", false)
 	testkit.Must(t, err)
-	k.call("status").wants(exitLeft, "orders lacks at least 3 sent messages", "sekali reconcile")
+	k.call("status").wants(exitLeft, "orders lacks at least 3 sent messages", "sekali reconcile",
+		"start its service", "If its database was restored from a backup, keep the service stopped", "sekali recover stock --why")
 	for line := range strings.Lines(k.call("status", "--json").wants(exitLeft, `"missing":3`).out) {
 		if !json.Valid([]byte(line)) {
 			t.Errorf("no JSON: %s", line)
@@ -117,4 +118,19 @@ func TestStatusAndTheConsoleShowWhatTheBrokerHasLost(t *testing.T) {
 
 	testkit.Exec(t, k.db, "INSERT INTO sekali_restores (restored_at, phase, changed_at) VALUES (1, 'replay', 1)")
 	k.call("status").wants(exitLeft, "its recovery is in the phase replay", "sekali recover stock")
+}
+
+func TestStatusThinksOfALostBrokerIfAQueueIsGone(t *testing.T) {
+	t.Parallel()
+	k := keeper{newShop(t, places[0]), testkit.NewVirtualHost(t)}
+	k.env = append(k.env, "SEKALI_AMQP_URL="+k.url)
+	_, stop := k.start(true)
+	stop()
+	_, err := testkit.Channel(t, k.url).QueueDelete("orders", false, false, false)
+	testkit.Must(t, err)
+
+	before, _, found := strings.Cut(k.call("status").wants(exitLeft).out, "sekali recover --lost-broker")
+	if !found || strings.Contains(before, "not needed any more") {
+		t.Errorf("the first advice is not to recover:\n%s", before)
+	}
 }

@@ -13,7 +13,7 @@ func TestPreflight(t *testing.T) {
 	newSituation := situationMaker(t)
 
 	t.Run("a dry ramp counts uncollected letters and checks their queue", func(t *testing.T) {
-		s := newSituation(t)
+		s := newSituation(t, places[0])
 		s.fill("$Q.dlq", 3)
 		s.run("dlq redrive --queue $Q --ramp --dry-run").wants(exitDone, "3 would be collected first")
 		s.disconnect()
@@ -21,7 +21,7 @@ func TestPreflight(t *testing.T) {
 	})
 
 	t.Run("the console refuses a ramp without a consumer", func(t *testing.T) {
-		s := newSituation(t)
+		s := newSituation(t, places[0])
 		s.dead("$Q.dlq")
 		s.disconnect()
 		status, page := s.visit("/send", "id=1&why=x&option=accept-unknown")
@@ -31,7 +31,7 @@ func TestPreflight(t *testing.T) {
 	})
 
 	t.Run("letters of other virtual hosts would not be sent", func(t *testing.T) {
-		s := newSituation(t)
+		s := newSituation(t, places[0])
 		s.dead("$Q.dlq")
 		s.sql("UPDATE sekali_dead_letters SET virtual_host = 'other', kind = 'k'")
 		s.run("dlq redrive --dry-run --limit 5").wants(exitDone, "1 letter of other virtual hosts")
@@ -41,7 +41,7 @@ func TestPreflight(t *testing.T) {
 	})
 
 	t.Run("a ramp says why it waits when its consumer stops", func(t *testing.T) {
-		s := newSituation(t)
+		s := newSituation(t, places[0])
 		s.dead("$Q.dlq")
 		s.sql(`CREATE TRIGGER stops AFTER INSERT ON sekali_runs BEGIN
 			INSERT INTO sekali_processes VALUES ('$Q', 'p', 'the disk is full', 1, 9e12); END`)

@@ -6,6 +6,7 @@ import (
 	"html"
 	"io"
 	"net/http"
+	"net/http/cookiejar"
 	"regexp"
 	"slices"
 	"strings"
@@ -101,11 +102,13 @@ func (c caller) console() (get func(path string) string) {
 	testkit.Must(c.t, err)
 	address := matches(`"listen":"([^"]*)"`, line)[0]
 
-	return func(path string) string {
+	jar, err := cookiejar.New(nil)
+	testkit.Must(c.t, err)
+
+	get = func(path string) string {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
 		testkit.Must(c.t, err)
-		r.Header.Set("Authorization", "Bearer "+secret)
-		res, err := http.DefaultClient.Do(r)
+		res, err := (&http.Client{Jar: jar}).Do(r)
 		testkit.Must(c.t, err)
 		defer res.Body.Close()
 
@@ -118,4 +121,7 @@ func (c caller) console() (get func(path string) string) {
 		}
 		return html.UnescapeString(string(text))
 	}
+	get("/metrics?secret=" + secret)
+
+	return get
 }

@@ -1,0 +1,117 @@
+//go:build long
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// BenchmarkHealth reads what the overview shows of a running service: 200 consumers with the default queues, a day of
+// history, KeepSent with 2,000 messages, and 100 dead letters. It starts a RabbitMQ of its own.
+func BenchmarkHealth(b *testing.B) {
+	const consumers = 200
+	ctx, broker, dsn := b.Context(), testkit.Start(b, "rabbitmq").URL(), testkit.NewPostgresDatabase(b)
+	db := testkit.Pool(b, "pgx", dsn)
+
+	topics, past := make([]service.Topic[int], consumers), make(map[string]history.Consumer)
+	config := service.Config{Name: "shop", KeepSent: time.Hour}
+	app := runService(b, pginbox.Database(db, pginbox.Config{}), broker, config, func(app *service.App) {
+		for i := range topics {
+			topics[i] = service.Topic[int]{Name: fmt.Sprint("topic-", i), EventID: strconv.Itoa}
+			service.Handle(app, topics[i], func(_ context.Context, n int) error {
+				if n%20 == 0 {
+					return inbox.Permanent(errors.New("no such item"))
+				}
+				return nil
+			}, service.Options{Concurrency: 1})
+			past[topics[i].Name] = busyDay()
+		}
+	})
+	for n := range 10 * consumers {
+		testkit.Must(b, app.InTx(ctx, func(ctx context.Context) error { return topics[n/10].Publish(ctx, app, n) }))
+	}
+	testkit.Until(b, "the dead letters are collected", func() bool {
+		return testkit.Count(b, db, "SELECT count(*) FROM sekali_dead_letters") == consumers/2
+	})
+
+	open := func(dsn, broker string) *ops.System {
+		a := newApp(strings.NewReader(""), io.Discard, io.Discard, []string{"SEKALI_INBOX=shop=" + dsn, "SEKALI_AMQP_URL=" + broker})
+		a.out, a.flags.timeout = report.New(io.Discard, false), patience
+		memory := new(ops.Memory)
+		system, err := a.statusSystem(ctx, memory)
+		testkit.Must(b, err)
+		b.Cleanup(func() { a.closeOpened(context.Background(), memory) })
+
+		return system
+	}
+	read := func(b *testing.B, system *ops.System) {
+		if h := system.Reachable(ctx).Health(ctx); len(h.Unknown) > 0 || len(h.Queues) != consumers || h.Dead() != consumers/2 {
+			b.Fatal(h.Headline(), h.Unknown)
+		}
+	}
+	toDB, toBroker := newProxy(b, dsn), newProxy(b, broker)
+	direct, counted := open(dsn, broker), open(toDB.url, toBroker.url)
+	testkit.Must(b, history.Of(direct.Databases[0].Inbox).Write(ctx, past))
+
+	// The console compares sent messages in the background, every 30 s. sekali status waits for that.
+	for _, name := range []string{"console", "status"} {
+		b.Run(name, func(b *testing.B) {
+			for _, system := range []*ops.System{counted, direct} {
+				system.Memory.Patient = name == "status"
+				read(b, system)
+				system.Memory.Wait(ctx)
+				if system == counted {
+					toDB.sends.Store(0)
+					toBroker.sends.Store(0)
+					read(b, counted)
+				}
+			}
+			queries, requests, before := toDB.sends.Load(), toBroker.sends.Load(), processorTime()
+
+			for b.Loop() {
+				read(b, direct)
+			}
+			b.ReportMetric(float64((processorTime()-before).Milliseconds())/float64(b.N), "cpu-ms/op")
+			b.ReportMetric(float64(queries), "db-sends/op")
+			b.ReportMetric(float64(requests), "broker-sends/op")
+		})
+	}
+}
+
+func busyDay() (c history.Consumer) {
+	now := time.Now()
+	for ago := 24 * time.Hour; ago > 0; ago -= time.Minute {
+		if ago <= time.Hour || ago%history.Day.Step() == 0 {
+			counts := history.Counts{Processed: 5000, Duplicate: 50, Failed: 5, FirstFailed: 5}
+			c.Buckets = append(c.Buckets, history.Bucket{Start: now.Add(-ago), Counts: counts})
+		}
+	}
+	for _, text := range []string{"timeout", "refused", "deadlock", "too large"} {
+		c.Errors = append(c.Errors, history.Failure{Text: text, Cause: "handler", Count: 5, First: now, Last: now})
+	}
+
+	return c
+}
+
+func processorTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
+
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
