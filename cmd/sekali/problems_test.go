@@ -232,7 +232,7 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 						operator = operator.with("SEKALI_INBOX_" + strings.ToUpper(inboxes[name]) + "=" + dsn)
 					}
 
-					get := operator.console()
+					get := operator.pages()
 					get("/metrics") // a backlog must be seen twice
 					status := operator.call("status")
 					views.add(t, status, get, strings.ReplaceAll(s.name(c.want), "$DB", inboxes[p.name]), c.headline)

@@ -113,7 +113,7 @@ func TestRealServicesAreRedWithTheirCause(t *testing.T) {
 	t.Log(status.both)
 
 	views := new(views)
-	views.add(t, status, operator.console(), "invoices: 30 of 90 messages failed: the tax service says no|"+
+	views.add(t, status, operator.pages(), "invoices: 30 of 90 messages failed: the tax service says no|"+
 		`refunds: stalled|outbox stock: 1 unsent message since *, topic "shipped": `, "1 consumer failing, 2 other problems")
 	views.checkAlerts(t)
 

@@ -1,12 +1,8 @@
 package main
 
 import (
-	"bufio"
-	"context"
 	"html"
-	"io"
 	"net/http"
-	"net/http/cookiejar"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/ops"
-	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/alerts"
 )
 
@@ -84,44 +79,10 @@ func (v *views) checkAlerts(t *testing.T) {
 	}
 }
 
-// console runs that command until the test ends, and returns a function that gets its pages.
-func (c caller) console() (get func(path string) string) {
-	const secret = "the-secret-of-a-console-in-a-test"
-	ctx, cancel := context.WithCancel(c.t.Context())
-	out, in := io.Pipe()
-	var running sync.WaitGroup
-	running.Go(func() {
-		a := newApp(strings.NewReader(""), in, io.Discard, c.with("SEKALI_CONSOLE_SECRET="+secret).env)
-		a.patience = patience
-		a.run(ctx, []string{"console", "--read-only", "--json"})
-		in.Close()
-	})
-	c.t.Cleanup(func() { cancel(); running.Wait() })
+// pages starts the console, and returns a function that gets its pages.
+func (c caller) pages() (get func(path string) string) {
+	v, link := c.console()
+	v.open(strings.TrimPrefix(link, v.base))
 
-	line, err := bufio.NewReader(out).ReadString('\n')
-	testkit.Must(c.t, err)
-	address := matches(`"listen":"([^"]*)"`, line)[0]
-
-	jar, err := cookiejar.New(nil)
-	testkit.Must(c.t, err)
-
-	get = func(path string) string {
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
-		testkit.Must(c.t, err)
-		res, err := (&http.Client{Jar: jar}).Do(r)
-		testkit.Must(c.t, err)
-		defer res.Body.Close()
-
-		text, err := io.ReadAll(res.Body)
-		if err != nil || res.StatusCode != http.StatusOK {
-			c.t.Fatalf("%s: %s, %v\n%s", path, res.Status, err, text)
-		}
-		if path == "/metrics" {
-			return string(text)
-		}
-		return html.UnescapeString(string(text))
-	}
-	get("/metrics?secret=" + secret)
-
-	return get
+	return func(path string) string { return html.UnescapeString(v.sees(path[1:], http.StatusOK)) }
 }

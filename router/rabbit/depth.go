@@ -53,7 +53,7 @@ func (c *Connection) Count(ctx context.Context, queue string) (broker.Count, err
 }
 
 func (c *Connection) count(ctx context.Context, queue string) (broker.Count, error) {
-	q, err := c.consume.declared(ctx, queue)
+	q, err := c.consume.declaredOn(ctx, queue, c.consume.onIdleChannel)
 	if errors.Is(err, ErrNoQueue) {
 		return broker.Count{Missing: true}, nil
 	}
@@ -73,8 +73,50 @@ func nodeIsDown(err error) bool {
 
 // declared returns a queue that exists.
 func (l *link) declared(ctx context.Context, name string) (amqp.Queue, error) {
+	return l.declaredOn(ctx, name, l.onChannel)
+}
+
+type channelFunc = func(conn *amqp.Connection, ch *amqp.Channel) error
+
+// idleChannels is how many channels stay open between counts.
+const idleChannels = 16
+
+// onIdleChannel is onChannel for calls that leave no state on the channel. It saves two of three round trips.
+func (l *link) onIdleChannel(ctx context.Context, f channelFunc) error {
+	conn, err := l.get(ctx)
+	if err != nil {
+		return err
+	}
+
+	return bounded(ctx, func() (err error) {
+		var ch *amqp.Channel
+		for err == nil && (ch == nil || ch.IsClosed()) {
+			select {
+			case ch = <-l.idle:
+			default:
+				ch, err = conn.Channel()
+			}
+		}
+		if err != nil {
+			return err
+		}
+
+		if err = f(conn, ch); err == nil {
+			select {
+			case l.idle <- ch:
+				return nil
+			default:
+			}
+		}
+		_ = ch.Close()
+
+		return err
+	}, nil)
+}
+
+func (l *link) declaredOn(ctx context.Context, name string, on func(context.Context, channelFunc) error) (amqp.Queue, error) {
 	var q amqp.Queue // read only after a success: if ctx ends first, the call still writes it
-	err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) (err error) {
+	err := on(ctx, func(_ *amqp.Connection, ch *amqp.Channel) (err error) {
 		q, err = ch.QueueDeclarePassive(name, true, false, false, false, nil)
 		if isCode(err, amqp.AccessRefused) {
 			return fmt.Errorf("%w (%w)", errHidden, err)

@@ -37,6 +37,7 @@ type link struct {
 	dialer    nodes.Dialer
 	outage    stall.Meter
 	upkeep    *upkeep
+	idle      chan *amqp.Channel // see onIdleChannel
 
 	mu      sync.Mutex
 	started bool
@@ -51,6 +52,7 @@ type link struct {
 
 func newLink(c *Connection, d Direction) *link {
 	l := &link{owner: c, direction: d, changed: make(chan struct{}), done: make(chan struct{})}
+	l.idle = make(chan *amqp.Channel, idleChannels)
 	l.upkeep = &upkeep{link: l, repairing: make(chan struct{}, 1)}
 	l.dialer = nodes.Dialer{
 		URLs: c.urls, Timeout: c.config.DialTimeout, Config: func() amqp.Config { return c.clientConfig(d) },
