@@ -64,7 +64,7 @@ func TestTheRunbookIsTrue(t *testing.T) {
 				}
 			}
 			r := d.call(args...)
-			printed = strings.Split(strings.TrimSuffix(asInDefaultHost(r.both), "\n"), "\n")
+			printed = strings.Split(strings.TrimSuffix(asInDefaultHost(instance.ReplaceAllString(r.both, "instance: web-1/7")), "\n"), "\n")
 		case inBlock:
 			shown = append(shown, line)
 			continue
@@ -83,7 +83,7 @@ func TestTheRunbookIsTrue(t *testing.T) {
 var situations = map[string]func(d *desk){
 	"Check consumer status": func(d *desk) {
 		d.dead(20) // in a row, so the consumer stops
-		d.until("the status says so", func() bool { return d.call("status", "--json").lines()[0]["state"] == "stopped" })
+		d.statusHas(`"state":"stopped"`, `"failing":`)
 	},
 	"Inspect dead letters": func(d *desk) { d.dead(3) },
 	"Redrive dead letters": func(d *desk) { d.letters(40) },
@@ -113,7 +113,7 @@ var situations = map[string]func(d *desk){
 		}
 		d.exec(`UPDATE processed_messages SET fingerprint = x'00' WHERE message_key = 'order-2'`)
 	},
-	"Pause a consumer": func(*desk) {},
+	"Pause a consumer": func(d *desk) { d.statusHas(`"instances":`, `"per_minute":`) },
 	"Outbox messages are not sent": func(d *desk) {
 		d.call("outbox", "migrate").wants(exitDone)
 		d.write("orders.shipped", "0198c3a2-7b1c-7def-8a3b-5d2f1e0c9b8a", "0198c3a2-7b1d-7c04-9e51-c7f3a1b2d6e0")
@@ -180,6 +180,14 @@ func (d *desk) dead(n int) {
 	d.until("the letters are in the DLQ", func() bool { return d.depth(d.queue+".dlq") == n })
 }
 
+// statusHas waits for heartbeats.
+func (d *desk) statusHas(texts ...string) {
+	d.until("the status says so", func() bool {
+		out := d.call("status", "--json").out
+		return !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(out, text) })
+	})
+}
+
 // asInDefaultHost removes the test's virtual host from the names of queues, and aligns the tables
 // again.
 func asInDefaultHost(text string) string {
@@ -218,6 +226,7 @@ func words(line string) (all []string) {
 var (
 	runID       = regexp.MustCompile(`\b\d{8}-\d{6}-[0-9a-f]{8}\b`)
 	tenant      = regexp.MustCompile(`/testtherunbookistrue_[0-9a-f]+/`)
+	instance    = regexp.MustCompile(`instance:\s+\S+/\d+`)
 	columns     = regexp.MustCompile(`  +`)
 	hostAndName = regexp.MustCompile(`(?:PostgreSQL|SQLite) at \S+\s+`) // the path may end a line
 	vhost       = regexp.MustCompile(`127\.0\.0\.1:\d+/[a-z0-9_]*`)
@@ -227,7 +236,7 @@ var (
 		regexp.MustCompile(`\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]+\b`),
 		regexp.MustCompile(`\b(\d+(\.\d+)?(ms|s|m|h|d))+\b`),
 		regexp.MustCompile(`\b[0-9a-f]{16,}\b`),
-		regexp.MustCompile(`\b\d+\b`),
+		regexp.MustCompile(`\b\d+(\.\d)?\b`),
 	}
 	blanks = regexp.MustCompile(`[ ]+`)
 )

@@ -58,8 +58,13 @@ func situationMaker(t *testing.T) func(*testing.T, place) *situation {
 
 		s.consume("$Q")
 		s.fill("$Q.dlq", 0)
-		s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode) VALUES ('$Q', 'sekali', '" +
-			wire.QueueName(conn.VirtualHost(), s.queue) + "', '" + inbox.DefaultKey.String() + "', 'enforce')")
+		now := "CURRENT_TIMESTAMP"
+		if p.name == "SQLite" {
+			now = fmt.Sprint(time.Now().UnixMilli())
+		}
+		s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode, horizon, former_names) " +
+			"VALUES ('$Q', 'sekali', '" +
+			wire.QueueName(conn.VirtualHost(), s.queue) + "', '" + inbox.DefaultKey.String() + "', 'enforce', " + now + ", '[]')")
 
 		return s
 	}
