@@ -138,6 +138,7 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 		failing = "$Q: 30 of 90 messages failed: no such item"
 		hanging = "handlers wait for a lock"
 	)
+	oldTables := func(s *situation) { s.sql("DROP TABLE sekali_history"); s.sql("DROP TABLE sekali_instances") }
 	third := history.Counts{Processed: 60, Failed: 90, FirstFailed: 30}
 	cases := []struct {
 		name     string
@@ -171,12 +172,12 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 			s.fill("$Q.retry.1h", 20)
 		}},
 		{"old tables", true, "", "No known problems", func(s *situation) {
-			s.sql("DROP TABLE sekali_history")
+			oldTables(s)
 			s.fill("$Q.retry.1h", 1)
 			s.run("status").wants(exitDone, "running 0 1 0 ? ? ?", "Not known: the rates, errors and stalls", "migrate")
 		}},
 		{"many retries on old tables", false, "$Q: 30 messages failed: the log of", "1 consumer failing", func(s *situation) {
-			s.sql("DROP TABLE sekali_history")
+			oldTables(s)
 			s.fill("$Q.retry.1h", 30)
 		}},
 		{"an instance of an old release", false, "", "No known problems", func(s *situation) {

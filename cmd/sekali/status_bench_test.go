@@ -31,18 +31,22 @@ func BenchmarkHealth(b *testing.B) {
 
 	topics, past := make([]service.Topic[int], consumers), make(map[string]history.Consumer)
 	config := service.Config{Name: "shop", KeepSent: time.Hour}
-	app := runService(b, pginbox.Database(db, pginbox.Config{}), broker, config, func(app *service.App) {
-		for i := range topics {
-			topics[i] = service.Topic[int]{Name: fmt.Sprint("topic-", i), EventID: strconv.Itoa}
-			service.Handle(app, topics[i], func(_ context.Context, n int) error {
-				if n%20 == 0 {
-					return inbox.Permanent(errors.New("no such item"))
-				}
-				return nil
-			}, service.Options{Concurrency: 1})
-			past[topics[i].Name] = busyDay()
+	handle := func(_ context.Context, n int) error {
+		if n%20 == 0 {
+			return inbox.Permanent(errors.New("no such item"))
 		}
-	})
+		return nil
+	}
+	var app *service.App
+	for first := 0; first < consumers; first += 20 { // each instance has some of them
+		app = runService(b, pginbox.Database(db, pginbox.Config{}), broker, config, func(app *service.App) {
+			for i := first; i < first+20; i++ {
+				topics[i] = service.Topic[int]{Name: fmt.Sprint("topic-", i), EventID: strconv.Itoa}
+				service.Handle(app, topics[i], handle, service.Options{Concurrency: 1})
+				past[topics[i].Name] = busyDay()
+			}
+		})
+	}
 	for n := range 10 * consumers {
 		testkit.Must(b, app.InTx(ctx, func(ctx context.Context) error { return topics[n/10].Publish(ctx, app, n) }))
 	}
