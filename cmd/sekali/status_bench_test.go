@@ -27,10 +27,11 @@ import (
 func BenchmarkHealth(b *testing.B) {
 	const consumers = 200
 	ctx, broker, dsn := b.Context(), testkit.Start(b, "rabbitmq").URL(), testkit.NewPostgresDatabase(b)
-	db := testkit.Pool(b, "pgx", dsn)
+	db := testkit.PoolOf(b, 40, "pgx", dsn)
 
 	topics, past := make([]service.Topic[int], consumers), make(map[string]history.Consumer)
 	config := service.Config{Name: "shop", KeepSent: time.Hour}
+	config.Router.StartTimeout = 10 * time.Minute
 	handle := func(_ context.Context, n int) error {
 		if n%20 == 0 {
 			return inbox.Permanent(errors.New("no such item"))
