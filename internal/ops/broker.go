@@ -62,6 +62,7 @@ func (s *System) broker() dlq.Broker {
 type countedOnce struct {
 	dlq.Broker
 
+	memory         *Memory  // can be nil
 	depths, counts sync.Map // by name: functions that return the answer
 }
 
@@ -70,7 +71,7 @@ func (s *System) countOnce() dlq.Broker {
 		return nil
 	}
 
-	return &countedOnce{Broker: s.broker()}
+	return &countedOnce{Broker: s.broker(), memory: s.Memory}
 }
 
 func once[T any](answers *sync.Map, name string, ask func() (T, error)) (T, error) {
@@ -86,7 +87,17 @@ func (b *countedOnce) Depth(ctx context.Context, queue string) (dlq.Depth, error
 }
 
 func (b *countedOnce) Count(ctx context.Context, queue string) (broker.Count, error) {
-	return once(&b.counts, queue, func() (broker.Count, error) { return port.Count(ctx, b.Broker, queue) })
+	return once(&b.counts, queue, func() (broker.Count, error) {
+		if b.memory.lacks(queue) {
+			return broker.Count{Missing: true}, nil
+		}
+
+		n, err := port.Count(ctx, b.Broker, queue)
+		if err == nil && n.Missing && strings.HasSuffix(queue, wire.Unstorable) {
+			b.memory.noteAbsent(queue)
+		}
+		return n, err
+	})
 }
 
 func (s *System) host() string {

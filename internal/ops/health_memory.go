@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -11,10 +12,12 @@ import (
 const (
 	// UntouchedAfter is how long a backlog must be watched. The heartbeat that reports its first message is due by then.
 	UntouchedAfter = inbox.ReportEvery + 5*time.Second
-	// compareAtOnce is the most consumers for whose comparison with sent messages a page waits.
-	compareAtOnce = 10
-	// compareEvery is how often more of them are compared, and compareLimit how long that may take.
-	compareEvery, compareLimit = 30 * time.Second, 2 * time.Minute
+	// smallSystem is the most queues of which a page reads everything anew.
+	smallSystem = 10
+	// slowEvery is how often the costly facts of a larger one are read.
+	slowEvery = 30 * time.Second
+	// compareLimit is how long a comparison with sent messages may take in the background.
+	compareLimit = 2 * time.Minute
 )
 
 // Memory is what a program that reads Health again and again remembers. The zero value is ready.
@@ -25,6 +28,8 @@ type Memory struct {
 	mu        sync.Mutex
 	idle      map[[2]string]time.Time // since when, by inbox and consumer
 	looked    time.Time
+	queues    int      // at the last look
+	absent    sync.Map // until when a queue is taken not to exist, by name
 	compared  sample
 	comparing chan struct{} // closed at its end; nil if none runs
 }
@@ -41,6 +46,28 @@ func (m *Memory) Wait(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+// noteAbsent remembers that an optional queue does not exist. To say so costs RabbitMQ ten times as much as a count,
+// and a line in its log. The times differ, so that no look asks for all of them again.
+func (m *Memory) noteAbsent(queue string) {
+	if m != nil {
+		m.absent.Store(queue, time.Now().Add(slowEvery/2+rand.N(slowEvery/2))) //nolint:gosec // only jitter
+	}
+}
+
+// lacks reports whether a large system had no such queue a moment ago.
+func (m *Memory) lacks(queue string) bool {
+	if m == nil {
+		return false
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	found, _ := m.absent.Load(queue)
+	until, _ := found.(time.Time)
+
+	return m.queues > smallSystem && time.Now().Before(until)
 }
 
 // watchBacklogs sets Untouched. One look cannot tell a backlog that no one takes from one that has just come.
@@ -68,7 +95,7 @@ func (h *Health) watchBacklogs(m *Memory) {
 			h.caveatf(q.Inbox, "whether the consumer of %s takes its messages: its next heartbeat will tell", q.Label())
 		}
 	}
-	m.idle, m.looked = idle, h.At
+	m.idle, m.looked, m.queues = idle, h.At, len(h.Queues)
 }
 
 // latest returns the last comparison, unless it is long past. If it is due, the next one starts in the background.
@@ -77,7 +104,7 @@ func (m *Memory) latest(ctx context.Context, s *System) sample {
 	defer m.mu.Unlock()
 
 	age := time.Since(m.compared.at)
-	if age >= compareEvery && m.comparing == nil {
+	if age >= slowEvery && m.comparing == nil {
 		m.comparing = make(chan struct{})
 		go func() {
 			found := s.compare(context.WithoutCancel(ctx), compareLimit)

@@ -73,8 +73,8 @@ func (h *Health) readMissing(ctx context.Context, s *System) {
 	}
 
 	var found sample
-	if m := s.Memory; m == nil || m.Patient || len(h.Queues) <= compareAtOnce {
-		found = s.compare(ctx, s.Timeout*time.Duration(1+len(h.Queues)/compareAtOnce))
+	if m := s.Memory; m == nil || m.Patient || len(h.Queues) <= smallSystem {
+		found = s.compare(ctx, s.Timeout*time.Duration(1+len(h.Queues)/smallSystem))
 	} else if found = m.latest(ctx, s); found.at.IsZero() {
 		h.caveatf("", "whether sent messages are missing: they are being compared")
 	}
