@@ -77,9 +77,12 @@ func BenchmarkHealth(b *testing.B) {
 	// The console compares sent messages in the background, every 30 s. sekali status waits for that.
 	for _, name := range []string{"console", "status"} {
 		b.Run(name, func(b *testing.B) {
+			var first time.Duration
 			for _, system := range []*ops.System{counted, direct} {
 				system.Memory.Patient = name == "status"
+				began := time.Now()
 				read(b, system)
+				first = time.Since(began)
 				system.Memory.Wait(ctx)
 				if system == counted {
 					toDB.sends.Store(0)
@@ -93,6 +96,7 @@ func BenchmarkHealth(b *testing.B) {
 				read(b, direct)
 			}
 			b.ReportMetric(float64((processorTime()-before).Milliseconds())/float64(b.N), "cpu-ms/op")
+			b.ReportMetric(float64(first.Milliseconds()), "first-ms")
 			b.ReportMetric(float64(queries), "db-sends/op")
 			b.ReportMetric(float64(requests), "broker-sends/op")
 		})
