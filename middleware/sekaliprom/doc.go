@@ -9,6 +9,9 @@
 // [inbox.Outcome.Causes]. So there are never more series than your consumers need, and all of them exist with 0
 // as soon as a consumer is registered.
 //
+// [Health] adds what all instances of a service share: queue depths, open dead letters, and the problems that
+// "sekali status" reports.
+//
 // The [guide] lists the metrics, and has a dashboard and alerts that use them.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/observability.md

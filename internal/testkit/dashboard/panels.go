@@ -10,6 +10,7 @@ import (
 // Panel is one panel of the dashboard.
 type Panel struct {
 	Title, Type string
+	Description string
 	GridPos     struct{ X, Y, W, H float64 }
 	Targets     []struct{ Expr, LegendFormat string }
 	FieldConfig struct {

@@ -87,6 +87,8 @@ func (w *watch) draw(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// The pipeline exports no health metrics.
+	panels = slices.DeleteFunc(panels, func(p dashboard.Panel) bool { return strings.Contains(p.Description, "sekaliprom.Health") })
 	file, err := os.Create(w.file)
 	if err != nil {
 		return err
