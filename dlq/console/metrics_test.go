@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -22,9 +23,13 @@ type gatedBroker struct {
 	asked atomic.Int64
 }
 
-func (*gatedBroker) VirtualHost() string { return "" }
+func (*gatedBroker) VirtualHost() string { return "shop" }
 
-func (b *gatedBroker) Depth(ctx context.Context, _ string) (dlq.Depth, error) {
+func (b *gatedBroker) Depth(ctx context.Context, queue string) (dlq.Depth, error) {
+	if queue != "orders" {
+		return dlq.Depth{}, nil
+	}
+
 	n := b.asked.Add(1)
 	select {
 	case <-b.gate:
@@ -37,7 +42,8 @@ func (b *gatedBroker) Depth(ctx context.Context, _ string) (dlq.Depth, error) {
 func newExporter(t *testing.T) (*Handler, *gatedBroker) {
 	t.Helper()
 	db, box := testinbox.New(t, "sqlite")
-	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock", Queue: "orders", KeyRule: "header"}))
+	stock := inbox.Consumer{Name: "stock", Queue: wire.QueueName("shop", "orders"), KeyRule: "header"}
+	testkit.Must(t, box.Register(t.Context(), stock))
 	testkit.Must(t, dlq.Migrate(t.Context(), db))
 	letters, err := dlq.Open(t.Context(), db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": box}})
 	testkit.Must(t, err)

@@ -125,9 +125,8 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 		page := httptest.NewRecorder()
 		handler.ServeHTTP(page, httptest.NewRequestWithContext(ctx, http.MethodGet, "/ops/metrics", nil))
 		text = page.Body.String()
-		return strings.Contains(text, `kind="dead_letters"`)
+		return strings.Contains(text, `kind="dead_letters"`) && strings.Contains(text, `service="shop"} 1`)
 	})
-	t.Log(text)
 
 	if firing := alerts.Firing(t, text)[0]; len(firing) != 1 || firing[0].Name != "SekaliDeadLetters" {
 		t.Errorf("these alerts fire: %v\n%s", firing, text)
