@@ -136,6 +136,13 @@ groups:
         annotations:
           summary: The job {{ $labels.job }} gets no metrics from the Sekali console
           description: Absent services and dead letters may go unnoticed. Start "sekali console", or repair its scrape and token.
+      - alert: SekaliExporterEmpty
+        expr: group by (job) (sekali_healthy{scope="system"}) unless on (job) (sekali_queue_instances or sekali_system_outbox_waiting or sekali_problems)
+        for: 15m
+        labels: { severity: warning, source: health }
+        annotations:
+          summary: The Sekali console of the job {{ $labels.job }} sees no consumer and no outbox
+          description: It watches nothing. Give it the databases of your services with --inbox or SEKALI_INBOX.
       - alert: SekaliUnreachable
         expr: kind:sekali_problems:max{kind="unreachable"}
         for: 2m

@@ -25,7 +25,7 @@ func (h Health) Gauges() []gauges.Sample {
 	if h.embedded {
 		scope = "service"
 	}
-	if h.Healthy() {
+	if h.Healthy() && len(h.Queues)+len(h.Outboxes) > 0 { // an exporter without an inbox has read nothing
 		healthy = 1
 	}
 	m.Add(gauges.Healthy, healthy, scope)

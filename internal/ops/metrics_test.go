@@ -85,6 +85,13 @@ func TestWhatWasNotReadHasNoSeries(t *testing.T) {
 	}
 }
 
+func TestAnExporterThatWatchesNothingIsNotHealthy(t *testing.T) {
+	text := Health{}.Metrics()
+	testkit.Says(t, text, `sekali_healthy{scope="system"} 0`)
+	testkit.Says(t, Health{Queues: []Queue{runningQueue("stock")}}.Metrics(), `sekali_healthy{scope="system"} 1`)
+	testkit.Says(t, fmt.Sprint(alerts.Firing(t, text)), "SekaliExporterEmpty")
+}
+
 func total(samples []gauges.Sample, f *gauges.Family) (sum int64, series int) {
 	for _, s := range samples {
 		if s.Family == f {
