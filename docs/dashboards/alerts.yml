@@ -114,7 +114,7 @@ groups:
             consumer:sekali_paused:max * on (consumer) group_left (service) topk by (consumer) (1, sekali_queue_instances)
               or sekali_system_outbox_waiting
           )
-      # Each problem once, whoever exports it, unless a rule above has it. It survives a failed scrape or a restart.
+      # Each problem once, also with several exporters, unless a rule above has it. It survives a failed scrape or a restart.
       - record: kind:sekali_problems:max
         expr: |
           max by (kind, service, consumer, queue, part) (

@@ -98,10 +98,9 @@ type frozen []gauges.Sample
 func (f frozen) Gauges(context.Context) []gauges.Sample { return f }
 
 func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
-	db := sqliteinbox.Database(testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), sqliteinbox.Config{})
-	died := make(chan struct{})
+	pool := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	db := sqliteinbox.Database(pool, sqliteinbox.Config{})
 	c := service.Config{Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger()}
-	c.Hooks.DeadLetter = func(context.Context, inbox.Event) { close(died) }
 	app, err := service.Open(t.Context(), db, testkit.NewVirtualHost(t), c)
 	testkit.Must(t, err)
 	t.Cleanup(func() { app.Close() })
@@ -117,7 +116,9 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 	t.Cleanup(func() { stop(); testkit.Must(t, <-ended) })
 	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
 	testkit.Must(t, app.InTx(ctx, func(ctx context.Context) error { return placed.Publish(ctx, app, "7") }))
-	<-died
+	testkit.Until(t, "the letter is collected", func() bool {
+		return testkit.Count(t, pool, "SELECT count(*) FROM sekali_dead_letters") > 0
+	})
 
 	var text string
 	handler := app.Handler(func(*http.Request) (string, error) { return "prometheus", nil })
