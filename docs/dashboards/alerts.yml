@@ -50,7 +50,7 @@ groups:
         annotations:
           summary: An operator paused {{ $labels.consumer }} hours ago
           description: If that was forgotten, run "sekali resume {{ $labels.consumer }}".
-      # A counter cannot tell whether letters still wait, so this rule is only for consumers without health metrics.
+      # A counter does not show whether letters still wait, so this rule is only for consumers without health metrics.
       - alert: SekaliDeadLetters
         expr: |
           sum by (job, consumer, cause) (increase(sekali_dead_letters_total[10m])) > 0
