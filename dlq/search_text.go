@@ -71,7 +71,7 @@ func (n needle) inEnvelope(l *Letter) bool {
 	return slices.ContainsFunc(texts, n.in) || n.inHeader(m.Headers)
 }
 
-// withoutSecrets masks the letter, so that nobody can spell out a secret by searching for its beginnings.
+// withoutSecrets masks the letter, so that no one can spell out a secret by searching for its beginnings.
 func (l *Letter) withoutSecrets() *Letter {
 	l.Error, l.Message.Headers = wire.MaskReason(l.Error), secret.Headers(l.Message.Headers)
 	return l

@@ -36,7 +36,7 @@ func (f *finder) back(i int, class func(byte) bool) int {
 	return i
 }
 
-// depth says in how many strings the quote at i lies: 0 for ", 1 for \" and 2 for \\\".
+// depth says in how many strings the quote at i is: 0 for ", 1 for \" and 2 for \\\".
 func (f *finder) depth(i int) int { return bits.TrailingZeros(^uint(i - f.back(i, isEscape))) }
 
 // closing returns where the string ends whose quote is at i. One that was cut ends with the text.
@@ -56,7 +56,7 @@ func (f *finder) closing(i int) int {
 	return len(f.text)
 }
 
-// word returns where the unquoted value ends that begins at i: at white space, or with the string that it lies in.
+// word returns where the unquoted value ends that begins at i: at white space, or with the string that it is in.
 func (f *finder) word(i int) int {
 	for ; i < len(f.text); i++ {
 		next := f.skip(i, isEscape)

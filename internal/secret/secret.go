@@ -122,7 +122,7 @@ func maskValue(name string, value any) any {
 		return v
 	case string:
 		return Text(name, v)
-	case []byte: // it is shown in hex, in which nobody would recognise the mask
+	case []byte: // it is shown in hex, in which no one would recognise the mask
 		if masked := Text(name, string(v)); masked != string(v) {
 			return masked
 		}

@@ -96,7 +96,7 @@ const ampersand = "u0026"
 
 func isParameter(c byte) bool { return isName(c) || strings.IndexByte("[]%$;", c) >= 0 }
 
-// query finds every value of a query: a name does not tell whether its value is a secret.
+// query finds every value of a query: a name does not show whether its value is a secret.
 func (f *finder) query(from, to int) {
 	for from < to {
 		end, next := from, to
