@@ -31,6 +31,7 @@ type Memory struct {
 	queues    int      // at the last look
 	absent    sync.Map // until when a queue is taken not to exist, by name
 	compared  sample
+	due       time.Time     // of the next comparison
 	comparing chan struct{} // closed at its end; nil if none runs
 }
 
@@ -103,8 +104,7 @@ func (m *Memory) latest(ctx context.Context, s *System) sample {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	age := time.Since(m.compared.at)
-	if age >= slowEvery && m.comparing == nil {
+	if m.comparing == nil && time.Now().After(m.due) {
 		m.comparing = make(chan struct{})
 		go func() {
 			found := s.compare(context.WithoutCancel(ctx), compareLimit)
@@ -112,10 +112,10 @@ func (m *Memory) latest(ctx context.Context, s *System) sample {
 			m.mu.Lock()
 			defer m.mu.Unlock()
 			close(m.comparing)
-			m.compared, m.comparing = found, nil
+			m.compared, m.comparing, m.due = found, nil, time.Now().Add(slowEvery) // a slow one pauses, too
 		}()
 	}
-	if age > RecentWindow {
+	if time.Since(m.compared.at) > RecentWindow {
 		return sample{}
 	}
 
