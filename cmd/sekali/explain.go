@@ -233,7 +233,7 @@ func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.
 		if i == 0 || l.In != all[i-1].In {
 			a.out.Linef("\nDead letters%s", inTable(l.In))
 		}
-		a.out.Object(explained{Kind: "letter", Letter: new(newLetterOut(l.Judged, l.In)), In: l.In}, func() {
+		a.out.Object(explained{Kind: "letter", Letter: new(a.letterOut(l.Judged, l.In)), In: l.In}, func() {
 			a.out.Wrap(ops.Ref(l.In, l.ID)+"  ", report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
 			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != "" {
 				a.out.Wrap("   ", report.Printable(text))

@@ -206,15 +206,20 @@ type letterOut struct {
 	*dlq.Letter
 	dlq.Judgement
 
-	// In and Ref are set if there are several tables. Other commands then take Ref for the id.
+	// In and Ref are set if there are several tables.
 	In  string `json:"in,omitempty"`
 	Ref string `json:"ref,omitempty"`
+	// PassOn replaces the letter's id: it is Ref wherever the number would mean another letter to the next command.
+	PassOn any `json:"id"`
 }
 
-func newLetterOut(j ops.Judged, in string) letterOut {
-	out := letterOut{Letter: j.Letter, Judgement: j.Judgement, In: in}
+func (a *app) letterOut(j ops.Judged, in string) letterOut {
+	out := letterOut{Letter: j.Letter, Judgement: j.Judgement, In: in, PassOn: j.ID}
 	if in != "" {
 		out.Ref = ops.Ref(in, j.ID)
+	}
+	if in != "" && in != a.sharedName {
+		out.PassOn = out.Ref
 	}
 	return out
 }
@@ -299,7 +304,7 @@ It never changes a letter, and takes nothing from the broker.`,
 }
 
 func (a *app) listRow(ctx context.Context, table *report.Table, l *openLetters, letter ops.Listed, body bool) error {
-	out := listOut{letterOut: newLetterOut(letter.Judged, letter.In)}
+	out := listOut{letterOut: a.letterOut(letter.Judged, letter.In)}
 	if body {
 		part, err := l.In(letter.In)
 		if err != nil {

@@ -61,7 +61,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 			return l.explain(err)
 		}
 		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
-		a.show(newLetterOut(ops.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events, s.Next(c.Context(), letter, judged[0]))
+		a.show(a.letterOut(ops.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events, s.Next(c.Context(), letter, judged[0]))
 		return nil
 	}
 	return c

@@ -37,6 +37,9 @@ func TestAPlainIDMeansTheLetterOfTheSharedTable(t *testing.T) {
 	if refs := c.typed("dlq list --json").wants(exitDone).field("ref"); !slices.Equal(refs, []string{"shared:1", "mail:2", "mail:1", "stock:1"}) {
 		t.Errorf("the newest first: %v", refs)
 	}
+	if ids := c.typed("dlq list --json").wants(exitDone).field("id"); !slices.Equal(ids, []string{"1", "mail:2", "mail:1", "stock:1"}) {
+		t.Errorf("a script that passes on these ids would change other letters: %v", ids)
+	}
 	c.typed("dlq redrive --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
 	c.typed("--in mail dlq park 1 --why x").wants(exitDone, "1 is taken for shared:1")
 	c.counts("--state parked --in shared", 1)
