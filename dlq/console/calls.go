@@ -31,7 +31,7 @@ func (h *Handler) calls(ctx context.Context, r *http.Request) (view, error) {
 	var sections []callsSection
 	for _, d := range databases {
 		if d.Calls != nil {
-			s, err := h.uncertain(ctx, d.Calls, after)
+			s, err := h.uncertain(ctx, d, after)
 			s.Database, s.Err = d.Name, err
 			sections = append(sections, s)
 		}
@@ -40,11 +40,11 @@ func (h *Handler) calls(ctx context.Context, r *http.Request) (view, error) {
 	return view{Name: "calls", Title: "Uncertain calls", Data: sections}, err
 }
 
-func (h *Handler) uncertain(ctx context.Context, ledger *calls.Ledger, after int64) (s callsSection, err error) {
-	if s.Count, err = ledger.CountUncertain(ctx); err != nil {
+func (h *Handler) uncertain(ctx context.Context, d ops.Database, after int64) (s callsSection, err error) {
+	if s.Count, err = d.Calls.CountUncertain(ctx); err != nil {
 		return s, err
 	}
-	found, err := ledger.List(ctx, calls.Filter{State: "uncertain", After: after, Limit: pageSize + 1})
+	found, err := d.Calls.List(ctx, calls.Filter{State: "uncertain", After: after, Limit: pageSize + 1})
 	if err != nil {
 		return s, err
 	}
@@ -55,7 +55,7 @@ func (h *Handler) uncertain(ctx context.Context, ledger *calls.Ledger, after int
 
 	ctx, cancel := context.WithTimeout(ctx, patience/3) // the page is useful without the letters
 	defer cancel()
-	if s.Calls, s.LettersErr = h.system.DescribeCalls(ctx, found); s.LettersErr != nil {
+	if s.Calls, s.LettersErr = h.system.Of(d.Name).DescribeCalls(ctx, found); s.LettersErr != nil {
 		for _, call := range found {
 			s.Calls = append(s.Calls, ops.DescribedCall{Call: call})
 		}
@@ -76,16 +76,17 @@ func (h *Handler) resolve(r *http.Request, note dlq.Note) (string, error) {
 		return "", dlq.ErrNoNote
 	}
 
+	system := h.system.Of(d.Name)
 	all, err := readResolutions(r, d.Calls)
-	if err != nil {
-		return "", fmt.Errorf("nothing was changed: %w", err)
+	if err := cmp.Or(system.Partial(), ops.Incomplete(system.Unread()), err); err != nil {
+		return "", unchanged(err)
 	}
 	resolved, failure := ops.ResolveCalls(r.Context(), d.Calls, all, note)
 	if len(resolved) == 0 {
 		return "", failure
 	}
 
-	next, err := h.sendResolved(r, resolved, note)
+	next, err := h.sendResolved(r, system, resolved, note)
 	if err := errors.Join(failure, err); err != nil {
 		return "", fmt.Errorf("resolved %d of %s, but %w", len(resolved), plural(len(all), "call"), err)
 	}
@@ -93,21 +94,23 @@ func (h *Handler) resolve(r *http.Request, note dlq.Note) (string, error) {
 	return next, nil
 }
 
-func (h *Handler) sendResolved(r *http.Request, resolved []ops.Resolution, note dlq.Note) (next string, err error) {
-	c, missing, err := h.system.RedriveOfCalls(r.Context(), resolved, note)
-	if err == nil && len(c.Filter.IDs) > 0 {
-		var checked ops.Preflight
-		checked, err = h.preflight(r.Context(), c)
-		if err = cmp.Or(err, checked.Refusal()); err == nil {
-			next, err = h.redriveWith(r, c)
-		}
+func (h *Handler) sendResolved(r *http.Request, s *ops.System, resolved []ops.Resolution, n dlq.Note) (next string, err error) {
+	all, missing, err := s.RedrivesOfCalls(r.Context(), resolved, n)
+	var runs []plannedRedrive
+	for _, c := range all {
+		one := h.in(c.System)
+		checked, failed := one.preflight(r.Context(), c.Config)
+		err, runs = cmp.Or(err, failed, checked.Refusal()), append(runs, plannedRedrive{one, c.Config})
+	}
+	if err == nil {
+		next, err = beginAll(r, runs)
 	}
 
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("their dead letters still need a redrive: %w", err)
 	case len(missing) > 0:
-		return "", fmt.Errorf("%s had no dead letter in the table: collect those of %s on the page Queues, and send them",
+		return "", fmt.Errorf("%s had no dead letter in the table: collect those of %s on the first page, and send them",
 			plural(len(missing), "call"), missing[0].Consumer)
 	}
 

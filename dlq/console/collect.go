@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,20 +16,27 @@ import (
 // collectFor limits one collection, because a person waits for the next page.
 const collectFor = 8 * time.Second
 
-// collect moves dead letters of a queue into the table.
+// collect moves dead letters of a queue into the table that it belongs to.
 func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 	f := dlq.Filter{Queue: r.PostFormValue("queue")}
 	all, err := h.system.Uncollected(r.Context(), f)
 	if err != nil {
-		return "", err
+		return "", unchanged(err)
 	}
 	if len(all) == 0 || f.Queue == "" || h.config.DeadLetters == nil {
-		return "", errors.New("there is nothing to collect")
+		return "", cmp.Or(unchanged(h.system.Partial()), errors.New("there is nothing to collect"))
+	}
+	part, err := h.system.Collecting(r.Context(), all[0].Broker.DeadLetterQueue, "")
+	if err == nil {
+		err = part.Partial()
+	}
+	if err != nil {
+		return "", unchanged(err)
 	}
 
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
-	c := drain.Config{Store: h.letters.Collector(dlq.CollectorConfig{Unstorable: h.config.Publisher}), Workers: 4}
+	c := drain.Config{Store: part.Letters.Collector(dlq.CollectorConfig{Unstorable: h.config.Publisher}), Workers: 4}
 	if all[0].BrokerName != "" {
 		c.Patience = collectFor / 4
 	}

@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -77,7 +78,8 @@ const (
 
 // Handler serves the page.
 type Handler struct { // each request works on a copy, see forRequest
-	letters *dlq.Letters
+	letters *dlq.Letters // and its name, if there are several: see in
+	table   string
 	system  *ops.System
 	config  Config
 	base    string // see ops.Visit
@@ -97,7 +99,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 		return nil, errors.New("new console: letters is nil: open them first")
 	}
 	c.Logger = secret.Logger(c.Logger)
-	h := &Handler{letters: l, system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
+	h := &Handler{system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
 	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h, nil
@@ -138,7 +140,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // All links are relative and have no folder, so the handler does not need to know its own path.
 func (h *Handler) serve(w http.ResponseWriter, r *http.Request) {
-	name := r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:]
+	name := route(r)
 	h, err := h.forRequest(r, name)
 	if err != nil {
 		h.fail(w, r, http.StatusServiceUnavailable, err)
@@ -167,11 +169,14 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+func route(r *http.Request) string { return r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:] }
+
 // view is what the templates get.
 type view struct {
 	Name                string // of the template
 	Status              int    // defaults to 200
 	Title               string
+	In                  string // the table that the page is about, if there are several
 	Operator            string // who may make changes; "" if this person may not
 	Viewer              string // who has logged in, and may not
 	Base                string // of links, for a first page whose last slash a proxy may have added
@@ -179,6 +184,17 @@ type view struct {
 	Refresh             bool // without a script, the page is loaded again and again
 	Data                any
 	Unreachable         []ops.Unknown
+
+	several bool // databases
+}
+
+// Ref names a row of a database for a command of the CLI.
+func (v view) Ref(database string, id int64) string {
+	if !v.several {
+		database = ""
+	}
+
+	return ops.Ref(database, id)
 }
 
 func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handler, context.Context, *http.Request) (view, error)) {
@@ -187,8 +203,10 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handle
 		v, err = page(h, ctx, r)
 		return err
 	})
-	switch {
-	case errors.Is(err, dlq.ErrNoLetter), errors.Is(err, dlq.ErrNoRun):
+	switch tables, ambiguous := errors.AsType[severalTablesError](err); {
+	case ambiguous:
+		h.write(w, r, http.StatusOK, tables.ask(r))
+	case errors.Is(err, dlq.ErrNoLetter), errors.Is(err, dlq.ErrNoRun), errors.Is(err, ops.ErrNoTable):
 		h.fail(w, r, http.StatusNotFound, err)
 	case err != nil:
 		h.config.Logger.ErrorContext(r.Context(), "the operators' page cannot be shown", "path", r.URL.Path, "err", err)
@@ -225,8 +243,13 @@ func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v vi
 	if strings.HasSuffix(r.URL.Path, "/") {
 		v.Base = h.base
 	}
+	v.several = !h.system.Embedded && (len(h.system.Databases) > 1 || h.system.Several())
 	if status == http.StatusOK {
-		v.Unreachable = h.system.Unknown
+		for _, u := range h.system.Unknown {
+			if !slices.ContainsFunc(v.Unreachable, func(said ops.Unknown) bool { return said.What == u.What }) {
+				v.Unreachable = append(v.Unreachable, u)
+			}
+		}
 	}
 	var page bytes.Buffer
 	if err := templates.ExecuteTemplate(&page, "page", v); err != nil {
@@ -244,5 +267,5 @@ var files embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"text": letter.Printable, "when": when, "exactly": exactly, "ago": ago, "count": count, "plural": plural, "cause": cause, "body": body, "header": header,
-	"cut": cut, "rate": rate, "callVersion": callVersion, "version": version,
+	"cut": cut, "rate": rate, "callVersion": callVersion, "version": version, "ref": ops.Ref,
 }).ParseFS(files, "files/*.html"))

@@ -20,8 +20,12 @@ const (
 // wait for it.
 func (h *Handler) curve(w http.ResponseWriter, r *http.Request) {
 	var deaths map[time.Time]int64
-	err := h.read(r, func(ctx context.Context) (err error) {
-		deaths, err = h.letters.Deaths(ctx, dlq.Filter{Kind: r.FormValue("id"), States: open, MaxAge: period * periods}, period)
+	err := h.read(r, func(ctx context.Context) error {
+		f := dlq.Filter{Kind: r.FormValue("id"), States: open, MaxAge: period * periods}
+		one, err := h.holding(ctx, r.FormValue("in"), f)
+		if err == nil {
+			deaths, err = one.letters.Deaths(ctx, f, period)
+		}
 		return err
 	})
 	if err != nil {

@@ -75,9 +75,13 @@ func lines(l *dlq.Letter) map[string]string {
 
 // edit corrects one letter.
 func (h *Handler) edit(r *http.Request, note dlq.Note) (string, error) {
-	f, page, err := chosen(r)
-	if err != nil || len(f.IDs) != 1 {
-		return "", errors.Join(err, errors.New("choose one letter"))
+	all, page, err := h.chosen(r)
+	if err != nil {
+		return "", err
+	}
+	h, f := all[0].Handler, all[0].filter
+	if len(all) != 1 || len(f.IDs) != 1 {
+		return "", errors.New("choose one letter")
 	}
 	l, err := h.letters.Get(r.Context(), f.IDs[0])
 	if err != nil {

@@ -9,16 +9,26 @@ import (
 	"strconv"
 )
 
+var errNoID = errors.New(`field "pick" is not an id: load the page again`)
+
+func checkPicks(form url.Values) error {
+	if n := len(form["pick"]); n == 0 || n > pageSize {
+		return fmt.Errorf("select 1 to %d rows first", pageSize)
+	}
+
+	return nil
+}
+
 // selected returns the ids of the rows whose boxes are checked.
 func selected(form url.Values) (ids []int64, err error) {
-	if n := len(form["pick"]); n == 0 || n > pageSize {
-		return nil, fmt.Errorf("select 1 to %d rows first", pageSize)
+	if err := checkPicks(form); err != nil {
+		return nil, err
 	}
 
 	for _, text := range form["pick"] {
 		id, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || id <= 0 {
-			return nil, errors.New(`field "pick" is not an id: load the page again`)
+			return nil, errNoID
 		}
 		ids = append(ids, id)
 	}

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"net/http"
 	"reflect"
@@ -34,6 +33,11 @@ type letterPage struct {
 // letter shows one dead letter: what is proven about it, what came of it, and its message.
 func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	id, _ := strconv.ParseInt(r.FormValue("id"), 10, 64)
+	everywhere := h.system // what came of a message can be in any database
+	h, err := h.ofLetter(ctx, r.FormValue("in"), id)
+	if err != nil {
+		return view{}, err
+	}
 	l, err := h.letters.Peek(ctx, id, shownBody+1)
 	if err != nil {
 		return view{}, err
@@ -55,7 +59,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	p.Edited = slices.ContainsFunc(p.History, func(e dlq.Event) bool { return e.What == "edited" })
 	chain, _ := letter.Text(l.Message.Headers[wire.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
-	p.Trace = h.system.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
+	p.Trace = everywhere.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
 	if l.State != dlq.Resolved {
 		if p.Gap, err = h.system.GapOf(ctx, l); err != nil {
 			p.Unknown, err = append(p.Unknown, ops.Unknown{What: "ordering", Err: err}), nil
@@ -65,5 +69,5 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	if slices.Contains(edits, l.State) && l.MergedInto == 0 {
 		p.Edit, err = h.editForm(ctx, l)
 	}
-	return view{Name: "letter", Title: fmt.Sprintf("Dead letter %d", id), Data: p}, err
+	return view{Name: "letter", In: h.table, Title: "Dead letter " + ops.Ref(h.table, id), Data: p}, err
 }

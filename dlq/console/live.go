@@ -74,9 +74,10 @@ func (p *progress) Part(n int64) int64 { return n * 1000 / max(1, p.Sent+p.Left(
 
 // progress returns what a run has done until just now.
 func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
+	key := h.table + " " + id // a database can be a copy of another
 	h.live.mu.Lock()
 	defer h.live.mu.Unlock()
-	if p := h.live.seen[id]; p != nil && time.Since(p.at) < max(tick, 10*p.took) { // at most a tenth of one connection
+	if p := h.live.seen[key]; p != nil && time.Since(p.at) < max(tick, 10*p.took) { // at most a tenth of one connection
 		return p, nil
 	}
 	begin := time.Now()
@@ -105,7 +106,7 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 		}
 	}
 	p.at, p.took = time.Now(), time.Since(begin)
-	h.live.seen[id] = p
+	h.live.seen[key] = p
 	return p, nil
 }
 
@@ -124,11 +125,15 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 	defer stop()
 	control := http.NewResponseController(w)
 	w.Header().Set("Content-Type", "text/event-stream")
+	one, err := h.ofRun(ctx, r)
+	if err != nil {
+		return
+	}
 	w.Header().Set("Connection", "close") // its time limit must not reach another request
 	ticks := time.NewTicker(tick)
 	defer ticks.Stop()
 	for sent := ""; ; {
-		p, err := h.progress(ctx, r.FormValue("id"))
+		p, err := one.progress(ctx, r.FormValue("id"))
 		var html strings.Builder
 		if err == nil {
 			err = templates.ExecuteTemplate(&html, "progress", p)

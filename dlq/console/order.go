@@ -57,6 +57,10 @@ func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, er
 		return "", errors.New("the form names no consumer")
 	}
 
+	if err := h.system.Of(sel.Database).Partial(); err != nil {
+		return "", unchanged(err)
+	}
+
 	done, err := h.system.ReleaseGroups(r.Context(), sel, false, note)
 	moved, left := done.Total()
 	if err != nil || left == 0 {

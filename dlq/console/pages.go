@@ -35,12 +35,21 @@ type kindPage struct {
 
 	Letters []ops.Judged
 	Partly  bool // the plan is for the first letters only
+
+	table string
 }
+
+// Listed is what its curve needs.
+func (p kindPage) Listed() ops.Kind { return ops.Kind{Kind: p.Kind, In: p.table} }
 
 // kind answers: what happens if I send them back?
 func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	p := kindPage{}
 	f := dlq.Filter{Kind: cmp.Or(r.FormValue("id"), "?"), States: open}
+	h, err := h.holding(ctx, r.FormValue("in"), f)
+	if err != nil {
+		return view{}, err
+	}
 	kinds, err := h.letters.Kinds(ctx, f)
 	if err != nil {
 		return view{}, err
@@ -48,14 +57,14 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	if len(kinds) == 0 {
 		return view{Name: "error", Title: "Nothing is left", Data: "No dead letter of this kind needs you any more."}, nil
 	}
-	p.Kind = kinds[0]
+	p.Kind, p.table = kinds[0], h.table
 	f.Limit = shownLetters
 	if p.Letters, err = h.system.List(ctx, f); err != nil {
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
 	p.Preflight, err = h.preflight(ctx, dlq.RedriveConfig{Filter: dlq.Filter{Kind: p.ID}, Ramp: true})
-	return view{Name: "kind", Title: "Dead letters of " + p.Queue, Data: p}, err
+	return view{Name: "kind", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }
 
 type queuePage struct {
@@ -74,13 +83,16 @@ func (h *Handler) queue(ctx context.Context, r *http.Request) (_ view, err error
 	}
 
 	f := dlq.Filter{Queue: p.Queue, States: []dlq.State{dlq.Waiting, dlq.Sending}}
+	if h, err = h.holding(ctx, r.FormValue("in"), f); err != nil {
+		return view{}, err
+	}
 	if p.Count, err = h.letters.Count(ctx, f); err != nil {
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
 	p.Preflight, err = h.preflight(ctx, dlq.RedriveConfig{Filter: f, Ramp: true})
 
-	return view{Name: "queue", Title: "Dead letters of " + p.Queue, Data: p}, err
+	return view{Name: "queue", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }
 
 // stopped returns the state of a consumer that does not run, and nil if it runs.
@@ -95,19 +107,23 @@ func (h *Handler) stopped(ctx context.Context, consumer string) (*dlq.Status, er
 }
 
 func (h *Handler) redrives(ctx context.Context, _ *http.Request) (view, error) {
-	runs, err := h.letters.Runs(ctx, shownRuns)
-	return view{Name: "redrives", Title: "Redrives", Data: runs}, err
+	runs, unread := h.system.Runs(ctx, shownRuns)
+	return h.partly(view{Name: "redrives", Title: "Redrives", Data: runs}, unread)
 }
 
 func (h *Handler) redrive(ctx context.Context, r *http.Request) (view, error) {
+	h, err := h.ofRun(ctx, r)
+	if err != nil {
+		return view{}, err
+	}
 	p, err := h.progress(ctx, r.FormValue("id"))
 	if err != nil {
 		return view{}, err
 	}
-	return view{Name: "redrive", Title: "Redrive", Data: p, Refresh: p.State == dlq.Running && !p.Abandoned()}, nil
+	return view{Name: "redrive", In: h.table, Title: "Redrive", Data: p, Refresh: p.State == dlq.Running && !p.Abandoned()}, nil
 }
 
 func (h *Handler) actions(ctx context.Context, _ *http.Request) (view, error) {
-	all, err := h.letters.Actions(ctx, shownActions)
-	return view{Name: "actions", Title: "Audit log", Data: all}, err
+	all, unread := h.system.Actions(ctx, shownActions)
+	return h.partly(view{Name: "actions", Title: "Audit log", Data: all}, unread)
 }

@@ -83,6 +83,8 @@ func (h *Handler) replay(r *http.Request, note dlq.Note) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
+	case h.system.Partial() != nil:
+		return "", unchanged(h.system.Partial())
 	case note.Why == "":
 		return "", dlq.ErrNoNote
 	case sel.Consumer == "":

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -21,21 +20,21 @@ import (
 const pageSize = 50
 
 type searchPage struct {
-	Form      url.Values
-	Mistake   string // in the form
-	Letters   []ops.Judged
-	Next      int64
-	Truncated int
+	ops.Page
+
+	Form    url.Values
+	Mistake string   // in the form
+	Tables  []string // to choose from, if there are several
 }
 
 // States are the choices of the form.
 func (searchPage) States() []dlq.State { return append(dlq.States(), "all") }
 
 // Unfinished reports that the time was up before the page was full.
-func (p searchPage) Unfinished() bool { return p.Next != 0 && len(p.Letters) < pageSize }
+func (p searchPage) Unfinished() bool { return p.Next != "" && len(p.Letters) < pageSize }
 
 // Older returns the link to the next page.
-func (p searchPage) Older() string { return p.link(strconv.FormatInt(p.Next, 10)) }
+func (p searchPage) Older() string { return p.link(p.Next) }
 
 // Newest returns the link to the first page.
 func (p searchPage) Newest() string { return p.link("") }
@@ -56,23 +55,48 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	if _, refused := h.operator(r); refused != nil && mistake == nil {
 		mistake = guessesSecret(q.Filter.Headers)
 	}
+	if mistake == nil {
+		p.Page, mistake = h.find(ctx, q, p.Form)
+	}
+	for _, t := range h.system.Tables() {
+		if h.system.Several() {
+			p.Tables = append(p.Tables, t.Name)
+		}
+	}
+	if _, down := errors.AsType[ops.Unknown](mistake); down {
+		return view{}, mistake
+	}
 	if mistake != nil {
 		p.Mistake, v.Status = mistake.Error(), http.StatusBadRequest
-		return v, nil //nolint:nilerr // the form shows it
+		return v, nil
 	}
 
-	found, err := h.letters.Search(ctx, q)
-	if err != nil {
-		return view{}, err
-	}
-	p.Next, p.Truncated = found.Next, found.Truncated
+	return h.partly(v, p.Unread)
+}
 
-	judgements, err := h.letters.Judge(ctx, found.Letters...)
-	for i, j := range judgements {
-		p.Letters = append(p.Letters, ops.Judged{Letter: found.Letters[i], Judgement: j})
+// find searches all tables, the one that the form names, or the letters that were just changed.
+func (h *Handler) find(ctx context.Context, q dlq.Query, form url.Values) (p ops.Page, err error) {
+	if !form.Has("pick") {
+		system := h.system
+		if table := form.Get("in"); table != "" {
+			if system, err = system.In(table); err != nil {
+				return p, err
+			}
+		}
+		if p, err = system.Search(ctx, q, form.Get("after")); err != nil {
+			err = errors.New(`"after" is not the id of a letter: search again`)
+		}
+		return p, err
 	}
 
-	return v, err
+	all, err := h.picked(ctx, form)
+	for _, c := range all {
+		q.Filter.IDs = c.filter.IDs
+		found, _ := c.system.Search(ctx, q, "") // it fails only for a position
+		p.Letters, p.Unread = append(p.Letters, found.Letters...), append(p.Unread, found.Unread...)
+	}
+
+	return p, err
 }
 
 // guessesSecret refuses a search that would tell a viewer whether a guessed credential is right.
@@ -103,12 +127,6 @@ func readQuery(form url.Values) (q dlq.Query, err error) {
 		return q, errors.New("the period is empty: its end must be after its start")
 	}
 
-	if after := form.Get("after"); after != "" {
-		if q.After, err = strconv.ParseInt(after, 10, 64); err != nil || q.After < 0 {
-			return q, errors.New(`"after" is not the id of a letter: search again`)
-		}
-	}
-
 	return q, nil
 }
 
@@ -127,9 +145,7 @@ func readFilter(form url.Values) (f dlq.Filter, err error) {
 		return f, fmt.Errorf("state %q: use all, or one of %v", state, dlq.States())
 	}
 
-	if f.Headers, err = typedHeaders(form.Get("header")); err == nil && form.Has("pick") {
-		f.IDs, err = selected(form)
-	}
+	f.Headers, err = typedHeaders(form.Get("header"))
 
 	return f, err
 }

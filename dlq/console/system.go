@@ -99,21 +99,17 @@ func (h *Handler) publisherOn(broker string) middleware.Confirmed {
 	return port.Service{Broker: broker, Wait: patience}
 }
 
-// withoutVerdicts are the changes that are safe while a database is unreachable.
-var withoutVerdicts = []string{"consumer", "cancel", "refused", "release"}
-
 // forRequest returns a copy of the handler that leaves out the databases that do not answer now.
 func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {
 	own, system := *h, *h.system
 	system.Timeout = brokerPatience
-	own.system, own.letters = &system, system.Letters
+	own.system = &system
 	if pages[route] == nil && changes[route] == nil && route != "events" {
 		return &own, nil
 	}
 
 	err := h.read(r, func(ctx context.Context) error {
 		own.system = system.Reachable(ctx)
-		own.letters = own.system.Letters
 		return nil
 	})
 

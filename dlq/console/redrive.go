@@ -1,0 +1,194 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/middleware"
+)
+
+// send begins a redrive in each table of the selection, if all of them pass their checks.
+func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
+	all, _, err := h.chosen(r)
+	switch {
+	case err != nil:
+		return "", err
+	case note.Why == "":
+		return "", dlq.ErrNoNote
+	case len(all) > 1 && r.PostFormValue("option") != "": // two tables can have copies of one message
+		return "", errors.New("nothing was sent: make an exception for the letters of one database at a time")
+	}
+
+	var runs []plannedRedrive
+	for _, c := range all {
+		config, err := c.plan(r, c.filter, note)
+		if err != nil {
+			return "", fmt.Errorf("%s%w", c.system.Prefix(), err)
+		}
+		runs = append(runs, plannedRedrive{c.Handler, config})
+	}
+
+	return beginAll(r, runs)
+}
+
+// plannedRedrive has passed its checks.
+type plannedRedrive struct {
+	*Handler
+
+	redrive dlq.RedriveConfig
+}
+
+// beginAll returns the page of the run, or the list if there are several.
+func beginAll(r *http.Request, all []plannedRedrive) (next string, err error) {
+	for i, p := range all {
+		switch next, err = p.redriveWith(r, p.redrive); {
+		case err != nil && i > 0:
+			return "", fmt.Errorf("%s began, see the page Redrives, but %s%w", plural(i, "redrive"), p.system.Prefix(), err)
+		case err != nil:
+			return "", err
+		case i > 0:
+			next = "redrives"
+		}
+	}
+
+	return next, nil
+}
+
+// plan checks the redrive of a form. Where an inbox can prove the result, it begins with ten letters.
+func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.RedriveConfig, error) {
+	option := r.PostFormValue("option")
+	c := dlq.RedriveConfig{
+		Filter: f, Note: note, Ramp: true, DeadLetters: h.config.DeadLetters,
+		AsNew: option == "as-new", AcceptUnknown: option == "accept-unknown", TrustKey: option == "trust-key",
+	}
+	if r.PostFormValue("try") != "" {
+		c.Filter.Limit, c.Filter.Verdicts = 10, []dlq.Verdict{dlq.New} // letters that would stay prove nothing
+	}
+	if len(f.IDs) == 1 {
+		l, err := h.letters.Peek(r.Context(), f.IDs[0], 0)
+		if err != nil {
+			return c, err
+		}
+		// An exception overrides the verdict, so it holds only for the letter that the operator saw.
+		if option != "" && r.PostForm.Has("seen") && r.PostFormValue("seen") != version(l) {
+			return c, fmt.Errorf("nothing was sent: letter %d has changed since the page was loaded: load it again", l.ID)
+		}
+
+		js, err := h.letters.Judge(r.Context(), l)
+		if err != nil {
+			return c, err
+		}
+		c.Ramp = js[0].Inbox != "" && l.Consumer != ""
+	}
+	checked, err := h.preflight(r.Context(), c)
+	if err := cmp.Or(err, checked.Refusal()); err != nil {
+		return c, err
+	}
+	if r.PostForm.Has("pick") && checked.Plan.Looked < int64(len(f.IDs)) {
+		return c, fmt.Errorf("nothing was sent: only %d of the %s can be redriven here. Select waiting letters of this "+
+			"virtual host, and reopen parked ones first", checked.Plan.Looked, plural(len(f.IDs), "selected letter"))
+	}
+
+	return c, nil
+}
+
+func (h *Handler) redriveWith(r *http.Request, c dlq.RedriveConfig) (string, error) {
+	pub, err := h.publisher(r.Context(), c.Filter)
+	if err != nil {
+		return "", err
+	}
+	return h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
+		c.Progress = progress
+		return h.letters.Redrive(ctx, pub, c)
+	})
+}
+
+func (h *Handler) resume(r *http.Request, note dlq.Note) (string, error) {
+	if note.Why == "" {
+		return "", dlq.ErrNoNote
+	}
+	h, err := h.ofRun(r.Context(), r)
+	if err == nil {
+		err = h.system.Partial()
+	}
+	if err != nil {
+		return "", fmt.Errorf("%w, and run %s was not resumed", unchanged(err), r.PostFormValue("id"))
+	}
+
+	id := r.PostFormValue("id")
+	run, err := h.letters.Run(r.Context(), id)
+	if err != nil {
+		return "", err
+	}
+	pub := h.publisherOn(run.Broker)
+	return h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
+		return h.letters.Resume(ctx, pub, id, dlq.ResumeConfig{Note: note, DeadLetters: h.config.DeadLetters, Progress: progress})
+	})
+}
+
+// begin starts a redrive, which continues after the request. It returns the page of the run.
+func (h *Handler) begin(r *http.Request, pub middleware.Confirmed,
+	redrive func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error),
+) (string, error) {
+	if pub == nil {
+		return "", errors.New("this page cannot send: its service has not given it a publisher")
+	}
+	if service, ok := pub.(port.Service); ok && service.Broker == "" {
+		return "", errors.New("this page cannot send to RabbitMQ: start it with --amqp URL")
+	}
+	type begun struct {
+		id  string
+		err error
+	}
+	first := make(chan begun, 1)
+	say := func(b begun) {
+		select {
+		case first <- b:
+		default: // the request has its answer
+		}
+	}
+	err := h.start(func() {
+		run, err := redrive(h.ctx, func(run dlq.Run) { say(begun{id: run.ID}) })
+		say(begun{run.ID, err})
+		if err != nil && !errors.Is(err, dlq.ErrPaused) && !errors.Is(err, dlq.ErrBusy) {
+			h.config.Logger.Warn("a redrive that was begun on the operators' page ended", "run", run.ID, "err", err)
+		}
+	})
+	if err != nil {
+		return "", err
+	}
+	select {
+	case b := <-first:
+		if b.id != "" {
+			return h.link("redrive", "id", b.id), nil
+		}
+		return "", b.err
+	case <-r.Context().Done():
+		return "", r.Context().Err()
+	}
+}
+
+// start runs f, for which Close waits.
+func (h *Handler) start(f func()) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.ctx.Err() != nil {
+		return errors.New("this process is stopping: try again")
+	}
+	h.runs.Go(f)
+	return nil
+}
+
+func (h *Handler) cancelRun(r *http.Request, note dlq.Note) (string, error) {
+	h, err := h.ofRun(r.Context(), r)
+	if err != nil {
+		return "", fmt.Errorf("%w, and run %s was not cancelled", unchanged(err), r.PostFormValue("id"))
+	}
+	run, err := h.letters.Cancel(r.Context(), r.PostFormValue("id"), note)
+	return h.link("redrive", "id", run.ID), err
+}
