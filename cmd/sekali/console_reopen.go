@@ -25,7 +25,7 @@ const (
 
 // consoleSystem opens what answers, even if that is nothing. It fails only for wrong flags.
 func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
-	l, err := a.letters(ctx)
+	l, err := a.lettersIfAny(ctx)
 	if e, ok := errors.AsType[*exitError](err); ok && e.code == exitUsage {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func hasMore(s, before *ops.System) bool {
 }
 
 func parts(s *ops.System) int {
-	n := len(s.Own)
+	n := len(s.Tables())
 	for _, d := range s.Databases {
 		for _, open := range []bool{d.Inbox != nil, d.Outbox != nil, d.Calls != nil, d.Order != nil} {
 			if open {

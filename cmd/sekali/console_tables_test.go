@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"html"
 	"net/http"
 	"net/url"
@@ -146,8 +145,6 @@ func TestTheConsoleCollectsAndRedrivesInEachDatabase(t *testing.T) {
 	t.Parallel()
 	shops, c := threeDatabases(t)
 	broker := testkit.NewVirtualHost(t)
-	host, err := url.Parse(broker)
-	testkit.Must(t, err)
 
 	var desks []*desk
 	for i, s := range shops {
@@ -162,7 +159,8 @@ func TestTheConsoleCollectsAndRedrivesInEachDatabase(t *testing.T) {
 	v := c.with("SEKALI_AMQP_URL=" + broker).asOperator("bob")
 	for i, d := range desks {
 		d.until("it is a dead letter", func() bool { return d.depth(d.queue+".dlq") == 1 })
-		v.sees(fmt.Sprintf("collect queue=%s/%s", host.Path[1:], d.queue), http.StatusOK)
+		queue := found(t, v.sees("", http.StatusOK), `action="collect"><input type="hidden" name="queue" value="([^"]*`+d.queue+`)"`)
+		v.sees("collect queue="+url.QueryEscape(queue), http.StatusOK)
 		v.sees("letter?id=1&in="+threeNames[i], http.StatusOK, "from "+d.queue+".dlq")
 		d.fix()
 	}

@@ -88,9 +88,13 @@ func (h *Handler) holding(ctx context.Context, table string, f dlq.Filter) (*Han
 		return nil, names
 	case len(parts) == 0:
 		return nil, dlq.ErrNoLetter
+	case len(found) == 0:
+		unnamed := h.in(parts[0])
+		unnamed.table = ""
+		return unnamed, nil
 	}
 
-	return h.in(slices.Concat(found, parts)[0]), nil
+	return h.in(found[0]), nil
 }
 
 // severalTablesError lists the tables that a request without "in" may mean.
