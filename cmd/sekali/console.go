@@ -36,7 +36,7 @@ Prometheus scrape the page "metrics".
 
 For a team, put an authenticating proxy with TLS in front, and give --url and --user-header. Users
 are then viewers unless --operator or --operator-group names them, and the audit log has their names.
-Whoever connects from a --trusted-proxy address can claim any name.
+Any client at a --trusted-proxy address can claim any name.
 
 A redrive that was begun in the console pauses when the console ends, and never loses or doubles a letter.`,
 		Example: "  sekali console\n  sekali console --listen 127.0.0.1:8080 --url https://example.com/sekali/ \\\n" +
