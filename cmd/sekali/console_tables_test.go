@@ -195,3 +195,22 @@ func TestARedriveThatTheConsoleHandsOverKeepsItsOperatorsName(t *testing.T) {
 	v.sees("letter?id=1&in=mail", http.StatusOK, "by bob: fixed")
 	v.sees("actions", http.StatusOK, "<td>bob</td>")
 }
+
+func TestTheConsoleResolvesACallAndRedrivesTheLetterOfItsDatabase(t *testing.T) {
+	t.Parallel()
+	shops, c := threeDatabases(t)
+	shops[0].register("courier.book")
+	shops[0].collects("courier.book", "a") // the same id, consumer and key
+
+	d := &desk{shop: shops[1], url: testkit.NewVirtualHost(t)}
+	d.channel, d.caller = testkit.Channel(t, d.url), d.with("SEKALI_AMQP_URL="+d.url)
+	made := d.courier()
+	d.uncertain("a")
+	d.collect("courier.book.dlq", 1)
+
+	v := c.with("SEKALI_AMQP_URL=" + d.url).asOperator("bob")
+	page := v.sees("calls", http.StatusOK, "letter?id=1&amp;in=mail")
+	v.sees(submit(t, page, "resolve", "pick=1&outcome=not-made&why=asked"), http.StatusOK, "by bob", "<dd>mail</dd>")
+	d.until("the call is made again", func() bool { return made("a") == 2 })
+	v.sees("letter?id=1&in=bills", http.StatusOK, "<dd>waiting", "!by bob")
+}
