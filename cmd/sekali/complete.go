@@ -101,15 +101,18 @@ func (a *app) lookUp(c *cobra.Command, what string) (all []string) {
 	}
 
 	places := a.namedInboxes()
-	if what == "inbox" {
-		for _, g := range places {
-			all = append(all, g.name)
-		}
-		return all
+	names := make(map[string]bool)
+	for _, g := range places {
+		names[g.name] = true
 	}
-	places = slices.DeleteFunc(places, func(g given) bool { return a.flags.in != "" && g.name != a.flags.in })
+	if names[a.flags.in] {
+		places = slices.DeleteFunc(places, func(g given) bool { return g.name != a.flags.in })
+	}
 	if dsn, _ := a.either("", a.flags.db, "SEKALI_DB"); dsn != "" {
-		places = append(places, given{dsn: dsn})
+		places, names[sharedName(names)] = append(places, given{dsn: dsn}), true
+	}
+	if what == "inbox" {
+		return slices.Collect(maps.Keys(names))
 	}
 
 	ctx, cancel := context.WithTimeout(c.Context(), cmp.Or(a.patience, completionTimeout))
@@ -120,8 +123,8 @@ func (a *app) lookUp(c *cobra.Command, what string) (all []string) {
 	}
 	for range places {
 		select {
-		case names := <-found:
-			all = append(all, slices.DeleteFunc(names, func(name string) bool { // a tab begins a description
+		case more := <-found:
+			all = append(all, slices.DeleteFunc(more, func(name string) bool { // a tab begins a description
 				return what != "kind" && strings.Contains(name, "\t")
 			})...)
 		case <-ctx.Done(): // SQLite waits for a lock without looking at ctx

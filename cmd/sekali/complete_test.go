@@ -34,6 +34,8 @@ func TestCompletionKnowsTheSystem(t *testing.T) {
 
 	c.completes("status --system ", "half", "production", "staging")
 	c.completes("status --system half --in ", "mail", "stock")
+	production.completes("dlq list --db x.db --in ", "shared", "stock")
+	production.completes("dlq list --db x.db --in shared --consumer ", "of-production")
 	c.completes("pause ", "of-staging")
 	c.completes("pause of-staging ")
 	c.completes("pause --system half ", "of-staging")
