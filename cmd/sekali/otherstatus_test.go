@@ -134,7 +134,7 @@ func TestTheConsoleOfTheCLIHandsRedrivesOver(t *testing.T) {
 		text, _ := io.ReadAll(res.Body)
 		return string(text)
 	}
-	if text := shows(link, nil); !strings.Contains(text, "stock (nats)") || !strings.Contains(text, "</b>+?") {
+	if text := shows(link, nil); !strings.Contains(text, "stock (nats)") || !strings.Contains(text, "<b>2&#43;?</b>") {
 		t.Error(text)
 	}
 
