@@ -179,14 +179,14 @@ func drawn(series string) string { return fmt.Sprintf(`document.querySelector(".
 func (s *site) refusesAViewer() {
 	s.Helper()
 	s.open("")
-	s.click("unknown currency")
+	s.openKind("unknown currency")
 	s.sees("1 would be sent")
 	s.user.Store("vic")
 	s.press("Redrive all")
 	s.sees("you are a viewer")
 
 	s.click("Back to the overview")
-	s.click("unknown currency")
+	s.openKind("unknown currency")
 	s.sees("1 would be sent")
 	if !evaluate[bool](s.tab, `!document.querySelector("main form") && `+shows("vic · viewer")) {
 		s.Error("the page offers a viewer a form, or does not say who it is")

@@ -35,7 +35,7 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			}
 
 			// The handler is not fixed yet: only ten letters are sent.
-			ada.click("is missing")
+			ada.openKind("is missing")
 			ada.sees("300 would be sent")
 			ada.press("Redrive 10")
 			ada.sees("10 failed again")
@@ -65,7 +65,7 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			bob.sees("running")
 			testkit.Until(s, "the consumer runs", func() bool { return !s.idle() })
 			ada.click("Back to the overview")
-			ada.click("is missing")
+			ada.openKind("is missing")
 			ada.sees("290 would be sent")
 
 			s.stuck.Lock()

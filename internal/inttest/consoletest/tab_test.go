@@ -81,6 +81,12 @@ func (b *tab) click(text string) {
 	b.do("click "+text, chromedp.Click(fmt.Sprintf(`//*[self::a or self::summary][contains(., "%s")]`, text)))
 }
 
+// openKind follows the link to the dead letters with an error, which a problem may quote, too.
+func (b *tab) openKind(text string) {
+	b.Helper()
+	b.do("open "+text, chromedp.Click(fmt.Sprintf(`//ul[@class="kinds"]//a[contains(., "%s")]`, text)))
+}
+
 // sees waits until the page shows a text.
 func (b *tab) sees(text string) {
 	b.Helper()
