@@ -62,7 +62,7 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			ada.press("Redrive the rest")
 			ada.sees("is paused, so a ramp gets no results")
 			bob.press("Resume")
-			bob.sees("running")
+			bob.do("see it resumed", chromedp.WaitVisible(`//section[@class="services"][not(.//button[@value="resume"])]`))
 			testkit.Until(s, "the consumer runs", func() bool { return !s.idle() })
 			ada.click("Back to the overview")
 			ada.openKind("is missing")
