@@ -64,6 +64,7 @@ type sample struct {
 	at      time.Time
 	missing []Compared
 	unknown []Unknown
+	late    bool // its time ran out
 }
 
 // readMissing needs all parts: without the dead letters or the broker's counts, healthy messages could look missing.
@@ -73,10 +74,14 @@ func (h *Health) readMissing(ctx context.Context, s *System) {
 	}
 
 	var found sample
-	if m := s.Memory; m == nil || m.Patient || len(h.Queues) <= smallSystem {
+	patient := s.Memory == nil || s.Memory.Patient
+	if patient || len(h.Queues) <= smallSystem {
 		found = s.compare(ctx, s.Timeout*time.Duration(1+len(h.Queues)/smallSystem))
-	} else if found = m.latest(ctx, s); found.at.IsZero() {
-		h.caveatf("", "whether sent messages are missing: they are being compared")
+	}
+	if !patient && (found.at.IsZero() || found.late) { // a slow comparison is no outage: it goes on in the background
+		if found = s.Memory.latest(ctx, s); found.at.IsZero() {
+			h.caveatf("", "whether sent messages are missing: they are being compared")
+		}
 	}
 	h.ComparedAt, h.Missing, h.Unknown = found.at, found.missing, append(h.Unknown, found.unknown...)
 }
@@ -90,7 +95,7 @@ func (s *System) compare(ctx context.Context, limit time.Duration) sample {
 	if err != nil {
 		result.unknown = []Unknown{{"the comparison with sent messages", err}}
 	}
-	result.unknown = append(result.unknown, found.Unknown...)
+	result.unknown, result.late = append(result.unknown, found.Unknown...), ctx.Err() != nil
 
 	for _, c := range found.Consumers {
 		if c.Missing, c.Unnamed = c.Missing+c.Unnamed, 0; c.Missing > 0 {

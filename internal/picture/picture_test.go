@@ -149,7 +149,7 @@ var imports = map[string][]string{
 		"internal/ops", "internal/port", "internal/recovery", "dlq", "middleware/broker", "middleware/calls", "middleware/inbox",
 		"middleware/inbox/driver", "middleware/order", "middleware/outbox",
 	},
-	"dlq/console": {"internal/gauges", "internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
+	"dlq/console": {"internal/gauges", "internal/history", "internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":                  {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/sqldb":                {"middleware/inbox/driver"},

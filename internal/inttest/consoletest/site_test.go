@@ -173,7 +173,9 @@ func (s *site) hurry(what, condition string) {
 
 func shows(text string) string { return fmt.Sprintf("document.body.innerText.includes(%q)", text) }
 
-func drawn(series string) string { return fmt.Sprintf(`document.querySelector(".plot .line.%s")`, series) }
+func drawn(series string) string {
+	return fmt.Sprintf(`document.querySelector(".plot .line.%s")`, series)
+}
 
 // refusesAViewer opens a redrive form as an operator, and sends it as a viewer.
 func (s *site) refusesAViewer() {
