@@ -72,8 +72,10 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	}
 
 	found, n, err := ops.Bound(ctx, all, dlq.Waiting, dlq.Sending)
-	if err == nil && f.config.AsNew {
-		err = ops.CheckAsNew(ctx, found)
+	for _, c := range found {
+		if err == nil && f.config.AsNew {
+			err = c.CheckAsNew(ctx)
+		}
 	}
 	if err != nil {
 		return nil, l.explain(err)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -41,6 +42,9 @@ func TestAPlainIDMeansTheLetterOfTheSharedTable(t *testing.T) {
 		t.Errorf("a script that passes on these ids would change other letters: %v", ids)
 	}
 	c.typed("dlq redrive --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
+	c.typed("dlq redrive shared:1 --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
+	c.typed("--in mail dlq redrive mail:1 --as-new --dry-run").wants(exitFailed, "mail:1 and shared:1", "processed twice")
+	c.asOperator("ada").sees("send pick=mail:1&option=as-new&why=x", http.StatusConflict, "mail:1 and shared:1")
 	c.typed("--in mail dlq park 1 --why x").wants(exitDone, "1 is taken for shared:1")
 	c.counts("--state parked --in shared", 1)
 	c.counts("--state parked", 1)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -84,6 +85,11 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 			return c, err
 		}
 		c.Ramp = js[0].Inbox != "" && l.Consumer != ""
+	}
+	if c.AsNew {
+		if err := (ops.Choice{System: h.system, Filter: f}).CheckAsNew(r.Context()); err != nil {
+			return c, err
+		}
 	}
 	checked, err := h.preflight(r.Context(), c)
 	if err := cmp.Or(err, checked.Refusal()); err != nil {

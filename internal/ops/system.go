@@ -44,6 +44,8 @@ type System struct {
 	Timeout time.Duration
 
 	part bool // of a system with several tables, see In
+	// whole is the system that In has taken this part from, if that has several tables.
+	whole *System
 	// Embedded says that these are only the parts of the program that serves the console.
 	Embedded bool
 	// Memory lets Health use what it has seen before. Copies of a System share it. It can be nil.

@@ -142,6 +142,9 @@ func (s *System) Parts() (all []*System) {
 func (s *System) only(t Table) *System {
 	one := *s
 	one.Letters, one.Name, one.StandIn, one.Own, one.part = t.Letters, t.Name, false, nil, s.Several()
+	if s.whole == nil && s.Several() {
+		one.whole = s
+	}
 	one.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
 		if !t.own {
 			return strings.HasPrefix(u.What, OwnLetters(""))

@@ -3,7 +3,6 @@ package ops
 import (
 	"context"
 	"fmt"
-	"maps"
 
 	"github.com/sekali-mq/sekali/dlq"
 )
@@ -94,28 +93,54 @@ func (s *System) Prefix() string {
 	return "in " + s.Name + ": "
 }
 
-// CheckAsNew refuses to send a message under new keys from two tables: only the copies in one table are merged, so it
-// would take effect twice.
-func CheckAsNew(ctx context.Context, all []Choice) error {
-	if len(all) == 1 {
+// CheckAsNew refuses to send letters of a part under new keys while another table has an open copy of one: only the
+// copies in one table are merged, so the message would take effect twice.
+func (c Choice) CheckAsNew(ctx context.Context) error {
+	if c.whole == nil {
 		return nil
 	}
-
-	seen := make(map[[3]string]string)
-	for _, c := range all {
-		own := make(map[[3]string]string)
-		for l, err := range c.Letters.Each(ctx, c.Within(dlq.Waiting, dlq.Sending), dlq.OldestFirst) {
-			if err != nil {
-				return err
-			}
-			claim := [3]string{l.VirtualHost, l.Queue, l.Key}
-			if own[claim] = c.Ref("", l.ID); l.Key != "" && seen[claim] != "" {
-				return fmt.Errorf("%w: the letters %s and %s have the same queue and key, so one message would be "+
-					"processed twice: discard one of them first", ErrNotSent, seen[claim], own[claim])
-			}
+	if !c.whole.StandIn || c.whole.Lacks(LettersTable) { // otherwise a consumer's letters have only one place
+		unread := c.whole.Unread()
+		if c.Name != c.whole.Name {
+			unread = c.whole.Of(c.Name).Unread()
 		}
-		maps.Copy(seen, own)
+		if err := Incomplete(unread); err != nil {
+			return fmt.Errorf("%w: %w, and may have a copy that would be processed, too", ErrNotSent, err)
+		}
+	}
+
+	copies := make(map[string]map[[2]string]string) // by queue
+	for l, err := range c.Letters.Each(ctx, c.Within(dlq.Waiting, dlq.Sending), dlq.OldestFirst) {
+		if err == nil && copies[l.Queue] == nil {
+			copies[l.Queue], err = c.openElsewhere(ctx, l.Queue)
+		}
+		if err != nil {
+			return err
+		}
+		if other := copies[l.Queue][[2]string{l.VirtualHost, l.Key}]; l.Key != "" && other != "" {
+			return fmt.Errorf("%w: the letters %s and %s have the same queue and key, so one message would be "+
+				"processed twice: discard one of them first", ErrNotSent, c.Ref("", l.ID), other)
+		}
 	}
 
 	return nil
+}
+
+// openElsewhere names the open letters of a queue in the other tables, by virtual host and key.
+func (c Choice) openElsewhere(ctx context.Context, queue string) (map[[2]string]string, error) {
+	refs := make(map[[2]string]string)
+	open := dlq.Filter{Queue: queue, States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}}
+	for _, t := range c.whole.Tables() {
+		if t.Name == c.Name {
+			continue
+		}
+		for l, err := range t.Each(ctx, open, dlq.OldestFirst) {
+			if err != nil {
+				return nil, t.unknown(err)
+			}
+			refs[[2]string{l.VirtualHost, l.Key}] = c.whole.Ref(t.Name, l.ID)
+		}
+	}
+
+	return refs, nil
 }
