@@ -37,13 +37,16 @@ func (s *stalls) meter(consumer string) *stall.Meter {
 	return m
 }
 
+func (s *stalls) all() map[string]*stall.Meter {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	return maps.Clone(s.meters)
+}
+
 // checkStalls returns the consumers that have stalled. It allows more time if a long Deadline says that handlers are slow.
 func (b *Inbox) checkStalls() iter.Seq2[string, error] {
-	b.stalls.mu.Lock()
-	meters := maps.Clone(b.stalls.meters)
-	b.stalls.mu.Unlock()
-
-	limit := max(stall.After, b.config.Deadline/5)
+	meters, limit := b.stalls.all(), max(stall.After, b.config.Deadline/5)
 	return func(yield func(string, error) bool) {
 		for _, name := range slices.Sorted(maps.Keys(meters)) {
 			if meters[name].Check(limit, "", "") == nil {
@@ -69,10 +72,17 @@ func (b *Inbox) hanging(consumer string) string {
 	return fmt.Sprintf("%d running, the oldest for %s with key %.200q: %s", n, time.Since(since).Round(time.Second), key, guess)
 }
 
-// stalled is checkStalls for the history.
+// stalled is checkStalls for the history. It adds the handlers that hang while others work, which leave the process ready.
 func (b *Inbox) stalled() (all []history.Stall) {
-	for consumer, err := range b.checkStalls() {
-		all = append(all, history.Stalled(history.Handlers, consumer, err)...)
+	causes := maps.Collect(b.checkStalls())
+	overdue := max(stall.After, 2*b.config.Deadline) // it may have waited for a connection first
+	for consumer, meter := range b.stalls.all() {
+		n, key, began := meter.Oldest()
+		if age := time.Since(began); causes[consumer] == nil && n > 0 && age > overdue {
+			causes[consumer] = fmt.Errorf("consumer %q: the handler of key %.200q has run for %s, past its Deadline: "+
+				"restart the instance, and let the handler obey its context, or raise Deadline", consumer, key, age.Round(time.Second))
+		}
+		all = append(all, history.Stalled(history.Handlers, consumer, causes[consumer])...)
 	}
 	return all
 }
