@@ -178,7 +178,7 @@ func (a *app) commands(text string) string {
 		}
 	}
 	flag := func(name, value string) string {
-		if value == "" {
+		if value == "" || a.secrets.Hide(value) != value { // a DSN that was given to the wrong flag
 			return ""
 		}
 		return " --" + name + " " + shell.Word(value)

@@ -50,3 +50,13 @@ func TestTheRootHelpSaysWhatSekaliIs(t *testing.T) {
 		t.Errorf("only completion and help should be in no group:\n%s", out)
 	}
 }
+
+func TestADSNGivenToTheWrongFlagIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	c := caller{t: t}
+	for _, flag := range []string{"--in", "--system", "--config"} {
+		if r := c.call("status", flag, "pay=postgres://ada:hunter22@db/pay").wants(exitUsage); strings.Contains(r.both, "hunter22") {
+			t.Errorf("%s:\n%s", flag, r.both)
+		}
+	}
+}
