@@ -131,7 +131,7 @@ It never changes a letter.`,
 		}
 		if len(kinds) > 0 {
 			table.End("")
-			a.out.Linef("Next: sekali dlq show NEWEST, with a number of the last column")
+			a.out.Linef("Next: sekali dlq show NEWEST, with an id of the last column")
 		}
 		if len(unread) > 0 {
 			return a.lacking(l, unread)

@@ -60,7 +60,7 @@ func (c counting) Count(_ context.Context, queue string) (transport.Count, error
 func TestTheConsoleOfAServiceShowsWhatItsBrokerKnows(t *testing.T) {
 	t.Parallel()
 	for want, count := range map[string]func(string) (transport.Count, error){
-		`"Retrying">?</td><td data-label="Dead letters"><b>2</b></td>`: func(queue string) (transport.Count, error) {
+		`"Retrying">0</td><td data-label="Dead letters"><b>2</b></td>`: func(queue string) (transport.Count, error) {
 			if queue == "lost:stock" {
 				return transport.Count{Waiting: 2}, nil
 			}

@@ -110,6 +110,11 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 			s.sql(relay)
 			s.sql("UPDATE sekali_outbox SET created_at = created_at - 6 * 3600 * 1000000")
 		}},
+		{"no queue for two minutes", "outbox stock: 1 unsent message since", func(s *situation) {
+			s.write("t", "a")
+			s.sql(strings.Replace(relay, "'h'", "'h&unrouted=t'", 1))
+			s.sql("UPDATE sekali_outbox SET created_at = created_at - 120 * 1000000")
+		}},
 		{"refused messages", "outbox stock: the broker refused 1 message", func(s *situation) {
 			s.sql("INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason) " +
 				"VALUES ('a', 't', '', '', '', 1, 1, 'no route')")

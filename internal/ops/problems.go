@@ -177,7 +177,7 @@ func (p *problems) addInstance(h Health, in Instance) {
 		}) || stall.Part == history.Relay && h.outbox(in.Database) != nil
 		if !shown {
 			p.addf(Problem{Area: InConsumer, Kind: KindStalled, Database: in.Database, Service: in.Service},
-				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since), stall.Text)
+				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since), strings.ReplaceAll(stall.Text, "\n", "; "))
 		}
 	}
 }
@@ -194,7 +194,7 @@ func (p *problems) addOutbox(o OutboxHealth) {
 	case o.Waiting == 0:
 	case o.Relay == "":
 		p.addf(stuck, "%s: %s, and no relay runs", name, waiting)
-	case age > MaxOutboxDelay, age > MaxSetback && len(o.Setbacks) > 0:
+	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":
 		p.addf(stuck, "%s: %s since %s, %s", name, waiting, utc(o.Oldest), cmp.Or(o.Cause(), "see the relay's log"))
 	}
 }
