@@ -67,7 +67,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 	return c
 }
 
-const showSecretsUsage = "do not mask credentials in headers, such as Authorization"
+const showSecretsUsage = "do not mask credentials in headers, such as Authorization" //nolint:gosec // a help text
 
 // showOut is a letter with its message in JSON.
 type showOut struct {

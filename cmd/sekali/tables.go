@@ -154,12 +154,14 @@ func (a *app) ownTables(ctx context.Context, l *openLetters, first openInbox, al
 		index[a.tableID(ctx, first, lettersTable)] = -1
 	}
 	for _, o := range l.inboxes {
-		i, seen := -1, true
+		i := -1
 		if o.db != first.db {
 			id := a.tableID(ctx, o, lettersTable)
-			if i, seen = index[id]; !seen {
-				i, index[id], groups = len(groups), len(groups), append(groups, nil)
+			if _, seen := index[id]; !seen {
+				index[id] = len(groups)
+				groups = append(groups, nil)
 			}
+			i = index[id]
 		}
 		if l.Aliases[o.name] = l.Name; i >= 0 {
 			groups[i] = append(groups[i], o)

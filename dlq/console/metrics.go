@@ -92,5 +92,5 @@ func reuse(s *ops.System, health ops.Health) time.Duration {
 // metrics answers with 200 whatever is unreachable: that is one of the problems that it reports.
 func (h *Handler) metrics(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", gauges.ContentType)
-	_, _ = io.WriteString(w, gauges.Text(h.Gauges(r.Context())))
+	_, _ = io.WriteString(w, gauges.Text(h.Gauges(r.Context()))) //nolint:gosec // it is plain text
 }

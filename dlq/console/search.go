@@ -68,7 +68,7 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	}
 	if mistake != nil {
 		p.Mistake, v.Status = mistake.Error(), http.StatusBadRequest
-		return v, nil
+		return v, nil //nolint:nilerr // the page shows it
 	}
 
 	return h.partly(v, p.Unread)

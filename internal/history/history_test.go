@@ -100,7 +100,7 @@ func TestCountsWaitForTheMigration(t *testing.T) {
 }
 
 func TestInstancesAddToOneRow(t *testing.T) {
-	eachStore(t, func(t *testing.T, db *sql.DB, box *inbox.Inbox) {
+	eachStore(t, func(t *testing.T, _ *sql.DB, box *inbox.Inbox) {
 		const writers, writes = 4, 3
 		var group sync.WaitGroup
 		for range writers {

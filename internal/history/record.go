@@ -75,7 +75,7 @@ func addFailure(all []Failure, f Failure) []Failure {
 // bucket the minutes since the one before (or since 1970) and its counts. Later releases may only append.
 func (r *record) encode(consumer string) Row {
 	row := Row{Consumer: consumer}
-	row.Errors, _ = json.Marshal(r.errors) // it has only texts, numbers and times of today
+	row.Errors, _ = json.Marshal(r.errors) //nolint:errchkjson // it has only texts, numbers and times of today
 
 	for _, span := range spans {
 		row.Buckets = binary.AppendUvarint(row.Buckets, uint64(len(r.buckets[span])))

@@ -53,7 +53,7 @@ func (m *Memory) Wait(ctx context.Context) {
 // and a line in its log. The times differ, so that no look asks for all of them again.
 func (m *Memory) noteAbsent(queue string) {
 	if m != nil {
-		m.absent.Store(queue, time.Now().Add(slowEvery/2+rand.N(slowEvery/2))) //nolint:gosec // only jitter
+		m.absent.Store(queue, time.Now().Add(slowEvery/2+rand.N(slowEvery/2)))
 	}
 }
 

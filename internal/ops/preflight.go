@@ -65,7 +65,7 @@ func (s *System) PreflightCollecting(ctx context.Context, c dlq.RedriveConfig) (
 
 func (s *System) preflight(ctx context.Context, c dlq.RedriveConfig, collected []Queue) (Preflight, error) {
 	if err := s.Partial(); err != nil {
-		return Preflight{Faults: []string{secret.Mask(err.Error())}}, nil //nolint:nilerr // it is the result
+		return Preflight{Faults: []string{secret.Mask(err.Error())}}, nil
 	}
 	c.Filter.VirtualHost = cmp.Or(s.host(), c.Filter.VirtualHost) // the publisher reaches no other queues
 	plan, err := s.Letters.Plan(ctx, c)

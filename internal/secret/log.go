@@ -48,12 +48,12 @@ func maskAttrs(attrs []slog.Attr) []slog.Attr {
 // maskAttr keeps the type of a value that has no secret, and an error stays an error.
 func maskAttr(a slog.Attr) slog.Attr {
 	a.Value = a.Value.Resolve()
-	switch kind := a.Value.Kind(); {
-	case kind == slog.KindGroup:
+	switch a.Value.Kind() { //nolint:exhaustive // the others are no texts
+	case slog.KindGroup:
 		a.Value = slog.GroupValue(maskAttrs(a.Value.Group())...)
-	case kind == slog.KindString:
+	case slog.KindString:
 		a.Value = slog.StringValue(Mask(a.Value.String()))
-	case kind == slog.KindAny:
+	case slog.KindAny:
 		text := fmt.Sprintf("%+v", a.Value.Any()) // as slog prints it; fmt survives a nil pointer
 		if masked := Mask(text); masked != text {
 			if err, ok := a.Value.Any().(error); ok {

@@ -109,7 +109,7 @@ func TestNoSecretSurvivesWrappingAndQuoting(t *testing.T) {
 	r := rand.New(rand.NewPCG(8, 4))
 	wraps := []func(string) string{
 		strconv.Quote,
-		func(s string) string { b, _ := json.Marshal(map[string]string{"error": s}); return string(b) },
+		func(s string) string { b, _ := json.Marshal(map[string]string{"error": s}); return string(b) }, //nolint:errchkjson // a text
 		func(s string) string { return ordinary[r.IntN(len(ordinary))] + ": " + s },
 		func(s string) string { return s + "\n" + ordinary[r.IntN(len(ordinary))] },
 		func(s string) string { return "handle (" + s + "): failed" },
@@ -166,12 +166,12 @@ func BenchmarkMask(b *testing.B) {
 }
 
 func TestHeadersAreKnownByName(t *testing.T) {
-	for _, name := range strings.Fields("Authorization proxy-authorization COOKIE Set-Cookie X-Api-Key api_key X-Amz-Security-Token") {
+	for name := range strings.FieldsSeq("Authorization proxy-authorization COOKIE Set-Cookie X-Api-Key api_key X-Amz-Security-Token") {
 		if !Header(name) {
 			t.Errorf("%s is not masked", name)
 		}
 	}
-	for _, name := range strings.Fields("Idempotency-Key event_id partition_key traceparent author sekali-key") {
+	for name := range strings.FieldsSeq("Idempotency-Key event_id partition_key traceparent author sekali-key") {
 		if Header(name) {
 			t.Errorf("%s is masked", name)
 		}

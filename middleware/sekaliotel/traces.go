@@ -45,6 +45,7 @@ func (t *Telemetry) Batch(h func(ctx context.Context, msgs []*message.Message) e
 	}
 }
 
+//nolint:spancheck // end ends it
 func (t *Telemetry) batch(ctx context.Context, links []trace.Link, h func(ctx context.Context) error) error {
 	ctx, span := t.tracer.Start(ctx, fmt.Sprintf("handle batch of %d", len(links)), trace.WithNewRoot(), trace.WithLinks(links...), trace.WithSpanKind(trace.SpanKindConsumer))
 	defer end(span)

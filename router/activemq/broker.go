@@ -27,7 +27,7 @@ var (
 // one for each subscription. Each reconnects by itself.
 type Broker struct {
 	location
-	leftovers
+	leftovers //nolint:unused // package history reads it
 
 	config         Config
 	closing        context.Context

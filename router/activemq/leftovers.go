@@ -14,7 +14,7 @@ import (
 // leftoverEvery is how often a session looks whether the messages that it passes over are still there.
 const leftoverEvery = 10 * time.Second
 
-type leftovers = history.Leftovers
+type leftovers = history.Leftovers //nolint:unused // package history reads it
 
 // watchLeftovers tells operators about the messages with these IDs, until they or the session are gone.
 func (n *session) watchLeftovers(ids []string) {

@@ -67,18 +67,24 @@ func TestReleasedHealthMetrics(t *testing.T) {
 	for series := range bothPlugIns(t, everyGauge{}) {
 		name, labels, _ := strings.Cut(series, " ")
 		for label := range strings.FieldsSeq(labels) {
-			facts.Addf(name, "%s", label[:strings.Index(label, "=")])
+			label, _, _ = strings.Cut(label, "=")
+			facts.Addf(name, "%s", label)
 		}
 	}
 
 	facts.Check(t, "testdata/released/health.txt")
 }
 
-// A registry panics for two metrics of one name.
+// A registry refuses two metrics of one name.
 func TestHealthMetricsShareNoNameWithThoseOfAProcess(t *testing.T) {
 	none := emptyTables{}
-	prometheus.NewRegistry().MustRegister(sekaliprom.Health(everyGauge{}), sekaliprom.New(),
-		sekaliprom.Outbox(none), sekaliprom.Calls(none), sekaliprom.Order(none), sekaliprom.Ready(alwaysReady))
+	registry := prometheus.NewRegistry()
+	for _, c := range []prometheus.Collector{
+		sekaliprom.Health(everyGauge{}), sekaliprom.New(),
+		sekaliprom.Outbox(none), sekaliprom.Calls(none), sekaliprom.Order(none), sekaliprom.Ready(alwaysReady),
+	} {
+		testkit.Must(t, registry.Register(c))
+	}
 }
 
 func TestHealthMetricsOfANilAppAreRefused(t *testing.T) {

@@ -76,7 +76,8 @@ func TestSecretsAppearNowhereAndARedriveStillSendsThem(t *testing.T) {
 	s.readEverything(ids)
 	s.hides("the log", s.log.String())
 	testkit.Says(t, s.log.String(), "?api_key=xxxxx", "password=xxxxx", "shop:xxxxx@tcp(")
-	spans, _ := json.Marshal(tracetest.SpanStubsFromReadOnlySpans(s.spans.Ended()))
+	spans, spansErr := json.Marshal(tracetest.SpanStubsFromReadOnlySpans(s.spans.Ended()))
+	testkit.Must(t, spansErr)
 	s.hides("the spans", string(spans))
 	testkit.Says(t, string(spans), "?api_key=xxxxx", "password=xxxxx", "shop:xxxxx@tcp(")
 	var stored string

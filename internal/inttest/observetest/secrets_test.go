@@ -36,8 +36,9 @@ func TestSpansAreMaskedAndErrorsAndPanicsPassUnchanged(t *testing.T) {
 			_, got = telemetry.Middleware(handler)(message.NewMessage("1", nil))
 		}()
 
-		text, _ := json.Marshal(tracetest.SpanStubsFromReadOnlySpans(spans.Ended()))
-		if got != cause || strings.Contains(string(text), "hush") || !strings.Contains(string(text), "?t=xxxxx") {
+		text, err := json.Marshal(tracetest.SpanStubsFromReadOnlySpans(spans.Ended()))
+		same := got == cause //nolint:errorlint // the very error, not a masked one
+		if err != nil || !same || strings.Contains(string(text), "hush") || !strings.Contains(string(text), "?t=xxxxx") {
 			t.Errorf("%s: the caller got %v, and the spans are %s", name, got, text)
 		}
 	}

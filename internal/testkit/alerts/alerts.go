@@ -78,7 +78,7 @@ func names(t testing.TB) (all []string) {
 
 // RulesFile returns the path of the alerts.
 func RulesFile() string {
-	_, here, _, _ := runtime.Caller(0)
+	_, here, _, _ := runtime.Caller(0) //nolint:dogsled // only the file
 	return filepath.Join(filepath.Dir(here), "../../../docs/dashboards/alerts.yml")
 }
 
