@@ -52,7 +52,7 @@ test: chromium prometheus ## Run all tests on real servers, which it starts and 
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
 .PHONY: test-race
-test-race: cc ## Run the same tests with the race detector, which takes twice as long
+test-race: cc ## Run the same tests with the race detector
 	GORACE="atexit_sleep_ms=0 $${GORACE:-}" $(MAKE) --no-print-directory test TESTFLAGS='$(RACE) $(TESTFLAGS)'
 
 .PHONY: test-long
