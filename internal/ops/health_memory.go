@@ -111,7 +111,7 @@ func (m *Memory) latest(ctx context.Context, s *System) sample {
 
 			m.mu.Lock()
 			defer m.mu.Unlock()
-			close(m.comparing)
+			defer close(m.comparing)
 			m.compared, m.comparing, m.due = found, nil, time.Now().Add(slowEvery) // a slow one pauses, too
 		}()
 	}
