@@ -164,6 +164,9 @@ func (a *app) failureNotes(table *report.Table, q ops.Queue) {
 	}
 	if q.Failing != nil {
 		table.Notef("Failing: %s.", q.Failing)
+		if q.Retries.Known && q.Retries.Count == 0 && q.Dead() == 0 {
+			table.Notef("Nothing waits for a retry, so this ends a minute after the last failure.")
+		}
 	}
 
 	r := q.Retries

@@ -144,3 +144,10 @@ func (p *proxy) serve(ctx context.Context, client net.Conn, address string) {
 		server.Write(buffer[:n])
 	}
 }
+
+func TestASystemInWhichNothingHasRunIsNotHealthy(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	s.call("outbox", "migrate").wants(exitDone)
+	s.call("status").wants(exitDone, "no relay runs", "Status: No consumers yet")
+}

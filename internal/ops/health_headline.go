@@ -29,7 +29,7 @@ func (h Health) Headline() string {
 		return h.summary(all)
 	case !h.Healthy():
 		return "No known problems"
-	case len(h.Queues)+len(h.Outboxes) == 0:
+	case len(h.Queues) == 0 && !slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" }):
 		return "No consumers yet"
 	case h.embedded:
 		return "This service is healthy"
