@@ -63,7 +63,8 @@ func TestRealServicesAreRedWithTheirCause(t *testing.T) {
 		}
 	}
 	config := func(name string) (c service.Config) {
-		c.Name, c.Router.Topology = name, &rabbit.Topology{RetrySteps: []time.Duration{30 * time.Second}}
+		// A message that is being retried is in no queue. The counts are compared after a minute, between two retries.
+		c.Name, c.Router.Topology = name, &rabbit.Topology{RetrySteps: []time.Duration{45 * time.Second}}
 		return c
 	}
 
