@@ -241,7 +241,7 @@ func (a *app) reconciled(r ops.Reconciliation, sel ops.Selection) error {
 
 	switch {
 	case len(r.Unknown) > 0:
-		return failf("the answer is incomplete, see above")
+		return errIncomplete
 	case len(problems) == 1:
 		return leftf("%s", problems[0])
 	case len(problems) > 0:

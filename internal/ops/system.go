@@ -43,8 +43,7 @@ type System struct {
 	// Timeout limits the wait for one server that may be unavailable.
 	Timeout time.Duration
 
-	part bool // of a system with several tables, see In
-	// whole is the system that In has taken this part from, if that has several tables.
+	// whole is the system that In or Of has taken this part from, if that has several tables.
 	whole *System
 	// Embedded says that these are only the parts of the program that serves the console.
 	Embedded bool

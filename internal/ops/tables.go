@@ -61,7 +61,7 @@ func (s *System) Tables() (all []Table) {
 
 // Several reports that letters can be in more than one table, so that an id needs the name of its table.
 func (s *System) Several() bool {
-	return s.part || len(s.Own) > 0 || s.StandIn && len(s.Letters.Inboxes()) > 1 ||
+	return s.whole != nil || len(s.Own) > 0 || s.StandIn && len(s.Letters.Inboxes()) > 1 ||
 		slices.ContainsFunc(s.Unread(), func(u Unknown) bool { return u.What != LettersTable })
 }
 
@@ -139,12 +139,18 @@ func (s *System) Parts() (all []*System) {
 	return all
 }
 
+// ifSeveral returns the whole of a part that is taken from s.
+func (s *System) ifSeveral() *System {
+	if !s.Several() {
+		return nil
+	}
+
+	return cmp.Or(s.whole, s)
+}
+
 func (s *System) only(t Table) *System {
 	one := *s
-	one.Letters, one.Name, one.StandIn, one.Own, one.part = t.Letters, t.Name, false, nil, s.Several()
-	if s.whole == nil && s.Several() {
-		one.whole = s
-	}
+	one.Letters, one.Name, one.StandIn, one.Own, one.whole = t.Letters, t.Name, false, nil, s.ifSeveral()
 	one.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
 		if !t.own {
 			return strings.HasPrefix(u.What, OwnLetters(""))
@@ -162,7 +168,7 @@ func (s *System) only(t Table) *System {
 func (s *System) Of(database string) *System {
 	table := cmp.Or(s.Aliases[database], database)
 	of := *s
-	of.part = s.Several()
+	of.whole = s.ifSeveral()
 	of.Own = slices.DeleteFunc(slices.Clone(s.Own), func(t Table) bool { return t.Name != table })
 	of.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
 		return u.hidesLetters() && !slices.Contains([]string{LettersTable, OwnLetters(table), "inbox " + database}, u.What)
