@@ -21,6 +21,11 @@ func (h Health) Healthy() bool {
 	return len(h.Problems())+len(h.Caveats)+len(h.Unasked()) == 0
 }
 
+// empty reports that no consumer is known and no relay runs, so that there is nothing to call healthy.
+func (h Health) empty() bool {
+	return len(h.Queues) == 0 && !slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" })
+}
+
 // Headline sums up in a few words. It claims nothing about what was not read.
 func (h Health) Headline() string {
 	all := h.Problems()
@@ -29,7 +34,7 @@ func (h Health) Headline() string {
 		return h.summary(all)
 	case !h.Healthy():
 		return "No known problems"
-	case len(h.Queues) == 0 && !slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" }):
+	case h.empty():
 		return "No consumers yet"
 	case h.embedded:
 		return "This service is healthy"

@@ -14,9 +14,6 @@ const (
 	otherQueues    = "(other queues)"
 )
 
-// Metrics returns the Gauges in Prometheus's text format.
-func (h Health) Metrics() string { return gauges.Text(h.Gauges()) }
-
 // Gauges returns the health as metrics. What was not read has no series, and no label has the text of an error.
 func (h Health) Gauges() []gauges.Sample {
 	m := metrics{health: h, services: h.Services(), counted: make(map[string]bool)}
@@ -25,7 +22,7 @@ func (h Health) Gauges() []gauges.Sample {
 	if h.embedded {
 		scope = "service"
 	}
-	if h.Healthy() && len(h.Queues)+len(h.Outboxes) > 0 { // an exporter without an inbox has read nothing
+	if h.Healthy() && !h.empty() {
 		healthy = 1
 	}
 	m.Add(gauges.Healthy, healthy, scope)

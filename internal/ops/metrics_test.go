@@ -193,3 +193,15 @@ func TestEachKindOfProblemHasOneAlertThatNamesItsCause(t *testing.T) {
 		t.Errorf("a healthy system has the alerts %v", firing[1])
 	}
 }
+
+func TestAnOutboxWithoutARelayAloneIsNotHealthy(t *testing.T) {
+	for relay, want := range map[string]string{"": "0", "RabbitMQ": "1"} {
+		h := Health{Outboxes: []OutboxHealth{{Database: "shop", Relay: relay}}}
+		if !strings.Contains(h.Metrics(), `sekali_healthy{scope="system"} `+want) || (h.Headline() == "Healthy") != (want == "1") {
+			t.Errorf("with the relay %q, the headline is %q:\n%s", relay, h.Headline(), h.Metrics())
+		}
+	}
+}
+
+// Metrics returns the Gauges as the console serves them.
+func (h Health) Metrics() string { return gauges.Text(h.Gauges()) }
