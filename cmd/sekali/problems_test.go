@@ -113,7 +113,7 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 		{"no queue for two minutes", "outbox stock: 1 unsent message since", func(s *situation) {
 			s.write("t", "a")
 			s.sql(strings.Replace(relay, "'h'", "'h&unrouted=t'", 1))
-			s.sql("UPDATE sekali_outbox SET created_at = created_at - 120 * 1000000")
+			s.sql("UPDATE sekali_outbox SET created_at = created_at - 120 * 1000")
 		}},
 		{"refused messages", "outbox stock: the broker refused 1 message", func(s *situation) {
 			s.sql("INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason) " +
