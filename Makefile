@@ -129,7 +129,7 @@ sync: ## Give all modules the same versions of their dependencies: then they sha
 
 .PHONY: bench
 bench: ## Measure Sekali beside its peers; BENCHFLAGS='-h' lists the choices
-	scripts/services run --instance bench postgres rabbitmq activemq -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
+	scripts/services run --instance bench postgres mariadb rabbitmq activemq -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
 
 .PHONY: services-up
 services-up: ## Start PostgreSQL, PgBouncer, MariaDB, RabbitMQ and ActiveMQ for tests: then eval "$(scripts/services env)"

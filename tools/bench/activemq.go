@@ -34,7 +34,7 @@ func fillActiveMQ(ctx context.Context, w work, messages int) error {
 	defer conn.Close()
 
 	var frames []stomp.Frame
-	for _, e := range events(messages) {
+	for _, e := range orders(messages, 0) {
 		frames = append(frames, stomp.Frame{Command: "SEND", Body: e.Body, Header: stomp.Header{
 			"destination": "/queue/" + w.Queue, "persistent": "true", "event_id": e.MessageId,
 			"content-type": e.ContentType, "content-length": strconv.Itoa(len(e.Body)),
@@ -48,7 +48,7 @@ func fillActiveMQ(ctx context.Context, w work, messages int) error {
 
 // byHandStomp is the hand-written claim on the STOMP client of package activemq, and pgx.
 func byHandStomp(ctx context.Context, w work) error {
-	pool, err := openPgx(ctx, w.Database)
+	pool, err := openPgx(ctx, w.Database, workers)
 	if err != nil {
 		return err
 	}

@@ -52,16 +52,11 @@ func consumeBatches(ctx context.Context, w work, handle func(ds []amqp.Delivery)
 	return ch.Close()
 }
 
-// onlyAck is the limit of the broker.
-func onlyAck(ctx context.Context, w work) error {
-	return consumeBatches(ctx, w, func([]amqp.Delivery) error { return nil })
-}
-
 const claimAllByHand = "INSERT INTO by_hand (event_id) SELECT unnest($1::text[]) ON CONFLICT DO NOTHING RETURNING event_id"
 
 // batchesByHand claims all keys with one statement, and applies the new events with another.
 func batchesByHand(ctx context.Context, w work) error {
-	pool, err := openPgx(ctx, w.Database)
+	pool, err := openPgx(ctx, w.Database, workers)
 	if err != nil {
 		return err
 	}

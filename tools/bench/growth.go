@@ -65,10 +65,10 @@ func growth(ctx context.Context, t *tool) {
 	broker := testkit.NewVirtualHost(t)
 	var cases []growthCase
 	for _, place := range []string{"local", "with latency"} {
-		single := system{name: "one message per transaction", run: sekali("pgxinbox", false, nil)}
+		single := system{name: "one message per transaction", run: onRouter(false)}
 		cases = append(cases,
 			growthCase{single, place, *messages, broker},
-			growthCase{batches("batches", "pgxinbox", batch{}), place, 3 * *messages, broker})
+			growthCase{system{name: "batches", run: onRouter(true)}, place, 3 * *messages, broker})
 	}
 	tables := [2]*grownTable{growTable(ctx, t, *claims/10, *trip), growTable(ctx, t, *claims, *trip)}
 
@@ -143,7 +143,7 @@ func (c growthCase) compare(ctx context.Context, t *tool, tables [2]*grownTable)
 		g := tables[i]
 		w := c.prepare(ctx, t, g, c.messages)
 		measure(ctx, t, c.system, w)
-		count(ctx, t, g.pool, c.messages, once)
+		g.count(t, c.messages)
 
 		rates[i] = w.rate()
 		t.add(c.label(g), rates[i], "messages/s")
@@ -169,4 +169,10 @@ func (c growthCase) prepare(ctx context.Context, t *tool, g *grownTable, message
 
 	warmUp := c.messages / 20
 	return work{Broker: c.broker, Database: g.urls[c.place], Queue: growthQueue, meter: newMeter(warmUp, messages-warmUp)}
+}
+
+func (g *grownTable) count(t *tool, messages int) {
+	db := stdlib.OpenDBFromPool(g.pool)
+	defer func() { _ = db.Close() }()
+	count(t, db, messages, once)
 }

@@ -77,7 +77,7 @@ func (c growthCase) purgeBeside(ctx context.Context, t *tool, g *grownTable, bac
 	t.must(<-ended)
 	fmt.Fprintf(os.Stderr, "%s: purged %d in %s, added %d of %d\n", c.label(g), p.Deleted, p.took, p.added, backlog)
 
-	count(ctx, t, g.pool, backlog, once)
+	g.count(t, backlog)
 	if old := float64(g.claims) / growthDays; math.Abs(float64(p.Deleted)-old) > 1 {
 		t.faultf("%d claims were deleted, and %.0f are old", p.Deleted, old)
 	}

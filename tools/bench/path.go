@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"runtime/coverage"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -22,6 +23,9 @@ func init() {
 	commands["path"] = command{"count what one new message takes through router.New and pgxinbox", path}
 	commands["path-one"] = command{"", pathOne}
 }
+
+// framesAbove are the names of the functions above the first handler that ran.
+var framesAbove atomic.Pointer[[]string]
 
 const module = "github.com/sekali-mq/sekali/"
 
@@ -80,7 +84,7 @@ func path(ctx context.Context, t *tool) {
 	defer conn.Close()
 	t.must(publish(ctx, conn, w.Queue, events(*messages)...))
 	w.meter = newMeter(*messages/5, *messages-*messages/5)
-	measure(ctx, t, system{name: "router.New", run: sekali("pgxinbox", false, nil)}, w)
+	measure(ctx, t, system{name: "router.New", run: onRouter(false)}, w)
 	t.add("allocations of the process for a message (at most 130)", float64(w.allocs)/float64(w.want), "")
 }
 
@@ -96,7 +100,7 @@ func pathOne(ctx context.Context, t *tool) {
 		time.Sleep(3 * time.Second) // until it is acknowledged, and the process has told operators that it runs
 	}
 	t.must(publish(ctx, conn, w.Queue, events(3)...))
-	go func() { t.must(sekali("pgxinbox", false, nil)(ctx, w)) }()
+	go func() { t.must(onRouter(false)(ctx, w)) }()
 	settled(3)
 	t.must(coverage.ClearCounters())
 	t.must(publish(ctx, conn, w.Queue, events(1)...))

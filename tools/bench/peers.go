@@ -3,20 +3,18 @@ package main
 import (
 	"context"
 	"database/sql"
+	"encoding/json"
 	"errors"
-	"fmt"
-	"strings"
 	"sync"
 
-	"github.com/ThreeDotsLabs/watermill"
-	wamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
-	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// prefetch is what router.New asks of the broker for 32 workers.
+// prefetch keeps 32 workers busy.
 const prefetch = 40
 
 // consume runs handle for each delivery, on so many goroutines.
@@ -43,7 +41,7 @@ func consume(ctx context.Context, w work, goroutines int, handle func(d amqp.Del
 					errs <- err
 					return
 				}
-				w.settle(w.took(d.Body))
+				w.settle(0)
 			}
 		})
 	}
@@ -72,7 +70,7 @@ func subscribe(conn *amqp.Connection, queue string, prefetch int) (*amqp.Channel
 // byHand is a consumer on amqp091-go and pgx, which prepares the statements by itself.
 func byHand(handle func(ctx context.Context, pool *pgxpool.Pool, e event) error) func(ctx context.Context, w work) error {
 	return func(ctx context.Context, w work) error {
-		pool, err := openPgx(ctx, w.Database)
+		pool, err := openPgx(ctx, w.Database, workers)
 		if err != nil {
 			return err
 		}
@@ -87,12 +85,12 @@ func byHand(handle func(ctx context.Context, pool *pgxpool.Pool, e event) error)
 	}
 }
 
-func openPgx(ctx context.Context, url string) (*pgxpool.Pool, error) {
+func openPgx(ctx context.Context, url string, connections int32) (*pgxpool.Pool, error) {
 	c, err := pgxpool.ParseConfig(url)
 	if err != nil {
 		return nil, err
 	}
-	c.MaxConns = workers
+	c.MaxConns = connections
 	return pgxpool.NewWithConfig(ctx, c)
 }
 
@@ -106,83 +104,97 @@ const claimByHand = "INSERT INTO by_hand (event_id) VALUES ($1) ON CONFLICT DO N
 
 // withClaim is the recipe that many write: the key and the effect in one transaction.
 func withClaim(ctx context.Context, pool *pgxpool.Pool, e event) error {
+	return claimAnd(ctx, pool, e, func(pgx.Tx) error { return nil })
+}
+
+// withClaimAndEvent writes to an outbox, too.
+func withClaimAndEvent(ctx context.Context, pool *pgxpool.Pool, e event) error {
+	return claimAnd(ctx, pool, e, func(tx pgx.Tx) error {
+		payload, err := json.Marshal(e.result())
+		if err == nil {
+			_, err = tx.Exec(ctx, "INSERT INTO by_hand_outbox (topic, event_id, payload) VALUES ('results', $1, $2)", uuid.NewString(), payload)
+		}
+		return err
+	})
+}
+
+func claimAnd(ctx context.Context, pool *pgxpool.Pool, e event, more func(tx pgx.Tx) error) error {
 	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 		tag, err := tx.Exec(ctx, claimByHand, e.ID)
 		if err != nil || tag.RowsAffected() == 0 {
 			return err
 		}
-		_, err = tx.Exec(ctx, update, e.N)
-		return err
+		if _, err = tx.Exec(ctx, update, e.N); err != nil {
+			return err
+		}
+		return more(tx)
 	})
 }
 
-// oneTrip sets an option with which lib/pq needs one round trip for a statement with arguments,
-// instead of two.
-func oneTrip(database string) string {
-	separator := "?"
-	if strings.Contains(database, "?") {
-		separator = "&"
-	}
-	return database + separator + "binary_parameters=yes"
-}
-
-// byHandWatermill is the same recipe in Watermill's router. A subscriber of watermill-amqp
-// delivers one message at a time, so there are as many as workers.
-func byHandWatermill(ctx context.Context, w work) (err error) {
-	db, err := sql.Open("postgres", oneTrip(w.Database))
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	db.SetMaxOpenConns(workers)
-	db.SetMaxIdleConns(workers)
-	claim, err := db.PrepareContext(ctx, claimByHand)
-	if err != nil {
-		return err
-	}
-	write, err := db.PrepareContext(ctx, update)
-	if err != nil {
-		return err
-	}
-	config := wamqp.NewDurableQueueConfig(w.Broker)
-	config.Queue.Arguments = amqp.Table{"x-queue-type": "quorum"}
-	config.Consume.Qos.PrefetchCount = 1 + prefetch/workers
-	sub, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
-	if err != nil {
-		return err
-	}
-	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		return err
-	}
-	for i := range workers {
-		router.AddConsumerHandler(fmt.Sprint(i), w.Queue, sub, func(msg *message.Message) error {
-			e, err := decode(msg.Payload)
-			if err != nil {
-				return err
+// pipelined is withClaim in two round trips, which is the least that lets a handler see the claim's result.
+func pipelined(ctx context.Context, pool *pgxpool.Pool, e event) error {
+	return pool.AcquireFunc(ctx, func(conn *pgxpool.Conn) error { // the pool drops a connection that is left in a transaction
+		var begin, end pgx.Batch
+		begin.Queue("BEGIN")
+		begin.Queue(claimByHand, e.ID).Exec(func(tag pgconn.CommandTag) error {
+			if tag.RowsAffected() == 1 {
+				end.Queue(update, e.N)
 			}
-			ctx := context.WithoutCancel(msg.Context())
-			tx, err := db.BeginTx(ctx, nil)
-			if err != nil {
-				return err
-			}
-			defer tx.Rollback() // after Commit it does nothing
-			result, err := tx.StmtContext(ctx, claim).ExecContext(ctx, e.ID)
-			if err != nil {
-				return err
-			}
-			if n, err := result.RowsAffected(); err != nil || n == 0 {
-				return err
-			}
-			if _, err := tx.StmtContext(ctx, write).ExecContext(ctx, e.N); err != nil {
-				return err
-			}
-			if err := tx.Commit(); err != nil {
-				return err
-			}
-			w.settle(0)
 			return nil
 		})
+		if err := conn.SendBatch(ctx, &begin).Close(); err != nil {
+			return err
+		}
+
+		end.Queue("COMMIT")
+		return conn.SendBatch(ctx, &end).Close()
+	})
+}
+
+// byHandSQL is withClaim on database/sql, with prepared statements.
+func byHandSQL(ctx context.Context, w work) error {
+	db, err := w.openSQL()
+	if err != nil {
+		return err
 	}
-	return errors.Join(router.Run(ctx), sub.Close())
+	defer func() { _ = db.Close() }() // and its statements
+
+	text := claimByHand
+	if w.store.name == onMariaDB {
+		text = "INSERT IGNORE INTO by_hand (event_id) VALUES (?)"
+	}
+	claim, claimErr := db.PrepareContext(ctx, text)
+	write, writeErr := db.PrepareContext(ctx, w.store.text(update))
+	if err := errors.Join(claimErr, writeErr); err != nil {
+		return err
+	}
+
+	unending := context.WithoutCancel(ctx) // a shutdown lets a message finish
+	return consume(ctx, w, workers, func(d amqp.Delivery) error {
+		e, err := decode(d.Body)
+		if err != nil {
+			return err
+		}
+		return withPreparedClaim(unending, db, claim, write, e)
+	})
+}
+
+func withPreparedClaim(ctx context.Context, db *sql.DB, claim, write *sql.Stmt, e event) error {
+	tx, err := db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = tx.Rollback() }() // after Commit it does nothing
+
+	result, err := tx.StmtContext(ctx, claim).ExecContext(ctx, e.ID)
+	if err != nil {
+		return err
+	}
+	if n, err := result.RowsAffected(); err != nil || n == 0 {
+		return err
+	}
+	if _, err := tx.StmtContext(ctx, write).ExecContext(ctx, e.N); err != nil {
+		return err
+	}
+	return tx.Commit()
 }

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+	ordering "github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+// database is where the systems of command bench write.
+type database struct {
+	mariaDB bool
+	url     string
+	far     link
+	db      *sql.DB
+}
+
+// busyTables get a row for each message.
+var busyTables = []string{"effects", "by_hand", "by_hand_outbox", "processed_messages", "sekali_outbox", "sekali_order_groups", "sekali_order_held"}
+
+func newDatabase(ctx context.Context, t *tool, mariaDB bool, trip time.Duration) *database {
+	d, s := &database{mariaDB: mariaDB}, stores[onStdlib]
+	durable := `SELECT count(*) = 3 FROM pg_settings WHERE name IN ('fsync', 'synchronous_commit', 'full_page_writes') AND setting = 'on'`
+	if mariaDB {
+		d.url, s, durable = testkit.NewMariaDBDatabase(t), stores[onMariaDB], "SELECT @@innodb_flush_log_at_trx_commit = 1"
+	} else {
+		d.url = testkit.NewPostgresDatabase(t)
+	}
+
+	var err error
+	d.db, err = s.open(d.url)
+	t.must(err)
+	t.Cleanup(func() { _ = d.db.Close() })
+
+	var on bool
+	if t.must(d.db.QueryRowContext(ctx, durable).Scan(&on)); !on {
+		t.Fatalf("commits must be durable: change the server's settings so that this is true: %s", durable)
+	}
+
+	t.must(errors.Join(s.migrate(ctx, d.db), outbox.Migrate(ctx, d.db), ordering.Migrate(ctx, d.db)))
+	d.exec(ctx, t, "CREATE TABLE effects (id BIGINT PRIMARY KEY, n BIGINT NOT NULL)",
+		"CREATE TABLE by_hand (event_id VARCHAR(255) PRIMARY KEY, at TIMESTAMP NOT NULL DEFAULT now())",
+		"CREATE TABLE by_hand_outbox (id SERIAL PRIMARY KEY, topic TEXT NOT NULL, event_id TEXT NOT NULL, payload TEXT NOT NULL)")
+	if !mariaDB {
+		for _, table := range busyTables {
+			d.exec(ctx, t, "ALTER TABLE "+table+" SET (autovacuum_enabled = false)")
+		}
+	}
+
+	if trip > 0 {
+		d.far = newLink(t, d.url, trip/2, 0)
+	}
+	if trip > 0 && !mariaDB {
+		t.add("near: round trip, all connections busy", busyPing(ctx, t, d.url), "µs")
+		t.add("far: round trip, all connections busy", busyPing(ctx, t, d.far.url), "µs")
+		t.add("far: all connections busy"+addedLatency, d.far.added(t), "µs")
+	}
+	return d
+}
+
+func (d *database) exec(ctx context.Context, t *tool, statements ...string) {
+	for _, statement := range statements {
+		_, err := d.db.ExecContext(ctx, statement)
+		t.must(err)
+	}
+}
+
+// reset prepares for so many messages. On PostgreSQL, each measurement begins after a checkpoint.
+func (d *database) reset(ctx context.Context, t *tool, messages int) {
+	// The systems register one name with different rules.
+	for _, table := range append([]string{"sekali_consumers", "sekali_actions", "sekali_processes"}, busyTables...) {
+		d.exec(ctx, t, "TRUNCATE "+table)
+	}
+	d.exec(ctx, t, "DELETE FROM sekali_outbox_relay WHERE id = 1")
+
+	if d.mariaDB {
+		d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT seq, 0 FROM seq_0_to_%d", messages-1))
+		return
+	}
+	d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT generate_series(0, %d), 0", messages-1), "VACUUM ANALYZE effects", "CHECKPOINT")
+}
+
+// relayElsewhere gives the lease of the relay to another process, whose work costs this machine nothing.
+func (d *database) relayElsewhere(ctx context.Context, t *tool, broker string) {
+	_, err := d.db.ExecContext(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, now() + interval '1 hour'", outboxTarget(broker))
+	t.must(err)
+}

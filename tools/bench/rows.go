@@ -1,0 +1,56 @@
+package main
+
+import "context"
+
+// system consumes until ctx ends.
+type system struct {
+	name  string
+	peer  string // the system that its rate is divided by
+	store string // the key in stores
+	run   func(ctx context.Context, w work) error
+
+	fast     bool // it gets more messages, or its measurement would be too short
+	activeMQ bool // instead of RabbitMQ
+	relays   bool // it sends its events; otherwise, another process has the lease of the relay
+	apart    int  // with ordering, the distance of a group's events in the queue
+	fails    failing
+}
+
+// The keys of stores.
+const (
+	onPgx     = "pgxinbox"
+	onPQ      = "pginbox"
+	onStdlib  = "pginbox-pgx"
+	onMariaDB = "mysqlinbox"
+)
+
+// systems are the rows of docs/performance.md, in its order. Those of package service have the settings of the README.
+var systems = []system{
+	{name: "pgx", peer: "pgx by hand", store: onPgx, run: app{}.run},
+	{name: "pgx by hand", store: onPgx, run: byHand(withClaim)},
+	{name: "pgx with an event", peer: "pgx with an event by hand", store: onPgx, run: app{event: true}.run},
+	{name: "pgx with an event by hand", store: onPgx, run: byHand(withClaimAndEvent)},
+	{name: "lib/pq", peer: "lib/pq by hand", store: onPQ, run: app{}.run},
+	{name: "lib/pq by hand", store: onPQ, run: byHandSQL},
+	{name: "pgx through database/sql", peer: "pgx through database/sql by hand", store: onStdlib, run: app{}.run},
+	{name: "pgx through database/sql by hand", store: onStdlib, run: byHandSQL},
+	{name: "MariaDB", peer: "MariaDB by hand", store: onMariaDB, run: app{}.run},
+	{name: "MariaDB by hand", store: onMariaDB, run: byHandSQL},
+	{name: "batches", peer: "batches by hand", store: onPgx, fast: true, run: app{batches: true}.run},
+	{name: "batches by hand", store: onPgx, fast: true, run: batchesByHand},
+	{name: "ActiveMQ", peer: "ActiveMQ by hand", store: onPgx, activeMQ: true, run: app{}.run},
+	{name: "ActiveMQ by hand", store: onPgx, activeMQ: true, run: byHandStomp},
+
+	{name: "limit: pipelined by hand", peer: "pgx by hand", store: onPgx, run: byHand(pipelined)},
+	{name: "limit: no claim", peer: "pgx by hand", store: onPgx, run: byHand(withoutClaim)},
+
+	{name: "ordered, adjacent", peer: "pgx", store: onPgx, apart: 1, run: app{ordered: true}.run},
+	{name: "ordered, 100 apart", peer: "pgx", store: onPgx, apart: 100, run: app{ordered: true}.run},
+	{name: "ordered, 10,000 held", peer: "ordered, 100 apart", store: onPgx, apart: 100, run: app{ordered: true, held: 10_000}.run},
+	{name: "queued writes", peer: "pgx", store: onPgx, run: app{queues: true}.run},
+	{name: "event and relay", peer: "pgx", store: onPgx, relays: true, run: app{event: true}.run},
+	{name: "metrics and traces", peer: "pgx", store: onPgx, run: app{observed: true}.run},
+	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
+	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},
+	{name: "named failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true, names: true}.run},
+}

@@ -1,0 +1,170 @@
+package main
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+
+	"github.com/prometheus/client_golang/prometheus"
+	sdktrace "go.opentelemetry.io/otel/sdk/trace"
+	"go.opentelemetry.io/otel/sdk/trace/tracetest"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
+	ordering "github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice"
+	"github.com/sekali-mq/sekali/middleware/sekaliprom"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// app is the README's program: a typed handler with the key json:/id, and one UPDATE through the joining pool. Its fields are what
+// differs from that.
+type app struct {
+	event    bool // the handler publishes one
+	queues   bool // it writes with pgxinbox.Queue
+	observed bool // with metrics for Prometheus, and spans that are exported to nowhere
+	batches  bool
+	names    bool // a batch handler names the messages that fail
+	ordered  bool
+	held     int // messages of another group wait behind a gap
+}
+
+// repository runs a statement.
+type repository func(ctx context.Context, query string, args ...any) error
+
+func (a app) run(ctx context.Context, w work) error {
+	svc, write, closeAll, err := a.open(ctx, w)
+	if err != nil {
+		return err
+	}
+	defer closeAll()
+
+	orders, options := service.Topic[event]{Name: w.Queue}, service.Options{Key: "json:/id"}
+	if a.queues {
+		write = pgxinbox.Queue
+	}
+	if a.ordered {
+		options.Order = &ordering.Config{}
+		if err := holdBehindGap(ctx, w, a.held); err != nil {
+			return err
+		}
+	}
+
+	if a.batches {
+		service.HandleBatch(svc, orders, func(ctx context.Context, all []event) error {
+			return applyAll(ctx, write, all, w.fails, a.names)
+		}, options)
+		return svc.Run(ctx)
+	}
+
+	statement, results := w.store.text(update), service.Topic[result]{Name: returned(w.Queue)}
+	service.Handle(svc, orders, func(ctx context.Context, e event) error {
+		if err := write(ctx, statement, e.N); err != nil || !a.event {
+			return err
+		}
+		return results.Publish(ctx, svc, e.result())
+	}, options)
+	return svc.Run(ctx)
+}
+
+// open returns the service, and a repository on its joining pool.
+func (a app) open(ctx context.Context, w work) (svc *service.App, write repository, closeAll func(), err error) {
+	config := service.Config{Name: "bench", Migrate: true, Hooks: w.hooks(), Logger: errorsOnly}
+	if w.fails > 0 {
+		config.Logger = silent
+	}
+	if a.observed {
+		if config, err = observe(config); err != nil {
+			return nil, nil, nil, err
+		}
+	}
+
+	var database inbox.Database
+	var closePool func()
+	if w.store.name == onPgx {
+		pool, err := openPgx(ctx, w.Database, workers+spare)
+		if err != nil {
+			return nil, nil, nil, err
+		}
+		joining := pgxinbox.DB(pool, inbox.DBConfig{Strict: true})
+		database, closePool = pgxinbox.Database(pool, pgxinbox.Config{}), pool.Close
+		write = func(ctx context.Context, query string, args ...any) error {
+			_, err := joining.Exec(ctx, query, args...)
+			return err
+		}
+	} else {
+		db, err := w.openSQL()
+		if err != nil {
+			return nil, nil, nil, err
+		}
+		database, closePool = pginbox.Database(db, pginbox.Config{}), func() { _ = db.Close() }
+		if w.store.name == onMariaDB {
+			database = mysqlinbox.Database(db, mysqlinbox.Config{})
+		}
+		write = func(ctx context.Context, query string, args ...any) error {
+			_, err := svc.DB().ExecContext(ctx, query, args...)
+			return err
+		}
+	}
+
+	if svc, err = service.Open(ctx, database, w.Broker, config); err != nil {
+		closePool()
+		return nil, nil, nil, err
+	}
+	return svc, write, func() { _ = svc.Close(); closePool() }, nil
+}
+
+// spare connections are for the relay, the heartbeat and the collector of dead letters.
+const spare = 4
+
+// openSQL opens a pool as the README does.
+func (w work) openSQL() (*sql.DB, error) {
+	db, err := w.store.open(w.Database)
+	if err == nil {
+		db.SetMaxIdleConns(workers)
+	}
+	return db, err
+}
+
+// hooks count the messages that are done.
+func (w work) hooks() inbox.Hooks {
+	return inbox.Hooks{
+		Done: func(_ context.Context, e inbox.Event) {
+			if e.Outcome == inbox.Processed {
+				w.settle(0)
+			}
+		},
+		DeadLetter: func(context.Context, inbox.Event) { w.settle(0) },
+	}
+}
+
+func observe(c service.Config) (service.Config, error) {
+	metrics := sekaliprom.New()
+	c.Hooks = c.Hooks.And(metrics.Hooks())
+	spans := sdktrace.NewTracerProvider(sdktrace.WithBatcher(tracetest.NewNoopExporter()))
+	telemetry, err := sekaliotel.New(sekaliotel.Config{TracerProvider: spans})
+	if err := errors.Join(err, prometheus.NewRegistry().Register(metrics)); err != nil {
+		return c, err
+	}
+	return otelservice.Instrument(telemetry, c), nil
+}
+
+// holdBehindGap stores so many messages of one group, which waits for number 1.
+func holdBehindGap(ctx context.Context, w work, held int) error {
+	db, err := w.openSQL()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
+
+	_, err = db.ExecContext(ctx, `INSERT INTO sekali_order_held (consumer, group_key, number, digest, message_key, message, held_at)
+		SELECT $1, 'stuck', n + 1, '', n::text, repeat('x', 1000)::bytea, now() FROM generate_series(1, $2::int) n`, w.Queue, held)
+	if err != nil {
+		return fmt.Errorf("hold messages: %w", err)
+	}
+	return nil
+}
