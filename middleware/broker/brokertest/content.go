@@ -160,21 +160,43 @@ func similarNamesStayApart(h *harness) {
 		routes = append(routes, route{h.broker.ToQueues(), queue, h.subscribeOn(h.broker, queue, broker.SubscriberConfig{Queues: true})})
 	}
 
+	// If two names are one queue, their subscribers compete, and each can get its own message by chance. So a second one comes while
+	// the right subscriber is busy.
 	for _, r := range routes {
-		confirmed := h.send(r.by, r.name, message.NewMessage(r.name, nil))
-		r.sub.expect(r.name, "the message for "+r.name).Ack()
-		confirmed()
-	}
+		var confirms []func()
+		send := func(id string) { confirms = append(confirms, h.send(r.by, r.name, message.NewMessage(id, nil))) }
+		send(r.name)
+		first := r.sub.expect(r.name, "the message for "+r.name)
+		send(r.name + " again")
 
-	time.Sleep(quiet)
-	for _, r := range routes {
-		select {
-		case msg := <-r.sub.messages:
-			if msg != nil && msg.UUID != r.name {
-				h.Fatalf("%q got the message for %q", r.name, msg.UUID)
+		time.Sleep(quiet)
+		for _, other := range routes {
+			if other.name != r.name {
+				other.sub.expectNone(other.name, r.name)
 			}
-		default:
 		}
+
+		first.Ack()
+		r.sub.expect(r.name+" again", "the second message for "+r.name).Ack()
+		for _, confirmed := range confirms {
+			confirmed()
+		}
+	}
+}
+
+// expectNone fails if a message for this other name waits. Copies of the subscription's own ones are allowed.
+func (s *subscription) expectNone(own, other string) {
+	s.h.Helper()
+	select {
+	case msg := <-s.messages:
+		if msg == nil {
+			return
+		}
+		if strings.TrimSuffix(msg.UUID, " again") != own {
+			s.h.Fatalf("%q got the message for %q", own, other)
+		}
+		msg.Ack()
+	default:
 	}
 }
 
