@@ -6,19 +6,27 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// answers settles the deliveries of one channel, many with one frame.
+// linger is how long acks wait for others after the last frame, or after the first of them.
+const linger = 25 * time.Millisecond
+
+// answers settles the deliveries of one channel, many with one frame: the broker's work depends more on the number of
+// frames than on that of messages.
 type answers struct {
 	to     amqp.Acknowledger
-	needed sync.WaitGroup // by deliveries that are not settled, and by calls
+	needed sync.WaitGroup // by deliveries whose answer is not sent, and by calls
 
 	mu      sync.Mutex
-	open    []uint64 // delivery tags that are not settled, in rising order
-	ready   []answer // to be sent
-	sent    []answer // empty; its memory is used again
+	highest uint64      // of the tags that were taken
+	open    []uint64    // tags up to highest that have no answer, in rising order
+	ready   []answer    // to be sent
+	sent    []answer    // empty; its memory is used again
+	due     urgency     // of ready
+	timer   *time.Timer // runs while acks wait
 	sending bool
 }
 
@@ -26,46 +34,125 @@ type answers struct {
 type answer struct {
 	tag uint64
 	ack bool
+	// more says that another answer follows at once, as in a batch. This one waits for it, at most for linger.
+	more bool
+	// spare is the part of the prefetch that no worker needs. If it is not 0, an ack waits for others while any are
+	// at work. A crash then repeats the message, so it must have a claim.
+	spare int
 }
 
-// take notes a delivery that must be settled.
+// urgency says which answers must be sent now.
+type urgency int
+
+const (
+	dueNone     urgency = iota
+	dueJoinable         // those below the lowest open tag
+	dueAll
+)
+
+// take notes a delivery that must be settled. A channel numbers its deliveries without gaps, so one that was skipped
+// is open, too: it belongs to another consumer.
 func (s *answers) take(tag uint64) {
 	s.needed.Add(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.open = append(s.open, tag)
+	for s.highest < tag {
+		s.highest++
+		s.open = append(s.open, s.highest)
+	}
 }
 
 // settle answers on the channel that brought the delivery. If another goroutine is sending, it
 // also sends this answer. late counts answers that did nothing, because the channel had died.
 func (s *answers) settle(a answer, late *atomic.Int64) {
-	defer s.needed.Done()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	i, open := slices.BinarySearch(s.open, a.tag)
+	if !open {
+		return
+	}
+	s.open = slices.Delete(s.open, i, i+1)
 	s.ready = append(s.ready, a)
-	for !s.sending && len(s.ready) > 0 {
-		s.sending = true
-		for n := 0; n < len(s.ready); { // the other messages of a batch are about to be settled, too
+
+	switch {
+	case a.more && len(s.open) > 0:
+	case !a.ack || len(s.open) == 0 || len(s.ready) >= a.spare*7/8: // workers would run out of messages
+		s.flush(dueAll, late)
+		return
+	case i == 0 && s.joinable() >= a.spare/3:
+		s.flush(dueJoinable, late)
+		return
+	}
+	if len(s.ready) == 1 {
+		s.wait(late)
+	}
+}
+
+// joinable counts the answers below the lowest open tag.
+func (s *answers) joinable() (n int) {
+	for _, a := range s.ready {
+		if a.tag < s.open[0] {
+			n++
+		}
+	}
+	return n
+}
+
+// wait starts the timer anew.
+func (s *answers) wait(late *atomic.Int64) {
+	if s.timer != nil {
+		s.timer.Reset(linger)
+		return
+	}
+	s.timer = time.AfterFunc(linger, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.flush(dueAll, late)
+	})
+}
+
+// flush sends what is due. Only one goroutine sends at a time, or a joined ack could overtake a nack. The caller holds mu.
+func (s *answers) flush(due urgency, late *atomic.Int64) {
+	if s.due = max(s.due, due); s.sending {
+		return
+	}
+
+	s.sending = true
+	for s.due != dueNone {
+		for n := 0; s.due == dueAll && n < len(s.ready); { // the other messages of a batch are about to be settled, too
 			n = len(s.ready)
 			s.mu.Unlock()
 			runtime.Gosched()
 			s.mu.Lock()
 		}
-		ready := s.ready
-		s.ready = s.sent
-		for _, a := range ready {
-			i, _ := slices.BinarySearch(s.open, a.tag)
-			s.open = slices.Delete(s.open, i, i+1)
-		}
+
 		lowest := uint64(math.MaxUint64)
 		if len(s.open) > 0 {
 			lowest = s.open[0]
 		}
+		now := s.sent
+		s.ready = slices.DeleteFunc(s.ready, func(a answer) bool {
+			goes := s.due == dueAll || a.tag < lowest
+			if goes {
+				now = append(now, a)
+			}
+			return goes
+		})
+		s.due = dueNone
+		if len(s.ready) > 0 {
+			s.wait(late)
+		} else if s.timer != nil {
+			s.timer.Stop()
+		}
+
 		s.mu.Unlock()
-		late.Add(s.send(ready, lowest))
+		late.Add(s.send(now, lowest))
+		s.needed.Add(-len(now))
 		s.mu.Lock()
-		s.sent, s.sending = ready[:0], false
+		s.sent = now[:0]
 	}
+	s.sending = false
 }
 
 // send sends answers, and returns how many failed. One frame can acknowledge all deliveries up

@@ -52,7 +52,7 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		a := &answers{to: ch}
 		var handling sync.WaitGroup
 		open := l.until(amqp.Delivery{Acknowledger: ch}) // with Config.Recovery, deliveries would go on
-		for d := range c.receive(open) {
+		for d := range c.receive(open, a) {
 			a.take(d.DeliveryTag)
 			p := l.plain(d)
 			p.answers, p.parking, p.spot.consumer = a, &c.parking, c.parking.consumer
@@ -83,7 +83,7 @@ func (c *batchConsumer) start() (err error) {
 
 // receive yields deliveries until ctx ends. It cancels a consumer only if all its deliveries are parked, so a single
 // active consumer stays active until its channel is closed.
-func (c *batchConsumer) receive(ctx context.Context) iter.Seq[amqp.Delivery] {
+func (c *batchConsumer) receive(ctx context.Context, a *answers) iter.Seq[amqp.Delivery] {
 	return func(yield func(amqp.Delivery) bool) {
 		for ctx.Err() == nil {
 			select {
@@ -93,7 +93,7 @@ func (c *batchConsumer) receive(ctx context.Context) iter.Seq[amqp.Delivery] {
 				}
 			case <-c.parking.grown:
 				tag, deliveries := c.tag, c.deliveries
-				if c.parking.holds(BatchPrefetch) && (c.start() != nil || retire(c.ch, tag, deliveries) != nil) {
+				if c.parking.holds(BatchPrefetch) && (c.start() != nil || a.retire(c.ch, tag, deliveries) != nil) {
 					return // the channel is closed
 				}
 			case <-ctx.Done():

@@ -418,7 +418,7 @@ func (p *plain) answer(ack bool) error {
 		p.late.Add(1)
 		return amqp.ErrClosed
 	case p.answers != nil:
-		p.answers.settle(answer{p.d.DeliveryTag, ack}, &p.late)
+		p.answers.settle(answer{tag: p.d.DeliveryTag, ack: ack}, &p.late)
 		return nil
 	case ack:
 		return p.d.Ack(false)

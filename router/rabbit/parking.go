@@ -3,6 +3,7 @@ package rabbit
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
@@ -89,14 +90,14 @@ func (p *parking) nextConsumer() {
 	p.consumer, p.held = p.consumer+1, 0
 }
 
-// retire cancels a consumer that has a successor on its channel. What it got meanwhile goes back, before any delivery
-// of the successor is taken: an ack for several deliveries must not include it.
-func retire(ch *amqp.Channel, tag string, deliveries <-chan amqp.Delivery) error {
+// retire cancels a consumer that has a successor on its channel. What it got meanwhile goes back.
+func (s *answers) retire(ch *amqp.Channel, tag string, deliveries <-chan amqp.Delivery) error {
 	if err := ch.Cancel(tag, false); err != nil {
 		return err
 	}
 	for d := range deliveries { // closed by Cancel
-		_ = d.Nack(false, true)
+		s.take(d.DeliveryTag)
+		s.settle(answer{tag: d.DeliveryTag}, new(atomic.Int64))
 	}
 	return nil
 }

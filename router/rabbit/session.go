@@ -87,7 +87,7 @@ func (s *subscription) widen(ses *session) error {
 		if tag, deliveries, err = s.startConsumer(ses.ch); err != nil {
 			return err
 		}
-		return retire(ses.ch, ses.tag, ses.deliveries)
+		return ses.retire(ses.ch, ses.tag, ses.deliveries)
 	}, nil)
 	if err == nil {
 		ses.tag, ses.deliveries = tag, deliveries

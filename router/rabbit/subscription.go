@@ -261,7 +261,7 @@ func (s *subscription) settle(it *item, ack bool) {
 		it.session.needed.Done() // closing the channel returns it to its place, which a nack may not
 		return
 	}
-	it.session.settle(answer{it.tag, ack}, &s.owner.stats.late)
+	it.session.settle(answer{tag: it.tag, ack: ack}, &s.owner.stats.late)
 }
 
 // reopen tries until there is a consumer again. It returns nil if the subscription stops.
