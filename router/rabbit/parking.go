@@ -120,20 +120,14 @@ func (l *link) awaitBlocked(ctx context.Context) bool {
 	}
 }
 
-// Park implements letter.Parker. A new worker takes the place of this one, and its lane.
+// Park implements letter.Parker. The item gives up its worker and its lane.
 func (it *item) Park(ctx context.Context) bool {
 	s := it.subscription
 	if !s.owner.conn.publish.awaitBlocked(ctx) {
 		return false
 	}
 
-	s.parking.enter(&it.spot, func() {
-		s.workers.Go(func() {
-			if s.inOrder(s.behind(it), s.handle) {
-				s.work()
-			}
-		})
-	})
+	s.parking.enter(&it.spot, func() { s.vacate(it) })
 	return true
 }
 

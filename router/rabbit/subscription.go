@@ -26,10 +26,10 @@ type subscription struct {
 	topic, queue string
 	log          *slog.Logger
 	out          chan *message.Message
-	items        chan *item
+	busy         chan struct{} // has a place for each worker
 	lanes        lanes
 	parking      parking
-	workers      sync.WaitGroup
+	started      sync.WaitGroup // items
 	sessions     sync.WaitGroup // that are ending
 	running      atomic.Int64   // handlers
 	nacks        atomic.Int64   // since the last ack
@@ -71,7 +71,8 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	ordered := s.config.OrderBy != nil || s.config.Concurrency == 1
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
-		out: make(chan *message.Message), items: make(chan *item), lanes: lanes{waiting: make(map[string][]*item)},
+		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency),
+		lanes:    lanes{waiting: make(map[string][]*item)},
 		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, parking: parking{grown: make(chan struct{}, 1)},
 		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax),
 	}
@@ -85,9 +86,6 @@ func (s *subscription) run(ses *session) {
 	s.alive.Begin()
 	s.owner.conn.subscriptions.Store(s, nil)
 
-	for range s.owner.config.Concurrency {
-		s.workers.Go(s.work)
-	}
 	for ses != nil && s.consume(ses) {
 		err := s.whyLost(ses)
 		s.log.Error("consumer lost, opening it again", "err", s.explain(err))
@@ -138,9 +136,10 @@ func (s *subscription) consume(ses *session) (lost bool) {
 				continue // the worker that has the lane takes it
 			}
 			select {
-			case s.items <- it:
+			case s.busy <- struct{}{}:
+				s.start(it)
 			case <-ses.until.Done():
-				s.inOrder(it, func(it *item) bool { s.settle(it, false); return true })
+				s.giveBack(it)
 			}
 		}
 	}
@@ -180,70 +179,6 @@ func protect(f func() error) (err error) {
 		}
 	}()
 	return f()
-}
-
-func (s *subscription) work() {
-	for it := range s.items {
-		if !s.inOrder(it, s.handle) {
-			return
-		}
-	}
-}
-
-// inOrder calls f for an item, and then for those behind it in its lane. It returns false as soon as f does.
-func (s *subscription) inOrder(it *item, f func(*item) bool) bool {
-	for ; it != nil; it = s.behind(it) {
-		if !f(it) {
-			return false
-		}
-	}
-	return true
-}
-
-// behind returns the next item of a lane, or nil.
-func (s *subscription) behind(it *item) *item {
-	if s.owner.config.OrderBy == nil {
-		return nil
-	}
-	return s.lanes.next(it)
-}
-
-// handle returns false if the item was parked meanwhile: another worker has then replaced this one.
-func (s *subscription) handle(it *item) bool {
-	s.deliver(it)
-	return !s.parking.leave(&it.spot)
-}
-
-// deliver delivers one message, and settles it as its handler says.
-func (s *subscription) deliver(it *item) {
-	until := it.session.until
-	if until.Err() != nil {
-		s.settle(it, false)
-		return
-	}
-	select {
-	case s.out <- it.msg:
-	case <-until.Done():
-		s.settle(it, false)
-		return
-	}
-	s.owner.stats.delivered.Add(1)
-	s.running.Add(1)
-	defer s.running.Add(-1)
-	select {
-	case <-it.msg.Acked():
-		if !s.acceptsAck(it) {
-			s.requeue(it)
-			return
-		}
-		s.owner.stats.acked.Add(1)
-		s.nacks.Store(0)
-		s.settle(it, true)
-	case <-it.msg.Nacked():
-		s.requeue(it)
-	case <-s.messages.Done():
-		it.session.needed.Done() // the broker returns it when the channel is closed
-	}
 }
 
 func (s *subscription) requeue(it *item) {
@@ -318,8 +253,7 @@ func (s *subscription) shutDown(ses *session) {
 		}
 		s.sessions.Go(ses.end)
 	}
-	close(s.items)
-	s.workers.Wait()
+	s.started.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	if err := bounded(ctx, func() error { s.sessions.Wait(); return nil }, nil); err != nil {

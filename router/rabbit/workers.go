@@ -1,0 +1,91 @@
+package rabbit
+
+// A worker is a place in subscription.busy, so an idle subscription has no goroutine for it. Each item that gets one
+// runs on a new goroutine, which a handler may block or end.
+
+// start delivers an item that has a worker.
+func (s *subscription) start(it *item) {
+	s.started.Add(1)
+	go s.deliver(it)
+}
+
+// deliver delivers one message, and settles it as its handler says.
+func (s *subscription) deliver(it *item) {
+	if !s.offer(it) {
+		s.settle(it, false)
+		s.leave(it)
+		return
+	}
+
+	s.owner.stats.delivered.Add(1)
+	s.running.Add(1)
+	s.finish(it)
+}
+
+// offer reports whether a handler takes the item before its channel or the subscription ends.
+func (s *subscription) offer(it *item) bool {
+	until := it.session.until
+	if until.Err() != nil {
+		return false
+	}
+
+	select {
+	case s.out <- it.msg:
+		return true
+	case <-until.Done():
+		return false
+	}
+}
+
+// finish waits for the answer of a handler, and passes it on.
+func (s *subscription) finish(it *item) {
+	defer s.leave(it)
+	defer s.running.Add(-1)
+
+	select {
+	case <-it.msg.Acked():
+		if !s.acceptsAck(it) {
+			s.requeue(it)
+			return
+		}
+		s.owner.stats.acked.Add(1)
+		s.nacks.Store(0)
+		s.settle(it, true)
+	case <-it.msg.Nacked():
+		s.requeue(it)
+	case <-s.messages.Done():
+		it.session.needed.Done() // the broker returns it when the channel is closed
+	}
+}
+
+// leave ends what start began.
+func (s *subscription) leave(it *item) {
+	defer s.started.Done()
+	if parked := s.parking.leave(&it.spot); !parked {
+		s.vacate(it)
+	}
+}
+
+// vacate gives the worker of an item to the next one in its lane, or frees it.
+func (s *subscription) vacate(it *item) {
+	if next := s.behind(it); next != nil {
+		s.start(next)
+	} else {
+		<-s.busy
+	}
+}
+
+// giveBack returns an item that got no worker, and those behind it in its lane.
+func (s *subscription) giveBack(it *item) {
+	for ; it != nil; it = s.behind(it) {
+		s.settle(it, false)
+	}
+}
+
+// behind returns the next item of a lane, or nil.
+func (s *subscription) behind(it *item) *item {
+	if s.owner.config.OrderBy == nil {
+		return nil
+	}
+	return s.lanes.next(it)
+}
