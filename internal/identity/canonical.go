@@ -42,12 +42,8 @@ func (c *canonical) document(text []byte) bool {
 
 // peek skips white space, and returns the next byte or 0.
 func (c *canonical) peek() byte {
-	for ; len(c.in) > 0; c.in = c.in[1:] {
-		if b := c.in[0]; b != ' ' && b != '\n' && b != '\r' && b != '\t' {
-			return b
-		}
-	}
-	return 0
+	c.in = c.in[skipSpace(c.in, 0):]
+	return at(c.in, 0)
 }
 
 // take reads b if it is the very next byte.
@@ -143,11 +139,8 @@ func (c *canonical) text() bool {
 	start := len(c.out)
 
 	for {
-		in, n := c.in, 0
-		for n < len(in) && in[n] >= ' ' && in[n] != '"' && in[n] != '\\' {
-			n++
-		}
-		c.in, c.out = in[n:], append(c.out, in[:n]...)
+		n := plainEnd(c.in, 0)
+		c.in, c.out = c.in[n:], append(c.out, c.in[:n]...)
 
 		if c.take('"') {
 			binary.BigEndian.PutUint32(c.out[start-4:], uint32(len(c.out)-start)) //nolint:gosec // bodies are far below 4 GiB
@@ -159,11 +152,14 @@ func (c *canonical) text() bool {
 	}
 }
 
+// escapes can follow a backslash, besides u.
+const escapes = `"\/bfnrt`
+
 func (c *canonical) escape() bool {
 	if len(c.in) < 2 || c.in[0] != '\\' {
 		return false
 	}
-	if i := strings.IndexByte(`"\/bfnrt`, c.in[1]); i >= 0 {
+	if i := strings.IndexByte(escapes, c.in[1]); i >= 0 {
 		c.in, c.out = c.in[2:], append(c.out, "\"\\/\b\f\n\r\t"[i])
 		return true
 	}
@@ -200,10 +196,7 @@ func codeUnit(in []byte) (r rune, rest []byte) {
 }
 
 func (c *canonical) digits() (digits []byte) {
-	n := 0
-	for n < len(c.in) && '0' <= c.in[n] && c.in[n] <= '9' {
-		n++
-	}
+	n := digitsEnd(c.in, 0)
 	digits, c.in = c.in[:n], c.in[n:]
 	return digits
 }

@@ -25,7 +25,7 @@ func JSON(body []byte) ([]byte, error) {
 
 // ConvertJSON is JSON, and reports whether the body is anything but standard JSON in UTF-8.
 func ConvertJSON(body []byte) (text []byte, converted bool, err error) {
-	if json.Valid(body) {
+	if Valid(body) {
 		return body, false, nil
 	}
 	text, err = convert(body)
@@ -65,7 +65,7 @@ func opens(text []byte) bool {
 }
 
 func validate(text []byte) error {
-	if json.Valid(text) {
+	if Valid(text) {
 		return nil
 	}
 	if !opens(text) {

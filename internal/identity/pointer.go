@@ -63,6 +63,9 @@ func Find(text []byte, path []string) (v []byte, why string) {
 
 func findMember(object []byte, name string) (found []byte, why string) {
 	for token, value := range Members(object) {
+		if string(token[1:len(token)-1]) != name && bytes.IndexByte(token, '\\') < 0 {
+			continue // without a copy
+		}
 		if n, ok := Unquote(token); ok && n == name {
 			if found != nil {
 				return nil, Twice
@@ -93,9 +96,9 @@ func findElement(array []byte, index string) (found []byte, why string) {
 // Members returns the quoted names and the values of an object. Any other value has none.
 func Members(v []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
-		for i := skipBlanks(v, 1); v[0] == '{' && v[i] != '}'; {
+		for i := skipSpace(v, 1); v[0] == '{' && v[i] != '}'; {
 			name := v[i:valueEnd(v, i)]
-			i = skipBlanks(v, skipBlanks(v, i+len(name))+1) // after the colon
+			i = skipSpace(v, skipSpace(v, i+len(name))+1) // after the colon
 			end := valueEnd(v, i)
 			if !yield(name, v[i:end]) {
 				return
@@ -108,7 +111,7 @@ func Members(v []byte) iter.Seq2[[]byte, []byte] {
 // Elements returns the indexes and values of an array. Any other value has none.
 func Elements(v []byte) iter.Seq2[int, []byte] {
 	return func(yield func(n int, value []byte) bool) {
-		for i, n := skipBlanks(v, 1), 0; v[0] == '[' && v[i] != ']'; n++ {
+		for i, n := skipSpace(v, 1), 0; v[0] == '[' && v[i] != ']'; n++ {
 			end := valueEnd(v, i)
 			if !yield(n, v[i:end]) {
 				return
@@ -121,47 +124,34 @@ func Elements(v []byte) iter.Seq2[int, []byte] {
 // next steps from the end of one member or element to the next, or to the
 // closing bracket.
 func next(v []byte, i int) int {
-	if i = skipBlanks(v, i); v[i] == ',' {
-		return skipBlanks(v, i+1)
-	}
-	return i
-}
-
-// skipBlanks skips white space.
-func skipBlanks(v []byte, i int) int {
-	for i < len(v) && v[i] <= ' ' {
-		i++
+	if i = skipSpace(v, i); v[i] == ',' {
+		return skipSpace(v, i+1)
 	}
 	return i
 }
 
 // valueEnd gives the end of the value that begins at i.
 func valueEnd(v []byte, i int) int {
-	for depth := 0; i < len(v); {
+	if c := v[i]; c != '"' && c != '{' && c != '[' {
+		for i < len(v) && v[i] > ' ' && v[i] != ',' && v[i] != ']' && v[i] != '}' {
+			i++
+		}
+		return i
+	}
+
+	for depth := 0; ; i++ {
 		switch v[i] {
 		case '"':
-			for i++; v[i] != '"'; i++ {
-				if v[i] == '\\' {
-					i++
-				}
+			for i = plainEnd(v, i+1); v[i] != '"'; {
+				i = plainEnd(v, i+2)
 			}
-			i++
 		case '{', '[':
 			depth++
-			i++
 		case '}', ']':
 			depth--
-			i++
-		case ',', ':', ' ', '\t', '\r', '\n':
-			i++
-		default:
-			for i < len(v) && strings.IndexByte(",:]} \t\r\n", v[i]) < 0 {
-				i++
-			}
 		}
 		if depth == 0 {
-			return i
+			return i + 1
 		}
 	}
-	return i
 }

@@ -2,7 +2,6 @@ package inbox
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"strings"
 
@@ -52,7 +51,7 @@ func (k *jsonKey) String() string { return "json:" + quoteName(k.pointer) }
 // jsonText gives the text of the string or number at path, and whether it was
 // a string, or why there is none.
 func jsonText(body []byte, path []string) (text string, isString bool, why string) {
-	if !json.Valid(body) {
+	if !identity.Valid(body) {
 		return "", false, "the body is not JSON"
 	}
 	return jsonValue(body, path)

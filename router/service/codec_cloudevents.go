@@ -172,7 +172,8 @@ func parseEvent(body []byte, h headers) (structuredEvent, error) {
 			"correct the producer, or replace the Codec service.CloudEvents")
 	}
 	for _, name := range [...]string{"type", "data", "data_base64"} {
-		if _, why := identity.Find(text, []string{name}); why == identity.Twice {
+		named := func(m member) bool { return m.name == name }
+		if slices.ContainsFunc(e[slices.IndexFunc(e, named)+1:], named) {
 			return nil, fmt.Errorf("the CloudEvent has %q twice: correct the producer", name)
 		}
 	}

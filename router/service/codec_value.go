@@ -27,7 +27,7 @@ func unmarshal[T any](text []byte) (T, error) {
 }
 
 func unmarshalNumbers[T any](text []byte) (v T, err error) {
-	if json.Valid(text) {
+	if identity.Valid(text) {
 		return unmarshalFinite[T](text)
 	}
 

@@ -137,13 +137,19 @@ func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
 
 // Fingerprint implements router.Fingerprinter. It covers the type, wherever that stands, and the content.
 func (q *queue) Fingerprint(msg *message.Message) []byte {
-	kind, _ := q.typeOf(viewOf(msg))
-	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, q.content(msg)))
+	var h *handler
+	kind, err := q.typeOf(viewOf(msg))
+	if err == nil || !q.typed() {
+		h, _ = q.handlerOf(kind)
+	}
+
+	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, q.content(h, msg)))
 }
 
 // content returns what the handler's Fingerprint chooses, or else that of the Config, or else a hash of the body.
-func (q *queue) content(msg *message.Message) []byte {
-	if h, err := q.handlerFor(viewOf(msg)); err == nil && h.fingerprint != nil {
+// h is nil if the message has no handler.
+func (q *queue) content(h *handler, msg *message.Message) []byte {
+	if h != nil && h.fingerprint != nil {
 		if chosen, err := h.fingerprint.of(msg); err == nil {
 			return chosen
 		}

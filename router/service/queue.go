@@ -123,8 +123,13 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 		return nil, err
 	}
 
+	return q.handlerOf(kind)
+}
+
+// handlerOf is handlerFor for a type that was read already.
+func (q *queue) handlerOf(kind string) (*handler, error) {
 	for _, h := range q.handlers {
-		if h.kind == kind || kind == "" && h.optional && len(q.handlers) == 1 {
+		if !q.typed() || h.kind == kind || kind == "" && h.optional && len(q.handlers) == 1 {
 			return h, nil
 		}
 	}
