@@ -60,6 +60,10 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 
 // planAll returns the plans of the tables that have chosen letters, or else one that is empty.
 func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plans []planned, err error) {
+	if f.config.AsNew && l.shared && a.flags.in == l.Name && len(l.inboxes) > 0 {
+		return nil, usagef("--as-new must look for copies in the services' own tables: leave out --in, and choose by ids such as %s:7", l.Name)
+	}
+
 	all, err := a.choose(ctx, l, f.filter)
 	if err != nil {
 		return nil, err

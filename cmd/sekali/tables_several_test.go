@@ -44,6 +44,7 @@ func TestAPlainIDMeansTheLetterOfTheSharedTable(t *testing.T) {
 	c.typed("dlq redrive --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
 	c.typed("dlq redrive shared:1 --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
 	c.typed("--in mail dlq redrive mail:1 --as-new --dry-run").wants(exitFailed, "mail:1 and shared:1", "processed twice")
+	c.typed("--in shared dlq redrive --as-new --dry-run").wants(exitUsage, "leave out --in", "shared:7")
 	c.asOperator("ada").sees("send pick=mail:1&option=as-new&why=x", http.StatusConflict, "mail:1 and shared:1")
 	c.typed("--in mail dlq park 1 --why x").wants(exitDone, "1 is taken for shared:1")
 	c.counts("--state parked --in shared", 1)
