@@ -32,7 +32,8 @@ type Config struct {
 	Concurrency int
 	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
 	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
-	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency.
+	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency;
+	// on RabbitMQ, up to four times Concurrency while handlers are fast.
 	Prefetch int
 	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
 	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox retries them

@@ -9,6 +9,8 @@ import (
 type Passage struct {
 	// Accounted is true if the delivery reached our middleware, or was skipped with inbox.Skip.
 	Accounted atomic.Bool
+	// Claimed is true if a committed claim would skip another delivery, so that a lost ack costs nothing else.
+	Claimed atomic.Bool
 	// Chain is shared by the deliveries of a subscription.
 	Chain *Chain
 }

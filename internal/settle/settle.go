@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
@@ -197,6 +198,9 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	switch {
 	case next.action == ack:
 		d.receipt.Skipped = out == inbox.Unclaimed
+		if p := letter.PassageOf(d.ctx); p != nil {
+			p.Claimed.Store(out != inbox.Unclaimed && !d.config.Inbox.Observes(d.claim.Consumer))
+		}
 		d.breaker.countSuccess(out != inbox.Duplicate)
 		return next
 	case next.action == pause:

@@ -75,28 +75,37 @@ func (s *answers) settle(a answer, late *atomic.Int64) {
 	s.open = slices.Delete(s.open, i, i+1)
 	s.ready = append(s.ready, a)
 
-	switch {
-	case a.more && len(s.open) > 0:
-	case !a.ack || len(s.open) == 0 || len(s.ready) >= a.spare*7/8: // workers would run out of messages
-		s.flush(dueAll, late)
-		return
-	case i == 0 && s.joinable() >= a.spare/3:
-		s.flush(dueJoinable, late)
-		return
-	}
-	if len(s.ready) == 1 {
+	if due := s.urgency(a); due != dueNone {
+		s.flush(due, late)
+	} else if len(s.ready) == 1 {
 		s.wait(late)
 	}
 }
 
-// joinable counts the answers below the lowest open tag.
-func (s *answers) joinable() (n int) {
+// urgency says what must be sent after an answer.
+func (s *answers) urgency(a answer) urgency {
+	switch {
+	case len(s.open) == 0:
+		return dueAll
+	case a.more:
+		return dueNone
+	case !a.ack || a.spare == 0:
+		return dueAll
+	}
+
+	joinable := 0
 	for _, a := range s.ready {
 		if a.tag < s.open[0] {
-			n++
+			joinable++
 		}
 	}
-	return n
+	switch full := len(s.ready) >= a.spare; { // workers would run out of messages
+	case joinable > 0 && (full || joinable >= a.spare/3):
+		return dueJoinable
+	case full:
+		return dueAll
+	}
+	return dueNone
 }
 
 // wait starts the timer anew.

@@ -93,8 +93,14 @@ func (c *batchConsumer) receive(ctx context.Context, a *answers) iter.Seq[amqp.D
 				}
 			case <-c.parking.grown:
 				tag, deliveries := c.tag, c.deliveries
-				if c.parking.holds(BatchPrefetch) && (c.start() != nil || a.retire(c.ch, tag, deliveries) != nil) {
+				if !c.parking.holds(BatchPrefetch) {
+					continue
+				}
+				if c.start() != nil {
 					return // the channel is closed
+				}
+				if _, err := a.retire(c.ch, tag, deliveries, nil); err != nil {
+					return
 				}
 			case <-ctx.Done():
 			}

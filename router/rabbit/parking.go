@@ -90,16 +90,23 @@ func (p *parking) nextConsumer() {
 	p.consumer, p.held = p.consumer+1, 0
 }
 
-// retire cancels a consumer that has a successor on its channel. What it got meanwhile goes back.
-func (s *answers) retire(ch *amqp.Channel, tag string, deliveries <-chan amqp.Delivery) error {
+// retire cancels a consumer that has a successor on its channel. What it got meanwhile goes back, unless keep chooses
+// it. keep may be nil.
+func (s *answers) retire(
+	ch *amqp.Channel, tag string, deliveries <-chan amqp.Delivery, keep func(*amqp.Delivery) bool,
+) (kept []amqp.Delivery, err error) {
 	if err := ch.Cancel(tag, false); err != nil {
-		return err
+		return nil, err
 	}
 	for d := range deliveries { // closed by Cancel
+		if keep != nil && keep(&d) {
+			kept = append(kept, d)
+			continue
+		}
 		s.take(d.DeliveryTag)
 		s.settle(answer{tag: d.DeliveryTag}, new(atomic.Int64))
 	}
-	return nil
+	return kept, nil
 }
 
 // awaitBlocked reports whether the broker blocks this link before ctx ends. It does not connect.
@@ -140,7 +147,7 @@ func (s *subscription) crowded() bool {
 	case s.ordered:
 		return s.parking.holds(s.prefetch)
 	}
-	return s.parking.holds((s.prefetch + 1) / 2)
+	return s.parking.holds((s.window() + 1) / 2)
 }
 
 // Park implements letter.Parker. The func of Handle returns then.

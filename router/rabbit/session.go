@@ -17,6 +17,7 @@ type session struct {
 	active     atomic.Bool // a delivery came since the last probe
 	tag        string
 	deliveries <-chan amqp.Delivery
+	kept       chan amqp.Delivery // of earlier consumers, see replace
 	closed     <-chan *amqp.Error
 	cancelled  <-chan string
 	since      time.Time
@@ -31,7 +32,8 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	ses := &session{conn: conn, since: time.Now()}
+	s.pace.shift(usual)
+	ses, prefetch := &session{conn: conn, since: time.Now()}, s.window()
 	err = bounded(ctx, func() (err error) {
 		if ses.ch, err = conn.Channel(); err != nil {
 			return fmt.Errorf("open channel: %w", err)
@@ -39,7 +41,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		ses.to = ses.ch
 		ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
 		ses.cancelled = ses.ch.NotifyCancel(make(chan string, 1))
-		ses.tag, ses.deliveries, err = s.startConsumer(ses.ch)
+		ses.tag, ses.deliveries, err = s.startConsumer(ses.ch, prefetch)
 		if err != nil {
 			_ = ses.ch.Close()
 		}
@@ -61,10 +63,10 @@ var errStream = errors.New("the queue is a stream, and a stream cannot take a me
 
 var consumerNumber atomic.Uint64
 
-func (s *subscription) startConsumer(ch *amqp.Channel) (tag string, deliveries <-chan amqp.Delivery, err error) {
-	prefetch := s.prefetch
-	if s.careful {
-		prefetch = 1
+func (s *subscription) startConsumer(ch *amqp.Channel, prefetch int) (tag string, deliveries <-chan amqp.Delivery, err error) {
+	s.pace.spare.Store(0)
+	if spare := prefetch - s.owner.config.Concurrency; spare >= s.owner.config.Concurrency {
+		s.pace.spare.Store(int64(spare))
 	}
 	if err := ch.Qos(prefetch, 0, false); err != nil {
 		return "", nil, fmt.Errorf("set prefetch: %w", err)
@@ -74,26 +76,52 @@ func (s *subscription) startConsumer(ch *amqp.Channel) (tag string, deliveries <
 	return tag, deliveries, err
 }
 
-// widen replaces the consumer by one with a new prefetch, see harmless, resize and parking.
+// widen ends the careful start, and replaces the consumer, see harmless, resize and parking.
 func (s *subscription) widen(ses *session) error {
+	s.careful = false
+	return s.replace(ses, nil)
+}
+
+// replace replaces the consumer by one with the present prefetch. Of the deliveries that were not taken yet, those
+// that keep chooses come first; the others go back.
+func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) error {
 	ctx, cancel := context.WithTimeout(s.stopping, s.owner.config.StartTimeout)
 	defer cancel()
-	s.careful = false
+
+	prefetch := s.window()
 	var tag string
 	var deliveries <-chan amqp.Delivery
+	var kept []amqp.Delivery
 	ses.needed.Add(1)
 	err := bounded(ctx, func() (err error) {
 		defer ses.needed.Done()
-		if tag, deliveries, err = s.startConsumer(ses.ch); err != nil {
-			return err
+		if tag, deliveries, err = s.startConsumer(ses.ch, prefetch); err == nil {
+			kept, err = ses.retire(ses.ch, ses.tag, ses.deliveries, keep)
 		}
-		return ses.retire(ses.ch, ses.tag, ses.deliveries)
+		return err
 	}, nil)
-	if err == nil {
-		ses.tag, ses.deliveries = tag, deliveries
-		s.parking.nextConsumer()
+	if err != nil {
+		return err
 	}
-	return err
+
+	all := make(chan amqp.Delivery, len(ses.kept)+len(kept))
+	for len(ses.kept) > 0 {
+		all <- <-ses.kept
+	}
+	for _, d := range kept {
+		all <- d
+	}
+	ses.tag, ses.deliveries, ses.kept = tag, deliveries, all
+	s.parking.nextConsumer()
+	return nil
+}
+
+// incoming returns the channel with the next delivery.
+func (ses *session) incoming() <-chan amqp.Delivery {
+	if len(ses.kept) > 0 {
+		return ses.kept
+	}
+	return ses.deliveries
 }
 
 // isStream asks the broker whether the queue is a stream. The header x-stream-offset does not prove it: a message
@@ -125,7 +153,7 @@ func (ses *session) cancel() {
 	late := time.After(closeTimeout)
 	for {
 		select {
-		case d, ok := <-ses.deliveries:
+		case d, ok := <-ses.incoming():
 			if !ok {
 				return
 			}

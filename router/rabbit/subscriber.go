@@ -31,7 +31,7 @@ type SubscriberConfig struct {
 	// Prefetch is the number of unsettled deliveries that the broker sends. It must not be
 	// smaller than Concurrency. Defaults to 1 for a Concurrency of 1, which keeps the order
 	// of the queue even if a message is returned. Otherwise defaults to a quarter more than
-	// Concurrency.
+	// Concurrency, and without OrderBy up to four times Concurrency while the middleware commits quickly.
 	Prefetch int
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
 	// other, in the order of the queue. A returned message may be overtaken, and other
@@ -77,6 +77,7 @@ type Subscriber struct {
 	conn   *Connection
 	config SubscriberConfig
 	stats  stats
+	widest int // see pace
 
 	closing context.Context //nolint:containedctx // ends when Close is called
 	close   context.CancelFunc
@@ -128,6 +129,7 @@ func NewSubscriber(conn *Connection, c SubscriberConfig) (*Subscriber, error) {
 		errs = append(errs, fmt.Errorf("Concurrency is %d, Prefetch %d: must not be negative", c.Concurrency, c.Prefetch))
 	}
 	c.Concurrency = cmp.Or(c.Concurrency, 1)
+	widest := widest(c)
 	if c.Prefetch == 0 {
 		c.Prefetch = c.Concurrency + (c.Concurrency+2)/4
 	}
@@ -146,7 +148,7 @@ func NewSubscriber(conn *Connection, c SubscriberConfig) (*Subscriber, error) {
 	if c.Marshaler == nil {
 		c.Marshaler = DefaultMarshaler{}
 	}
-	s := &Subscriber{conn: conn, config: c, topics: make(map[string]string)}
+	s := &Subscriber{conn: conn, config: c, widest: widest, topics: make(map[string]string)}
 	s.closing, s.close = context.WithCancel(context.Background())
 	conn.subscribers.Add(1)
 	return s, nil

@@ -29,6 +29,7 @@ type subscription struct {
 	busy         chan struct{} // has a place for each worker
 	lanes        lanes
 	parking      parking
+	pace         pace
 	started      sync.WaitGroup // items
 	sessions     sync.WaitGroup // that are ending
 	running      atomic.Int64   // handlers
@@ -74,7 +75,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency),
 		lanes:    lanes{waiting: make(map[string][]*item)},
 		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, parking: parking{grown: make(chan struct{}, 1)},
-		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax),
+		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
 	}
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
@@ -118,7 +119,11 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			if s.crowded() && s.widen(ses) != nil {
 				return s.stopping.Err() == nil
 			}
-		case d, ok := <-ses.deliveries:
+		case <-s.pace.review:
+			if s.review(ses, false) != nil {
+				return s.stopping.Err() == nil
+			}
+		case d, ok := <-ses.incoming():
 			if !ok {
 				return true
 			}
@@ -126,20 +131,15 @@ func (s *subscription) consume(ses *session) (lost bool) {
 				return true // open did not find it out, and will now
 			}
 			it := s.take(ses, &d)
-			if resized := s.resize(len(d.Body)); s.careful && s.harmless(&it.ctx.Delivery) || !s.careful && resized {
-				if err := s.widen(ses); err != nil {
-					s.settle(it, false)
-					return s.stopping.Err() == nil
-				}
+			if s.adapt(ses, it, &d) != nil {
+				s.settle(it, false)
+				return s.stopping.Err() == nil
 			}
 			if s.owner.config.OrderBy != nil && !s.lanes.enter(it) {
 				continue // the worker that has the lane takes it
 			}
-			select {
-			case s.busy <- struct{}{}:
-				s.start(it)
-			case <-ses.until.Done():
-				s.giveBack(it)
+			if s.hand(ses, it) != nil {
+				return s.stopping.Err() == nil
 			}
 		}
 	}
@@ -196,7 +196,7 @@ func (s *subscription) settle(it *item, ack bool) {
 		it.session.needed.Done() // closing the channel returns it to its place, which a nack may not
 		return
 	}
-	it.session.settle(answer{tag: it.tag, ack: ack}, &s.owner.stats.late)
+	it.session.settle(s.answer(it, ack), &s.owner.stats.late)
 }
 
 // reopen tries until there is a consumer again. It returns nil if the subscription stops.
@@ -265,8 +265,8 @@ func (s *subscription) shutDown(ses *session) {
 
 const (
 	// suspectReturns of a delivery make it suspicious: that many processes may have died while
-	// they handled it.
-	suspectReturns = 3
+	// they handled it. After a crash with a wide prefetch, the first delivery may be one return behind the culprit.
+	suspectReturns = 2
 	// carefulFor limits the careful start, if a queue is full of suspicious deliveries.
 	carefulFor = 30 * time.Second
 )
@@ -286,7 +286,7 @@ func (s *subscription) harmless(d *letter.Delivery) bool {
 	if s.suspects++; s.suspects == 1 {
 		s.alone = time.After(carefulFor)
 	}
-	return s.suspects > s.owner.config.Prefetch
+	return s.suspects > s.owner.config.Prefetch && (!counted || s.suspects > s.pace.widest)
 }
 
 // unsettledBytes limits the memory for unsettled messages, which the broker only counts.

@@ -1,0 +1,31 @@
+package middleware_test
+
+import (
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// In mode Observe, a lost ack runs the handler again, so it must not wait.
+func TestObservedDeliveryDoesNotCountAsClaimed(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []inbox.Mode{inbox.Enforce, inbox.Observe} {
+		var c middleware.StackConfig
+		c.Mode = mode
+		handle := newWorld(t).stack(c).Middleware(func(*message.Message) ([]*message.Message, error) { return nil, nil })
+
+		var passage letter.Passage
+		passage.Chain = new(letter.Chain)
+		ctx := letter.WithDelivery(t.Context(), &letter.Delivery{Queue: topic, Passage: &passage})
+		_, err := handle(message.NewMessageWithContext(ctx, "1", nil))
+		testkit.Must(t, err)
+		if claimed := passage.Claimed.Load(); claimed != (mode == inbox.Enforce) {
+			t.Errorf("mode %v: claimed is %t", mode, claimed)
+		}
+	}
+}
