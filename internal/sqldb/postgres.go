@@ -11,10 +11,11 @@ var Postgres = &Dialect{
 	Name: "postgres", ForUpdate: " FOR UPDATE", TryForUpdate: " FOR UPDATE SKIP LOCKED",
 
 	networked: true,
-	words:     strings.NewReplacer("now()", "clock_timestamp()", "instr(", "strpos("),
-	micros:    "(EXTRACT(EPOCH FROM %s) * 1000000)::bigint",
-	at:        "(TIMESTAMPTZ 'epoch' + (%s)::bigint * INTERVAL '1 microsecond')",
-	text:      "convert_to(%s::text, 'UTF8')",
+	// clock_timestamp is volatile, so no index could find what is due.
+	words:  strings.NewReplacer("<= now()", "<= statement_timestamp()", "now()", "clock_timestamp()", "instr(", "strpos("),
+	micros: "(EXTRACT(EPOCH FROM %s) * 1000000)::bigint",
+	at:     "(TIMESTAMPTZ 'epoch' + (%s)::bigint * INTERVAL '1 microsecond')",
+	text:   "convert_to(%s::text, 'UTF8')",
 	settings: `SELECT 'SET LOCAL search_path = ' || s.name || '; SET LOCAL client_encoding = ''UTF8''; SET LOCAL jit = off; SET LOCAL synchronous_commit = ' ||
 			replace(current_setting('synchronous_commit'), 'off', 'on'), s.name || '.', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' ELSE '' END,
 			to_regclass('our_table') IS NOT NULL
