@@ -69,6 +69,11 @@ func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) 
 
 // offered returns the runs that wait for an instance with one of these queues.
 func (l *Letters) offered(ctx context.Context, queues []string) (runs []string, err error) {
+	if l.db.Confirms(ctx, "NOT EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_run_leases "+
+		"WHERE until <= now() AND instr(owner, '"+redriveJob+"') = 1)") {
+		return nil, nil
+	}
+
 	err = l.read(ctx, func(q *tx) {
 		q.Each(func(scan func(...any)) {
 			var id string

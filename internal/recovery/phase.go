@@ -54,7 +54,7 @@ type reading struct {
 // Restore returns the latest restore as it was at most Notice ago. It asks the database only now and then, and waits
 // for it only if it has not been called for a while. Without the setting, there is none.
 //
-// It needs a connection then, so do not call it in a transaction: see Known.
+// It needs a connection then, so do not call it in a transaction: see Known. Now can be much older.
 func (l *Link) Restore(ctx context.Context) (Restore, error) {
 	if !l.follows() {
 		return Restore{Phase: Done}, nil
@@ -134,10 +134,10 @@ func (l *Link) read(r *reading) {
 	defer cancel()
 	defer close(r.done)
 
-	var restore Restore
-	var at time.Time
+	restore, _ := l.Known()
 	store, err := l.Store(ctx)
-	if err == nil {
+	at := time.Now()
+	if err == nil && !store.isLatest(ctx, restore) {
 		err = store.DB.Poll(ctx, func(q *sqldb.Tx) { at = time.Now(); restore = store.RestoreIn(q) })
 	}
 

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
@@ -45,6 +46,16 @@ func (s *Store) RestoreIn(q *sqldb.Tx) Restore {
 		" FROM "+s.DB.Schema+"sekali_restores ORDER BY id DESC LIMIT 1")
 
 	return r
+}
+
+// isLatest reports whether Restore would return r again, except for Now. That is cheaper than to read it.
+func (s *Store) isLatest(ctx context.Context, r Restore) bool {
+	db := s.DB
+	same := fmt.Sprintf("id = %d AND phase = '%s' AND %s = %d AND %s = %d",
+		r.ID, Done, db.Time("restored_at"), r.At.UnixMicro(), db.Time("changed_at"), r.Changed.UnixMicro())
+
+	return r.Phase == Done && db.Confirms(ctx, fmt.Sprintf(
+		"coalesce((SELECT %s FROM %ssekali_restores ORDER BY id DESC LIMIT 1), %d = 0)", same, db.Schema, r.ID))
 }
 
 // BeginRestore records a restore in the phase Hold. A zero time is now.

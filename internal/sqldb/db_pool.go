@@ -5,12 +5,61 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // Autocommit runs a statement that commits by itself, so a process that freezes holds no locks. It has neither
 // arguments nor rows: only then do lib/pq and all modes of pgx send it in one request, which a pooler cannot split.
-// DB.Schema must stand before the names of tables.
-func (db *DB) Autocommit(ctx context.Context, text string) error {
+// DB.Schema must stand before the names of tables. It returns how many rows the statement changed.
+func (db *DB) Autocommit(ctx context.Context, text string) (rows int64, err error) {
+	err = db.alone(ctx, db.timeout, func(ctx context.Context, conn *Conn) error {
+		res, err := conn.ExecContext(ctx, text)
+		if err != nil {
+			return err
+		}
+
+		rows, _ = res.RowsAffected()
+		if db.MySQL() { // without autocommit, any statement begins a transaction
+			_, err = conn.ExecContext(ctx, "COMMIT")
+		}
+		return err
+	})
+	return rows, err
+}
+
+// Confirms reports whether the database says that a condition is true. It takes one round trip where Poll takes three
+// or four, so a poller asks it whether there is nothing to do. The condition is written as for Poll, without arguments.
+//
+// After an error the result is false, and the poller's transaction meets the cause.
+func (db *DB) Confirms(ctx context.Context, condition string) bool {
+	var rows int64
+	condition = db.words.Replace(condition)
+	err := db.alone(ctx, ReplyTimeout, func(ctx context.Context, conn *Conn) error {
+		if db.Dialect == Postgres { // only Exec is one request in all modes of pgx
+			res, err := conn.ExecContext(ctx, "SELECT 1 WHERE "+condition)
+			if err == nil {
+				rows, err = res.RowsAffected()
+			}
+			return err
+		}
+
+		autocommit := "1"
+		if db.MySQL() {
+			autocommit = "@@autocommit"
+		}
+		var ended bool
+		err := conn.QueryRowContext(ctx, "SELECT ("+condition+") IS TRUE, "+autocommit).Scan(&rows, &ended)
+		if err == nil && !ended { // the answer may be from an old snapshot
+			rows = 0
+			_, err = conn.ExecContext(ctx, "COMMIT")
+		}
+		return err
+	})
+	return err == nil && rows == 1
+}
+
+// alone runs fn on a connection without a transaction.
+func (db *DB) alone(ctx context.Context, timeout time.Duration, fn func(context.Context, *Conn) error) error {
 	conn, err := db.Connect(ctx, db.pool)
 	if err != nil {
 		return err
@@ -18,16 +67,10 @@ func (db *DB) Autocommit(ctx context.Context, text string) error {
 
 	if conn.limited() {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, db.timeout, ErrUnresponsive)
+		ctx, cancel = context.WithTimeoutCause(ctx, timeout, ErrUnresponsive)
 		defer cancel()
 	}
-	err = conn.Within(db.timeout, func() error {
-		_, err := conn.ExecContext(ctx, text)
-		if err == nil && db.MySQL() { // without autocommit, any statement begins a transaction
-			_, err = conn.ExecContext(ctx, "COMMIT")
-		}
-		return err
-	})
+	err = conn.Within(timeout, func() error { return fn(ctx, conn) })
 	if err != nil && errors.Is(context.Cause(ctx), ErrUnresponsive) {
 		err = ErrUnresponsive
 	}

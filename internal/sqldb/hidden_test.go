@@ -95,10 +95,11 @@ func TestBehindAWrapperThatHidesTheSocketOpenWarnsAndTransactionsEnd(t *testing.
 	testkit.Must(t, err)
 	tables = tables.WithTimeout(50 * time.Millisecond)
 	const slow = "SELECT pg_sleep(3)"
+	_, autocommitErr := tables.Autocommit(t.Context(), slow)
 	for name, err := range map[string]error{
 		"Read":       tables.Read(t.Context(), func(q *sqldb.Tx) { q.Exec(slow) }),
 		"Poll":       tables.Poll(t.Context(), func(q *sqldb.Tx) { q.Exec(slow) }),
-		"Autocommit": tables.Autocommit(t.Context(), slow),
+		"Autocommit": autocommitErr,
 	} {
 		if !errors.Is(err, sqldb.ErrUnresponsive) {
 			t.Errorf("%s: got %v, want ErrUnresponsive", name, err)

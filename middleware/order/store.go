@@ -36,6 +36,7 @@ type Store struct {
 	db           *sqldb.DB
 	pool         *sql.DB
 	groups, held string // the tables, with their schema
+	census       census
 }
 
 // Open returns the store in db, which must be the database of the inbox. With pgxinbox, make db with

@@ -2,6 +2,7 @@ package outbox_test
 
 import (
 	"context"
+	"database/sql"
 	"log/slog"
 	"path/filepath"
 	"sync"
@@ -18,8 +19,8 @@ import (
 
 // The tests of this file run on the fake clock of synctest, so the machine's load does not change what they measure.
 
-// relayed runs relays of one outbox on SQLite until the end of the test. publish commits messages.
-func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish func(bodies ...string)) {
+// runRelays runs relays of one outbox on SQLite until the end of the test.
+func runRelays(t *testing.T, relays int, target middleware.Confirmed) (*sql.DB, *outbox.Outbox) {
 	t.Helper()
 	db := testkit.Pool(t, "sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
 	testkit.Must(t, outbox.Migrate(t.Context(), db))
@@ -37,6 +38,14 @@ func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish fun
 			}
 		})
 	}
+
+	return db, out
+}
+
+// relayed is runRelays. publish commits messages.
+func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish func(bodies ...string)) {
+	t.Helper()
+	db, out := runRelays(t, relays, target)
 
 	return func(bodies ...string) {
 		var msgs []*message.Message
@@ -83,5 +92,47 @@ func TestRelayKeepsItsLeaseWithASlowTarget(t *testing.T) {
 			sent = append(sent, <-got)
 		}
 		same(t, "sent", sent, want)
+	})
+}
+
+func TestIdleRelaySlowsDownWithinLimits(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const ms, long = time.Millisecond, 5 * time.Second
+		got := make(picky, 1)
+		db, out := runRelays(t, 1, middleware.Trust(got))
+		publish := func() { testkit.Must(t, out.In(db).Publish("events", message.NewMessage("", nil))) }
+		insert := func(table, column, value string) func() {
+			return func() {
+				testkit.Exec(t, db, "INSERT INTO "+table+" ("+column+", event_id, topic, uuid, metadata, payload) "+
+					"VALUES ("+value+", 'e', 'events', 'u', '', x'')")
+			}
+		}
+
+		for _, c := range []struct {
+			name              string
+			write             func()
+			idle, least, most time.Duration
+		}{
+			{"long idle", publish, long, 300 * ms, 400 * ms},
+			{"busy again", publish, 200 * ms, 0, 30 * ms},
+			{"briefly idle", publish, time.Second, 60 * ms, 140 * ms},
+			{"woken", func() { publish(); out.Wake() }, long, 0, 0},
+			{"committed out of order", insert("sekali_outbox", "id", "1"), long, 300 * ms, 400 * ms},
+			{"timer", insert("sekali_outbox_later", "send_at, name", "0, ''"), long, 300 * ms, 400 * ms},
+		} {
+			var worst time.Duration
+			for n := range time.Duration(8) { // at any moment between two polls
+				time.Sleep(c.idle + n*c.idle/100)
+				synctest.Wait()
+				c.write()
+				began := time.Now()
+				<-got
+				worst = max(worst, time.Since(began))
+			}
+			if worst < c.least || worst > c.most {
+				t.Errorf("%s: the longest delay is %s, want %s to %s", c.name, worst, c.least, c.most)
+			}
+		}
 	})
 }

@@ -135,7 +135,8 @@ func (t *table) keep(ctx context.Context, into, broker string, rows []*row) erro
 	condition, others := t.matching(rows)
 	all := statements(condition)
 	if len(all) == 1 && len(others) == 0 {
-		return t.db.Autocommit(ctx, all[0])
+		_, err := t.db.Autocommit(ctx, all[0])
+		return err
 	}
 
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {

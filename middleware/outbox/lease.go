@@ -34,6 +34,7 @@ type lease struct {
 	unrouted func() []string // topics, for the holder
 	causes   causes          // likewise
 	stored   string          // the holder as it was last written
+	leader   string          // the holder that this relay followed at its last look, if any
 
 	checkLeader func(ctx context.Context, holder string) // when another relay leads
 
@@ -48,9 +49,24 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	if time.Since(l.renewed) < leaseTime/3 {
 		return true, nil
 	}
-	began := time.Now()
-	l.renewed = time.Time{}
-	stored := l.holderNow()
+	if l.leader != "" && l.db.Confirms(ctx, "EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_outbox_relay"+l.heldBy(l.leader)+
+		" AND until BETWEEN now() AND "+l.in(2*leaseTime)+")") {
+		return false, nil
+	}
+
+	began, stored, led := time.Now(), l.holderNow(), !l.renewed.IsZero()
+	l.renewed, l.leader = time.Time{}, ""
+	if led && stored == l.stored {
+		n, err := l.db.Autocommit(ctx, "UPDATE "+l.db.Schema+"sekali_outbox_relay SET until = "+l.in(leaseTime)+l.heldBy(stored))
+		if errors.Is(err, sqldb.ErrUnresponsive) {
+			return false, err
+		}
+		if err == nil && n == 1 {
+			l.renewed = began
+			return true, nil
+		}
+	}
+
 	err = l.db.Write(ctx, func(q *sqldb.Tx) error {
 		var holder, target string
 		var free bool
@@ -68,6 +84,9 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 		case !leads && free:
 		case !leads:
 			l.checkLeader(ctx, holder)
+			if encoded(holder) {
+				l.leader = holder
+			}
 			return l.follow(holder, target)
 		case !found:
 			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)", l.id, stored, l.target, leaseTime)
@@ -81,6 +100,15 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	}
 	l.renewed, l.stored, l.standsBy = began, stored, false
 	return true, nil
+}
+
+// heldBy and in are for statements without arguments, which save the round trips of a transaction while nothing changes.
+func (l *lease) heldBy(holder string) string {
+	return fmt.Sprintf(" WHERE id = %d AND holder = '%s'", l.id, holder)
+}
+
+func (l *lease) in(d time.Duration) string {
+	return l.db.TimeOf(fmt.Sprint(l.db.Now(), " + ", d.Microseconds()))
 }
 
 // mayTake reports whether this relay takes the lease.

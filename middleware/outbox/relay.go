@@ -22,8 +22,9 @@ import (
 )
 
 const (
-	// poll is how often the relay looks for messages of other processes.
-	poll = 30 * time.Millisecond
+	// poll is how often a busy relay looks for messages of other processes, and idlePoll how often an idle one does.
+	poll     = 30 * time.Millisecond
+	idlePoll = 400 * time.Millisecond
 	// The waits after a failure of the database or the broker.
 	failFirst = 100 * time.Millisecond
 	failLimit = 5 * time.Second
@@ -80,7 +81,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 			_ = backoff.Sleep(ctx, idle)
 		default:
 			waits.Reset()
-			o.wait(ctx, idle)
+			r.wait(ctx, idle)
 		}
 	}
 	return nil
@@ -98,14 +99,15 @@ func (o *Outbox) Wake() {
 // Sent returns how many messages the relay of this process has sent. Some can be copies.
 func (o *Outbox) Sent() int64 { return o.sent.Load() }
 
-func (o *Outbox) wait(ctx context.Context, d time.Duration) {
+func (r *relay) wait(ctx context.Context, d time.Duration) {
 	if d == 0 {
 		return
 	}
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
-	case <-o.woken:
+	case <-r.outbox.woken:
+		r.table.busyAt = time.Now()
 	case <-t.C:
 	case <-ctx.Done():
 	}
@@ -140,16 +142,16 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 		return leaseTime / 5, err
 	}
 	began := time.Now()
-	if err := r.table.due(begun, r.phase); err != nil {
-		return 0, fmt.Errorf("read the messages whose time has come: %w", err)
-	}
-	page, err := r.table.page(begun)
+	page, err := r.table.page(begun, r.phase)
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("read messages: %w", err)
 	case len(page) == 0:
-		return max(poll, 10*time.Since(began)), nil // a slow database gets fewer questions
+		took := time.Since(began) // a slow database gets fewer questions
+		return min(max(poll, time.Since(r.table.busyAt)/10, 10*took), max(idlePoll, took)), nil
 	}
+
+	defer func() { r.table.busyAt = time.Now() }()
 	return 0, r.dispatch(ctx, page)
 }
 

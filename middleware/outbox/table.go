@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
@@ -32,8 +31,8 @@ const (
 	lateRows = 1000
 	// sweepEvery is how often the relay looks for everything that it missed.
 	sweepEvery = time.Second
-	// dueEvery is how often the relay looks for messages whose time has come.
-	dueEvery = time.Second
+	// idleAfter is how long a relay has had nothing to send when it begins to ask more cheaply, and less often.
+	idleAfter = 10 * poll
 )
 
 // table reads the outbox in the order of ids.
@@ -56,16 +55,17 @@ type table struct {
 	retryAt   time.Time
 	sweepAt   time.Time
 	dueAt     time.Time
+	busyAt    time.Time // when there last was a reason to expect messages
 }
 
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
 	*t = table{db: t.db, owner: t.owner, limit: cmp.Or(t.limit, firstRows), skipped: make(map[string]bool), late: make(map[int64]bool)}
-	t.throttles = make(throttles)
+	t.throttles, t.busyAt = make(throttles), time.Now()
 }
 
 // page returns the messages to send now.
-func (t *table) page(ctx context.Context) ([]*row, error) {
+func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err error) {
 	now := time.Now()
 	if now.After(t.retryAt) {
 		clear(t.skipped)
@@ -77,12 +77,18 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 	if sweep {
 		from = 0
 	}
-	page, err := t.read(ctx, t.throttles.rewind(from, now), t.throttles.paused(now))
-	if err != nil {
-		return nil, err
+	began := now
+	if where := t.sendable(from, now); !t.staysIdle(ctx, where) {
+		if err := t.due(ctx, phase); err != nil {
+			return nil, fmt.Errorf("move those whose time has come: %w", err)
+		}
+		began = time.Now()
+		if page, err = t.read(ctx, where); err != nil {
+			return nil, err
+		}
 	}
 	if sweep && (len(page) == 0 || page[len(page)-1].id > t.from) {
-		t.sweepAt = now.Add(max(sweepEvery, 20*time.Since(now)))
+		t.sweepAt = now.Add(max(sweepEvery, 20*time.Since(began)))
 	}
 	if page = t.throttles.trim(page, len(page) < t.limit, now); len(page) == 0 {
 		return nil, nil
@@ -105,15 +111,32 @@ func (t *table) page(ctx context.Context) ([]*row, error) {
 	return slices.DeleteFunc(page, func(r *row) bool { return r.size > 0 && r.payload == nil }), nil // another relay has sent it
 }
 
-// read returns the first rows with larger ids than from, except those of paused topics.
-func (t *table) read(ctx context.Context, from int64, paused []string) (page []*row, err error) {
-	where := fmt.Sprintf("id > %d", from) + t.owner.own()
-	if paused = slices.AppendSeq(paused, maps.Keys(t.skipped)); len(paused) > 0 {
+// sendable is a condition: the rows with larger ids than from, except those that wait.
+func (t *table) sendable(from int64, now time.Time) string {
+	where := fmt.Sprintf("id > %d", t.throttles.rewind(from, now)) + t.owner.own()
+	if paused := slices.AppendSeq(t.throttles.paused(now), maps.Keys(t.skipped)); len(paused) > 0 {
 		where += " AND topic NOT IN ('" + strings.Join(slices.Sorted(slices.Values(paused)), "', '") + "')"
 	}
-	if len(t.late) > 0 && time.Now().Before(t.retryAt) {
+	if len(t.late) > 0 && now.Before(t.retryAt) {
 		where += " AND id NOT IN (" + numbers(slices.Sorted(maps.Keys(t.late))) + ")"
 	}
+	return where
+}
+
+// staysIdle reports whether an idle relay still has neither a row to send nor a timer that is due. ORDER BY makes the
+// database use the indexes.
+func (t *table) staysIdle(ctx context.Context, where string) bool {
+	if time.Since(t.busyAt) < idleAfter {
+		return false
+	}
+
+	t.dueAt = time.Time{}
+	return t.db.Confirms(ctx, "(SELECT id FROM "+t.db.Schema+"sekali_outbox WHERE "+where+" ORDER BY id LIMIT 1) IS NULL AND "+
+		t.firstDue(t.isDue())+" IS NULL")
+}
+
+// read returns the first rows that meet a condition.
+func (t *table) read(ctx context.Context, where string) (page []*row, err error) {
 	err = t.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			r := new(row)
@@ -178,7 +201,8 @@ func (t *table) remove(ctx context.Context, rows []*row) error {
 		return nil
 	}
 	if ids, others := t.matching(rows); len(others) == 0 {
-		return t.db.Autocommit(ctx, t.deletion(ids))
+		_, err := t.db.Autocommit(ctx, t.deletion(ids))
+		return err
 	}
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		t.delete(q, rows)
@@ -228,44 +252,6 @@ func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) erro
 		t.delete(q, rows)
 		return nil
 	})
-}
-
-// due moves messages whose time has come into the outbox.
-func (t *table) due(ctx context.Context, phase func(context.Context) (recovery.Phase, error)) error {
-	if time.Now().Before(t.dueAt) {
-		return nil
-	}
-	now, err := phase(ctx)
-	if err != nil {
-		return err
-	}
-
-	due := "send_at <= now()" + t.owner.own() + mayFire(now)
-	var some, more bool
-	err = t.db.Poll(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&some}, "SELECT EXISTS (SELECT 1 FROM "+t.db.Schema+"sekali_outbox_later WHERE "+due+")")
-	})
-	if err == nil && some {
-		err = t.db.Write(ctx, func(q *sqldb.Tx) error {
-			var ids []int64
-			// A handler that cancels a message has locked it.
-			q.Each(func(scan func(into ...any)) {
-				var id int64
-				scan(&id)
-				ids = append(ids, id)
-			}, "SELECT id FROM sekali_outbox_later WHERE "+due+" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
-			more = len(ids) == pageRows
-			if len(ids) > 0 {
-				q.Exec("INSERT INTO sekali_outbox ("+t.owner.moved()+") SELECT "+t.owner.moved()+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)
-				q.Exec(q.DeleteByID("sekali_outbox_later")+"id IN ?", ids)
-			}
-			return nil
-		})
-	}
-	if err == nil && !more {
-		t.dueAt = time.Now().Add(dueEvery)
-	}
-	return err
 }
 
 // encoded reports whether a text can be a part of a statement. Only rows that someone wrote by hand have
