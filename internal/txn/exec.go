@@ -27,8 +27,18 @@ type Native interface {
 
 // Pipeliner is an Executor that can send a statement in one round trip with COMMIT.
 type Pipeliner interface {
-	// WithCommit keeps a statement for the commit. If it fails then, nothing is committed.
-	WithCommit(ctx context.Context, query string, args ...any) error
+	// WithCommit keeps a write for the commit. If it fails then, nothing is committed.
+	WithCommit(ctx context.Context, w Pending) error
+	// Queue keeps a copy of a write until the next statement or the commit, unless that could change its effect.
+	Queue(ctx context.Context, w Pending) (queued bool, err error)
+}
+
+// Pending is a write whose result is not needed.
+type Pending struct {
+	SQL  string
+	Args []any
+	// Explain wraps the error of a write that fails after its caller has returned.
+	Explain func(err error) error
 }
 
 // SQL returns the Executor of a transaction of database/sql.
@@ -98,14 +108,20 @@ func (tx *Tx) Closing(fn func() error) error {
 	return fn()
 }
 
-// WithCommit is Exec for a write whose result is not needed. During Closing, a store that can sends it with COMMIT.
-func (tx *Tx) WithCommit(ctx context.Context, query string, args ...any) (deferred bool, err error) {
+// WithCommit is Exec, but a store that can sends the write with COMMIT, or before the handler's next statement.
+// InTx sends it at once: a write that is stuck beside COMMIT has an unknown outcome, which only a retry resolves.
+func (tx *Tx) WithCommit(ctx context.Context, w Pending) error {
 	e := tx.executor()
 	if p, ok := e.(Pipeliner); ok && tx.closing.Load() {
-		return true, p.WithCommit(ctx, query, args...)
+		return p.WithCommit(ctx, w)
+	} else if ok && tx.Repeatable {
+		if queued, err := p.Queue(ctx, w); queued || err != nil {
+			return err
+		}
 	}
-	_, err = e.Exec(ctx, query, args...)
-	return false, err
+
+	_, err := e.Exec(ctx, w.SQL, w.Args...)
+	return err
 }
 
 // Reserve waits for the transactions and savepoints of other goroutines, and lets no new one begin until release. So no

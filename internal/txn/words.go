@@ -31,6 +31,8 @@ type Verdict struct {
 	Refused error
 	// Undoes reports a ROLLBACK TO SAVEPOINT.
 	Undoes bool
+	// Saves reports a SAVEPOINT.
+	Saves bool
 	// Unknown reports that the statement may end the transaction.
 	Unknown bool
 }
@@ -48,6 +50,7 @@ func (w *Words) Classify(query string) (v Verdict) {
 			v.Undoes = v.Undoes || strings.EqualFold(word, "TO")
 		}
 	}
+	v.Saves = strings.EqualFold(words[0], "SAVEPOINT")
 	refused := !v.Undoes && matches(w.Refused, words[:n]) && !matches(w.Allowed, words[:n])
 	if n > 0 && strings.EqualFold(words[0], "SET") {
 		refused = refused || strings.Contains(strings.ToUpper(query), "AUTOCOMMIT")

@@ -78,12 +78,9 @@ func (s *Store) save(ctx context.Context, c inbox.Claim, r *response) error {
 		sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint, r.status, r.edits.encode(), r.body)
 
 	tx := txn.From(ctx)
-	err := tx.Closing(func() error {
-		_, err := tx.WithCommit(ctx, text, args...)
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("store the response: %w", err)
+	w := txn.Pending{SQL: text, Args: args, Explain: func(err error) error { return fmt.Errorf("store the response: %w", err) }}
+	if err := tx.Closing(func() error { return tx.WithCommit(ctx, w) }); err != nil {
+		return w.Explain(err)
 	}
 
 	return nil

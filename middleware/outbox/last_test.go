@@ -2,6 +2,7 @@ package outbox_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -52,8 +53,17 @@ func TestRefusedWithTheCommit(t *testing.T) {
 					for i := range msgs {
 						msgs[i] = event(ctx, "", fmt.Sprint(i))
 					}
-					return txn.From(ctx).Closing(func() error { return out.Publish("events", msgs...) }) // as for returned messages
+					// Half are queued. The others are as messages that a handler returns.
+					err := errors.Join(out.Publish("events", msgs[:n/2]...),
+						txn.From(ctx).Closing(func() error { return out.Publish("events", msgs[n/2:]...) }))
+					if out.TakeWake() {
+						t.Errorf("%s: the relay was woken before the commit", key)
+					}
+					return err
 				})
+				if woken := out.TakeWake(); woken != (err == nil) {
+					t.Errorf("%s: woken is %t after %v", key, woken, err)
+				}
 				if outcome == inbox.Processed {
 					written += int64(n)
 				}

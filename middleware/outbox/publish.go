@@ -21,6 +21,9 @@ import (
 // Publish writes messages in the innermost transaction of their context: that of a handler, or of InTx. They are sent
 // after the commit. In a handler for rabbit.Handle, make them with message.NewMessageWithContext. The
 // handler of a call has no transaction unless it begins one: its messages are written with the answer.
+//
+// With pgxinbox, a handler's rows travel with COMMIT, or go before its next statement. If the database refuses one, the
+// run fails then.
 func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 	if len(msgs) == 0 {
 		return nil

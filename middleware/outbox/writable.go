@@ -84,12 +84,10 @@ func (p prober) refusal(ctx context.Context) error {
 	return nil
 }
 
-// suspect makes the inbox probe a table if the handler's run fails, whatever the handler does with our error.
-func (t *Tx) suspect(table string) { t.tx.Suspect(t.outbox.prober(table)) }
-
-// writeFailed returns err with the table that refused the write.
+// writeFailed returns err with the table that refused the write. The inbox probes that table if the run fails, whatever
+// the handler does with the error.
 func (t *Tx) writeFailed(table string, err error) error {
-	t.suspect(table)
+	t.tx.Suspect(t.outbox.prober(table))
 	return &writeError{err, t.outbox.prober(table)}
 }
 

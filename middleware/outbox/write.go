@@ -120,7 +120,7 @@ func (o *Outbox) chunk(rows []*row) int {
 // insert writes rows of one table with one statement.
 func (p publication) insert(rows []*row) error {
 	table := rows[0].table()
-	publisher, err := wsql.NewPublisher(inserter{tx: p.Tx, table: table}, wsql.PublisherConfig{SchemaAdapter: insert{outbox: p.outbox, rows: rows}}, nil)
+	publisher, err := wsql.NewPublisher(inserter{tx: p.Tx, topic: p.topic, table: table}, wsql.PublisherConfig{SchemaAdapter: insert{outbox: p.outbox, rows: rows}}, nil)
 	if err != nil {
 		return err
 	}
@@ -177,8 +177,8 @@ func (t *Tx) exists(from string, args ...any) (found bool, err error) {
 type inserter struct {
 	wsql.ContextExecutor // nil: the publisher calls only ExecContext
 
-	tx    *Tx
-	table string
+	tx           *Tx
+	topic, table string
 }
 
 // ExecContext implements wsql.ContextExecutor.
@@ -188,11 +188,9 @@ func (i inserter) ExecContext(ctx context.Context, query string, args ...any) (w
 		return t.exec.Exec(ctx, query, args...)
 	}
 
-	deferred, err := t.tx.WithCommit(ctx, query, args...)
-	if deferred { // its error comes with that of COMMIT
-		t.suspect(i.table)
-	}
-	return nil, err
+	return nil, t.tx.WithCommit(ctx, txn.Pending{SQL: query, Args: args, Explain: func(err error) error {
+		return t.writeFailed(i.table, fmt.Errorf("publish to %q: %w", i.topic, err))
+	}})
 }
 
 // insert is watermill-sql's adapter for our tables. Only its publisher is in use.

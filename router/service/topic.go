@@ -44,6 +44,7 @@ type Topic[T any] struct {
 }
 
 // Publish writes v to the outbox, in the transaction of a handler or of [App.InTx]. It is sent after the commit.
+// With pgxinbox, it costs a handler no round trip if no statement follows, see outbox.Outbox.Publish.
 func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
 	msg, err := t.publishable(ctx, v)
 	if err != nil {

@@ -18,7 +18,9 @@ var (
 
 // Control implements txn.Conn, in one round trip.
 func (s *session) Control(statements ...string) error {
+	saved := s.saved
 	undoes, err := s.admit(statements...)
+	s.saved = saved // the Join knows its own savepoints
 	if err != nil {
 		return err
 	}
@@ -81,16 +83,37 @@ type lateRow func(dest ...any) error
 func (r lateRow) Scan(dest ...any) error { return r(dest...) }
 
 // WithCommit implements txn.Pipeliner.
-func (e executor) WithCommit(ctx context.Context, query string, args ...any) error {
-	if err := e.handle.lock(ctx, query); err != nil {
+func (e executor) WithCommit(ctx context.Context, w txn.Pending) error {
+	if err := e.handle.lock(ctx, w.SQL); err != nil {
 		return err
 	}
 
 	s := e.handle.session
 	defer s.mu.Unlock()
-	if _, err := s.allow(query); err != nil {
+	if _, err := s.allow(w.SQL); err != nil {
 		return err
 	}
-	s.last.Queue(query, args...)
+	s.last = append(s.last, w)
 	return nil
+}
+
+// maxEventBytes limits the memory of a handler that publishes in a long loop.
+const maxEventBytes = 32 << 10
+
+// Queue implements txn.Pipeliner.
+func (e executor) Queue(ctx context.Context, w txn.Pending) (queued bool, err error) {
+	size := 0
+	for _, arg := range w.Args {
+		switch arg := arg.(type) {
+		case string:
+			size += len(arg)
+		case []byte:
+			size += len(arg)
+		}
+	}
+	if size > maxEventBytes {
+		return false, nil
+	}
+
+	return e.handle.queue(ctx, w)
 }

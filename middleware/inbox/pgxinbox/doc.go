@@ -22,7 +22,8 @@
 //
 // The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. No row means
 // that the key exists. A message costs two round trips besides the handler's: BEGIN with the claim,
-// and COMMIT. A duplicate costs three. Writes that go through [Queue] travel with COMMIT.
+// and COMMIT. A duplicate costs three. Writes that go through [Queue], and a handler's outbox messages,
+// travel with COMMIT.
 //
 // All exec modes of pgx work. Only the default mode prepares the claim. Behind a pooler that does not keep
 // prepared statements, add default_query_exec_mode=cache_describe to the URL.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,7 +48,7 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 			"the context is from inbox.OnPool, but a queued write is part of the transaction: use Exec of pgxinbox.DB"))
 	}
 
-	queued, err := h.queue(ctx, sql, args)
+	queued, err := h.queue(ctx, txn.Pending{SQL: sql, Args: args})
 	if err == nil && !queued {
 		_, err = h.Exec(ctx, sql, args...)
 	}
@@ -61,25 +62,28 @@ const maxQueued = 1000
 var queueable = txn.Words{Dialect: sqldb.Postgres, Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
 
 // queue adds a write to the queue, unless its effect could differ if it were sent later.
-func (h *handle) queue(ctx context.Context, sql string, args []any) (queued bool, err error) {
-	if ctx.Err() != nil || queueable.Classify(sql).Unknown {
+func (h *handle) queue(ctx context.Context, w txn.Pending) (queued bool, err error) {
+	if ctx.Err() != nil || queueable.Classify(w.SQL).Unknown {
 		return false, nil // Exec reports an ended context
 	}
-	args, ok := snapshot(args)
-	if !ok {
+	var ok bool
+	if w.Args, ok = snapshot(w.Args); !ok {
 		return false, nil
 	}
 
 	s := h.session
-	if err := h.lock(ctx, sql); err != nil {
+	if err := h.lock(ctx, w.SQL); err != nil {
 		return false, err
 	}
 	defer s.mu.Unlock()
-	if _, err := s.allow(sql); err != nil || s.broken || s.join.Nests() { // broken: see raw
+	if _, err := s.allow(w.SQL); err != nil || s.broken || s.join.Nests() { // broken: see raw
 		return false, err
 	}
+	if h.isOurs && (s.saved || s.mayHaveEnded) { // a savepoint may be open, which must be able to undo a failed Publish
+		return false, nil
+	}
 
-	if s.queued.Queue(sql, args...); s.queued.Len() >= maxQueued || s.longIdle() {
+	if s.queued = append(s.queued, w); len(s.queued) >= maxQueued || s.longIdle() {
 		return true, s.flush()
 	}
 	return true, nil
@@ -95,13 +99,13 @@ func (s *session) longIdle() bool {
 // flush sends the queued writes, as before every other statement. The caller holds mu.
 func (s *session) flush() error {
 	s.active = time.Now()
-	if s.queued.Len() == 0 {
+	if len(s.queued) == 0 {
 		return nil
 	}
 
 	err := errQueuePanicked
 	defer func() { _ = s.abort(s.sent(false, err)) }() // a handler that recovers must not commit without them
-	_, err = s.sendQueued(s.queued.Len())
+	_, err = s.sendQueued()
 	return err
 }
 
@@ -112,43 +116,56 @@ func (s *session) abort(err error) error { return s.join.Tx().Abort(err) }
 
 // commit sends COMMIT, and before it what the handler and the outbox left for the end.
 func (s *session) commit() (pgconn.CommandTag, error) {
-	writes := s.queued.Len()
-	if writes+s.last.Len() == 0 {
+	if len(s.queued)+len(s.last) == 0 {
 		return s.conn.Exec(s.own, "COMMIT")
 	}
 
-	s.queued.QueuedQueries = append(s.queued.QueuedQueries, s.last.QueuedQueries...)
-	s.queued.Queue("COMMIT")
-	return s.sendQueued(writes)
+	s.queued = append(append(s.queued, s.last...), txn.Pending{SQL: "COMMIT"})
+	return s.sendQueued()
 }
 
-// sendQueued empties the queue in one round trip, and returns the last result. It begins with so many writes of Queue.
-func (s *session) sendQueued(writes int) (tag pgconn.CommandTag, err error) {
-	defer func() { s.queued = pgx.Batch{} }()
+// sendQueued empties the queue in one round trip, and returns the last result.
+func (s *session) sendQueued() (tag pgconn.CommandTag, err error) {
+	writes := s.queued
+	s.queued = nil
+
+	var batch pgx.Batch
+	for _, w := range writes {
+		batch.Queue(w.SQL, w.Args...)
+	}
 
 	conn := s.conn.Conn()
-	results := conn.SendBatch(s.own, &s.queued)
+	results := conn.SendBatch(s.own, &batch)
 	sent := conn.PgConn().IsBusy()
-	for i, q := range s.queued.QueuedQueries {
+	for i := range writes {
 		if tag, err = results.Exec(); err != nil {
-			if i < writes {
-				err = nameWrite(err, q.SQL, sent)
-			}
+			err = nameWrite(err, writes[i:], sent)
 			break
 		}
 	}
 	return tag, cmp.Or(err, results.Close())
 }
 
-// nameWrite says which write failed. Before anything is sent, the first one gets the error of any.
-func nameWrite(err error, sql string, sent bool) error {
+// nameWrite says which of the writes that are left has failed. Before anything is sent, the first one gets the error
+// of any.
+func nameWrite(err error, left []txn.Pending, sent bool) error {
+	w := left[0]
 	if e, ok := errors.AsType[pgx.ErrPreprocessingBatch](err); ok {
-		sql, sent = e.SQL(), e.SQL() != "COMMIT"
+		w, sent = txn.Pending{SQL: e.SQL()}, true
+		if i := slices.IndexFunc(left, func(other txn.Pending) bool { return other.SQL == w.SQL }); i >= 0 {
+			w = left[i]
+		}
 	}
-	if !sent {
+
+	switch {
+	case w.SQL == "COMMIT":
+		return err
+	case !sent:
 		return fmt.Errorf("queued write: %w", err)
+	case w.Explain != nil:
+		return w.Explain(err)
 	}
-	return fmt.Errorf("queued write %.60q: %w", strings.Join(strings.Fields(sql), " "), err)
+	return fmt.Errorf("queued write %.60q: %w", strings.Join(strings.Fields(w.SQL), " "), err)
 }
 
 // uncommitted reports whether commit certainly committed nothing, such as after an argument that pgx cannot encode.

@@ -46,13 +46,14 @@ type session struct {
 	closed       bool
 	failed       error // the first error that was not undone
 	mayHaveEnded bool  // the handler may have ended the transaction
+	saved        bool  // the handler has set a savepoint
 	broken       bool  // the connection must not be used again
 	committed    bool
 	rows         pgx.Rows         // the last ones of the handler
 	results      pgx.BatchResults // likewise
 	undoes       bool             // results are of a batch with ROLLBACK TO SAVEPOINT
-	queued       pgx.Batch        // goes before the next statement, see Queue
-	last         pgx.Batch        // goes with COMMIT
+	queued       []txn.Pending    // goes before the next statement, see Queue
+	last         []txn.Pending    // goes with COMMIT
 	active       time.Time        // when a statement was last sent
 }
 

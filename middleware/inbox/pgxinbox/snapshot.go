@@ -1,6 +1,7 @@
 package pgxinbox
 
 import (
+	"bytes"
 	sqldriver "database/sql/driver"
 	"encoding"
 	"encoding/json"
@@ -21,6 +22,9 @@ func snapshot(args []any) (copied []any, ok bool) {
 		switch arg := arg.(type) {
 		case string:
 			copied[i] = strings.Clone(arg) // zero-copy parsers return strings over a buffer that they reuse
+			continue
+		case []byte:
+			copied[i] = bytes.Clone(arg)
 			continue
 		case nil, int, int32, int64, float64, bool, time.Time:
 			copied[i] = arg

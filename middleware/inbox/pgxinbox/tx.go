@@ -116,7 +116,7 @@ func (s *session) allow(queries ...string) (undoes bool, err error) {
 	}
 	for _, query := range queries {
 		v := postgres.Words.Classify(query)
-		undoes = undoes || v.Undoes
+		undoes, s.saved = undoes || v.Undoes, s.saved || v.Saves
 		s.mayHaveEnded = s.mayHaveEnded || v.Unknown
 		if err == nil {
 			err = v.Refused
@@ -278,6 +278,7 @@ func (h *handle) Begin(ctx context.Context) (pgx.Tx, error) {
 	}
 	s := h.session
 	defer s.mu.Unlock()
+	s.saved = true
 	nested := &handle{session: s, outer: h, name: "sekali_" + strconv.FormatInt(s.savepoints.Add(1), 10)}
 	if _, err := s.conn.Exec(ctx, "SAVEPOINT "+nested.name); err != nil {
 		return nil, s.sent(false, err)

@@ -1,0 +1,11 @@
+package outbox
+
+// TakeWake reports whether Wake was called since the last time. No relay may run.
+func (o *Outbox) TakeWake() bool {
+	select {
+	case <-o.woken:
+		return true
+	default:
+		return false
+	}
+}
