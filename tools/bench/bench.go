@@ -160,7 +160,7 @@ func (r rig) run(ctx context.Context, t *tool, c trial, messages int) {
 		fill(ctx, t, r.conn, w.Queue, orders(messages, c.apart))
 	}
 	if !c.relays && !c.activeMQ && !mariaDB {
-		d.relayElsewhere(ctx, t, w.Broker)
+		defer d.relayElsewhere(ctx, t, w.Broker)()
 	}
 
 	measure(ctx, t, c.system, w)

@@ -85,8 +85,23 @@ func (d *database) reset(ctx context.Context, t *tool, messages int) {
 	d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT generate_series(0, %d), 0", messages-1), "VACUUM ANALYZE effects", "CHECKPOINT")
 }
 
-// relayElsewhere gives the lease of the relay to another process, whose work costs this machine nothing.
-func (d *database) relayElsewhere(ctx context.Context, t *tool, broker string) {
-	_, err := d.db.ExecContext(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, now() + interval '1 hour'", outboxTarget(broker))
+// relayElsewhere gives the lease of the relay to another process, whose work costs this machine nothing. It renews the
+// lease until stop, because a relay takes one that ends far in the future for the work of a wrong clock.
+func (d *database) relayElsewhere(ctx context.Context, t *tool, broker string) (stop func()) {
+	const until = "now() + interval '9 seconds'"
+	_, err := d.db.ExecContext(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, "+until, outboxTarget(broker))
 	t.must(err)
+
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-time.After(2 * time.Second):
+				_, _ = d.db.ExecContext(ctx, "UPDATE sekali_outbox_relay SET until = "+until+" WHERE holder = 'elsewhere'")
+			}
+		}
+	}()
+	return func() { close(done) }
 }
