@@ -34,3 +34,11 @@ func TestOneServiceCanChangeItsTopics(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStoredHashOfARouteNeverChanges(t *testing.T) {
+	t.Parallel()
+	s := sender{target: "amqp://broker/", router: toExchange{name: "shop"}}
+	if got, want := s.route("orders.paid"), "2927b9e717d4"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"net/url"
 	"slices"
@@ -44,11 +45,16 @@ func (s *sender) destination(topic string) string {
 	return fmt.Sprintf("%s, exchange %q, routing key %q", s.target, exchange, key)
 }
 
-// route is a hash of the destination. It is stored.
+// route is a hash of the destination. It is stored, and each Publish needs it.
 func (s *sender) route(topic string) string {
 	exchange, key := s.router.Route(topic)
-	sum := sha256.Sum256(fmt.Appendf(nil, "%x %x %x", s.target, exchange, key))
-	return fmt.Sprintf("%x", sum[:6])
+	text := make([]byte, 0, 512)
+	for _, part := range [...]string{s.target, exchange, key} {
+		text = append(hex.AppendEncode(text, []byte(part)), ' ')
+	}
+
+	sum := sha256.Sum256(text[:len(text)-1])
+	return hex.EncodeToString(sum[:6])
 }
 
 // service names the writer of a transaction's rows. It is empty if that is not known, or if Owner separates the rows.
