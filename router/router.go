@@ -17,6 +17,8 @@ import (
 
 // Router is one service: its consumers, its connection to the broker, and a publisher.
 type Router struct {
+	linkedPermit
+
 	config   Config
 	inbox    *inbox.Inbox
 	broker   broker.Broker

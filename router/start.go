@@ -70,7 +70,7 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 		return err
 	}
 	var added *message.Handler
-	h.sub = failFast{h.sub, r.others}
+	h.sub = failFast{r.shortcut(h, queue, stack), r.others}
 	switch {
 	case h.batch != nil:
 		added = r.router.AddConsumerHandler(queue, h.topic, h.sub, stack.Batch(h.batch))
@@ -102,12 +102,14 @@ func (s failFast) Subscribe(ctx context.Context, topic string) (<-chan *message.
 	return s.others.subscribe(ctx, topic, s.Subscriber.Subscribe), nil
 }
 
-// String returns the name that Watermill would give the subscriber in logs and metrics.
-func (s failFast) String() string {
-	if named, ok := s.Subscriber.(fmt.Stringer); ok {
+func (s failFast) String() string { return nameOf(s.Subscriber) }
+
+// nameOf returns the name that Watermill gives a subscriber in logs and metrics.
+func nameOf(s message.Subscriber) string {
+	if named, ok := s.(fmt.Stringer); ok {
 		return named.String()
 	}
-	return strings.TrimLeft(fmt.Sprintf("%T", s.Subscriber), "*")
+	return strings.TrimLeft(fmt.Sprintf("%T", s), "*")
 }
 
 // stack makes the middleware for a queue, and registers its consumer.

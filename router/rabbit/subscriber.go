@@ -12,6 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/direct"
 )
 
 // SubscriberConfig configures a Subscriber. The zero value works.
@@ -74,6 +76,8 @@ type SubscriberConfig struct {
 // The context of a message has the values of Subscribe's context. It ends when the message
 // is settled, or when CloseTimeout is over.
 type Subscriber struct {
+	linkedHandlers
+
 	conn   *Connection
 	config SubscriberConfig
 	stats  stats
@@ -86,6 +90,8 @@ type Subscriber struct {
 	mu     sync.Mutex
 	topics map[string]string // by queue
 }
+
+type linkedHandlers = direct.Handlers
 
 // Stats counts what a Subscriber has done.
 type Stats struct {

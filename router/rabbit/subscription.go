@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/direct"
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/stall"
 )
@@ -26,7 +27,8 @@ type subscription struct {
 	topic, queue string
 	log          *slog.Logger
 	out          chan *message.Message
-	busy         chan struct{} // has a place for each worker
+	direct       direct.Handler // takes the place of out, unless it is nil
+	busy         chan struct{}  // has a place for each worker
 	lanes        lanes
 	parking      parking
 	pace         pace
@@ -73,7 +75,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
 		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency),
-		lanes:    lanes{waiting: make(map[string][]*item)},
+		direct: direct.Of(s, topic), lanes: lanes{waiting: make(map[string][]*item)},
 		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, parking: parking{grown: make(chan struct{}, 1)},
 		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
 	}

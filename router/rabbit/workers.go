@@ -1,5 +1,7 @@
 package rabbit
 
+import "context"
+
 // A worker is a place in subscription.busy, so an idle subscription has no goroutine for it. Each item that gets one
 // runs on a new goroutine, which a handler may block or end.
 
@@ -19,14 +21,25 @@ func (s *subscription) deliver(it *item) {
 
 	s.owner.stats.delivered.Add(1)
 	s.running.Add(1)
-	s.finish(it)
+	if s.direct == nil {
+		s.finish(it)
+		return
+	}
+
+	inTime := context.AfterFunc(s.messages, func() { s.finish(it) }) // a handler that hangs keeps this goroutine
+	defer func() {
+		if inTime() {
+			s.finish(it)
+		}
+	}()
+	s.direct(it.msg)
 }
 
 // offer reports whether a handler takes the item before its channel or the subscription ends.
 func (s *subscription) offer(it *item) bool {
 	until := it.session.until
-	if until.Err() != nil {
-		return false
+	if ended := until.Err() != nil; ended || s.direct != nil {
+		return !ended
 	}
 
 	select {

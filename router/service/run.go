@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/direct"
 	"github.com/sekali-mq/sekali/internal/drain"
 	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/history"
@@ -55,6 +56,7 @@ func (a *App) Run(ctx context.Context) error {
 			return err
 		}
 	}
+	direct.Allow(r) // users cannot reach it; their middleware runs inside the claim
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)

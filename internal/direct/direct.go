@@ -1,0 +1,44 @@
+// Package direct lets a subscriber call the stack itself, without the goroutines and channels that Watermill's router
+// has for each message. Its types are embedded, and add no exported name.
+package direct
+
+import (
+	"sync"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// Permit is embedded in a router.Router.
+type Permit struct{ given bool }
+
+func (p *Permit) directPermit() *Permit { return p }
+
+type permitted interface{ directPermit() *Permit }
+
+// Allow declares that nothing is added to the Watermill router of r: no middleware, plugin or decorator. Call it
+// before Run.
+func Allow(r permitted) { r.directPermit().given = true }
+
+// Allowed reports whether Allow was called.
+func Allowed(r permitted) bool { return r.directPermit().given }
+
+// Handler takes the messages of a subscription in place of its channel, which is still closed at the end. It must ack
+// or nack each one, and must not panic. It may block, and may end its goroutine.
+type Handler func(msg *message.Message)
+
+// Handlers is embedded in a rabbit.Subscriber.
+type Handlers struct{ byTopic sync.Map }
+
+func (h *Handlers) directHandlers() *Handlers { return h }
+
+type subscriber interface{ directHandlers() *Handlers }
+
+// Set gives a topic its Handler. Call it before Subscribe.
+func Set(s subscriber, topic string, h Handler) { s.directHandlers().byTopic.Store(topic, h) }
+
+// Of returns the Handler of a topic, or nil.
+func Of(s subscriber, topic string) Handler {
+	found, _ := s.directHandlers().byTopic.Load(topic)
+	h, _ := found.(Handler)
+	return h
+}

@@ -1,0 +1,94 @@
+package router
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/direct"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+type linkedPermit = direct.Permit
+
+// shortcut returns a subscriber that calls the stack itself, if that is allowed, and otherwise that of h. Watermill's
+// router then only starts and stops the subscription.
+func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) message.Subscriber {
+	sub, ok := h.sub.(*rabbit.Subscriber) // a wrapper expects the messages in the channel
+	if !ok || !direct.Allowed(r) || h.publish != nil {
+		return h.sub
+	}
+	if h.batch != nil {
+		return directSubscriber{sub, queue, stack.Batch(h.batch), r.config.Logger}
+	}
+
+	claimed := stack.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, h.fn(msg) })
+	return directSubscriber{sub, queue, func(msg *message.Message) error {
+		_, err := claimed(msg)
+		return err
+	}, r.config.Logger}
+}
+
+// directSubscriber does for one handler what Watermill's router would do for each message.
+type directSubscriber struct {
+	*rabbit.Subscriber
+
+	handler string
+	fn      message.NoPublishHandlerFunc
+	log     *slog.Logger
+}
+
+func (s directSubscriber) String() string { return nameOf(s.Subscriber) }
+
+// Subscribe gives the messages the values of message.HandlerNameFromCtx and its siblings. Only a router can set them,
+// so one empty message passes through a router of its own.
+func (s directSubscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
+	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	if err != nil {
+		return nil, err
+	}
+
+	named := message.NewMessageWithContext(ctx, "", nil)
+	mill.AddConsumerHandler(s.handler, topic, oneMessage{s, named}, func(*message.Message) error { return nil })
+	if err := mill.Run(ctx); err != nil { // it ends with its subscription
+		return nil, err
+	}
+
+	direct.Set(s.Subscriber, topic, s.handle)
+	return s.Subscriber.Subscribe(named.Context(), topic)
+}
+
+func (s directSubscriber) handle(msg *message.Message) {
+	defer func() {
+		if v := recover(); v != nil {
+			s.log.Error("panic while a message was handled, it goes back to the queue",
+				"queue", s.handler, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+		}
+		msg.Nack() // does nothing after an Ack
+	}()
+
+	if s.fn(msg) == nil {
+		msg.Ack()
+	}
+}
+
+// oneMessage is a subscriber with a name.
+type oneMessage struct {
+	fmt.Stringer
+
+	msg *message.Message
+}
+
+func (s oneMessage) Subscribe(context.Context, string) (<-chan *message.Message, error) {
+	out := make(chan *message.Message, 1)
+	out <- s.msg
+	close(out)
+	return out, nil
+}
+
+func (oneMessage) Close() error { return nil }
