@@ -39,6 +39,15 @@ type Delivery struct {
 	Passage *Passage
 	// Parker is nil unless package rabbit consumed the delivery.
 	Parker Parker
+	// Worker is nil unless the delivery is one of our Watermill subscriber.
+	Worker Worker
+}
+
+// Worker is a delivery's share of its subscriber's concurrency.
+type Worker interface {
+	// Yield lets another delivery have the worker while wait runs, and returns when this one has a worker again. wait
+	// must be short: the delivery keeps its share of the prefetch.
+	Yield(wait func())
 }
 
 // Parker lets other deliveries go on while one waits for the end of a broker alarm.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,9 @@ import (
 const (
 	// predecessorWait limits the wait for a predecessor in this process. Waiting is cheaper than holding.
 	predecessorWait = 100 * time.Millisecond
+	// yieldLimit is how many messages of a group may wait without a worker. A busy group would otherwise fill the
+	// prefetch with messages whose wait runs out.
+	yieldLimit = 8
 	// followLimit is how long one delivery runs held messages.
 	followLimit = 5 * time.Second
 	// maxNumber has no successor.
@@ -56,6 +60,9 @@ func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 		return
 	}
 	t.noteCounter(ctx)
+	if on, ok := letter.FromContext(ctx); ok {
+		t.worker = on.Worker
+	}
 	if !t.settle() || !t.follow || c.config.ViaQueue {
 		return
 	}
@@ -171,25 +178,58 @@ func (t *turn) settle() (acknowledged bool) {
 	t.active[t.key] = append(t.active[t.key], t)
 	t.mu.Unlock()
 
-	defer func() {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-
-		t.active[t.key] = slices.DeleteFunc(t.active[t.key], func(other *turn) bool { return other == t })
-		if len(t.active[t.key]) == 0 {
-			delete(t.active, t.key)
-		}
-		t.before = nil // or a busy group would keep all its messages
-		close(t.settled)
-	}()
+	defer t.leave()
+	t.giveWay()
 	return t.message.SettleInTurn(t)
+}
+
+// leave ends the wait of successors. If one was held instead, the later of the two to leave runs it: the statements of
+// neither may have seen the other.
+func (t *turn) leave() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	t.active[t.key] = slices.DeleteFunc(t.active[t.key], func(other *turn) bool { return other == t })
+	if len(t.active[t.key]) == 0 {
+		delete(t.active, t.key)
+	}
+
+	t.follow = t.follow || t.advanced && t.overtaken
+	if before := t.before; before != nil && t.stored {
+		before.overtaken = true
+		t.follow = t.follow || !slices.Contains(t.active[t.key], before) && before.advanced
+	}
+	t.before = nil // or a busy group would keep all its messages
+	close(t.settled)
+}
+
+// giveWay waits for a predecessor in this process without a worker, if the subscriber allows that. It comes before the
+// circuit breaker: a probe that waits for a worker would wait for those that wait for it.
+func (t *turn) giveWay() {
+	if t.row != 0 || t.n <= t.first {
+		return
+	}
+
+	before, crowd := t.neighbors()
+	if before == nil {
+		runtime.Gosched() // Go runs the newest goroutine first, and overtaking a predecessor costs a transaction
+		before, crowd = t.neighbors()
+	}
+	if before != nil && t.worker != nil && crowd <= yieldLimit {
+		t.worker.Yield(func() { t.awaitPredecessor() })
+	}
+}
+
+// neighbors returns the predecessor if it is known, and how many messages of the group are in this process.
+func (t *turn) neighbors() (before *turn, n int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.before, len(t.active[t.key])
 }
 
 // awaitPredecessor reports whether the previous number was running in this process, and is done now.
 func (t *turn) awaitPredecessor() bool {
-	t.mu.Lock()
-	before := t.before
-	t.mu.Unlock()
+	before, _ := t.neighbors()
 	if before == nil || t.waited {
 		return false
 	}

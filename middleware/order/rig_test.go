@@ -80,11 +80,12 @@ type rig struct {
 	name                    string
 	handle                  message.HandlerFunc
 	released, dead, delayed chan *message.Message
+	gate                    chan struct{} // a handler that pauses sends, and then receives
 }
 
 func (s shop) consumer(t *testing.T, name string, c order.Config, groups ...string) *rig {
 	queue := func() chan *message.Message { return make(chan *message.Message, 100) }
-	r := &rig{shop: s, t: t, name: name, released: queue(), dead: queue(), delayed: queue()}
+	r := &rig{shop: s, t: t, name: name, released: queue(), dead: queue(), delayed: queue(), gate: make(chan struct{})}
 	for _, group := range groups {
 		_, err := s.db.Exec("INSERT INTO trails VALUES ('" + group + "', 0)")
 		testkit.Must(t, err)
@@ -102,6 +103,9 @@ func (s shop) consumer(t *testing.T, name string, c order.Config, groups ...stri
 		switch msg.Metadata["do"] {
 		case "die":
 			err = inbox.Permanent(errors.New(strings.Repeat("declined ", 2000)))
+		case "pause":
+			r.gate <- struct{}{}
+			<-r.gate
 		case "skip":
 			err = inbox.Skip
 		}

@@ -11,15 +11,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-// slowRun is the time after which a successor may well have been held during a run.
-const slowRun = 50 * time.Millisecond
 
 // timing compares a number with the position of its group.
 type timing uint8
@@ -42,11 +40,15 @@ type turn struct {
 	key     string // the group, in stored form
 	n       int64
 	counter counter
-	invalid error // why group or number cannot be used
-	zero    bool  // invalid only because the consumer counts from 1
-	row     int64 // the id, if it is a held message
+	invalid error         // why group or number cannot be used
+	zero    bool          // invalid only because the consumer counts from 1
+	row     int64         // the id, if it is a held message
+	worker  letter.Worker // may be nil
 	settled chan struct{}
-	before  *turn // the predecessor, if both were in this process at once; guarded by mu
+
+	// Guarded by mu.
+	before    *turn // the predecessor, if both were in this process at once
+	overtaken bool  // such a successor was held
 
 	timing   timing
 	was      counter // of the group, when timing was set
@@ -78,7 +80,8 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 	}
 
 	t.advanced = err == nil && t.timing == next
-	t.follow = t.advanced && (t.follow || t.overtaken())
+	// Another instance may have held a successor during a long run. Looking after each run would slow a busy database.
+	t.follow = t.advanced && (t.follow || time.Since(t.checked) >= sweepEvery)
 	switch {
 	case err == nil && t.timing == early:
 		err = t.hold(ctx, claim, out == inbox.Duplicate)
@@ -96,12 +99,6 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 		out = inbox.Failed
 	}
 	return out, err
-}
-
-// overtaken guesses whether a successor was held during the run. Looking after each run would slow a busy database.
-func (t *turn) overtaken() bool {
-	took := time.Since(t.checked)
-	return took >= sweepEvery || took >= slowRun && t.lastHeld.Load() >= t.checked.UnixNano()
 }
 
 // try claims the message, and calls handle if its number is the next one.

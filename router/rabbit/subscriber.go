@@ -28,7 +28,8 @@ type SubscriberConfig struct {
 	Marshaler Marshaler
 	// Concurrency is the number of messages of one subscription that handlers may have at
 	// once. With more than one, messages overtake each other. It should not exceed the
-	// connections of the database pool. Defaults to 1.
+	// connections of the database pool. An ordered message does not count while it waits
+	// for its predecessor. Defaults to 1.
 	Concurrency int
 	// Prefetch is the number of unsettled deliveries that the broker sends. It must not be
 	// smaller than Concurrency. Defaults to 1 for a Concurrency of 1, which keeps the order

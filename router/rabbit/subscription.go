@@ -155,7 +155,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	it := &item{subscription: s, session: ses, tag: d.DeliveryTag, spot: spot{consumer: s.parking.consumer, size: len(d.Body)}}
 	it.ctx.Set(delivered(ses.until, s.owner.conn.vhost, s.queue, d))
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
-	it.ctx.Delivery.Parker = it
+	it.ctx.Delivery.Parker, it.ctx.Delivery.Worker = it, it
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {

@@ -88,6 +88,18 @@ func (s *subscription) vacate(it *item) {
 	}
 }
 
+// Yield implements letter.Worker. The item comes before later deliveries, except one that waits for a worker already.
+func (it *item) Yield(wait func()) {
+	it.spot.mu.Lock() // so it does not vacate a worker that it does not have
+	defer it.spot.mu.Unlock()
+
+	if busy := it.subscription.busy; !it.spot.left && !it.spot.parked {
+		<-busy
+		defer func() { busy <- struct{}{} }()
+	}
+	wait()
+}
+
 // giveBack returns an item that got no worker, and those behind it in its lane.
 func (s *subscription) giveBack(it *item) {
 	for ; it != nil; it = s.behind(it) {
