@@ -12,12 +12,16 @@ import (
 	"reflect"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
 // Conn is a connection whose calls return soon after its context has ended, whatever the server does.
 type Conn struct {
 	*sql.Conn
+
+	// Driver is the driver's connection. It may be used until Release, by one goroutine at a time.
+	Driver any
 
 	dialect *Dialect
 	db      *sql.DB
@@ -45,7 +49,7 @@ func (d *Dialect) Connect(ctx context.Context, db *sql.DB) (*Conn, error) {
 func (d *Dialect) newConn(db *sql.DB, conn *sql.Conn) *Conn {
 	c := &Conn{Conn: conn, dialect: d, db: db, unwatch: func() bool { return true }}
 	_ = conn.Raw(func(conn any) error {
-		c.socket = layers(conn, func(reflect.Value) {})
+		c.Driver, c.socket = conn, layers(conn, func(reflect.Value) {})
 		return nil
 	})
 	if secured, ok := c.socket.(*tls.Conn); ok { // its Close would write first
@@ -98,6 +102,20 @@ func (c *Conn) Sever() {
 		c.severed.Store(true)
 		_ = c.socket.Close()
 	}
+}
+
+// WatchClose returns a func that reports whether the connection has been closed, also after Release. It returns nil if
+// that cannot be known.
+func (c *Conn) WatchClose() (closed func() bool) {
+	socket, ok := c.socket.(syscall.Conn)
+	if !ok {
+		return nil
+	}
+	raw, err := socket.SyscallConn()
+	if err != nil {
+		return nil
+	}
+	return func() bool { return raw.Control(func(uintptr) {}) != nil }
 }
 
 // Within calls ask, which uses the connection. If that takes longer than limit, the error is ErrUnresponsive.

@@ -32,6 +32,8 @@ type Tx struct {
 	ClaimWait time.Duration
 	// Repeatable reports that the owner can run the handler again. InTx cannot.
 	Repeatable bool
+	// Repeated reports that an earlier run of this attempt has called Repeat.
+	Repeated bool
 	// Observing is true in mode Observe.
 	Observing bool
 	// Original is the stored fingerprint of the message that an observed duplicate is a copy of, or nil.
@@ -44,6 +46,7 @@ type Tx struct {
 	used, published, mayIdle atomic.Bool // see Usage
 
 	closing    atomic.Bool
+	repeats    atomic.Bool
 	aborted    atomic.Pointer[error]
 	savepoints atomic.Int64
 	innermost  atomic.Pointer[savepoint]
@@ -120,6 +123,16 @@ func (tx *Tx) Aborted() error {
 	}
 	return nil
 }
+
+// Repeat is Abort for a Repeatable run that is certain not to commit. The owner runs it again, whatever the handler
+// returns, and that costs no attempt.
+func (tx *Tx) Repeat(err error) error {
+	tx.repeats.Store(true)
+	return tx.Abort(err)
+}
+
+// Repeats reports whether Repeat was called.
+func (tx *Tx) Repeats() bool { return tx.repeats.Load() }
 
 // AfterCommit calls fn after the commit, and never after a rollback. fn must not block.
 func (tx *Tx) AfterCommit(fn func()) {

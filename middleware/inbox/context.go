@@ -65,7 +65,8 @@ func Tx(ctx context.Context) (DBTX, error) {
 }
 
 // Stmt returns a statement for the transaction that holds the claim. stmt was prepared before, on the *sql.DB of the
-// inbox. This saves the server the work to parse and plan it for each message. pgx does that by itself.
+// inbox. This saves the server the work to parse and plan it for each message. Most statements
+// are kept prepared without it, see docs/databases.md.
 func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 	handle := txn.Use(ctx)
 	if h, ok := handle.(driver.SQLHandle); ok {
@@ -77,6 +78,9 @@ func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 // SQLTx returns the *sql.Tx of the claim, for libraries that need one. Do not call its
 // Commit: the message then becomes a dead letter, because what the handler writes
 // afterwards is missing. After its Rollback, the run has failed.
+//
+// If earlier runs of the consumer have sent their statements without it, the first call can return an error. That run
+// is repeated, at no cost of an attempt.
 func SQLTx(ctx context.Context) (*sql.Tx, error) {
 	handle := txn.Use(ctx)
 	if h, ok := handle.(driver.SQLHandle); ok {

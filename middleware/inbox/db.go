@@ -105,13 +105,19 @@ var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was ref
 
 // callStrictly calls fn, and aborts the run if a strict pool refused one of its statements. Such a statement has no
 // context that leads here, so it is known by its goroutine.
-func (r *run) callStrictly(fn func(ctx context.Context) error) error {
+func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
 	if r.request {
 		defer r.inbox.requests.Enter(&r.tx)()
 	}
 
+	defer func() {
+		if r.tx.Repeats() && recover() != nil { // it may not expect the error that says so
+			err = r.tx.Aborted()
+		}
+	}()
+
 	mark := txn.RefusalMark()
-	err := fn(r)
+	err = fn(r)
 	if txn.RefusedSince(mark) && acknowledges(err) {
 		_ = r.tx.Abort(errIgnoredRefusal)
 	}

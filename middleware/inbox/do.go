@@ -46,7 +46,8 @@ type run struct {
 //
 // The effect of one (consumer, key) is committed at most once, no matter how often
 // and where Do is called for it. fn may run more than once before a commit, and
-// never after one. Do repeats it only to raise the isolation level for a repository. The caller may call it again after any error.
+// never after one. Do repeats it only to raise the isolation level for a repository, if a migration has outdated a
+// prepared statement, or once for a consumer that begins to call [SQLTx]. The caller may call it again after any error.
 //
 // The error is nil exactly for Processed, Duplicate and Unclaimed. Otherwise it is an
 // *Error, whose class says what can be done. If fn panics or calls runtime.Goexit,
@@ -106,6 +107,7 @@ func (r *run) again() *run {
 	return &run{
 		caller: r.caller, began: r.began, inbox: r.inbox, outer: r.outer,
 		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked, unclaimed: r.unclaimed, request: r.request,
+		tx: txn.Tx{Repeated: r.tx.Repeated || r.tx.Repeats()},
 	}
 }
 

@@ -53,9 +53,10 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 	return &Error{Op: "join", Class: driver.Transient, Err: fmt.Errorf("the run is repeated at %s, because %s", level, reason)}
 }
 
-// mustRepeat reports whether a run has failed because its level was too low.
+// mustRepeat reports whether a run has failed because its level was too low, or the store wants it repeated.
 func (r *run) mustRepeat(err error) bool {
-	return err != nil && r.raised.Load() && !errors.Is(err, ErrSplit)
+	split := errors.Is(err, ErrSplit) || r.turn != nil && r.turn.split != nil
+	return (err != nil && r.raised.Load() || r.tx.Repeats()) && !split
 }
 
 // Warn implements txn.Owner.

@@ -4,16 +4,17 @@ import (
 	"bytes"
 	"net"
 	"net/url"
+	"regexp"
 	"sync"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
-// What the drivers send, in lower case: the handler's statement, and a COMMIT with nothing else.
+// What the drivers send, in lower case: the handler's statement, and a COMMIT with no other statement but its check.
 var (
 	effect = []byte("insert into effects")
-	commit = []byte("\x00\x00\x00\x0bcommit\x00")
+	commit = regexp.MustCompile(`(\x00\x00\x00\x0b|sekali_end; )commit\x00`)
 )
 
 // holder forwards the traffic of a PostgreSQL server until a client sends COMMIT after the handler's
@@ -107,7 +108,7 @@ func (p *pipe) requests() {
 		}
 		sent := bytes.ToLower(buf[:n])
 		worked = worked || bytes.Contains(sent, effect)
-		if worked && bytes.Contains(sent, commit) {
+		if worked && commit.Match(sent) {
 			close(p.silent)
 			if !h.deliver {
 				h.once.Do(func() { close(h.held) })

@@ -65,8 +65,8 @@ var differences = []difference{{
 		var last []step
 		p.each(func(s *step) {
 			if s.dangling {
-				last = append(last, step{verb: exec, on: "db", sql: s.sql})
-				s.sql, s.instead = noWrite, "rows: 1"
+				last = append(last, step{verb: exec, on: "db", sql: s.sql, arg: s.arg})
+				s.sql, s.arg, s.instead = noWrite, "", "rows: 1"
 			}
 		})
 		if last != nil {
@@ -210,7 +210,7 @@ func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 				if tx == nil {
 					postponed = append(postponed, s)
 				}
-				s.sql, s.instead = noWrite, "rows: 1"
+				s.sql, s.arg, s.instead = noWrite, "", "rows: 1"
 				if d == sqliteDialect { // even that takes the one write lock
 					s.sql = "SELECT 1"
 				}
@@ -220,7 +220,7 @@ func shareWithinGoroutine(p *program, d dialect, seen map[int]string) {
 		steps = append(steps, s)
 		if len(open) == 0 {
 			for _, w := range postponed {
-				steps = append(steps, step{verb: exec, on: "db", sql: w.sql})
+				steps = append(steps, step{verb: exec, on: "db", sql: w.sql, arg: w.arg})
 			}
 			postponed = nil
 		}

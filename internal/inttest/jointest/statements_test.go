@@ -56,8 +56,12 @@ func (g *generator) amount(on *scope) int64 {
 
 func (g *generator) add(on *scope) {
 	row, n := 1+g.pick(2), g.amount(on)
-	sql := fmt.Sprintf("UPDATE ledger SET n = n + %d WHERE id = %d", n, row)
-	g.emit(step{verb: write, on: on.name, sql: sql, amount: n, locks: fmt.Sprint("row ", row)})
+	id, arg := fmt.Sprint(row), ""
+	if g.writes%2 == 1 { // a connection keeps such a statement prepared for later programs
+		id, arg = g.dialect.number(), id
+	}
+	sql := fmt.Sprintf("UPDATE ledger SET n = n + %d WHERE id = %s", n, id)
+	g.emit(step{verb: write, on: on.name, sql: sql, arg: arg, amount: n, locks: fmt.Sprint("row ", row)})
 }
 
 // transfer makes two writes, of which no one may see only the first.

@@ -1,10 +1,10 @@
 package inboxtest
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"net"
+	"regexp"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -28,7 +28,7 @@ var _ Network = (*Proxy)(nil)
 
 // cut waits for a statement.
 type cut struct {
-	statement string
+	statement *regexp.Regexp
 	deliver   bool // the server gets it; only the answer is lost
 }
 
@@ -54,12 +54,14 @@ func NewProxy(t testing.TB, server string) *Proxy {
 func (p *Proxy) Addr() string { return p.listen.Addr().String() }
 
 // CutAnswer implements Network.
-func (p *Proxy) CutAnswer(statement string) { p.arm(&cut{statement: statement, deliver: true}) }
+func (p *Proxy) CutAnswer(statement string) { p.arm(statement, true) }
 
 // CutRequest implements Network.
-func (p *Proxy) CutRequest(statement string) { p.arm(&cut{statement: statement}) }
+func (p *Proxy) CutRequest(statement string) { p.arm(statement, false) }
 
-func (p *Proxy) arm(c *cut) {
+func (p *Proxy) arm(statement string, deliver bool) {
+	text := regexp.QuoteMeta(statement)
+	c := &cut{regexp.MustCompile(`(?i)[\x00-\x1f]` + text + `[\x00;]*$|; ` + text + `(\x00|;|$)`), deliver}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.armed = c
@@ -179,8 +181,8 @@ func pump(from io.Reader, to func([]byte) error) error {
 	}
 }
 
-// take disarms the cut and returns it if b ends with its statement, as a message of the PostgreSQL or
-// MySQL protocol does that contains nothing else.
+// take disarms the cut and returns it if b has its statement: alone in a message of the PostgreSQL or
+// MySQL protocol, or after another one in the same text.
 func (p *Proxy) take(b []byte) *cut {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -188,9 +190,7 @@ func (p *Proxy) take(b []byte) *cut {
 	if c == nil {
 		return nil
 	}
-	b = bytes.TrimRight(b, "\x00;")
-	n := len(b) - len(c.statement)
-	if n < 1 || !bytes.EqualFold(b[n:], []byte(c.statement)) || b[n-1] >= ' ' {
+	if !c.statement.Match(b) {
 		return nil
 	}
 	p.armed = nil

@@ -22,6 +22,9 @@ type claimer struct {
 	// mariaDB takes several statements as one (BEGIN NOT ATOMIC), a limit for one statement (SET
 	// STATEMENT), and INSERT ... RETURNING.
 	mariaDB bool
+	galera  bool
+	// keep is the number of prepared statements that a connection may keep.
+	keep int
 	// timestamp: processed_at is a TIMESTAMP. exact: it is a DATETIME(6), as in our own table. local:
 	// it is a DATETIME that others filled in the time zone of their sessions.
 	timestamp, exact, local bool
@@ -33,6 +36,8 @@ type claimer struct {
 func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
 	cl := &claimer{
 		mariaDB:   strings.Contains(v["version"], "MariaDB"),
+		galera:    v.on("wsrep_on"),
+		keep:      v.mayKeep(),
 		timestamp: at.Type == "timestamp",
 		exact:     at.Type == "datetime" && at.Length == 6,
 		local:     at.Type == "datetime" && strings.HasPrefix(at.Default, "current_timestamp"),
@@ -112,18 +117,24 @@ func (c *claimer) claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs
 // insert runs one plain INSERT for all claims. Only the error "duplicate entry" means that the key exists:
 // INSERT IGNORE would also hide a key that was cut, or a foreign key. The savepoint after it is
 // the proof. at is zero if one of them exists.
-func (c *claimer) insert(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (at time.Time, err error) {
+func (c *claimer) insert(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (time.Time, error) {
+	return inserting(ctx, tx, cs, func() (time.Time, error) {
+		if !c.mariaDB {
+			return c.insertMySQL(ctx, tx, t, cs)
+		}
+		at, _, err := c.insertMariaDB(ctx, tx, "", t, cs, wait)
+		return at, err
+	})
+}
+
+// inserting checks the claims, calls insert, and reads its error.
+func inserting(ctx context.Context, tx *sql.Tx, cs []driver.Claim, insert func() (time.Time, error)) (at time.Time, err error) {
 	for _, claim := range cs {
 		if len(claim.Fingerprint) > maxFingerprint {
 			return at, &driver.Error{Op: "claim", Claim: claim, Class: driver.Permanent, Err: fmt.Errorf("the fingerprint has %d bytes, the column holds %d", len(claim.Fingerprint), maxFingerprint)}
 		}
 	}
-	if c.mariaDB {
-		at, err = c.insertMariaDB(ctx, tx, t, cs, wait)
-	} else {
-		at, err = c.insertMySQL(ctx, tx, t, cs)
-	}
-	switch number(err) {
+	switch at, err = insert(); number(err) {
 	case duplicateEntry:
 		_, err := tx.ExecContext(ctx, savepoint)
 		return time.Time{}, err
@@ -133,23 +144,27 @@ func (c *claimer) insert(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs [
 	return at, err
 }
 
-// insertMariaDB limits the wait, inserts, and sets the savepoint in one round trip.
-func (c *claimer) insertMariaDB(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (at time.Time, err error) {
-	n := strconv.Itoa(seconds(wait))
-	rows, err := tx.QueryContext(ctx, "BEGIN NOT ATOMIC SET STATEMENT innodb_lock_wait_timeout = "+n+", lock_wait_timeout = "+n+
-		" FOR "+c.insertion(t, cs, "")+" RETURNING "+c.micros("processed_at")+"; "+savepoint+"; END")
+// insertMariaDB sends begin, limits the wait, inserts, and sets the savepoint in one round trip. With begin, it also
+// reads parsedWith.
+func (c *claimer) insertMariaDB(ctx context.Context, tx *sql.Tx, begin string, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (at time.Time, session string, err error) {
+	n, settings := strconv.Itoa(seconds(wait)), "0"
+	if begin != "" {
+		settings = parsedWith
+	}
+	rows, err := tx.QueryContext(ctx, block+begin+"SET STATEMENT innodb_lock_wait_timeout = "+n+", lock_wait_timeout = "+n+
+		" FOR "+c.insertion(t, cs, "")+" RETURNING "+c.micros("processed_at")+", "+settings+"; "+savepoint+"; END")
 	if err != nil {
-		return at, err
+		return at, "", err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }() // reads the answer to the savepoint
 	for rows.Next() {
 		var micros int64
-		if err := rows.Scan(&micros); err != nil {
-			return at, err
+		if err := rows.Scan(&micros, &session); err != nil {
+			return at, "", err
 		}
 		at = time.UnixMicro(micros)
 	}
-	return at, rows.Err()
+	return at, session, rows.Err()
 }
 
 // insertMySQL gets the server's time as the "last insert id" of the answer.

@@ -17,6 +17,10 @@ const (
 	lockWaitTimeout = 1205
 	lockNoWait      = 3572
 	noSuchSavepoint = 1305
+	// Of prepared statements.
+	unknownStatement  = 1243
+	tooManyStatements = 1461
+	needsPrepare      = 1615
 	// The server is read-only: a failover is under way.
 	readOnlyOption = 1290
 	readOnlyTx     = 1792
@@ -46,6 +50,7 @@ var classes = map[driver.Class][]uint16{
 		1037, 1041, 1135, // no memory, no threads
 		1077, 1079, 3032, 3168, // shutdown, offline
 		1129, 1203, 1226, // limits of connections
+		tooManyStatements,
 		readOnlyOption, readOnlyTx, readOnlyMode,
 		1927, 3169, 4031, // the connection was ended
 	},

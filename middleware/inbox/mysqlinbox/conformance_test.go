@@ -20,7 +20,7 @@ func TestInbox(t *testing.T) {
 	if mariaDB {
 		unseen = append(unseen, "EXECUTE IMMEDIATE 'COMMIT'")
 	}
-	for _, v := range testkit.Size([]variant{variants[0], variants[1], variants[3]}, variants) {
+	for _, v := range andEager(testkit.Size([]variant{variants[0], variants[1], variants[3]}, variants)) {
 		t.Run(v.name, func(t *testing.T) {
 			t.Parallel()
 			inboxtest.Run(t, inboxtest.Config{

@@ -31,8 +31,10 @@
 // Round trips of a message, besides those of the handler:
 //
 //	          any pool   DSN with autocommit=0 and Isolation
-//	MariaDB   6          4
+//	MariaDB   2          2
 //	MySQL     7          5
+//
+// On MariaDB, connections also keep the handler's statements prepared. docs/databases.md says when a message costs more.
 //
 // LockWait counts in whole seconds. On MySQL it also limits the lock waits of the handler's
 // statements, and on MariaDB only in a pool that was opened with DSN.

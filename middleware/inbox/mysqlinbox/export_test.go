@@ -10,7 +10,16 @@ import (
 
 // OpenPlain opens an inbox that uses only statements that MySQL has, too.
 func OpenPlain(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
-	store, err := openStore(ctx, db, c, true)
+	store, err := openStore(ctx, db, c, manner{plain: true})
+	if err != nil {
+		return nil, err
+	}
+	return inbox.New(store, c.Config)
+}
+
+// OpenEager opens an inbox whose consumers take shortcuts from their first run on.
+func OpenEager(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
+	store, err := openStore(ctx, db, c, manner{eager: true})
 	if err != nil {
 		return nil, err
 	}
@@ -19,5 +28,5 @@ func OpenPlain(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) 
 
 // OpenStore opens the store below an inbox.
 func OpenStore(ctx context.Context, db *sql.DB, c Config, plain bool) (driver.Store, error) {
-	return openStore(ctx, db, c, plain)
+	return openStore(ctx, db, c, manner{plain: plain})
 }

@@ -30,6 +30,8 @@ type variant struct {
 	own bool
 	// plain uses only statements that MySQL has, too.
 	plain bool
+	// eager makes the first run of a consumer take a shortcut, too.
+	eager bool
 }
 
 // The first four are both kinds of pool, each with the statements of MariaDB and of MySQL.
@@ -53,6 +55,11 @@ var variants = []variant{
 // claimVariants cover both kinds of pool and both kinds of statements. With the tag "long", they are all four pairs.
 var claimVariants = testkit.Size([]variant{variants[0], variants[3]}, variants[:4])
 
+// andEager adds variants for the conformance suites, with the tag "long".
+func andEager(vs []variant) []variant {
+	return testkit.Size(vs, append([]variant{{name: "eager", eager: true}, {name: "own-eager", own: true, eager: true}}, vs...))
+}
+
 // set adds variables of the session, as name and value.
 func set(c *mysql.Config, variables ...string) {
 	if c.Params == nil {
@@ -73,6 +80,8 @@ func (v variant) open(t *testing.T, dsn string, c mysqlinbox.Config) (*inbox.Inb
 	open := mysqlinbox.Open
 	if v.plain {
 		open = mysqlinbox.OpenPlain
+	} else if v.eager {
+		open = mysqlinbox.OpenEager
 	}
 	box, err := open(t.Context(), db, c)
 	testkit.Must(t, err)

@@ -49,17 +49,22 @@ const (
 // db can be any pool of github.com/go-sql-driver/mysql, with or without autocommit. Set
 // db.SetMaxIdleConns to the number of handlers that run at once.
 func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
-	store, err := openStore(ctx, db, c, false)
+	store, err := openStore(ctx, db, c, manner{})
 	if err != nil {
 		return nil, err
 	}
 	return inbox.New(store, c.Config)
 }
 
-// openStore uses only statements that MySQL has, too, if plain is true.
-func openStore(ctx context.Context, db *sql.DB, c Config, plain bool) (driver.Store, error) {
+// manner is for tests.
+type manner struct {
+	plain bool // only statements that MySQL has, too
+	eager bool // see sqlstore.Shortcuts
+}
+
+func openStore(ctx context.Context, db *sql.DB, c Config, m manner) (driver.Store, error) {
 	c.Logger = secret.Logger(c.Logger)
-	store, err := newStore(ctx, db, c, plain)
+	store, err := newStore(ctx, db, c, m)
 	if err == nil {
 		err = store.Ready(ctx, "mysqlinbox")
 	}
@@ -74,7 +79,7 @@ func openStore(ctx context.Context, db *sql.DB, c Config, plain bool) (driver.St
 }
 
 // newStore checks the server and the table of claims.
-func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.Store, error) {
+func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.Store, error) {
 	t, err := c.table()
 	if err != nil {
 		return nil, err
@@ -91,7 +96,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	if err == nil {
 		err = v.check(c)
 	}
-	if plain {
+	if m.plain {
 		delete(v, "version")
 	}
 	if err != nil {
@@ -136,7 +141,11 @@ func newStore(ctx context.Context, db *sql.DB, c Config, plain bool) (*sqlstore.
 	if cl.local {
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")
 	}
+	_ = tx.Rollback() // the rest needs its connection
 	d := cl.backend()
+	if d.Shortcuts = cl.shortcuts(ctx, db); d.Shortcuts != nil {
+		d.Shortcuts.Eager = m.eager
+	}
 	d.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)
 	pool := txn.ParseLevel(cmp.Or(v["transaction_isolation"], v["tx_isolation"]))
 	return sqlstore.New(db, d, t, txn.Isolation{Declared: c.Isolation, Pool: pool}), nil

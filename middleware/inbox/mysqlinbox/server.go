@@ -98,8 +98,8 @@ func (c Config) session() ([4][2]string, error) {
 // read-only are closed. Unless dsn says otherwise, autocommit is on, and the driver asks the server
 // for max_allowed_packet, so that a larger statement is an error and not a lost connection.
 //
-// If only Sekali uses the pool, put autocommit=0 into dsn and set Isolation: each message then takes
-// two round trips less. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
+// If only Sekali uses the pool, put autocommit=0 into dsn and set Isolation: on MySQL, each message then
+// takes two round trips less. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
 func DSN(dsn string, c Config) (string, error) {
 	const op = "make a data source name"
 	session, err := c.session()

@@ -20,7 +20,7 @@ func TestInboxUnderFaults(t *testing.T) {
 	t.Parallel()
 	testkit.MariaDB(t) // skips this test without servers
 	server := testkit.Start(t, "mariadb")
-	for _, v := range claimVariants {
+	for _, v := range andEager(claimVariants) {
 		t.Run(v.name, func(t *testing.T) {
 			direct := server.NewDatabase()
 			proxy, proxied := proxyTo(t, direct)

@@ -18,12 +18,11 @@ func TestRoundTrips(t *testing.T) {
 	if err := mysqlinbox.Migrate(t.Context(), openDB(t, direct), mysqlinbox.Config{}); err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range []struct{ writes, nothing, duplicate, failed int }{
-		// The session is set before and restored afterwards: two more than with DSN and autocommit=0.
-		{7, 5, 7, 5},
-		{5, 3, 5, 3}, // BEGIN; claim and savepoint; the handler's statement; proof; COMMIT
-		{8, 6, 7, 6}, // MySQL sends the savepoint by itself
-		{6, 4, 5, 4},
+	for i, want := range []struct{ writes, argument, nothing, duplicate, failed int }{
+		{3, 3, 2, 4, 2}, // settings, BEGIN, claim and savepoint; the handler's statement; proof, COMMIT and settings
+		{3, 3, 2, 4, 2},
+		{8, 9, 6, 7, 6}, // MySQL sends each by itself
+		{6, 7, 4, 5, 4}, // with DSN and autocommit=0, there are no settings
 	} {
 		v := variants[i]
 		t.Run(v.name, func(t *testing.T) {
@@ -39,7 +38,18 @@ func TestRoundTrips(t *testing.T) {
 			do := func(fn func(context.Context) error) func(key string) {
 				return func(key string) { _, _ = box.Do(t.Context(), inbox.Claim{Consumer: v.name, Key: key}, fn) }
 			}
+			with := func(ctx context.Context) error {
+				tx, err := inbox.Tx(ctx)
+				if err == nil {
+					_, err = tx.ExecContext(ctx, "SELECT ?", 1)
+				}
+				return err
+			}
+			for _, key := range []string{"warm", "warmer", "warmest"} { // a shortcut prepares the statement
+				do(with)(key)
+			}
 			sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
+				{Name: "with an argument", Key: "d", Want: want.argument, Do: do(with)},
 				{Name: "new message with one statement", Key: "a", Want: want.writes, Do: do(sqltest.Sends("SELECT 1"))},
 				{Name: "new message whose handler sends nothing", Key: "b", Want: want.nothing, Do: do(none)},
 				{Name: "duplicate, with a lookup", Key: "a", Want: want.duplicate, Do: do(none)},

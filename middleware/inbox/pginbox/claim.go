@@ -19,9 +19,11 @@ import (
 // claimer inserts claims.
 type claimer struct {
 	pq              bool // the driver is lib/pq
+	bare            bool // it is lib/pq or pgx, without a wrapper
 	reportsRollback bool // see sqldb.ReportsRollback
 	commit          postgres.SyncCommit
 	idle            postgres.Idle
+	prepared        string // the claim's statement for PREPARE
 }
 
 func (c claimer) backend() *sqlstore.Backend {
@@ -60,17 +62,23 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 		return i, err
 	}
 	b := c.bind()
-	statement := c.commit.Claim(b, t, claim) + ", current_setting('default_transaction_read_only')"
+	statement := c.statement(b, t, claim)
+	if i, err = c.insert(ctx, tx, claim, limit+statement, b.Args...); err == nil && claimWait != wait {
+		_, err = tx.ExecContext(ctx, postgres.Limit(postgres.Locks, wait))
+	}
+	return i, err
+}
+
+func (c claimer) statement(b *sqlstore.Binder, t sqlstore.Table, claim driver.Claim) string {
+	return c.commit.Claim(b, t, claim) + ", current_setting('default_transaction_read_only')"
+}
+
+// insert sends a text whose only result is that of statement.
+func (c claimer) insert(ctx context.Context, tx *sql.Tx, claim driver.Claim, text string, args ...any) (i sqlstore.Inserted, err error) {
 	var micros int64
 	var commit, readOnly string
-	err = tx.QueryRowContext(ctx, limit+statement, b.Args...).Scan(&micros, &i.Transaction, &commit, &readOnly)
-	exists := errors.Is(err, sql.ErrNoRows)
-	if claimWait != wait && (err == nil || exists) {
-		if _, err := tx.ExecContext(ctx, postgres.Limit(postgres.Locks, wait)); err != nil {
-			return i, err
-		}
-	}
-	if exists {
+	err = tx.QueryRowContext(ctx, text, args...).Scan(&micros, &i.Transaction, &commit, &readOnly)
+	if errors.Is(err, sql.ErrNoRows) {
 		return i, nil
 	}
 	if readOnly == "on" { // lib/pq overrides it

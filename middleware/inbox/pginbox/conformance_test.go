@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"strings"
 	"testing"
 
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
@@ -19,11 +20,17 @@ import (
 // drivers that pginbox works with, as database/sql knows them.
 var drivers = []string{"postgres", "pgx"}
 
+// eager after the name of a driver makes the first run of a consumer take a shortcut, too.
+const eager = "-eager"
+
+// suiteDrivers are those of the conformance suites.
+var suiteDrivers = testkit.Size(drivers, append([]string{"postgres" + eager, "pgx" + eager}, drivers...))
+
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestInbox(t *testing.T) {
 	t.Parallel()
-	for _, name := range drivers {
+	for _, name := range suiteDrivers {
 		t.Run(name, func(t *testing.T) { conforms(t, name, pginbox.Config{}) })
 	}
 }
@@ -70,7 +77,11 @@ func database(db *sql.DB, driver, url string, c pginbox.Config) inboxtest.Databa
 		db.SetMaxOpenConns(maxConns)
 		c := c
 		c.Config = ic
-		box, err := pginbox.Open(t.Context(), db, c)
+		openInbox := pginbox.Open
+		if strings.HasSuffix(driver, eager) {
+			openInbox = pginbox.OpenEager
+		}
+		box, err := openInbox(t.Context(), db, c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -85,7 +96,7 @@ func database(db *sql.DB, driver, url string, c pginbox.Config) inboxtest.Databa
 
 func open(t testing.TB, driver, url string) *sql.DB {
 	t.Helper()
-	db := testkit.StrictPool(t, driver, url)
+	db := testkit.StrictPool(t, strings.TrimSuffix(driver, eager), url)
 	db.SetMaxIdleConns(10)
 	return db
 }

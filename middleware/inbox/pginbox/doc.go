@@ -22,10 +22,10 @@
 // # How
 //
 // The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. No row
-// means that the key exists. On lib/pq a message costs three round trips besides the handler's:
-// BEGIN, the claim, COMMIT. With pgx's adapter it costs four. On lib/pq, a statement with
-// arguments takes two round trips, and one with binary_parameters=yes in the URL (which sends
-// []byte as binary, so write json columns as string).
+// means that the key exists. On lib/pq a message costs two round trips besides the handler's:
+// BEGIN with the claim, and COMMIT. With pgx's adapter it costs three. On lib/pq, a statement
+// with arguments takes two round trips until its connection keeps it prepared, and then one.
+// docs/databases.md says when a message costs more.
 //
 // # What happens if something fails
 //

@@ -42,6 +42,11 @@ const opOpen = "open pginbox"
 // The caller keeps db and closes it. Set db.SetMaxIdleConns to the number of handlers that
 // run at once: database/sql keeps 2, and opens a new connection for each other message.
 func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
+	return openInbox(ctx, db, c, false)
+}
+
+// openInbox sets Shortcuts.Eager to eager.
+func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.Inbox, error) {
 	t, err := c.table()
 	if err != nil {
 		return nil, driver.ConfigErrorf(opOpen, "%w", err)
@@ -66,7 +71,14 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)
 	}
-	store := sqlstore.New(db, claims.backend(), t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
+	backend := claims.backend()
+	if err == nil {
+		backend.Shortcuts = claims.shortcuts(ctx, db, t)
+	}
+	if backend.Shortcuts != nil {
+		backend.Shortcuts.Eager = eager
+	}
+	store := sqlstore.New(db, backend, t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
 	store.WatchPool(c.Logger)
 	if err == nil {
 		err = store.Ready(ctx, "pginbox")
@@ -111,6 +123,7 @@ func (c *claimer) learnDriver(ctx context.Context, db *sql.DB) error {
 
 	return conn.Raw(func(raw any) error {
 		c.pq, c.reportsRollback = isPQ(raw), sqldb.ReportsRollback(raw)
+		c.bare = sqlstore.IsBare(raw, "github.com/lib/pq") || sqlstore.IsBare(raw, "github.com/jackc/pgx/v5/stdlib")
 		return nil
 	})
 }

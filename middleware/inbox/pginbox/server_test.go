@@ -30,7 +30,7 @@ func TestOnAServerOfItsOwn(t *testing.T) {
 	t.Parallel()
 	testkit.Postgres(t) // the same condition
 	server := testkit.Start(t, "postgres")
-	for _, name := range drivers {
+	for _, name := range suiteDrivers {
 		t.Run("faults/"+name, func(t *testing.T) { underFaults(t, server, name) })
 	}
 	t.Run("synchronous replication", func(t *testing.T) { synchronousReplication(t, server) })

@@ -99,14 +99,26 @@ func (c SyncCommit) Missing(session string) string {
 }
 
 func insert(b *sqlstore.Binder, t sqlstore.Table, c driver.Claim) string {
-	columns, values := "consumer_name, message_key", b.Text(c.Consumer)+", "+b.Text(c.Key)
+	columns := "consumer_name, message_key"
 	if t.Fingerprint {
-		columns, values = columns+", fingerprint", values+", "+b.Bytes(c.Fingerprint)
+		columns += ", fingerprint"
 	}
 	if t.Content {
-		columns, values = columns+", content_print", values+", "+b.Bytes(c.Content)
+		columns += ", content_print"
 	}
-	return "INSERT INTO " + t.Claims + " (" + columns + ") VALUES (" + values + ") ON CONFLICT (consumer_name, message_key) DO NOTHING"
+	return "INSERT INTO " + t.Claims + " (" + columns + ") VALUES (" + Values(b, t, c) + ") ON CONFLICT (consumer_name, message_key) DO NOTHING"
+}
+
+// Values are those that Claim binds.
+func Values(b *sqlstore.Binder, t sqlstore.Table, c driver.Claim) string {
+	values := b.Text(c.Consumer) + ", " + b.Text(c.Key)
+	if t.Fingerprint {
+		values += ", " + b.Bytes(c.Fingerprint)
+	}
+	if t.Content {
+		values += ", " + b.Bytes(c.Content)
+	}
+	return values
 }
 
 // Proof returns a row if the open transaction is the one that made the claim. transaction is its number,

@@ -45,6 +45,9 @@ type Backend struct {
 	// State is that of txn.Rules. Only PostgreSQL has it.
 	State func(err error) string
 
+	// Shortcuts saves round trips. Defaults to nil: the driver begins and ends all transactions.
+	Shortcuts *Shortcuts
+
 	// Enter waits until a transaction may begin. Defaults to nil: any number at once.
 	Enter func(ctx context.Context, wait time.Duration) (leave func(), err error)
 	// Pin prepares a connection so that nothing stays which is sent after the database has

@@ -20,6 +20,8 @@ var errLate = fmt.Errorf("the handler has returned: finish all work on the trans
 
 var errUnread = errors.New("a result of this transaction is still open: read it to the end or close it before the next statement")
 
+var errNeedsTx = errors.New("its handler needs a *sql.Tx of the pool, which all later runs of the consumer get")
+
 var _ driver.SQLHandle = (*handle)(nil)
 
 // handle is the driver.SQLHandle of a handler.
@@ -275,6 +277,12 @@ func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) 
 		return nil, err
 	}
 	defer h.calls.RUnlock()
+	if h.session.store.d.Shortcuts.learn(h.session.consumer, true); h.session.shortcut != nil {
+		if query == "" {
+			return nil, h.session.repeat(errNeedsTx)
+		}
+		return &statement{h, nil, query}, nil
+	}
 	return &statement{h, h.session.tx.StmtContext(h.limitResult(ctx), stmt), query}, nil
 }
 
@@ -302,6 +310,9 @@ func (h *handle) SQLTx() (*sql.Tx, error) {
 	defer h.calls.RUnlock()
 	if h.closed {
 		return nil, errLate
+	}
+	if h.session.store.d.Shortcuts.learn(h.session.consumer, true); h.session.shortcut != nil {
+		return nil, h.session.repeat(errNeedsTx)
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -32,6 +32,11 @@ func (c useInboxRaw) RawContext(ctx context.Context, fn func(driverConn any) err
 			return err
 		}
 		defer j.handle.calls.RUnlock()
-		return j.handle.sent(v, j.handle.session.conn.Raw(fn))
+		return j.handle.sent(v, j.handle.session.sqlConn().Raw(func(conn any) error {
+			if shortcut, ok := conn.(*shortcutConn); ok {
+				conn, shortcut.sc.keeping = shortcut.raw, false
+			}
+			return fn(conn)
+		}))
 	})
 }

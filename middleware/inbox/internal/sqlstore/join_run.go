@@ -17,6 +17,7 @@ type joined struct {
 	mu     sync.Mutex // one statement at a time; taken before the locks of the handle
 	join   txn.Join
 	stream *sql.Rows // the last result, if it did not fit into the buffer
+	sent   bool      // the handler has sent a statement of its own
 }
 
 var (
@@ -109,6 +110,7 @@ func (r lateRow) Scan(dest ...any) error { return r(dest...) }
 // lockFor admits a statement of inbox.Tx. The caller unlocks the result.
 func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
 	j.mu.Lock()
+	j.sent = true
 	j.join.Admit(ctx, query)
 	return &j.mu
 }
@@ -132,6 +134,7 @@ func (j *joined) sendAs(ctx context.Context, c *joinConn, s txn.Statement, send 
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	j.sent = true
 	batch := []txn.Statement{s}
 	return j.join.Send(ctx, by, batch, func() error { return send(batch[0].SQL) })
 }
@@ -149,7 +152,7 @@ func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
 		return err
 	}
 
-	r.rows.conn = h.session.conn.Conn
+	r.rows.conn = h.session.sqlConn()
 	if err := r.rows.open(h.query(ctx, r.prepared, r.query, r.args)); err != nil {
 		return err
 	}

@@ -18,6 +18,8 @@ type session struct {
 	ctx      context.Context //nolint:containedctx // ends the transaction, as in database/sql
 	conn     *sqldb.Conn
 	tx       *sql.Tx
+	shortcut *Shortcut // nil if tx is the driver's
+	consumer string    // "" in a batch
 	inserted Inserted
 	restore  func(broken bool) (usable bool)
 	leave    func()
@@ -47,7 +49,8 @@ func (s *session) Check(ctx context.Context) error {
 
 // Commit implements driver.Session.
 func (s *session) Commit(ctx context.Context) error {
-	_ = s.handle.joined.Locked(func() error { s.handle.Join().Expire(); return nil })
+	var sent bool
+	_ = s.handle.joined.Locked(func() error { s.handle.Join().Expire(); sent = s.handle.joined.sent; return nil })
 	s.handle.close()
 	defer s.end()
 	failed := s.handle.failed
@@ -57,7 +60,10 @@ func (s *session) Commit(ctx context.Context) error {
 	if fault := s.handle.joined.Locked(s.handle.Join().Verdict); fault != nil {
 		failed = errors.Join(fault, s.handle.failed)
 	}
-	if s.handle.mayHaveEnded || s.store.d.ProvesAlways && s.handle.used && failed == nil {
+	if tx := s.handle.Join().Tx(); tx.Repeats() {
+		failed = tx.Aborted()
+	}
+	if s.handle.mayHaveEnded || s.store.d.ProvesAlways && s.handle.used && failed == nil && s.shortcut == nil {
 		if err := s.prove(ctx); err != nil {
 			return errors.Join(failed, err)
 		}
@@ -72,6 +78,9 @@ func (s *session) Commit(ctx context.Context) error {
 	switch {
 	case err == nil && s.ctx.Err() == nil:
 		s.committed = true
+		if sent {
+			s.store.d.Shortcuts.learn(s.consumer, false)
+		}
 		return nil
 	case err == nil: // PostgreSQL calls a COMMIT done if it was cancelled while it waited for a standby
 		err = s.ctx.Err()
@@ -80,6 +89,10 @@ func (s *session) Commit(ctx context.Context) error {
 	// database/sql returns these unwrapped if it did not send COMMIT.
 	case err == context.Canceled, err == context.DeadlineExceeded: //nolint:errorlint,err113 // see above
 		return Because(s.ctx, fmt.Errorf("not committed: %w", err))
+	case errors.Is(err, driver.ErrEnded): // the proof of a shortcut; no statement of the handler could have ended it
+		return errUndone
+	case sqldb.IsAborted(err):
+		return Because(s.ctx, fmt.Errorf("%w: %w", errNotReturned, err))
 	case s.store.d.Uncommitted(err):
 		if s.store.d.State == nil || s.store.d.State(err) != "" {
 			return Because(s.ctx, fmt.Errorf("not committed, the database refused COMMIT: %w", err))
@@ -151,12 +164,16 @@ func (s *session) done(err error) error {
 
 // end rolls back what is open, and returns the connection.
 func (s *session) end() {
-	if s.stalePlan && !s.committed { // a pooler would keep the plan on its connection to the server, for all clients
+	stale := s.stalePlan || s.shortcut != nil && s.shortcut.drop.Load()
+	if stale && !s.committed { // a pooler would keep the plan on its connection to the server, for all clients
 		s.conn.Sever()
 	}
 	if s.tx != nil {
 		err := s.tx.Rollback()
 		s.broken = s.broken || err != nil && !errors.Is(err, sql.ErrTxDone) || s.ctx.Err() != nil
+	}
+	if s.shortcut != nil && !s.shortcut.close() {
+		s.broken = true
 	}
 	s.resetSession()
 	if s.restore != nil && !s.restore(s.broken) || s.restore == nil && s.broken {
@@ -180,9 +197,6 @@ func (s *session) resetSession() {
 }
 
 func (s *session) begin(isolation sql.IsolationLevel) (err error) {
-	if isolation == s.store.d.Isolation { // naming it can cost a round trip
-		isolation = sql.LevelDefault
-	}
 	if s.store.d.Pin != nil {
 		if s.restore, err = s.store.d.Pin(s.ctx, s.conn.Conn); err != nil {
 			return fmt.Errorf("prepare the connection: %w", err)
@@ -198,11 +212,24 @@ func (s *session) begin(isolation sql.IsolationLevel) (err error) {
 	return nil
 }
 
+// sqlConn returns the connection of tx.
+func (s *session) sqlConn() *sql.Conn {
+	if s.shortcut != nil {
+		return s.shortcut.conn
+	}
+	return s.conn.Conn
+}
+
 func (s *session) claim(c driver.Claim, wait time.Duration) (record driver.Record, err error) {
-	s.inserted, err = s.store.d.Claim(s.ctx, s.tx, s.store.t, c, wait)
-	switch {
-	case err != nil:
+	if s.inserted, err = s.store.d.Claim(s.ctx, s.tx, s.store.t, c, wait); err != nil {
 		return record, err
+	}
+	return s.record(c)
+}
+
+// record returns that of the claim which was just tried.
+func (s *session) record(c driver.Claim) (record driver.Record, err error) {
+	switch {
 	case c.Key == "":
 		return driver.Record{Claim: c}, nil
 	case !s.inserted.At.IsZero():

@@ -46,15 +46,51 @@ func (s *Store) MaxOpen() int {
 // somebody left it with another role or search path. Then the next one is tried, once for
 // each that was idle and once more.
 func (s *Store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (_ driver.Session, record driver.Record, err error) {
-	session, err := s.begin(ctx, wait, s.rules.LevelFor(ctx, false), func(session *session) (err error) {
+	level, tx, shortcuts := s.rules.LevelFor(ctx, false), txn.From(ctx), s.d.Shortcuts
+	claim := func(session *session) (err error) {
+		session.consumer = c.Consumer
 		record, err = session.claim(c, wait)
 		return err
-	})
+	}
+	claimOnShortcut := func(session *session) (err error) {
+		session.consumer = c.Consumer
+		if session.inserted, err = shortcuts.Claim(session.shortcut, s.t, c, s.toName(level), wait); err == nil {
+			record, err = session.record(c)
+		}
+		return err
+	}
+
+	s.churn.observe(s.db.Stats())
+	if shortcuts.admits(tx, c) {
+		began := time.Now()
+		session, err := s.try(ctx, wait, level, true, claimOnShortcut)
+		left := wait - time.Since(began)
+		switch class := s.d.Class(err); {
+		case err == nil:
+			return session, record, nil
+		case errors.Is(err, sqldb.ErrUnresponsive), ctx.Err() != nil, errors.Is(err, driver.ErrBusy) && left <= 0:
+			return nil, record, Because(ctx, err)
+		case errors.Is(err, driver.ErrBusy):
+			tx.ClaimWait = left
+		case class == driver.Plain, class == driver.Config:
+			shortcuts.suspend()
+		}
+	}
+	session, err := s.begin(ctx, wait, level, claim) // it also decides what the error of a shortcut means
 	return session, record, err
+}
+
+// toName returns the level that BEGIN must name. That can cost a round trip.
+func (s *Store) toName(level sql.IsolationLevel) sql.IsolationLevel {
+	if level == s.d.Isolation {
+		return sql.LevelDefault
+	}
+	return level
 }
 
 // BeginBatch implements driver.Store.
 func (s *Store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Duration) (_ driver.Session, records []driver.Record, err error) {
+	s.churn.observe(s.db.Stats())
 	session, err := s.begin(ctx, wait, s.rules.LevelFor(ctx, true), func(session *session) error {
 		records, err = s.d.ClaimAll(ctx, session.tx, s.t, cs, wait)
 		if err != nil || len(records) > 0 {
@@ -77,11 +113,8 @@ func (s *Store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Dur
 
 // begin begins a transaction, and calls claim in it.
 func (s *Store) begin(ctx context.Context, wait time.Duration, isolation sql.IsolationLevel, claim func(*session) error) (driver.Session, error) {
-	stats := s.db.Stats()
-	s.churn.observe(stats)
-
-	for left := stats.Idle; ; left-- {
-		session, err := s.try(ctx, wait, isolation, claim)
+	for left := s.db.Stats().Idle; ; left-- {
+		session, err := s.try(ctx, wait, isolation, false, claim)
 		if err == nil {
 			return session, nil
 		}
@@ -93,7 +126,7 @@ func (s *Store) begin(ctx context.Context, wait time.Duration, isolation sql.Iso
 	}
 }
 
-func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.IsolationLevel, claim func(*session) error) (_ *session, err error) {
+func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.IsolationLevel, shortcut bool, claim func(*session) error) (_ *session, err error) {
 	leave := func() {}
 	if s.d.Enter != nil {
 		if leave, err = s.d.Enter(ctx, wait); err != nil {
@@ -109,7 +142,12 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	j := &session.handle.joined
 	session.handle.session, j.handle = session, &session.handle
 	j.join.Init(ctx, j, &j.mu, s.rules, isolation, wait)
-	if err = conn.Within(sqldb.ReplyTimeout, func() error { return session.begin(isolation) }); err == nil {
+	if shortcut {
+		err = session.openShortcut()
+	} else {
+		err = conn.Within(sqldb.ReplyTimeout, func() error { return session.begin(s.toName(isolation)) })
+	}
+	if err == nil {
 		err = claim(session)
 	}
 	if err != nil {

@@ -1,0 +1,50 @@
+package txn
+
+import (
+	"regexp"
+	"slices"
+)
+
+// Reuse is what the text of a statement shows about keeping it prepared on a connection.
+type Reuse struct {
+	// Keep: only a change of its tables or of the session can make the prepared statement differ from a new one.
+	Keep bool
+	// Names has each name and each pair a.b as it is spelled. The tables are among them. It is set only with Keep.
+	Names []string
+	// Unsettles: it may change what later statements mean, as SET search_path and USE do.
+	Unsettles bool
+}
+
+// readOnce matches the literals whose value depends on when they were parsed, or on a setting at that time.
+var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d[-/:]\d|\\`)
+
+// Reuse reads a statement.
+func (w *Words) Reuse(query string) (r Reuse) {
+	s := w.read(Statement{SQL: query})
+	if len(s.parts) != 1 || slices.Contains(s.calls, "set_config") {
+		return Reuse{Unsettles: true}
+	}
+	switch s.tokens.at(0).text {
+	case "select", "with", "insert", "update", "delete", "replace":
+	default:
+		return Reuse{Unsettles: s.effect != movesSavepoint}
+	}
+	if len(s.calls) > 0 || s.opaque { // a function can be replaced by one with other parameters
+		return r
+	}
+
+	for i, t := range s.tokens {
+		if t.kind == literal && readOnce.MatchString(t.text) {
+			return Reuse{}
+		}
+		if !t.isKeywordOrName() {
+			continue
+		}
+		r.Names = append(r.Names, t.spelling)
+		if before := s.tokens.at(i - 2); s.tokens.is(i-1, ".") && before.isKeywordOrName() {
+			r.Names = append(r.Names, before.spelling+"."+t.spelling)
+		}
+	}
+	slices.Sort(r.Names)
+	return Reuse{Keep: true, Names: slices.Compact(r.Names)}
+}

@@ -1,0 +1,169 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	driversql "database/sql/driver"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Shortcut is a transaction that is begun and ended by text. It is still a *sql.Tx, so package sql closes its rows and
+// statements, and rolls it back when its context ends. But its pool is private, and has one connection: a shortcutConn,
+// which passes each statement to the connection that the session has borrowed.
+type Shortcut struct {
+	session   *session
+	shortcuts *Shortcuts
+	pool      *sql.DB
+	conn      *sql.Conn
+	raw       DriverConn
+	drop      atomic.Bool // the server's session must end, also behind a pooler
+
+	// Package sql makes one call at a time. The session reads these after close.
+	watch  *watch // nil unless the driver is lib/pq
+	broken bool
+
+	kept    *kept       // nil if the connection keeps nothing
+	keeping bool        // statements may use it
+	reused  []*keptStmt // in this transaction
+}
+
+// openShortcut sends nothing.
+func (s *session) openShortcut() (err error) {
+	sc := &Shortcut{session: s, shortcuts: s.store.d.Shortcuts}
+	if sc.raw, _ = s.conn.Driver.(DriverConn); sc.raw == nil {
+		return errors.ErrUnsupported
+	}
+	if sc.shortcuts.Keep > 0 {
+		sc.kept = keptOf(s.conn)
+	}
+
+	s.shortcut, sc.pool = sc, sql.OpenDB(&shortcutConn{sc, sc.raw})
+	if sc.conn, err = sc.pool.Conn(s.ctx); err == nil {
+		s.tx, err = sc.conn.BeginTx(s.ctx, nil)
+	}
+	return err
+}
+
+// close waits for a rollback that package sql has begun, and reports whether the connection can be used again.
+func (sc *Shortcut) close() (usable bool) {
+	if sc.conn != nil {
+		_ = sc.conn.Close()
+	}
+	_ = sc.pool.Close()
+	return !sc.broken && !sc.drop.Load()
+}
+
+// Tx returns the transaction and its context.
+func (sc *Shortcut) Tx() (context.Context, *sql.Tx) { return sc.session.ctx, sc.session.tx }
+
+// Begin calls send, which sends BEGIN and waits for no lock longer than ShortcutWait.
+func (sc *Shortcut) Begin(send func() error) error {
+	return sc.session.conn.Within(sqldb.ReplyTimeout, send)
+}
+
+// outdate has the run repeated, because a kept statement may have behaved unlike a new one.
+func (sc *Shortcut) outdate(cause error) error {
+	if sc.shortcuts.Crowded(cause) {
+		sc.drop.Store(true)
+	}
+	sc.shortcuts.suspend()
+	return sc.session.repeat(fmt.Errorf("a prepared statement is out of date or missing: %v", cause)) //nolint:errorlint // no repository may act on it
+}
+
+// repeat keeps a run on a shortcut from committing, and has it repeated in a transaction of the driver.
+func (s *session) repeat(reason error) error {
+	err := &driver.Error{Op: "handle", Class: driver.Transient, Err: fmt.Errorf("the run is repeated, because %w", reason)}
+	return s.handle.Join().Tx().Repeat(err)
+}
+
+// guards returns the checks of all statements that were prepared before this transaction.
+func (sc *Shortcut) guards() string {
+	var text strings.Builder
+	for _, s := range sc.reused {
+		text.WriteString(s.guard.Check)
+	}
+	return text.String()
+}
+
+// shortcutConn is the connector of a shortcut's pool, its connection, and the transaction on that.
+type shortcutConn struct {
+	sc  *Shortcut
+	raw DriverConn // where sqldb looks for the connection inside a wrapper
+}
+
+func (c *shortcutConn) Connect(context.Context) (driversql.Conn, error) { return c, nil }
+func (c *shortcutConn) Driver() driversql.Driver                        { return c.sc.session.store.db.Driver() }
+func (c *shortcutConn) Begin() (driversql.Tx, error)                    { return c, nil }
+func (c *shortcutConn) Close() error                                    { return nil }
+func (c *shortcutConn) Prepare(query string) (driversql.Stmt, error)    { return c.raw.Prepare(query) }
+func (c *shortcutConn) CheckNamedValue(v *driversql.NamedValue) error {
+	return c.raw.CheckNamedValue(v)
+}
+
+func (c *shortcutConn) PrepareContext(ctx context.Context, query string) (driversql.Stmt, error) {
+	c.sc.reuseOf(query)
+	return c.raw.PrepareContext(ctx, query)
+}
+
+func (c *shortcutConn) ExecContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Result, error) {
+	return send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
+}
+
+func (c *shortcutConn) QueryContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Rows, error) {
+	if c.sc.watch == nil && c.sc.session.store.d.WatchesTx {
+		return c.sc.claimAndWatch(ctx, query, args)
+	}
+	return send(ctx, c.sc, query, args, c.raw.QueryContext, c.sc.queryKept)
+}
+
+// Commit implements driversql.Tx. The transaction holds the locks of its tables, so the guards see what its statements saw.
+func (c *shortcutConn) Commit() error {
+	sc, s := c.sc, c.sc.session
+	defer sc.unwatch()
+
+	ctx := s.ctx
+	if sc.watch != nil {
+		ctx = Unwatched(ctx, ctx)
+	}
+	guards := sc.guards()
+	err := sc.shortcuts.Commit(ctx, c.raw, guards, s.proved)
+	switch {
+	case err == nil:
+		return nil
+	case !errors.Is(err, driver.ErrEnded) && !s.store.d.Uncommitted(err):
+		sc.broken = true
+		return fmt.Errorf("%w", err) // the bare error of a context would say that COMMIT was not sent
+	case guards != "" && (sc.shortcuts.Stale(err) || sqldb.IsDenied(err)): // after the rollback, a guard has other settings
+		_ = sc.outdate(err)
+	}
+	sc.rollback()
+	return err
+}
+
+// Rollback implements driversql.Tx.
+func (c *shortcutConn) Rollback() error {
+	defer c.sc.unwatch()
+	c.sc.rollback()
+	return nil
+}
+
+// rollback runs the guards, too: the handler may have failed or skipped because of a statement that was out of date.
+func (sc *Shortcut) rollback() {
+	s := sc.session
+	guards := sc.guards()
+	if s.ctx.Err() != nil {
+		guards = ""
+	}
+
+	_, err := sc.raw.ExecContext(context.WithoutCancel(s.ctx), sc.shortcuts.Rollback(guards), nil) // the socket is watched
+	if sc.broken = err != nil; guards != "" && sqldb.SQLState(err) != "" {
+		sc.broken = !sc.shortcuts.Stale(err) // else the error is that of a guard
+		_ = sc.outdate(err)
+	}
+}

@@ -1,0 +1,96 @@
+package mysqlinbox
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
+)
+
+// block begins a statement of MariaDB that consists of several. It ends at the first error.
+const block = "BEGIN NOT ATOMIC "
+
+// shortcuts returns nil for MySQL and wrapped drivers. It also does for Galera, which replays a COMMIT that loses a
+// conflict, and behind a proxy, which would not see that a block begins a transaction or changes settings.
+func (c *claimer) shortcuts(ctx context.Context, db *sql.DB) *sqlstore.Shortcuts {
+	if !c.mariaDB || c.galera || !isBare(ctx, db) || !sqldb.MySQL.Direct(ctx, db, "SELECT 0 + CONNECTION_ID()") {
+		return nil
+	}
+
+	end := "END"
+	if c.restore != "" {
+		end = c.restore + "; END"
+	}
+	rollback, commit, proveAndCommit := block+"ROLLBACK; "+end, block+"COMMIT; "+end, block+release+"; COMMIT; "+end
+	return &sqlstore.Shortcuts{
+		Claim:    c.claimWithBegin,
+		Rollback: func(string) string { return rollback },
+		Commit: func(ctx context.Context, conn sqlstore.DriverConn, _ string, proved bool) error {
+			text := proveAndCommit
+			if proved {
+				text = commit
+			}
+			_, err := conn.ExecContext(context.WithoutCancel(ctx), text, nil) // as with the driver's Commit
+			if number(err) == noSuchSavepoint {
+				return fmt.Errorf("%w: %w", driver.ErrEnded, err)
+			}
+			return err
+		},
+
+		Keep: c.keep, Skips: true,
+		Stale:   func(err error) bool { return number(err) == unknownStatement || number(err) == needsPrepare },
+		Crowded: func(err error) bool { return number(err) == tooManyStatements },
+	}
+}
+
+// mayKeep returns how many prepared statements a connection may keep. The server has one limit for all clients: half of
+// it stays free even if all its connections are ours.
+func (v variables) mayKeep() int {
+	statements, _ := strconv.Atoi(v["max_prepared_stmt_count"])
+	connections, _ := strconv.Atoi(v["max_connections"])
+	return min(sqlstore.MostKept, statements/max(1, connections)/2)
+}
+
+func isBare(ctx context.Context, db *sql.DB) bool {
+	conn, err := sqldb.MySQL.Connect(ctx, db)
+	if err != nil {
+		return false
+	}
+	defer conn.Release(nil)
+	return sqlstore.IsBare(conn.Driver, "github.com/go-sql-driver/mysql")
+}
+
+// parsedWith has the settings that a prepared statement keeps from the time when it was prepared.
+const parsedWith = "CONCAT_WS(' ', DATABASE(), @@sql_mode, @@character_set_client, @@collation_connection, @@time_zone)"
+
+// claimWithBegin sends the settings and START TRANSACTION in the block of the claim.
+func (c *claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
+	begin := "START TRANSACTION; "
+	if level != sql.LevelDefault {
+		begin = "SET TRANSACTION ISOLATION LEVEL " + strings.ToUpper(level.String()) + "; " + begin
+	}
+	if c.set != "" {
+		begin = c.set + "; " + begin
+	}
+
+	ctx, tx := sc.Tx()
+	cs := []driver.Claim{claim}
+	var session string
+	err = sc.Begin(func() (err error) {
+		i.At, err = inserting(ctx, tx, cs, func() (at time.Time, err error) {
+			at, session, err = c.insertMariaDB(ctx, tx, begin, t, cs, min(wait, sqlstore.ShortcutWait))
+			return at, err
+		})
+		return err
+	})
+	if err == nil && !i.At.IsZero() {
+		err = sc.Keep(session)
+	}
+	return i, err
+}

@@ -1,0 +1,156 @@
+package pginbox
+
+import (
+	"context"
+	"database/sql"
+	driversql "database/sql/driver"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
+)
+
+// shortcuts returns nil for a wrapped or unknown driver. pgx keeps prepared statements by itself.
+func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *sqlstore.Shortcuts {
+	if !c.bare {
+		return nil
+	}
+	if !c.pq {
+		return &sqlstore.Shortcuts{Claim: c.claimAfterBegin, Commit: commit, Rollback: rollback}
+	}
+
+	b := postgres.Parameters()
+	b.String = func(b *sqlstore.Binder, s string) string { return b.Value(s) + "::text" }
+	c.prepared = c.statement(b, t, driver.Claim{})
+	shortcuts := &sqlstore.Shortcuts{
+		Claim: c.claimWithBegin, Commit: commitByTag, Rollback: rollback,
+		Guard: guard, Stale: stale, Crowded: sqldb.IsPoolerError,
+	}
+	if sqldb.Postgres.Direct(ctx, db, "SELECT pg_backend_pid()") {
+		shortcuts.Keep = sqlstore.MostKept
+	}
+	return shortcuts
+}
+
+// begin fails if somebody has left the connection in a transaction that has run a query: only a new one can be made NOT
+// DEFERRABLE.
+func begin(level sql.IsolationLevel) string {
+	return "BEGIN ISOLATION LEVEL " + strings.ToUpper(level.String()) + " NOT DEFERRABLE"
+}
+
+// claimAfterBegin sends the limits with BEGIN. pgx takes no other statement in the text of a query.
+func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
+	ctx, tx := sc.Tx()
+	limits := c.idle.Limits(ctx, wait)
+	err = sc.Begin(func() error {
+		_, err := tx.ExecContext(ctx, begin(level)+"; "+limits.Locks+limits.Idle)
+		return err
+	})
+	if err != nil {
+		return i, err
+	}
+	b := c.bind()
+	statement := c.statement(b, t, claim)
+	return c.insert(ctx, tx, claim, statement, b.Args...)
+}
+
+// claimWithBegin sends all in one text. No other session has the name of its prepared statement, so that also proves
+// that the transaction has the session with our other prepared statements, and not another one of a pooler.
+func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
+	ctx, tx := sc.Tx()
+	limits, b := c.idle.Limits(ctx, wait), postgres.Literals()
+	text := begin(level) + " READ WRITE; " + postgres.Limit(postgres.Locks, min(wait, sqlstore.ShortcutWait)) + limits.Idle
+
+	name, isNew := sc.Name(c.prepared)
+	if isNew {
+		text += "PREPARE " + name + " AS " + c.prepared + "; "
+	}
+	if name != "" {
+		text += "EXECUTE " + name + "(" + postgres.Values(b, t, claim) + ")"
+	} else {
+		text += c.statement(b, t, claim)
+	}
+
+	err = sc.Begin(func() (err error) {
+		i, err = c.insert(ctx, tx, claim, text+"; "+limits.Locks)
+		return err
+	})
+	if err == nil {
+		err = sc.Keep("")
+	}
+	return i, err
+}
+
+// commitText fails unless a healthy transaction is open. COMMIT alone would roll a failed one back, without an error.
+const commitText = "SAVEPOINT sekali_end; COMMIT"
+
+func commit(ctx context.Context, conn sqlstore.DriverConn, guards string, _ bool) error {
+	_, err := conn.ExecContext(ctx, guards+commitText, nil)
+	return err
+}
+
+// commitByTag also checks the answer, as lib/pq's Commit does: after a result that was left open, that driver can take
+// the answer to one statement for that of the next.
+func commitByTag(ctx context.Context, conn sqlstore.DriverConn, guards string, _ bool) error {
+	rows, err := conn.QueryContext(ctx, guards+commitText, nil)
+	if err == nil {
+		err = rows.Close()
+	}
+	if answer, ok := rows.(tagged); err == nil && ok && answer.Tag() != "COMMIT" {
+		return fmt.Errorf("the answer to COMMIT is %q", answer.Tag())
+	}
+	return err
+}
+
+// tagged are the rows of lib/pq.
+type tagged interface{ Tag() string }
+
+func rollback(guards string) string {
+	if guards == "" {
+		return "ROLLBACK"
+	}
+	return "ROLLBACK; " + postgres.Limit(postgres.Locks, sqlstore.ShortcutWait) + guards
+}
+
+// guard implements sqlstore.Shortcuts. After a migration the server plans a statement again, but keeps the types of its
+// parameters: a value for a column that has become timestamptz would silently lose its zone. It does refuse a statement
+// whose result has changed, so the guard is one that selects all columns of the same tables. Nor does the server notice
+// a new table that hides one on the search path: then the guard's LIMIT is negative, which is an error.
+func guard(ctx context.Context, conn sqlstore.DriverConn, names []string) (g sqlstore.Guard, ok bool, err error) {
+	b := postgres.Literals()
+	rows, err := conn.QueryContext(ctx, `SELECT format('SELECT * FROM %s WHERE false LIMIT CASE WHEN %s THEN 0 ELSE -1 END', `+
+		`string_agg(format('%s t%s', id, n), ', '), string_agg(format('to_regclass(%L)::oid = %s', name, id::oid), ' AND ')), `+
+		`bool_and(has_table_privilege(id, 'SELECT') AND relpersistence <> 't' AND c.oid IS NOT NULL) AND sum(relnatts) <= 1600 `+
+		`FROM unnest(ARRAY[`+sqlstore.Join(names, ", ", func(_ int, name string) string { return b.Text(name) })+`]) `+
+		`WITH ORDINALITY names(name, n) CROSS JOIN to_regclass(name) id LEFT JOIN pg_catalog.pg_class c ON c.oid = id `+
+		`WHERE id IS NOT NULL AND coalesce(relkind IN ('r', 'p', 'v', 'm', 'f'), true)`, nil)
+	if err != nil {
+		return g, false, err
+	}
+	row := make([]driversql.Value, 2)
+	if err := errors.Join(rows.Next(row), rows.Close()); err != nil {
+		return g, false, err
+	}
+	text, _ := row[0].(string)
+	if ok, _ = row[1].(bool); !ok {
+		return g, false, nil
+	}
+
+	name := sqlstore.NewName()
+	_, err = conn.ExecContext(ctx, "PREPARE "+name+" AS "+text, nil)
+	return sqlstore.Guard{Check: "EXECUTE " + name + "; ", Drop: "DEALLOCATE " + name + "; "}, true, err
+}
+
+// stale reports the errors of a statement or guard that is missing, or no longer fits the catalog.
+func stale(err error) bool {
+	const negativeLimit = "2201W"
+
+	state := sqldb.SQLState(err)
+	return sqldb.IsPoolerError(err) || sqldb.IsStalePlan(err) || state == negativeLimit ||
+		strings.HasPrefix(state, "XX") || strings.HasPrefix(state, "42") && !sqldb.IsDenied(err)
+}
