@@ -22,7 +22,7 @@ type census struct {
 
 // mayHold reports whether the consumer needs a sweep. After an error it does: the sweep reports the cause.
 func (c *consumer) mayHold(ctx context.Context) bool {
-	s := &c.census
+	s := c.census
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

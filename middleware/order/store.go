@@ -36,7 +36,7 @@ type Store struct {
 	db           *sqldb.DB
 	pool         *sql.DB
 	groups, held string // the tables, with their schema
-	census       census
+	census       *census
 }
 
 // Open returns the store in db, which must be the database of the inbox. With pgxinbox, make db with
@@ -51,7 +51,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 
-	s := &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name}
+	s := &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name, census: new(census)}
 	s.linkedGroups = numbering.LinkedTo(bulk{s})
 	return s, nil
 }
