@@ -34,8 +34,6 @@ type answers struct {
 type answer struct {
 	tag uint64
 	ack bool
-	// more says that another answer follows at once, as in a batch. This one waits for it, at most for linger.
-	more bool
 	// spare is the part of the prefetch that no worker needs. If it is not 0, an ack waits for others while any are
 	// at work. A crash then repeats the message, so it must have a claim.
 	spare int
@@ -84,12 +82,7 @@ func (s *answers) settle(a answer, late *atomic.Int64) {
 
 // urgency says what must be sent after an answer.
 func (s *answers) urgency(a answer) urgency {
-	switch {
-	case len(s.open) == 0:
-		return dueAll
-	case a.more:
-		return dueNone
-	case !a.ack || a.spare == 0:
+	if len(s.open) == 0 || !a.ack || a.spare == 0 {
 		return dueAll
 	}
 

@@ -103,7 +103,7 @@ func TestJoinedAckCoversOnlyWhatWasAcked(t *testing.T) {
 					continue
 				}
 
-				a := answer{tag: tag, ack: r.IntN(10) > 0, more: r.IntN(10) == 0, spare: spare * min(1, r.IntN(10))}
+				a := answer{tag: tag, ack: r.IntN(10) > 0, spare: spare * min(1, r.IntN(10))}
 				handlers.Go(func() {
 					if time.Sleep(takes); fate <= 5 {
 						l.take(tag)
