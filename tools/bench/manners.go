@@ -54,6 +54,11 @@ func (m *stormMessage) pause() { time.Sleep(time.Duration(m.rnd.IntN(20)) * time
 // rarely is for manners that hold up many others.
 func (m *stormMessage) rarely() bool { return m.rnd.IntN(20) == 0 }
 
+// mayUnwrap reports whether the handler may take the driver's transaction. That ends the shortcuts of its instance.
+func (m *stormMessage) mayUnwrap() bool {
+	return m.config.Only >= 0 || time.Now().After(m.unwrapsAt)
+}
+
 // manners in which handlers misbehave, or do unusual things. Whatever they do, the message
 // must take effect once in the end.
 var manners = []func(m *stormMessage, ctx context.Context) error{
@@ -97,8 +102,16 @@ var manners = []func(m *stormMessage, ctx context.Context) error{
 		_ = m.write(limited)
 		return nil
 	},
-	8: func(m *stormMessage, ctx context.Context) error { return m.raw(ctx, "") },
+	8: func(m *stormMessage, ctx context.Context) error {
+		if !m.mayUnwrap() {
+			return m.write(ctx)
+		}
+		return m.raw(ctx, "")
+	},
 	9: func(m *stormMessage, ctx context.Context) error { // ends the transaction
+		if !m.mayUnwrap() {
+			return m.write(ctx)
+		}
 		m.say(verdict{Tag: m.Tag, What: "taint"})
 		for _, other := range m.batch {
 			other.say(verdict{Tag: other.Tag, What: "taint"})

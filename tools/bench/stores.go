@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"strings"
+	"time"
 
 	_ "github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
@@ -130,4 +131,25 @@ func (s store) kill(db *sql.DB) {
 		_, _ = db.Exec(`SELECT CASE WHEN random() < 0.5 THEN pg_terminate_backend(pid) ELSE pg_cancel_backend(pid) END
 			FROM (SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() ORDER BY random() LIMIT 1) p`)
 	}
+}
+
+// alterUntil changes the tables that handlers write, again and again. It returns how often that succeeded: a migration can
+// deadlock, or be killed. Only a table that nobody reads is rewritten, because PostgreSQL shows it empty to older snapshots.
+func (s store) alterUntil(ctx context.Context, db *sql.DB, pause time.Duration, end time.Time) (done int) {
+	retype := "ALTER TABLE effects ALTER n TYPE "
+	if s.driver == "mysql" {
+		retype = "ALTER TABLE effects MODIFY n "
+	}
+	steps := []string{
+		retype + "BIGINT", "ALTER TABLE hot ADD COLUMN IF NOT EXISTS note TEXT",
+		retype + "INTEGER", "ALTER TABLE hot DROP COLUMN IF EXISTS note",
+	}
+
+	for pause > 0 && s.driver != "sqlite" && time.Until(end) > pause && ctx.Err() == nil {
+		time.Sleep(pause)
+		if _, err := db.ExecContext(ctx, steps[done%len(steps)]); err == nil {
+			done++
+		}
+	}
+	return done
 }

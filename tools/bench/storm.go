@@ -17,7 +17,7 @@ import (
 )
 
 func init() {
-	commands["storm"] = command{"attack an inbox store: random handlers, killed connections and processes", storm}
+	commands["storm"] = command{"attack an inbox store: random handlers, killed connections and processes, migrations", storm}
 	commands["storm-worker"] = command{"", stormWorker}
 }
 
@@ -224,6 +224,7 @@ func storm(ctx context.Context, t *tool) {
 	length := t.flags.Duration("for", 10*time.Minute, "how long to send new messages")
 	processes := t.flags.Int("processes", 3, "processes that share the messages")
 	kills := t.flags.Bool("kills", true, "kill connections and processes")
+	alter := t.flags.Duration("alter", 4*time.Second, "pause between two ALTER TABLEs of the handlers' tables; 0: none")
 	cut := t.flags.Int("cut", 1000, "one in so many packets to and from the database is lost with its connection; 0: none")
 	c := stormConfig{}
 	t.flags.StringVar(&c.Store, "store", "pgxinbox", "pginbox (lib/pq), pginbox-pgx, pgxinbox, pgxinbox-queue, mysqlinbox or sqliteinbox")
@@ -285,6 +286,8 @@ func storm(ctx context.Context, t *tool) {
 			}
 		}()
 	}
+	altered := make(chan int)
+	go func() { altered <- s.alterUntil(ctx, db, *alter, b.end) }()
 	for *kills && ctx.Err() == nil && time.Now().Before(b.end) {
 		time.Sleep(time.Duration(50+rand.IntN(400)) * time.Millisecond)
 		s.kill(db)
@@ -305,6 +308,7 @@ func storm(ctx context.Context, t *tool) {
 		time.Sleep(time.Second)
 	}
 	b.rate.stop()
+	t.add("tables altered", float64(<-altered), "")
 	b.signal(syscall.SIGKILL, *processes)
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -80,6 +80,7 @@ func (w *worker) instance(ctx context.Context, deliveries <-chan delivery) (more
 		Policy: settle.Policy{MaxAttempts: 100, InPlace: 100 * time.Millisecond, Delays: []time.Duration{10 * time.Millisecond, 200 * time.Millisecond}},
 	})
 	batches := settle.NewBatcher(s, handleBatch)
+	unwrapsAt := time.Now().Add(rand.N(20*time.Second) - 5*time.Second)
 	var handling sync.WaitGroup
 	defer handling.Wait()
 	for {
@@ -90,6 +91,7 @@ func (w *worker) instance(ctx context.Context, deliveries <-chan delivery) (more
 			}
 			handling.Go(func() {
 				m := &stormMessage{worker: w, delivery: d, box: box, rnd: rand.New(rand.NewPCG(w.config.Seed, uint64(d.Tag)))}
+				m.unwrapsAt = unwrapsAt
 				ctx := ctx
 				if m.rnd.IntN(20) == 0 {
 					limited, cancel := context.WithTimeout(ctx, time.Duration(m.rnd.IntN(50))*time.Millisecond)
@@ -117,6 +119,8 @@ type stormMessage struct {
 	rnd     *rand.Rand
 	batch   []*stormMessage // that it is handled with
 	tainted bool
+
+	unwrapsAt time.Time // see mayUnwrap
 }
 
 // Header implements inbox.Message.
