@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-type linkedPermit = direct.Permit
+type linkedPermit = direct.Permit //nolint:unused // package direct calls its method
 
 // shortcut returns a subscriber that calls the stack itself, if that is allowed, and otherwise that of h. Watermill's
 // router then only starts and stops the subscription.

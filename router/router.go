@@ -17,7 +17,7 @@ import (
 
 // Router is one service: its consumers, its connection to the broker, and a publisher.
 type Router struct {
-	linkedPermit
+	linkedPermit //nolint:unused // see there
 
 	config   Config
 	inbox    *inbox.Inbox

@@ -14,7 +14,7 @@ func Valid(text []byte) bool {
 
 // at returns 0 beyond the end, which JSON allows nowhere.
 func at(text []byte, i int) byte {
-	if uint(i) < uint(len(text)) { //nolint:gosec // one comparison in place of two
+	if uint(i) < uint(len(text)) { // one comparison in place of two
 		return text[i]
 	}
 	return 0

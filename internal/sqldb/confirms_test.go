@@ -28,7 +28,7 @@ func TestConfirmsOnlyWhatIsTrue(t *testing.T) {
 			}
 
 			if db.MySQL() {
-				testkit.Exec(t, pool, "SET autocommit = 0", "SELECT * FROM jobs") // leaves a snapshot
+				testkit.Exec(t, pool, "SET autocommit = 0", "SELECT count(*) FROM jobs") // leaves a snapshot
 			}
 			testkit.Exec(t, other, "INSERT INTO jobs VALUES (1)")
 			if db.Confirms(t.Context(), empty) {

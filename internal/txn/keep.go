@@ -11,17 +11,19 @@ type Reuse struct {
 	Keep bool
 	// Names has each name and each pair a.b as it is spelled. The tables are among them. It is set only with Keep.
 	Names []string
-	// Unsettles: it may change what later statements mean, as SET search_path and USE do.
+	// Constants: it has a string literal or a cast, which the server resolves only once. It is set only with Keep.
+	Constants bool
+	// Unsettles: it may change what later statements mean, as SET search_path and USE do, also inside a function.
 	Unsettles bool
 }
 
 // readOnce matches the literals whose value depends on when they were parsed, or on a setting at that time.
-var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d[-/:]\d|\\`)
+var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d\D+\d|\d{4}|\\`)
 
 // Reuse reads a statement.
 func (w *Words) Reuse(query string) (r Reuse) {
 	s := w.read(Statement{SQL: query})
-	if len(s.parts) != 1 || slices.Contains(s.calls, "set_config") {
+	if len(s.parts) != 1 || len(s.calls) > 0 {
 		return Reuse{Unsettles: true}
 	}
 	switch s.tokens.at(0).text {
@@ -29,14 +31,15 @@ func (w *Words) Reuse(query string) (r Reuse) {
 	default:
 		return Reuse{Unsettles: s.effect != movesSavepoint}
 	}
-	if len(s.calls) > 0 || s.opaque { // a function can be replaced by one with other parameters
-		return r
+	if s.opaque {
+		return Reuse{Unsettles: true}
 	}
 
 	for i, t := range s.tokens {
 		if t.kind == literal && readOnce.MatchString(t.text) {
 			return Reuse{}
 		}
+		r.Constants = r.Constants || t.kind == literal || s.tokens.is(i, "cast") || t.kind == symbol && t.text[0] == ':'
 		if !t.isKeywordOrName() {
 			continue
 		}
@@ -46,5 +49,5 @@ func (w *Words) Reuse(query string) (r Reuse) {
 		}
 	}
 	slices.Sort(r.Names)
-	return Reuse{Keep: true, Names: slices.Compact(r.Names)}
+	return Reuse{Keep: true, Constants: r.Constants, Names: slices.Compact(r.Names)}
 }

@@ -122,8 +122,8 @@ func TestIdleRelaySlowsDownWithinLimits(t *testing.T) {
 			{"timer", insert("sekali_outbox_later", "send_at, name", "0, ''"), long, 300 * ms, 400 * ms},
 		} {
 			var worst time.Duration
-			for n := range time.Duration(8) { // at any moment between two polls
-				time.Sleep(c.idle + n*c.idle/100)
+			for n := range 8 { // at any moment between two polls
+				time.Sleep(c.idle + c.idle*time.Duration(n)/100)
 				synctest.Wait()
 				c.write()
 				began := time.Now()

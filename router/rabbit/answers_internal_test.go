@@ -148,7 +148,7 @@ func TestAckWaitsOnlyWithAClaimAndWhileOthersAreAtWork(t *testing.T) {
 		ack(4, true)
 		time.Sleep(linger - 1)
 		l.expect("with a claim", 2, 6)
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		l.expect("after linger", 3, 4)
 
 		ack(6, true)

@@ -77,7 +77,7 @@ type SubscriberConfig struct {
 // The context of a message has the values of Subscribe's context. It ends when the message
 // is settled, or when CloseTimeout is over.
 type Subscriber struct {
-	linkedHandlers
+	linkedHandlers //nolint:unused // see there
 
 	conn   *Connection
 	config SubscriberConfig
@@ -92,7 +92,7 @@ type Subscriber struct {
 	topics map[string]string // by queue
 }
 
-type linkedHandlers = direct.Handlers
+type linkedHandlers = direct.Handlers //nolint:unused // package direct calls its method
 
 // Stats counts what a Subscriber has done.
 type Stats struct {

@@ -52,7 +52,8 @@ type tripsRig struct {
 }
 
 func newTripsRig(t *testing.T, driver string) *tripsRig {
-	direct, plain, update := "", "postgres", "UPDATE stock SET n = n - 1 WHERE item = $1"
+	var direct string
+	plain, update := "postgres", "UPDATE stock SET n = n - 1 WHERE item = $1"
 	if driver == "mysql" {
 		direct, plain, update = testkit.NewMariaDBDatabase(t), driver, strings.Replace(update, "$1", "?", 1)
 	} else {

@@ -30,7 +30,7 @@ type migration struct {
 }
 
 const (
-	selectAll = "SELECT * FROM t WHERE id = $1"
+	selectAll = "SELECT * FROM t WHERE id = $1" //nolint:unqueryvet // all columns are the point
 	find      = "SELECT id FROM t WHERE v = $1"
 	store     = "INSERT INTO t (id, v) VALUES (2, $1) RETURNING v"
 )
@@ -241,7 +241,7 @@ func TestAStatementFollowsASettingOfItsRun(t *testing.T) {
 		} else {
 			testkit.Exec(t, d.admin, "CREATE SCHEMA other")
 		}
-		testkit.Exec(t, d.admin, "CREATE TABLE "+other+".stock AS SELECT * FROM stock")
+		testkit.Exec(t, d.admin, "CREATE TABLE "+other+".stock AS SELECT * FROM stock") //nolint:unqueryvet // all columns are the point
 		s := d.open(t, inbox.Config{})
 		s.warm(take, 1)
 

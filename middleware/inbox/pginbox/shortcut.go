@@ -3,8 +3,6 @@ package pginbox
 import (
 	"context"
 	"database/sql"
-	driversql "database/sql/driver"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -115,42 +113,4 @@ func rollback(guards string) string {
 		return "ROLLBACK"
 	}
 	return "ROLLBACK; " + postgres.Limit(postgres.Locks, sqlstore.ShortcutWait) + guards
-}
-
-// guard implements sqlstore.Shortcuts. After a migration the server plans a statement again, but keeps the types of its
-// parameters: a value for a column that has become timestamptz would silently lose its zone. It does refuse a statement
-// whose result has changed, so the guard is one that selects all columns of the same tables. Nor does the server notice
-// a new table that hides one on the search path: then the guard's LIMIT is negative, which is an error.
-func guard(ctx context.Context, conn sqlstore.DriverConn, names []string) (g sqlstore.Guard, ok bool, err error) {
-	b := postgres.Literals()
-	rows, err := conn.QueryContext(ctx, `SELECT format('SELECT * FROM %s WHERE false LIMIT CASE WHEN %s THEN 0 ELSE -1 END', `+
-		`string_agg(format('%s t%s', id, n), ', '), string_agg(format('to_regclass(%L)::oid = %s', name, id::oid), ' AND ')), `+
-		`bool_and(has_table_privilege(id, 'SELECT') AND relpersistence <> 't' AND c.oid IS NOT NULL) AND sum(relnatts) <= 1600 `+
-		`FROM unnest(ARRAY[`+sqlstore.Join(names, ", ", func(_ int, name string) string { return b.Text(name) })+`]) `+
-		`WITH ORDINALITY names(name, n) CROSS JOIN to_regclass(name) id LEFT JOIN pg_catalog.pg_class c ON c.oid = id `+
-		`WHERE id IS NOT NULL AND coalesce(relkind IN ('r', 'p', 'v', 'm', 'f'), true)`, nil)
-	if err != nil {
-		return g, false, err
-	}
-	row := make([]driversql.Value, 2)
-	if err := errors.Join(rows.Next(row), rows.Close()); err != nil {
-		return g, false, err
-	}
-	text, _ := row[0].(string)
-	if ok, _ = row[1].(bool); !ok {
-		return g, false, nil
-	}
-
-	name := sqlstore.NewName()
-	_, err = conn.ExecContext(ctx, "PREPARE "+name+" AS "+text, nil)
-	return sqlstore.Guard{Check: "EXECUTE " + name + "; ", Drop: "DEALLOCATE " + name + "; "}, true, err
-}
-
-// stale reports the errors of a statement or guard that is missing, or no longer fits the catalog.
-func stale(err error) bool {
-	const negativeLimit = "2201W"
-
-	state := sqldb.SQLState(err)
-	return sqldb.IsPoolerError(err) || sqldb.IsStalePlan(err) || state == negativeLimit ||
-		strings.HasPrefix(state, "XX") || strings.HasPrefix(state, "42") && !sqldb.IsDenied(err)
 }

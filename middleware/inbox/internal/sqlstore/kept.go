@@ -199,7 +199,7 @@ func (sc *Shortcut) statement(ctx context.Context, query string) (*keptStmt, err
 	} else if !room {
 		return nil, nil
 	}
-	s, err := sc.prepare(ctx, query, r.Names)
+	s, err := sc.prepare(ctx, query, r)
 	if s != nil {
 		k.stmts[query] = s
 	} else if err == nil {
@@ -222,7 +222,7 @@ func (sc *Shortcut) makeRoom(ctx context.Context) (room bool, err error) {
 }
 
 // prepare returns nil if the statement cannot be kept.
-func (sc *Shortcut) prepare(ctx context.Context, query string, names []string) (*keptStmt, error) {
+func (sc *Shortcut) prepare(ctx context.Context, query string, r txn.Reuse) (*keptStmt, error) {
 	stmt, err := sc.raw.PrepareContext(ctx, query)
 	if err != nil {
 		if sc.shortcuts.Crowded(err) {
@@ -231,9 +231,10 @@ func (sc *Shortcut) prepare(ctx context.Context, query string, names []string) (
 		return nil, err
 	}
 
-	s, ok := &keptStmt{used: sc.kept.clock}, false
-	if s.preparedStmt, ok = stmt.(preparedStmt); ok && sc.shortcuts.Guard != nil {
-		s.guard, ok, err = sc.shortcuts.Guard(ctx, sc.raw, names)
+	prepared, ok := stmt.(preparedStmt)
+	s := &keptStmt{preparedStmt: prepared, used: sc.kept.clock}
+	if ok && sc.shortcuts.Guard != nil {
+		s.guard, ok, err = sc.shortcuts.Guard(ctx, sc.raw, r)
 	}
 	if err == nil && !ok {
 		s, err = nil, stmt.Close()

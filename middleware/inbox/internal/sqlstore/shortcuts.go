@@ -32,7 +32,7 @@ type Shortcuts struct {
 	Skips bool
 	// Guard protects a statement that has just been prepared. With ok false it is not kept. Defaults to nil: the server
 	// prepares a statement again when its tables change.
-	Guard func(ctx context.Context, conn DriverConn, names []string) (g Guard, ok bool, err error)
+	Guard func(ctx context.Context, conn DriverConn, r txn.Reuse) (g Guard, ok bool, err error)
 	// Stale reports whether an error of a kept statement may be due to keeping it.
 	Stale func(err error) bool
 	// Crowded reports an error that the prepared statements of others have caused. The connection is then closed.
