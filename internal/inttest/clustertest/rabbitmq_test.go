@@ -124,15 +124,19 @@ func TestRabbitMQNodesLeave(t *testing.T) {
 	w.finish()
 }
 
-// loseMajority leaves one node. It sends heartbeats and keeps its consumers, so only the queues show the stall.
+// loseMajority leaves one node. It sends heartbeats and keeps its consumers, so only the queues show the stall. It is not the
+// leader, which would go on answering for its queue.
 func (w *rabbitWorld) loseMajority() {
+	at := slices.Index(w.nodes, w.leader())
+	lost := []*rabbitNode{w.nodes[at], w.nodes[(at+1)%len(w.nodes)]}
+
 	w.apply(fault{Name: "majority lost", Within: 30 * time.Second, FromEnd: true, Inject: func() {
 		began := time.Now()
-		w.nodes[0].freeze()
-		w.nodes[1].freeze()
+		lost[0].freeze()
+		lost[1].freeze()
 		w.await(began, of("unready", 0), of("unready", 1))
 
-		w.nodes[0].thaw()
-		w.nodes[1].thaw()
+		lost[0].thaw()
+		lost[1].thaw()
 	}})
 }
