@@ -134,7 +134,7 @@ func (s store) kill(db *sql.DB) {
 }
 
 // alterUntil changes the tables that handlers write, again and again. It returns how often that succeeded: a migration can
-// deadlock, or be killed. Only a table that nobody reads is rewritten, because PostgreSQL shows it empty to older snapshots.
+// deadlock, or be killed. Only a table that no handler reads is rewritten, because PostgreSQL shows it empty to older snapshots.
 func (s store) alterUntil(ctx context.Context, db *sql.DB, pause time.Duration, end time.Time) (done int) {
 	retype := "ALTER TABLE effects ALTER n TYPE "
 	if s.driver == "mysql" {
