@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/alerts"
 )
 
@@ -54,7 +55,11 @@ func (v *views) add(t *testing.T, status result, get func(path string) string, w
 		t.Errorf("the headline is %q, green: %t; want %q", found, green, headline)
 	}
 
-	metrics := get("/metrics")
+	var metrics string
+	testkit.Until(t, "a scrape that the reading does not outlast", func() bool {
+		metrics = get("/metrics")
+		return !strings.Contains(metrics, "the health of the system")
+	})
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.names, v.wanted, v.metrics = append(v.names, t.Name()), append(v.wanted, printed), append(v.metrics, metrics)
