@@ -16,8 +16,6 @@ import (
 // guardQuery returns the text of a guard, and whether that is enough. It is not if a type can change without its table: a prepared
 // statement keeps the default of a domain, the fields of a composite, and what a label of an enum or a cast has meant. A view can hide
 // such a type.
-//
-//nolint:unqueryvet // the guard must notice every column
 const guardQuery = `, tables AS (
 	SELECT name, n, id, relkind, relpersistence, relnatts
 	FROM given, unnest(names) WITH ORDINALITY list(name, n) CROSS JOIN to_regclass(name) id
@@ -47,7 +45,8 @@ FROM tables`
 func guard(ctx context.Context, conn sqlstore.DriverConn, r txn.Reuse) (g sqlstore.Guard, ok bool, err error) {
 	b := postgres.Literals()
 	names := sqlstore.Join(r.Names, ", ", func(_ int, name string) string { return b.Text(name) })
-	rows, err := conn.QueryContext(ctx, fmt.Sprintf("WITH given AS (SELECT ARRAY[%s]::text[] AS names, %t AS constants)", names, r.Constants)+guardQuery, nil)
+	given := fmt.Sprintf("WITH given AS (SELECT ARRAY[%s]::text[] AS names, %t AS constants)", names, r.Constants)
+	rows, err := conn.QueryContext(ctx, given+guardQuery, nil) //nolint:unqueryvet // the guard must notice every column
 	if err != nil {
 		return g, false, err
 	}
