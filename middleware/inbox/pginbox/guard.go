@@ -16,6 +16,8 @@ import (
 // guardQuery returns the text of a guard, and whether that is enough. It is not if a type can change without its table: a prepared
 // statement keeps the default of a domain, the fields of a composite, and what a label of an enum or a cast has meant. A view can hide
 // such a type.
+//
+//nolint:unqueryvet // the guard must notice every column
 const guardQuery = `, tables AS (
 	SELECT name, n, id, relkind, relpersistence, relnatts
 	FROM given, unnest(names) WITH ORDINALITY list(name, n) CROSS JOIN to_regclass(name) id
