@@ -114,7 +114,7 @@ func TestAShortcutLeavesItsConnectionAsItWas(t *testing.T) {
 		s.warm(take, 1)
 		for _, result := range []error{errors.New("no"), inbox.Skip, nil, nil} { // the last one is a duplicate
 			_, _ = s.do(claim, func(ctx context.Context) error {
-				must(must(inbox.Tx(ctx)).QueryContext(ctx, "SELECT * FROM stock")) //nolint:rowserrcheck,sqlclosecheck // left open //nolint:unqueryvet // all columns are the point
+				must(must(inbox.Tx(ctx)).QueryContext(ctx, "SELECT * FROM stock")) //nolint:rowserrcheck,sqlclosecheck,unqueryvet // left open
 				return result
 			})
 			if after := state(); after != before {
