@@ -17,6 +17,9 @@ type Reuse struct {
 	Unsettles bool
 }
 
+// LongestKept is the length in bytes of the longest statement that is kept.
+const LongestKept = 8 << 10
+
 // readOnce matches the literals whose value depends on when they were parsed, or on a setting at that time.
 var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d\D+\d|\d{4}|\\`)
 
@@ -33,6 +36,9 @@ func (w *Words) Reuse(query string) (r Reuse) {
 	}
 	if s.opaque {
 		return Reuse{Unsettles: true}
+	}
+	if len(query) > LongestKept { // readOnce takes over 100 ms for each megabyte
+		return Reuse{}
 	}
 
 	for i, t := range s.tokens {

@@ -21,9 +21,8 @@ import (
 const MostKept = 32
 
 const (
-	longestKept = 8 << 10 // bytes of text
-	mostSeen    = 512     // texts that a connection remembers without having prepared them
-	idleAfter   = 1000    // statements of a connection, after which an unused one may be evicted
+	mostSeen  = 512  // texts that a connection remembers without having prepared them
+	idleAfter = 1000 // statements of a connection, after which an unused one may be evicted
 )
 
 // kept has the prepared statements of one connection. Only the session that has borrowed it uses them.
@@ -143,7 +142,7 @@ func send[R any](
 	text func(context.Context, string, []driversql.NamedValue) (R, error),
 	prepared func(context.Context, preparedStmt, []driversql.NamedValue) (R, error),
 ) (result R, err error) {
-	keep := len(args) > 0 && len(query) <= longestKept
+	keep := len(args) > 0 && len(query) <= txn.LongestKept
 	if sc.shortcuts.Skips {
 		result, err = text(ctx, query, args)
 		keep = keep && errors.Is(err, driversql.ErrSkip)
