@@ -30,5 +30,5 @@
 //
 // See the [guide]. Operators use the command "sekali dlq", or the page of package console.
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/dlq.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/dead-letters.md
 package dlq

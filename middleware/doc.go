@@ -42,5 +42,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/watermill.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/watermill.md
 package middleware

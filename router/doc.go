@@ -34,5 +34,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/rabbitmq.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
 package router

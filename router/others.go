@@ -21,7 +21,7 @@ import (
 //		return svc.Subscriber(rabbit.PubSub(p.HandlerName))
 //	}
 //
-// Config.Topics must publish to the same exchanges, for instance with rabbit.PubSub(service); docs/cqrs.md shows
+// Config.Topics must publish to the same exchanges, for instance with rabbit.PubSub(service); docs/guides/cqrs.md shows
 // commands in queues beside them. Add the handlers before Run.
 func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 	if r.ran.Load() {

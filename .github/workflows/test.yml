@@ -10,7 +10,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # docs/versions.md lists the versions of all jobs.
+  # docs/reference/versions.md lists the versions of all jobs.
   #
   # The same as on a new Debian machine: all tests, also with -race, then the linters. It has the oldest servers: PostgreSQL 15,
   # MariaDB 10.11, RabbitMQ 3.10.

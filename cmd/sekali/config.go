@@ -99,7 +99,7 @@ func (a *app) readSystem(c *cobra.Command, name string) error {
 
 	file, err := config.Read(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return usagef("there is no configuration file %s: create it as in docs/cli.md, or name another with --config", path)
+		return usagef("there is no configuration file %s: create it as in docs/operations/cli.md, or name another with --config", path)
 	} else if err != nil {
 		return usagef("%s", err)
 	}

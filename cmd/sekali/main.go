@@ -7,7 +7,7 @@
 //	sekali dlq kinds
 //	sekali dlq redrive --queue orders.stock --dry-run
 //
-// A configuration file can name several systems, see docs/cli.md.
+// A configuration file can name several systems, see docs/operations/cli.md.
 //
 // Exit codes: 0 done, 1 failed, 2 wrong use, 3 done as far as possible, but an operator must look
 // at the rest.

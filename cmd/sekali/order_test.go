@@ -26,7 +26,7 @@ import (
 
 const orderedConsumer = "orders.changes"
 
-// orderedDesk also runs the service of docs/order.md.
+// orderedDesk also runs the service of docs/guides/ordering.md.
 type orderedDesk struct {
 	*desk
 

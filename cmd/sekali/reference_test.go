@@ -22,7 +22,7 @@ func TestCLIReferenceIsCurrent(t *testing.T) {
 
 	var want strings.Builder
 	fmt.Fprintf(&want, "# CLI reference\n\n<!-- Generated: %s -->\n\n", regenerate)
-	want.WriteString("Subcommands also take the flags of `sekali`. The [runbook](../runbook.md) shows them at work.\n")
+	want.WriteString("Subcommands also take the flags of `sekali`. The [runbook](../operations/runbook.md) shows them at work.\n")
 	writeReference(&want, newApp(nil, io.Discard, io.Discard, nil).root())
 
 	if os.Getenv("SEKALI_DOCS") == "write" {

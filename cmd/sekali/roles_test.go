@@ -14,23 +14,23 @@ import (
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
-// rolesPage returns the code in a section of docs/roles.md.
+// rolesPage returns the code in a section of docs/reference/permissions.md.
 func rolesPage(t *testing.T, heading string) string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/roles.md")
+	text, err := os.ReadFile("../../docs/reference/permissions.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, section, found := strings.Cut(string(text), "\n## "+heading+"\n")
 	parts := strings.Split(section, "```")
 	if !found || len(parts) < 3 {
-		t.Fatalf("docs/roles.md has no code for %s", heading)
+		t.Fatalf("docs/reference/permissions.md has no code for %s", heading)
 	}
 	_, code, _ := strings.Cut(parts[1], "\n")
 	return code
 }
 
-// as returns a caller with the rights of a role of docs/roles.md. Roles belong to the whole server, so
+// as returns a caller with the rights of a role of docs/reference/permissions.md. Roles belong to the whole server, so
 // each test gives them a name of its own, which is also the password.
 func (d *desk) as(role string) caller {
 	d.t.Helper()
@@ -70,7 +70,7 @@ func (d *desk) brokerAs(role string) string {
 			return testkit.NewUser(d.t, d.url, found[2], found[3], found[4])
 		}
 	}
-	d.t.Fatalf("docs/roles.md has no permissions for %s", role)
+	d.t.Fatalf("docs/reference/permissions.md has no permissions for %s", role)
 	return ""
 }
 

@@ -33,7 +33,7 @@ A command asks before it changes more than 10 dead letters or messages, and if
 nothing chooses them, such as --queue. Without a terminal, it then needs --yes.
 
 Name your systems in a configuration file, and choose one with --system: see
-docs/cli.md. Without a file, give the databases and the broker yourself.
+docs/operations/cli.md. Without a file, give the databases and the broker.
 
 DSN is one of
   postgres://user:password@host:5432/database

@@ -10,11 +10,11 @@ import (
 	"text/tabwriter"
 )
 
-// TestTheRunbookIsTrue runs the commands in docs/runbook.md and compares their output. With
+// TestTheRunbookIsTrue runs the commands in docs/operations/runbook.md and compares their output. With
 // SEKALI_UPDATE_RUNBOOK=1, it writes the output into the file.
 func TestTheRunbookIsTrue(t *testing.T) {
 	t.Parallel()
-	const path = "../../docs/runbook.md"
+	const path = "../../docs/operations/runbook.md"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -109,12 +110,13 @@ func TestWrongUseEndsWithTwoAndSaysWhatIsRight(t *testing.T) {
 // The runbook has a test of its own, which runs its commands.
 func TestCommandsOnOtherPagesAreRight(t *testing.T) {
 	t.Parallel()
-	pages, err := filepath.Glob("../../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatal(pages, err)
 	}
+	pages = slices.DeleteFunc(pages, func(page string) bool { return strings.HasSuffix(page, "reference/cli.md") }) // generated
 	commands := regexp.MustCompile("(?m)(?:`|^|\\$ |&& )sekali ([^`#\n&]+)")
-	for _, page := range append(pages, "../../README.md", "../../README.id.md", "../../SECURITY.md") {
+	for _, page := range append(pages, "../../docs/upgrading.md", "../../README.md", "../../README.id.md", "../../SECURITY.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -4,7 +4,7 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/recovery.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/recovery.md
 package replay
 
 import (

@@ -1,4 +1,4 @@
-// Payments is the smallest service with a loop of its own on amqp091-go. See docs/amqp.md.
+// Payments is the smallest service with a loop of its own on amqp091-go. See docs/guides/amqp.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Shards is a service with queues for each tenant and a PostgreSQL database for each shard. See docs/production.md.
+// Shards is a service with queues for each tenant and a PostgreSQL database for each shard. See docs/operations/production.md.
 //
 //	AMQP_URL=amqp://localhost go run ./examples/shards acme,globex=postgres:///east initech=postgres:///west
 //

@@ -10,7 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// The thresholds of Problems. docs/runbook.md states the rules.
+// The thresholds of Problems. docs/operations/runbook.md states the rules.
 const (
 	// FailingShare of the latest messages must have failed, and FailingMessages of them at least.
 	FailingShare    = 0.1

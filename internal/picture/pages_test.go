@@ -131,7 +131,7 @@ func TestIndexHasEveryPage(t *testing.T) {
 	index := read(t, "docs/README.md")
 	for _, page := range files(t, ".md") {
 		name, inDocs := strings.CutPrefix(page, "docs/")
-		if inDocs && !strings.Contains(name, "/") && name != "README.md" && !strings.Contains(index, "("+name) {
+		if inDocs && !strings.HasPrefix(name, "design/adr/0") && name != "README.md" && !strings.Contains(index, "("+name) {
 			t.Errorf("docs/README.md does not name %s", name)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// rules are what a provider documents about repeated requests. See docs/providers.md.
+// rules are what a provider documents about repeated requests. See docs/reference/providers.md.
 type rules struct {
 	header       string
 	remembers    time.Duration

@@ -20,5 +20,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/brokers.md#write-a-transport
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md#write-a-transport
 package broker

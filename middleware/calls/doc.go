@@ -26,5 +26,5 @@
 //
 // See the [guide]. Operators use the command "sekali calls".
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/calls.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/calls.md
 package calls

@@ -16,5 +16,5 @@
 //	422  the key was used for another request
 //	503  the database is unavailable, or the outcome is unknown: retry with the same key
 //
-// See docs/http.md.
+// See docs/guides/http.md.
 package endpoint

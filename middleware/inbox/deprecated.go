@@ -138,12 +138,12 @@ func (b *Inbox) Acts(ctx context.Context, limit int) (acts []Act, err error) {
 
 // MaxGroup was the limit of Config.Group.
 //
-// Deprecated: Use a batch handler, see docs/batches.md.
+// Deprecated: Use a batch handler, see docs/guides/batches.md.
 const MaxGroup = 500
 
 // GroupSize returns 1: each Do has its own transaction.
 //
-// Deprecated: Use a batch handler, see docs/batches.md.
+// Deprecated: Use a batch handler, see docs/guides/batches.md.
 func (*Inbox) GroupSize() int { return 1 }
 
 // Alone returns nil inside a handler. It does not take a message out of a batch.
@@ -176,7 +176,7 @@ func (s *Set[T]) Handle(ctx context.Context, item T) error { return s.fn(ctx, []
 func (c Config) warnDeprecated() {
 	if c.Group > 1 {
 		c.Logger.Warn("Config.Group is deprecated, and each message has its own transaction: " +
-			"for throughput, use a batch handler, see docs/batches.md")
+			"for throughput, use a batch handler, see docs/guides/batches.md")
 	}
 }
 

@@ -369,7 +369,7 @@ func (r *run) rollback(session driver.Session) error {
 	defer cancel()
 	r.open = false
 	late := time.AfterFunc(2*cleanUp, func() {
-		r.inbox.config.Logger.ErrorContext(r.caller, "a transaction has not ended for 10 s: if an argument of a statement panicked, restart the process (see docs/limits.md)",
+		r.inbox.config.Logger.ErrorContext(r.caller, "a transaction has not ended for 10 s: if an argument of a statement panicked, restart the process (see docs/design/limits.md)",
 			"consumer", r.claim.Consumer, "key", r.claim.Key)
 	})
 	err := session.Rollback(ctx)

@@ -68,7 +68,7 @@ type Config struct {
 
 	// Group is the most messages that may share a transaction. Each has its own now; more than 1 logs a warning.
 	//
-	// Deprecated: Use a batch handler, see docs/batches.md.
+	// Deprecated: Use a batch handler, see docs/guides/batches.md.
 	Group int
 	// GroupLock named a lock of shared transactions.
 	//

@@ -25,7 +25,7 @@ const (
 // PurgeOptions of one run.
 type PurgeOptions struct {
 	// Keep is the retention: younger claims stay. It must be longer than any copy of a
-	// message can take to arrive, see docs/retention.md. Required.
+	// message can take to arrive, see docs/operations/retention.md. Required.
 	Keep time.Duration
 	// Until limits the cut-off further: claims from then on stay, whatever Keep says.
 	// Defaults to no limit.

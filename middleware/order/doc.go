@@ -12,5 +12,5 @@
 //	no group                 handled at once
 //
 // A failed message holds only its own group, until its retry or redrive succeeds or an operator calls [Store.Skip].
-// See docs/order.md.
+// See docs/guides/ordering.md.
 package order

@@ -38,5 +38,5 @@
 //
 // See the [guide]. Operators use the command "sekali outbox".
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/outbox.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/outbox.md
 package outbox

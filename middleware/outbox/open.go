@@ -55,7 +55,7 @@ type Config struct {
 	UnroutableWait time.Duration
 	// KeepSent keeps sent messages for so long, so that they can be replayed after a restore or the loss of a broker. It
 	// also derives default event IDs and call keys from the claim, so a handler's second message of one topic and type
-	// needs an event_id. Set it in producers and consumers, see docs/recovery.md. Defaults to 0: none of this.
+	// needs an event_id. Set it in producers and consumers, see docs/operations/recovery.md. Defaults to 0: none of this.
 	KeepSent time.Duration
 }
 

@@ -18,5 +18,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/observability.md#traces
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/observability.md#traces
 package sekaliotel

@@ -14,5 +14,5 @@
 //
 // The [guide] lists the metrics, and has a dashboard and alerts that use them.
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/observability.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/observability.md
 package sekaliprom

@@ -16,5 +16,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/jms.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/jms.md
 package activemq

@@ -22,5 +22,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/brokers.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md
 package pubsub

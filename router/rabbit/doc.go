@@ -37,6 +37,6 @@
 //
 // See the guides for [Watermill and topologies], and for [a plain AMQP service].
 //
-// [Watermill and topologies]: https://github.com/sekali-mq/sekali/blob/main/docs/rabbitmq.md
-// [a plain AMQP service]: https://github.com/sekali-mq/sekali/blob/main/docs/amqp.md
+// [Watermill and topologies]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
+// [a plain AMQP service]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/amqp.md
 package rabbit

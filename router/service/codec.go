@@ -4,7 +4,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 )
 
-// Codec converts between values and message bodies, see docs/codecs.md. It must be safe for concurrent use. An error of
+// Codec converts between values and message bodies, see docs/guides/codecs.md. It must be safe for concurrent use. An error of
 // Decode makes the message a dead letter.
 type Codec[T any] interface {
 	Encode(v T) ([]byte, error)

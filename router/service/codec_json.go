@@ -13,7 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/identity"
 )
 
-// JSONAt returns the codec for a value inside a JSON envelope, such as "/message" for MassTransit, see docs/codecs.md.
+// JSONAt returns the codec for a value inside a JSON envelope, such as "/message" for MassTransit, see docs/guides/codecs.md.
 // The pointer (RFC 6901) may lead through strings that hold JSON, as text or base64. A message without a value there is
 // a dead letter. The pointer "" is the whole body, without the default codec's search for an envelope.
 //

@@ -6,5 +6,5 @@
 // writes and publishes commits together with the key of its message, or not at all. Any number of instances can run.
 // Open runs on RabbitMQ, and [OpenOn] on any other transport.
 //
-// The package composes router, inbox, outbox, calls and dlq, and has their guarantees. See docs/service.md.
+// The package composes router, inbox, outbox, calls and dlq, and has their guarantees. See docs/guides/service.md.
 package service

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 )
 
-// Idempotent returns net/http middleware for the header Idempotency-Key, see docs/http.md. With the context of the
+// Idempotent returns net/http middleware for the header Idempotency-Key, see docs/guides/http.md. With the context of the
 // request, repositories and [Topic.Publish] work as in a message handler, and commit with the key and the response.
 //
 // [App.Run] reports a wrong Config or a missing table, and requests then get status 500. Idempotent panics if Run was

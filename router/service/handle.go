@@ -18,7 +18,7 @@ import (
 
 // Options of one handler. The zero value works.
 type Options struct {
-	// Key is the rule for the idempotency key, such as "json:/id", see docs/keys.md. Defaults to the header event_id,
+	// Key is the rule for the idempotency key, such as "json:/id", see docs/guides/keys.md. Defaults to the header event_id,
 	// then source and id of a CloudEvent, then the message ID.
 	Key string
 	// KeyFunc is a rule in code, in place of Key: [Topic.KeyBy], or inbox.KeyFunc. Defaults to none.
@@ -78,7 +78,7 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 	})
 }
 
-// HandleBatch is Handle for many messages in one transaction, see docs/batches.md. fn can name those that fail with
+// HandleBatch is Handle for many messages in one transaction, see docs/guides/batches.md. fn can name those that fail with
 // inbox.Failures. The messages of one transaction agree in the headers of Config.Propagate.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {
 	q := app.newQueue(topic.Name)
@@ -99,7 +99,7 @@ func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, v
 	})
 }
 
-// HandleCall is Handle for a request to another service, see docs/calls.md. No transaction is open while fn runs.
+// HandleCall is Handle for a request to another service, see docs/guides/calls.md. No transaction is open while fn runs.
 // Its result is published to answers, unless that topic has no Name. A call has its queue to itself.
 func HandleCall[T, A any](
 	app *App, topic Topic[T], answers Topic[A], fn func(ctx context.Context, v T) (A, error), c calls.Config, o Options,

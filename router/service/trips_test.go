@@ -20,7 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// The round trips are those of docs/performance.md, counted on the wire.
+// The round trips are those of docs/design/performance.md, counted on the wire.
 func TestRoundTripsOfTheREADMEsProgram(t *testing.T) {
 	t.Parallel()
 	for driver, want := range map[string]struct{ alone, withEvent int }{

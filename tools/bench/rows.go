@@ -24,7 +24,7 @@ const (
 	onMariaDB = "mysqlinbox"
 )
 
-// systems are the rows of docs/performance.md, in its order. Those of package service have the settings of the README.
+// systems are the rows of docs/design/performance.md, in its order. Those of package service have the settings of the README.
 var systems = []system{
 	{name: "pgx", peer: "pgx by hand", store: onPgx, run: app{}.run},
 	{name: "pgx by hand", store: onPgx, run: byHand(withClaim)},

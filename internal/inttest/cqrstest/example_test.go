@@ -13,7 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// The code of docs/cqrs.md.
+// The code of docs/guides/cqrs.md.
 
 func newRouter(brokerURL string, box *inbox.Inbox, out *outbox.Outbox) (*router.Router, error) {
 	topics := rabbit.Queues()

@@ -69,10 +69,10 @@ func (s *shop) operator(args ...string) *process {
 		}
 		line += " " + arg
 	}
-	page, err := os.ReadFile("../../../docs/recovery.md")
+	page, err := os.ReadFile("../../../docs/operations/recovery.md")
 	testkit.Must(s.t, err)
 	if !slices.Contains(strings.Split(string(page), "\n"), line) {
-		s.t.Errorf("docs/recovery.md lacks the line: %s", line)
+		s.t.Errorf("docs/operations/recovery.md lacks the line: %s", line)
 	}
 
 	return s.sekali(args...)

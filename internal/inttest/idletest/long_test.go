@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
-// TestIdleOnBrokers reports the figures of docs/performance.md with -v. It mostly waits, so give it a -parallel of 4.
+// TestIdleOnBrokers reports the figures of docs/design/performance.md with -v. It mostly waits, so give it a -parallel of 4.
 func TestIdleOnBrokers(t *testing.T) {
 	for name, c := range map[string]struct {
 		broker  func(testing.TB) string

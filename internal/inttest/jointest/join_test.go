@@ -151,7 +151,7 @@ func TestEachIntendedDifferenceExists(t *testing.T) {
 }
 
 func TestTheDocsListTheIntendedDifferences(t *testing.T) {
-	const page, header = "../../../docs/databases.md", "| difference from a plain pool | what happens |\n| --- | --- |\n"
+	const page, header = "../../../docs/guides/databases.md", "| difference from a plain pool | what happens |\n| --- | --- |\n"
 	var table strings.Builder
 	table.WriteString(header)
 	for _, d := range differences {

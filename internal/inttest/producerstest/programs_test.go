@@ -18,7 +18,7 @@ const lamp = `{"item":"lamp"}`
 
 // Each program of the page runs as it stands there.
 func TestProgramsOfThePage(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/producers.md")
+	page, err := os.ReadFile("../../../docs/guides/producers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

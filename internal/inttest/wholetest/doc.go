@@ -1,2 +1,2 @@
-// Package wholetest runs the program of docs/service.md, and kills it.
+// Package wholetest runs the program of docs/guides/service.md, and kills it.
 package wholetest

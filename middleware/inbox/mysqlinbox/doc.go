@@ -34,7 +34,7 @@
 //	MariaDB   2          2
 //	MySQL     7          5
 //
-// On MariaDB, connections also keep the handler's statements prepared. docs/databases.md says when a message costs more.
+// On MariaDB, connections also keep the handler's statements prepared. docs/guides/databases.md says when a message costs more.
 //
 // LockWait counts in whole seconds. On MySQL it also limits the lock waits of the handler's
 // statements, and on MariaDB only in a pool that was opened with DSN.
@@ -44,7 +44,7 @@
 //	another copy runs for LockWait           Later: the message waits
 //	the claims table is locked by DDL        Later, too
 //	deadlock, lock wait, snapshot conflict   the whole transaction runs again
-//	the handler ignores such an error        nothing is committed, see docs/limits.md
+//	the handler ignores such an error        nothing is committed, see docs/design/limits.md
 //	server away or read-only                 the consumer pauses
 //	no answer to COMMIT                      the next claim decides
 //	statement over max_allowed_packet        the message becomes a dead letter

@@ -29,7 +29,7 @@ type Config struct {
 	// Isolation of the claim's transaction: sql.LevelReadCommitted, LevelRepeatableRead or
 	// LevelSerializable. With the last two, a handler also locks the gaps between rows, and the claims
 	// and writes of others wait for it. Defaults to READ COMMITTED, and to SERIALIZABLE for a consumer whose
-	// repositories on Inbox.DB rely on a stronger default of the pool: see docs/databases.md.
+	// repositories on Inbox.DB rely on a stronger default of the pool: see docs/guides/databases.md.
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server that can lose commits in a crash, although their messages
 	// were acknowledged: innodb_flush_log_at_trx_commit is not 1, or sync_binlog is not 1. Defaults to

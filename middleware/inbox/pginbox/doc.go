@@ -25,7 +25,7 @@
 // means that the key exists. On lib/pq a message costs two round trips besides the handler's:
 // BEGIN with the claim, and COMMIT. With pgx's adapter it costs three. On lib/pq, a statement
 // with arguments takes two round trips until its connection keeps it prepared, and then one.
-// docs/databases.md says when a message costs more.
+// docs/guides/databases.md says when a message costs more.
 //
 // # What happens if something fails
 //
@@ -40,5 +40,5 @@
 // With synchronous replication, a message is acknowledged only after a standby has its claim.
 //
 // At the deadline, a running statement is cancelled. If the server is silent, the connection is closed a
-// second later. The server itself ends the transaction of a frozen instance, see docs/production.md.
+// second later. The server itself ends the transaction of a frozen instance, see docs/operations/production.md.
 package pginbox

@@ -35,5 +35,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/redis.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/redis.md
 package redisinbox

@@ -23,5 +23,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/testing.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/testing.md
 package servicetest

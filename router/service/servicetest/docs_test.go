@@ -23,7 +23,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service/servicetest"
 )
 
-// The code of docs/testing.md. A test of internal/picture compares it with the page.
+// The code of docs/guides/testing.md. A test of internal/picture compares it with the page.
 
 type Order struct {
 	ID   string `json:"id"`
@@ -155,7 +155,7 @@ func yourMigrations(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-// The report in docs/testing.md is what a developer reads.
+// The report in docs/guides/testing.md is what a developer reads.
 func TestDocsShowTheReportOfARace(t *testing.T) {
 	t.Parallel()
 	store := func(db *sql.DB, c pginbox.Config) inbox.Database {
@@ -167,11 +167,11 @@ func TestDocsShowTheReportOfARace(t *testing.T) {
 	shop := servicetest.New(t, testkit.Postgres(t), store, "", config, reserving(readThenWrite("")))
 
 	text := reported(t, shop, twoOrders()...)
-	page, err := os.ReadFile("../../../docs/testing.md")
+	page, err := os.ReadFile("../../../docs/guides/testing.md")
 	testkit.Must(t, err)
 	text = strings.NewReplacer(lineOf(t, "the read"), "stock.go:31", lineOf(t, "the write"), "stock.go:35").Replace(text)
 	text = regexp.MustCompile(` \(called at [^)]*\)`).ReplaceAllString(text, "")
 	if !strings.Contains(string(page), "```\n"+strings.TrimSpace(text)+"\n```") {
-		t.Errorf("copy this report into docs/testing.md:\n%s", text)
+		t.Errorf("copy this report into docs/guides/testing.md:\n%s", text)
 	}
 }

@@ -101,7 +101,7 @@ func parse(text string) (f File, err error) {
 	return f, nil
 }
 
-var errNoSystems = fault(1, `there is no system: add one below "systems:", see docs/cli.md`)
+var errNoSystems = fault(1, `there is no system: add one below "systems:", see docs/operations/cli.md`)
 
 func system(name, node *yaml.Node) (System, error) {
 	s := System{Name: name.Value}

@@ -14,11 +14,11 @@ import (
 
 const (
 	asOwner  = `connect as the owner of the tables, or give the owner the output of "sekali migrate --print"`
-	seeRoles = "give this user the role of a reader or an operator, see docs/roles.md"
+	seeRoles = "give this user the role of a reader or an operator, see docs/reference/permissions.md"
 )
 
 func grant(privileges, object string) string {
-	return "if this user should be allowed, GRANT " + privileges + " ON " + object + " TO this user (docs/roles.md has whole roles)"
+	return "if this user should be allowed, GRANT " + privileges + " ON " + object + " TO this user (docs/reference/permissions.md has whole roles)"
 }
 
 var (

@@ -21,13 +21,13 @@ func TestARefusalAdvisesOnlyWhatWasRefused(t *testing.T) {
 		pg("table t", "INSERT INTO t VALUES (1) ON CONFLICT (a) DO UPDATE"): "GRANT SELECT, INSERT, UPDATE ON t TO",
 		pg("table t", "SELECT a FROM t\nWHERE b FOR UPDATE"):                "GRANT SELECT, UPDATE ON t TO",
 		pg("table My t", `DELETE FROM "My t" WHERE a`):                      `GRANT SELECT, DELETE ON "My t" TO`,
-		pg("table t", ""): "docs/roles.md",
+		pg("table t", ""): "docs/reference/permissions.md",
 		pg("sequence s", "INSERT INTO t VALUES (1)"):                            "GRANT USAGE ON SEQUENCE s TO",
 		pg("schema public", "CREATE TABLE t (a int)"):                           "connect as the owner",
 		my("SELECT command denied to user 'u'@'h' for table `shop`.`t`"):        "GRANT SELECT ON `shop`.`t` TO",
 		my("INSERT, UPDATE command denied to user 'u'@'h' for table 't'"):       "GRANT INSERT, UPDATE ON `t` TO",
 		my("SELECT with locking clause command denied to user u for table 't'"): "GRANT SELECT, UPDATE ON `t` TO",
-		&mysql.MySQLError{Number: 1044}:                                         "docs/roles.md",
+		&mysql.MySQLError{Number: 1044}:                                         "docs/reference/permissions.md",
 	} {
 		if got := server(err); !strings.Contains(got, want) || strings.Contains(got, "ALL") {
 			t.Errorf("got %q, want %q", got, want)
