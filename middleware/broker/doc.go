@@ -1,24 +1,43 @@
-// Package broker is the port for transports: what packages router and service need from a message broker. You need it
-// only to write a transport. RabbitMQ's is rabbit.Broker.
+// Package broker is the interface between Sekali and a message broker. You need it only to write a transport for a
+// broker that has no Watermill Pub/Sub. The [guide] covers the brokers that work already.
 //
 // # Writing a transport
-//
-// Implement [Broker], call [SetDelivery] for each message that you deliver, and classify failed publishes with
-// [Result.Errorf]. Then run the suite of package brokertest, and pass the Broker to service.OpenOn or router.NewOn.
 //
 // A transport delivers at least once, and may duplicate and reorder. It needs no retries, dead letters or
 // deduplication: Sekali has them. It must never lose a message that it has confirmed.
 //
-// # Optional abilities
+//  1. Implement [Broker] in your own module. Its comments have the full contract. The names that it returns are stored
+//     with claims and dead letters, so they must never change.
+//  2. Call [SetDelivery] for each message that your subscriber delivers.
+//  3. Classify the errors of your publishers, as below.
+//  4. Run the conformance suite of [github.com/sekali-mq/sekali/middleware/broker/brokertest] on a real server.
+//  5. Pass the Broker to service.OpenOn.
 //
-//	[Declarer]  creates queues at start    without it, they must exist, or come into being on first use
-//	[Delayer]   holds retries back         without it, retries wait in the outbox
-//	[Counter]   counts waiting messages    without it, operators see only what the databases know
-//	[Capable]   has expiration or replies  without it, events that expire are refused, and replies go to topics
+// [This transport] is a small one to start from. It keeps its queues in memory.
+//
+// # Results of a publish
+//
+// The error that a [Publisher] returns for a message decides what the outbox does. If in doubt, return a plain error.
+//
+//	return               meaning                             the outbox
+//	nil                  the message can no longer be lost   deletes its row
+//	Refused.Errorf(...)  the broker does not take it         sets it aside
+//	wraps ErrNoRoute     no queue takes it yet               retries it for UnroutableWait
+//	wraps ErrFull        a queue is full for now             retries it
+//	NotSent.Errorf(...)  the broker is unavailable           waits for the broker
+//	any other error      it may be in its queues             sends it again, and the inbox skips the copy
+//
+// # Optional interfaces
+//
+//   - [Declarer] creates queues at startup. Without it, they must exist, or be created on first use.
+//   - [Delayer] holds retries back. Without it, they wait in the outbox.
+//   - [Counter] counts waiting messages. Without it, the web console shows no queue depths, and the purge does not
+//     wait for uncollected dead letters.
+//   - [Capable] announces expiration and replies. Without it, the outbox sets aside events that expire, and a reply
+//     address must be a topic.
 //
 // The interfaces of this package never gain methods. Its structs may gain fields whose zero value changes nothing.
 //
-// See the [guide].
-//
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md#write-a-transport
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md
+// [This transport]: https://github.com/sekali-mq/sekali/tree/main/internal/inttest/installtest/testdata/transport
 package broker

@@ -45,6 +45,27 @@ type Subscription struct {
 
 // Broker is a broker.Broker on a Watermill Pub/Sub. To add an ability such as broker.Counter, embed it in a type of
 // your own.
+//
+// # Headers
+//
+// A Pub/Sub may change or obey a header: NATS trims values, and drops a message whose Nats-Msg-Id it has seen. So these
+// travel URL-encoded in the header "sekali-packed", and arrive unchanged:
+//
+//   - values with control characters, outer blanks or invalid UTF-8
+//   - names that are no HTTP tokens, begin with "Nats-", or are "Status"
+//
+// A UUID of that kind, or of more than 36 bytes, travels in "sekali-packed-uuid", and other consumers see a hash in
+// its place. Values that a Pub/Sub puts into a message's context, such as Kafka's offset, do not reach handlers.
+//
+// # Failures
+//
+//	a publish fails                      its result is unknown, unless Config.Classify knows better; Ready reports it
+//	a publish hangs                      the caller continues at its deadline; at most 64 publishes run at once
+//	a subscription ends                  it is made again with backoff, and Ready reports it until then
+//	the Pub/Sub reconnects by itself     Ready notices only if something is published
+//	a handler outlasts the ack deadline  it may finish; the log warns, and the message comes again as a duplicate
+//
+// Messages are published one at a time, so each waits for one round trip to the broker.
 type Broker struct {
 	config        Config
 	publisher     message.Publisher

@@ -76,6 +76,27 @@ type SubscriberConfig struct {
 //
 // The context of a message has the values of Subscribe's context. It ends when the message
 // is settled, or when CloseTimeout is over.
+//
+// A nack is delayed, because before RabbitMQ 4.3 each one counts towards the delivery limit. Give the subscriber the
+// same Connection as the publisher of dead letters, so that failed messages make room for others during a broker alarm.
+// A single active consumer may hand over, or wait, once its whole prefetch consists of such messages.
+//
+// # Prefetch
+//
+// The default prefetch is a quarter more than Concurrency. While handlers commit quickly and nothing is redelivered,
+// it widens to four times Concurrency, but by at most 96. When it narrows again, messages that have not started return
+// to the queue, unless they were redelivered. It does not widen with OrderBy, with a Concurrency of 1 or above 96, for
+// batches, for messages without a claim, or with a Topology.DeliveryLimit below 3.
+//
+// Any prefetch starts at 1, to isolate a message that crashes the process, and shrinks for large messages. Each change
+// replaces the consumer. On RabbitMQ 3.10, that can crash a classic queue with x-single-active-consumer. With OrderBy or
+// a Concurrency of 1, the prefetch is fixed.
+//
+// # Acknowledgements
+//
+// With a prefetch of at least twice Concurrency, the acks of committed messages share one frame. They wait for at most
+// 25 ms after the last frame, and only while other messages are in progress. After a crash, those messages are
+// redelivered and skipped. Retries, dead letters, and messages without a claim or in mode Observe are acked at once.
 type Subscriber struct {
 	linkedHandlers //nolint:unused // see there
 

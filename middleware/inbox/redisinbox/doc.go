@@ -35,5 +35,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/redis.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md#claims-in-redis
 package redisinbox

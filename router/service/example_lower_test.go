@@ -1,0 +1,32 @@
+package service_test
+
+import (
+	"context"
+	"database/sql"
+	"log"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// On RabbitMQ with PubSub, each topic is a fanout exchange, and this service has a queue of its own for it.
+func ExampleOpen_rabbitMQ() {
+	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
+	db := pginbox.Database(pool, pginbox.Config{})
+
+	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
+		Name: "stock", Migrate: true, PubSub: true,
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer app.Close()
+}
+
+// All topics are routing keys of the topic exchange "events". A handler's topic may be a pattern, such as "orders.*".
+func ExampleConfig_topicExchange() {
+	config := service.Config{Name: "stock", Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
+	_ = config
+}
