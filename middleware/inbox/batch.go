@@ -45,7 +45,10 @@ type part struct {
 // a message, and those that another transaction is handling. After an error, too, you can call Do for
 // each message. In mode Observe, with Config.Already, and for handlers that make calls, that is every message.
 //
-// On PostgreSQL, batches of one consumer take turns, also those of other instances.
+// On PostgreSQL, batches of one consumer take turns, also those of other instances. The server ends a batch whose
+// instance hangs for longer than Config.LockWait.
+//
+// A batch waits for a claim that another transaction holds for 100 ms on PostgreSQL, 1 s on MariaDB, and LockWait on MySQL.
 func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn func(ctx context.Context, claimed []int) error) (done []bool, err error) {
 	var first string
 	if len(cs) > 0 {

@@ -23,7 +23,8 @@ var (
 	// Skip is an instruction. If a Key returns it, the message is acknowledged without a
 	// claim and without a call of the handler. If a handler returns it, its transaction
 	// is rolled back and the message is acknowledged. After a lost connection, a timeout or a
-	// deadlock of that transaction, the message is retried instead.
+	// deadlock of that transaction, the message is retried instead. On Redis and on raw
+	// transactions such errors can go unnoticed, so skip only on the error that you expect.
 	Skip = errors.New("skip this message") //nolint:errname,staticcheck // an instruction, not a failure
 
 	errNoTx = errors.New("no claim's transaction in this context: pass on the context that the handler was given")
@@ -54,6 +55,9 @@ func (r *retryAfterError) Unwrap() error { return r.err }
 // RetryAfter marks an error of a handler that should be retried after d. The number
 // of attempts stays limited. If neither an immediate nor a delayed retry can wait
 // that long, the message becomes a dead letter whose reason says so. Nil stays nil.
+//
+// The retry comes early only if a retry queue refuses the message, or if a wait in place loses its connection or has
+// more than 5 s left at a shutdown.
 func RetryAfter(err error, d time.Duration) error {
 	if err == nil {
 		return nil

@@ -8,6 +8,9 @@ import (
 
 // Fingerprint returns a short hash of what identifies the content of a message. If
 // the same key comes with another fingerprint, the outcome is Conflict.
+//
+// The first byte is a version, and different versions are not compared. If you change what a fingerprint func hashes,
+// set the first byte of its result to a new version above 1. Such a func never sees the route of a message.
 func Fingerprint(content []byte) []byte { return identity.Fingerprint(content) }
 
 // Fingerprints returns Claim.Fingerprint and Claim.Content for a loop of your own. With both, JSON is compared by

@@ -119,6 +119,9 @@ func (a *App) DB() *sql.DB { return a.db }
 
 // InTx runs fn in one transaction, for HTTP handlers and jobs. With fn's context, repositories and
 // [Topic.Publish] work as in a message handler. Nothing is deduplicated.
+//
+// Once fn runs, cancelling ctx does not stop it: only the Deadline of the store does. So the transaction can commit after
+// the client of a request has given up.
 func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
 	return a.inbox.InTx(ctx, fn)
 }

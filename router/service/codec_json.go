@@ -17,8 +17,8 @@ import (
 // The pointer (RFC 6901) may lead through strings that hold JSON, as text or base64. A message without a value there is
 // a dead letter. The pointer "" is the whole body, without the default codec's search for an envelope.
 //
-// Publishing writes the value at the pointer, and the topic's Type at a TypeFrom such as "json:/pattern".
-// JSONAt panics if the pointer is malformed.
+// Publishing writes the value at the pointer, and the topic's Type at a TypeFrom such as "json:/pattern". If a consumer
+// needs more of its envelope, publish a type that has those fields. JSONAt panics if the pointer is malformed.
 func JSONAt[T any](pointer string) Codec[T] {
 	path, err := identity.ParsePointer(pointer)
 	if err != nil {

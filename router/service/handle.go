@@ -79,7 +79,10 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 }
 
 // HandleBatch is Handle for many messages in one transaction, see docs/guides/batches.md. fn can name those that fail with
-// inbox.Failures. The messages of one transaction agree in the headers of Config.Propagate.
+// inbox.Failures. The messages of one transaction agree in the headers of Config.Propagate, so a header that differs in
+// each message ends batching.
+//
+// After a shutdown, RabbitMQ can redeliver a few hundred acknowledged messages, which are skipped.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {
 	q := app.newQueue(topic.Name)
 

@@ -22,6 +22,9 @@ import (
 // Run handles messages until ctx ends, and lets running handlers finish. It also relays the outbox, moves dead letters
 // to their table, sends the redrives that the CLI hands over, and purges old claims. It returns the errors of [Handle]
 // and its siblings before it starts anything. An App runs once.
+//
+// With Config.Keep, the purge runs at start and every 12 to 24 hours, on the claims of this service's handlers. It also
+// deletes the finished calls and closed dead letters of the whole database, after Keep or 30 days, whichever is longer.
 func (a *App) Run(ctx context.Context) error {
 	if a.ran.Swap(true) {
 		return errors.New("run: this service has been started before: open a new one")

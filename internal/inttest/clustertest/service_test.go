@@ -73,7 +73,7 @@ func TestMain(m *testing.M) {
 	log.Fatal("the service has ended: ", in.serve(context.Background()))
 }
 
-// serve is the program of docs/guides/service.md. It prints one line for each event, see world.observe.
+// serve is a program on package service. It prints one line for each event, see world.observe.
 func (in instance) serve(ctx context.Context) error {
 	db, pool, err := in.open(ctx)
 	if err != nil {

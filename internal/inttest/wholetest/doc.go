@@ -1,2 +1,2 @@
-// Package wholetest runs the program of docs/guides/service.md, and kills it.
+// Package wholetest runs a program on package service, with a call, metrics and the web console, and kills it.
 package wholetest

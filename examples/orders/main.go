@@ -1,0 +1,46 @@
+// Command orders is the service of docs/guides/service.md: two message types, a timer and a call. It needs the
+// environment variables DATABASE_URL (PostgreSQL, with the table of schema.sql), BROKER_URL and COURIER_URL.
+package main
+
+import (
+	"context"
+	"database/sql"
+	"log"
+	"os"
+	"os/signal"
+	"syscall"
+
+	_ "github.com/lib/pq"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+var config = service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	err := run(ctx)
+	stop()
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func run(ctx context.Context) error {
+	db, err := sql.Open("postgres", os.Getenv("DATABASE_URL"))
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	db.SetMaxIdleConns(32) // one for each message that is handled at once
+
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), os.Getenv("BROKER_URL"), config)
+	if err != nil {
+		return err
+	}
+	defer app.Close()
+
+	setUp(app, os.Getenv("COURIER_URL"))
+	return app.Run(ctx)
+}

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+type Order struct{ ID string }
+
+type Label struct{ Order, Code string }
+
+var (
+	placed  = service.Topic[Order]{Name: "orders", Type: "placed"}
+	paid    = service.Topic[Order]{Name: "orders", Type: "paid"}
+	overdue = service.Topic[Order]{Name: "orders.overdue"}
+	book    = service.Topic[Order]{Name: "courier.book"}
+	booked  = service.Topic[Label]{Name: "courier.booked"}
+)
+
+type Shop struct {
+	app     *service.App
+	courier string // URL
+}
+
+func setUp(app *service.App, courier string) {
+	s := Shop{app, courier}
+	service.Handle(app, placed, s.place, service.Options{})
+	service.Handle(app, paid, s.pay, service.Options{})
+	service.Handle(app, overdue, s.expire, service.Options{})
+	service.HandleCall(app, book, booked, s.bookLabel, calls.Config{Remembers: service.Day}, service.Options{})
+	service.Handle(app, booked, s.saveLabel, service.Options{})
+}
+
+func (s Shop) place(ctx context.Context, o Order) error {
+	_, err := s.app.DB().ExecContext(ctx, "INSERT INTO orders VALUES ($1, 'open') ON CONFLICT DO NOTHING", o.ID)
+	if err != nil {
+		return err
+	}
+	return overdue.PublishAt(ctx, s.app, time.Now().Add(time.Hour), "pay-"+o.ID, o)
+}
+
+// pay inserts the order if its message overtakes that of place.
+func (s Shop) pay(ctx context.Context, o Order) error {
+	_, err := s.app.DB().ExecContext(ctx,
+		"INSERT INTO orders VALUES ($1, 'paid') ON CONFLICT (id) DO UPDATE SET state = 'paid'", o.ID)
+	if err != nil {
+		return err
+	}
+	if _, err := s.app.Cancel(ctx, "pay-"+o.ID); err != nil {
+		return err
+	}
+	return book.Publish(ctx, s.app, o)
+}
+
+func (s Shop) expire(ctx context.Context, o Order) error {
+	_, err := s.app.DB().ExecContext(ctx, "UPDATE orders SET state = 'expired' WHERE id = $1 AND state = 'open'", o.ID)
+	return err
+}
+
+var client = &http.Client{Transport: calls.Transport{}} // adds the header Idempotency-Key
+
+func (s Shop) bookLabel(ctx context.Context, o Order) (Label, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.courier+"?order="+url.QueryEscape(o.ID), http.NoBody)
+	if err != nil {
+		return Label{}, err
+	}
+
+	res, err := client.Do(req)
+	if err != nil {
+		return Label{}, err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return Label{}, fmt.Errorf("book a label: %s", res.Status)
+	}
+
+	label := Label{Order: o.ID}
+	err = json.NewDecoder(res.Body).Decode(&label)
+	return label, err
+}
+
+func (s Shop) saveLabel(ctx context.Context, l Label) error {
+	_, err := s.app.DB().ExecContext(ctx, "UPDATE orders SET label = $1 WHERE id = $2", l.Code, l.Order)
+	return err
+}
