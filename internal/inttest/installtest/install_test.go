@@ -44,6 +44,16 @@ func installEverything(t *testing.T, r *release) {
 		})
 	}
 
+	t.Run("every package", func(t *testing.T) {
+		dir := t.TempDir()
+		run(t, dir, "go", "mod", "init", "example.com/service")
+		run(t, dir, "go", "get", r.owner+"sekali@"+version)
+		for _, plugin := range plugins {
+			run(t, dir, "go", "get", r.query(plugin))
+		}
+		run(t, dir, "go", "build", "-mod=mod", r.owner+"sekali/...")
+	})
+
 	t.Run("CLI", func(t *testing.T) {
 		sekali, dir := r.install(t, "cmd/sekali"), t.TempDir()
 		if out := run(t, dir, sekali, "--version"); out != "sekali version "+version {
