@@ -41,6 +41,9 @@ LONGEST := cmd/sekali middleware/sekalitest router/service/servicetest router dl
 	internal/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
 	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash router/activemq
 
+# What the tests cover, as in: make test PACKAGES=./dlq/...
+PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
+
 # The tests create and drop a database each, so the servers keep their files in memory if 8 GB of it are free. Tests kill
 # processes, not the machine: a commit means the same there.
 IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/dev/null | \
@@ -55,9 +58,15 @@ test: chromium prometheus ## Run all tests on real servers, which it starts and 
 test-race: cc ## Run the same tests with the race detector
 	GORACE="atexit_sleep_ms=0 $${GORACE:-}" $(MAKE) --no-print-directory test TESTFLAGS='$(RACE) $(TESTFLAGS)'
 
+# The storms of these packages run a second time, with the race detector. It makes the others too slow for their own deadlines.
+STORMS := ./router/... ./middleware/inbox/... ./middleware/order/... ./middleware/outbox/... ./tools/stress/...
+# The long tests keep the processors busy.
+LONG := -tags long -timeout 2h -p $(shell getconf _NPROCESSORS_ONLN)
+
 .PHONY: test-long
-test-long: ## Run the tests that take long, too, with the race detector
-	$(MAKE) test-race TESTFLAGS='-tags long -timeout 2h $(TESTFLAGS)'
+test-long: ## Run the tests that take long, too: storms, large sizes, releases and clusters
+	$(MAKE) test TESTFLAGS='$(LONG) $(TESTFLAGS)'
+	$(MAKE) test-race TESTFLAGS='$(LONG) $(TESTFLAGS)' PACKAGES='$(STORMS)'
 	$(MAKE) test-mysql
 	$(MAKE) test-million
 	$(MAKE) test-cluster
@@ -86,7 +95,7 @@ test-short: go-test ## Run the tests that need no servers
 .PHONY: go-test
 go-test:
 	folder=$$(mktemp -d); trap 'rm -rf "$$folder"' EXIT; export GOWORK="$$folder/go.work"; \
-	go work init $(MODULES); go test $(TESTFLAGS) $(LONGEST:%=./%) $(MODULES:%=./%/...)
+	go work init $(MODULES); go test $(TESTFLAGS) $(PACKAGES)
 
 .PHONY: lint
 lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows

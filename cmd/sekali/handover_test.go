@@ -73,7 +73,11 @@ func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 
 		r.start()
 		r.hasHandled(2)
-		r.call("dlq", "redrive", "--resume", run["run"].(string)).wants(exitDone, "done")
+		if resumed := r.call("dlq", "redrive", "--resume", run["run"].(string)); resumed.exit == exitDone {
+			resumed.wants(exitDone, "done")
+		} else { // the service was faster
+			resumed.wants(exitFailed, "it is done")
+		}
 	})
 }
 
