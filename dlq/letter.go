@@ -52,11 +52,27 @@ const (
 	Unexplained Reason = "unexplained"
 )
 
-// Properties of an AMQP message: ContentType, ContentEncoding, DeliveryMode, Priority, CorrelationID, ReplyTo,
-// Expiration, MessageID, Timestamp, Type, UserID and AppID.
+// Properties are the basic properties of an AMQP message. An empty value is an absent one. The fields are:
+//
+//	ContentType     string
+//	ContentEncoding string
+//	DeliveryMode    uint8 // 2 for a persistent message
+//	Priority        uint8
+//	CorrelationID   string
+//	ReplyTo         string
+//	Expiration      string // in milliseconds
+//	MessageID       string
+//	Timestamp       time.Time // in whole seconds
+//	Type            string
+//	UserID          string
+//	AppID           string
 type Properties = letter.Properties
 
-// Decimal is the AMQP decimal in headers: Value / 10^Scale.
+// Decimal is the AMQP decimal in headers: Value / 10^Scale. Its method String returns plain notation, such as 123.45.
+// Its fields are:
+//
+//	Scale uint8
+//	Value int32
 type Decimal = letter.Decimal
 
 // Letter is one dead letter. Times are by the clock of the letters' database, unless the

@@ -17,8 +17,19 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Depth says how many messages a broker has for one queue: Waiting, Retrying and Dead. RetryQueues and DeadLetterQueue
-// are the names of its other queues. Consumers are those that are connected. Missing reports that there is no such queue.
+// Depth says how many messages a broker has for one queue. Its fields are:
+//
+//	Waiting           int            // in the queue, without those that are being handled
+//	Retrying          int            // in its retry queues
+//	RetriesUnknown    bool           // Retrying says nothing: only RabbitMQ has retry queues that can be counted
+//	RetryQueues       []string       // the retry queues that have messages
+//	Dead              int            // in the dead letter queue, and so not in the table of package dlq
+//	DeadLetterQueue   string         // its name
+//	NoDeadLetterQueue bool           // there is no queue of that name
+//	DeadIn            map[string]int // Dead by dead letter queue; set by package dlq
+//	UnstorableIn      map[string]int // dead letters that the database refused, by queue; set by package dlq
+//	Consumers         int            // that are connected to the queue
+//	Missing           bool           // there is no such queue
 type Depth = letter.Depth
 
 // Broker says what is in the queues. A rabbit.Connection is one. If it is a broker.Counter, too, single queues

@@ -61,8 +61,16 @@ type Outbox interface {
 	Unsent(ctx context.Context, key string) ([]Unsent, error)
 }
 
-// Unsent is a message that is not sent yet, with its Topic and EventID. WrittenAt is when it was written, and SendAt
-// when it will be sent if that is later. If it was set aside, Aside is its id.
+// Unsent is a message of an outbox that is not sent yet. Its fields are:
+//
+//	Topic      string
+//	EventID    string
+//	WrittenAt  time.Time
+//	SendAt     time.Time // when it will be sent, if it is scheduled
+//	Aside      int64     // its ID, if it was set aside
+//	Key        string    // in stored form, if it waits for a retry
+//	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded
+//	Correlated bool      // it has the correlation ID that was looked for, but another message caused it
 type Unsent = letter.Unsent
 
 const (

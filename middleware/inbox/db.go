@@ -12,7 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// DBConfig configures [Inbox.DB]. Package driver documents its fields.
+// DBConfig configures [Inbox.DB]. [driver.DBConfig] documents its fields.
 type DBConfig = driver.DBConfig
 
 // ErrNoTransaction is the error of a statement that would have run outside of the handler's transaction.

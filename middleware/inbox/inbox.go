@@ -16,7 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Names that users and stores share. Package driver documents their fields.
+// Names that users and stores share. Package [driver] documents their fields.
 type (
 	// Claim names one business intent for one consumer.
 	Claim = driver.Claim

@@ -16,7 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Process is one process that handles the messages of a consumer.
+// Process is one process that handles the messages of a consumer. [driver.Process] documents its fields.
 type Process = driver.Process
 
 const (

@@ -6,7 +6,14 @@ import (
 	"github.com/sekali-mq/sekali/internal/letter"
 )
 
-// Refused summarises an Aside: its ID, Topic, EventID, Reason, RefusedAt and the first 8 KiB of its Body.
+// Refused summarises an [Aside]. Its fields are:
+//
+//	ID        int64 // for Retry and Discard
+//	Topic     string
+//	EventID   string
+//	Reason    string // why the broker refused the message
+//	Body      string // its first 8 KiB
+//	RefusedAt time.Time
 type Refused = letter.Refused
 
 // Refused is Aside for a list, such as the console's. It holds one whole body at a time, because the broker may have
