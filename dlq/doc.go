@@ -1,34 +1,55 @@
-// Package dlq keeps dead letters in a table, finds out which of them were processed,
-// and sends the others back to the queues they died in.
+// Package dlq keeps dead letters in a table, finds out which of them were processed after all, and redrives the others
+// to the queues they died in. Most programs reach it through package [github.com/sekali-mq/sekali/router/service],
+// which collects the letters and returns the table from App.Letters. Operators use "sekali dlq", or the web console of
+// package [github.com/sekali-mq/sekali/dlq/console].
 //
-// Looking at a queue of RabbitMQ changes it: it uses up delivery limits and changes the
-// order. So a collector moves dead letters from the queue into the table, with every
-// property, every header and its type, and the body. [Letters] is this table:
+// Reading a RabbitMQ queue changes it: that uses up delivery limits and changes the order. So a collector moves each
+// dead letter into the table, with its body, properties and typed headers. [Letters] is that table.
 //
-//	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"orders": box}})
-//	router.AddConsumerHandler("letters", "orders.dlq", sub, letters.Collector(dlq.CollectorConfig{}))
+// # Guarantee
+//
+// A letter is always in the dead letter queue, in the table, or confirmed in the queue that it was redriven to. If a
+// process dies or a confirm is lost, a redrive may send a letter again under the same key, and the consumer skips the
+// copy.
+//
+// The consumer's claims give each letter a [Verdict]. A redrive sends no letter that may have been processed, unless an
+// operator sets [RedriveConfig.AcceptUnknown] or [RedriveConfig.AsNew].
+//
+// # Use without package service
+//
+// Keep "sekali dlq collect" running, or add a collector to a Watermill router:
+//
+//	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"orders": box}}) // after dlq.Migrate
 //	...
-//	plan, err := letters.Plan(ctx, c)                // the dry run
+//	router.AddConsumerHandler("letters", "orders.dlq", sub, letters.Collector(dlq.CollectorConfig{}))
+//
+// The dead letter queue then stays empty, so an alert on its depth stops firing: watch [Letters.Count] instead. To
+// redrive the letters of a queue:
+//
+//	c := dlq.RedriveConfig{Filter: dlq.Filter{Queue: "orders"}, Ramp: true}
+//	plan, err := letters.Plan(ctx, c) // the dry run
+//	...
 //	run, err := letters.Redrive(ctx, pub.ToQueues(), c)
 //
-// # What it guarantees
+// [Letters.Resume] continues a run that has paused or crashed. The CLI cannot send to a broker such as Kafka, so it
+// only records its redrives there: call [Letters.Serve] in each instance to send them.
 //
-// A letter is always in the dead letter queue, in the table, or confirmed in the queue
-// that it was sent to. A redrive sends a letter once. If a process died or an answer of
-// the broker was lost, it sends the letter again under the same key, and the consumer
-// recognises the copy. It sends nothing that may have been processed before, unless an
-// operator allows that by name.
+// Call [Letters.Retain] daily. It deletes old claims and closed letters, and keeps the claims that open letters need.
+// Set [RetainConfig.Uncollected] if dead letters can still be in their queues. If you call [inbox.Inbox.Purge] instead,
+// set its option Stay to [Letters.Needs].
 //
-//	what breaks                             what is left             what happens next
-//	collector, before its commit            the message in the DLQ   it is delivered again
-//	collector, after its commit             a row and the message    the copy is merged; without a key it is marked
-//	redrive, before it marked the letters   waiting letters          the next run sends them
-//	redrive, before or after publishing     letters in sending       Resume or the next run sends them again
-//	the broker refuses a letter             a waiting letter         its history has the error; the run continues
-//	the broker is away                      letters in sending       the run waits
-//	a letter dies before it is marked sent  a waiting letter         it stays waiting
+// # Failure modes
 //
-// See the [guide]. Operators use the command "sekali dlq", or the page of package console.
+//	the collector dies before its commit        the message is redelivered
+//	the collector dies after its commit         the copy is merged; without a key, it is marked as a possible copy
+//	a redrive dies                              Resume or the next run sends its letters, some perhaps again
+//	the broker refuses a letter                 it stays Waiting, with the error in its history; the run continues
+//	the publisher reports that it cannot send   the run waits for the broker
+//	it is unknown whether a letter was sent     one with a key is repeated for a while; then it stays Sending,
+//	                                            and the run pauses with an error
+//	a letter dies again before it is Sent       it stays Waiting
+//
+// See the [guide].
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/dead-letters.md
 package dlq

@@ -18,7 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Note says who does something, and why.
+// Note says who does something, and why. [inbox.Note] documents its fields.
 type Note = inbox.Note
 
 // RedriveConfig says which letters a redrive takes, and what it may do with them. Only
@@ -111,8 +111,8 @@ var (
 //
 // It resolves letters that were processed, without sending them. Letters in conflict, split
 // or unknown stay. If the broker refuses a letter, it waits again and the run continues.
-// While the broker is away, the run waits. Only one run at a time sends to a queue;
-// otherwise the error is ErrBusy.
+// While pub reports that it cannot send, the run waits. Only one run at a time sends to a
+// queue; otherwise the error is ErrBusy.
 //
 // If ctx ends or the process dies, Resume continues the run. No letter is lost or marked as
 // sent without a confirm. A letter that was just published may be sent again, under the

@@ -1,44 +1,43 @@
-// Package middleware makes the handlers of a Watermill router idempotent: a message takes effect once, no matter
-// how often it is delivered. It also has retries and dead letters.
+// Package middleware makes the handlers of a Watermill router idempotent, and adds retries and dead letters. Most
+// programs reach it through package [github.com/sekali-mq/sekali/router/service]. Use it directly to keep a Watermill
+// router that you have.
 //
 // # Guarantee
 //
-// A message is acknowledged after the commit of its claim and its handler's writes, or after
-// the broker has confirmed its dead letter or delayed retry. Otherwise it returns to its
-// queue. See package [inbox] for what a claim guarantees.
+// A message is acknowledged after its claim and its handler's writes have committed, or after the broker has confirmed
+// its dead letter or delayed retry. Otherwise the message returns to its queue. Package [inbox] says what a claim
+// guarantees.
 //
-// [Stack] does all of that. [Idempotent] is only the claim, for routers that have their own retries
-// and dead letters.
-//
-// # Smallest use
+// # Use without package service
 //
 //	stack, err := middleware.NewStack(box, publisher.ToQueues(), middleware.StackConfig{
-//		Config: middleware.Config{Consumer: "orders"},
+//		Config: middleware.Config{Consumer: "shop.stock"}, Delayer: delayer,
 //	})
 //	...
 //	router.AddConsumerHandler("stock", "orders", subscriber, handle).AddMiddleware(stack.Middleware)
 //
-// With the subscriber of package rabbit, the consumer has the name of the queue, and Consumer is
-// not needed. In handle, write through the transaction that [inbox.Tx] returns for msg.Context().
+// box is the inbox of a store, such as pginbox. The handler writes through the pool of [inbox.Inbox.DB], with
+// msg.Context(). Each handler needs its own consumer name; with the subscriber of package rabbit, it defaults to the
+// name of the queue. Without a [Delayer], a message that still fails after [StackConfig.InPlace] becomes a dead letter.
 //
-// To handle many messages in one transaction, use [Stack.Batch].
+// [Stack.Batch] handles many messages in one transaction. [Idempotent] only deduplicates, for routers that have their
+// own retries and dead letters.
 //
 // # What happens to a message
 //
-//	handler returned nil                      acknowledged after the commit
-//	copy of a processed message               acknowledged, and the handler is not called
-//	same key, other content                   dead letter
-//	no key                                    dead letter, unless ProcessUnclaimed is set
-//	inbox.Permanent                           dead letter
-//	error, panic, runtime.Goexit              tried again, then a dead letter
-//	undone by the database                    tried again, which is no attempt
-//	another copy is running                   tried again later
-//	database away, configuration error        the consumer pauses, and resumes by itself
-//	shutdown                                  a running handler can commit; other messages return
+//	the handler returns nil                     acknowledged after the commit
+//	copy of a processed message                 acknowledged, and the handler is not called
+//	same key, other content                     dead letter
+//	no key                                      dead letter, unless ProcessUnclaimed is set
+//	inbox.Permanent                             dead letter
+//	error, panic, runtime.Goexit                retried, then a dead letter
+//	deadlock, serialization failure             retried, which costs no attempt
+//	another copy is running                     retried later
+//	database unavailable, configuration error   the circuit breaker opens, and closes again by itself
+//	shutdown                                    a running handler can commit; other messages are requeued
 //
-// The package links neither an SQL driver nor an AMQP client, and works with every Pub/Sub of
-// Watermill. If that delivers one message at a time (watermill-amqp), a failing message delays
-// the others for up to InPlace.
+// The package links neither an SQL driver nor an AMQP client, and works with any Pub/Sub of Watermill. If that delivers
+// one message at a time, as watermill-amqp does, a failing message delays the others for up to InPlace.
 //
 // See the [guide].
 //

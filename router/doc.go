@@ -1,38 +1,47 @@
-// Package router runs a service that consumes from a broker, and whose messages take effect once. It puts together
-// Watermill's router, a claim for each message, retries and dead letters. [New] runs on RabbitMQ, and [NewOn] on any
-// broker.Broker.
+// Package router runs Watermill handlers as idempotent consumers, with retries and dead letters. Most programs reach it
+// through package [github.com/sekali-mq/sekali/router/service], which adds typed handlers, and also runs the collector
+// of dead letters and the purge of old claims. Use it directly if your handlers take a *message.Message and you want to
+// connect these parts yourself.
 //
 // # Guarantee
 //
-// Every message of a handled queue takes effect once in the inbox's database. It is
-// acknowledged after the commit. A message that cannot be handled becomes a dead letter,
-// and is acknowledged after the broker has confirmed that. See package inbox for what
-// exactly is guaranteed, and package middleware for when a message becomes a dead letter.
+// The writes of a handler in the inbox's database happen once for each idempotency key, and the message is acknowledged
+// after their commit. A message that cannot be handled becomes a dead letter, and is acknowledged after the broker has
+// confirmed that letter. Package [inbox] has the exact guarantee, and package [middleware] says when a message becomes
+// a dead letter.
 //
-// # Smallest use
+// # Use without package service
 //
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
 //	...
-//	svc, err := router.New(url, box, router.Config{})
+//	svc, err := router.New(url, box, router.Config{Topology: &rabbit.Topology{}}) // declares missing queues
 //	...
 //	err = svc.Handle("orders.stock", handler)
 //	...
-//	err = svc.Run(ctx) // until ctx ends; handlers finish first
+//	err = svc.Run(ctx) // until ctx ends; running handlers finish first
 //
-// A handler writes through the transaction that inbox.Tx(msg.Context()) returns. If it also returns messages, add it
-// with [Router.HandleAndPublish]. If it calls another service, use [Router.HandleCall], and for many messages in one
-// transaction [Router.HandleBatch].
+// [New] runs on RabbitMQ, and [NewOn] on any [broker.Broker]. The handler writes through the pool of [inbox.Inbox.DB],
+// with msg.Context(). There are three more kinds of handler:
 //
-// # What happens when
+//   - [Router.HandleAndPublish] is for a handler that returns messages. It needs [Config.Outbox], whose relay Run
+//     starts.
+//   - [Router.HandleCall] is for a request to another service. It needs [Config.Calls], and the outbox for its answers.
+//   - [Router.HandleBatch] is for many messages in one transaction.
 //
-//	queue or dead letter queue missing     Run returns an error with its name, unless Topology declares them
-//	retry queues missing                   delayed retry is off for that queue, which is logged
-//	broker away                            an error at start; later it reconnects without limit
-//	database away                          messages wait
-//	fewer connections than handlers        Concurrency is lowered to the size of the pool, which is logged
-//	name used by another queue or service  Run returns an error
+// A Router leaves dead letters in their queues, and deletes no claims. Package [github.com/sekali-mq/sekali/dlq] does
+// both.
 //
-// See the [guide].
+// # Failure modes
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
+//	queue or dead letter queue missing      Run returns an error that names it, unless Topology declares it
+//	retry queues missing                    delayed retries are off for that queue, which is logged
+//	broker unavailable                      an error at start; later, the router reconnects without limit
+//	database unavailable                    messages wait
+//	fewer connections than handlers         Concurrency is lowered to what the pool allows, which is logged
+//	name used by another queue or service   Run returns an error
+//
+// See the guides for [Watermill] and [RabbitMQ].
+//
+// [Watermill]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/watermill.md
+// [RabbitMQ]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
 package router

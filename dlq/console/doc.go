@@ -1,14 +1,25 @@
-// Package console is a web page for operators: which queues are stopped, which messages become dead letters, since
-// when and why. Operators look at dead letters, send ten of them back, see that they are processed, and send the
-// others. It is an http.Handler for the mux of a service:
+// Package console is the web console for operators, as an http.Handler. It shows which consumers fail, since when and
+// why. Operators search, edit and redrive dead letters in it, pause consumers, and resolve uncertain calls. Most
+// programs reach it through App.Handler of package [github.com/sekali-mq/sekali/router/service], and "sekali console"
+// serves it for several services at once.
+//
+// # Access
+//
+// The console changes nothing unless [Config.Authorize] is set. Dead letters hold customers' data, and everyone who
+// reaches the handler can read them, unless [Config.AuthorizeRead] refuses the request.
+//
+// # Use without package service
 //
 //	page, err := console.New(letters, console.Config{
 //		Broker: conn, Publisher: pub.ToQueues(), AuthorizeRead: loggedIn, Authorize: operator,
 //	})
-//	mux.Handle("/dead-letters/", page)
+//	...
+//	defer page.Close()
+//	mux.Handle("/sekali/", page)
 //
-// It changes nothing unless [Config].Authorize is set. Everyone who reaches it can read dead letters, unless
-// [Config].AuthorizeRead refuses them. It works without a script.
+// Set [Config.Outboxes], [Config.Calls] and [Config.Order] to show these, too. The pages work without JavaScript.
 //
-// The command "sekali console" serves the same page.
+// See the [guide].
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/console.md
 package console

@@ -1,5 +1,20 @@
-// Package erase does for programs what "sekali erase" does: it deletes what Sekali's tables store of a message, and of
-// the messages that it caused. Claims stay. Messages in queues are not reached, so collect dead letters first.
+// Package erase deletes what Sekali's tables store of one message and of the messages that it caused, as for a request
+// under the GDPR. It does for programs what "sekali erase" does. A program on package
+// [github.com/sekali-mq/sekali/router/service] gets the arguments from its App:
+//
+//	done, err := erase.Message(ctx, app.Letters(), "order-4711", note, erase.Service{
+//		Name: "shop", Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order(),
+//	})
+//
+// For the stored responses of HTTP endpoints, also set [Service.Responses] to the result of [endpoint.Open]. Without
+// package service, the other values come from the Open functions of their packages, too.
+//
+// Claims stay, so later copies of the message are still skipped. Messages in the broker's queues are not reached, so
+// collect dead letters first.
+//
+// See the [runbook].
+//
+// [runbook]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/runbook.md
 package erase
 
 import (

@@ -12,8 +12,8 @@
 // In the evening, the payment service is fixed, and the dead letters are sent again (letters.go). Only those that
 // were never processed are sent. The message that cannot be read comes back.
 //
-// Then the program counts. It ends with 1 if an order was lost or took effect twice, or if a dead letter is left
-// that can be processed.
+// Then the program counts. It exits with status 1 if an order was lost or took effect twice, or if a dead letter is
+// left that can be processed.
 package main
 
 import (

@@ -1,5 +1,7 @@
-// Command orders is the service of docs/guides/service.md: two message types, a timer and a call. It needs the
+// Command orders is the service of the [guide]: two message types, a timer and a call. It needs the
 // environment variables DATABASE_URL (PostgreSQL, with the table of schema.sql), BROKER_URL and COURIER_URL.
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/service.md
 package main
 
 import (

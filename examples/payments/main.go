@@ -1,4 +1,6 @@
-// Payments is the smallest service with a loop of its own on amqp091-go. See docs/guides/amqp.md.
+// Payments is the smallest service with a loop of its own on amqp091-go. See the [guide].
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/amqp.md
 package main
 
 import (

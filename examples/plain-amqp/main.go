@@ -8,7 +8,7 @@
 // A producer sends a third of the payments twice, and one that cannot be read. Again and again, the channel dies
 // between the write and the ack, as it does if a connection breaks. Then the program counts: each payment must have
 // one booking, the queue must be empty, and the payment that cannot be read must be a dead letter. If not, the
-// program ends with 1. With -before, it always does.
+// program exits with status 1. With -before, it always does.
 package main
 
 import (

@@ -1,8 +1,10 @@
-// Shards is a service with queues for each tenant and a PostgreSQL database for each shard. See docs/operations/production.md.
+// Shards is a service with queues for each tenant and a PostgreSQL database for each shard. See the [guide].
 //
 //	AMQP_URL=amqp://localhost go run ./examples/shards acme,globex=postgres:///east initech=postgres:///west
 //
 // Producers publish {"id": 1} to the exchange "orders" with a routing key such as "acme.paid". They know no shards.
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md
 package main
 
 import (

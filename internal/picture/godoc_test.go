@@ -120,7 +120,7 @@ func linkFault(all map[string]*doc.Package, span markup.Text) string {
 	switch span := span.(type) {
 	case markup.Plain:
 		if found := unlinked.FindString(string(span)); found != "" {
-			return strings.TrimSpace(found) + " is no link: correct the name, or give the full path of a package that is not imported"
+			return strings.TrimSpace(found) + " is no link: correct the name, or give the package's full path"
 		}
 	case *markup.DocLink:
 		if !strings.HasPrefix(span.ImportPath, module) {

@@ -25,7 +25,7 @@ import (
 // changes with each delivery cannot be a key, and neither can those of Sekali.
 //
 // The String of a Key is a rule, too. The registry of consumers has it, with "call " before it if the consumer makes
-// calls (see package calls). ParseKey does not accept this word.
+// calls (see package calls). ParseKey accepts this prefix, which does not change the keys.
 func ParseKey(rule string) (Key, error) {
 	if rest, ok := strings.CutPrefix(rule, callMark); ok {
 		k, err := ParseKey(rest)

@@ -1,5 +1,19 @@
-// Package sekaliotel connects Sekali to OpenTelemetry: traces that lead from the producer through all services, and
-// metrics.
+// Package sekaliotel connects Sekali to OpenTelemetry, with metrics, and with traces that lead from the producer
+// through all services. Most programs use package [github.com/sekali-mq/sekali/router/service], and pass the result of
+// [New] to [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument].
+//
+// The context of a handler then has a span. Statements and requests that get this context are its children, if their
+// client is instrumented (otelpgx, otelsql, otelhttp). The relay's publish and the next consumer follow in the same
+// trace, and so do retries and redrives. No attribute follows OpenTelemetry's conventions for messaging, which are not
+// stable yet.
+//
+// The metrics have the names and labels of package sekaliprom, in the style of OpenTelemetry: sekali.claim.wait in
+// place of sekali_claim_wait_seconds. [Telemetry.Outbox], [Telemetry.Calls], [Telemetry.Order], [Telemetry.Ready] and
+// [Telemetry.Health] add the gauges.
+//
+// # Use without package service
+//
+// Connect the inbox, the outbox and the router yourself:
 //
 //	telemetry, err := sekaliotel.New(sekaliotel.Config{})
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: telemetry.Hooks()}})
@@ -7,16 +21,13 @@
 //	svc, err := router.New(url, box, router.Config{Outbox: out})
 //	svc.Watermill().AddMiddleware(telemetry.Middleware)
 //
-// The context of a handler then has a span. Statements and requests that get this context are children of it, if
-// their client is instrumented (otelpgx, otelsql, otelhttp). The message in the outbox, the span of the relay, and
-// the consumer of the message follow in the same trace. So do retries and redrives.
+// Wrap a batch handler in [Telemetry.Batch], and a handler on plain amqp091-go in [Telemetry.Handle] or
+// [Telemetry.HandleBatch]. Outside of a handler, call msg.SetContext(ctx) before you write a message to the outbox. If
+// you publish without the outbox, inject the headers yourself:
 //
-// Metrics have the names and labels of package sekaliprom in the style of OpenTelemetry: sekali.claim.wait instead of
-// sekali_claim_wait_seconds.
+//	telemetry.Propagator().Inject(ctx, propagation.MapCarrier(msg.Metadata))
 //
-// OpenTelemetry's conventions for messaging are not stable yet, so no attribute follows them.
+// The package is a separate module. See the [guide].
 //
-// See the [guide].
-//
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/observability.md#traces
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/observability.md
 package sekaliotel

@@ -1,18 +1,30 @@
-// Package sekaliprom exports what Sekali does as metrics for Prometheus.
+// Package sekaliprom exports Sekali's metrics to Prometheus. Most programs give its hooks to package
+// [github.com/sekali-mq/sekali/router/service]:
 //
 //	metrics := sekaliprom.New()
-//	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: metrics.Hooks()}})
-//	out, err := outbox.Open(ctx, db, outbox.Config{})
-//	prometheus.MustRegister(metrics, sekaliprom.Outbox(out))
+//	app, err := service.Open(ctx, database, brokerURL, service.Config{Name: "shop", Hooks: metrics.Hooks()})
+//	...
+//	prometheus.MustRegister(metrics, sekaliprom.Outbox(app.Outbox()), sekaliprom.Calls(app.Calls()), sekaliprom.Health(app))
+//
+// [Metrics] counts what this process does. [Outbox], [Calls] and [Order] read their tables at each scrape, and [Ready]
+// exports the readiness probe. [Health] adds what all instances of a service share: queue depths, open dead letters,
+// and the problems that "sekali status" reports.
 //
 // All names begin with sekali_. The label consumer is the name of a consumer, and cause is one of the words of
-// [inbox.Outcome.Causes]. So there are never more series than your consumers need, and all of them exist with 0
-// as soon as a consumer is registered.
+// [inbox.Outcome.Causes], so the number of series is bounded. The series of Metrics exist with 0 as soon as their
+// consumer is registered, so alerts see the first event.
 //
-// [Health] adds what all instances of a service share: queue depths, open dead letters, and the problems that
-// "sekali status" reports.
+// # Use without package service
 //
-// The [guide] lists the metrics, and has a dashboard and alerts that use them.
+// Put the hooks into the Config of the inbox, and pass the other collectors what you have opened yourself:
+//
+//	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: metrics.Hooks()}})
+//	...
+//	prometheus.MustRegister(metrics, sekaliprom.Outbox(out), sekaliprom.Calls(ledger))
+//
+// Health then takes a *console.Handler. [inbox.Hooks.And] combines these hooks with others.
+//
+// The package is a separate module. The [guide] has a dashboard and alerts for its metrics.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/observability.md
 package sekaliprom

@@ -1,5 +1,10 @@
-// Package sekalitest tests that a handler takes effect once, whatever happens to its connection and
-// however often its message is delivered. For a service.App, use package servicetest. The test needs no assertion:
+// Package sekalitest tests that one handler is idempotent, by cutting its database connection and redelivering its
+// message. Programs on package [github.com/sekali-mq/sekali/router/service] use
+// [github.com/sekali-mq/sekali/router/service/servicetest] instead, and import this package only for [Counter].
+//
+// # Use without package service
+//
+// The test needs a database, but no broker and no assertion. Import the SQL driver that your service uses.
 //
 //	func TestStockTakesEffectOnce(t *testing.T) {
 //		shop := sekalitest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Migrate, pginbox.Open, `
@@ -9,24 +14,30 @@
 //		sekalitest.Once(t, shop, msg, func(*sql.DB) message.NoPublishHandlerFunc { return reserve })
 //	}
 //
-// # What it does
+// The last argument builds your handler on the test's pool. [Handler] lists the signatures that it can have.
 //
-// [Once] runs the handler undisturbed, and remembers all tables. Then it does the same again for each
-// request to the database, and cuts the connection there: once before the database gets the request, and
-// once when only the answer is missing. Each time it delivers the message until it succeeds, and once more.
-// At last it delivers two copies at once. The tables must always be the same, and a message that failed
-// must leave nothing. Of columns that differ from run to run, such as random IDs and times, only the stable parts
-// are compared. The test logs these columns.
+//   - For pgx, use [NewPool] in place of [New].
+//   - Give repositories the pool of [Service.Join] in place of that of [inbox.Inbox.DB].
+//   - If the consumer has a key rule, set [Service.Key].
+//   - For a batch handler, pass a slice with two messages about the same row.
+//   - Messages that the handler returns are compared, and need no outbox. They must not share a new event_id.
+//   - For an outbox or calls, pass a migration func that also runs outbox.Migrate or [calls.Migrate]. Open the outbox
+//     on the test's pool, with AllowLossOnCrash. Start no relay, because the rows of the outbox are compared.
+//   - For a handler that calls another service, use [OnceCall]. Count effects outside of the database with a Counter.
 //
-// If the tables differ, the report begins with the line of your code that is the likely cause.
+// # What it checks
 //
-// Effects outside of the database are compared if your test counts them with a [Counter]. For a handler that
-// calls another service, use [OnceCall].
+// [Once] runs the handler undisturbed, and records all tables. Then it repeats the run for each request to the
+// database, and cuts the connection there: once before the database gets the request, and once when only the reply is
+// missing. Each time, it delivers the message until it succeeds, and once more. Finally, it delivers two copies at
+// once.
 //
-// # Limits
+// The tables must always end up the same, and a failed run must leave nothing. Otherwise the report begins with the
+// line of your code that is the likely cause. In columns that differ from run to run, such as random IDs and times,
+// only the stable parts are compared. The test logs these columns.
 //
-// The kit sees one database, and one message or batch. It does not find a mistake that shows only when different
-// messages are handled at the same time. Package servicetest does.
+// The test sees one database, and one message or batch. It finds no races between different messages, as package
+// servicetest does.
 //
 // See the [guide].
 //

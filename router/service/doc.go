@@ -1,10 +1,96 @@
-// Package service is a whole service on one broker and one SQL database: idempotent HTTP endpoints, idempotent
-// consumers with typed handlers and middleware, a transactional outbox with timers, calls to other services, dead
-// letters and retention. Package servicetest runs it under faults.
+// Package service runs idempotent message consumers and HTTP endpoints on one broker and one SQL database. It is where
+// a program starts with Sekali: it has typed handlers, a transactional inbox and outbox, timers, calls to other
+// services, retries and dead letters.
 //
-// Call [Open], give [App.DB] to your repositories, add handlers with [Handle], and call [App.Run]. What a handler
-// writes and publishes commits together with the key of its message, or not at all. Any number of instances can run.
-// Open runs on RabbitMQ, and [OpenOn] on any other transport.
+// It works with RabbitMQ, ActiveMQ and Watermill's Pub/Subs, on PostgreSQL, MySQL, MariaDB and SQLite.
 //
-// The package composes router, inbox, outbox, calls and dlq, and has their guarantees. See docs/guides/service.md.
+// # Guarantee
+//
+// Brokers deliver a message at least once. A service commits the idempotency key of the message (its claim) in one
+// transaction with everything that the handler writes and publishes, and acknowledges the message afterwards. A later
+// copy finds the claim and is skipped. So the handler's writes happen exactly once, on any number of instances.
+//
+//   - A handler can run more than once before it commits. Keep other effects, such as HTTP requests, in a [HandleCall].
+//   - All copies of a message need the same key, see [Options.Key].
+//   - A copy that comes after [Config.Keep] takes effect again.
+//   - Published messages are sent at least once. Their copies have the same event_id, so the next service skips them.
+//
+// # Smallest use
+//
+//	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
+//		Name: "shop", Migrate: true, Keep: 30 * service.Day,
+//	})
+//	if err != nil {
+//		return err
+//	}
+//	defer app.Close()
+//
+//	orders := service.Topic[Order]{Name: "orders.stock"}
+//	service.Handle(app, orders, func(ctx context.Context, o Order) error {
+//		_, err := app.DB().ExecContext(ctx, "UPDATE stock SET n = n - 1 WHERE item = $1", o.Item)
+//		return err
+//	}, service.Options{Key: "json:/id"})
+//
+//	return app.Run(ctx) // until ctx ends
+//
+// # Databases and brokers
+//
+// [Open] takes the result of a store's Database function, around the pool that your program has already:
+//
+//   - [github.com/sekali-mq/sekali/middleware/inbox/pginbox]: PostgreSQL with database/sql
+//   - [github.com/sekali-mq/sekali/middleware/inbox/pgxinbox]: PostgreSQL with pgx
+//   - [github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox]: MySQL and MariaDB
+//   - [github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox]: SQLite
+//
+// The broker is an amqp:// URL for RabbitMQ, a stomp:// URL for ActiveMQ, or [InProcess] for a demo without one.
+// [OpenOn] takes any other broker, such as Kafka or NATS through [github.com/sekali-mq/sekali/router/pubsub].
+//
+// # Handling messages
+//
+// A [Topic] names a stream of values of one type. Its bodies are JSON, unless it has a [Codec]. [Handle] sets its
+// handler, and [HandleBatch] one that gets many messages in one transaction. [Options] has the key, the number of
+// attempts and the ordering. [Middleware] wraps handlers, and [Header] reads a header of the message.
+//
+// Build your repositories on [App.DB] (with pgx, on pgxinbox.DB), and pass them the handler's context. Their statements
+// then join the transaction. Handlers run concurrently, by default 32 for each queue and instance, so a repository that
+// reads a row and writes it back must lock it.
+//
+// The handler's error decides what happens to the message:
+//
+//	nil                        committed, then acknowledged
+//	an error or a panic        rolled back, and retried with backoff; a dead letter after the last attempt
+//	inbox.Permanent(err)       rolled back, and a dead letter at once
+//	inbox.RetryAfter(err, d)   rolled back, and retried after d
+//	inbox.Skip                 rolled back, and acknowledged
+//
+// # Publishing and timers
+//
+// [Topic.Publish] writes a message to the outbox in the current transaction, and the message is sent after the commit.
+// [Topic.PublishAt] schedules one for later, and [App.Cancel] removes it. Outside of a handler, [App.InTx] opens the
+// transaction.
+//
+// # Calls to other services
+//
+// A rollback cannot undo a payment or an email. [HandleCall] makes such a request outside of any transaction, records
+// it, and repeats it only when that is safe. [calls.Config] says what the other service promises.
+//
+// # HTTP endpoints
+//
+// [App.Idempotent] is net/http middleware for the header Idempotency-Key. A request that is sent twice takes effect
+// once, and gets the same response.
+//
+// # Running and testing
+//
+// [App.Run] consumes, relays the outbox, collects dead letters and purges old claims. A service without message
+// handlers calls it, too, or its messages are not sent. [App.Handler] serves the web console and a readiness probe.
+//
+//   - [github.com/sekali-mq/sekali/router/service/servicetest] tests your handlers with duplicates, crashes and races.
+//   - [github.com/sekali-mq/sekali/middleware/sekaliprom] exports Prometheus metrics.
+//   - [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice] adds OpenTelemetry traces and metrics.
+//   - [github.com/sekali-mq/sekali/cmd/sekali] is the CLI for operators.
+//
+// Continue with the [guide], or with the [manual] for all other pages.
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/service.md
+// [manual]: https://github.com/sekali-mq/sekali/blob/main/docs/README.md
 package service

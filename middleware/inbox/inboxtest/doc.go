@@ -1,23 +1,26 @@
-// Package inboxtest is a test suite for authors of stores: it checks that a [driver.Store] keeps its promises. To test
-// the handlers of a service, use package sekalitest. Every store runs the suite against a real database:
+// Package inboxtest is the conformance suite for authors of stores: it checks that a [driver.Store] keeps its promises.
+// Most programs never import it. To test the handlers of a program on package
+// [github.com/sekali-mq/sekali/router/service], use [github.com/sekali-mq/sekali/router/service/servicetest].
+//
+// Every store runs the suite against a real database:
 //
 //	func TestInbox(t *testing.T) {
 //		inboxtest.Run(t, inboxtest.Config{Database: newDatabase, FailedStatementDooms: true})
 //	}
 //
-// # What it proves
+// A [Database] says how to open several inboxes on one database, as several processes would, and how to run a statement
+// inside and outside of a handler's transaction. [SQL] builds one for a store on database/sql.
 //
-// Each subtest is one property of the store together with package inbox. Many copies have one
-// effect. Keys are compared byte by byte. A failed run leaves nothing. A handler that ends the
-// transaction is found out. Nothing reaches the transaction after the handler returned.
+// # What it checks
 //
-// # How
+// Each subtest of [Run] is one property of the store together with package [inbox]. For example, many copies of a
+// message have one effect, keys are compared byte by byte, and a failed run leaves nothing. A handler that ends the
+// transaction is detected, and no statement reaches the transaction after the handler has returned.
 //
-// A [Database] says how to open inboxes on one real database, as several processes would, and how
-// to run a statement inside and outside of a handler's transaction. All statements are plain SQL
-// without parameters. No test sleeps: it waits for a signal, or for the database to report a wait.
+// [RunFaults] checks the store while the server or the network fails: killed connections, restarts, and a lost reply to
+// COMMIT. [NewProxy] returns a [Network] for its [Faults], which also counts round trips.
 //
-// [RunFaults] does the same while the server or the network fails: killed connections, restarts, a
-// lost answer to COMMIT. Its configuration is a [Faults]. A [Proxy] is a small [Network] for it, see [NewProxy].
-// It also counts round trips.
+// See [Contributing] for the steps to a new store.
+//
+// [Contributing]: https://github.com/sekali-mq/sekali/blob/main/CONTRIBUTING.md
 package inboxtest

@@ -1,44 +1,50 @@
-// Package pginbox keeps the inbox's claims in PostgreSQL, through database/sql with lib/pq or
-// with pgx's adapter. It links neither: you link the driver that you choose. Other drivers cost one
-// more round trip, which checks the transaction before COMMIT. With pgx, package pgxinbox is faster.
-//
-// # Guarantee
-//
-// The effect of one (consumer, key) is committed at most once, together with the writes of the
-// handler. It survives a crash of the server: the commit of a claim is synchronous, whatever the
-// session's setting.
-//
-// # Smallest use
+// Package pginbox is the store for PostgreSQL through database/sql, with lib/pq or pgx's adapter. Most programs only
+// pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
 //
 //	db, err := sql.Open("postgres", url)
 //	...
+//	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), brokerURL, config)
+//
+// The package links no driver: import the one that you choose. If you use pgx, package
+// [github.com/sekali-mq/sekali/middleware/inbox/pgxinbox] is faster.
+//
+// # Guarantee
+//
+// The writes of a handler commit together with its claim, at most once for each consumer and key. The commit is
+// synchronous whatever the session's setting, so it survives a crash of the server, unless you set
+// [Config.AllowLossOnCrash]. With synchronous replication, a message is acknowledged only after a standby has its
+// claim.
+//
+// # Use without package service
+//
 //	err = pginbox.Migrate(ctx, db, pginbox.Config{})
 //	...
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Then pass box to router.New or middleware.NewStack. Handlers get the transaction with
-// inbox.Tx(ctx).
+// Pass box to router.New, middleware.NewStack or rabbit.Handle. Give your repositories the pool of [inbox.Inbox.DB].
 //
-// # How
+// # Round trips
 //
-// The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. No row
-// means that the key exists. On lib/pq a message costs two round trips besides the handler's:
-// BEGIN with the claim, and COMMIT. With pgx's adapter it costs three. On lib/pq, a statement
-// with arguments takes two round trips until its connection keeps it prepared, and then one.
-// docs/guides/databases.md says when a message costs more.
+// The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. On lib/pq, a message usually
+// costs two round trips besides the handler's: BEGIN with the claim, and COMMIT. A statement with arguments takes two
+// until its connection keeps it prepared, and then one. With pgx's adapter, a message costs three. Other drivers need
+// an extra round trip, which checks the transaction before COMMIT.
 //
-// # What happens if something fails
+// # Failure modes
 //
-//	another copy runs for LockWait       Later: the message waits
-//	the claims table is locked by DDL    Later, too
-//	serialization failure, deadlock      the whole transaction runs again
-//	server away, standby                 the consumer pauses
-//	no answer to COMMIT                  the next claim decides
-//	table or privilege missing           Open returns an error; later the consumer pauses
-//	the handler ignores an error         nothing is committed
+//	another copy runs for longer than LockWait   the message waits (inbox.Later)
+//	DDL locks the table of claims                the message waits, too
+//	serialization failure, deadlock              the whole transaction is retried
+//	the server is unavailable, or a standby      the consumer pauses
+//	the reply to COMMIT is lost                  the retry finds the claim if the commit succeeded
+//	a table or a privilege is missing            Open returns an error; later, the consumer pauses
+//	the handler ignores a failed statement       nothing is committed
 //
-// With synchronous replication, a message is acknowledged only after a standby has its claim.
+// At the Deadline, a running statement is cancelled. If the server is silent, the connection is closed a second later.
+// The server itself ends the transaction of a frozen instance.
 //
-// At the deadline, a running statement is cancelled. If the server is silent, the connection is closed a
-// second later. The server itself ends the transaction of a frozen instance, see docs/operations/production.md.
+// See the guides for [databases] and [failover].
+//
+// [databases]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/databases.md
+// [failover]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md
 package pginbox

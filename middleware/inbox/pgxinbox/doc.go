@@ -1,46 +1,53 @@
-// Package pgxinbox keeps the inbox's claims in PostgreSQL, through pgx itself
-// (github.com/jackc/pgx/v5). Handlers get a pgx.Tx. It is the fastest store.
-//
-// # Guarantee
-//
-// The effect of one (consumer, key) is committed at most once, together with the writes of the
-// handler. It survives a crash of the server: the commit of a claim is synchronous, whatever the
-// session's setting.
-//
-// # Smallest use
+// Package pgxinbox is the store for PostgreSQL through pgx itself (github.com/jackc/pgx/v5). Most programs pass the
+// result of [Database] to package [github.com/sekali-mq/sekali/router/service], and give their repositories that of
+// [DB]:
 //
 //	pool, err := pgxpool.New(ctx, url)
 //	...
+//	app, err := service.Open(ctx, pgxinbox.Database(pool, pgxinbox.Config{}), brokerURL, config)
+//	...
+//	orders := NewOrders(pgxinbox.DB(pool, inbox.DBConfig{Strict: true})) // in place of app.DB()
+//
+// [Tx] returns the handler's transaction itself, as a pgx.Tx. The tables are those of package pginbox, so both stores
+// can work on one database at the same time.
+//
+// # Guarantee
+//
+// The writes of a handler commit together with its claim, at most once for each consumer and key. The commit is
+// synchronous whatever the session's setting, so it survives a crash of the server, unless you set
+// [Config.AllowLossOnCrash]. With synchronous replication, a message is acknowledged only after a standby has its
+// claim.
+//
+// # Use without package service
+//
 //	err = pgxinbox.Migrate(ctx, pool, pgxinbox.Config{})
 //	...
 //	box, err := pgxinbox.Open(ctx, pool, pgxinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Then pass box to router.New or middleware.NewStack. Give your repositories [DB] in place of the pool,
-// or get the transaction with pgxinbox.Tx(ctx).
+// Pass box to router.New, middleware.NewStack or rabbit.Handle. Packages outbox, calls, order, endpoint and dlq take a
+// *sql.DB: give them stdlib.OpenDBFromPool(pool).
 //
-// # How
+// # Round trips
 //
-// The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. No row means
-// that the key exists. A message costs two round trips besides the handler's: BEGIN with the claim,
-// and COMMIT. A duplicate costs three. Writes that go through [Queue], and a handler's outbox messages,
-// travel with COMMIT.
+// The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. A message costs two round trips
+// besides the handler's: BEGIN with the claim, and COMMIT. A duplicate costs three. The writes of [Queue] and a
+// handler's outbox messages are pipelined with COMMIT. Tracers of pgx do not see BEGIN and the claim.
 //
-// All exec modes of pgx work. Only the default mode prepares the claim. Behind a pooler that does not keep
-// prepared statements, add default_query_exec_mode=cache_describe to the URL.
+// All exec modes of pgx work, but only the default mode prepares the claim. Behind a pooler that does not keep prepared
+// statements, add default_query_exec_mode=cache_describe to the URL.
 //
-// Tracers of pgx do not see BEGIN and the claim.
+// # Failure modes
 //
-// The tables are those of pginbox, so both can work on one database at the same time.
+//	another copy runs for longer than LockWait   the message waits (inbox.Later)
+//	DDL locks the table of claims                the message waits, too
+//	serialization failure, deadlock              the whole transaction is retried
+//	the server is unavailable, or a standby      the consumer pauses
+//	the reply to COMMIT is lost                  the retry finds the claim if the commit succeeded
+//	a table or a privilege is missing            Open returns an error; later, the consumer pauses
+//	the handler ignores a failed statement       nothing is committed
 //
-// # What happens if something fails
+// See the guides for [databases] and [failover].
 //
-//	another copy runs for LockWait       Later: the message waits
-//	the claims table is locked by DDL    Later, too
-//	serialization failure, deadlock      the whole transaction runs again
-//	server away, standby                 the consumer pauses
-//	no answer to COMMIT                  the next claim decides
-//	table or privilege missing           Open returns an error; later the consumer pauses
-//	the handler ignores an error         nothing is committed
-//
-// With synchronous replication, a message is acknowledged only after a standby has its claim.
+// [databases]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/databases.md
+// [failover]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md
 package pgxinbox

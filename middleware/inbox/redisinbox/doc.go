@@ -1,37 +1,36 @@
-// Package redisinbox keeps the inbox's claims in Redis, for work that is not critical, such as notifications.
-// It cannot promise that a message takes effect once. The claim is not in the transaction of your business
-// writes, so a message runs again if its process dies between the work and the claim. It also runs again if
-// Redis loses the claim, in a failover, a restart or an eviction. Use a store in your SQL database for
-// orders and payments.
+// Package redisinbox keeps claims in Redis, for work that is not critical, such as notifications. It cannot promise
+// that a message takes effect once. Package [github.com/sekali-mq/sekali/router/service], which most programs use, does
+// not take this store: orders and payments need their claims in the SQL database of their writes.
 //
-// # What it does
+// # Guarantee
 //
-// Copies of a message that was handled are skipped, and copies do not run at the same time. A message whose
-// handler fails runs again. So a mail is sent once in the normal case, and twice in a few bad ones. It is
-// never left out.
+// Copies of a handled message are skipped, and copies do not run at the same time. A message whose handler fails is
+// retried. But the claim is not in the transaction of your business writes, so a message runs again if its process dies
+// between the work and the claim's commit. It also runs again if Redis loses the claim in a failover, a restart or an
+// eviction, and after [Config.Keep]. So an email is normally sent once, and twice after such a failure.
 //
 // # Smallest use
 //
 //	client := redis.NewClient(&redis.Options{Addr: "localhost:6379"})
-//	...
 //	box, err := redisinbox.Open(ctx, client, redisinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Then pass box to router.New or middleware.NewStack. A handler can write to the same Redis together with its
-// claim, see [Tx]. These writes do happen once, as long as Redis keeps its data.
+// Pass box to router.New or middleware.NewStack. With [Tx], a handler can write to the same Redis together with its
+// claim. These writes do happen once, as long as Redis keeps its data. A handler without such writes gets one warning
+// in the log, which [inbox.NoWrites] turns off.
 //
 // # What it cannot do
 //
-//	inbox.Tx, the outbox, calls        they need an SQL database
-//	Inbox.Rename                       returns an error
-//	Inbox.Purge                        returns an error: claims expire after Config.Keep
-//	Redis Cluster                      Open takes the client of one server, or of Sentinel
+//	inbox.Tx, the outbox, calls, ordering   they need an SQL database
+//	Inbox.Rename                            returns an error
+//	Inbox.Purge                             returns an error: claims expire after Config.Keep
+//	Redis Cluster                           Open takes the client of one server, or of Sentinel
 //
-// # What happens if something fails
+// # Failure modes
 //
-//	a process dies in a handler     its claim ends with Config.Deadline, then the message runs again
-//	Redis is away                   the consumer pauses
-//	Redis loses its data            messages whose copies come run again
-//	a command of Tx fails           the others are written; the message becomes a dead letter
+//	a process dies in a handler   its claim expires after Config.Deadline, and the message runs again
+//	Redis is unavailable          the consumer pauses
+//	Redis loses its data          later copies of handled messages run again
+//	a command of Tx fails         the others are written, and the message becomes a dead letter
 //
 // See the [guide].
 //

@@ -1,38 +1,44 @@
-// Package sqliteinbox keeps the inbox's claims in SQLite, through modernc.org/sqlite.
-//
-// # Guarantee
-//
-// The effect of one (consumer, key) is committed at most once, together with the writes of the
-// handler. It survives a power failure: Open refuses settings with which SQLite can lose commits.
-//
-// # Smallest use
+// Package sqliteinbox is the store for SQLite, through modernc.org/sqlite, which needs no cgo. Most programs only pass
+// the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
 //
 //	db, err := sql.Open("sqlite", sqliteinbox.DSN("shop.db"))
 //	...
+//	app, err := service.Open(ctx, sqliteinbox.Database(db, sqliteinbox.Config{}), brokerURL, config)
+//
+// # Guarantee
+//
+// The writes of a handler commit together with its claim, at most once for each consumer and key. They survive a power
+// failure, because [Open] refuses settings with which SQLite can lose commits, unless you set
+// [Config.AllowLossOnPowerFailure]. A database in memory needs that setting and db.SetMaxOpenConns(1), and suits only
+// tests.
+//
+// # Use without package service
+//
 //	err = sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{})
 //	...
 //	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Then pass box to router.New or middleware.NewStack. Handlers get the transaction with
-// inbox.Tx(ctx). They must write only through it: a write on another connection would wait for the
-// handler's own transaction.
+// Pass box to router.New, middleware.NewStack or rabbit.Handle. Give your repositories the pool of [inbox.Inbox.DB].
 //
-// # How
+// # One writer at a time
 //
-// A file has one writer at a time. The transactions of one process take turns in memory, in the order
-// in which they came. Between processes, the lock of the file decides.
+// A file has one writer at a time, so a handler must write only in its own transaction: a write on another connection
+// would wait for the handler itself. The transactions of one process queue in memory, first come, first served. Between
+// processes, the lock of the file decides.
 //
-// SQLite undoes the whole transaction after some errors: a cancelled statement, ON CONFLICT ROLLBACK,
-// RAISE(ROLLBACK), a full disk. Then it would commit each further statement by itself. The inbox
-// prevents that with the commit hook and the rollback hook of the connection, so a handler cannot use
-// these two. A driver that adds tracing must show the connection below, with a method Raw.
+// SQLite rolls back the whole transaction after some errors: a cancelled statement, ON CONFLICT ROLLBACK,
+// RAISE(ROLLBACK), a full disk. It would then commit each further statement by itself. The store prevents that with the
+// connection's commit hook and rollback hook, so a handler cannot use these two. A driver that wraps this one, as for
+// tracing, must return the inner connection from a method Raw.
 //
-// # What happens if something fails
+// # Failure modes
 //
-//	another process writes for LockWait   Later: the message waits
-//	the handler ignores an error          nothing is committed if that undid the transaction
-//	disk full, I/O error                  the consumer pauses
-//	table missing, unsafe settings        Open returns an error that says what to do
+//	another process writes for longer than LockWait   the message waits (inbox.Later)
+//	the handler ignores an error                      nothing is committed if the error ended the transaction
+//	disk full, I/O error                              the consumer pauses
+//	a table is missing, or a setting is unsafe        Open returns an error that names the fix
 //
-// A database in memory works for tests, with db.SetMaxOpenConns(1) and AllowLossOnPowerFailure.
+// See the [guide].
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/databases.md
 package sqliteinbox

@@ -1,9 +1,17 @@
-// Package otelservice adds the traces and metrics of package sekaliotel to a service.
+// Package otelservice adds OpenTelemetry traces and metrics to a program on package
+// [github.com/sekali-mq/sekali/router/service]:
 //
 //	telemetry, err := sekaliotel.New(sekaliotel.Config{})
-//	app, err := service.Open(ctx, db, url, otelservice.Instrument(telemetry, service.Config{Name: "shop"}))
+//	...
+//	app, err := service.Open(ctx, database, brokerURL, otelservice.Instrument(telemetry, service.Config{Name: "shop"}))
 //
-// It is a package of its own, so that a program on a plain Watermill router does not link package service.
+// One trace then follows a message through all services, including its retries and redrives. Package [sekaliotel] has
+// the settings and the gauges. The two are separate, so that a program on its own Watermill router does not link
+// package service.
+//
+// See the [guide].
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/observability.md
 package otelservice
 
 import (

@@ -1,7 +1,11 @@
-// Package protobuf has the service.Codec for Protocol Buffers. It is a package of its own, so that only its users link
-// google.golang.org/protobuf.
+// Package protobuf reads and writes message bodies as Protocol Buffers. Its [Codec] is for the topics of package
+// [github.com/sekali-mq/sekali/router/service]:
 //
 //	var paid = service.Topic[*shop.Order]{Name: "orders.paid", Codec: protobuf.Codec[*shop.Order]{}}
+//
+// It is a separate package, so that only its users link google.golang.org/protobuf. See the [guide].
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/codecs.md
 package protobuf
 
 import (

@@ -1,5 +1,6 @@
-// Package servicetest tests that all handlers of a service are idempotent, and safe to run at the same time. It needs
-// a database and no broker:
+// Package servicetest tests that all handlers of a service are idempotent, and safe to run at the same time. It is the
+// test harness for programs on package [github.com/sekali-mq/sekali/router/service], and needs a database but no
+// broker.
 //
 //	func TestShop(t *testing.T) {
 //		shop := servicetest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Database, schema, config, setUp)
@@ -9,14 +10,19 @@
 //		)
 //	}
 //
-// [Service.Deliver] follows the messages through every handler, batch and call that they reach, also by way of what
-// handlers publish. For each delivery it
+// schema is the SQL for your tables and rows, config is the [service.Config] of production, and setUp adds your
+// handlers. Besides [Send], an input can be an HTTP [Request], a [Job], or time that passes ([Elapse]).
 //
-//   - cuts the connection before and after each statement, delivers the message again, delivers two copies at once,
-//     and loses the response of a call. The tables and the Counters must be as after an undisturbed run.
-//   - holds it before each statement, and runs each other waiting message there, on a second instance. The result must
-//     be that of one of the two serial orders. SQLite has no such races, so they are skipped on it.
-//   - checks that Topic.EventID gives one value one ID.
+// # What it checks
+//
+// [Service.Deliver] follows the messages through every handler, batch and call that they reach, also by way of what
+// handlers publish. For each delivery, it does the following:
+//
+//   - It cuts the connection before and after each statement, redelivers the message, delivers two copies at once, and
+//     loses the response of a call. The tables and each [sekalitest.Counter] must be as after an undisturbed run.
+//   - It holds the handler before each statement, and runs each other waiting message there, on a second instance. The
+//     result must be that of one of the two serial orders. SQLite has no such races, so a test on SQLite finds none.
+//   - It checks that [service.Topic.EventID] returns the same ID for the same value.
 //
 // The test stops at the first mistake, and names the likely line. [Published], [Timers] and [Service.DB] show what the
 // service did, for assertions of your own.
