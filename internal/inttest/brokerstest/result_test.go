@@ -50,7 +50,9 @@ func (s *storm) check() {
 		s.t.Errorf("%d effects are out of order", misordered)
 	}
 
-	letters, redriven := s.count("sekali_dead_letters"), s.count("sekali_dead_letters WHERE redrives > 0")
+	// If a fault strikes between a letter's publish and its record, the letter is resolved without a counted redrive.
+	letters, redriven := s.count("sekali_dead_letters"), s.count("sekali_dead_letters WHERE redrives > 0 OR id IN "+
+		"(SELECT letter_id FROM sekali_dead_letter_events WHERE what = 'sending')")
 	duplicates, retries := s.reported("outcome duplicate"), s.reported("delayed")
 	late := s.count("effects WHERE handler IN ($1, $2) AND attempt > 1", jobs.Name, changes.Name)
 	s.t.Logf("%d messages (%d ordered, %d sent twice, %d failing), %d kills, %.0f s of outage, %d forced rebalances, "+
