@@ -137,6 +137,21 @@ func TestIndexHasEveryPage(t *testing.T) {
 	}
 }
 
+// Only the reader who upgrades needs to know which commit a release was.
+func TestNoOtherPageNamesACommit(t *testing.T) {
+	commit := regexp.MustCompile(`\b[0-9a-f]{7}\b`)
+	for _, page := range files(t, ".md") {
+		if page == "CHANGELOG.md" || page == "docs/upgrading.md" {
+			continue
+		}
+		for _, found := range commit.FindAllString(withoutBlocks(read(t, page)), -1) {
+			if strings.ContainsAny(found, "abcdef") && strings.ContainsAny(found, "0123456789") {
+				t.Errorf("%s names the commit %s: link to docs/upgrading.md", page, found)
+			}
+		}
+	}
+}
+
 // Programs and targets that a page runs exist.
 func TestCommandsOnPagesExist(t *testing.T) {
 	run := regexp.MustCompile(`(?:go run|go install|-C) (?:\./)?([\w-]+/[\w/-]+)`)
