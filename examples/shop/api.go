@@ -29,6 +29,7 @@ func (s *shop) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("POST /orders", once(http.HandlerFunc(s.postOrder)))
 	mux.HandleFunc("GET /orders/{id}", s.getOrder)
+	mux.HandleFunc("GET /stock/{item}", s.getStock)
 
 	return authenticate(mux)
 }
@@ -82,7 +83,13 @@ func (s *shop) getOrder(w http.ResponseWriter, r *http.Request) {
 	respond(w, http.StatusOK, found, err)
 }
 
-func respond(w http.ResponseWriter, code int, body status, err error) {
+func (s *shop) getStock(w http.ResponseWriter, r *http.Request) {
+	ctx, item, n := inbox.OnPool(r.Context()), r.PathValue("item"), 0
+	err := s.db.QueryRowContext(ctx, "SELECT n FROM stock WHERE tenant = $1 AND item = $2", tenant(ctx), item).Scan(&n)
+	respond(w, http.StatusOK, map[string]int{item: n}, err)
+}
+
+func respond(w http.ResponseWriter, code int, body any, err error) {
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		http.Error(w, "there is no such item or order", http.StatusNotFound)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -59,13 +58,7 @@ func (e *environment) openDatabase(ctx context.Context) error {
 		db.SetMaxIdleConns(32)
 		e.db = pginbox.Database(db, pginbox.Config{})
 	} else {
-		dir, err := os.MkdirTemp("", "shop-")
-		if err != nil {
-			return err
-		}
-		e.closers = append(e.closers, func() error { return os.RemoveAll(dir) })
-
-		db, err := sql.Open("sqlite", sqliteinbox.DSN(filepath.Join(dir, "shop.db")))
+		db, err := sql.Open("sqlite", sqliteinbox.DSN("shop.db"))
 		if err != nil {
 			return err
 		}

@@ -2,15 +2,19 @@
 //
 //	go run -C examples/shop .
 //
-// It needs no server, and prints a request to try. These variables replace its stand-ins:
+// It needs no server, and prints a request to try. docs/guides/tutorial.md goes on from there. These variables replace
+// its stand-ins:
 //
-//	DATABASE_URL  PostgreSQL; the default is a temporary SQLite file
-//	BROKER_URL    RabbitMQ (amqp://) or ActiveMQ (stomp://); the default is AMQP_URL, or else service.InProcess
-//	PAYMENTS_URL  the payment provider; the default is the one of package fake
-//	SMTP_ADDRESS  the mail server; likewise
-//	TRACE_FILE    where spans are appended as JSON; by default they are dropped
-//	LISTEN        the address of the API; the default is 127.0.0.1:8080
-//	PAY_WITHIN    how long an order waits for its payment; the default is 15m
+//	DATABASE_URL      PostgreSQL; the default is the SQLite file shop.db in the working directory
+//	BROKER_URL        RabbitMQ (amqp://) or ActiveMQ (stomp://); the default is AMQP_URL, or else service.InProcess
+//	PAYMENTS_URL      the payment provider; the default is the one of package fake
+//	SMTP_ADDRESS      the mail server; likewise
+//	TRACE_FILE        where spans are appended as JSON; by default they are dropped
+//	LISTEN            the address of the API and the web console; the default is 127.0.0.1:8080
+//	CONSOLE_PASSWORD  that of the user "operator"; by default a random one is printed, or, beyond loopback, the console is off
+//	PAY_WITHIN        how long an order waits for its payment; the default is 15m
+//
+// The database remembers the queue of each handler, so delete shop.db* when you change the broker.
 package main
 
 import (
@@ -62,7 +66,8 @@ func run(ctx context.Context, listener net.Listener) (err error) {
 
 	mux := http.NewServeMux()
 	mux.Handle("/", otelhttp.NewHandler(newShop(app, env.settings).routes(), "api"))
-	mux.Handle("/sekali/", app.Handler(nil)) // the probe /sekali/ready; pass your login for the web console
+	mux.Handle("/sekali/ready", app.Handler(nil)) // the probe needs no login
+	mux.Handle("/sekali/", console(app, listener.Addr()))
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 
 	fmt.Printf(`Send this twice. It makes one order, one charge and one mail:

@@ -37,6 +37,7 @@ func start(t *testing.T) running {
 	must(t, err)
 	t.Cleanup(func() { mails.Close() })
 
+	t.Chdir(t.TempDir()) // for shop.db
 	t.Setenv("DATABASE_URL", "")
 	t.Setenv("BROKER_URL", "")
 	t.Setenv("AMQP_URL", "")

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	_ "embed"
 	"errors"
+	"log"
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -54,6 +55,14 @@ func config() service.Config {
 		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 		Propagate:  []string{tenantHeader},
 		Middleware: []service.Middleware{service.MiddlewareFunc(requireTenant)},
+		Hooks:      inbox.Hooks{Done: logDuplicate},
+	}
+}
+
+// logDuplicate shows what is otherwise silent. In production, a metric does that: see package sekaliprom.
+func logDuplicate(_ context.Context, e inbox.Event) {
+	if e.Outcome == inbox.Duplicate {
+		log.Printf("skipped a duplicate in %s", e.Claim.Consumer)
 	}
 }
 

@@ -22,6 +22,7 @@ type Payment struct {
 }
 
 // Payments is a provider that deduplicates by Idempotency-Key. A request without one takes effect each time.
+// Unlike a real provider, it forgets its keys when its process ends.
 type Payments struct {
 	URL string
 

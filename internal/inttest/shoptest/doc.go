@@ -1,2 +1,3 @@
-// Package shoptest runs examples/shop as processes on PostgreSQL and each broker, under kills and cut connections.
+// Package shoptest runs examples/shop as processes on PostgreSQL and each broker, under kills and cut connections. It also
+// follows docs/guides/tutorial.md step by step.
 package shoptest
