@@ -152,6 +152,17 @@ services-down: ## Stop what services-up started and delete its data
 demo: ## Show Sekali at work: no services needed
 	go run ./examples/faults
 
+.PHONY: screenshot
+screenshot: chromium ## Take the README's picture of the web console, docs/images/console.png
+	@[ -d /usr/share/doc/fonts-inter ] || { \
+		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
+			apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends fonts-inter >/dev/null; \
+		else \
+			echo "without the font Inter (package fonts-inter), the picture has your system's font"; \
+		fi; }
+	SEKALI_SERVICES=required SEKALI_SCREENSHOTS="$(CURDIR)/docs/images" scripts/services run postgres rabbitmq -- \
+		go -C internal/inttest test -tags long -count 1 -v ./consoletest -run PictureForTheREADME
+
 # The web console is tested in a browser.
 .PHONY: chromium
 chromium:
