@@ -2,8 +2,7 @@
 //
 //	go run -C examples/shop .
 //
-// It needs no server, and prints a request to try. docs/guides/tutorial.md goes on from there. These variables replace
-// its stand-ins:
+// It needs no server, and prints a request to try. The [tutorial] goes on from there. These variables replace its stand-ins:
 //
 //	DATABASE_URL      PostgreSQL; the default is the SQLite file shop.db in the working directory
 //	BROKER_URL        RabbitMQ (amqp://) or ActiveMQ (stomp://); the default is AMQP_URL, or else service.InProcess
@@ -15,6 +14,8 @@
 //	PAY_WITHIN        how long an order waits for its payment; the default is 15m
 //
 // The database remembers the queue of each handler, so delete shop.db* when you change the broker.
+//
+// [tutorial]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/tutorial.md
 package main
 
 import (
