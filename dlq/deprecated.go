@@ -7,6 +7,18 @@ import (
 	"time"
 )
 
+// These names of the release with storage format 1 were removed. Each arrow points to the replacement.
+//
+//   - Retain as a loop; RetainConfig.Every, Report; Retained.Err -> call Retain from a ticker, and read its results
+//   - RetainConfig.Anyway -> Inbox.Purge without Stay
+//   - CollectorConfig.Queue as a func -> a string, with one collector for each queue
+//   - Config.BirthHeader, BirthSkew -> RedriveConfig.AcceptUnknown, after you have checked that the work was not done
+//   - Config.RetryQueue -> the names of rabbit.RetryQueue
+//   - Counts.Copies, Held -> Counts.Stayed and Plan.Why
+//   - Kind.Oldest, Newest -> Since, Last: times of failure, not of collection
+//   - Plan.Kinds; Event.N; Run.Config -> Letters.Kinds; Letter.Redrives; Letters.Actions
+//   - Plan.Older, OrderUnknown; Run.Bound -> none, see docs/guides/ordering.md; Filter.UpTo
+
 // List returns at most Filter.Limit letters (0 means 100) that follow the letter with the ID after. With 0, it begins
 // at the first letter of the order.
 //

@@ -40,6 +40,8 @@ const retention = 30 * 24 * time.Hour
 // Retain deletes the old claims of all consumers of the inboxes, but keeps those that letters
 // or held messages need. The claims of a paused consumer do not age. It also deletes old letters
 // that are resolved or discarded. Call it once a day. An error at one consumer does not keep it from the others.
+//
+// A letter that is collected while its claim is being deleted gets the verdict "unknown".
 func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err error) {
 	defer explainf(&err, "retain")
 	c.Claims, c.Letters = cmp.Or(c.Claims, retention), cmp.Or(c.Letters, retention)

@@ -14,6 +14,16 @@ import (
 var upgradeFiles embed.FS
 
 // upgradeSteps convert the tables of format 1. The step in Go comes last, so a migration tool can run all others.
+//
+// Letters keep their ids, states, messages and history. These things change:
+//
+//   - Kinds are computed anew, and Redrives counts from the last reopening.
+//   - A letter outside the virtual host "/" has no host, and belongs to the only registered queue of its name and consumer.
+//   - The number of a redrive moves to the note of its event "sending".
+//   - A run's Copies and Held count as Stayed.
+//   - An unfinished run that filters by kind, key, run or age resumes with the ids of its remaining letters. With over
+//     10,000, it is cancelled.
+//   - On SQLite the tables are rebuilt, without the user's own indexes and triggers.
 func upgradeSteps(d *sqldb.Dialect) (steps []sqldb.Step) {
 	oldLetters := func(c sqldb.Catalog) bool { return c.Column("sekali_dead_letters", "spared") }
 	oldEvents := func(c sqldb.Catalog) bool { return c.Column("sekali_dead_letter_events", "n") }

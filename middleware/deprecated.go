@@ -12,6 +12,10 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
+// These names of the release with storage format 1 were removed. Each arrow points to the replacement.
+//
+//   - Config.PublishAfterCommit -> Config.Outbox, see docs/guides/outbox.md
+
 // Set makes a handler of fn, which gets one message at a time.
 //
 // Deprecated: Use Stack.Batch.

@@ -8,6 +8,22 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
+// These names of the release with storage format 1 were removed. Each arrow points to the replacement.
+//
+//   - Decide, Decision, Run, Policy, DefaultPolicy; the enum Action with Ack, Requeue, Retry, Delay, DeadLetter, Hold ->
+//     middleware.Stack or rabbit.Handle; in your own loop, ClassOf and RetryDelay
+//   - WithConsumer; ConsumerName -> middleware.Config.Consumer; Current
+//   - WithClaimed, Claimed -> signal at the start of the handler, or in Hooks.Done
+//   - Inbox.Waiting; Event.Group -> Event.Wait; the length of a batch
+//   - SwallowedError -> errors.As with the error type of your SQL driver
+//   - Config.Begin of pginbox and mysqlinbox -> set the tenant in the handler's first statement; see
+//     docs/guides/databases.md
+//   - Store (also in New), Session, EditConsumer, PurgeStep; Keeper -> the same names in driver, with other signatures;
+//     driver.Admin
+//   - BeginOptions; WithTx; WantRaw -> the wait of Store.Begin; Session.Handle; driver.SQLHandle
+//   - LockMode, LockAlone, LockShared, LockYielding, Yielding, Overlapping -> Store.BeginBatch
+//   - inboxtest: Config.Commits; Deadlocks, SideBySide, Proxy.Prepared -> Refused or Unseen; remove them
+
 // Class moved to package driver.
 //
 // Deprecated: Use driver.Class.

@@ -81,7 +81,8 @@ type Purged struct {
 // them, so that handlers can work beside it. After an error, or when ctx ended, what
 // it deleted stays deleted. You can call it again at any time. Of two runs at once, one
 // is Busy. Claims stay while an ordered consumer holds a message with their key.
-// The stored responses of an HTTP endpoint are deleted after their claims.
+// The stored responses of an HTTP endpoint are deleted after their claims. On PostgreSQL, a claim that UPDATE or
+// VACUUM FULL moves during the scan may stay until the next purge.
 //
 // A copy of a message whose claim was deleted runs again. The horizon says so: before
 // it, the absence of a claim proves nothing.

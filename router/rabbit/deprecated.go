@@ -12,6 +12,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/settle"
 )
 
+// These names of the release with storage format 1 were removed. Each arrow points to the replacement.
+//
+//   - DelayerConfig -> NewDelayer(publisher, steps)
+//   - RetryQueue of Topology, CheckConfig and DelayerConfig -> create queues with the names of rabbit.RetryQueue, and let
+//     the old ones drain
+//   - Topology.PolicyOwned -> no Topology: operators declare the queues
+//   - Logger of ConnectionConfig, PublisherConfig and SubscriberConfig -> one *slog.Logger in ConnectionConfig
+//   - PublisherConfig.MaxBody -> the broker's max_message_size
+//   - StateChange.Attempt, Stats.Returned -> none
+
 // ErrNacked is the former name of ErrRefused.
 //
 // Deprecated: Use ErrRefused.

@@ -10,6 +10,14 @@ import (
 
 // upgrade returns the steps from schema version 1, which kept pauses in sekali_keeping and the audit
 // log in sekali_audit. Claims stay as they are.
+//
+// These things change:
+//
+//   - Pauses move to sekali_consumers.
+//   - The audit log moves to sekali_actions. "hold" becomes "pause", and each consumer gets an action "upgrade".
+//   - A queue outside the virtual host "/" gains its host when its service first starts.
+//
+// Existing consumers keep the default key rule "header:event_id, message-id", so that copies of CloudEvents keep their keys.
 func upgrade(d *sqldb.Dialect, files fs.FS) []sqldb.Step {
 	consumers := embedded(files, "0002_sekali_consumers.sql")
 
