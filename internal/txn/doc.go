@@ -5,5 +5,5 @@
 //
 // [Join] runs the transactions of a user's repositories inside of it, as savepoints. Both joining pools are adapters
 // around a Join. Its rule is that a repository gets a result that a plain pool could give, or that the run fails and
-// names the cause. docs/guides/databases.md lists the intended exceptions.
+// names the cause. docs/reference/databases.md lists the intended exceptions.
 package txn

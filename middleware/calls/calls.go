@@ -30,16 +30,18 @@ const DefaultTimeout = 10 * time.Second
 // Config describes the other service. The zero value is right for one that ignores keys and cannot be searched.
 type Config struct {
 	// Timeout is the longest time in which a request can still take effect, from the start of the handler. The
-	// context of the handler ends then. A message whose result is not known waits so long. Defaults to
-	// DefaultTimeout.
+	// context of the handler ends then. A message whose result is not known waits so long. It must be shorter than the
+	// router's CloseTimeout. Defaults to DefaultTimeout.
 	Timeout time.Duration
 	// Remembers is how long the service promises to remember a key: it answers a second request with the same
 	// key as the first one, and does nothing. Defaults to 0: it ignores keys.
 	Remembers time.Duration
-	// Find asks the service for what it did under a key. It returns the answer as the handler would, or nil if
-	// the service did nothing. If only some of a handler's requests took effect, it must return an error. It is
-	// called when a result is not known and the request cannot be repeated. For calls that began before Find was
-	// set, nil proves nothing, and they stay uncertain. Defaults to nil: the service cannot be asked.
+	// Find asks the service for what it did under a key. That is Key, or the key of a Step if the handler sent only that.
+	// It returns the answer as the handler would, or nil if the service did nothing. If only some of a handler's
+	// requests took effect, it must return an error. It is called when a result is not known and the request cannot be
+	// repeated, and after the last attempt. Only its answer is published, not the handler's other messages. For calls
+	// that began before Find was set, nil proves nothing, and they stay uncertain. Defaults to nil: the service cannot
+	// be asked.
 	Find func(ctx context.Context, key string) (*message.Message, error)
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
@@ -63,12 +65,18 @@ type Config struct {
 	// ends without a request may have made one in another way.
 	OnlyTransport bool
 	// MayRepeat declares that a second effect is better than asking an operator, as with a mail. The call is made at
-	// least once, and never becomes uncertain. Remembers and Find still prevent the repeats that they can. Defaults
-	// to false: it takes effect at most once.
+	// least once, and never becomes uncertain: after the last attempt, its message is an ordinary dead letter. A recorded
+	// success is never repeated, and attempts do not overlap while their process can reach the database.
+	//
+	// Remembers and Find still prevent the repeats that they can; if Find fails, the call is repeated. Key stays the same
+	// unless the dead letter is edited. With Remembers, it also changes after NotMade and for a changed request, because
+	// the service would replay its old answer. Defaults to false: it takes effect at most once.
 	MayRepeat bool
 	// FindBy takes the place of Find if the service can be searched by a reference in the incoming message, such as an
 	// order number. Every request of the call must carry that reference, and no other call. It needs no keys, so it
-	// also decides calls that a restore of the database has lost. FindAfter applies to it. Defaults to nil.
+	// also decides calls that a restore of the database has lost. With KeepSent, its answer has the event ID of the
+	// handler's answer of the same type, so the two must have equal fingerprints, or consumers see a conflict. FindAfter
+	// applies to it. It does not work with a bare Inbox.Do, which has no message. Defaults to nil.
 	FindBy func(ctx context.Context, request *message.Message) (*message.Message, error)
 }
 
@@ -160,6 +168,10 @@ func (e notMadeError) Unwrap() error { return e.error }
 // NotMade marks an error of a handler after which the request has certainly not taken effect, and will not. The
 // next attempt is then a new call, unless Transport saw another request of the handler that may have taken effect.
 // After all other errors, the result is not known. Nil stays nil.
+//
+// Transport marks a failure to connect by itself. For that, a GET before a write is a lookup, unless it has a Step. The
+// errors of other clients are never taken for NotMade, not even "connection refused", because an earlier request may
+// have been sent. If you know that none was, wrap the error of your dial.
 func NotMade(err error) error {
 	if err == nil {
 		return nil

@@ -203,7 +203,7 @@ func setStatus(ctx context.Context, db *sql.DB, o order) error {
 	return err
 }
 
-// TestWriteThatCanBeRepeated runs the example of docs/guides/calls.md.
+// TestWriteThatCanBeRepeated shows the write with a version that docs/guides/calls.md recommends.
 func TestWriteThatCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	db := testinbox.Open(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "test.db")))

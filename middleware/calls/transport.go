@@ -21,6 +21,8 @@ import (
 //
 // An error is marked with NotMade if none of the handler's requests has had a connection. If the handler fails after
 // a response with Retry-After, the next attempt waits so long.
+//
+// If the key cannot be stored, the request is not sent. That costs no attempt, and does not open the circuit breaker.
 type Transport struct {
 	// Base makes the requests. A transport that sets keys or retries goes around this one. Defaults to
 	// http.DefaultTransport, or to a copy of it that keeps no connections.

@@ -23,6 +23,40 @@ type middleware struct {
 // Middleware registers the consumer Config.Name in box, and returns middleware that makes requests idempotent.
 // GET, HEAD, OPTIONS and TRACE pass through. Put authentication and authorization outside of it: a replay skips all
 // that is inside.
+//
+// # Requests
+//
+// A key is quoted, as in the IETF's draft "The Idempotency-Key HTTP Header Field", or bare, as Stripe's clients send
+// it: "a1" and a1 are one key. [Key] is the cause and the correlation ID of the request's events.
+//
+// A retry must have the same method, path, query, media type and body. JSON is compared by value. The order of
+// differently named query and form fields does not count, nor do the boundary of a multipart body, other headers and
+// the host. After a rollback, the key is free for any content.
+//
+// A copy of a request in flight waits 250 ms, without a connection, before it gets status 409. If the first request is
+// in another process, one copy at a time waits in the database: 250 ms on PostgreSQL, 1 s on MySQL and MariaDB, and up
+// to LockWait on SQLite.
+//
+// After a deadlock or serialization failure, the handler runs again with a fresh request and response, up to 20 times
+// within 10 s. If the reply to COMMIT is lost, the key is claimed again, which shows whether to replay or to run.
+//
+// # Responses
+//
+// The handler's headers and trailers are stored, except for Set-Cookie, which only the first response has. Those of
+// outer middleware are set anew. The handler sees "Accept-Encoding: identity", because a retry may accept less. Flush
+// and 1xx statuses send nothing, Hijack is not supported, and http.ResponseController sets the connection's deadlines.
+//
+// # Frameworks
+//
+// Inside Echo and Gin, a handler that writes nothing is rolled back with status 500. Inside another framework it
+// commits, and an error that is written afterwards is logged. A recoverer inside the middleware would hide a panic that
+// follows a status of success. If a route is wrapped twice with the same Caller, the outer middleware stores the response.
+//
+// # Operations
+//
+// Hooks see each transaction as processed, duplicate, conflict (422), later (409), failed, or unclaimed (a 4xx that
+// rolled back, or a request without a key). Requests do not affect readiness, and "sekali status" shows the consumer
+// only while it is paused.
 func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (func(http.Handler) http.Handler, error) {
 	const op = "make an idempotent endpoint"
 	if box == nil {

@@ -26,6 +26,8 @@ var ErrNoTransaction = driver.ErrNoTransaction
 //
 // The result has no connections of its own, and its Close leaves the pool of the inbox open. Set limits on that pool,
 // and pass that pool to Sekali's Open and Migrate functions.
+//
+// If c.Strict refuses a statement in the handler's own goroutine, the run fails even if the error is ignored.
 func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 	store, ok := b.store.(driver.Joiner)
 	switch {

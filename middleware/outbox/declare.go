@@ -24,6 +24,9 @@ import (
 // it. If a message with another ID was in between, it stays, and is a duplicate.
 //
 // Declare adds metadata that Sekali neither stores nor sends.
+//
+// If two topics reach one queue, their equal declared IDs are a conflict, even with equal bodies. That needs claims
+// with the column content_print.
 func Declare(msg *message.Message, headers ...string) {
 	for _, name := range headers {
 		letter.Declare(msg.Metadata, name)

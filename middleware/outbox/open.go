@@ -41,8 +41,10 @@ type Config struct {
 	// Defaults to none: all services without an Owner share one relay, see Service.
 	Owner string
 	// Service names the service that writes and relays. Without an Owner, each row records it, so that another service
-	// does not cancel, drop or reroute the row. Relays of one service may have different Topics, as in a rolling deploy
-	// that changes them. Defaults to Owner (in handlers and in package router: the inbox's Service).
+	// does not cancel, drop or reroute the row. A relay sets aside a row that its writer's Topics or virtual host would
+	// send elsewhere, which it knows only if the writer had started its own relay. Rows without a service count as
+	// everyone's. Relays of one service may have different Topics, as in a rolling deploy that changes them. Defaults to
+	// Owner (in handlers and in package router: the inbox's Service).
 	Service string
 	// SharesWith names services whose rows count as this one's: Cancel removes their timers, and the relay applies its
 	// own settings to their messages. After a rename, list the former name. Defaults to none.
@@ -51,11 +53,19 @@ type Config struct {
 	// relay allows it, too. Defaults to the setting of this outbox's own relay, once it runs.
 	AllowUnroutable bool
 	// UnroutableWait is how long the relay retries a message that no queue takes, as before the first start of its
-	// consumer. Then it is set aside; if this is negative, at once. Defaults to 10 min.
+	// consumer. The message is set aside when it is that old, and one relay has tried its topic for as long. It is set
+	// aside at once if this is negative, if the broker takes later messages of its topic (as a headers exchange may), if
+	// 1,000 other topics wait already, or by a relay of a release without this field. Defaults to 10 min.
 	UnroutableWait time.Duration
 	// KeepSent keeps sent messages for so long, so that they can be replayed after a restore or the loss of a broker. It
 	// also derives default event IDs and call keys from the claim, so a handler's second message of one topic and type
-	// needs an event_id. Set it in producers and consumers, see docs/operations/recovery.md. Defaults to 0: none of this.
+	// needs an event_id. Outside a claim and in observe mode, IDs are not derived. Set it in producers and consumers, see
+	// docs/operations/recovery.md.
+	//
+	// The writer's setting counts, whichever relay sends the row; a relay of an older release keeps nothing. Delayed
+	// retries, replayed messages and replies to a reply address are not kept. Messages that AllowUnroutable drops are
+	// kept, and those set aside once they are sent. If sekali_sent is missing or refuses rows, the relay stops after one
+	// page until it can keep that page. Defaults to 0: none of this.
 	KeepSent time.Duration
 }
 

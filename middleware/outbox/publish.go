@@ -24,6 +24,15 @@ import (
 //
 // With pgxinbox, a handler's rows travel with COMMIT, or go before its next statement. If the database refuses one, the
 // run fails then.
+//
+// Rows are written at once in InTx, in a repository's transaction, after a savepoint, and above 32 kB.
+//
+// A message without an event_id gets one, see Config.KeepSent. One that has the event_id of the incoming message gets
+// a new one (in observe mode, the same for each duplicate), unless you [Declare] it. In a batch, give each message the
+// context of its cause.
+//
+// Watermill's delay.Message schedules a message, to the second and without a name. A TTL in amqp-expiration starts
+// when the relay sends the message.
 func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 	if len(msgs) == 0 {
 		return nil
@@ -109,6 +118,8 @@ func (o *Outbox) Tx(ctx context.Context) (*Tx, error) {
 // In returns the outbox in a transaction of your own: a *sql.Tx, or that of a library on top of it.
 // After the commit, Wake makes the relay of this process send at once.
 // With a *sql.DB, each call is a transaction of its own. A *sql.Conn must be in a transaction.
+//
+// A message without an event_id gets its UUID as one. To record its cause, give it the context of that message.
 func (o *Outbox) In(tx driver.DBTX) *Tx {
 	if p, ok := tx.(pool); ok {
 		return &Tx{outbox: o, ctx: context.Background(), pool: p}

@@ -46,6 +46,21 @@ const (
 //
 // The error is nil when ctx has ended. A database or a broker that is away is no error: Relay waits for
 // it, however long that takes.
+//
+// Close the database only after Relay has returned. It holds about 32 MB of messages in memory, or a single larger one.
+//
+// # Latency
+//
+// A commit of a handler or of InTx wakes the relay of its process. For other messages, the relay polls every 30 ms.
+// When idle, it waits a tenth of the time for which it has been so, up to 400 ms. On a slow database it waits ten times
+// as long as a poll took, up to 400 ms, and never less than the poll took. Timers and delayed retries can be about a
+// second late. So can the messages of a transaction that was open for over 2 minutes, and those after the table's IDs
+// have restarted.
+//
+// # Full queues
+//
+// If a queue with reject-publish is full, the relay retries the oldest message of its topic. A message above the
+// queue's max-length-bytes blocks that topic until the limit is raised.
 func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")

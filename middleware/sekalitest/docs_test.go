@@ -24,7 +24,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
 
-// The code of docs/guides/testing.md. A test of internal/picture compares it with the page.
+// The uses that the package documents.
 
 func reserve(msg *message.Message) error {
 	tx, err := inbox.Tx(msg.Context())
@@ -110,7 +110,7 @@ func TestDocs(t *testing.T) {
 	})
 }
 
-// The first report in docs/guides/testing.md is what a developer reads.
+// The report in the comment of Once is what a developer reads.
 func TestDocsShowTheReport(t *testing.T) {
 	t.Parallel()
 	shop := postgres(t)
@@ -124,12 +124,13 @@ func TestDocsShowTheReport(t *testing.T) {
 			}
 		})
 	})
-	page, err := os.ReadFile("../../docs/guides/testing.md")
+	source, err := os.ReadFile("once.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	text = regexp.MustCompile(`docs_test.go:\d+`).ReplaceAllString(text, "stock.go:31")
-	if !strings.Contains(string(page), "```\n"+strings.TrimSpace(text)+"\n```") {
-		t.Errorf("copy this report into docs/guides/testing.md:\n%s", text)
+	comment := regexp.MustCompile(`(?m)^//\t?`).ReplaceAllString(string(source), "")
+	if !strings.Contains(comment, ":\n\n"+strings.TrimSpace(text)+"\nfunc Once[") {
+		t.Errorf("copy this report into the comment of Once:\n%s", text)
 	}
 }

@@ -23,6 +23,16 @@ type Handler[M any] interface {
 //
 // handler makes the handler of your service on a pool of the test. Once calls it again and again, as a
 // service that is started again. effects count what happens outside of the database.
+//
+// A write through the pool is reported like this:
+//
+//	stock.go:31 writes to log outside of the message's transaction.
+//	      INSERT INTO log VALUES ('reserved')
+//	The write stays if something fails afterwards, and happens again with the next delivery. Write through the transaction of the message: tx, err := inbox.Tx(ctx), or pgxinbox.Tx(ctx) with pgx.
+//
+//	How it was found: the connection was cut at the statement COMMIT of the inbox, before the database got it. So the message failed, and nothing of it may stay.
+//	  log has, and should not have:
+//	      what=reserved
 func Once[DB, M any, H Handler[M]](t testing.TB, s *Service[DB], msg M, handler func(db DB) H, effects ...*Counter) {
 	t.Helper()
 	test(t, s, msg, nil, handler, effects)

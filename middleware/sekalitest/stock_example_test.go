@@ -13,7 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
 
-// The first code of docs/guides/testing.md.
+// The test in the package comment.
 func TestStockTakesEffectOnce(t *testing.T) {
 	t.Setenv("TEST_DATABASE_URL", testkit.Postgres(t)) // not on the page
 	shop := sekalitest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Migrate, pginbox.Open, `

@@ -13,6 +13,7 @@ import (
 
 // Idempotent returns net/http middleware for the header Idempotency-Key, see docs/guides/http.md. With the context of the
 // request, repositories and [Topic.Publish] work as in a message handler, and commit with the key and the response.
+// [endpoint.Store.Middleware] has the details.
 //
 // [App.Run] reports a wrong Config or a missing table, and requests then get status 500. Idempotent panics if Run was
 // called already.

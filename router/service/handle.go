@@ -104,6 +104,9 @@ func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, v
 
 // HandleCall is Handle for a request to another service, see docs/guides/calls.md. No transaction is open while fn runs.
 // Its result is published to answers, unless that topic has no Name. A call has its queue to itself.
+//
+// What fn publishes commits with its result; PublishAt and Cancel are not available. If fn opens a transaction with
+// InTx, what it writes and publishes there commits at once, and again if the call is retried.
 func HandleCall[T, A any](
 	app *App, topic Topic[T], answers Topic[A], fn func(ctx context.Context, v T) (A, error), c calls.Config, o Options,
 ) {

@@ -25,6 +25,9 @@ import (
 //
 // With Config.Keep, the purge runs at start and every 12 to 24 hours, on the claims of this service's handlers. It also
 // deletes the finished calls and closed dead letters of the whole database, after Keep or 30 days, whichever is longer.
+//
+// An idle instance makes at most 10 round trips a second to its database, however many handlers it has. It makes more
+// while messages wait, such as held ones, and on MySQL with autocommit off.
 func (a *App) Run(ctx context.Context) error {
 	if a.ran.Swap(true) {
 		return errors.New("run: this service has been started before: open a new one")

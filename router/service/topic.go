@@ -39,7 +39,9 @@ type Topic[T any] struct {
 	// Stream names the counter of each Group. Give one name to all topics that reach the same ordered consumer, and
 	// keep it when Name changes. Defaults to Name.
 	Stream string
-	// Metadata has headers and AMQP properties for all published messages, such as rabbit.MetadataType. Defaults to none.
+	// Metadata has headers and AMQP properties for all published messages, such as rabbit.MetadataType. A TTL in
+	// rabbit.MetadataExpiration starts when the relay sends. Only RabbitMQ and ActiveMQ have one: on other brokers the
+	// message is set aside, so send a deadline that the handler checks. Defaults to none.
 	Metadata map[string]string
 }
 

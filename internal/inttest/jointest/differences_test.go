@@ -8,7 +8,7 @@ import (
 // A difference is an intended exception to the specification.
 type difference struct {
 	name     string
-	sentence string // for docs/guides/databases.md
+	sentence string // for docs/reference/databases.md
 	// allow rewrites the program that the plain pool runs, so that it has this difference and no other. seen is what
 	// the program saw on the joining pool; the plain run checks all of it.
 	allow func(p *program, d dialect, seen map[int]string)
@@ -20,11 +20,11 @@ type difference struct {
 
 const snapshotDifference = "Time and snapshot"
 
-// differences is the one list of them. The table in docs/guides/databases.md is generated from it.
+// differences is the one list of them. The table in docs/reference/databases.md is generated from it.
 var differences = []difference{{
 	name: "Visibility and locks",
 	sentence: "Other connections see nothing, and row, advisory and session locks are not released, until the run commits. " +
-		"Notify others through the [outbox](outbox.md); equal `NOTIFY` payloads arrive once. " +
+		"Notify others through the [outbox](../guides/outbox.md); equal `NOTIFY` payloads arrive once. " +
 		"**A lock outside the database, such as a mutex, is released before the commit**: lock a row instead.",
 	// Another pool sees the ledger as it was before the run, and a session lock as held once it was taken.
 	allow: func(p *program, _ dialect, _ map[int]string) {

@@ -151,7 +151,7 @@ func TestEachIntendedDifferenceExists(t *testing.T) {
 }
 
 func TestTheDocsListTheIntendedDifferences(t *testing.T) {
-	const page, header = "../../../docs/guides/databases.md", "| difference from a plain pool | what happens |\n| --- | --- |\n"
+	const page, header = "../../../docs/reference/databases.md", "| difference from a plain pool | what happens |\n| --- | --- |\n"
 	var table strings.Builder
 	table.WriteString(header)
 	for _, d := range differences {
@@ -159,12 +159,12 @@ func TestTheDocsListTheIntendedDifferences(t *testing.T) {
 	}
 
 	text := string(must(os.ReadFile(page)))
-	_, section, _ := strings.Cut(text, "\n## Your repositories\n")
+	_, section, _ := strings.Cut(text, "\n## The joining pool\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	found := regexp.MustCompile(regexp.QuoteMeta(header) + `(\|.*\n)*`).FindString(section)
 	switch {
 	case found == "":
-		t.Errorf("the section \"Your repositories\" of %s has no table that begins with:\n%s", page, header)
+		t.Errorf("the section \"The joining pool\" of %s has no table that begins with:\n%s", page, header)
 	case os.Getenv("SEKALI_DOCS") == "write":
 		must(0, os.WriteFile(page, []byte(strings.Replace(text, found, table.String(), 1)), 0o644))
 	case found != table.String():

@@ -100,6 +100,9 @@ func (c Config) session() ([4][2]string, error) {
 //
 // If only Sekali uses the pool, put autocommit=0 into dsn and set Isolation: on MySQL, each message then
 // takes two round trips less. DSN uses only Config.Isolation and Config.LockWait. Pass the same Config to Open.
+//
+// Open warns about a pool with autocommit=0, because a db.Exec on it is not committed. On any other pool, a claim
+// switches autocommit off and restores it afterwards.
 func DSN(dsn string, c Config) (string, error) {
 	const op = "make a data source name"
 	session, err := c.session()

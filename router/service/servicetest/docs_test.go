@@ -23,7 +23,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service/servicetest"
 )
 
-// The code of docs/guides/testing.md. A test of internal/picture compares it with the page.
+// The shop of the package comment. The test of docs/guides/testing.md is in example_checkout_test.go.
 
 type Order struct {
 	ID   string `json:"id"`

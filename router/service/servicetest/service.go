@@ -34,6 +34,9 @@ type Service struct {
 // is called again for each restart. db is the plain pool: build repositories on app.DB().
 //
 // effects are the Counters of your fakes. Without them, only the tables and the published messages are compared.
+//
+// On MySQL, the privilege PROCESS makes races faster. If the test links pgx's stdlib, the pool uses it and not lib/pq.
+// The test sees one database, so replace a read replica with db. A killed test leaves its sekalitest_* database behind.
 func New[C any](
 	t testing.TB, url string, store func(db *sql.DB, c C) inbox.Database, seed string,
 	c service.Config, setUp func(app *service.App, db *sql.DB) http.Handler, effects ...*sekalitest.Counter,
@@ -132,6 +135,15 @@ func instanceOf(s faults.Service) instance {
 //
 // The inputs of one call can overlap, so give it two or three that use the same rows. Their effects stay, and the next
 // call goes on from there.
+//
+// In columns with random IDs, times or sequence numbers, only the stable parts are compared; go test -v lists them.
+// A message that fails is retried after the others, whatever MaxAttempts says. Some things fail the test although they
+// can be harmless: an idempotent write through the pool, an ignored write error on PostgreSQL, an in-memory counter
+// that ends up in a row or header, and a stale read that is only written to a log table.
+//
+// A call fails the test if a repeat has no key or a new one, if different requests share a key, if the handler ignores
+// a lost response, or if it becomes uncertain despite Remembers, Find or FindBy. With MayRepeat, it must take effect at
+// least once, and needs a Counter, too. Timeout and FindAfter are shortened to 2 s.
 func (s *Service) Deliver(t testing.TB, inputs ...Input) {
 	t.Helper()
 	all := make([]faults.Input, len(inputs))
