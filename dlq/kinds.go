@@ -13,7 +13,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/sqldb"
 )
 
-// Kind is a group of letters that died alike.
+// Kind is a group of letters that died alike: they have one queue, reason and error. IDs, numbers, email addresses, URL
+// paths and quoted values in the error are ignored, but table and constraint names count. A stored letter keeps its kind
+// after an upgrade.
 type Kind struct {
 	// ID for Filter.Kind.
 	ID string `json:"kind"`

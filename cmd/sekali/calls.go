@@ -99,7 +99,8 @@ func (a *app) callsList() *cobra.Command {
 		Short: "Calls that need a decision",
 		Long: `Lists the calls of which it is not known whether they took effect, the oldest first.
 With --state, it lists others: open (no answer yet), made (an operator gave the
-answer, and the message has to be sent again), done, or all.
+answer, and the message has to be sent again), done, or all. In JSON, "forgotten"
+marks the calls whose requests a restore may have lost.
 
 It never changes anything.`,
 		Example: "  sekali calls list\n  sekali calls list --state open",

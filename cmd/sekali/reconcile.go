@@ -29,8 +29,11 @@ A message that may still be on its way counts as possibly queued, with the reaso
 consumer runs, a message is missing once the consumer has been past it for --grace. If it
 is stopped, the broker's count decides at once. A crash returns older messages to the
 queue: --peek tells them from lost ones. Give it more than the consumer had prefetched.
+The number of missing messages is exact without it. A broker that cannot count shows a
+loss only after later traffic.
 
-The period begins at the consumer's last purge, or else at its first registration.
+The period begins at the consumer's last purge, or else at its first registration. If a
+queue is bound by a pattern, or to several topics, name them with --topic.
 
 It exits with status 3 if a message is missing or a claim is split, and with 1 if
 something is unreachable or the named consumer cannot be compared.`

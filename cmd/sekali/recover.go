@@ -28,6 +28,11 @@ before their services start. Its steps:
   gaps      releases groups whose messages exist nowhere; asks without --yes
   verify    reconciles, and lists uncertain calls and dead letters
 
+The replay keeps the order of sending, with causes before their answers. Messages of
+different queues can swap if they were sent within 0.1 s, or within a 5,000th of the lost
+period. Timers wait, because the backup has some that were cancelled since, and the service
+cannot publish other numbered messages meanwhile.
+
 With --lost-broker, it waits until the services have declared their queues again, and
 replays to all consumers. If a database was restored, too, recover that first.
 

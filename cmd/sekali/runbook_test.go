@@ -10,12 +10,14 @@ import (
 	"text/tabwriter"
 )
 
-// TestTheRunbookIsTrue runs the commands in docs/operations/runbook.md and compares their output. With
-// SEKALI_UPDATE_RUNBOOK=1, it writes the output into the file.
+// sessionsFile has the commands of the runbook with all of their output.
+const sessionsFile = "testdata/sessions.md"
+
+// TestTheRunbookIsTrue runs the commands in sessionsFile and compares their output. With SEKALI_UPDATE_RUNBOOK=1, it
+// writes the output into the file. TestTheRunbookQuotesItsSessions compares the pages with that file.
 func TestTheRunbookIsTrue(t *testing.T) {
 	t.Parallel()
-	const path = "../../docs/operations/runbook.md"
-	text, err := os.ReadFile(path)
+	text, err := os.ReadFile(sessionsFile)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +27,7 @@ func TestTheRunbookIsTrue(t *testing.T) {
 	var printed, shown []string
 	compare := func() {
 		if got, want := normal(printed), normal(shown); got != want && (!varies[heading] || !within(want, got)) {
-			t.Errorf("%s: it prints\n%s\nand the runbook shows\n%s", heading, got, want)
+			t.Errorf("%s: it prints\n%s\nand the session has\n%s", heading, got, want)
 		}
 		out = append(out, printed...)
 		printed, shown = nil, nil
@@ -73,7 +75,7 @@ func TestTheRunbookIsTrue(t *testing.T) {
 	}
 	if os.Getenv("SEKALI_UPDATE_RUNBOOK") != "" {
 		written := hostAndName.ReplaceAllString(strings.Join(out, "\n"), "PostgreSQL at db:5432/shop ")
-		if err := os.WriteFile(path, []byte(vhost.ReplaceAllString(written, "rabbit:5672/")), 0o600); err != nil {
+		if err := os.WriteFile(sessionsFile, []byte(vhost.ReplaceAllString(written, "rabbit:5672/")), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -145,7 +147,7 @@ var situations = map[string]func(d *desk){
 		d.exec(strings.ReplaceAll(d.place.aged, "- 2 *", "- 40 *"))
 	},
 	"Erase personal data (GDPR)":              func(d *desk) { d.letters(1) },
-	"Recover after a restore from backup":     func(d *desk) { d.letters(1) },
+	"Without KeepSent":                        func(d *desk) { d.letters(1) },
 	"A database or the broker is unreachable": func(*desk) {},
 }
 

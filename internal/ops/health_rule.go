@@ -10,7 +10,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// The thresholds of Problems. docs/operations/runbook.md states the rules.
+// The thresholds of Problems. docs/reference/operations.md states the rules. After an hour, counts are kept by the
+// quarter hour, so a short burst then weighs less.
 const (
 	// FailingShare of the latest messages must have failed, and FailingMessages of them at least.
 	FailingShare    = 0.1

@@ -33,6 +33,11 @@ func (s scope) in(ctx context.Context) context.Context {
 // Key returns the key of the call that the handler with this context makes. Send it to the other service, as its
 // idempotency key or as your reference: the ledger takes a key that was read for one that was sent. Transport sends
 // it in Config.Header.
+//
+// With KeepSent, the key is derived from the database, the consumer, and the message's key and content, and a new key
+// after NotMade from the one before. So a rerun after a restore sends the same keys. A key that an SDK makes up is not
+// derived, except for that of stripe-go. With FindBy, every call begins with a search until KeepSent has passed
+// since the restore.
 func Key(ctx context.Context) string {
 	s := scopeOf(ctx)
 	if s.attempt != nil {

@@ -163,7 +163,11 @@ func (b *Inbox) renamePause() time.Duration {
 //
 // The database rewrites all claims of the consumer, and keeps them locked meanwhile.
 // Afterwards the consumer is still paused: deploy the new name, then resume. A process
-// that comes back with the old name is refused.
+// that comes back with the old name is refused. Another service or queue can take that name once the
+// ordered groups have moved, and starts empty.
+//
+// The wait is computed from this inbox's settings, so use those of the service. A consumer that makes
+// calls needs Rename of calls.Ledger instead.
 func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int64, err error) {
 	err = b.admin(fmt.Sprintf("rename consumer %q to %q", from, to), func() error {
 		if err := n.check(); err != nil {
