@@ -35,14 +35,16 @@
 // only records its redrives there: call [Letters.Serve] in each instance to send them.
 //
 // Call [Letters.Retain] daily. It deletes old claims and closed letters, and keeps the claims that open letters need.
-// Set [RetainConfig.Uncollected] if dead letters can still be in their queues. If you call [inbox.Inbox.Purge] instead,
-// set its option Stay to [Letters.Needs].
+// Without [RetainConfig.Only], it also purges the consumers of other services. Set [RetainConfig.Uncollected] if dead
+// letters can still be in their queues. If you call [inbox.Inbox.Purge] instead, set its option Stay to
+// [Letters.Needs].
 //
 // # Failure modes
 //
 //	the collector dies before its commit        the message is redelivered
 //	the collector dies after its commit         the copy is merged; without a key, it is marked as a possible copy
-//	a redrive dies                              Resume or the next run sends its letters, some perhaps again
+//	a redrive dies                              Resume or the next run sends its letters, some perhaps again;
+//	                                            one without a key that may have been sent waits for an operator
 //	the broker refuses a letter                 it stays Waiting, with the error in its history; the run continues
 //	the publisher reports that it cannot send   the run waits for the broker
 //	it is unknown whether a letter was sent     one with a key is repeated for a while; then it stays Sending,

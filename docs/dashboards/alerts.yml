@@ -1,4 +1,4 @@
-# Alerts for Prometheus: add this file to rule_files. docs/operations/observability.md lists them, and docs/operations/runbook.md has the fixes.
+# Alerts for Prometheus: add this file to rule_files. docs/reference/metrics.md lists them, and docs/operations/runbook.md has the fixes.
 #
 # The label source says where an alert comes from:
 #   health   sekali_problems, which "sekali console" and sekaliprom.Health export. These are the problems of "sekali status".

@@ -5,7 +5,7 @@
 // # Guarantee
 //
 // A message takes effect once, and only after its predecessor in the group, on any number of instances. Producers
-// number each group from 1, without gaps. The outbox does so for messages that have [GroupHeader].
+// number each group from 1 (see [Config.FromZero]), without gaps. The outbox does so for messages with [GroupHeader].
 //
 //	the next number                     its effect, its claim and the group's position commit together
 //	a later number                      held in a table and acknowledged; it runs after its predecessor

@@ -59,9 +59,9 @@
 // Every instance can run a relay: one sends while the others stand by. A rabbit.Publisher needs the same Topics as your
 // services. Close the database only after Relay has returned.
 //
-// For another broker, wrap its publisher in [middleware.Trust]. The relay retries that publisher's errors, with two
-// exceptions: [inbox.Permanent] sets the message aside, and an error that wraps [broker.ErrNoRoute] makes its topic
-// wait for a queue.
+// For another broker, wrap its publisher in [middleware.Trust]. Its Publish must return nil only if the message is
+// stored, or messages can be lost. The relay retries its errors, with two exceptions: [inbox.Permanent] sets the
+// message aside, and an error that wraps [broker.ErrNoRoute] makes its topic wait for a queue.
 //
 // # Failure modes
 //

@@ -52,8 +52,8 @@
 // attempts and the ordering. [Middleware] wraps handlers, and [Header] reads a header of the message.
 //
 // Build your repositories on [App.DB] (with pgx, on pgxinbox.DB), and pass them the handler's context. Their statements
-// then join the transaction. Handlers run concurrently, by default 32 for each queue and instance, so a repository that
-// reads a row and writes it back must lock it.
+// then join the transaction. Handlers run concurrently, by default up to 32 for each queue and instance, so a
+// repository that reads a row and writes it back must lock it.
 //
 // The handler's error decides what happens to the message:
 //

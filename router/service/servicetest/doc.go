@@ -20,8 +20,9 @@
 //
 //   - It cuts the connection before and after each statement, redelivers the message, delivers two copies at once, and
 //     loses the response of a call. The tables and each [sekalitest.Counter] must be as after an undisturbed run.
+//     This is skipped if an earlier delivery took the same path through the handler.
 //   - It holds the handler before each statement, and runs each other waiting message there, on a second instance. The
-//     result must be that of one of the two serial orders. SQLite has no such races, so a test on SQLite finds none.
+//     result must be that of one of the two serial orders. Calls are left out, and SQLite has no such races.
 //   - It checks that [service.Topic.EventID] returns the same ID for the same value.
 //
 // The test stops at the first mistake, and names the likely line. [Published], [Timers] and [Service.DB] show what the
