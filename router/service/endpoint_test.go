@@ -89,6 +89,31 @@ func TestServiceWithOnlyEndpointsPurges(t *testing.T) {
 	}
 }
 
+func TestAnIdleEndpointIsNotTakenForARemovedHandler(t *testing.T) {
+	t.Parallel()
+	var log testkit.Log
+	db, config := sqlite(t), service.Config{Name: "shop", Keep: service.Day, Logger: log.Logger()}
+	serve := func(app *service.App, name string) http.Handler {
+		c := asAlice
+		c.Name = name
+		return app.Idempotent(c)(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }))
+	}
+
+	before := open(t, db, service.InProcess, config)
+	postWithKey(serve(before, "kept"), "k")
+	postWithKey(serve(before, "removed"), "k")
+	before.Close()
+	testkit.Exec(t, db.Pool, "DELETE FROM sekali_processes")
+
+	after := open(t, db, service.InProcess, config)
+	serve(after, "kept")
+	start(t, after)
+	log.Line(t, "has no handler", "consumer=removed") // they are reported by name, so this one comes last
+	if log.Count("has no handler") != 1 {
+		t.Errorf("the log is:\n%s", &log)
+	}
+}
+
 func TestRunReportsAnEndpointThatCannotWork(t *testing.T) {
 	for fix, c := range map[string]endpoint.Config{"Caller is nil": {}, "sekali migrate endpoint": asAlice} {
 		db, config := sqlite(t), service.Config{Name: "shop", Logger: new(testkit.Log).Logger()}

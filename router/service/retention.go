@@ -58,11 +58,11 @@ func (a *App) purge(ctx context.Context) error {
 		queue := a.broker.Queue(r.topic)
 		queues[cmp.Or(a.config.Router.Stack.Consumer, queue)] = queue
 	}
+	handled := func(c inbox.Consumer) bool { return queues[c.Name] != "" || slices.Contains(a.endpoints, c.Name) }
 
 	history := max(a.config.Keep, minHistory)
 	done, err := a.letters.Retain(ctx, dlq.RetainConfig{
-		Claims: a.config.Keep, Letters: history,
-		Only: func(c inbox.Consumer) bool { return queues[c.Name] != "" || slices.Contains(a.endpoints, c.Name) },
+		Claims: a.config.Keep, Letters: history, Only: handled,
 		Uncollected: func(ctx context.Context, c inbox.Consumer) (int64, error) {
 			if err := link.Check(ctx); err != nil || c.Queue == "" {
 				return 0, err
@@ -75,7 +75,7 @@ func (a *App) purge(ctx context.Context) error {
 		err = errors.Join(err, callsErr)
 	}
 
-	err = errors.Join(err, link.PurgeReceipts(ctx), a.reportRemoved(ctx, queues))
+	err = errors.Join(err, link.PurgeReceipts(ctx), a.reportRemoved(ctx, handled))
 
 	if len(done.Claims) > 0 || len(done.Kept) > 0 {
 		a.config.Logger.InfoContext(ctx, "purged old claims", "deleted", done.Claims[a.config.Name], "kept", done.Kept)
@@ -86,7 +86,7 @@ func (a *App) purge(ctx context.Context) error {
 
 // reportRemoved logs the consumers of this service that have claims, but no handler in any process. Their claims are not
 // purged: a rollback or a stopped worker may bring the handler back, with a backlog of duplicates.
-func (a *App) reportRemoved(ctx context.Context, queues map[string]string) error {
+func (a *App) reportRemoved(ctx context.Context, handled func(inbox.Consumer) bool) error {
 	consumers, err := a.inbox.Consumers(ctx)
 	processes, processesErr := a.inbox.Processes(ctx)
 	if err := errors.Join(err, processesErr); err != nil {
@@ -95,7 +95,7 @@ func (a *App) reportRemoved(ctx context.Context, queues map[string]string) error
 
 	for _, c := range consumers {
 		runs := func(p inbox.Process) bool { return p.Consumer == c.Name && inbox.Running(p) }
-		if c.Service != a.config.Name || queues[c.Name] != "" || slices.ContainsFunc(processes, runs) {
+		if c.Service != a.config.Name || handled(c) || slices.ContainsFunc(processes, runs) {
 			continue
 		}
 
