@@ -91,7 +91,10 @@ func (k *keeping) publish(ctx context.Context, n int) error {
 
 func (k *keeping) place(n int) {
 	k.t.Helper()
-	testkit.Must(k.t, k.publish(k.t.Context(), n))
+	const perTransaction = 500 // each has a deadline
+	for ; n > 0; n -= perTransaction {
+		testkit.Must(k.t, k.publish(k.t.Context(), min(n, perTransaction)))
+	}
 	testkit.Until(k.t, "they are sent", func() bool { return testkit.Count(k.t, k.ordersDB, "SELECT count(*) FROM sekali_sent") == k.placed })
 }
 
