@@ -90,6 +90,13 @@ func TestTheCLIWorksOnActiveMQ(t *testing.T) {
 	without.call("status").wants(exitDone, "running ? 0 0+?", "set SEKALI_BROKER_URL to its stomp:// URL")
 }
 
+func TestWithActiveMQsURLTheQueuesOnRabbitMQAreNamed(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.letters(1)
+	d.call("dlq", "list", "--broker", testkit.ActiveMQURL(t)).wants(exitDone, "not shown for 1 queue on RabbitMQ", "--amqp")
+}
+
 func TestARampOnActiveMQ(t *testing.T) {
 	t.Parallel()
 	r := onActiveMQ(t, testkit.ActiveMQURL(t), 2)

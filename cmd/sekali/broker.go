@@ -143,8 +143,10 @@ func (a *app) lacksAMQP(u ops.Unasked) bool {
 
 // warnUnasked says what a command lacks, because brokers were not asked. amqpFix follows it for RabbitMQ.
 func (a *app) warnUnasked(u ops.Unasked, lack, amqpFix string) {
-	if url, _ := a.brokerURL(); a.lacksAMQP(u) || u.OnRabbitMQ() > 0 && isSTOMP(url) {
+	if url, _ := a.brokerURL(); a.lacksAMQP(u) {
 		a.stderr.Linef("sekali: %s%s", lack, amqpFix)
+	} else if n := u.OnRabbitMQ(); n > 0 && isSTOMP(url) {
+		a.stderr.Linef("sekali: %s for %s on RabbitMQ: run this again with --amqp in place of ActiveMQ's URL", lack, plural(n, "queue"))
 	}
 	for _, b := range u.Others() {
 		a.stderr.Linef("sekali: %s for %s", lack, b)

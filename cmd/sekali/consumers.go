@@ -438,6 +438,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 		}{o.name, before.Name, args[1], moved}, func() {
 			a.out.Linef("Renamed %s to %s, with %s.", before.Name, report.Printable(args[1]), plural(moved, "claim"))
 			a.out.Linef("Next: deploy the version with this name. A process with the old one is refused.")
+			a.out.Linef("If its queue changes, too, the first start prints the command that accepts it.")
 			if before.Paused() {
 				a.out.Linef("The consumer is still paused. To continue: %s", ops.SuggestResume(args[1]))
 			}

@@ -149,7 +149,7 @@ func TestTheRoleOfOperatorsCanDoTheirWork(t *testing.T) {
 		c.call("erase", "order-1", "--why", "x").wants(exitDone, "1 sent message")
 
 		// A service has these privileges, too.
-		for _, table := range []string{"sent", "subscriptions", "receipts", "restores"} {
+		for _, table := range []string{"calls", "sent", "subscriptions", "receipts", "restores"} {
 			d.wantWritable(c, "sekali_"+table)
 		}
 
