@@ -74,7 +74,7 @@ func run(ctx context.Context, listener net.Listener) (err error) {
 	fmt.Printf(`Send this twice. It makes one order, one charge and one mail:
 
   curl -i http://%s/orders -H 'Tenant: acme' -H 'Idempotency-Key: first' \
-    -d '{"item": "lamp", "quantity": 2, "email": "ana@example.com"}'
+    -d '{"item":"lamp","quantity":2,"email":"a@example.com"}'
 
 `, listener.Addr())
 
