@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/settle"
@@ -29,16 +30,20 @@ func (r *Router) start(ctx context.Context) error {
 	}
 	limited, cancel := context.WithTimeoutCause(ctx, r.config.StartTimeout, fmt.Errorf("not ready within the StartTimeout of %s", r.config.StartTimeout))
 	defer cancel()
+	var errs []error
 	for _, h := range r.handlers {
 		err := r.declare(ctx, h.topic)
 		if err == nil {
 			err = r.prepare(limited, h)
 		}
 		if err != nil {
-			return fmt.Errorf("run: handler of %q: %w", h.topic, err)
+			errs = append(errs, fmt.Errorf("run: handler of %q: %w", h.topic, err))
+			if !errors.Is(err, identity.ErrOtherQueue) { // queues move together, so one start names them all
+				break
+			}
 		}
 	}
-	return nil
+	return errors.Join(errs...)
 }
 
 // declare creates the queue of a topic, or looks for it, if the broker can.

@@ -2,12 +2,16 @@ package identity
 
 import (
 	"context"
+	"errors"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
+
+// ErrOtherQueue begins the refusal of a consumer that is registered with another queue.
+var ErrOtherQueue = errors.New("the name belongs to queue")
 
 // RenameAction is the audit log's word for a rename.
 const RenameAction = "rename"

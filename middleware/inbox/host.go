@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -21,8 +22,7 @@ func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer, host str
 	actions, err := b.history(ctx, row.Name, actionHost, actionQueue)
 	switch recorded := len(actions) > 0 && actions[0].Action == actionHost; {
 	case recorded && host != "/":
-		return driver.ConfigErrorf(op, `the name belongs to queue %q of virtual host "/", and this is host %q: `+
-			"give this consumer another name; if the queue moved, run: %s",
+		return driver.ConfigErrorf(op, `%w %q of virtual host "/", and this is host %q: `+movedOrNew, identity.ErrOtherQueue,
 			row.Queue, host, suggest("accept-queue", row.Name, "/"+url.PathEscape(host)+"/"+row.Queue))
 	case !recorded && host == "/" && err == nil:
 		err = b.record(ctx, row.Name, actionHost, "/", "registered in the default virtual host")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -77,7 +78,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	case row.Service != c.Service:
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: set Service in the inbox.Config to the old name if it is the same service, or give this consumer another name", row.Service, c.Service)
 	case row.Queue != c.Queue:
-		return driver.ConfigErrorf(op, "the name belongs to queue %q, and this is queue %q: give this consumer another name; if the queue moved, run: %s", row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
+		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
 	case c.KeyRule != "" && strings.HasPrefix(row.KeyRule, callMark) != (b.around != nil):
 		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: it did not make calls before, or does not make them now, and the two do not see what the other is doing; stop all old processes, then run: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	case c.KeyRule != "" && row.KeyRule != c.KeyRule:
@@ -143,6 +144,9 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 	}
 	return b.store.Register(ctx, c)
 }
+
+// movedOrNew is the advice for a name that belongs to another queue.
+const movedOrNew = "if the queue moved, run: %s (only a new consumer needs another name, under which it has no claims)"
 
 // suggest returns the command that accepts a change of a consumer.
 func suggest(verb, consumer, value string) string {

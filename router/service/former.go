@@ -3,18 +3,20 @@ package service
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // checkFormerQueues refuses to leave a topic's claims behind, in the consumer that it had on another broker, or before
-// PubSub changed. A queue's name is its consumer's.
+// PubSub changed. A queue's name is its consumer's. Where a move looks like the exchange of one handler for another, it warns.
 func (a *App) checkFormerQueues(ctx context.Context) error {
 	if a.config.Router.Stack.Consumer != "" || a.broker.Name() == "" {
 		return nil
@@ -22,39 +24,89 @@ func (a *App) checkFormerQueues(ctx context.Context) error {
 
 	consumers, err := a.inbox.Consumers(ctx)
 	topologies, topologiesErr := a.inbox.Topologies(ctx)
-	if err := cmp.Or(err, topologiesErr); err != nil {
+	subscriptions, subscriptionsErr := a.subscriptions(ctx)
+	if err := cmp.Or(err, topologiesErr, subscriptionsErr); err != nil {
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // Run ends without an error then
 		}
 		return fmt.Errorf("run: %w", err)
 	}
 
+	var errs []error
+	var added, unread, stranded []string
 	_, onRabbitMQ := a.broker.(*rabbit.Broker)
+	hasRunHere := slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { // on this kind of broker
+		return c.Service == a.config.Name && c.Queue != "" && (topologies[c.Name].Broker == "") == onRabbitMQ
+	})
 	for _, r := range a.routes {
 		queue := a.broker.Queue(r.topic)
 		if slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return c.Name == queue && c.Service == a.config.Name }) {
 			continue
 		}
 
+		added, unread, stranded = append(added, queue), nil, nil
 		for _, c := range consumers {
-			ported := topologies[c.Name].Broker != ""
 			handled := slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.topic) == c.Name })
-			chosen := onRabbitMQ && !ported && !a.config.PubSub // Topics has named both queues
-			if c.Service == a.config.Name && !handled && !chosen && a.wasQueueOf(r.topic, c.Name, ported) {
-				return fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise duplicates of the "+
+			if c.Service != a.config.Name || c.Queue == "" || handled { // an endpoint has no queue
+				continue
+			}
+
+			unread = append(unread, c.Name)
+			if !hasRunHere && !c.Paused() {
+				stranded = append(stranded, c.Name)
+			}
+			ported := topologies[c.Name].Broker != ""
+			// Topics has named both queues. Two Apps with one Name may read a topic from both.
+			chosen := onRabbitMQ && !ported && !a.config.PubSub
+			recorded := slices.ContainsFunc(subscriptions, func(s recovery.Subscription) bool { return s.Consumer == c.Name && s.Topic == r.topic })
+			if !chosen && (recorded || a.wasQueueOf(r.topic, c.Name, ported)) {
+				errs = append(errs, fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise duplicates of the "+
 					"messages of %q: drain the old queue, pause its consumer, and run: %s", r.topic, queue, c.Name,
-					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(c.Name), shell.Quote(queue)))
+					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(c.Name), shell.Quote(queue))))
 			}
 		}
+	}
+
+	switch {
+	case len(errs) > 0:
+		return errors.Join(errs...)
+	case len(stranded) > 0:
+		return fmt.Errorf("run: the new queues %q would not recognise duplicates of the messages of %q, which this service has read "+
+			"on another broker: for each that moves, drain its queue, pause its consumer, and run: sekali inbox rename OLD NEW "+
+			`--why "new queue"; for each that does not, run: sekali pause OLD --why "not moving", and resume it after `+
+			"this start if it is still in use", added, stranded)
+	case len(unread) > 0:
+		a.config.Logger.WarnContext(ctx, "new consumers start without claims, and others of this service have no handler here: "+
+			"if a new queue replaces one of theirs, duplicates of earlier messages run again; in that case stop the service now, "+
+			"choose an unused name for the new queue, and give it to the old consumer with sekali inbox rename",
+			"new", added, "others", unread)
 	}
 
 	return nil
 }
 
+// subscriptions returns the topics of consumers. Only KeepSent records them.
+func (a *App) subscriptions(ctx context.Context) ([]recovery.Subscription, error) {
+	link := recovery.Of(a.outbox)
+	if !link.On() {
+		return nil, nil
+	}
+
+	store, err := link.Store(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	return store.Subscriptions(ctx)
+}
+
 // wasQueueOf reports whether a transport gives this name to the queue of a topic. ported says that it is not RabbitMQ.
 func (a *App) wasQueueOf(topic, name string, ported bool) bool {
 	if !ported {
-		return name == topic || name == rabbit.PubSub(a.config.Name).Queue(topic)
+		_, rest, _ := strings.Cut(name, ".") // of TopicExchange: "<service>.<topic>@<exchange>"
+		exchange, ok := strings.CutPrefix(rest, topic+"@")
+
+		return name == topic || name == rabbit.PubSub(a.config.Name).Queue(topic) || ok && !strings.Contains(exchange, "@")
 	}
 
 	isVirtual := strings.HasPrefix(name, "Consumer.") &&

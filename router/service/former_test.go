@@ -1,7 +1,11 @@
 package service_test
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -63,4 +69,125 @@ func TestAMoveToAnotherQueueDoesNotForgetTheClaims(t *testing.T) {
 			mentions(t, moved.Run(limited), "would not recognise duplicates", "sekali inbox rename")
 		})
 	}
+}
+
+// shopOn opens the service "shop" with a handler for each topic.
+func shopOn(t *testing.T, db inbox.Database, url string, c service.Config, topics ...string) *service.App {
+	c.Name, c.Logger = "shop", cmp.Or(c.Logger, new(testkit.Log).Logger())
+	app := open(t, db, url, c)
+	for _, topic := range topics {
+		service.Handle(app, service.Topic[Order]{Name: topic}, ignore, service.Options{})
+	}
+
+	return app
+}
+
+func withTopics(topics rabbit.Topics) service.Config {
+	c := service.Config{Router: fewQueues()}
+	c.Router.Topics = topics
+
+	return c
+}
+
+func ownQueueNames() service.Config {
+	topics := rabbit.TopicExchange("events", "shop")
+	topics.Queue = func(topic string) string { return "q-" + strings.ToUpper(topic) }
+
+	return withTopics(topics)
+}
+
+func refusalOf(t *testing.T, app *service.App) error {
+	limited, cancel := context.WithTimeout(t.Context(), 20*time.Second) // of a service that starts
+	defer cancel()
+
+	return app.Run(limited)
+}
+
+func TestAMoveFromQueuesOfTopicsIsRefused(t *testing.T) {
+	t.Parallel()
+	recorded := ownQueueNames()
+	recorded.KeepSent = 7 * service.Day
+
+	for name, c := range map[string]service.Config{
+		"TopicExchange":           withTopics(rabbit.TopicExchange("ev@ents", "sh.op")),
+		"own names with KeepSent": recorded,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db, a, b := sqlite(t), testkit.Name(t)+".a", testkit.Name(t)+".b"
+			if c.KeepSent > 0 {
+				db = pginbox.Database(testkit.Pool(t, "pgx", testkit.NewPostgresDatabase(t)), pginbox.Config{})
+			}
+			start(t, shopOn(t, db, testkit.NewVirtualHost(t), c, a, b))()
+
+			err := refusalOf(t, shopOn(t, db, testkit.ActiveMQURL(t), service.Config{KeepSent: c.KeepSent}, a, b))
+			for _, topic := range []string{a, b} {
+				mentions(t, err, "sekali inbox rename '"+c.Router.Topics.Queue(topic)+"' '"+topic+"'")
+			}
+		})
+	}
+}
+
+func TestANewConsumerBesideAnUnreadOneWarns(t *testing.T) {
+	t.Parallel()
+	const warning = "duplicates of earlier messages run again"
+	db, url := sqlite(t), testkit.NewVirtualHost(t)
+	starts := func(url string, c service.Config, topics ...string) *testkit.Log {
+		log := new(testkit.Log)
+		c.Logger = log.Logger()
+		start(t, shopOn(t, db, url, c, topics...))()
+		return log
+	}
+	says := func(log *testkit.Log, times int, parts ...string) {
+		t.Helper()
+		if log.Count(warning) != times || slices.ContainsFunc(parts, func(p string) bool { return log.Count(p) == 0 }) {
+			t.Errorf("want %d warnings with %q in: %s", times, parts, log)
+		}
+	}
+
+	says(starts(url, ownQueueNames(), "a"), 0)
+	says(starts(url, ownQueueNames(), "a", "b"), 0)
+	says(starts(url, ownQueueNames(), "a", "c"), 1, "q-B") // an unrelated handler replaces one
+	says(starts(url, ownQueueNames(), "a", "c"), 0)
+	says(starts(url, withTopics(rabbit.TopicExchange("events", "shop")), "a"), 1, "q-A", "shop.a@events")
+}
+
+func TestAMoveFromQueuesOfUnknownTopicsMustBeDeclared(t *testing.T) {
+	t.Parallel()
+	db, url, moves, added := sqlite(t), testkit.ActiveMQURL(t), testkit.Name(t), testkit.Name(t)
+	start(t, shopOn(t, db, testkit.NewVirtualHost(t), ownQueueNames(), "a", "b"))()
+	refused := func(parts ...string) {
+		t.Helper()
+		mentions(t, refusalOf(t, shopOn(t, db, url, service.Config{}, moves, added)), parts...)
+	}
+	refused(`["q-A" "q-B"]`, moves, "sekali inbox rename", "sekali pause")
+
+	box, note := shopOn(t, db, url, service.Config{}).Inbox(), inbox.Note{Who: "ada", Why: "moving", Stopped: true}
+	_, err := box.Rename(t.Context(), "q-A", moves, note)
+	testkit.Must(t, err)
+	refused(`["q-B"]`)
+
+	_, err = box.Change(t.Context(), "q-B", inbox.Change{Paused: new(true)}, note)
+	testkit.Must(t, err)
+	refused("accept-queue '" + moves)
+}
+
+func TestOneStartPrintsTheCommandsForAllMovedQueues(t *testing.T) {
+	t.Parallel()
+	db, c, topics := sqlite(t), service.Config{Router: fewQueues()}, []string{"a", "b", "c", "d"}
+	start(t, shopOn(t, db, testkit.NewVirtualHost(t), c, topics...))()
+
+	url := testkit.NewVirtualHost(t)
+	moved := shopOn(t, db, url, c, topics...)
+	err := refusalOf(t, moved)
+	if first, _, _ := strings.Cut(fmt.Sprint(err), "another name"); !strings.Contains(first, "accept-queue") {
+		t.Errorf("want the command before the advice that abandons the claims: %v", err)
+	}
+	for _, topic := range topics {
+		queue := url[strings.LastIndex(url, "/"):] + "/" + topic
+		mentions(t, err, "sekali inbox accept-queue '"+topic+"' '"+queue+"'")
+		_, err := moved.Inbox().Change(t.Context(), topic, inbox.Change{Queue: &queue}, inbox.Note{Who: "ada", Why: "moving"})
+		testkit.Must(t, err)
+	}
+	start(t, shopOn(t, db, url, c, topics...))
 }
