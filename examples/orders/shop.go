@@ -14,7 +14,10 @@ import (
 
 type Order struct{ ID string }
 
-type Label struct{ Order, Code string }
+type Label struct {
+	Order string `json:"order"`
+	Code  string `json:"code"`
+}
 
 var (
 	placed  = service.Topic[Order]{Name: "orders", Type: "placed"}

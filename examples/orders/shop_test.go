@@ -28,7 +28,7 @@ func TestShop(t *testing.T) {
 	var labels sekalitest.Counter
 	courier := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		labels.Add(r.Header.Get("Idempotency-Key"))
-		fmt.Fprint(w, `{"Code": "L-1"}`)
+		fmt.Fprint(w, `{"code": "L-1"}`)
 	}))
 	defer courier.Close()
 

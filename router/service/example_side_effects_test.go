@@ -51,8 +51,9 @@ func ExampleTopic_PublishAt() {
 }
 
 type Booking struct {
-	Order, Label string
-	Refused      bool
+	Order   string `json:"order"`
+	Label   string `json:"label"`
+	Refused bool   `json:"refused"`
 }
 
 var courierClient = &http.Client{Transport: calls.Transport{}} // sends Idempotency-Key
