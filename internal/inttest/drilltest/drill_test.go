@@ -80,17 +80,19 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 	}
 }
 
-// wantLostByAKill compares the list with what is neither in the database of stock nor in its queue.
+// wantLostByAKill compares the list with what is neither in the database of stock nor in its queues.
 func (s *shop) wantLostByAKill() {
 	s.t.Helper()
 	s.pause()
 	s.until("the relays have sent all", s.quiet())
 
 	var queued []string
-	for _, body := range s.server.queued("orders_stock") {
-		var e event
-		testkit.Must(s.t, json.Unmarshal(body, &e))
-		queued = append(queued, e.at("stock"))
+	for _, queue := range []string{"orders_stock", "confirmed_stock", "timeouts_stock"} {
+		for _, body := range s.server.queued(queue) {
+			var e event
+			testkit.Must(s.t, json.Unmarshal(body, &e))
+			queued = append(queued, e.at("stock"))
+		}
 	}
 	s.wantMissing(except(s.unhandled(), queued), "--peek", "1000")
 	s.resume()
