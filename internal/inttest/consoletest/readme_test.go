@@ -29,7 +29,8 @@ func TestPictureForTheREADME(t *testing.T) {
 	for name, queues := range services {
 		for _, q := range queues { // a sale, with some retries and duplicates at its peak
 			f.record(f.apps[name], q, time.Hour, func(ago float64) history.Counts {
-				sale := math.Exp(-math.Pow((ago-27)/9, 2)) * (0.7 + 0.6*rand.Float64())
+				fromPeak := (ago - 27) / 9
+				sale := math.Exp(-fromPeak*fromPeak) * (0.7 + 0.6*rand.Float64())
 				return history.Counts{Processed: int64(140 * sale), Duplicate: int64(20 * sale), Failed: int64(8 * math.Pow(sale, 4))}
 			})
 		}

@@ -109,7 +109,7 @@ type reader struct {
 func newReader(t *testing.T) *reader {
 	r := &reader{t: t, dir: t.TempDir(), browser: &browser{t: t}}
 	r.env = append(os.Environ(), "GOWORK=off", "GOFLAGS=-vet=off", "LISTEN=127.0.0.1:0", "no_proxy=127.0.0.1")
-	for _, unset := range strings.Fields(`DATABASE_URL BROKER_URL AMQP_URL PAYMENTS_URL SMTP_ADDRESS TRACE_FILE CONSOLE_PASSWORD
+	for unset := range strings.FieldsSeq(`DATABASE_URL BROKER_URL AMQP_URL PAYMENTS_URL SMTP_ADDRESS TRACE_FILE CONSOLE_PASSWORD
 		PAY_WITHIN SEKALI_POSTGRES_URL`) {
 		r.env = append(r.env, unset+"=")
 	}
