@@ -61,7 +61,7 @@ var imports = map[string][]string{
 	"internal/pump":   {"internal/backoff", "middleware/broker", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/direct": {"github.com/ThreeDotsLabs/watermill/message"},
 	"router": {
-		"internal/direct",
+		"internal/direct", "internal/identity",
 		"internal/history", "middleware/broker", "internal/port", "internal/recovery",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/wire", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",
