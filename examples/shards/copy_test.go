@@ -18,9 +18,7 @@ func TestAMovedConsumerKeepsItsHeldMessages(t *testing.T) {
 	}
 	shard := func(consumer string) (string, *sql.DB) {
 		url := testkit.NewPostgresDatabase(t)
-		db, err := sql.Open("postgres", url)
-		testkit.Must(t, err)
-		t.Cleanup(func() { db.Close() })
+		db := testkit.Pool(t, "postgres", url)
 		testkit.Must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
 		testkit.Must(t, ordering.Migrate(t.Context(), db))
 

@@ -32,42 +32,50 @@ func (a *App) checkFormerQueues(ctx context.Context) error {
 		return fmt.Errorf("run: %w", err)
 	}
 
-	var errs []error
-	var added, unread, stranded []string
+	consumers = slices.DeleteFunc(consumers, func(c inbox.Consumer) bool { return c.Service != a.config.Name })
 	_, onRabbitMQ := a.broker.(*rabbit.Broker)
 	hasRunHere := slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { // on this kind of broker
-		return c.Service == a.config.Name && c.Queue != "" && (topologies[c.Name].Broker == "") == onRabbitMQ
+		return c.Queue != "" && (topologies[c.Name].Broker == "") == onRabbitMQ
 	})
-	for _, r := range a.routes {
-		queue := a.broker.Queue(r.topic)
-		if slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return c.Name == queue && c.Service == a.config.Name }) {
+
+	var unread, stranded []string
+	for _, c := range consumers {
+		handled := slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.topic) == c.Name })
+		if c.Queue == "" || handled { // an endpoint has no queue
 			continue
 		}
 
-		added, unread, stranded = append(added, queue), nil, nil
-		for _, c := range consumers {
-			handled := slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.topic) == c.Name })
-			if c.Service != a.config.Name || c.Queue == "" || handled { // an endpoint has no queue
-				continue
-			}
+		unread = append(unread, c.Name)
+		if !hasRunHere && !c.Paused() {
+			stranded = append(stranded, c.Name)
+		}
+	}
 
-			unread = append(unread, c.Name)
-			if !hasRunHere && !c.Paused() {
-				stranded = append(stranded, c.Name)
-			}
-			ported := topologies[c.Name].Broker != ""
+	var errs []error
+	var added []string
+	for _, r := range a.routes {
+		queue := a.broker.Queue(r.topic)
+		if slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return c.Name == queue }) {
+			continue
+		}
+
+		added = append(added, queue)
+		for _, name := range unread {
+			ported := topologies[name].Broker != ""
 			// Topics has named both queues. Two Apps with one Name may read a topic from both.
 			chosen := onRabbitMQ && !ported && !a.config.PubSub
-			recorded := slices.ContainsFunc(subscriptions, func(s recovery.Subscription) bool { return s.Consumer == c.Name && s.Topic == r.topic })
-			if !chosen && (recorded || a.wasQueueOf(r.topic, c.Name, ported)) {
+			recorded := slices.ContainsFunc(subscriptions, func(s recovery.Subscription) bool { return s.Consumer == name && s.Topic == r.topic })
+			if !chosen && (recorded || a.wasQueueOf(r.topic, name, ported)) {
 				errs = append(errs, fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise duplicates of the "+
-					"messages of %q: drain the old queue, pause its consumer, and run: %s", r.topic, queue, c.Name,
-					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(c.Name), shell.Quote(queue))))
+					"messages of %q: drain the old queue, pause its consumer, and run: %s", r.topic, queue, name,
+					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(name), shell.Quote(queue))))
 			}
 		}
 	}
 
 	switch {
+	case len(added) == 0:
+		return nil
 	case len(errs) > 0:
 		return errors.Join(errs...)
 	case len(stranded) > 0:
