@@ -70,8 +70,7 @@ func (b *Inbox) registerOrder(ctx context.Context, op, consumer, rule string) er
 	}
 
 	if err := b.record(ctx, consumer, actionFirstOrdering, rule, "registered"); err != nil {
-		b.config.Logger.WarnContext(ctx, "the consumer's ordering is not recorded, so a change would go unnoticed: "+
-			"fix the cause, then restart", "consumer", consumer, "err", err)
+		b.warnAtStart(ctx, "the consumer's ordering is not recorded, so a change would go unnoticed", consumer, err)
 		return nil
 	}
 	if recorded, err = b.ordering(ctx, consumer); err == nil && recorded != "" && recorded != rule {

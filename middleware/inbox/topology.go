@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -53,8 +54,14 @@ func (b *Inbox) recordTopology(ctx context.Context, consumer string, q QueueInfo
 	ctx, cancel := context.WithTimeout(ctx, ReportEvery)
 	defer cancel()
 	if err := updateTopology(ctx, store, consumer, q); err != nil && !q.Default {
-		b.config.Logger.WarnContext(ctx, "sekali status cannot count this consumer's dead letter and retry queues: "+
-			"fix the cause, then restart", "consumer", consumer, "err", err)
+		b.warnAtStart(ctx, "sekali status cannot count this consumer's dead letter and retry queues", consumer, err)
+	}
+}
+
+// warnAtStart reports what a registration could not record, unless a shutdown interrupted it. The next start records it.
+func (b *Inbox) warnAtStart(ctx context.Context, lack, consumer string, err error) {
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		b.config.Logger.WarnContext(ctx, lack+": fix the cause, then restart", "consumer", consumer, "err", err)
 	}
 }
 
