@@ -123,14 +123,20 @@ func TestOldInboxIsSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := context.Background()
 		old := openWith(t, dsn, inbox.Config{})
+		testkit.Must(t, old.Register(ctx, inbox.Consumer{Name: "mail"}))
+		time.Sleep(inbox.ReportEvery / 2) // its next heartbeat is due after the first one of the new inbox
 		old.Ended(ctx, "stock")
+
 		now := openWith(t, dsn, inbox.Config{})
-		time.Sleep(2 * inbox.ReportEvery)
-		for range 10 * int(inbox.ReportEvery/time.Second) {
+		time.Sleep(2 * time.Second)
+		for second := range 10 * int(inbox.ReportEvery/time.Second) {
+			if second == 45 {
+				old.Ended(ctx, "mail")
+			}
 			time.Sleep(time.Second)
 			all, err := now.Processes(ctx)
-			if err != nil || len(all) != 1 || all[0].Ended {
-				t.Fatalf("processes %+v, %v", all, err)
+			if err != nil || len(all) != 2 || all[0].Ended != (second >= 45) || all[1].Ended {
+				t.Fatalf("second %d: processes %+v, %v", second, all, err)
 			}
 		}
 		now.Ended(ctx, "stock")

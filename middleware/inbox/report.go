@@ -34,7 +34,8 @@ const (
 type reporter struct {
 	mu     sync.Mutex // one report at a time
 	timer  *time.Timer
-	failed int // in a row
+	failed int       // in a row
+	last   []Process // of the last report that succeeded
 }
 
 // Stopped tells operators that this process has paused a consumer, and why. Nil means that it has
@@ -114,13 +115,12 @@ func (b *Inbox) report() {
 	defer cancel()
 	all := b.registry.processes()
 	r.failed++
-	if err := b.reportAll(ctx, all); err != nil {
+	if err := b.reportAll(ctx, r.news(all)); err != nil {
 		b.config.Logger.Debug("operators cannot see the state of this process", "err", err)
 	} else {
-		r.failed = 0
+		r.failed, r.last = 0, all
 	}
 
-	// Another inbox of this process may have the consumers next, so this one does not report forever that they have ended.
 	runs := slices.ContainsFunc(all, func(p Process) bool { return !p.Ended })
 	if r.failed < reportTries && (runs || r.failed > 0) {
 		r.timer.Reset(ReportEvery)
@@ -130,6 +130,11 @@ func (b *Inbox) report() {
 	} else {
 		history.Of(b).Unwatch(b)
 	}
+}
+
+// news leaves out the consumers whose end is written. Another inbox of this process may have their rows by now.
+func (r *reporter) news(all []Process) []Process {
+	return slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.Ended && slices.Contains(r.last, p) })
 }
 
 // reportAll writes the consumers that have the same state together, if the store can.
