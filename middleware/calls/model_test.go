@@ -105,6 +105,7 @@ type world struct {
 
 	faults     int
 	forgot     bool
+	waited     bool
 	otherFinal string // a request that got the answer of another one, in the last attempt
 	history    []string
 }
@@ -179,8 +180,10 @@ func (w *world) start() {
 func (w *world) run() (err error) {
 	w.start()
 	for range maxAttempts {
-		_, err = w.service.Do(w.Context(), inbox.Claim{Consumer: consumer, Key: w.key}, w.handle)
+		var out inbox.Outcome
+		out, err = w.service.Do(w.Context(), inbox.Claim{Consumer: consumer, Key: w.key}, w.handle)
 		w.notef("-> %v", err)
+		w.waited = w.waited || out == inbox.Later
 
 		switch s := w.crashed; {
 		case s != nil:
@@ -195,7 +198,7 @@ func (w *world) run() (err error) {
 			w.notef("two days pass")
 			w.forgot = true
 			clear(w.answers)
-			w.update("first_at = first_at - ?1, key_until = key_until - ?1", (48 * time.Hour).Microseconds())
+			w.update("first_at = first_at - ?1, key_until = key_until - ?1", (48 * time.Hour).Milliseconds())
 		}
 		w.update("until_at = coalesce(first_at, until_at)") // Timeout passes
 	}
@@ -393,6 +396,8 @@ func (w *world) judge(err error) string {
 	switch {
 	case h.MayRepeat && (uncertain > 0 || err != nil && !refused):
 		return fmt.Sprintf("the call may repeat, but ended with %v, and %d are uncertain", err, uncertain)
+	case h.MayRepeat && w.waited:
+		return "the call may repeat, but waited after its Timeout"
 	case h.MayRepeat && !h.Remembers && len(w.keys) > 1:
 		return fmt.Sprintf("the call had %d keys", len(w.keys))
 	case err == nil && w.otherFinal != "":

@@ -136,8 +136,9 @@ type stored struct {
 }
 
 func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
-	// A clock can jump, and a failover changes the clock of the database. So two clocks must agree.
-	early, late := r.at, time.Now().Add(-time.Duration(s.ahead)*time.Microsecond)
+	// A clock can jump, and a failover changes the clock of the database. So two clocks must agree, but only to the
+	// millisecond: SQLite has no more, and a deadline of "now" must have passed.
+	early, late := r.at, time.Now().Add(time.Millisecond-time.Duration(s.ahead)*time.Microsecond)
 	if late.Before(early) {
 		early, late = late, early
 	}
