@@ -479,11 +479,16 @@ func TestResultsLeftOpen(t *testing.T) {
 func TestCommitOfTheHandlerUnderWay(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, inbox.Config{})
+	// The commit ends a second after the client has given it up.
 	b.exec(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ DECLARE
-		done timestamptz := clock_timestamp() + interval '1 second';
+		done timestamptz := clock_timestamp() + interval '2 minutes';
 	BEGIN
 		WHILE clock_timestamp() < done LOOP
-			BEGIN PERFORM pg_sleep(0.1); EXCEPTION WHEN query_canceled THEN NULL; END;
+			BEGIN
+				PERFORM pg_sleep(extract(epoch FROM done - clock_timestamp()));
+			EXCEPTION WHEN query_canceled THEN
+				done := least(done, clock_timestamp() + interval '1 second');
+			END;
 		END LOOP;
 		RETURN NULL;
 	END $$`)
@@ -492,8 +497,16 @@ func TestCommitOfTheHandlerUnderWay(t *testing.T) {
 		if _, err := tx.Exec(ctx, insert("first")); err != nil {
 			return err
 		}
-		short, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+		short, cancel := context.WithCancel(ctx)
 		defer cancel()
+		pid := tx.Conn().PgConn().PID()
+		go func() {
+			defer cancel()
+			testkit.Poll(time.Minute, func() (sleeps bool) {
+				const query = "SELECT wait_event IS NOT DISTINCT FROM 'PgSleep' FROM pg_stat_activity WHERE pid = $1"
+				return b.pool.QueryRow(short, query, pid).Scan(&sleeps) != nil || sleeps
+			})
+		}()
 		if _, err := tx.Conn().Exec(short, "COMMIT"); err != nil {
 			return err
 		}
