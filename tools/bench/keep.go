@@ -31,6 +31,8 @@ type keeper struct {
 	name string
 	keep time.Duration
 	box  *inbox.Inbox
+
+	counted int // messages that were found in the queue
 }
 
 func measureKeep(ctx context.Context, t *tool) {
@@ -76,6 +78,7 @@ func measureKeep(ctx context.Context, t *tool) {
 			}
 		}
 	}
+	t.add("messages", float64(systems[0].counted+systems[1].counted+systems[2].counted), "")
 }
 
 // handle publishes in a claim, so KeepSent derives the ID.
@@ -125,7 +128,8 @@ func (k *keeper) rate(ctx context.Context, transactions, each int, write func() 
 	k.drain(ctx, n)
 	rate := float64(n) / time.Since(began).Seconds()
 
-	if arrived := k.arrived(n); arrived != n {
+	arrived := k.arrived(n)
+	if k.counted += arrived; arrived != n {
 		k.faultf("%s: %d messages in the queue, want %d", k.name, arrived, n)
 	}
 	if kept := k.kept(ctx) - before; k.keep == time.Hour && kept != n {
