@@ -195,6 +195,9 @@ func TestAReplayThatIsKilledOrRepeatedChangesNothingMore(t *testing.T) {
 	for _, p := range []*process{replay("orders_stock"), replay("orders_stock"), replay("stock_billing")} { // at once
 		p.exits(0)
 	}
+	for _, consumer := range []string{"confirmed_stock", "timeouts_stock", "charges_billing", "charged_billing"} {
+		replay(consumer).exits(0) // its queue is empty most of the time, but not always
+	}
 	s.finish()
 
 	before := s.state()
