@@ -239,7 +239,7 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 					}
 
 					get := operator.pages()
-					get("/metrics") // a backlog must be seen twice
+					get("/") // a backlog must be seen twice; a scrape now could stand in for a slow one later
 					status := operator.call("status")
 					views.add(t, status, get, strings.ReplaceAll(s.name(c.want), "$DB", inboxes[p.name]), c.headline)
 					status.wants(status.exit, "Status: "+c.headline)
