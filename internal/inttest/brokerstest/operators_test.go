@@ -58,6 +58,17 @@ func (s *shop) healthy() {
 func (s *shop) console() {
 	s.healthy()
 	queue := s.queue(jobs.Name)
+
+	// With the broken job, three have failed. Were they a tenth of all, status would call the consumer failing for a minute.
+	sound := make([]job, 40)
+	for i := range sound {
+		sound[i].ID = fmt.Sprint("sound ", i)
+	}
+	s.publishJobs(jobs.Name, sound...)
+	for _, j := range sound {
+		s.await(done.Name, j.ID)
+	}
+
 	s.send(outgoing{topic: jobs.Name, job: job{ID: "broken", Fails: maxAttempts}})
 	s.until("the letter is collected", func() bool { return s.count("sekali_dead_letters") == 1 })
 	id := strconv.Itoa(testkit.Count(s.t, s.db, "SELECT id FROM sekali_dead_letters"))

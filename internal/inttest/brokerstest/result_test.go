@@ -51,8 +51,11 @@ func (s *storm) check() {
 	}
 
 	// If a fault strikes between a letter's publish and its record, the letter is resolved without a counted redrive.
-	letters, redriven := s.count("sekali_dead_letters"), s.count("sekali_dead_letters WHERE redrives > 0 OR id IN "+
-		"(SELECT letter_id FROM sekali_dead_letter_events WHERE what = 'sending')")
+	const sent = "(redrives > 0 OR id IN (SELECT letter_id FROM sekali_dead_letter_events WHERE what = 'sending'))"
+	letters, redriven := s.count("sekali_dead_letters"), s.count("sekali_dead_letters WHERE "+sent)
+	// The second copy of a job can still be on its way when the cause is fixed. Then its letter needs no redrive.
+	overtaken := s.count("sekali_dead_letters WHERE state = 'resolved' AND NOT " + sent +
+		" AND substring(message_key FROM '^job-(.*)')::int % 3 = 2")
 	duplicates, retries := s.reported("outcome duplicate"), s.reported("delayed")
 	late := s.count("effects WHERE handler IN ($1, $2) AND attempt > 1", jobs.Name, changes.Name)
 	s.t.Logf("%d messages (%d ordered, %d sent twice, %d failing), %d kills, %.0f s of outage, %d forced rebalances, "+
@@ -72,7 +75,7 @@ func (s *storm) check() {
 		"the server was restarted or the group changed":  s.outage > 0 || s.rebalances >= 4,
 		"copies were skipped":                            duplicates >= s.twice-s.broken,
 		"each flaky job passed at a delayed retry":       late >= s.flaky && retries >= s.flaky,
-		"each broken job was one letter, and redriven":   letters == s.broken && redriven == s.broken,
+		"each broken job was one letter, and redriven":   letters == s.broken && redriven+overtaken == s.broken,
 		"no letter is open, and no message is set aside": open == 0,
 	} {
 		if !struck {
