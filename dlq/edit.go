@@ -25,7 +25,7 @@ type Edit struct {
 	// Remove these headers.
 	Remove []string
 	// Queue that a redrive sends them to, in the same virtual host. The letters then belong to the
-	// consumer of that queue.
+	// consumer of that queue. "/host/queue" names that of a registered consumer in another virtual host of RabbitMQ.
 	Queue string
 	// ChangedAt is that of the letter which the operator has seen. If it has changed since, Edit returns
 	// ErrChanged. Defaults to any time.
@@ -55,6 +55,10 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 	if err != nil {
 		return 0, err
 	}
+	to, err := l.editTarget(ctx, e.Queue, all)
+	if err != nil {
+		return 0, err
+	}
 	list := &action{what: "edit", note: n, detail: f.String() + ": " + e.String()}
 	if len(f.States) == 0 {
 		f.States = []State{Waiting}
@@ -77,7 +81,7 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 				return ErrChanged
 			}
 			done = true
-			if err := q.edit(now[0], e, n, all); err != nil {
+			if err := q.edit(now[0], e, n, to); err != nil {
 				return err
 			}
 			line = q.act(list, 1)
@@ -113,19 +117,20 @@ func (e Edit) String() string {
 }
 
 // edit changes one letter, and keeps what it was.
-func (q *tx) edit(l *Letter, e Edit, n Note, all []registered) error {
+func (q *tx) edit(l *Letter, e Edit, n Note, to editTarget) error {
 	before, err := l.Message.encode()
 	if err != nil {
 		return err
 	}
-	d, err := l.edited(e, all)
+	d, err := l.edited(e, to)
 	if err != nil {
 		return err
 	}
 	q.Exec("INSERT INTO sekali_letter_originals (letter_id, message_key, queue, envelope, body) VALUES (?, ?, ?, ?, ?)", l.ID, l.Key, l.Queue, before, notNil(l.Message.Body))
 	event := Event{Letter: l.ID, What: "edited", State: Waiting, Who: n.Who, Why: n.Why, Text: e.String()}
 	fields := append(d.facts(), []field{
-		{"queue", d.Queue}, {"consumer_name", d.Consumer}, {"body_print", d.bodyPrint}, {"size", d.Size}, {"body", notNil(d.Message.Body)}, {"redrives", 0}, {"sent_key", ""},
+		{"queue", d.Queue}, {"virtual_host", d.VirtualHost},
+		{"consumer_name", d.Consumer}, {"body_print", d.bodyPrint}, {"size", d.Size}, {"body", notNil(d.Message.Body)}, {"redrives", 0}, {"sent_key", ""},
 	}...)
 	identity := d.claimIdentity()
 	if identity == "" {
@@ -146,7 +151,7 @@ func notNil(b []byte) []byte {
 }
 
 // edited returns the letter with its new message, key and consumer.
-func (l *Letter) edited(e Edit, all []registered) (*death, error) {
+func (l *Letter) edited(e Edit, to editTarget) (*death, error) {
 	d, m := &death{Letter: *l}, *l.Message
 	d.Message = &m
 	m.Headers = maps.Clone(m.Headers)
@@ -167,11 +172,15 @@ func (l *Letter) edited(e Edit, all []registered) (*death, error) {
 		d.bodyPrint, d.Size = inbox.Fingerprint(m.Body), int64(len(m.Body))
 		d.Fingerprint, d.FingerprintGuessed = d.bodyPrint, true
 	}
-	moved := e.Queue != "" && e.Queue != l.Queue
-	if moved {
-		d.Queue, d.Consumer, d.Key = e.Queue, "", ""
+	host, queue, err := to.of(l)
+	if err != nil {
+		return nil, err
 	}
-	c, err := consumerOf(all, d.Consumer, d.queueAmong(all), "", d.amqp)
+	moved := host != l.VirtualHost || queue != l.Queue
+	if moved {
+		d.VirtualHost, d.Queue, d.Consumer, d.Key = host, queue, "", ""
+	}
+	c, err := consumerOf(to.consumers, d.Consumer, d.queueAmong(to.consumers), "", d.amqp)
 	if err == nil {
 		d.Consumer = c.Name
 		var key string

@@ -24,7 +24,7 @@ func (a *app) inboxCommand() *cobra.Command {
 	return group("inbox", "Claims and consumers: what was processed, and by which consumer",
 		`Shows the claims and consumers in the databases of the services, and changes them.
 Each change goes into a list, with your name and reason. Nothing here uses the
-broker, except check.`,
+broker, except check and accept-queue.`,
 		"  sekali inbox stats",
 		a.inboxMigrate(), a.inboxCheck(), a.inboxStats(), a.inboxShow(), a.inboxForget(), a.inboxRename(), a.inboxHorizon(),
 		a.inboxPurge(), a.inboxMode(), a.inboxKeyRule(), a.inboxQueue())
@@ -318,36 +318,6 @@ Running services follow within 10 seconds. It never changes existing claims.`,
 				return []string{after.Name + " observes: within 10 s its handler runs for every copy, and duplicates are only counted."}
 			}
 			return []string{after.Name + " enforces: within 10 s it skips duplicates."}
-		},
-	})
-}
-
-func (a *app) inboxQueue() *cobra.Command {
-	return a.changeCommand(&cobra.Command{
-		Use:   "accept-queue CONSUMER QUEUE --why TEXT",
-		Short: "Let a consumer register with another queue",
-		Long: `A service refuses to start if its consumer was registered for another queue, because
-two queues with one consumer name would skip each other's messages. Accept the queue
-if it replaces the old one, or if that moved to another name or virtual host. The
-error of the service shows how to write QUEUE.
-
-If both queues stay in use, give each a consumer of its own instead. It never
-changes claims, and moves no messages.`,
-		Example: `  sekali inbox accept-queue orders.stock orders.stock.v2 --why "now a quorum queue"`,
-	}, consumerChange{
-		args: []string{"CONSUMER", "QUEUE"},
-		read: func(queue string) (inbox.Change, error) { return inbox.Change{Queue: &queue}, nil },
-		check: func(before inbox.Consumer, ch inbox.Change) (string, error) {
-			if before.Queue == *ch.Queue {
-				return "", failf("%s has this queue already: nothing to do", before.Name)
-			}
-			return fmt.Sprintf("%s will take messages from queue %q instead of %q", before.Name, *ch.Queue, before.Queue), nil
-		},
-		next: func(after inbox.Consumer) []string {
-			return []string{
-				"Accepted: " + after.Name + " registers with the queue " + after.Queue + ".",
-				"Next: start the service with this queue. A service with the old queue is refused when it starts.",
-			}
 		},
 	})
 }

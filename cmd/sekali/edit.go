@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func (a *app) dlqEdit() *cobra.Command {
@@ -26,7 +27,8 @@ func (a *app) dlqEdit() *cobra.Command {
 them. The original stays beside the change: sekali dlq show ID --original.
 
 With --to, the letters go to another queue, and belong to its consumer. Use this if
-a queue was replaced, or if nothing says where a letter died.
+a queue was replaced, or if nothing says where a letter died. For another virtual
+host, write the queue as in sekali inbox accept-queue: /HOST/QUEUE.
 
 Letters that are parked or discarded change only if you give their ids or --state.
 Afterwards they wait, too.
@@ -116,7 +118,8 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 		case n == 1 && len(f.refs) == 1:
 			a.out.Linef("Next: sekali dlq show %s", all[0].Ref("", f.refs[0].id))
 		case e.Queue != "":
-			a.out.Linef("Next: sekali dlq redrive --queue %s --dry-run", shell.Word(e.Queue))
+			_, queue := wire.SplitQueueName(e.Queue)
+			a.out.Linef("Next: sekali dlq redrive --queue %s --dry-run", shell.Word(queue))
 		default:
 			a.out.Linef("Next: sekali dlq redrive --dry-run")
 		}

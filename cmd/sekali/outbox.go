@@ -33,7 +33,7 @@ message, it is set aside, and the others are sent. "list" shows both.
 The outbox is in the database of the inbox. If there are several, an id has the
 name of its inbox, as in mail:7. For a service without an inbox, give its database with --db.`,
 		"  sekali outbox list",
-		a.outboxMigrate(), a.outboxList(), a.outboxShow(), a.outboxRetry(), a.outboxDiscard(), a.outboxRelay())
+		a.outboxMigrate(), a.outboxList(), a.outboxShow(), a.outboxRetry(), a.outboxDiscard(), a.outboxMove(), a.outboxRelay())
 }
 
 // openOutbox is an outbox in its database.

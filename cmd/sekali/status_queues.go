@@ -164,7 +164,9 @@ func (a *app) failureNotes(table *report.Table, q ops.Queue) {
 	}
 	if q.Failing != nil {
 		table.Notef("Failing: %s.", q.Failing)
-		if q.Retries.Known && q.Retries.Count == 0 && q.Dead() == 0 {
+		if q.Former != "" {
+			table.Notef("They may wait in the retry queues of its former queue %s, which are not counted here.", q.Former)
+		} else if q.Retries.Known && q.Retries.Count == 0 && q.Dead() == 0 {
 			table.Notef("Nothing waits for a retry, so this ends a minute after the last failure.")
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // The server is the reference for empty words and keys.
@@ -36,7 +37,7 @@ func TestPatternsMatchAsOnRabbitMQ(t *testing.T) {
 			if testkit.Must(t, err); arrived {
 				want = append(want, key)
 			}
-			if matches(words(pattern), words(key)) {
+			if wire.Matches(pattern, key) {
 				got = append(got, key)
 			}
 		}

@@ -61,6 +61,8 @@ type Queue struct {
 	Retries   Retries
 	// Failing is nil unless too many of its messages fail.
 	Failing *Failing
+	// Former is the queue that a Failing consumer has left lately, if any. Retries does not count its retry queues.
+	Former string
 	// Untouched says that messages wait, and its running consumer takes none.
 	Untouched bool
 

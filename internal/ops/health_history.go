@@ -60,7 +60,9 @@ func (h *Health) readConsumers(ctx context.Context, d Database) error {
 		}
 
 		p := past{hour.Now, hour.Consumers[q.Consumer], func() history.Consumer { return day().Consumers[q.Consumer] }}
-		q.judge(p, h.Span)
+		if q.judge(p, h.Span); q.Failing != nil && q.Retries.Count == 0 {
+			q.Former = formerQueue(ctx, d.Inbox, q.Consumer, hour.Now)
+		}
 	}
 
 	return err

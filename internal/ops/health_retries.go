@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/history"
@@ -13,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/shape"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // retrySample is how many of a queue's retries are read for their errors. Those that are due last are the oldest.
@@ -73,6 +75,19 @@ func (h *Health) readRetries(ctx context.Context, d Database) error {
 	}
 
 	return nil
+}
+
+// formerQueue returns the queue that a consumer has left within a day, as far as the latest changes tell.
+func formerQueue(ctx context.Context, box *inbox.Inbox, consumer string, now time.Time) string {
+	actions, _ := box.Actions(ctx, 0) // a service's role need not read them
+	for _, a := range actions {
+		if a.Action == "queue" && a.Consumer == consumer && now.Sub(a.At) < 24*time.Hour {
+			former, _, _ := strings.Cut(a.Detail, " -> ")
+			return former
+		}
+	}
+
+	return ""
 }
 
 // noteUncounted adds a caveat for the retries that neither a broker nor an outbox has told.

@@ -13,6 +13,11 @@ func QueueName(virtualHost, queue string) string {
 	if virtualHost == "/" && !strings.HasPrefix(queue, "/") {
 		return queue
 	}
+	return HostedQueueName(virtualHost, queue)
+}
+
+// HostedQueueName is QueueName, but also names the virtual host "/".
+func HostedQueueName(virtualHost, queue string) string {
 	return "/" + url.PathEscape(virtualHost) + "/" + queue
 }
 

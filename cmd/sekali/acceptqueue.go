@@ -1,0 +1,128 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func (a *app) inboxQueue() *cobra.Command {
+	var leave bool
+	c := &cobra.Command{
+		Use:   "accept-queue CONSUMER QUEUE --why TEXT",
+		Short: "Let a consumer register with another queue",
+		Long: `A service refuses to start if its consumer was registered for another queue, because
+two queues with one consumer name would skip each other's messages. Accept the queue
+if it replaces the old one, or if that moved to another name or virtual host. The
+error of the service shows how to write QUEUE.
+
+It refuses to leave messages behind: timers and other unsent ones to the old topic in
+the given outboxes, and those in the old queue and its retry queues unless the old
+version still runs. So give the producers' databases, and the URL of the old broker.
+Retries that wait in the outbox move to the new queue.
+
+If both queues stay in use, give each a consumer of its own instead. It never
+changes claims, and moves no messages on the broker.`,
+		Example: `  sekali inbox accept-queue orders.stock orders.stock.v2 --why "now a quorum queue"`,
+		Args:    exactly("CONSUMER", "QUEUE"),
+	}
+	c.Flags().BoolVar(&leave, "leave-behind", false, "accept although messages are left for the old queue")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		ctx, queue := c.Context(), args[1]
+		note, err := a.note()
+		if err != nil {
+			return err
+		}
+		o, before, err := a.consumer(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		if before.Queue == queue {
+			return failf("%s has this queue already: nothing to do", before.Name)
+		}
+
+		s, err := a.systemWithBroker(ctx)
+		if err != nil {
+			return err
+		}
+		if err := a.checkLeftovers(s.Leftovers(ctx, o.name, before, queue), leave); err != nil {
+			return err
+		}
+		if err := a.ask(ctx, fmt.Sprintf("%s will take messages from queue %q instead of %q", before.Name, queue, before.Queue)); err != nil {
+			return err
+		}
+
+		moved, err := s.MoveRetries(ctx, o.name, before, queue, note) // first, so that a failed command can run again
+		if err != nil {
+			return err
+		}
+		after, err := o.box.Change(ctx, before.Name, inbox.Change{Queue: &queue}, note)
+		if err != nil {
+			return o.source.Explain(err)
+		}
+
+		a.out.Object(consumerOut{o.name, after}, func() {
+			a.out.Linef("Accepted: %s registers with the queue %s.", report.Printable(after.Name), report.Printable(after.Queue))
+			if moved > 0 {
+				a.out.Linef("%s for the old queue moved to it in the outbox.", plural(moved, "message"))
+			}
+			a.out.Linef("Next: start the service with this queue. A service with the old queue is refused when it starts.")
+		})
+		return nil
+	}
+	return c
+}
+
+// systemWithBroker needs neither a table of dead letters nor a broker, and leaves out a broker that does not answer.
+func (a *app) systemWithBroker(ctx context.Context) (*ops.System, error) {
+	l, err := a.letters(ctx)
+	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
+		return nil, err
+	}
+	b, err := a.namedBroker()
+	if err != nil {
+		return nil, err
+	}
+	if b != nil {
+		if err := b.connect(ctx); err != nil {
+			a.stderr.Linef("sekali: warning: %s", err)
+			b = nil
+		}
+	}
+
+	s := a.lettersSystem(l, b)
+	for _, o := range l.inboxes {
+		a.addDatabase(ctx, s, o)
+	}
+	if a.flags.db != "" { // a producer without an inbox
+		boxes, _ := a.outboxes(ctx)
+		s.Unknown = append(s.Unknown, boxes.unread...)
+		if boxes.ofDB && !slices.Contains(slices.Collect(maps.Values(boxes.aliases)), boxes.all[0].name) {
+			o := boxes.all[0]
+			s.Databases = append(s.Databases, ops.Database{Name: o.name, Outbox: o.table, Explain: o.source.Explain})
+		}
+	}
+
+	return s, nil
+}
+
+func (a *app) checkLeftovers(left ops.Leftovers, leave bool) error {
+	for _, text := range slices.Concat(left.Warnings, left.Stranded) {
+		a.stderr.Linef("sekali: warning: %s", text)
+	}
+	if len(left.Stranded) > 0 && !leave {
+		return failf("not accepted, because messages would stay behind: see above. If the new queue gets them anyway, " +
+			"or you will deal with them later, give --leave-behind")
+	}
+
+	return nil
+}

@@ -1,0 +1,83 @@
+package dlq
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/wire"
+)
+
+// editTarget resolves Edit.Queue.
+type editTarget struct {
+	queue      string
+	consumers  []registered
+	onRabbitMQ map[string]bool // by the name of a queue in the registry
+}
+
+func (l *Letters) editTarget(ctx context.Context, queue string, all []registered) (editTarget, error) {
+	t := editTarget{queue: queue, consumers: all, onRabbitMQ: make(map[string]bool)}
+	if queue == "" {
+		return t, nil
+	}
+
+	for name, box := range l.config.Inboxes {
+		topologies, err := box.Topologies(ctx)
+		if err != nil {
+			return t, fmt.Errorf("inbox %q: %w", name, err)
+		}
+		for _, c := range all {
+			if c.name == name {
+				t.onRabbitMQ[c.Queue] = topologies[c.Name].Broker == ""
+			}
+		}
+	}
+
+	return t, nil
+}
+
+// of returns the virtual host and the queue that a letter gets. It leaves its host only if the target names another.
+func (t editTarget) of(l *Letter) (host, queue string, err error) {
+	if t.queue == "" {
+		return l.VirtualHost, l.Queue, nil
+	}
+	if _, known := t.onRabbitMQ[wire.QueueName(l.VirtualHost, t.queue)]; known {
+		return l.VirtualHost, t.queue, nil
+	}
+
+	host, queue = wire.SplitQueueName(t.queue)
+	if queue == t.queue {
+		return l.VirtualHost, queue, t.checkSameHost(l)
+	}
+
+	switch onRabbitMQ, known := t.onRabbitMQ[wire.QueueName(host, queue)]; {
+	case host == l.VirtualHost, l.amqp && onRabbitMQ:
+		return host, queue, nil
+	case known:
+		return "", "", errOtherBroker(t.queue)
+	}
+
+	return l.VirtualHost, t.queue, nil // a name that only looks as if it had a host
+}
+
+// checkSameHost refuses a bare name that the letter's consumer reads somewhere else.
+func (t editTarget) checkSameHost(l *Letter) error {
+	for _, c := range t.consumers {
+		host, queue := wire.SplitQueueName(c.Queue)
+		switch {
+		case l.VirtualHost == "", queue != t.queue, c.Name != l.Consumer && !slices.Contains(c.FormerNames, l.Consumer):
+		case !l.amqp || !t.onRabbitMQ[c.Queue]:
+			return errOtherBroker(c.Queue)
+		default:
+			return fmt.Errorf("it is of virtual host %q, and consumer %q reads %q in %q: to move it there, name the queue as %q",
+				l.VirtualHost, c.Name, queue, host, wire.HostedQueueName(host, queue))
+		}
+	}
+
+	return nil
+}
+
+func errOtherBroker(queue string) error {
+	return fmt.Errorf("queue %q is on another broker, and a letter can only go back to its own: "+
+		"publish its message there yourself, then discard the letter", queue)
+}
