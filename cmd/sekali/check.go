@@ -123,6 +123,9 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	}
 	for _, c := range consumers {
 		queues[c.Queue] = topologies[c.Name]
+		if c.Mode == driver.Observe {
+			k.found("remark", "inbox", o.name, c.Name+" only observes, so duplicates take effect again: "+ops.SuggestEnforce(c.Name))
+		}
 	}
 	k.found("ok", "inbox", o.name, fmt.Sprintf("%s, %s", o.source, plural(len(consumers), "consumer")))
 	return nil

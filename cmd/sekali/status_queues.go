@@ -101,10 +101,11 @@ type queueOut struct {
 	Retries   ops.Retries      `json:"retries"`
 	Failing   *ops.Failing     `json:"failing,omitempty"`
 	Untouched bool             `json:"untouched,omitempty"`
+	Observes  bool             `json:"observes,omitempty"`
 }
 
 func newQueueOut(q ops.Queue) queueOut {
-	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched}
+	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes}
 	if q.History != nil {
 		out.Rate = &q.Rate
 	}
@@ -147,6 +148,10 @@ func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
 				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
 		}
+	}
+	if s.Observes && !s.Retired() {
+		table.Notef("It only observes, so duplicates take effect again. To skip them:")
+		table.Notef("%s", ops.SuggestEnforce(s.Consumer))
 	}
 	for _, share := range s.Shares() {
 		a.letterNotes(table, share)

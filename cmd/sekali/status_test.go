@@ -151,3 +151,17 @@ func TestASystemInWhichNothingHasRunIsNotHealthy(t *testing.T) {
 	s.call("outbox", "migrate").wants(exitDone)
 	s.call("status").wants(exitDone, "no relay runs", "Status: No consumers yet")
 }
+
+func TestAConsumerThatRunsDuplicatesIsMarked(t *testing.T) {
+	t.Parallel()
+	s := situationMaker(t)(t, places[0])
+	if r := s.run("status").wants(exitDone); strings.Contains(r.out, "duplicates") {
+		t.Errorf("a consumer that enforces is marked: %s", r.out)
+	}
+
+	s.run("inbox mode $Q observe --why trial --yes").wants(exitDone)
+	const note = "only observes, so duplicates take effect again"
+	s.run("status").wants(exitDone, note, s.name("sekali inbox mode $Q enforce"), "duplicates run in 1 consumer")
+	s.run("status --json").wants(exitDone, `"observes":true`)
+	s.run("inbox check").wants(exitDone, note)
+}

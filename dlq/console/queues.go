@@ -193,6 +193,9 @@ func newRow(q ops.Queue, problems []ops.Problem) queueRow {
 	if q.Retries.Count > 0 {
 		row.urgency = retrying
 	}
+	if q.Observes && q.KnownState() == dlq.Runs {
+		row.Badge, row.urgency = "runs duplicates", retrying
+	}
 
 	label := q.Label()
 	for _, p := range problems {

@@ -3,6 +3,9 @@ package identity
 // RequestRule is the key rule of a consumer that serves HTTP requests. It is stored in the registry.
 const RequestRule = "http:idempotency-key"
 
+// EndpointName is the default name of the consumer that serves the HTTP requests of a service.
+func EndpointName(service string) string { return service + ".http" }
+
 // JSONHash returns a hash that is equal for equal JSON documents. Any other body counts as bytes.
 func JSONHash(body []byte) []byte {
 	var c canonical

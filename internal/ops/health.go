@@ -65,6 +65,8 @@ type Queue struct {
 	Former string
 	// Untouched says that messages wait, and its running consumer takes none.
 	Untouched bool
+	// Observes says that its consumer is in mode observe, and so runs duplicates. That is no Problem: it may be meant.
+	Observes bool
 
 	idle bool // it looks Untouched at this moment
 }

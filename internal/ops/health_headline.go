@@ -28,6 +28,20 @@ func (h Health) empty() bool {
 
 // Headline sums up in a few words. It claims nothing about what was not read.
 func (h Health) Headline() string {
+	var observing int
+	for _, q := range h.Queues {
+		if q.Observes && !q.Retired() {
+			observing++
+		}
+	}
+	if observing > 0 {
+		return fmt.Sprintf("%s; duplicates run in %s (observe mode)", h.verdict(), Plural(observing, "consumer"))
+	}
+
+	return h.verdict()
+}
+
+func (h Health) verdict() string {
 	all := h.Problems()
 	switch {
 	case len(all) > 0:

@@ -41,9 +41,9 @@ func (h *Health) readConsumers(ctx context.Context, d Database) error {
 		return r
 	})
 
-	services := make(map[string]string, len(consumers))
+	services, observes := make(map[string]string, len(consumers)), make(map[string]bool)
 	for _, c := range consumers {
-		services[c.Name] = c.Service
+		services[c.Name], observes[c.Name] = c.Service, c.Mode == inbox.Observe
 	}
 	running := h.addInstances(d.Name, services, processes, hour, known)
 
@@ -53,7 +53,7 @@ func (h *Health) readConsumers(ctx context.Context, d Database) error {
 			continue
 		}
 
-		q.Service, q.Instances = services[q.Consumer], running[q.Consumer]
+		q.Service, q.Instances, q.Observes = services[q.Consumer], running[q.Consumer], observes[q.Consumer]
 		if !known || len(q.Instances) > 0 && !slices.ContainsFunc(q.Instances, Instance.recorded) {
 			q.Failing = failing(nil, q.Retries)
 			continue

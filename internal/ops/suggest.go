@@ -7,6 +7,11 @@ func SuggestResume(consumer string) string {
 	return shell.Command("sekali resume", "--why ...", shell.Word(consumer))
 }
 
+// SuggestEnforce returns the command that ends a consumer's observe mode.
+func SuggestEnforce(consumer string) string {
+	return shell.Command("sekali inbox mode", "--why ...", shell.Word(consumer), "enforce")
+}
+
 // SuggestCollect returns the command that collects from queues.
 func SuggestCollect(flags string, queues ...string) string {
 	operands := make([]string, len(queues))

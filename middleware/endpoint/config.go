@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -17,7 +18,7 @@ type Config struct {
 	// gets status 403. Required.
 	Caller func(r *http.Request) string
 	// Name of the consumer that owns the keys. Keep it the same in all releases. Endpoints with one name share their
-	// keys. Defaults to the name of the service, followed by ".http".
+	// keys. Services that share a database must set it. Defaults to the name of the service, followed by ".http".
 	Name string
 	// Optional lets requests without a key run in a transaction that is not deduplicated. Defaults to false: they get
 	// status 400.
@@ -49,7 +50,7 @@ func (c Config) withDefaults(service string) (Config, error) {
 		errs = append(errs, fmt.Errorf("MaxResponse is %d: must not be negative", c.MaxResponse))
 	}
 
-	c.Name = cmp.Or(c.Name, service+".http")
+	c.Name = cmp.Or(c.Name, identity.EndpointName(service))
 	c.MaxBody, c.MaxResponse = cmp.Or(c.MaxBody, defaultLimit), cmp.Or(c.MaxResponse, defaultLimit)
 	c.Logger = secret.Logger(c.Logger)
 

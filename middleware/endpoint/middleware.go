@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/identity"
@@ -63,9 +64,15 @@ func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (fun
 		return nil, driver.ConfigErrorf(op, "the inbox is nil: open it first")
 	}
 
+	named := c.Name != ""
 	c, err := c.withDefaults(box.Service())
 	if err != nil {
 		return nil, driver.ConfigErrorf(op, "%w", err)
+	}
+	if !named {
+		if err := checkDefaultName(ctx, op, box, c.Name); err != nil {
+			return nil, err
+		}
 	}
 	if err := box.Register(ctx, inbox.Consumer{Name: c.Name, KeyRule: identity.RequestRule}); err != nil {
 		return nil, fmt.Errorf("%s: %w", op, err)
@@ -75,6 +82,23 @@ func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (fun
 	return func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { m.serve(w, r, next) })
 	}, nil
+}
+
+// checkDefaultName refuses a default name that is new beside that of another service, as after a change of the service's name.
+func checkDefaultName(ctx context.Context, op string, box *inbox.Inbox, name string) error {
+	consumers, err := box.Consumers(ctx)
+	if err != nil {
+		return fmt.Errorf("%s: %w", op, err)
+	}
+
+	i := slices.IndexFunc(consumers, func(c inbox.Consumer) bool { return c.Name == identity.EndpointName(c.Service) })
+	if i < 0 || slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return c.Name == name }) {
+		return nil
+	}
+
+	return driver.ConfigErrorf(op, "service %[1]q has served requests in this database, and service %[2]q would not recognise "+
+		"their retries: if they are one service, name it %[1]q again; if they are two, set Name in endpoint.Config to the "+
+		"constant %[3]q", consumers[i].Service, box.Service(), name)
 }
 
 func (m *middleware) serve(w http.ResponseWriter, r *http.Request, next http.Handler) {

@@ -76,7 +76,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	}
 	switch {
 	case row.Service != c.Service:
-		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: set Service in the inbox.Config to the old name if it is the same service, or give this consumer another name", row.Service, c.Service)
+		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: if it is the same service, set Name in service.Config or Service in the inbox.Config to the old name; otherwise give this consumer another name", row.Service, c.Service)
 	case row.Queue != c.Queue:
 		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
 	case c.KeyRule != "" && strings.HasPrefix(row.KeyRule, callMark) != (b.around != nil):

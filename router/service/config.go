@@ -35,6 +35,10 @@ type Config struct {
 	// and consumers. On RabbitMQ it is short for rabbit.PubSub(Name) in Router.Topics, and on ActiveMQ it makes virtual
 	// topics. Defaults to false: a topic is one queue.
 	PubSub bool
+	// Alongside names the other services in this database that read one of this service's topics. It can also name
+	// consumers of this service that read the topic from another queue. Defaults to none: Run takes them for a former Name
+	// or queue, whose claims a new consumer would lack.
+	Alongside []string
 	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.
 	Middleware []Middleware
 	// Propagate names headers, such as a tenant's, that follow from a message to all messages that its handler causes,

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 )
@@ -25,7 +26,7 @@ func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
 	ctx, cancel := context.WithTimeout(context.Background(), sqldb.ServiceTimeout)
 	defer cancel()
 
-	c.Name, c.Logger = cmp.Or(c.Name, a.config.Name+".http"), cmp.Or(c.Logger, a.config.Logger)
+	c.Logger = cmp.Or(c.Logger, a.config.Logger)
 	middleware, err := a.addEndpoint(ctx, c)
 	if err == nil {
 		return middleware
@@ -50,7 +51,7 @@ func (a *App) addEndpoint(ctx context.Context, c endpoint.Config) (func(http.Han
 		return nil, err
 	}
 
-	a.endpoints = append(a.endpoints, c.Name)
+	a.endpoints = append(a.endpoints, cmp.Or(c.Name, identity.EndpointName(a.config.Name)))
 	return middleware, nil
 }
 

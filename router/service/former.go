@@ -1,7 +1,6 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,37 +10,47 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// checkFormerQueues refuses to leave a topic's claims behind, in the consumer that it had on another broker, or before
-// PubSub changed. A queue's name is its consumer's. Where a move looks like the exchange of one handler for another, it warns.
-func (a *App) checkFormerQueues(ctx context.Context) error {
-	if a.config.Router.Stack.Consumer != "" || a.broker.Name() == "" {
-		return nil
-	}
+// checkOtherServices refuses to leave a topic's claims behind under a former Name. That looks like a second service
+// in the database, so a second one must be declared.
+func (a *App) checkOtherServices(ctx context.Context, known registry, added []route) error {
+	var errs []error
+	seen := map[string]bool{a.config.Name: true}
+	for _, r := range added {
+		for _, c := range known.consumers {
+			if seen[c.Service] || slices.Contains(a.config.Alongside, c.Service) || !a.mayReplace(known, c, r.topic) {
+				continue
+			}
 
-	consumers, err := a.inbox.Consumers(ctx)
-	topologies, topologiesErr := a.inbox.Topologies(ctx)
-	subscriptions, subscriptionsErr := a.subscriptions(ctx)
-	if err := cmp.Or(err, topologiesErr, subscriptionsErr); err != nil {
-		if ctx.Err() != nil {
-			return nil //nolint:nilerr // Run ends without an error then
+			seen[c.Service] = true
+			errs = append(errs, a.refuseIfStrict(ctx, fmt.Errorf("service %[1]q has read topic %[2]q in this database, and "+
+				"service %[3]q would not recognise duplicates of its messages: if they are one service, set Name back to %[1]q; "+
+				"if they are two, add %[1]q to Alongside in service.Config", c.Service, r.topic, a.config.Name)))
 		}
-		return fmt.Errorf("run: %w", err)
 	}
 
-	consumers = slices.DeleteFunc(consumers, func(c inbox.Consumer) bool { return c.Service != a.config.Name })
-	_, onRabbitMQ := a.broker.(*rabbit.Broker)
-	hasRunHere := slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { // on this kind of broker
-		return c.Queue != "" && (topologies[c.Name].Broker == "") == onRabbitMQ
-	})
+	return errors.Join(errs...)
+}
 
+// checkFormerQueues refuses to leave a topic's claims behind, in the consumer that it had on another broker, or before
+// PubSub or Topics changed. A queue's name is its consumer's. Where a move looks like the exchange of one handler for
+// another, it warns.
+func (a *App) checkFormerQueues(ctx context.Context, known registry, added []route) error {
+	own := slices.DeleteFunc(slices.Clone(known.consumers), func(c inbox.Consumer) bool {
+		return c.Service != a.config.Name || c.Queue == "" // an endpoint has no queue
+	})
+	_, onRabbitMQ := a.broker.(*rabbit.Broker)
+	sameKind := func(c inbox.Consumer) bool { return (known.topologies[c.Name].Broker == "") == onRabbitMQ }
+	hasRunHere := slices.ContainsFunc(own, sameKind)
+
+	var errs []error
 	var unread, stranded []string
-	for _, c := range consumers {
-		handled := slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.topic) == c.Name })
-		if c.Queue == "" || handled { // an endpoint has no queue
+	for _, c := range own {
+		if a.handles(c) || slices.Contains(a.config.Alongside, c.Name) {
 			continue
 		}
 
@@ -49,72 +58,56 @@ func (a *App) checkFormerQueues(ctx context.Context) error {
 		if !hasRunHere && !c.Paused() {
 			stranded = append(stranded, c.Name)
 		}
-	}
-
-	var errs []error
-	var added []string
-	for _, r := range a.routes {
-		queue := a.broker.Queue(r.topic)
-		if slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return c.Name == queue }) {
-			continue
-		}
-
-		added = append(added, queue)
-		for _, name := range unread {
-			ported := topologies[name].Broker != ""
-			// Topics has named both queues. Two Apps with one Name may read a topic from both.
-			chosen := onRabbitMQ && !ported && !a.config.PubSub
-			recorded := slices.ContainsFunc(subscriptions, func(s recovery.Subscription) bool { return s.Consumer == name && s.Topic == r.topic })
-			if !chosen && (recorded || a.wasQueueOf(r.topic, name, ported)) {
+		for _, r := range added {
+			if queue := a.broker.Queue(r.topic); (a.strict() || !sameKind(c)) && a.mayReplace(known, c, r.topic) {
 				errs = append(errs, fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise duplicates of the "+
-					"messages of %q: drain the old queue, pause its consumer, and run: %s", r.topic, queue, name,
-					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(name), shell.Quote(queue))))
+					"messages of %q: drain the old queue, pause its consumer, and run: %s (if both queues stay in use, add %[3]q to "+
+					"Alongside in service.Config instead)", r.topic, queue, c.Name,
+					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(c.Name), shell.Quote(queue))))
 			}
 		}
 	}
 
 	switch {
-	case len(added) == 0:
-		return nil
 	case len(errs) > 0:
 		return errors.Join(errs...)
 	case len(stranded) > 0:
 		return fmt.Errorf("run: the new queues %q would not recognise duplicates of the messages of %q, which this service has read "+
 			"on another broker: for each that moves, drain its queue, pause its consumer, and run: sekali inbox rename OLD NEW "+
 			`--why "new queue"; for each that does not, run: sekali pause OLD --why "not moving", and resume it after `+
-			"this start if it is still in use", added, stranded)
+			"this start if it is still in use", a.queuesOf(added), stranded)
 	case len(unread) > 0:
 		a.config.Logger.WarnContext(ctx, "new consumers start without claims, and others of this service have no handler here: "+
 			"if a new queue replaces one of theirs, duplicates of earlier messages run again; in that case stop the service now, "+
 			"choose an unused name for the new queue, and give it to the old consumer with sekali inbox rename",
-			"new", added, "others", unread)
+			"new", a.queuesOf(added), "others", unread)
 	}
 
 	return nil
 }
 
-// subscriptions returns the topics of consumers. Only KeepSent records them.
-func (a *App) subscriptions(ctx context.Context) ([]recovery.Subscription, error) {
-	link := recovery.Of(a.outbox)
-	if !link.On() {
-		return nil, nil
+// mayReplace reports whether a new consumer of a topic could be the successor of c, because that has read the topic.
+func (a *App) mayReplace(known registry, c inbox.Consumer, topic string) bool {
+	if c.Queue == "" {
+		return false
 	}
 
-	store, err := link.Store(ctx)
-	if err != nil {
-		return nil, err
+	_, queue := wire.SplitQueueName(c.Queue)
+	named := func(name string) bool {
+		return a.wasQueueOf(c.Service, topic, name, known.topologies[c.Name].Broker != "")
 	}
+	recorded := func(s recovery.Subscription) bool { return s.Consumer == c.Name && s.Topic == topic }
 
-	return store.Subscriptions(ctx)
+	return slices.ContainsFunc(known.subscriptions, recorded) || named(c.Name) || named(queue)
 }
 
-// wasQueueOf reports whether a transport gives this name to the queue of a topic. ported says that it is not RabbitMQ.
-func (a *App) wasQueueOf(topic, name string, ported bool) bool {
+// wasQueueOf reports whether a transport gives this name to a service's queue of a topic. ported says that it is not RabbitMQ.
+func (a *App) wasQueueOf(service, topic, name string, ported bool) bool {
 	if !ported {
 		_, rest, _ := strings.Cut(name, ".") // of TopicExchange: "<service>.<topic>@<exchange>"
 		exchange, ok := strings.CutPrefix(rest, topic+"@")
 
-		return name == topic || name == rabbit.PubSub(a.config.Name).Queue(topic) || ok && !strings.Contains(exchange, "@")
+		return name == topic || name == rabbit.PubSub(service).Queue(topic) || ok && !strings.Contains(exchange, "@")
 	}
 
 	isVirtual := strings.HasPrefix(name, "Consumer.") &&
@@ -122,5 +115,5 @@ func (a *App) wasQueueOf(topic, name string, ported bool) bool {
 	// Package pubsub appends the name of the service, which may have changed.
 	isOfService := func(queue string) bool { return queue != topic && strings.TrimSuffix(queue, path.Ext(queue)) == topic }
 
-	return name == topic || isVirtual || name == topic+"."+a.config.Name || isOfService(name) && isOfService(a.broker.Queue(topic))
+	return name == topic || isVirtual || name == topic+"."+service || isOfService(name) && isOfService(a.broker.Queue(topic))
 }

@@ -50,7 +50,7 @@ func (a *App) Run(ctx context.Context) error {
 		return secret.Error(group.Wait())
 	}
 
-	if err := a.checkFormerQueues(ctx); err != nil {
+	if err := a.checkNewConsumers(ctx); err != nil {
 		return err
 	}
 	r, err := a.newRouter()
@@ -154,11 +154,7 @@ func (a *App) serveRedrives(ctx context.Context) {
 		return
 	}
 
-	var queues []string
-	for _, r := range a.routes {
-		queues = append(queues, a.broker.Queue(r.topic))
-	}
-	a.letters.Serve(ctx, a.broker, queues...)
+	a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)
 }
 
 // collect moves dead letters to their table. It always returns why it has ended.

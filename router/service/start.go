@@ -1,0 +1,123 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// registry is what the database knows of the consumers of all its services.
+type registry struct {
+	consumers     []inbox.Consumer
+	topologies    map[string]driver.Topology
+	subscriptions []recovery.Subscription // only KeepSent records them
+}
+
+// checkNewConsumers refuses a start after which a new consumer would run duplicates. It runs before any is registered.
+func (a *App) checkNewConsumers(ctx context.Context) error {
+	if a.config.Router.Stack.Consumer != "" || a.broker.Name() == "" {
+		return nil
+	}
+
+	known, err := a.readRegistry(ctx)
+	if err != nil {
+		if ctx.Err() != nil {
+			return nil //nolint:nilerr // Run ends without an error then
+		}
+		return fmt.Errorf("run: %w", err)
+	}
+
+	// The inbox itself refuses the name of another service's consumer, and the former name of a queue's consumer.
+	added := slices.DeleteFunc(slices.Clone(a.routes), func(r route) bool {
+		name := a.broker.Queue(r.topic)
+		return slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool {
+			return c.Name == name || slices.Contains(c.FormerNames, name) && c.Queue == wire.QueueName(a.broker.Name(), name)
+		})
+	})
+	if len(added) == 0 {
+		return nil
+	}
+
+	return errors.Join(a.checkOtherServices(ctx, known, added), a.checkFormerQueues(ctx, known, added), a.checkMode(ctx, known, added))
+}
+
+func (a *App) readRegistry(ctx context.Context) (known registry, err error) {
+	if known.consumers, err = a.inbox.Consumers(ctx); err != nil {
+		return known, err
+	}
+	if known.topologies, err = a.inbox.Topologies(ctx); err != nil {
+		return known, err
+	}
+
+	link := recovery.Of(a.outbox)
+	if !link.On() {
+		return known, nil
+	}
+	store, err := link.Store(ctx)
+	if err == nil {
+		known.subscriptions, err = store.Subscriptions(ctx)
+	}
+
+	return known, err
+}
+
+// handles reports whether a handler of this App has the consumer.
+func (a *App) handles(c inbox.Consumer) bool {
+	return slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.topic) == c.Name })
+}
+
+// strict reports whether a start can be refused that may be meant. Programs for dcf7982 must keep starting, and they
+// have neither PubSub, KeepSent nor another broker than RabbitMQ.
+func (a *App) strict() bool {
+	_, onRabbitMQ := a.broker.(*rabbit.Broker)
+	return !onRabbitMQ || a.config.PubSub || a.config.Outbox.KeepSent > 0
+}
+
+// refuseIfStrict returns err, or logs it for a program that must keep starting.
+func (a *App) refuseIfStrict(ctx context.Context, err error) error {
+	if a.strict() {
+		return fmt.Errorf("run: %w", err)
+	}
+
+	a.config.Logger.WarnContext(ctx, "a new consumer may run duplicates", "err", err)
+	return nil
+}
+
+// checkMode refuses Observe to new consumers once an operator has ended the adoption of the others.
+func (a *App) checkMode(ctx context.Context, known registry, added []route) error {
+	own := slices.DeleteFunc(slices.Clone(known.consumers), func(c inbox.Consumer) bool { return !a.handles(c) })
+	observes := func(c inbox.Consumer) bool { return c.Mode == inbox.Observe }
+	if a.config.Router.Stack.Mode != inbox.Observe || len(own) == 0 || slices.ContainsFunc(own, observes) {
+		return nil
+	}
+
+	const searched = 100_000
+	actions, _ := a.inbox.Actions(ctx, searched) // a service needs no permission on them
+	switched := func(action inbox.Action) bool {
+		return action.Action == "mode" && slices.ContainsFunc(own, func(c inbox.Consumer) bool {
+			return c.Name == action.Consumer || slices.Contains(c.FormerNames, action.Consumer)
+		})
+	}
+	if !slices.ContainsFunc(actions, switched) {
+		return nil
+	}
+
+	return a.refuseIfStrict(ctx, fmt.Errorf("the new consumers %q would only observe, and so run duplicates, although the others "+
+		"were switched to enforce: remove Router.Stack.Mode from service.Config; if they must observe, give them "+
+		"a service.Open of their own, with the same Name", a.queuesOf(added)))
+}
+
+func (a *App) queuesOf(routes []route) (queues []string) {
+	for _, r := range routes {
+		queues = append(queues, a.broker.Queue(r.topic))
+	}
+
+	return queues
+}
