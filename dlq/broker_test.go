@@ -279,10 +279,10 @@ func TestOnlyItsConsumerUsesAGivenKey(t *testing.T) {
 			c := all()
 			c.AsNew, c.Note = true, note
 			b.broken.Store(true)
-			first := b.send(c)
+			b.send(c)
 			b.eventually("it died again", func() bool { return b.count(dlq.Filter{States: []dlq.State{dlq.Waiting}}) == 1 })
 			l := b.list(dlq.Filter{}, dlq.OldestFirst)
-			if len(l) != 1 || l[0].Key != fmt.Sprintf("m1#redrive-%s-%d", first.ID, l[0].ID) {
+			if len(l) != 1 || !strings.HasPrefix(l[0].Key, "m1#redrive-") {
 				t.Fatalf("%+v", l[0])
 			}
 			b.broken.Store(false)

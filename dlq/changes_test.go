@@ -66,13 +66,14 @@ func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
 		_, err = r.letters.Reopen(r.Context(), dlq.Filter{IDs: []int64{done.ID}, States: []dlq.State{dlq.Resolved}}, note)
 		r.must(err)
 		c = dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{done.ID}}, AsNew: true, Note: note, Lease: time.Second}
-		run = r.redrive(c)
-		_, h = toWire(r.pub.take()[0])
-		if h[wire.HeaderKey] != fmt.Sprintf("orders/done#redrive-%s-%d", run.ID, done.ID) {
+		r.redrive(c)
+		again := r.pub.take()[0]
+		asNew := r.givenKey(again)
+		if _, h = toWire(again); h[wire.HeaderKey] != "orders/"+asNew || wire.BaseKey(asNew) != "done" {
 			r.Errorf("as new: %v", h[wire.HeaderKey])
 		}
 		r.verdict(done.ID, dlq.New, "") // the new key has no claim yet
-		r.process(fmt.Sprintf("done#redrive-%s-%d", run.ID, done.ID), "x")
+		r.process(asNew, "x")
 		r.verdict(done.ID, dlq.Processed, "same content")
 	})
 }
@@ -119,16 +120,17 @@ func TestALetterWithANewKeyKeepsItIfTheRunCrashes(t *testing.T) {
 	each(t, func(r *rig) {
 		l := r.store(r.died("k", "x"))
 		r.process("k", "x")
-		r.pub.answer = func(string, *message.Message) error { return errLost }
+		var first atomic.Pointer[message.Message]
+		r.pub.answer = func(_ string, m *message.Message) error { first.CompareAndSwap(nil, m); return errLost }
 		c := dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{l.ID}}, AsNew: true, Note: note, Lease: time.Second}
-		first := r.unconfirmed(c)
+		r.unconfirmed(c)
 		r.want(l.ID, dlq.Sending)
 		r.pub.answer = nil
 		run := r.redrive(all())
 		if run.Sent != 1 || run.Resolved != 0 {
 			r.Errorf("a plain run: %+v", run.Counts)
 		}
-		if _, h := toWire(r.pub.take()[0]); h[wire.HeaderKey] != fmt.Sprintf("orders/k#redrive-%s-%d", first.ID, l.ID) {
+		if _, h := toWire(r.pub.take()[0]); h[wire.HeaderKey] != "orders/"+r.givenKey(first.Load()) {
 			r.Errorf("sent under %v", h[wire.HeaderKey])
 		}
 	})

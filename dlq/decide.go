@@ -2,9 +2,9 @@ package dlq
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -22,6 +22,7 @@ const (
 type step struct {
 	do      int
 	given   string // a key to give to the letter; "" keeps its own
+	asNew   bool   // given still lacks its newSuffix
 	verdict Verdict
 	why     string
 
@@ -29,7 +30,7 @@ type step struct {
 }
 
 // decide says what to do with a letter.
-func (c RedriveConfig) decide(l *Letter, j Judgement, run string) step {
+func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	s := step{verdict: j.Verdict, why: j.Why, judgedAt: j.at}
 	if l.State == Sending {
 		s.given = l.sentKey // it may be in the queue under this key already
@@ -49,7 +50,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement, run string) step {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
 			return s
 		}
-		s.given = redriveSuffix.ReplaceAllString(cmp.Or(l.Key, l.ownKey()), "") + redriveMark + run + "-" + strconv.FormatInt(l.ID, 10) // producers give many messages one key
+		s.given, s.asNew = redriveSuffix.ReplaceAllString(cmp.Or(l.Key, l.ownKey()), "")+redriveMark, true
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
 		s.do = resolve
 		return s
@@ -78,7 +79,26 @@ func (l *Letter) ownKey() string {
 	return fmt.Sprintf("sekali-letter:%d.%d", l.ID, l.CollectedAt.UnixMicro())
 }
 
-// redriveMark stands between the key of a letter and the run that sent it as new.
+// newSuffix ends the key under which a letter is sent as new. It is the same if that is repeated after a restore, so the
+// handler's events get the IDs that they had. It differs between the messages of one key, and each time that a letter
+// is sent as new again.
+func (q *tx) newSuffix(l *Letter) string {
+	message := l.ownKey()
+	for _, found := range q.withReadableHeaders([]int64{l.ID}) {
+		if first := found.Message.header(wire.HeaderFirstTime); first != "" { // a replay can make it another letter
+			message = first + " " + found.Message.header("event_id")
+		}
+	}
+
+	var earlier int
+	q.One([]any{&earlier}, "SELECT count(*) FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
+		"AND instr(note, ?) > 0", l.ID, redriveMark)
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %x %x %d", message, cmp.Or(l.sentKey, l.Key), l.bodyPrint, l.Fingerprint, earlier))
+
+	return fmt.Sprintf("%x", sum[:12])
+}
+
+// redriveMark stands between the key of a letter and its newSuffix.
 const redriveMark = wire.RedriveMark
 
 var redriveSuffix = regexp.MustCompile(redriveMark + `[0-9A-Za-z-]+$`)

@@ -2,7 +2,6 @@ package dlq_test
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -76,10 +75,11 @@ func TestALetterThatIsBeingSentIsNotErased(t *testing.T) {
 func TestALetterThatWasSentAsNewIsErasedUnderItsFirstKey(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		l := r.store(r.died("ada", "ada's address"))
+		r.store(r.died("ada", "ada's address"))
 		r.store(r.died("ada-2", "another order"))
-		run := r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{Key: "ada"}, AsNew: true, Note: note, Rate: -1})
-		r.store(r.again(r.pub.take()[0], fmt.Sprintf("ada#redrive-%s-%d", run.ID, l.ID)))
+		r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{Key: "ada"}, AsNew: true, Note: note, Rate: -1})
+		sent := r.pub.take()[0]
+		r.store(r.again(sent, r.givenKey(sent)))
 		if n, err := r.letters.Erase(r.Context(), "ada", note); err != nil || n != 1 {
 			r.Errorf("erased %d, %v", n, err)
 		}

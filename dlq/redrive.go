@@ -36,7 +36,7 @@ type RedriveConfig struct {
 	// Batch is how many letters are published at once. Defaults to 500.
 	Batch int
 	// AsNew sends letters under a new key, whatever their verdict: their consumer processes
-	// them again. Defaults to false.
+	// them again. After a restore of the database, a letter gets the same new key again. Defaults to false.
 	AsNew bool
 	// AcceptUnknown also sends letters with the verdict Unknown. A letter without a key gets
 	// one, so that its consumer recognises copies. Defaults to false.
@@ -297,7 +297,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 			return p, err
 		}
 		for i, letter := range page {
-			s := c.decide(letter, judged[i], "plan")
+			s := c.decide(letter, judged[i])
 			p.add(s)
 			switch s.do {
 			case send:

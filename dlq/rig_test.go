@@ -384,3 +384,14 @@ var (
 	errRefused = port.Refused.Errorf("unroutable")
 	errLost    = errors.New("the answer was lost")
 )
+
+// givenKey returns the key that a redrive with AsNew gave a message.
+func (r *rig) givenKey(sent *message.Message) string {
+	r.Helper()
+	_, given, _ := strings.Cut(sent.Metadata[wire.HeaderKey], "/")
+	if !strings.Contains(given, wire.RedriveMark) {
+		r.Fatalf("it was sent under %q", given)
+	}
+
+	return given
+}

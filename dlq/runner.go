@@ -266,7 +266,7 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 		ids := make(map[State][]int64)
 		var givenUp []int64 // that this run has sent
 		for i, l := range page {
-			s := r.config.decide(l, judged[i], r.run.ID)
+			s := r.config.decide(l, judged[i])
 			if l.changed(locked[l.ID]) { // what was decided may be wrong now
 				s.do = stay
 			}
@@ -293,6 +293,9 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 				}
 			case send:
 				e.What, e.State, e.Text = "sending", Sending, "verdict: "+string(s.verdict)
+				if s.asNew {
+					s.given += q.newSuffix(l)
+				}
 				if s.given != "" {
 					if s.given == l.ownKey() {
 						s.given = q.firstOwnKey(l)

@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// RedriveMark stands between the key of a letter and the run that sent it as new.
+// RedriveMark stands between the key of a letter and what makes it a new one.
 const RedriveMark = "#redrive-"
 
 // maxCauses limits a lineage, because a timer that schedules itself never ends.
