@@ -328,7 +328,7 @@ func (a *app) inboxHorizon() *cobra.Command {
 		Short: "Set the time before which a missing claim proves nothing",
 		Long: `Dead letters from before the horizon that have no claim are "unknown", and a redrive
 leaves them to you. Move the horizon after others have deleted claims. After a
-restore from a backup, move it to the time of the restore.
+restore of a service without KeepSent, move it to the time of the restore.
 
 TIME has a zone, as in "2026-12-24 03:00:00Z", or is relative, as in "2h ago". The
 horizon never moves back. Running services are not affected.`,

@@ -22,16 +22,22 @@ before their services start. Its steps:
   drain     waits until ordered consumers have what the service had sent
   counters  advances its counters past their numbers
   start     waits until you have started the service
+  moves     stops while it lacks messages of a queue that it has moved from
   replay    sends it what it lacks, while newer messages are deferred
   resume    lets all messages and timers run
   catch-up  waits for the deferred messages
   gaps      releases groups whose messages exist nowhere; asks without --yes
+  unread    lists the topics that no known consumer reads, which it may have
   verify    reconciles, and lists uncertain calls and dead letters
 
 The replay keeps the order of sending, with causes before their answers. Messages of
 different queues can swap if they were sent within 0.1 s, or within a 5,000th of the lost
 period. Timers wait, because the backup has some that were cancelled since, and the service
 cannot publish other numbered messages meanwhile.
+
+Repeat the changes that were accepted after the backup, and start the latest version.
+Messages from before a change of a key rule run under their old keys, so that their
+events keep their IDs. It asks for the time of that change.
 
 With --lost-broker, it waits until the services have declared their queues again, and
 replays to all consumers. If a database was restored, too, recover that first.
@@ -43,7 +49,8 @@ hour. For a later restore, give a later --at.
 It exits with status 3 if a wait has timed out, or something is left for you.`
 
 func (a *app) recoverCommand() *cobra.Command {
-	config, at := ops.RecoverConfig{Wait: ops.DefaultRecoverWait}, ""
+	config, at, backupAt := ops.RecoverConfig{Wait: ops.DefaultRecoverWait}, "", ""
+	var ruleChanges []string
 	c := &cobra.Command{
 		Use:   "recover [INBOX...] --why TEXT",
 		Short: "Guide through a restore from a backup, or the loss of a broker",
@@ -56,10 +63,12 @@ func (a *app) recoverCommand() *cobra.Command {
 	fs := c.Flags()
 	fs.BoolVar(&config.LostBroker, "lost-broker", false, "the broker has lost messages, and no database was restored")
 	fs.StringVar(&at, "at", "", "the `time` at which the lost database stopped, or a later one; defaults to now")
+	fs.StringVar(&backupAt, "backup-at", "", "the `time` up to which the backup had handled its messages; needed after a purge")
+	fs.StringArrayVar(&ruleChanges, "key-rule-changed", nil, "when the version with the old key rule first stopped, as `CONSUMER=TIME`; one for each change")
 	fs.BoolVar(&config.DryRun, "dry-run", false, "only check and count")
-	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, or were handled without KeepSent")
+	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, may be purged, or were handled without KeepSent")
 	fs.Var((*duration)(&config.Wait), "wait", "how long each step may wait")
-	fs.StringArrayVar(&config.Skip, "skip", nil, "do not wait in this `step`; can be repeated")
+	fs.StringArrayVar(&config.Skip, "skip", nil, "do not wait or ask in this `step`; can be repeated")
 	fs.BoolVar(&config.Abandon, "abandon", false, "give the recovery up, and let the services work")
 
 	c.RunE = func(c *cobra.Command, args []string) (err error) {
@@ -67,6 +76,9 @@ func (a *app) recoverCommand() *cobra.Command {
 			if config.At, err = fixedTime(at); err != nil {
 				return err
 			}
+		}
+		if config.Declared, err = declared(backupAt, ruleChanges); err != nil {
+			return err
 		}
 		if !config.DryRun {
 			if config.Note, err = a.note(); err != nil {
@@ -89,6 +101,29 @@ func (a *app) recoverCommand() *cobra.Command {
 	}
 
 	return c
+}
+
+func declared(backupAt string, ruleChanges []string) (d ops.Declared, err error) {
+	if backupAt != "" {
+		if d.BackupAt, err = ops.ParseTime(backupAt, time.Now(), nil); err != nil {
+			return d, usagef("--backup-at: %s", err)
+		}
+	}
+
+	d.KeyRuleChanges = make(map[string][]time.Time)
+	for _, change := range ruleChanges {
+		i := strings.LastIndex(change, "=")
+		if i <= 0 {
+			return d, usagef("--key-rule-changed %q: write it as CONSUMER=TIME", change)
+		}
+		at, err := ops.ParseTime(change[i+1:], time.Now(), nil)
+		if err != nil {
+			return d, usagef("--key-rule-changed: %s", err)
+		}
+		d.KeyRuleChanges[change[:i]] = append(d.KeyRuleChanges[change[:i]], at)
+	}
+
+	return d, nil
 }
 
 // fixedTime refuses a time that would mean another restore each time the command is run.

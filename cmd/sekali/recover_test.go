@@ -75,6 +75,7 @@ func TestRecoverRefusesWrongUse(t *testing.T) {
 		"another restore in each":    {"stock", "--at", "2h ago"},
 		"has no time zone":           {"stock", "--at", "2026-12-24 03:00"},
 		"a recovery needs all inbox": {"stock", "--in", "stock"},
+		"write it as CONSUMER=TIME":  {"stock", "--key-rule-changed", "2h ago"},
 	} {
 		c.call(append([]string{"recover", "--why", "restored"}, args...)...).wants(exitUsage, says)
 	}

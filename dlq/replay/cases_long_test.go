@@ -242,16 +242,19 @@ func TestAMessageThatWasFirstSentBeforeThePurgeIsLeftOut(t *testing.T) {
 	r.lists(nil, 1, "may be purged")
 }
 
-func TestAnotherKeyRuleHidesClaimsAsAPurgeDoes(t *testing.T) {
+func TestClaimsOfAFormerKeyRuleCount(t *testing.T) {
 	r := newRig(t, "sqlite", uncounted).start()
-	r.process(2)
+	orders := r.process(2)
 	r.stock.stop()
 	r.pass(time.Second)
 	r.change(inbox.Change{KeyRule: new("message-id")})
 
 	r.replays(replay.Options{}, 0)
 	r.config.Since = time.Now().Add(-time.Hour)
-	r.refuses(replay.Options{}, "its key rule was changed")
+	r.replays(replay.Options{}, 0)
+	r.config.Since = time.Time{}
+	r.lose(orders[1])
+	r.refuses(replay.Options{}, "1 message", "its key rule was changed")
 }
 
 // ActiveMQ counts its queues, but has no retry queues.

@@ -21,6 +21,14 @@ type Recovery struct {
 	// At is when the lost database stopped, or later. A later time than that of its recorded restore is a new restore.
 	// Defaults to now if it has none, and otherwise to a recovery of the last hour.
 	At time.Time
+	// BackupAt is a time up to which the backup had handled its messages. Recover asks for it if kept messages are older
+	// than a purge. Defaults to unknown.
+	BackupAt time.Time
+	// KeyRuleChanges says, by consumer, when its key rule was first changed after the backup, with one time for each
+	// change. Repeat the changes first. Defaults to none.
+	KeyRuleChanges map[string][]time.Time
+	// Skip names the steps that neither wait nor ask, as "sekali recover --skip" does. Defaults to none.
+	Skip []string
 	// Start is called when the restored consumers may start. Other services may after Recover. Defaults to a line in the log.
 	Start func(ctx context.Context) error
 	// Release lets ordered groups continue without messages that no database has. Defaults to false: they are reported.
@@ -46,6 +54,7 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 		levels := map[ops.StepKind]slog.Level{ops.Warning: slog.LevelWarn, ops.Left: slog.LevelError}
 		err = system.Recover(ctx, ops.RecoverConfig{
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
+			Declared: ops.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
 			Report: func(s ops.RecoverStep) {

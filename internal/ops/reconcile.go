@@ -184,8 +184,8 @@ func (c *comparison) noteTopics() {
 	for _, topic := range c.Topics {
 		switch elsewhere := c.elsewhere[topic]; {
 		case elsewhere != nil:
-			c.notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, give --from",
-				elsewhere.name, topic, c.broker)
+			c.notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, see %s",
+				elsewhere.name, topic, c.broker, shell.Command("sekali reconcile", "--from="+shell.Word(elsewhere.name), shell.Word(c.Consumer)))
 		case !c.seen[topic] && c.sel.Newest == 0:
 			c.notef("no given database has sent %q in this period: if it had messages, give its producer's database, "+
 				"and set KeepSent there; for a pattern, name the topics with --topic", topic)

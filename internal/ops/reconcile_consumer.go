@@ -18,10 +18,12 @@ import (
 
 // Actions of the audit log that a comparison reads.
 const (
-	actionKeyRule   = "key-rule"
-	actionResume    = "resume"
-	actionReplay    = "replay"
-	actionReplayEnd = "replay-end"
+	actionKeyRule      = "key-rule"
+	actionKeyRuleTimes = "key-rule-times"
+	actionQueue        = "queue"
+	actionResume       = "resume"
+	actionReplay       = "replay"
+	actionReplayEnd    = "replay-end"
 )
 
 // comparison is one consumer with the messages that were sent to it.
@@ -42,6 +44,9 @@ type comparison struct {
 
 	cutoff  time.Time // before which it may lack claims
 	actions map[string]time.Time
+	// These are oldest first.
+	formerRules  []formerRule
+	formerQueues []string
 
 	producers []*producer
 	state     *queueState
@@ -92,7 +97,7 @@ func (c *comparison) subscribe(all []recovery.Subscription) {
 	}
 }
 
-// setPeriod tells a purge's cutoff from the first registration. A new key rule hides older claims, as a purge does.
+// setPeriod tells a purge's cutoff from the first registration. A former key func hides its claims, as a purge does.
 func (c *comparison) setPeriod() {
 	if c.sub != nil {
 		c.registered = c.sub.FirstHorizon
@@ -100,11 +105,14 @@ func (c *comparison) setPeriod() {
 	if !c.consumer.Horizon.Equal(c.registered) {
 		c.cutoff = c.consumer.Horizon
 	}
-	c.cutoff = later(c.cutoff, c.actions[actionKeyRule])
+	c.cutoff = later(c.cutoff, c.funcUntil())
 
 	c.Since = c.sel.Since
 	if c.begun = !c.Since.IsZero() || !c.cutoff.IsZero(); c.Since.IsZero() {
 		c.Since = later(c.cutoff, c.registered)
+	}
+	if backup := c.sel.declared.BackupAt; c.sel.restored && backup.Before(c.cutoff) { // the cutoff may be newer than the backup
+		c.Since = later(backup, c.registered)
 	}
 }
 
@@ -114,8 +122,8 @@ func (c *comparison) derivedFor(m *sent) bool {
 }
 
 func (c *comparison) whyCutoff() string {
-	if c.cutoff.Equal(c.actions[actionKeyRule]) {
-		return "its key rule was changed at " + stamp(c.cutoff)
+	if c.cutoff.Equal(c.funcUntil()) {
+		return "a func made its keys, and the IDs of their events, until its key rule was changed at " + stamp(c.cutoff)
 	}
 
 	return "its claims from before " + stamp(c.cutoff) + " may be purged"
@@ -131,10 +139,10 @@ func (c *comparison) command(since time.Time, flags string) string {
 		options = append(options, "--from="+shell.Word(from))
 	}
 	if !since.IsZero() {
-		options = append(options, "--since "+since.UTC().Format(time.RFC3339Nano))
+		options = append(options, "--since "+exactly(since))
 	}
 	if !c.sel.Until.IsZero() {
-		options = append(options, "--until "+c.sel.Until.UTC().Format(time.RFC3339Nano))
+		options = append(options, "--until "+exactly(c.sel.Until))
 	}
 
 	given, name := strings.Join(append(options, flags), " "), shell.Word(c.Consumer)

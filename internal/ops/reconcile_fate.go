@@ -58,10 +58,10 @@ type account struct {
 func (l *lookup) resolve(ctx context.Context, page []*sent) error {
 	for _, m := range page {
 		m.due = m.at
-		l.readKey(ctx, m)
+		l.readKey(ctx, l.rule, m)
 	}
 
-	steps := []func(context.Context, []*sent) error{l.claims, l.receipts, l.deadLetters, l.ordering, l.remainder}
+	steps := []func(context.Context, []*sent) error{l.claims, l.receipts, l.formerClaims, l.deadLetters, l.ordering, l.remainder}
 	if l.rule == nil {
 		steps[0], steps[1] = steps[1], steps[0]
 	}
@@ -84,23 +84,30 @@ func unaccounted(page []*sent) []*sent {
 // needsBodies is true if the rule for keys may read them, or that for ordering.
 func (c *comparison) needsBodies() bool {
 	rule := c.consumer.KeyRule
+	for _, f := range c.formerRules {
+		rule += " " + f.text
+	}
 
 	return c.ordered != nil && !c.ordered.ByHeaders() || strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents")
 }
 
-func (l *lookup) readKey(ctx context.Context, m *sent) {
-	if l.rule == nil || m.key != "" {
-		return
+// readKey also returns the key that it has read, in original form.
+func (l *lookup) readKey(ctx context.Context, rule inbox.Key, m *sent) string {
+	if rule == nil || m.key != "" {
+		return ""
 	}
 
-	found, err := inbox.ReadKey(l.rule, l.view(m))
+	found, err := inbox.ReadKey(rule, l.view(m))
 	switch {
 	case err == nil:
 		m.key = inbox.StoredKey(found.Key)
 		m.keys = identity.KeysOf(found.Context(ctx), m.key)
+		return found.Key
 	case errors.Is(err, inbox.Skip):
 		m.fate = skipped
 	}
+
+	return ""
 }
 
 // claims looks up the keys, and the other rows of those that have an alias, or may be one.
@@ -235,7 +242,7 @@ func (l *lookup) readLetters(ctx context.Context) error {
 	}
 	for _, table := range system.Tables() {
 		err := letter.AccountsOf(table.Letters)(ctx, l.consumer, func(a letter.Account) {
-			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil {
+			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil || len(l.formerRules) > 0 {
 				add('i', a.EventID, a)
 			}
 		})

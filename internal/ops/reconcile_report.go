@@ -25,6 +25,10 @@ type Selection struct {
 	Grace time.Duration
 	// Peek is how many messages at the head of a stopped consumer's queue are read and returned. It needs System.Transport.
 	Peek int
+
+	// restored asks for all that a restore may have lost, also before the cutoff of a purge.
+	restored bool
+	declared Declared
 }
 
 // Missing is a sent message that a consumer does not have, and that is in none of its queues.

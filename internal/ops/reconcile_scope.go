@@ -197,6 +197,9 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 			if c.actions, err = at.audit.Latest(ctx, c.names); err != nil {
 				return nil, err
 			}
+			if err := c.readChanges(ctx); err != nil {
+				return nil, err
+			}
 		}
 
 		if c.subscribe(subscriptions); c.sub != nil {
@@ -257,9 +260,7 @@ func (sc *scope) producerReports(ctx context.Context) (all []Producer) {
 				sc.unknown = addUnknown(sc.unknown, p.site.unknown("database", err))
 			}
 			for _, t := range topics {
-				if !slices.ContainsFunc(sc.comparisons, func(c *comparison) bool {
-					return slices.Contains(c.Topics, t.Topic) && c.reaches(t.Broker)
-				}) {
+				if !slices.ContainsFunc(sc.comparisons, func(c *comparison) bool { return c.reads(t) }) {
 					report.Unread = append(report.Unread, t.Topic)
 				}
 			}

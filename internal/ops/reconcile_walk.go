@@ -47,6 +47,8 @@ type sent struct {
 	key     string         // in stored form; "" if it is not known
 	keys    *identity.Keys // if its rule has several sources
 	claimed time.Time
+	// formerKey is its key in original form, if it was sent under a former rule whose end is declared.
+	formerKey string
 	// due is when it last entered the queue, or will. failed says that this was after a failure.
 	due    time.Time
 	failed bool
@@ -124,8 +126,8 @@ func (c *comparison) walk(ctx context.Context, after cursor, bodies bool, visit 
 	var feeds []*feed
 	for _, p := range c.producers {
 		f := recovery.SentFilter{Topics: c.Topics, Since: c.sel.Since, Until: c.sel.Until, After: after[p], Bodies: bodies}
-		if f.Since.IsZero() && !c.cutoff.IsZero() {
-			f.Since = c.cutoff.Add(-p.behind)
+		if f.Since.IsZero() && !c.cutoff.IsZero() && !c.Since.IsZero() {
+			f.Since = c.Since.Add(-p.behind)
 		}
 		feeds = append(feeds, &feed{producer: p, filter: f})
 	}

@@ -25,21 +25,27 @@ const (
 	stepDrain    = "drain"
 	stepCounters = "counters"
 	stepStart    = "start"
+	stepMoves    = "moves"
 	stepReplay   = "replay"
 	stepResume   = "resume"
 	stepCatchUp  = "catch-up"
 	stepGaps     = "gaps"
+	stepUnread   = "unread"
 	stepVerify   = "verify"
 )
 
-// skippable are the steps that wait.
-var skippable = []string{stepHold, stepDrain, stepStart, stepReplay, stepCatchUp}
+// skippable are the steps that wait, and those that ask about topics.
+var skippable = []string{stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCatchUp, stepUnread}
+
+func waits(step string) bool { return step != stepMoves && step != stepUnread }
 
 // ErrUnfinished is in the error of a recovery that needs an operator: a wait has timed out, or problems are left.
 var ErrUnfinished = errors.New("the recovery needs an operator")
 
 // RecoverConfig says what has happened, and how to recover.
 type RecoverConfig struct {
+	Declared
+
 	// Restored names the databases that were restored from backups. It is empty with LostBroker.
 	Restored []string
 	// LostBroker says that the databases are intact, and that the broker has lost messages.
@@ -56,7 +62,7 @@ type RecoverConfig struct {
 	Force bool
 	// Wait limits each wait. Defaults to DefaultRecoverWait.
 	Wait time.Duration
-	// Skip names the steps that do not wait.
+	// Skip names the steps that neither wait nor ask.
 	Skip []string
 	// Confirm is asked before the first change, and its error ends the recovery. It may be nil.
 	Confirm func(question string) error
@@ -144,7 +150,8 @@ func (r *recoverer) steps() []step {
 
 	return []step{
 		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
-		{stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp}, {stepGaps, r.gaps}, {stepVerify, r.verify},
+		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp}, {stepGaps, r.gaps},
+		{stepUnread, r.unread}, {stepVerify, r.verify},
 	}
 }
 
@@ -152,7 +159,7 @@ func (r *recoverer) steps() []step {
 func (c RecoverConfig) Check() error {
 	for _, name := range c.Skip {
 		if !slices.Contains(skippable, name) {
-			return fmt.Errorf("no step %q waits: skip one of %s", name, strings.Join(skippable, ", "))
+			return fmt.Errorf("step %q cannot be skipped: skip one of %s", name, strings.Join(skippable, ", "))
 		}
 	}
 
@@ -161,7 +168,7 @@ func (c RecoverConfig) Check() error {
 		return errors.New("one thing at a time: recover the restored databases first, and then the lost broker")
 	case !c.LostBroker && len(c.Restored) == 0:
 		return errors.New("name the restored databases, or say that the broker was lost")
-	case c.LostBroker && (c.Abandon || !c.At.IsZero()):
+	case c.LostBroker && (c.Abandon || !c.At.IsZero() || !c.BackupAt.IsZero() || len(c.KeyRuleChanges) > 0):
 		return errors.New("a lost broker has no recorded restore, so there is no time to give, and nothing to abandon")
 	case c.Wait < 0:
 		return errors.New("the time to wait must not be negative")
@@ -182,8 +189,13 @@ func (r *recoverer) stopped(ctx context.Context, err error) error {
 		return fmt.Errorf("%s: %w", r.step, err)
 	}
 
-	return fmt.Errorf("%s: %w. The services of %s stay held. To continue: %s or to give up: %s",
-		r.step, err, namesOf(held), r.command(""), shell.Command("sekali recover", "--abandon --why ...", r.operands()...))
+	end := "."
+	if strings.HasSuffix(err.Error(), ".") { // as a command does
+		end = ""
+	}
+
+	return fmt.Errorf("%s: %w%s The services of %s stay held. To continue: %s or to give up: %s",
+		r.step, err, end, namesOf(held), r.command(""), shell.Command("sekali recover", "--abandon --why ...", r.operands()...))
 }
 
 // command returns the one that continues this recovery, at any later time.
@@ -193,7 +205,13 @@ func (r *recoverer) command(flags string) string {
 	}
 	earliest := slices.MinFunc(r.sites, func(a, b *restored) int { return a.restore.At.Compare(b.restore.At) })
 
-	return r.commandAt(earliest.restore.At, flags)
+	for _, step := range r.Skip {
+		if !waits(step) {
+			flags = "--skip " + step + " " + flags
+		}
+	}
+
+	return r.commandAt(earliest.restore.At, r.flags()+flags)
 }
 
 func (r *recoverer) commandAt(at time.Time, flags string) string {

@@ -66,6 +66,9 @@ func (r *recoverer) check(ctx context.Context) error {
 		return err
 	}
 
+	if err := r.dateRules(ctx, false); err != nil {
+		return err
+	}
 	for _, d := range sites {
 		if err := r.examine(ctx, d); err != nil {
 			return err
@@ -146,12 +149,8 @@ func (d *restored) read(ctx context.Context) (err error) {
 	if d.restore, err = d.store.Restore(ctx); err != nil {
 		return err
 	}
-	subscriptions, err := d.store.Subscriptions(ctx)
-	if err != nil {
+	if err := d.readTopics(ctx); err != nil {
 		return err
-	}
-	for _, sub := range subscriptions {
-		d.topics = append(d.topics, sub.Topic)
 	}
 	if d.running, err = d.store.Relaying(ctx); err != nil || d.Inbox == nil {
 		return err
@@ -161,6 +160,18 @@ func (d *restored) read(ctx context.Context) (err error) {
 	for _, p := range processes {
 		if !d.running || !inbox.Running(p) {
 			d.backup = later(d.backup, p.Seen)
+		}
+	}
+
+	return err
+}
+
+// readTopics adds to those that it knows.
+func (d *restored) readTopics(ctx context.Context) error {
+	subscriptions, err := d.store.Subscriptions(ctx)
+	for _, sub := range subscriptions {
+		if !slices.Contains(d.topics, sub.Topic) {
+			d.topics = append(d.topics, sub.Topic)
 		}
 	}
 
@@ -246,7 +257,7 @@ func (r *recoverer) choose(d *restored, now time.Time, behind int64) error {
 	again := "If it was restored again since: " + r.commandAt(later(upNow, last.At.Add(time.Second)), "")
 
 	switch {
-	case behind > 0 && last.Phase != recovery.Hold && len(r.Skip) == 0:
+	case behind > 0 && last.Phase != recovery.Hold && !slices.ContainsFunc(r.Skip, waits):
 		return fmt.Errorf("%s %s, but has %s behind, as after another restore. %s", d.Name, state, Plural(behind, "counter"), again)
 	case r.At.IsZero() && now.Sub(last.Changed) > freshRecord:
 		return fmt.Errorf("%s %s, but a backup would have that record, too. %s If not: %s",
@@ -305,13 +316,11 @@ func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) 
 func (r *recoverer) plan(ctx context.Context, d *restored) (Replayed, error) {
 	sel, c := Selection{}, ReplayConfig{DryRun: true, Force: r.Force, Intact: r.LostBroker}
 	if d != nil {
-		sel.Database, c.assumed = d.Name, &recovery.Restore{ID: d.former + 1, At: d.restore.At, Phase: recovery.Replay}
+		sel, c.assumed = r.lostBy(d), &recovery.Restore{ID: d.former + 1, At: d.restore.At, Phase: recovery.Replay}
 	}
 
 	plan, err := r.Replay(ctx, sel, c)
-	if err == nil && len(plan.Unknown) > 0 {
-		err = plan.Unknown[0]
-	}
+	err = cmp.Or(plan.unfinished(err), plan.unread())
 	for _, one := range plan.replays {
 		if one.NotCompared != "" && !one.consumer.Paused() {
 			r.reportf(Left, "%s gets no replay: %s", one.Consumer, one.NotCompared)

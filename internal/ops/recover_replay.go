@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/maphash"
@@ -48,7 +49,7 @@ func (r *recoverer) start(ctx context.Context) error {
 		if len(down) == 0 {
 			return "", nil
 		}
-		return "Start the service of " + namesOf(down) + " now. It gets its replay first, and defers other messages.", nil
+		return "Start the service of " + namesOf(down) + " now, in its latest version. It gets its replay first, and defers other messages.", nil
 	})
 	if err == nil {
 		r.reportf(Result, "The service of %s runs.", namesOf(all))
@@ -137,8 +138,8 @@ func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool
 		if !causesFirst {
 			break
 		}
-		if _, err := r.Replay(ctx, Selection{Database: d.Name}, ReplayConfig{DryRun: true, Force: r.Force, only: note}); err != nil {
-			return result, err
+		if plan, err := r.Replay(ctx, r.lostBy(d), ReplayConfig{DryRun: true, Force: r.Force, only: note}); err != nil {
+			return result, plan.unfinished(err)
 		}
 		if d.Order == nil {
 			continue
@@ -155,7 +156,7 @@ func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool
 
 	var replays []*replay
 	for _, d := range all {
-		replayed, err := r.send(ctx, Selection{Database: d.Name}, ready)
+		replayed, err := r.send(ctx, r.lostBy(d), ready)
 		if err != nil {
 			return result, err
 		}
@@ -232,9 +233,6 @@ func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, 
 	}
 
 	replayed, err := r.Replay(ctx, sel, c)
-	if err == nil && len(replayed.Unknown) > 0 {
-		err = replayed.Unknown[0]
-	}
 
-	return replayed, err
+	return replayed, cmp.Or(replayed.unfinished(err), replayed.unread())
 }

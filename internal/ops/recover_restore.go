@@ -55,6 +55,10 @@ func (r *recoverer) enter(ctx context.Context, d *restored, phase recovery.Phase
 var errOvertaken = errors.New("another operator is recovering it, or has abandoned the recovery: see sekali actions")
 
 func (r *recoverer) hold(ctx context.Context) error {
+	if err := r.dateRules(ctx, true); err != nil {
+		return err
+	}
+
 	held := r.in(recovery.Hold)
 	for _, d := range held {
 		if d.restore.ID == 0 {

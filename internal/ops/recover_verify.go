@@ -212,7 +212,7 @@ func (r *recoverer) verify(ctx context.Context) error {
 			"sekali recover --lost-broker --why ... If a database was restored again: %s", r.commandAt(wholeSecond(time.Now()), ""))
 	}
 
-	if err := errors.Join(r.verifyOrphans(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
+	if err := errors.Join(r.verifyMoves(ctx), r.verifyOrphans(ctx), r.verifyRules(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
 		return err
 	}
 	if total := result.Total(); r.problems == 0 {

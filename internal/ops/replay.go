@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -79,6 +80,27 @@ func (r Replayed) Total() (planned, replayed int64) {
 	}
 
 	return planned, replayed
+}
+
+// unread returns the first part that could not be read, or nil.
+func (r Replayed) unread() error {
+	if len(r.Unknown) == 0 {
+		return nil
+	}
+
+	return r.Unknown[0]
+}
+
+// unfinished marks the refusal of a recovery's replay if that needs something of Declared.
+func (r Replayed) unfinished(refusal error) error {
+	asks := func(one *replay) bool {
+		return one.risks[claimPurged].n+one.risks[ruleUndated].n+one.risks[stillQueued].n > 0
+	}
+	if refusal != nil && slices.ContainsFunc(r.replays, asks) {
+		return fmt.Errorf("%w: %w", ErrUnfinished, refusal)
+	}
+
+	return refusal
 }
 
 // Replay sends the chosen consumers what they have not accounted for, in the order of sending. It has no state: to

@@ -25,6 +25,8 @@ type risk uint8
 const (
 	safe risk = iota
 	claimPurged
+	ruleUndated
+	stillQueued
 	notDerived
 	callForgotten
 	riskKinds
@@ -32,8 +34,8 @@ const (
 
 // risky counts the messages that have one risk.
 type risky struct {
-	n, leftOut int64
-	last       time.Time // of sending
+	n, leftOut  int64
+	first, last time.Time // of sending
 }
 
 // riskOf returns what no flag has accepted.
@@ -42,9 +44,13 @@ func (r *replay) riskOf(m *sent) risk {
 	history := m.at.Before(r.registered) && (restore.ID == 0 || m.first().After(restore.At))
 
 	switch {
-	case m.fate == purged && !r.config.Force:
+	case m.fate == purged && (!r.config.Force || r.sel.restored && r.sel.declared.BackupAt.IsZero()):
 		return claimPurged
 	case r.config.Intact || history:
+	case r.undated(m):
+		return ruleUndated
+	case m.formerKey != "" && r.surelyQueued(m):
+		return stillQueued
 	case r.site.Outbox != nil && !r.derivedFor(m) && !r.config.Force:
 		return notDerived
 	case makesCalls(r.consumer) && r.sub == nil, r.site.calls && restore.Phase != recovery.Replay && !m.first().Before(restore.At):
@@ -54,11 +60,18 @@ func (r *replay) riskOf(m *sent) risk {
 	return safe
 }
 
+// surelyQueued reports that the broker's count puts a message into the queue, and that no replay has.
+func (r *replay) surelyQueued(m *sent) bool {
+	counted := r.state.unattended() && r.state.depth.Waiting > 0
+
+	return counted && m.fate == queued && r.comparison.replayed().Before(r.site.restore.At) && !r.config.Force
+}
+
 // leavesOut reports that a risky message was not asked for, so that it is no reason to refuse: it may lie before the
 // default period, or it is live traffic of a new consumer that is filled with history.
 func (r *replay) leavesOut(m *sent, why risk) bool {
 	if why == claimPurged {
-		return r.sel.Since.IsZero()
+		return r.sel.Since.IsZero() && !r.sel.restored
 	}
 
 	return m.fate != missing && !r.sel.Since.IsZero() && r.sel.Since.Before(r.registered) && r.site.restore.ID == 0
@@ -86,7 +99,9 @@ func (r *replay) consider(m *sent) error {
 	case r.leavesOut(m, why):
 		r.risks[why].leftOut++
 	default:
-		r.risks[why].n++
+		if r.risks[why].n++; r.risks[why].n == 1 {
+			r.risks[why].first = m.at
+		}
 		r.risks[why].last = later(r.risks[why].last, m.At)
 	}
 
@@ -119,10 +134,27 @@ func (r *replay) refusals() (all []string) {
 		return []string{"its database is being recovered from a restore, so it is not intact: leave out --intact"}
 	}
 
-	if n := r.risks[notDerived].leftOut + r.risks[callForgotten].leftOut; n > 0 {
+	if n := r.risks[ruleUndated].leftOut + r.risks[notDerived].leftOut + r.risks[callForgotten].leftOut; n > 0 {
 		r.notef("%s since its first registration may still be queued, and are left out", Plural(n, "message"))
 	}
-	if k := r.risks[claimPurged]; k.n > 0 {
+	if k := r.risks[ruleUndated]; k.n > 0 {
+		unlessIntact := "give --intact if its database was not restored; otherwise "
+		if r.sel.restored {
+			unlessIntact = ""
+		}
+		add("it lacks %s from before its key rule was changed, and a restore forgets under which rule they ran: %s%s",
+			Plural(k.n, "message"), unlessIntact, r.askForDates(k.first))
+	}
+	if k := r.risks[stillQueued]; k.n > 0 {
+		add("%s from before the declared change of its key rule are still queued, and would run under both rules: give the time "+
+			"at which the old version first stopped, which is before %s", Plural(k.n, "message"), stamp(k.first))
+	}
+	switch k := r.risks[claimPurged]; {
+	case k.n == 0:
+	case r.sel.restored:
+		add("it may lack %s, but %s: give the time up to which the backup had handled its messages with --backup-at TIME. "+
+			"If that is earlier, add --force, which runs the later ones that have no claim", Plural(k.n, "message"), r.whyCutoff())
+	default:
 		add("%s may run twice, because %s: begin later with --since %s, or accept that with --force",
 			Plural(k.n, "message"), r.whyCutoff(), stamp(k.last.Add(time.Second)))
 	}

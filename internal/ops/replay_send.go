@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/firstid"
+	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 const (
@@ -120,6 +121,9 @@ func (r *replay) publish(ctx context.Context, msgs []*sent, pace *pace) (b batch
 	for i, m := range msgs {
 		if copies[i] = m.Replayed(r.queue); r.sub == nil {
 			r.prepareDirect(copies[i])
+		}
+		if m.formerKey != "" && !r.config.Intact { // so its events and calls get the IDs that they had
+			copies[i].Metadata[wire.HeaderKey] = wire.GivenKey(r.Consumer, m.formerKey)
 		}
 		b.bytes += len(m.Message.Payload)
 		m.Message.Payload = nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Audit is the table sekali_actions of an inbox. It needs none of this package's tables.
@@ -43,4 +44,18 @@ func (a *Audit) Latest(ctx context.Context, names []string) (map[string]time.Tim
 	})
 
 	return latest, err
+}
+
+// History returns the actions of some kinds for a consumer with these names, oldest first, without who and why.
+func (a *Audit) History(ctx context.Context, names []string, kinds ...string) (all []driver.Action, err error) {
+	err = a.db.Read(ctx, func(q *sqldb.Tx) {
+		all = nil
+		q.Each(func(scan func(...any)) {
+			var one driver.Action
+			scan(&one.Action, &one.Detail, sqldb.Micros{Into: &one.At})
+			all = append(all, one)
+		}, "SELECT action, detail, "+q.Time("at")+" FROM sekali_actions WHERE consumer IN ? AND action IN ? ORDER BY id", names, kinds)
+	})
+
+	return all, err
 }

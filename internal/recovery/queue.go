@@ -30,6 +30,7 @@ const eventID = "event_id"
 func (m Sent) Replayed(queue string) *message.Message {
 	msg := m.Message.Copy()
 	msg.Metadata[wire.HeaderRoutingKey] = m.Topic
+	delete(msg.Metadata, wire.HeaderKey) // only the replay may give one
 
 	return replayed(queue, msg)
 }
@@ -38,7 +39,7 @@ func (m Sent) Replayed(queue string) *message.Message {
 func replayed(queue string, sent *message.Message) *message.Message {
 	msg := sent.Copy()
 	maps.DeleteFunc(msg.Metadata, func(name, _ string) bool {
-		return wire.Ours(name) && name != wire.HeaderRoutingKey && name != wire.HeaderExpiration
+		return wire.Ours(name) && name != wire.HeaderRoutingKey && name != wire.HeaderExpiration && name != wire.HeaderKey
 	})
 	if ms := sent.Metadata[wire.HeaderSendExpiration]; ms != "" { // the handler sees it, and the broker does not
 		msg.Metadata[wire.HeaderExpiration] = ms
