@@ -83,12 +83,10 @@ func unaccounted(page []*sent) []*sent {
 
 // needsBodies is true if the rule for keys may read them, or that for ordering.
 func (c *comparison) needsBodies() bool {
-	rule := c.consumer.KeyRule
-	for _, f := range c.formerRules {
-		rule += " " + f.text
-	}
+	reads := func(rule string) bool { return strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents") }
 
-	return c.ordered != nil && !c.ordered.ByHeaders() || strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents")
+	return c.ordered != nil && !c.ordered.ByHeaders() || reads(c.consumer.KeyRule) ||
+		slices.ContainsFunc(c.formerRules, func(f formerRule) bool { return reads(f.text) })
 }
 
 // readKey also returns the key that it has read, in original form.
