@@ -83,7 +83,9 @@ func unaccounted(page []*sent) []*sent {
 
 // needsBodies is true if the rule for keys may read them, or that for ordering.
 func (c *comparison) needsBodies() bool {
-	reads := func(rule string) bool { return strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents") }
+	reads := func(rule string) bool {
+		return strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents")
+	}
 
 	return c.ordered != nil && !c.ordered.ByHeaders() || reads(c.consumer.KeyRule) ||
 		slices.ContainsFunc(c.formerRules, func(f formerRule) bool { return reads(f.text) })
