@@ -388,14 +388,24 @@ func (r *run) split(err error) error {
 		}
 		err = nil // the claim's row says more
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.caller), cleanUp+time.Duration(len(r.batch))*cleanUp/50)
-	defer cancel()
-	marked, merr := r.mark(ctx, &r.record, r.turn)
+	// Each mark has its own time, so that a slow server gets all those of a batch. One that stands still is given up.
+	all, giveUp := context.WithCancel(context.WithoutCancel(r.caller))
+	defer giveUp()
+	mark := func(record *driver.Record, t *turn) (bool, error) {
+		ctx, cancel := context.WithTimeout(all, cleanUp)
+		defer cancel()
+		marked, err := r.mark(ctx, record, t)
+		if err != nil && ctx.Err() != nil {
+			giveUp()
+		}
+		return marked, err
+	}
+	marked, merr := mark(&r.record, r.turn)
 	if r.aliased != nil && merr == nil {
-		_, merr = r.mark(ctx, &r.aliased.record, r.turn)
+		_, merr = mark(&r.aliased.record, r.turn)
 	}
 	for i := range r.batch {
-		one, oneErr := r.mark(ctx, &r.batch[i].record, r.batch[i].turn)
+		one, oneErr := mark(&r.batch[i].record, r.batch[i].turn)
 		marked, merr = marked || one, cmp.Or(merr, oneErr)
 	}
 	if !ended && !marked {

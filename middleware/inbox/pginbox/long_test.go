@@ -30,7 +30,7 @@ func TestAllClaimsOfABatchAreMarkedAsSplit(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewPostgresDatabase(t)
 	box, db := boxOn(t, "postgres", url, pginbox.Config{}), open(t, "postgres", url)
-	exec(t, db, `CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.03); RETURN NEW; END'`,
+	exec(t, db, `CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.15); RETURN NEW; END'`,
 		`CREATE TRIGGER slow BEFORE UPDATE ON processed_messages FOR EACH ROW EXECUTE FUNCTION slow()`)
 	var cs []inbox.Claim
 	for i := range 250 {
