@@ -153,12 +153,14 @@ func (r *result) fails(err error) {
 func (w *wire) observe(ctx context.Context, r *result, handler func(ctx context.Context) error, produced func() *content) error {
 	defer w.label(ctx)()
 	before := w.lost()
-	ctx, answered := w.listen(ctx)
+	gone := make(chan struct{})
+	ctx, answered := w.listen(ctx, gone)
 	watch := &watched{Context: ctx}
 
 	w.returned.Store(false)
 	err := call(watch, handler)
 	w.returned.Store(true)
+	close(gone)
 	if !r.racing { // or it would wait for the other handler
 		w.wait() // with the commit, so that a goroutine that still uses the transaction is seen
 	}

@@ -26,6 +26,7 @@ type wire struct {
 
 	silent bool                    // the answer to the next call of another service is lost
 	hangUp context.CancelCauseFunc // ends the context of the handler that makes it
+	gone   <-chan struct{}         // that handler has returned
 
 	returned atomic.Bool // the handler
 
@@ -213,27 +214,34 @@ func (w *wire) lost() *request {
 var errSilent = errors.New("the test kit lost the answer of the other service")
 
 // listen returns the context of a handler. It ends when the other service has done its work, if the answer
-// is to be lost. answered reports that to a handler that has not noticed.
-func (w *wire) listen(ctx context.Context) (listening context.Context, answered func() error) {
+// is to be lost. answered reports that to a handler that has not noticed. The caller closes gone when the handler returns.
+func (w *wire) listen(ctx context.Context, gone <-chan struct{}) (listening context.Context, answered func() error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.silent {
 		return ctx, func() error { return nil }
 	}
 	ctx, w.hangUp = context.WithCancelCause(ctx)
+	w.gone = gone
 	return ctx, func() error { return context.Cause(ctx) }
 }
 
 // called loses the answer of the other service, if the story says so.
 func (w *wire) called() {
 	w.mu.Lock()
-	lose := w.silent && w.hangUp != nil
+	lose, gone := w.silent && w.hangUp != nil, w.gone
 	if lose {
 		w.silent = false
 		w.hangUp(errSilent)
 	}
 	w.mu.Unlock()
-	if lose {
-		time.Sleep(lateBy) // the handler notices it before an answer comes
+	if !lose {
+		return
+	}
+
+	// No answer may come before the handler has noticed. One that ignores its context waits for the answer, though.
+	select {
+	case <-gone:
+	case <-time.After(answerTimeout / 2):
 	}
 }
