@@ -124,15 +124,17 @@ func post(to string, all []event) error {
 	return nil
 }
 
-// resume lets customers order until pause: at a pace that a busy machine can catch up with, and faster during pass.
+// resume lets customers order until pause: fast during pass, and ever more slowly after it. At a fixed pace, a recovery on
+// a busy machine would never catch up.
 func (s *shop) resume() {
 	const most = 20_000
-	every := map[bool]time.Duration{false: 250 * time.Millisecond, true: 20 * time.Millisecond}
+	const rushed, calm, slower = 20 * time.Millisecond, 250 * time.Millisecond, 10 * time.Millisecond
 
 	to, stop, stopped := s.nodes["orders"].url(), make(chan struct{}), make(chan struct{})
 	s.traffic = sync.OnceFunc(func() { close(stop); <-stopped })
 	go func() {
 		defer close(stopped)
+		var wait time.Duration
 		for next := int(s.placed.Load()) + 1; next < most; next++ {
 			if err := post(to, eventsAt(next, next)); err != nil {
 				s.t.Errorf("order %d: %v", next, err)
@@ -140,10 +142,13 @@ func (s *shop) resume() {
 			}
 			s.placed.Store(int64(next))
 
+			if wait = max(calm, wait+slower); s.rush.Load() {
+				wait = rushed
+			}
 			select {
 			case <-stop:
 				return
-			case <-time.After(every[s.rush.Load()]):
+			case <-time.After(wait):
 			}
 		}
 	}()
