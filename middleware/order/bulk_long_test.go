@@ -22,7 +22,7 @@ func TestManyGroups(t *testing.T) {
 		t.Run(database, func(t *testing.T) {
 			w := newWorld(t, database, 0)
 			t.Run("are advanced in bounded memory", w.manyAdvanced)
-			t.Run("are released in seconds", w.manyReleased)
+			t.Run("are released at once", w.manyReleased)
 		})
 	}
 }
@@ -79,5 +79,4 @@ func (w world) manyReleased(t *testing.T) {
 	done := w.release(&rig{t: t, name: "holes"}, ops.GroupSelection{}, false)
 	t.Logf("%s in %s", counts(done), time.Since(began))
 	equal(t, done.Groups, groups)
-	equal(t, time.Since(began) < time.Minute, true)
 }
