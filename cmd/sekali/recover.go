@@ -27,6 +27,7 @@ before their services start. Its steps:
   resume    lets all messages and timers run
   catch-up  waits for the deferred messages
   gaps      releases groups whose messages exist nowhere; asks without --yes
+  copies    sends the messages again that share a key, so conflicts come back
   unread    lists the topics that no known consumer reads, which it may have
   verify    reconciles, and lists uncertain calls and dead letters
 

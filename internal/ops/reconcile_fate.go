@@ -158,7 +158,7 @@ func (m *sent) setClaim(r inbox.Record) {
 	case r.Split():
 		m.fate = split
 	case r.Found:
-		m.fate, m.claimed = processed, r.ProcessedAt
+		m.fate, m.claimed, m.print = processed, r.ProcessedAt, r.Fingerprint
 	}
 }
 
@@ -213,7 +213,7 @@ func (l *lookup) deadLetters(ctx context.Context, page []*sent) error {
 	records, err := l.site.Inbox.Lookup(ctx, rows...)
 	for i, r := range records {
 		if rekeyed[i].setClaim(r); r.Found {
-			rekeyed[i].key = r.Claim.Key
+			rekeyed[i].key, rekeyed[i].rekeyed = r.Claim.Key, true
 		}
 	}
 

@@ -47,6 +47,8 @@ type sent struct {
 	key     string         // in stored form; "" if it is not known
 	keys    *identity.Keys // if its rule has several sources
 	claimed time.Time
+	print   []byte // the fingerprint of that claim
+	rekeyed bool   // key is not the one that its consumer would read today
 	// formerKey is its key in original form, if it was sent under a former rule whose end is declared.
 	formerKey string
 	// due is when it last entered the queue, or will. failed says that this was after a failure.

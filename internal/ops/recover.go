@@ -30,6 +30,7 @@ const (
 	stepResume   = "resume"
 	stepCatchUp  = "catch-up"
 	stepGaps     = "gaps"
+	stepCopies   = "copies"
 	stepUnread   = "unread"
 	stepVerify   = "verify"
 )
@@ -143,7 +144,9 @@ func (r *recoverer) steps() []step {
 	case r.LostBroker && r.DryRun:
 		return []step{{stepCheck, r.checkIntact}}
 	case r.LostBroker:
-		return []step{{stepCheck, r.checkIntact}, {stepStart, r.awaitQueues}, {stepReplay, r.refill}, {stepVerify, r.verify}}
+		return []step{
+			{stepCheck, r.checkIntact}, {stepStart, r.awaitQueues}, {stepReplay, r.refill}, {stepCopies, r.copies}, {stepVerify, r.verify},
+		}
 	case r.DryRun:
 		return []step{{stepCheck, r.check}}
 	}
@@ -151,7 +154,7 @@ func (r *recoverer) steps() []step {
 	return []step{
 		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
 		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp}, {stepGaps, r.gaps},
-		{stepUnread, r.unread}, {stepVerify, r.verify},
+		{stepCopies, r.copies}, {stepUnread, r.unread}, {stepVerify, r.verify},
 	}
 }
 
