@@ -51,3 +51,22 @@ func TestAsNewGivesTheSameKeyOnlyAfterARestore(t *testing.T) {
 		differs("a later message without a time", r.store(r.died("k", "x")))
 	})
 }
+
+// Otherwise the key that succeeds would depend on the failures before it, which a restore forgets.
+func TestALetterThatFailedAsNewKeepsItsKey(t *testing.T) {
+	t.Parallel()
+	eachDriver(t, func(r *rig) {
+		config := dlq.RedriveConfig{Filter: dlq.Filter{Queue: "orders"}, AsNew: true, Note: note, Rate: -1}
+		r.process("k", "first")
+		r.store(r.died("k", "second"))
+		r.redrive(config)
+		sent := r.pub.take()[0]
+		first := r.givenKey(sent)
+
+		r.store(r.again(sent, first))
+		r.redrive(config)
+		if again := r.givenKey(r.pub.take()[0]); again != first {
+			r.Errorf("it gets %q, and had %q", again, first)
+		}
+	})
+}

@@ -45,6 +45,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	case l.State == Waiting && l.CopyOf != 0 && l.Key == "" && len(c.Filter.IDs) == 0:
 		s.why = fmt.Sprintf("it has no key and may be a second delivery of letter %d: redrive it by its id", l.CopyOf)
 		return s
+	case j.Verdict == New && redriveSuffix.MatchString(l.Key): // it has failed as new, and that key is still unused
 	case c.AsNew && s.given == "":
 		if j.Inbox == "" || l.Consumer == "" {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
