@@ -62,10 +62,11 @@ test-race: cc ## Run the same tests with the race detector
 STORMS := ./router/... ./middleware/inbox/... ./middleware/order/... ./middleware/outbox/... ./tools/stress/...
 # The long tests keep the processors busy.
 LONG := -tags long -timeout 2h -p $(shell getconf _NPROCESSORS_ONLN)
+LONGEST_LONG := $(addprefix internal/inttest/,drilltest jointest brokerstest rollingtest formatstest) middleware/calls $(LONGEST)
 
 .PHONY: test-long
 test-long: ## Run the tests that take long, too: storms, large sizes, releases and clusters
-	$(MAKE) test TESTFLAGS='$(LONG) $(TESTFLAGS)'
+	$(MAKE) test TESTFLAGS='$(LONG) $(TESTFLAGS)' LONGEST='$(LONGEST_LONG)'
 	$(MAKE) test-race TESTFLAGS='$(LONG) $(TESTFLAGS)' PACKAGES='$(STORMS)'
 	$(MAKE) test-mysql
 	$(MAKE) test-million
