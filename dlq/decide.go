@@ -82,7 +82,7 @@ func (l *Letter) ownKey() string {
 
 // newSuffix ends the key under which a letter is sent as new. It is the same if that is repeated after a restore, so the
 // handler's events get the IDs that they had. It differs between the messages of one key, and each time that a letter
-// is sent as new again.
+// needs another key. One that has failed as new needs none, see decide.
 func (q *tx) newSuffix(l *Letter) string {
 	message := l.ownKey()
 	for _, found := range q.withReadableHeaders([]int64{l.ID}) {

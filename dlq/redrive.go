@@ -36,7 +36,8 @@ type RedriveConfig struct {
 	// Batch is how many letters are published at once. Defaults to 500.
 	Batch int
 	// AsNew sends letters under a new key, whatever their verdict: their consumer processes
-	// them again. After a restore of the database, a letter gets the same new key again. Defaults to false.
+	// them again. After a restore of the database, a letter gets the same new key again. One that
+	// has failed under its new key keeps that. Defaults to false.
 	AsNew bool
 	// AcceptUnknown also sends letters with the verdict Unknown. A letter without a key gets
 	// one, so that its consumer recognises copies. Defaults to false.
