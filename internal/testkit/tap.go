@@ -20,6 +20,26 @@ type Tap struct {
 	Acks, Prefetch atomic.Int64
 	// Cut ends all connections for good, as a crash does.
 	Cut func()
+	// Failed counts the connections that Fail has ended.
+	Failed atomic.Int64
+
+	failing  atomic.Uint32
+	failures atomic.Int64
+}
+
+// Methods of AMQP, as class and method.
+const (
+	QueueDeclare = 50<<16 | 10
+	BasicConsume = 60<<16 | 20
+)
+
+// internalError is the frame connection.close with 541 INTERNAL_ERROR.
+const internalError = "\x01\x00\x00\x00\x00\x00\x19\x00\x0a\x00\x32\x02\x1d\x0eINTERNAL_ERROR\x00\x00\x00\x00\xce"
+
+// Fail answers the next requests of a method as RabbitMQ does when their channel crashes: it closes the connection.
+func (tap *Tap) Fail(method uint32, times int64) {
+	tap.failures.Store(times)
+	tap.failing.Store(method)
 }
 
 // NewTap listens until the end of the test.
@@ -47,30 +67,38 @@ func NewTap(t testing.TB, broker string) *Tap {
 			end := func() { _, _ = client.Close(), to.Close() }
 			context.AfterFunc(ctx, end)
 			running.Go(func() { defer end(); _, _ = io.Copy(client, to) })
-			running.Go(func() { defer end(); tap.read(bufio.NewReader(io.TeeReader(client, to))) })
+			running.Go(func() { defer end(); tap.forward(client, to) })
 		}
 	})
 	return tap
 }
 
-func (tap *Tap) read(r *bufio.Reader) {
-	const protocolHeader, methodFrame, qos, ack = 8, 1, 60<<16 | 10, 60<<16 | 80
+func (tap *Tap) forward(client, broker net.Conn) {
+	const protocolHeader, frameHeader, methodFrame, qos, ack = 8, 7, 1, 60<<16 | 10, 60<<16 | 80
 
-	var head [7]byte
-	for _, err := r.Discard(protocolHeader); err == nil; {
-		if _, err = io.ReadFull(r, head[:]); err != nil {
+	r := bufio.NewReader(client)
+	for _, err := io.CopyN(broker, r, protocolHeader); err == nil; {
+		head, ended := r.Peek(frameHeader)
+		if ended != nil {
 			return
 		}
-		body := make([]byte, binary.BigEndian.Uint32(head[3:])+1)
-		if _, err = io.ReadFull(r, body); err != nil || head[0] != methodFrame {
-			continue
+		frame := make([]byte, frameHeader+binary.BigEndian.Uint32(head[3:])+1)
+		if _, err = io.ReadFull(r, frame); err != nil {
+			return
 		}
 
-		switch binary.BigEndian.Uint32(body) {
-		case qos:
-			tap.Prefetch.Store(int64(binary.BigEndian.Uint16(body[8:])))
-		case ack:
-			tap.Acks.Add(1)
+		to, body := broker, frame[frameHeader:]
+		if frame[0] == methodFrame {
+			switch method := binary.BigEndian.Uint32(body); {
+			case method == qos:
+				tap.Prefetch.Store(int64(binary.BigEndian.Uint16(body[8:])))
+			case method == ack:
+				tap.Acks.Add(1)
+			case method == tap.failing.Load() && tap.failures.Add(-1) >= 0:
+				tap.Failed.Add(1)
+				to, frame = client, []byte(internalError)
+			}
 		}
+		_, err = to.Write(frame)
 	}
 }

@@ -188,8 +188,8 @@ var errNoConnection = errors.New("connection is nil: make one with NewConnection
 // Then it delivers no more messages, running handlers can finish within CloseTimeout, and
 // the returned channel is closed.
 //
-// It returns when the broker has accepted the consumer. After that, it repairs and logs
-// everything that breaks, without limit.
+// It returns when the broker has accepted the consumer, and reconnects for that within StartTimeout.
+// After that, it repairs and logs everything that breaks, without limit.
 func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
 	start, cancel := context.WithTimeout(ctx, s.config.StartTimeout)
 	defer cancel()
@@ -202,10 +202,13 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	}
 	sub := newSubscription(ctx, s, topic, queue)
 	var ses *session
-	needs, err := sub.needs(start)
-	if err == nil {
-		ses, err = sub.open(start)
-	}
+	var needs *needs
+	err = s.conn.acrossConnections(start, func() (err error) {
+		if needs, err = sub.needs(start); err == nil {
+			ses, err = sub.open(start)
+		}
+		return err
+	})
 	if err != nil {
 		sub.stop()
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
@@ -257,12 +260,12 @@ func (s *Subscriber) prepare(ctx context.Context, topic string) (queue string, e
 // ensure declares the queue of a topic, or looks for it if there is no topology.
 func (c *Connection) ensure(ctx context.Context, topics Topics, topology *Topology, topic string) error {
 	if topology != nil {
-		return topology.declare(ctx, c.consume, topics, topic, true)
+		return c.acrossConnections(ctx, func() error { return topology.declare(ctx, c.consume, topics, topic, true) })
 	}
 
 	queue, err := topics.queue(topic)
 	if err == nil {
-		err = c.FindQueue(ctx, queue)
+		err = c.acrossConnections(ctx, func() error { return c.FindQueue(ctx, queue) })
 	}
 	if errors.Is(err, ErrNoQueue) {
 		err = fmt.Errorf("%w: %s", err, orDeclared)

@@ -41,8 +41,8 @@ func TestOneOrderIsOneTrace(t *testing.T) {
 	testkit.Program(t, "prometheus")
 	file := filepath.Join(t.TempDir(), "dashboard.svg")
 	r, err := sell(t.Context(), options{messages: 30, pieces: 30, courier: "keys", timeout: 100 * time.Second, observe: file})
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || !r.holds(0) {
+		t.Fatalf("report %+v, error %v", r, err)
 	}
 	want := []string{
 		"shop sell order-29", "stock handle orders_stock processed", "stock publish stock.reserved", "shipping handle stock.reserved_shipping processed",
