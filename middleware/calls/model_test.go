@@ -105,7 +105,8 @@ type world struct {
 
 	faults     int
 	forgot     bool
-	waited     bool
+	requests   int    // that the handler has sent
+	waited     bool   // although no request was within its Timeout
 	otherFinal string // a request that got the answer of another one, in the last attempt
 	history    []string
 }
@@ -181,9 +182,10 @@ func (w *world) run() (err error) {
 	w.start()
 	for range maxAttempts {
 		var out inbox.Outcome
+		before := w.requests
 		out, err = w.service.Do(w.Context(), inbox.Claim{Consumer: consumer, Key: w.key}, w.handle)
 		w.notef("-> %v", err)
-		w.waited = w.waited || out == inbox.Later
+		w.waited = w.waited || out == inbox.Later && w.requests == before
 
 		switch s := w.crashed; {
 		case s != nil:
@@ -333,6 +335,7 @@ func (w *world) RoundTrip(req *http.Request) (*http.Response, error) {
 		return respond(http.StatusOK, "")
 	}
 
+	w.requests++
 	fault, acts := "", true
 	if w.fault(2) {
 		fault = []string{"lost", "lost", "500", "kill", "429", "unreachable"}[w.rand.IntN(6)]
