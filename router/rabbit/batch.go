@@ -76,7 +76,7 @@ type batchConsumer struct {
 
 func (c *batchConsumer) start() (err error) {
 	c.parking.nextConsumer()
-	c.tag = fmt.Sprint("batch-", c.parking.consumer)
+	c.tag = nextTag("batch")
 	c.deliveries, err = c.ch.Consume(c.queue, c.tag, false, false, false, false, nil)
 	return err
 }

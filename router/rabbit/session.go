@@ -63,6 +63,10 @@ var errStream = errors.New("the queue is a stream, and a stream cannot take a me
 
 var consumerNumber atomic.Uint64
 
+// nextTag returns a consumer tag that sorts after the earlier ones. A quorum queue takes back the messages of a lost
+// channel in the order of its tags, and those of a replaced consumer are the older ones.
+func nextTag(name string) string { return fmt.Sprintf("%s-%010d", name, consumerNumber.Add(1)) }
+
 func (s *subscription) startConsumer(ch *amqp.Channel, prefetch int) (tag string, deliveries <-chan amqp.Delivery, err error) {
 	s.pace.spare.Store(0)
 	if spare := prefetch - s.owner.config.Concurrency; spare >= s.owner.config.Concurrency {
@@ -71,7 +75,7 @@ func (s *subscription) startConsumer(ch *amqp.Channel, prefetch int) (tag string
 	if err := ch.Qos(prefetch, 0, false); err != nil {
 		return "", nil, fmt.Errorf("set prefetch: %w", err)
 	}
-	tag = fmt.Sprintf("%s-%d", s.owner.conn.config.Name, consumerNumber.Add(1))
+	tag = nextTag(s.owner.conn.config.Name)
 	deliveries, err = ch.Consume(s.queue, tag, false, false, false, false, s.owner.config.ConsumeArguments)
 	return tag, deliveries, err
 }
