@@ -24,7 +24,7 @@ const (
 
 var couriers = map[string]promise{
 	"keys": {courier.Config{Takes: takes, Remembers: time.Hour}, func(courier.Client) calls.Config {
-		return calls.Config{Timeout: callTimeout, Remembers: time.Hour}
+		return calls.Config{Timeout: callTimeout, Remembers: time.Hour, OnlyTransport: true}
 	}},
 	"search": {courier.Config{Takes: takes, Search: true}, func(c courier.Client) calls.Config {
 		return calls.Config{Timeout: callTimeout, Find: c.Find}
