@@ -19,16 +19,23 @@ import (
 
 // recoverWith recovers the consumer's database, and returns the log with the error.
 func (r *rig) recoverWith(recovery replay.Recovery) (string, error) {
-	log := new(testkit.Log)
-	config := r.config
-	config.Logger, recovery.Restored = log.Logger(), []string{"stock"}
-
-	err := replay.Recover(r.t.Context(), config, recovery, note, r.services()...)
+	recovery.Restored = []string{"stock"}
+	log, err := r.recoverLogged(recovery)
 	if err != nil {
-		return log.String() + err.Error(), err
+		return log + err.Error(), err
 	}
 
-	return log.String(), nil
+	return log, nil
+}
+
+// recoverLogged recovers, and returns the log.
+func (r *rig) recoverLogged(recovery replay.Recovery) (string, error) {
+	log := new(testkit.Log)
+	config := r.config
+	config.Logger = log.Logger()
+	err := replay.Recover(r.t.Context(), config, recovery, note, r.services()...)
+
+	return log.String(), err
 }
 
 // stops fails unless the recovery is left to an operator.

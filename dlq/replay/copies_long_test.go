@@ -19,14 +19,12 @@ const countLetters = "SELECT count(*) FROM sekali_dead_letters"
 // recoverUpToLetters recovers, and accepts that dead letters are left.
 func (r *rig) recoverUpToLetters(recovery replay.Recovery) string {
 	r.t.Helper()
-	log := new(testkit.Log)
-	config := r.config
-	config.Logger = log.Logger()
-	if err := replay.Recover(r.t.Context(), config, recovery, note, r.services()...); !errors.Is(err, ops.ErrUnfinished) {
+	log, err := r.recoverLogged(recovery)
+	if !errors.Is(err, ops.ErrUnfinished) {
 		testkit.Must(r.t, err)
 	}
 
-	return log.String()
+	return log
 }
 
 func TestALostConflictIsADeadLetterAgain(t *testing.T) {

@@ -86,9 +86,9 @@ func (p *alarmProxy) serve(client net.Conn) {
 	if _, err := io.CopyN(server, client, 8); err != nil { // the protocol header
 		return
 	}
-	go func() { copyFrames(client, server, func([]byte) {}); client.Close() }()
+	go func() { copyFrames(client, server, func([]byte) bool { return true }); client.Close() }()
 
-	copyFrames(server, client, func(frame []byte) {
+	copyFrames(server, client, func(frame []byte) bool {
 		p.mu.Lock()
 		raised, cleared := p.raised, p.cleared
 		p.mu.Unlock()
@@ -98,11 +98,13 @@ func (p *alarmProxy) serve(client net.Conn) {
 			<-cleared
 			io.WriteString(client, unblocked)
 		}
+		return true
 	})
 }
 
-// copyFrames writes each AMQP frame in one call, so that others can write between two of them.
-func copyFrames(to io.Writer, from io.Reader, before func(frame []byte)) {
+// copyFrames writes each AMQP frame in one call, so that others can write between two of them. It leaves out
+// those for which pass returns false.
+func copyFrames(to io.Writer, from io.Reader, pass func(frame []byte) bool) {
 	for r := bufio.NewReader(from); ; {
 		header, err := r.Peek(7)
 		if err != nil {
@@ -114,7 +116,9 @@ func copyFrames(to io.Writer, from io.Reader, before func(frame []byte)) {
 			return
 		}
 
-		before(frame)
+		if !pass(frame) {
+			continue
+		}
 		if _, err := to.Write(frame); err != nil {
 			return
 		}

@@ -1,7 +1,6 @@
 package testkit
 
 import (
-	"bufio"
 	"context"
 	"encoding/binary"
 	"io"
@@ -76,29 +75,25 @@ func NewTap(t testing.TB, broker string) *Tap {
 func (tap *Tap) forward(client, broker net.Conn) {
 	const protocolHeader, frameHeader, methodFrame, qos, ack = 8, 7, 1, 60<<16 | 10, 60<<16 | 80
 
-	r := bufio.NewReader(client)
-	for _, err := io.CopyN(broker, r, protocolHeader); err == nil; {
-		head, ended := r.Peek(frameHeader)
-		if ended != nil {
-			return
-		}
-		frame := make([]byte, frameHeader+binary.BigEndian.Uint32(head[3:])+1)
-		if _, err = io.ReadFull(r, frame); err != nil {
-			return
+	if _, err := io.CopyN(broker, client, protocolHeader); err != nil {
+		return
+	}
+	copyFrames(broker, client, func(frame []byte) bool {
+		if frame[0] != methodFrame {
+			return true
 		}
 
-		to, body := broker, frame[frameHeader:]
-		if frame[0] == methodFrame {
-			switch method := binary.BigEndian.Uint32(body); {
-			case method == qos:
-				tap.Prefetch.Store(int64(binary.BigEndian.Uint16(body[8:])))
-			case method == ack:
-				tap.Acks.Add(1)
-			case method == tap.failing.Load() && tap.failures.Add(-1) >= 0:
-				tap.Failed.Add(1)
-				to, frame = client, []byte(internalError)
-			}
+		body := frame[frameHeader:]
+		switch method := binary.BigEndian.Uint32(body); {
+		case method == qos:
+			tap.Prefetch.Store(int64(binary.BigEndian.Uint16(body[8:])))
+		case method == ack:
+			tap.Acks.Add(1)
+		case method == tap.failing.Load() && tap.failures.Add(-1) >= 0:
+			tap.Failed.Add(1)
+			_, _ = io.WriteString(client, internalError)
+			return false
 		}
-		_, err = to.Write(frame)
-	}
+		return true
+	})
 }
