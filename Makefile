@@ -65,7 +65,7 @@ LONG := -tags long -timeout 2h -p $(shell getconf _NPROCESSORS_ONLN)
 LONGEST_LONG := $(addprefix internal/inttest/,drilltest jointest brokerstest rollingtest formatstest) middleware/calls $(LONGEST)
 
 .PHONY: test-long
-test-long: ## Run the tests that take long, too: storms, large sizes, releases and clusters
+test-long: mysql ## Run the tests that take long, too: storms, large sizes, releases and clusters
 	$(MAKE) test TESTFLAGS='$(LONG) $(TESTFLAGS)' LONGEST='$(LONGEST_LONG)'
 	$(MAKE) test-race TESTFLAGS='$(LONG) $(TESTFLAGS)' PACKAGES='$(STORMS)'
 	$(MAKE) test-mysql
@@ -73,9 +73,7 @@ test-long: ## Run the tests that take long, too: storms, large sizes, releases a
 	$(MAKE) test-cluster
 
 .PHONY: test-mysql
-test-mysql: ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
-	@"$(MYSQL_BIN)/mysqld" --version 2>/dev/null | grep -v MariaDB || { echo "no MySQL in $(MYSQL_BIN): set MYSQL_BIN, or run"; \
-		echo "  micromamba create -y -p /var/tmp/mysql84 -c conda-forge mysql-server=8.4"; exit 1; }
+test-mysql: mysql ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
 	$(IN_MEMORY) SEKALI_MARIADB_DSN= SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$(MYSQL_BIN) \
 		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/txn -run /mariadb && \
 		go -C internal/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
@@ -187,6 +185,12 @@ prometheus:
 		else \
 			echo "the tests of the alerts are skipped: install promtool, which is part of Prometheus"; \
 		fi; }
+
+# Debian has no package of MySQL.
+.PHONY: mysql
+mysql:
+	@"$(MYSQL_BIN)/mysqld" --version 2>/dev/null | grep -v MariaDB || { echo "no MySQL in $(MYSQL_BIN): set MYSQL_BIN, or run"; \
+		echo "  micromamba create -y -p /var/tmp/mysql84 -c conda-forge mysql-server=8.4"; exit 1; }
 
 # The race detector needs cgo, and cgo a C compiler.
 .PHONY: cc
