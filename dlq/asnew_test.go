@@ -1,7 +1,11 @@
 package dlq_test
 
 import (
+	"sync/atomic"
 	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -20,6 +24,7 @@ func TestAsNewGivesTheSameKeyOnlyAfterARestore(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
 		const forgetHistory = "DELETE FROM sekali_dead_letter_events"
+		r.process("k", "first")
 		l := r.store(r.died("k", "x"))
 		first := r.asNew(l)
 		testkit.Exec(r, r.db, forgetHistory, "UPDATE sekali_dead_letters SET state = 'waiting', sent_key = '', redrives = 0")
@@ -67,6 +72,86 @@ func TestALetterThatFailedAsNewKeepsItsKey(t *testing.T) {
 		r.redrive(config)
 		if again := r.givenKey(r.pub.take()[0]); again != first {
 			r.Errorf("it gets %q, and had %q", again, first)
+		}
+	})
+}
+
+// keptByProducer are the headers of a message that a replay can send again.
+func keptByProducer() map[string]any {
+	return map[string]any{wire.HeaderFirstTime: "2026-01-01T00:00:00.000Z"}
+}
+
+func allAsNew() dlq.RedriveConfig {
+	return dlq.RedriveConfig{Filter: dlq.Filter{Queue: "orders"}, AsNew: true, Note: note, Rate: -1, Lease: time.Second}
+}
+
+// After a restore, the operator knows that the letter needs an edit, and leaves out the redrive that failed.
+func TestAnEditDoesNotChangeTheNewKey(t *testing.T) {
+	t.Parallel()
+	eachDriver(t, func(r *rig) {
+		r.process("k", "first")
+		first := r.asNew(r.store(r.died("k", "wrong", keptByProducer())))
+		testkit.Exec(r, r.db, "DELETE FROM sekali_dead_letter_events", "DELETE FROM sekali_dead_letters")
+
+		l := r.store(r.died("k", "wrong", keptByProducer()))
+		for _, body := range []string{"still wrong", "right"} {
+			_, err := r.letters.Edit(r.Context(), dlq.Filter{IDs: []int64{l.ID}}, dlq.Edit{Body: []byte(body)}, note)
+			r.must(err)
+		}
+		if again := r.asNew(l); again != first {
+			r.Errorf("it gets %q, and had %q", again, first)
+		}
+	})
+}
+
+func TestAsNewKeepsAnUnusedKeyThatAReplayWouldUse(t *testing.T) {
+	t.Parallel()
+	eachDriver(t, func(r *rig) {
+		r.process("used", "first")
+		r.store(r.died("a", "failed", keptByProducer()))
+		r.store(r.died("a", "second of its key", keptByProducer()))
+		r.store(r.died("b", "unknown", keptByProducer(), map[string]any{wire.HeaderClaimedAt: nil}))
+		r.store(r.died("c", "not kept"))
+		r.store(r.died("used", "conflict", keptByProducer()))
+		r.redrive(allAsNew())
+
+		wantsKey := map[string]bool{"failed": false, "unknown": false, "second of its key": true, "not kept": true, "conflict": true}
+		sent := r.pub.take()
+		if len(sent) != len(wantsKey) {
+			r.Fatalf("%d letters were sent", len(sent))
+		}
+		for _, m := range sent {
+			if given := m.Metadata[wire.HeaderKey]; (given != "") != wantsKey[string(m.Payload)] {
+				r.Errorf("%q was sent under %q", m.Payload, given)
+			}
+		}
+	})
+}
+
+func TestAnInterruptedRedriveUnderAKeptKeyRunsOnce(t *testing.T) {
+	t.Parallel()
+	eachDriver(t, func(r *rig) {
+		r.process("k", "first")
+		r.store(r.died("k", "second"))
+		r.redrive(allAsNew())
+		sent := r.pub.take()[0]
+		r.store(r.again(sent, r.givenKey(sent)))
+		r.store(r.died("own", "x", keptByProducer()))
+
+		var confirms atomic.Bool
+		r.pub.answer = func(string, *message.Message) error {
+			if confirms.Load() {
+				return nil
+			}
+			return errLost
+		}
+		r.unconfirmed(allAsNew())
+		r.process(r.givenKey(sent), "second")
+		r.process("own", "x")
+
+		confirms.Store(true)
+		if run := r.redrive(allAsNew()); run.Sent != 0 || run.Resolved != 2 {
+			r.Errorf("both were processed, and the next run has %+v", run.Counts)
 		}
 	})
 }

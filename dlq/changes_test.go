@@ -199,6 +199,9 @@ func TestOnlyALetterThatIsSentAsNewGetsANewFirstTime(t *testing.T) {
 	t.Parallel()
 	r, old := newRig(t, databases[3], dlq.Config{}), wire.FormatFirstTime(time.Now().Add(-time.Hour))
 	for _, asNew := range []bool{false, true} {
+		if asNew {
+			r.process("true", "first")
+		}
 		l := r.store(r.died(fmt.Sprint(asNew), "x", map[string]any{wire.HeaderFirstTime: old}))
 		r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{l.ID}}, AsNew: asNew, Note: note})
 

@@ -2,12 +2,8 @@ package dlq
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // What a redrive can do with a letter.
@@ -45,8 +41,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	case l.State == Waiting && l.CopyOf != 0 && l.Key == "" && len(c.Filter.IDs) == 0:
 		s.why = fmt.Sprintf("it has no key and may be a second delivery of letter %d: redrive it by its id", l.CopyOf)
 		return s
-	case j.Verdict == New && redriveSuffix.MatchString(l.Key): // it has failed as new, and that key is still unused
-	case c.AsNew && s.given == "":
+	case c.AsNew && s.given == "" && !j.keepsKey:
 		if j.Inbox == "" || l.Consumer == "" {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
 			return s
@@ -55,7 +50,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
 		s.do = resolve
 		return s
-	case j.Verdict == New:
+	case j.Verdict == New, j.Verdict == Unknown && j.keepsKey:
 	case j.Verdict == Unknown && c.AcceptUnknown:
 		if l.Key == "" && s.given == "" && j.Inbox != "" && l.Consumer != "" {
 			s.given = l.ownKey()
@@ -79,27 +74,3 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 func (l *Letter) ownKey() string {
 	return fmt.Sprintf("sekali-letter:%d.%d", l.ID, l.CollectedAt.UnixMicro())
 }
-
-// newSuffix ends the key under which a letter is sent as new. It is the same if that is repeated after a restore, so the
-// handler's events get the IDs that they had. It differs between the messages of one key, and each time that a letter
-// needs another key. One that has failed as new needs none, see decide.
-func (q *tx) newSuffix(l *Letter) string {
-	message := l.ownKey()
-	for _, found := range q.withReadableHeaders([]int64{l.ID}) {
-		if first := found.Message.header(wire.HeaderFirstTime); first != "" { // a replay can make it another letter
-			message = first + " " + found.Message.header("event_id")
-		}
-	}
-
-	var earlier int
-	q.One([]any{&earlier}, "SELECT count(*) FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
-		"AND instr(note, ?) > 0", l.ID, redriveMark)
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %x %x %d", message, cmp.Or(l.sentKey, l.Key), l.bodyPrint, l.Fingerprint, earlier))
-
-	return fmt.Sprintf("%x", sum[:12])
-}
-
-// redriveMark stands between the key of a letter and its newSuffix.
-const redriveMark = wire.RedriveMark
-
-var redriveSuffix = regexp.MustCompile(redriveMark + `[0-9A-Za-z-]+$`)

@@ -3,6 +3,7 @@ package dlq
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/identity"
@@ -43,7 +44,9 @@ type Judgement struct {
 	// Inbox that was asked, by its name in Config.Inboxes. Empty if there is none.
 	Inbox string `json:"inbox,omitempty"`
 
-	at time.Time // by the clock of the inbox's database
+	at         time.Time // by the clock of the inbox's database
+	makesCalls bool      // its consumer does, so only a new key repeats a call
+	keepsKey   bool      // in spite of AsNew, see judgeFor
 }
 
 // Judge looks up the claims of letters, as they are now. The letters must come from
@@ -79,6 +82,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		if j.Inbox = c.name; lookups[c.name] == nil {
 			lookups[c.name] = &lookup{inbox: c.inbox}
 		}
+		j.makesCalls = strings.HasPrefix(c.KeyRule, "call ")
 		key, _ := letter.claim()
 		switch {
 		case letter.Consumer == "":

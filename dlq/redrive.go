@@ -37,7 +37,8 @@ type RedriveConfig struct {
 	Batch int
 	// AsNew sends letters under a new key, whatever their verdict: their consumer processes
 	// them again. After a restore of the database, a letter gets the same new key again. One that
-	// has failed under its new key keeps that. Defaults to false.
+	// has failed under its new key keeps that. A letter of a producer with KeepSent keeps its own
+	// key while that has no claim, unless its consumer makes calls. Defaults to false.
 	AsNew bool
 	// AcceptUnknown also sends letters with the verdict Unknown. A letter without a key gets
 	// one, so that its consumer recognises copies. Defaults to false.
@@ -293,7 +294,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		if f.Limit > 0 {
 			page = page[:min(len(page), f.Limit-int(p.Looked))]
 		}
-		judged, err := l.judge(ctx, page)
+		judged, err := l.judgeFor(ctx, c, page)
 		if err != nil {
 			return p, err
 		}

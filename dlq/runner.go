@@ -198,7 +198,7 @@ func (r *runner) batch(ctx context.Context, page []*Letter, last int64) error {
 	if len(page) == 0 {
 		return context.Cause(ctx)
 	}
-	judged, err := r.l.judge(ctx, page)
+	judged, err := r.l.judgeFor(ctx, r.config, page)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -42,6 +43,10 @@ func TestDeadLettersCountUntilTheyAreSentBack(t *testing.T) {
 		}
 		r.lacks(0)
 
+		// Without its first time, the letter gets another key although its own is unused.
+		_, err := letters.Edit(ctx, dlq.Filter{Key: "as-new"}, dlq.Edit{Remove: []string{wire.HeaderFirstTime}}, note)
+		testkit.Must(t, err)
+
 		r.setFail(nil)
 		for _, key := range []string{"edited", "as-new", "redriven"} {
 			c := dlq.RedriveConfig{Filter: dlq.Filter{Key: key}, AsNew: key == "as-new", AcceptUnknown: true, Note: note}
@@ -51,7 +56,7 @@ func TestDeadLettersCountUntilTheyAreSentBack(t *testing.T) {
 		}
 		r.awaitClaims(3)
 		r.lacks(0)
-		_, err := letters.Retain(ctx, dlq.RetainConfig{}) // resolves them
+		_, err = letters.Retain(ctx, dlq.RetainConfig{}) // resolves them
 		testkit.Must(t, err)
 		r.stock.await("SELECT count(*) FROM sekali_dead_letters WHERE state = 'resolved'", 3)
 		r.lacks(0)

@@ -230,7 +230,7 @@ func (o *orphans) match(r inbox.Record, repeatedWork bool) {
 
 func (o *orphans) report(r *recoverer) {
 	const fix = "See them with sekali explain KEY, and repair what was doubled. If several messages can cause one event, " +
-		"give its topic an EventID. Another key rule than in the lost period changes the IDs, too."
+		"give its topic an EventID. Another key than in the lost period changes the IDs, too, as after an edit, --as-new or a new rule."
 
 	var names, keys []string
 	for _, l := range o.losses {

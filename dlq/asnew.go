@@ -1,0 +1,98 @@
+package dlq
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"regexp"
+
+	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// With KeepSent, a handler derives the IDs of its events from its message's key. So a message that runs again after a
+// restore must do so under the key that it had, or its events take effect twice. This file chooses such keys for AsNew.
+
+// redriveMark stands between the key of a letter and its newSuffix.
+const redriveMark = wire.RedriveMark
+
+var redriveSuffix = regexp.MustCompile(redriveMark + `[0-9A-Za-z-]+$`)
+
+// judgeFor judges letters for a redrive. For AsNew, it marks those that keep their key because it is still unused:
+// letters that have failed as new, and those that a replay would run under their own key.
+func (l *Letters) judgeFor(ctx context.Context, c RedriveConfig, page []*Letter) ([]Judgement, error) {
+	judged, err := l.judge(ctx, page)
+	if err != nil || !c.AsNew || len(page) == 0 {
+		return judged, err
+	}
+
+	var replayable map[int64]bool
+	if err := l.read(ctx, func(q *tx) { replayable = q.replayable(page) }); err != nil {
+		return nil, err
+	}
+
+	for i, letter := range page {
+		j := &judged[i]
+		if letter.Key == "" || letter.Consumer == "" || j.Inbox == "" || letter.State == Sending && letter.sentKey != "" {
+			continue
+		}
+
+		interrupted := letter.State == Sending && j.Verdict == Processed // the claim is that of this redrive
+		unused := j.Verdict == New || j.Verdict == Unknown && !j.makesCalls || interrupted
+		j.keepsKey = unused && (redriveSuffix.MatchString(letter.Key) || replayable[letter.ID] && !j.makesCalls)
+	}
+
+	return judged, nil
+}
+
+// replayable finds the letters whose producer keeps what it has sent. Of several with one key, only the first can claim it.
+func (q *tx) replayable(page []*Letter) map[int64]bool {
+	found := make(map[int64]bool)
+	for _, l := range q.withReadableHeaders(ids(page)) {
+		if l.Key == "" || l.Message.header(wire.HeaderFirstTime) == "" {
+			continue
+		}
+
+		earlier := q.selectIDs("SELECT id FROM sekali_dead_letters WHERE message_key = ? AND consumer_name = ? AND id < ? "+
+			"AND state IN (?, ?, ?) LIMIT 1", l.Key, l.Consumer, l.ID, Waiting, Sending, Sent)
+		found[l.ID] = len(earlier) == 0
+	}
+
+	return found
+}
+
+// newSuffix ends the key under which a letter is sent as new. It differs between the messages of one key, and each time
+// that a letter needs another key. Edits do not change it: after a restore, an operator may repeat them in another order.
+func (q *tx) newSuffix(l *Letter) string {
+	m, bodyPrint := q.unedited(l)
+	message := l.ownKey()
+	if first := m.header(wire.HeaderFirstTime); first != "" { // a replay can make it another letter
+		message = first + " " + m.header("event_id")
+	}
+
+	var earlier int
+	q.One([]any{&earlier}, "SELECT count(*) FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
+		"AND instr(note, ?) > 0", l.ID, redriveMark)
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %x %s %d", message, cmp.Or(l.sentKey, l.Key), bodyPrint,
+		cmp.Or(m.header(wire.HeaderFingerprint), fmt.Sprintf("%x", bodyPrint)), earlier))
+
+	return fmt.Sprintf("%x", sum[:12])
+}
+
+// unedited returns the headers of a letter and the fingerprint of its body, as they were before its first edit.
+func (q *tx) unedited(l *Letter) (_ *Message, bodyPrint []byte) {
+	var envelope, body []byte
+	if q.One([]any{&envelope, &body}, "SELECT envelope, body FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id LIMIT 1", l.ID) {
+		bodyPrint = inbox.Fingerprint(body)
+	} else {
+		envelope, bodyPrint = q.envelope(l.ID, nil), l.bodyPrint
+	}
+
+	m, err := decodeMessage(envelope)
+	if err != nil { // sending it reports that
+		return &Message{}, bodyPrint
+	}
+
+	return m, bodyPrint
+}
