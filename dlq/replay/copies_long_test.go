@@ -5,6 +5,7 @@ package replay_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -85,4 +86,31 @@ func TestALostCorrectionOfADeadLetterRuns(t *testing.T) {
 	testkit.Says(t, r.recoverUpToLetters(replay.Recovery{Restored: []string{"stock"}, Start: r.startStock}), "1 message again")
 	r.awaitClaims(1)
 	r.ranOnce([]string{"right"})
+}
+
+func TestTheEarlierContentOfAKeyWinsAgainAfterARestore(t *testing.T) {
+	onEach(t, onRabbitMQ, func(t *testing.T, r *rig) {
+		t.Helper()
+		const conflicts = 15
+		r.start()
+		var keys []string
+		for i := range conflicts {
+			key := fmt.Sprint("order-", i)
+			keys = append(keys, key)
+			r.send(`"`+key+`"`, "event_id", key)
+			r.awaitClaims(i + 1)
+			r.send(`"second"`, "event_id", key)
+			r.send(`"third"`, "event_id", key)
+		}
+		r.stock.await(countLetters, 2*conflicts)
+
+		r.stock.stop()
+		r.lose(keys...)
+		testkit.Exec(t, r.stock.db, "DELETE FROM sekali_dead_letter_events", "DELETE FROM sekali_dead_letters")
+		r.pass(time.Minute)
+
+		r.recoverUpToLetters(replay.Recovery{Restored: []string{"stock"}, Start: r.startStock})
+		r.stock.await(countLetters, 2*conflicts)
+		r.ranOnce(keys)
+	})
 }

@@ -228,7 +228,7 @@ func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, 
 	}
 	if !r.LostBroker && !slices.Contains(r.Skip, r.step) { // after a lost broker, each wait would be one for live traffic
 		c.between = func(ctx context.Context, pending func(context.Context) (string, error)) error {
-			return r.await(ctx, "messages of one queue may overtake older ones of another", pending)
+			return r.await(ctx, "messages of one queue may overtake older ones of another, or of the same key", pending)
 		}
 	}
 

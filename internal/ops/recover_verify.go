@@ -268,8 +268,11 @@ func (r *recoverer) verifyLetters(ctx context.Context) error {
 		}
 
 		if open > 0 {
-			r.reportf(Left, "%s has %s, which no replay sends. A conflict may be a repeated event, and a letter of the "+
-				"backup may have been redriven or discarded since: %s dlq kinds", where, Plural(open, "dead letter"), sekali)
+			doubt := ". A conflict may be a repeated event, and a letter of the backup may have been redriven or discarded since"
+			if r.LostBroker {
+				doubt = ""
+			}
+			r.reportf(Left, "%s has %s, which no replay sends%s: %s dlq kinds", where, Plural(open, "dead letter"), doubt, sekali)
 		}
 		if lost > 0 {
 			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: "+

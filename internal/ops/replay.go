@@ -41,7 +41,7 @@ type ReplayConfig struct {
 	// These are for a recovery.
 	assumed *recovery.Restore         // in place of the recorded one, in a dry run
 	only    func(*replay, *sent) bool // chooses among the messages that are not accounted for
-	// between is called before each window of time. It waits until pending says nothing.
+	// between is called before each window of time, and before a second content of a key. It waits until pending says nothing.
 	between func(ctx context.Context, pending func(context.Context) (string, error)) error
 }
 

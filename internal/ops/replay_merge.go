@@ -20,9 +20,10 @@ const (
 type sender struct {
 	*replay
 
-	next  func() ([]*sent, error, bool)
-	page  []*sent // read, and not sent yet
-	ahead []batch
+	next   func() ([]*sent, error, bool)
+	page   []*sent // read, and not sent yet
+	ahead  []batch
+	recent recentKeys
 }
 
 var errEnough = errors.New("no more pages are wanted")
@@ -62,6 +63,9 @@ func (s *sender) sendBefore(ctx context.Context, end time.Time, pace *pace) (err
 			return nil
 		}
 
+		if n, err = s.uncontested(ctx, n); err != nil {
+			return err
+		}
 		if s.ahead, err = s.awaitRoom(ctx, s.ahead, pace); err != nil {
 			return err
 		}
