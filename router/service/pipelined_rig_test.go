@@ -90,11 +90,12 @@ func (p *pipelined) commits(want string, handler func(ctx context.Context) error
 	}
 }
 
-// trips checks the fewest round trips of some calls. Others prepare statements, or meet a heartbeat.
+// trips checks the fewest round trips of some calls. Others prepare statements, or meet a heartbeat: each of its
+// 30 or so round trips can fall into another call.
 func (p *pipelined) trips(want int, call func()) {
 	p.t.Helper()
 	fewest := math.MaxInt
-	for n := 0; n < 2 || n < 10 && fewest > want; n++ {
+	for n := 0; n < 2 || n < 100 && fewest > want; n++ {
 		before := p.proxy.Trips()
 		call()
 		fewest = min(fewest, p.proxy.Trips()-before)

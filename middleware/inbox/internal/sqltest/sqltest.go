@@ -233,10 +233,11 @@ type Trip struct {
 
 // Trips checks round trips; count returns how many there were so far. Everything runs at least twice, and again
 // while a count is too high: from time to time, an inbox writes its report and reads the consumer's row.
+// Each of those 30 or so round trips can fall into another round.
 func Trips(t *testing.T, count func() int, all []Trip) {
 	t.Helper()
 	fewest := make([]int, len(all))
-	for round, high := 0, false; round < 2 || high && round < 6; round++ {
+	for round, high := 0, false; round < 2 || high && round < 100; round++ {
 		high = false
 		for i, trip := range all {
 			before := count()
