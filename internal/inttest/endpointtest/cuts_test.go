@@ -172,7 +172,11 @@ func TestACutAtCommitNeitherLosesNorDoublesAnOrder(t *testing.T) {
 			var fault *faultproxy.Fault
 			s.beforeCommit.Store(new(func() { fault = lose(commit(store), 1) }))
 			first := s.post(name)
-			<-fault.Struck()
+			select {
+			case <-fault.Struck():
+			case <-time.After(time.Minute):
+				t.Fatalf("the %s was not lost: %d %q", name, first.Code, first.Body)
+			}
 			if first.Code == http.StatusConflict { // the server has not noticed the cut yet
 				first = s.retry(t, name)
 			}

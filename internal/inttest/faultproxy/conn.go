@@ -19,6 +19,7 @@ type conn struct {
 	spoke   string // the direction of what passed last
 	silence *Fault // answers of the server do not pass anymore
 	asked   bool   // the server has the request whose answer is to be lost
+	dropped bool   // an answer came before asked was set
 }
 
 func (c *conn) cut() { c.once.Do(func() { close(c.dead) }) }
@@ -41,13 +42,17 @@ func (c *conn) answer() (bool, *Fault) {
 	if c.asked {
 		return false, c.silence
 	}
-	return c.silence == nil, nil
+	c.dropped = c.silence != nil
+	return !c.dropped, nil
 }
 
 // silenceServer lets no answer of the server pass from now on. asked reports that the server got the request, so its next answer
-// belongs to it.
+// belongs to it. If a fast server has answered already, the fault strikes now: no other answer would come.
 func (c *conn) silenceServer(f *Fault, asked bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.silence, c.asked = f, asked
+	if asked && c.dropped {
+		f.strike(c)
+	}
 }

@@ -49,3 +49,18 @@ func TestPatternThatBeganBeforeTheFaultWasPlannedIsFound(t *testing.T) {
 		t.Error("not found")
 	}
 }
+
+func TestAnAnswerThatComesAtOnceSetsOffTheFault(t *testing.T) {
+	fault, c := new(Proxy).LoseAnswer("commit", 1), &conn{dead: make(chan struct{})}
+	c.silenceServer(fault, false)
+	if pass, _ := c.answer(); pass {
+		t.Error("the answer passes")
+	}
+	c.silenceServer(fault, true)
+
+	select {
+	case <-fault.Struck():
+	default:
+		t.Error("the answer is lost, but the connection is not cut")
+	}
+}
