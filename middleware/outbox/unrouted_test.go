@@ -10,6 +10,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -70,6 +72,28 @@ func TestAnOldMessageWaitsForItsQueueToo(t *testing.T) {
 	stop()
 	if n := r.countAside(); n != 0 || strings.Contains(log.String(), "level=ERROR") {
 		t.Errorf("%d messages are set aside:\n%s", n, log)
+	}
+}
+
+func TestAQueueThatComesDuringAnAttemptGetsEachMessageOnce(t *testing.T) {
+	t.Parallel()
+	r, _ := newRig(t, "sqlite").configured(outbox.Config{})
+	r.write("orders", strings.Split("abcdefghijklmnopqrst", "")...)
+
+	var queue []string
+	refusals := 20 + 13 // the first attempt, and most of the second
+	stop := r.relay(middleware.Trust(publishFunc(func(msg *message.Message) error {
+		if refusals--; refusals >= 0 {
+			return broker.ErrNoRoute
+		}
+		queue = append(queue, msg.UUID)
+		return nil
+	})))
+	r.empty()
+	stop()
+
+	if got, want := strings.Join(queue, ""), "nop"+"abcdefghijklm"+"qrst"; got != want || r.countAside() != 0 {
+		t.Errorf("the queue has %q, want %q; %d are set aside", got, want, r.countAside())
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -221,6 +222,32 @@ func TestExistingExchangesAreUsedAsTheyAre(t *testing.T) {
 	}
 }
 
+// betweenAttempts returns a func that runs fn after the relay's next attempt to send, and before the one after it.
+func betweenAttempts(t *testing.T, c *service.Config) func(fn func()) {
+	holds := make(chan chan struct{})
+	c.Outbox.Hooks.Publish = func([]string, []*message.Message) func([]error) {
+		return func([]error) {
+			select {
+			case resume := <-holds:
+				<-resume
+			default:
+			}
+		}
+	}
+
+	return func(fn func()) {
+		resume := make(chan struct{})
+		defer close(resume)
+
+		select {
+		case holds <- resume:
+			fn()
+		case <-time.After(time.Minute):
+			t.Fatal("the relay does not try again")
+		}
+	}
+}
+
 func TestAProducerMayStartBeforeItsConsumer(t *testing.T) {
 	t.Parallel()
 	topicExchange := func(name string) router.Config { return router.Config{Topics: rabbit.TopicExchange("shop@eu", name)} }
@@ -237,6 +264,7 @@ func TestAProducerMayStartBeforeItsConsumer(t *testing.T) {
 			c.producer.Name, c.consumer.Name = "order_service", "stock_service"
 			mail := listen(t, url, c.consumer, "mail")
 			start(t, mail.App)
+			between := betweenAttempts(t, &c.producer)
 			producer := listen(t, url, c.producer)
 			start(t, producer.App)
 
@@ -252,7 +280,7 @@ func TestAProducerMayStartBeforeItsConsumer(t *testing.T) {
 			}
 
 			stock := listen(t, url, c.consumer, "orders")
-			start(t, stock.App)
+			between(func() { start(t, stock.App) }) // a queue that comes during an attempt gets the rest of that one first
 			send(t, producer.App, "orders", "last")
 			stock.gets(slices.Concat(events, []string{"last"})...)
 
