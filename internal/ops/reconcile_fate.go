@@ -12,9 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/recovery"
-	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -66,15 +64,16 @@ func (l *lookup) resolve(ctx context.Context, page []*sent) error {
 		steps[0], steps[1] = steps[1], steps[0]
 	}
 	for _, step := range steps {
-		if page = unaccounted(page); len(page) == 0 {
+		rest := unaccounted(page)
+		if len(rest) == 0 {
 			break
 		}
-		if err := step(ctx, page); err != nil {
+		if err := step(ctx, rest); err != nil {
 			return err
 		}
 	}
 
-	return nil
+	return l.awaitedNumbers(ctx, page)
 }
 
 func unaccounted(page []*sent) []*sent {
@@ -248,65 +247,6 @@ func (l *lookup) readLetters(ctx context.Context) error {
 		})
 		if err != nil {
 			return table.unknown(err)
-		}
-	}
-
-	return nil
-}
-
-// ordering finds held messages and skipped numbers. Without the store for ordering, any consumer may hold some.
-func (l *lookup) ordering(ctx context.Context, page []*sent) error {
-	if l.ordered == nil && l.site.Order != nil {
-		return nil
-	}
-
-	keys := make([]string, len(page))
-	for i, m := range page {
-		keys[i] = m.key
-	}
-	holds, err := l.site.Inbox.Held(ctx, l.Consumer, keys...)
-	if err != nil && !errors.Is(err, sqldb.ErrMayBeMissing) {
-		return err
-	}
-	slices.Sort(holds)
-
-	if err := l.passedNumbers(ctx, page); err != nil {
-		return err
-	}
-	for _, m := range page {
-		if _, ok := slices.BinarySearch(holds, m.key); ok && m.key != "" {
-			m.fate = held
-		}
-	}
-
-	return l.claims(ctx, page)
-}
-
-// passedNumbers takes a message for skipped if its group is past its number. Its claim is looked up afterwards.
-func (l *lookup) passedNumbers(ctx context.Context, page []*sent) error {
-	if l.ordered == nil {
-		return nil
-	}
-
-	var groups []string
-	places := make(map[*sent]numbering.Place)
-	for _, m := range page {
-		if place, ok := l.ordered.Place(l.view(m)); ok {
-			places[m], groups = place, append(groups, place.Group)
-		}
-	}
-	slices.Sort(groups)
-	groups = slices.Compact(groups)
-
-	positions, err := numbering.Of(l.site.Order).Positions(ctx, l.Consumer, groups)
-	if err != nil {
-		return err
-	}
-	for m, place := range places {
-		i, _ := slices.BinarySearch(groups, place.Group)
-		sameCounter := place.Counter == 0 || positions[i].Counter == 0 || place.Counter == positions[i].Counter
-		if sameCounter && place.Number >= l.ordered.First && place.Number < positions[i].Next {
-			m.fate = skipped
 		}
 	}
 

@@ -56,6 +56,8 @@ type sent struct {
 	failed bool
 	// repeated: the event was kept again later, and that copy stands for both.
 	repeated bool
+	// inTurn: it is ordered, and waits for no earlier number.
+	inTurn bool
 }
 
 // row identifies a kept message.

@@ -176,14 +176,17 @@ func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err
 }
 
 // outstanding counts the replayed messages that are not over. It moves rest on, so the next call looks at fewer.
+// A held message is over only while it waits for an earlier number, so rest stays before it.
 func (r *replay) outstanding(ctx context.Context, over func(*replay, *sent) bool) (n, retries int64, err error) {
+	holds := false
 	err = r.walk(ctx, r.rest.clone(), r.needsBodies(), func(page []*sent) error {
 		for _, m := range page {
-			if r.sends(m) && !over(r, m) {
+			holds = holds || m.fate == held
+			if m.fate == held && m.inTurn || r.sends(m) && !over(r, m) {
 				if n++; m.fate == retrying {
 					retries++
 				}
-			} else if n == 0 {
+			} else if n == 0 && !holds {
 				r.rest[m.from] = m.ID
 			}
 		}

@@ -3,6 +3,7 @@
 package drilltest
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"testing"
@@ -25,9 +26,29 @@ func TestTwoDatabasesAreRecoveredTogether(t *testing.T) {
 				s.pass(paidAfter)
 			}
 
+			paid := int(s.placed.Load()) - paidAfter
 			s.recover("stock", "billing")
 			s.finish()
+			s.wantPickedBeforeTimers(paid)
 		})
+	}
+}
+
+// wantPickedBeforeTimers fails if the replay has left out billing's work for an order up to last. A deferred answer could
+// then cancel a timer before it is set.
+func (s *shop) wantPickedBeforeTimers(last int) {
+	late := map[string]bool{}
+	for _, row := range selectAll(s.t, s.nodes["billing"].db,
+		"SELECT message_key FROM processed_messages WHERE processed_at > (SELECT changed_at FROM sekali_restores)") {
+		late[row[0].String] = true
+	}
+
+	for _, row := range selectAll(s.t, s.nodes["stock"].db, "SELECT event_id, payload FROM sekali_sent") {
+		var e event
+		testkit.Must(s.t, json.Unmarshal([]byte(row[1].String), &e))
+		if e.What == "picked" && e.Order <= last && late[row[0].String] {
+			s.t.Errorf("billing handled order %d only after the replay", e.Order)
+		}
 	}
 }
 

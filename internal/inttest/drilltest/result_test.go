@@ -121,6 +121,10 @@ func (s *shop) finish() {
 	var faults []string
 	testkit.Poll(patience/2, func() bool { faults = s.faults(last); return len(faults) == 0 })
 	if len(faults) > 0 {
+		for name, n := range s.nodes {
+			s.t.Logf("scheduled in %s: %v", name,
+				selectAll(s.t, n.db, "SELECT name, topic, created_at, send_at, metadata, payload FROM sekali_outbox_later LIMIT 20"))
+		}
 		s.t.Fatalf("%d faults in %d orders, the first ones: %q", len(faults), last, faults[:min(len(faults), 20)])
 	}
 	if got := s.missing("--grace", "1ms"); len(got) > 0 {
