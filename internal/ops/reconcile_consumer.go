@@ -41,6 +41,8 @@ type comparison struct {
 	queue    string                 // as the broker knows it
 	ordered  *numbering.Consumer    // nil if it is not
 	rule     inbox.Key              // nil for a func
+	// byKey accounts for a duplicate also if its group still waits for its number.
+	byKey bool
 
 	cutoff  time.Time // before which it may lack claims
 	actions map[string]time.Time

@@ -91,6 +91,10 @@ func (l *lookup) passedNumbers(ctx context.Context, page []*sent) error {
 // awaitedNumbers corrects the fates that were found by key. A duplicate can have a number of its own, as each event does
 // that a restored producer repeats. It has no effect, but its group cannot go on without it.
 func (l *lookup) awaitedNumbers(ctx context.Context, page []*sent) error {
+	if l.byKey || l.ordered == nil {
+		return nil
+	}
+
 	ahead, err := l.aheadOfGroups(ctx, page)
 	if err != nil || len(ahead) == 0 {
 		return err

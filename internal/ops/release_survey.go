@@ -223,6 +223,7 @@ func (r *release) compare(ctx context.Context, c *comparison) error {
 		return err
 	}
 	c.sel.Since = time.Unix(1, 0) // also before c.Since, where a replay begins
+	c.byKey = true
 
 	return c.walk(ctx, c.start(), c.needsBodies(), func(page []*sent) error {
 		for _, m := range page {

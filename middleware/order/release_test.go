@@ -157,7 +157,7 @@ func (w world) filledLater(t *testing.T) {
 	restore()
 	w.advance(t)
 
-	// The sent table has the numbers 3 to 5. A replay leaves out the first, whose event has a claim.
+	// The sent table has the numbers 3 to 5. The first needs no replay, because its event has a claim.
 	reruns := p.publish(t, "story", "story", 1, 2, 3)
 	r.deliver(reruns[2])
 	p.drained(t)
