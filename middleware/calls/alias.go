@@ -18,7 +18,7 @@ import (
 const (
 	pointerKey  = "alias" // in place of a key for the provider
 	pointerLife = 10 * 365 * 24 * time.Hour
-	isPointer   = "consumer = ? AND state = 'open' AND call_key = '" + pointerKey + "'"
+	isPointer   = "consumer = ? AND state = 'open' AND call_key = '" + pointerKey + "'" + andUnfinished
 )
 
 // locate returns the stored key of the message's row in the ledger, or "" if a claim decides.
@@ -228,7 +228,7 @@ func (l *Ledger) pointers(ctx context.Context) (pointers, error) {
 			var home []byte
 			scan(&consumer, &key, &home)
 			all[aliasID{consumer, string(home)}] = key
-		}, "SELECT consumer, message_key, answer FROM sekali_calls WHERE state = 'open' AND call_key = ?", pointerKey)
+		}, "SELECT consumer, message_key, answer FROM sekali_calls WHERE state = 'open' AND call_key = ?"+andUnfinished, pointerKey)
 	})
 }
 

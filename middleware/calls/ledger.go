@@ -144,6 +144,10 @@ type Call struct {
 	Forgotten bool `json:"forgotten,omitempty"`
 }
 
+// andUnfinished repeats the condition of the partial index on state. SQLite does not infer it from state = 'open', and
+// a generic plan of PostgreSQL cannot from a parameter.
+const andUnfinished = " AND state <> 'done'"
+
 // Filter chooses calls. Empty fields choose all.
 type Filter struct {
 	ID    int64  // of one call
@@ -169,6 +173,9 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 	}
 	if f.State != "" {
 		where, args = where+" AND state = ?", append(args, f.State)
+		if f.State != "done" {
+			where += andUnfinished
+		}
 	}
 	if f.Limit == 0 {
 		f.Limit = 100
@@ -196,7 +203,9 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 
 // CountUncertain returns how many calls wait for an operator to find out whether they took effect.
 func (l *Ledger) CountUncertain(ctx context.Context) (n int64, err error) {
-	err = l.db.Read(ctx, func(q *sqldb.Tx) { q.One([]any{&n}, "SELECT count(*) FROM sekali_calls WHERE state = 'uncertain'") })
+	err = l.db.Read(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&n}, "SELECT count(*) FROM sekali_calls WHERE state = 'uncertain'"+andUnfinished)
+	})
 	return n, err
 }
 
