@@ -49,9 +49,13 @@ PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
 IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/dev/null | \
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
+# So does SQLite, in the temporary folder. Go also runs programs from there, which a mount can forbid.
+TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
+	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
+
 .PHONY: test
 test: chromium prometheus ## Run all tests on real servers, which it starts and stops
-	$(IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='$(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
+	$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='$(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
 .PHONY: test-race
