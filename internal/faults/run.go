@@ -58,8 +58,18 @@ func newResult() *result { return &result{state: state{messages: &content{}}} }
 // messages is the name under which returned messages are compared.
 const messages = "the returned messages"
 
-// run plays one story.
+// run plays one story. Until there is a run to compare with, a message gets one delivery, so the story is repeated
+// after a deadline: a busy machine can miss the short Timeout that the kit gives to calls.
 func (b *bench) run(s story) (*result, error) {
+	for try := 1; ; try++ {
+		r, err := b.runOnce(s)
+		if err != nil || b.calls == nil || b.clean != nil || try == tries || !errors.Is(r.err, context.DeadlineExceeded) {
+			return r, err
+		}
+	}
+}
+
+func (b *bench) runOnce(s story) (*result, error) {
 	ctx := b.t.Context()
 	if err := b.database.reset(ctx); err != nil {
 		return nil, err

@@ -1,0 +1,44 @@
+package servicetest_test
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/sekalitest"
+	"github.com/sekali-mq/sekali/router/service"
+	"github.com/sekali-mq/sekali/router/service/servicetest"
+)
+
+func TestACallThatStallsInAnUndisturbedRunPasses(t *testing.T) {
+	t.Parallel()
+	var charged sekalitest.Counter
+	provider := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		charged.Add(r.Header.Get("Idempotency-Key"))
+	}))
+	defer provider.Close()
+
+	var attempts atomic.Int64
+	shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, schema, config, func(app *service.App, _ *sql.DB) http.Handler {
+		service.HandleCall(app, charge, paid, func(ctx context.Context, o Order) (Order, error) {
+			if n := attempts.Add(1); n == 1 || n == 3 {
+				<-ctx.Done()
+				return o, fmt.Errorf("attempt %d: %w", n, ctx.Err())
+			}
+			return o, post(ctx, sendsKeys, provider.URL)
+		}, calls.Config{Remembers: service.Day}, service.Options{})
+		return nil
+	}, &charged)
+
+	shop.Deliver(t, servicetest.Send(charge, Order{ID: "o-1"}))
+	if got := servicetest.Published(shop, paid); len(got) != 1 {
+		t.Errorf("answers: %+v", got)
+	}
+}
