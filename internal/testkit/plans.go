@@ -1,21 +1,13 @@
 package testkit
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 // Plans runs fn, and returns the steps of SQLite's plan for each query that it sent, by the query's text.
 func (r *Recorded) Plans(t testing.TB, fn func()) map[string][]string {
 	t.Helper()
-	r.take()
-	fn()
-
 	plans := make(map[string][]string)
-	for _, q := range r.take() {
-		if strings.HasPrefix(q.text, "SELECT") {
-			plans[q.text] = append(plans[q.text], r.plan(t, q)...)
-		}
+	for _, q := range r.selects(fn) {
+		plans[q.text] = append(plans[q.text], r.plan(t, q)...)
 	}
 	return plans
 }

@@ -2,7 +2,6 @@ package testkit
 
 import (
 	"encoding/json"
-	"strings"
 	"testing"
 )
 
@@ -26,13 +25,7 @@ func (r *Recorded) Reads(t testing.TB, fn func()) (all []Reads) {
 		analyze = "ANALYZE FORMAT=JSON "
 	}
 
-	r.take()
-	fn()
-	for _, q := range r.take() {
-		if !strings.HasPrefix(q.text, "SELECT") && !strings.HasPrefix(q.text, "WITH") {
-			continue
-		}
-
+	for _, q := range r.selects(fn) {
 		var text []byte
 		if err := r.direct.QueryRowContext(t.Context(), analyze+q.text, q.args...).Scan(&text); err != nil {
 			t.Fatalf("analyze %s: %v", q.text, err)

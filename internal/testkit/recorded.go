@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -48,6 +49,19 @@ func (r *Recorded) take() (queries []recordedQuery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	queries, r.queries = r.queries, nil
+
+	return queries
+}
+
+// selects runs fn, and returns the queries with which it read.
+func (r *Recorded) selects(fn func()) (queries []recordedQuery) {
+	r.take()
+	fn()
+	for _, q := range r.take() {
+		if strings.HasPrefix(q.text, "SELECT") || strings.HasPrefix(q.text, "WITH") {
+			queries = append(queries, q)
+		}
+	}
 
 	return queries
 }

@@ -5,25 +5,19 @@ import (
 	"database/sql"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/sekalitest"
 	"github.com/sekali-mq/sekali/router/service"
 	"github.com/sekali-mq/sekali/router/service/servicetest"
 )
 
 func TestACallThatStallsInAnUndisturbedRunPasses(t *testing.T) {
 	t.Parallel()
-	var charged sekalitest.Counter
-	provider := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		charged.Add(r.Header.Get("Idempotency-Key"))
-	}))
-	defer provider.Close()
+	url, charged := provider(t)
 
 	var attempts atomic.Int64
 	shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, schema, config, func(app *service.App, _ *sql.DB) http.Handler {
@@ -32,10 +26,10 @@ func TestACallThatStallsInAnUndisturbedRunPasses(t *testing.T) {
 				<-ctx.Done()
 				return o, fmt.Errorf("attempt %d: %w", n, ctx.Err())
 			}
-			return o, post(ctx, sendsKeys, provider.URL)
+			return o, post(ctx, sendsKeys, url)
 		}, calls.Config{Remembers: service.Day}, service.Options{})
 		return nil
-	}, &charged)
+	}, charged)
 
 	shop.Deliver(t, servicetest.Send(charge, Order{ID: "o-1"}))
 	if got := servicetest.Published(shop, paid); len(got) != 1 {
