@@ -49,7 +49,7 @@ PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
 IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/dev/null | \
 	awk -v user="$$(id -u)" 'NR == 2 && $$4 > 8000000 { print "SEKALI_SERVICES_DIR=/dev/shm/sekali-" user }')
 
-# So does SQLite, in the temporary folder. Go also runs programs from there, which a mount can forbid.
+# The temporary folder, which has SQLite's files, is in memory too, unless the mount is noexec: Go runs test programs from there.
 TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
 
