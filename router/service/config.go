@@ -21,6 +21,10 @@ const Day = 24 * time.Hour
 type Config struct {
 	// Name of the service. It owns the consumers, so keep it the same in all releases.
 	Name string
+	// Concurrency is the number of messages of each queue that an instance handles at once. Begin with 1, which is one
+	// loop for each queue. With more, a handler that reads a row and saves it can lose updates, see
+	// docs/guides/adopting.md. It does not apply to HandleCall, and Options.Concurrency overrides it. Defaults to 32.
+	Concurrency int
 	// Migrate creates or upgrades Sekali's tables. Defaults to false: they must exist.
 	Migrate bool
 	// Keep is the retention of claims, at least a Day. A duplicate that comes later takes effect again, see
@@ -76,6 +80,12 @@ func (c Config) check(db inbox.Database) error {
 	if own := c.Outbox.KeepSent; c.KeepSent != 0 && own != 0 && own != c.KeepSent {
 		errs = append(errs, errors.New("KeepSent and Outbox.KeepSent differ: set only KeepSent"))
 	}
+	if own := c.Router.Concurrency; c.Concurrency != 0 && own != 0 && own != c.Concurrency {
+		errs = append(errs, errors.New("Concurrency and Router.Concurrency differ: set only Concurrency"))
+	}
+	if c.Concurrency < 0 {
+		errs = append(errs, fmt.Errorf("Concurrency is %d: must not be negative", c.Concurrency))
+	}
 	if c.DB.MaxBuffer < 0 {
 		errs = append(errs, fmt.Errorf("DB.MaxBuffer is %d: must not be negative", c.DB.MaxBuffer))
 	}
@@ -108,6 +118,7 @@ func (c Config) withDefaults() Config {
 	c.Outbox.Hooks.Write = propagating(c.Propagate, c.Outbox.Hooks.Write)
 
 	r := &c.Router
+	r.Concurrency = cmp.Or(c.Concurrency, r.Concurrency)
 	r.Stack.BatchBy = batchingBy(c.Propagate, r.Stack.BatchBy)
 	if c.PubSub {
 		r.Topics = rabbit.PubSub(c.Name)
