@@ -67,6 +67,7 @@ type Join struct {
 	wakes    chan struct{}   // closed by Fail; nil if no one has waited
 	altered  bool            // a statement changed the session in a way that no rollback undoes
 	hidden   map[string]bool // see lookUp; nil until needed
+	accesses []*Access       // see observe
 }
 
 // Init prepares j for the session that ctx began. wait limits how long a goroutine waits for another.
@@ -155,8 +156,10 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 	if t != nil && t.options.ReadOnly && !j.postgres() && s.effect == changesData {
 		return j.rejectWrite(&s)
 	}
-	for i := 0; s.locks != 0 && i < len(batch); i++ {
-		batch[i].SQL = j.rules.Rewrite(batch[i].SQL)
+	for i := range batch {
+		if j.observe(batch[i].SQL); s.locks != 0 {
+			batch[i].SQL = j.rules.Rewrite(batch[i].SQL)
+		}
 	}
 
 	if t != nil && s.effect == movesSavepoint && len(s.parts) == 1 && len(batch) == 1 {
@@ -345,6 +348,9 @@ func (j *Join) Admit(ctx context.Context, queries ...string) {
 	if len(j.stack) > 0 || j.tx.innermost.Load() != nil {
 		s := j.rules.Words.readTexts(queries)
 		_ = j.Refuse(j.awaitTurn(ctx, &s))
+	}
+	for _, query := range queries {
+		j.observe(query)
 	}
 	j.Note(queries...)
 }
