@@ -125,6 +125,21 @@ func (c tally) String() string {
 	return b.String()
 }
 
+// An inbox writes heartbeats at any time, and SQLite has one write lock.
+func TestTheOracleIsNotDisturbedByWritesOfTheInbox(t *testing.T) {
+	t.Parallel()
+	tg, g := onSQLite(t), newGenerator(&tape{}, sqliteDialect)
+	g.add(pool())
+	got := tg.runJoined(g.program)
+
+	heartbeat := must(tg.ofInbox.admin.Begin())
+	defer heartbeat.Rollback()
+	must(heartbeat.Exec("DELETE FROM sekali_processes"))
+	if v := tg.judge(g.program, got, differences); v.fault != "" || v.refusal != nil {
+		t.Errorf("%+v", v)
+	}
+}
+
 // The list has nothing that the pools do not need, and no entry of it allows what another describes.
 func TestEachIntendedDifferenceExists(t *testing.T) {
 	t.Parallel()

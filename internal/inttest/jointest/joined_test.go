@@ -34,7 +34,7 @@ type gate struct {
 // runJoined runs a program in handlers.
 func (tg *target) runJoined(p program) result {
 	j := tg.join(p)
-	tg.reset()
+	tg.ofInbox.reset()
 	turns := p.schedule()
 	gates := make([]gate, len(p.actors))
 	for i := range gates {
@@ -44,7 +44,7 @@ func (tg *target) runJoined(p program) result {
 	var mu sync.Mutex
 	r := result{seen: map[int]string{}, errs: []error{nil}}
 	act := func(ctx context.Context, i int) error {
-		a := newActor(ctx, j.db, sqlHandle{tg.admin})
+		a := newActor(ctx, j.db, sqlHandle{tg.ofInbox.admin})
 		for _, s := range p.actors[i] {
 			_, scheduled := <-gates[i].turns
 			seen := a.do(s)
@@ -95,7 +95,7 @@ func (tg *target) runJoined(p program) result {
 		j.consumer = ""
 	}
 
-	r.claims, r.tables = tg.tables()
+	r.claims, r.tables = tg.ofInbox.tables()
 	j.pool.each(func(conn handle) {
 		left := must(conn.query(context.Background(), tg.dialect.leftovers()))
 		r.leftovers += left

@@ -164,11 +164,11 @@ func (tg *target) searchAll(p program, got result, whole bool) (found bool, trie
 // runPlain runs a program on the plain pool, one step at a time, until it differs from got. A step that would wait
 // for a lock does not fit: the schedule in which it comes later does.
 func (tg *target) runPlain(p program, got result, choose func(ready []int, next []step) int) (mismatch string) {
-	tg.reset()
+	tg.ofPlain.reset()
 	db, rest := tg.pool(p.level, true), slices.Clone(p.actors)
 	actors := make([]*actor, len(rest))
 	for i := range actors {
-		actors[i] = newActor(context.Background(), db, sqlHandle{tg.admin})
+		actors[i] = newActor(context.Background(), db, sqlHandle{tg.ofPlain.admin})
 		actors[i].plain = true
 	}
 	defer func() {
@@ -222,7 +222,7 @@ func (tg *target) runPlain(p program, got result, choose func(ready []int, next 
 		}
 	}
 
-	if _, want := tg.tables(); want != got.tables {
+	if _, want := tg.ofPlain.tables(); want != got.tables {
 		return fmt.Sprintf("the tables are {%s}, on the plain pool {%s}", got.tables, want)
 	}
 	return ""

@@ -30,12 +30,26 @@ type target struct {
 	dialect dialect
 	driver  string                           // of database/sql; empty for native pgx
 	source  func(l level, plain bool) string // a plain pool hardly waits for locks: the oracle runs one step at a time
-	admin   *sql.DB
+	ofInbox *database
+	ofPlain *database // the same as ofInbox, except on SQLite
 	pools   map[string]*connections
 	joined  map[string]*joined
 	log     lockedLog
 	keys    int
+}
+
+// A database has the tables of the programs.
+type database struct {
+	dialect dialect
+	admin   *sql.DB
 	dirty   bool // the tables need a reset
+}
+
+func newDatabase(d dialect, admin *sql.DB) *database {
+	for _, statement := range d.schema() {
+		must(admin.Exec(statement))
+	}
+	return &database{dialect: d, admin: admin}
 }
 
 // targets has each pool. The server of "mariadb" can be MySQL, too.
@@ -67,11 +81,9 @@ func openSQL(t *testing.T, driver, source string) *sql.DB {
 }
 
 func newTarget(t *testing.T, d dialect, driver string, admin *sql.DB, source func(level, bool) string) *target {
-	for _, statement := range d.schema() {
-		must(admin.Exec(statement))
-	}
+	db := newDatabase(d, admin)
 	return &target{
-		t: t, dialect: d, driver: driver, admin: admin, source: source,
+		t: t, dialect: d, driver: driver, ofInbox: db, ofPlain: db, source: source,
 		pools: map[string]*connections{}, joined: map[string]*joined{},
 	}
 }
@@ -82,9 +94,9 @@ func onPostgres(t *testing.T, driver string) *target {
 	must(server.Exec(fmt.Sprintf("CREATE ROLE %s LOGIN PASSWORD '%[1]s' IN ROLE pg_monitor", role)))
 	t.Cleanup(func() { must(server.Exec("DROP ROLE " + role)) })
 
-	database := testkit.NewPostgresDatabase(t)
+	address := testkit.NewPostgresDatabase(t)
 	source := func(l level, plain bool) string {
-		u := must(url.Parse(database))
+		u := must(url.Parse(address))
 		u.User = url.UserPassword(role, role)
 		q := u.Query()
 		q.Set("default_transaction_isolation", string(l))
@@ -96,7 +108,7 @@ func onPostgres(t *testing.T, driver string) *target {
 		u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20")
 		return u.String()
 	}
-	admin := openSQL(t, "postgres", database)
+	admin := openSQL(t, "postgres", address)
 	must(admin.Exec("ALTER ROLE " + role + " SET deadlock_timeout = '30ms'; SET synchronous_commit = off"))
 	tg := newTarget(t, postgresDialect, driver, admin, source)
 
@@ -108,8 +120,8 @@ func onPostgres(t *testing.T, driver string) *target {
 	return tg
 }
 
-func onMySQL(t *testing.T, database string) *target {
-	config := must(mysql.ParseDSN(database))
+func onMySQL(t *testing.T, address string) *target {
+	config := must(mysql.ParseDSN(address))
 	config.MultiStatements = true
 	admin := openSQL(t, "mysql", config.FormatDSN())
 	if err := mysqlinbox.Migrate(t.Context(), admin, mysqlinbox.Config{}); err != nil {
@@ -120,7 +132,7 @@ func onMySQL(t *testing.T, database string) *target {
 		isolation = "transaction_isolation"
 	}
 	return newTarget(t, mysqlDialect, "mysql", admin, func(l level, plain bool) string {
-		config := must(mysql.ParseDSN(database))
+		config := must(mysql.ParseDSN(address))
 		config.Params = map[string]string{isolation: "'" + strings.ReplaceAll(string(l), " ", "-") + "'"}
 		if plain {
 			config.Params["innodb_lock_wait_timeout"] = "0" // MySQL makes it one second
@@ -129,20 +141,29 @@ func onMySQL(t *testing.T, database string) *target {
 	})
 }
 
+// onSQLite gives the plain pool a file of its own. A file has one write lock, for which the plain pool does not wait,
+// and an inbox takes it in the background for its heartbeats and its history.
 func onSQLite(t *testing.T) *target {
-	file := "file:" + filepath.Join(t.TempDir(), "shop.db") +
-		"?_pragma=journal_mode(WAL)&_pragma=synchronous(OFF)&_pragma=foreign_keys(1)"
-	source := func(_ level, plain bool) string {
+	const (
+		settings = "?_pragma=journal_mode(WAL)&_pragma=synchronous(OFF)&_pragma=foreign_keys(1)"
+		patient  = "&_pragma=busy_timeout(10000)"
+	)
+	dir := t.TempDir()
+	shop, oracle := "file:"+filepath.Join(dir, "shop.db")+settings, "file:"+filepath.Join(dir, "oracle.db")+settings
+	migrated := func(file string) *sql.DB {
+		admin := openSQL(t, "sqlite", file+patient)
+		testkit.Must(t, sqliteinbox.Migrate(t.Context(), admin, sqliteinbox.Config{}))
+		return admin
+	}
+
+	tg := newTarget(t, sqliteDialect, "sqlite", migrated(shop), func(_ level, plain bool) string {
 		if plain {
-			return file
+			return oracle
 		}
-		return file + "&_pragma=busy_timeout(10000)"
-	}
-	admin := openSQL(t, "sqlite", source(serializable, false))
-	if err := sqliteinbox.Migrate(t.Context(), admin, sqliteinbox.Config{}); err != nil {
-		t.Fatal(err)
-	}
-	return newTarget(t, sqliteDialect, "sqlite", admin, source)
+		return shop + patient
+	})
+	tg.ofPlain = newDatabase(sqliteDialect, migrated(oracle))
+	return tg
 }
 
 // connections is a pool of the driver.
@@ -267,16 +288,16 @@ func (tg *target) openInbox(l level, lockWait time.Duration) *joined {
 }
 
 // reset is called before each run.
-func (tg *target) reset() {
-	if tg.dirty {
-		must(tg.admin.Exec(tg.dialect.reset()))
+func (db *database) reset() {
+	if db.dirty {
+		must(db.admin.Exec(db.dialect.reset()))
 	}
-	tg.dirty = true
+	db.dirty = true
 }
 
 // tables returns the number of claims, and the rows that differ from those after reset.
-func (tg *target) tables() (claims int, changed string) {
-	rows := must(tg.admin.Query(tg.dialect.dump()))
+func (db *database) tables() (claims int, changed string) {
+	rows := must(db.admin.Query(db.dialect.dump()))
 	defer rows.Close()
 	for rows.Next() {
 		var table string
@@ -289,7 +310,7 @@ func (tg *target) tables() (claims int, changed string) {
 		}
 	}
 	must(0, rows.Err())
-	tg.dirty = claims > 0 || changed != ""
+	db.dirty = claims > 0 || changed != ""
 	return claims, changed
 }
 
