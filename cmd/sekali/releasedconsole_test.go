@@ -21,23 +21,28 @@ type consoleVisit struct {
 	base   string
 }
 
-func newConsoleVisit(t *testing.T) *consoleVisit {
-	t.Helper()
-
-	v := &consoleVisit{transcript: newTranscript(t)}
-	ctx, cancel := context.WithCancel(t.Context())
+// stream runs a command until the test ends, and returns the JSON that it prints.
+func (s *transcript) stream(args ...string) *json.Decoder {
+	ctx, cancel := context.WithCancel(s.t.Context())
 	out, in := io.Pipe()
 	go func() {
 		defer in.Close()
-		run(ctx, []string{"console", "--json"}, strings.NewReader(""), in, t.Output(), v.env)
+		run(ctx, args, strings.NewReader(""), in, s.t.Output(), s.env)
 	}()
-	t.Cleanup(func() {
+	s.t.Cleanup(func() {
 		cancel()
 		io.Copy(io.Discard, out) // until the command has ended
 	})
 
+	return json.NewDecoder(out)
+}
+
+func newConsoleVisit(s *transcript) *consoleVisit {
+	s.t.Helper()
+
+	v := &consoleVisit{transcript: s}
 	var printed map[string]any
-	v.must(json.NewDecoder(out).Decode(&printed))
+	v.must(s.stream("console", "--json").Decode(&printed))
 	link, err := url.Parse(fmt.Sprint(printed["url"]))
 	v.must(err)
 	v.base, v.vars["SECRET"] = "http://"+link.Host, link.Query().Get("secret")
@@ -92,7 +97,7 @@ func (v *consoleVisit) shows(line, text string) {
 func TestReleasedConsoleRoutes(t *testing.T) {
 	t.Parallel()
 
-	v := newConsoleVisit(t)
+	v := newConsoleVisit(newTranscript(t))
 	v.letters(2)
 	v.publish(v.queue, "order-3", "x")
 	v.until("it is a dead letter", func() bool { return v.depth(v.queue+".dlq") == 1 })

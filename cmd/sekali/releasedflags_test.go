@@ -57,7 +57,13 @@ func TestReleasedEnvironmentVariables(t *testing.T) {
 	with("SEKALI_INBOX_MAIL="+d.dsn).call("inbox", "stats", "--json").wants(0, `"inbox":"mail"`)
 	with("SEKALI_DB="+d.dsn).call("dlq", "count", "--json").wants(0, `"count":0`)
 	with(stock, "SEKALI_AMQP_URL="+d.url).call("dlq", "collect", d.queue+".dlq", "--until-empty").wants(0)
+	with(stock, "SEKALI_BROKER_URL="+d.url).call("dlq", "collect", d.queue+".dlq", "--until-empty").wants(0)
+	with(stock, "SEKALI_CONSOLE_SECRET=short").call("console").wants(2, "$SEKALI_CONSOLE_SECRET")
 	with(stock, "SEKALI_WHO=grace").call("pause", d.queue, "--why", "x", "--json").wants(0, `"paused_by":"grace"`)
+
+	systems := "systems:\n  test:\n    inboxes: {named: '" + d.dsn + "'}\n  other:\n    inboxes: {other: other.db}\n"
+	config := writeFile(t, filepath.Join(t.TempDir(), "config.yaml"), systems)
+	with("SEKALI_CONFIG="+config, "SEKALI_SYSTEM=test").call("inbox", "stats", "--json").wants(0, `"inbox":"named"`)
 
 	custom := with("SEKALI_INBOX="+filepath.Join(t.TempDir(), "new.db"), "SEKALI_TABLE=from_variable")
 	custom.call("inbox", "migrate").wants(0)

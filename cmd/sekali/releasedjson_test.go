@@ -84,7 +84,7 @@ func (s *transcript) record(line string, r result) {
 }
 
 // enumFields have values that scripts compare with a word.
-var enumFields = []string{"action", "done", "mode", "severity", "state", "type", "verdict", "what"}
+var enumFields = []string{"action", "done", "mode", "phase", "severity", "state", "type", "verdict", "what"}
 
 // observeJSON records the path and type of each value.
 func observeJSON(facts pinned.Facts, subject, path string, value any) {

@@ -12,6 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -61,6 +62,7 @@ func TestReleasedOutputOfMigrate(t *testing.T) {
 		"migrate", "migrate missing", "migrate --apply --print", "migrate --from 2",
 		"migrate order", "migrate order --print", "migrate outbox --print --from 2",
 		"migrate inbox outbox calls dlq order --apply", "migrate # applied",
+		"migrate endpoint replay --apply", "migrate --print --dialect postgres", "migrate --print --dialect oracle",
 	)
 
 	s.facts.Check(t, "testdata/released/migrate.txt")
@@ -163,12 +165,30 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		"calls list": ops.DescribedCall{}, "erase": ops.Erased{}, "migrate": schemaReport{}, "order list": ops.Gap{},
 		"explain": explained{}, "explain .step": ops.Step{}, "explain .step.facts[]": ops.Fact{},
 		"status, calls": ops.UncertainCalls{}, "status, order": ops.WaitingGroups{}, "status, outbox": ops.OutboxHealth{},
+		"status, queue": queueOut{}, "status, problem": ops.Problem{}, "status, recovery": ops.Recovering{},
+		"status, instance": ops.Instance{}, "status .per_minute": ops.Rate{}, "status .retries": ops.Retries{},
+		"status .failing": ops.Failing{}, "status .last_error": history.Failure{}, "status .stalls[]": history.Stall{},
+		"status .setbacks[]": history.Setback{}, "status .tables[]": ops.Share{},
+		"status --watch": roundOut{}, "status --watch .caveats[]": ops.Caveat{}, "explain .sent": ops.SentMessage{},
+		"reconcile": ops.Compared{}, "reconcile, missing": ops.Missing{}, "reconcile, producer": ops.Producer{},
+		"replay": ops.ReplayedTo{}, "recover": ops.RecoverStep{},
+		"order advance": ops.Advanced{}, "order advance .readers[]": ops.Reader{},
+		"order advance .unmapped[]": ops.Unmapped{},
+		"order release":             ops.ReleasedGroups{}, "order release .left[]": ops.LeftGroups{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" && tag != "-" {
 				facts.Addf(name, "%s", tag)
 			}
 		}
+	}
+
+	for _, kind := range []ops.ProblemKind{ // alerts select them as the label "kind"
+		ops.KindFailing, ops.KindStalled, ops.KindBacklog, ops.KindDeadLetters, ops.KindUnstorable, ops.KindUncounted,
+		ops.KindOutboxStuck, ops.KindOutboxRefused, ops.KindUncertain, ops.KindOrderGap, ops.KindRecovering,
+		ops.KindMissing, ops.KindUnreachable,
+	} {
+		facts.Addf("status, kinds of problems", "%s", kind)
 	}
 
 	facts.Check(t, "testdata/released/fields.txt")

@@ -27,6 +27,9 @@ func TestReleasedAlertsStay(t *testing.T) {
 	for _, name := range []string{
 		"SekaliConsumerPaused", "SekaliNotReady", "SekaliPauseForgotten", "SekaliDeadLetters", "SekaliMessagesRetry",
 		"SekaliOutboxWaits", "SekaliMessagesRefused", "SekaliCallUncertain", "SekaliGroupWaits",
+		"SekaliServiceAbsent", "SekaliServiceSilent", "SekaliExporterDown", "SekaliExporterEmpty", "SekaliUnreachable",
+		"SekaliBacklog", "SekaliDeadLettersUnstorable", "SekaliDeadLettersUncounted", "SekaliRecoveryUnfinished",
+		"SekaliMessagesMissing",
 	} {
 		if !slices.Contains(all, name) {
 			t.Errorf("there is no alert %s", name)
