@@ -19,21 +19,15 @@ import (
 
 func TestServiceOfFormat3Continues(t *testing.T) {
 	t.Parallel()
-	for _, tables := range []string{"released", "migrated"} {
-		t.Run(tables, func(t *testing.T) {
-			t.Parallel()
-			eachRecording(t, service3, func(t *testing.T, r recording) {
-				d := r.loadTables(t)
-				if tables == "migrated" {
-					migrate(t, d)
-				}
-				r.continueService(t, d)
-			})
-		})
-	}
+	beforeAndAfterMigrate(t, service3, continueService)
 }
 
-func (r recording) continueService(t *testing.T, d shop.Database) {
+func TestServiceOfFormat4Continues(t *testing.T) {
+	t.Parallel()
+	beforeAndAfterMigrate(t, service4, continueService)
+}
+
+func continueService(t *testing.T, r recording, d shop.Database) {
 	base := shop.Open(t, d)
 	base.Connect(shop.VirtualHost)
 	s := format3.Open(t, base)
@@ -46,14 +40,7 @@ func (r recording) continueService(t *testing.T, d shop.Database) {
 	}
 
 	s.Declare()
-	for queue, msgs := range r.queues(t) {
-		for _, p := range msgs {
-			if strings.Contains(queue, ".retry.") {
-				p.Expiration = "1"
-			}
-			s.Publish(queue, p)
-		}
-	}
+	r.loadServiceQueues(t, base)
 
 	s.Repaired = true
 	s.AddHandlers()

@@ -22,6 +22,10 @@ func TestFormat3OpensWholeAfterMigrate(t *testing.T) {
 	eachRecording(t, release3, migrateAndWork)
 }
 
+func TestFormat4OpensWholeAfterMigrate(t *testing.T) {
+	eachRecording(t, release4, migrateAndWork)
+}
+
 func migrateAndWork(t *testing.T, r recording) {
 	d := r.loadTables(t)
 	migrate(t, d)
@@ -36,7 +40,7 @@ func TestFormat2OpensWholeWithoutMigrate(t *testing.T) {
 func TestPgxMigratesAllFormats(t *testing.T) {
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
-			r := recording{release, "postgres"}
+			r := recording{release: release, driver: "postgres"}
 			d := r.loadTables(t)
 			pool, err := pgxpool.New(t.Context(), d.DSN)
 			shop.Must(t, err)

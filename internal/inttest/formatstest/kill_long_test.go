@@ -15,6 +15,11 @@ func TestFormat3OpensWholeWithoutMigrate(t *testing.T) {
 	eachRecording(t, release3, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
 }
 
+// TestServiceOfFormat4Continues covers the same tables in make test.
+func TestFormat4OpensWholeWithoutMigrate(t *testing.T) {
+	eachRecording(t, release4, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
+}
+
 func TestMigrationKilledBeforeEachWriteRunsAgain(t *testing.T) {
 	for _, release := range releases {
 		eachRecording(t, release, func(t *testing.T, r recording) {

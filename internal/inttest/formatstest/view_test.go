@@ -39,7 +39,11 @@ func (r recording) compareView(t *testing.T, now shop.View) {
 			continue
 		}
 		for field, was := range then[name] {
-			if is, ok := now[name][field]; !ok || is != was {
+			is, ok := now[name][field]
+			if r.backdated && is != was { // the times of a stored message are binary, so they were not moved
+				is = string(backdate([]byte(is)))
+			}
+			if !ok || is != was {
 				t.Errorf("%s: %s is %q, was %q", name, field, is, was)
 			}
 		}

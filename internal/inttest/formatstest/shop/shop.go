@@ -5,6 +5,7 @@ package shop
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"log/slog"
 	"testing"
 	"time"
@@ -140,6 +141,12 @@ func (s *Shop) Redrive(c dlq.RedriveConfig) dlq.Run {
 	run, err := s.Letters.Redrive(s.t.Context(), s.Publisher.ToQueues(), c)
 	Must(s.t, err)
 	return run
+}
+
+// AwaitRows waits until a query has n rows.
+func (s *Shop) AwaitRows(n int, query string) {
+	s.t.Helper()
+	Await(s.t, fmt.Sprint(n, " rows of ", query), func() bool { return len(s.Column(s.t, query)) == n })
 }
 
 // Must ends the test on an error.

@@ -56,7 +56,8 @@ var Consumed = []string{Changes.Name, Imports.Name, Checkouts.Name, Charges.Name
 // RetryQueue is where the failed messages of a queue wait.
 func RetryQueue(queue string) string { return rabbit.RetryQueue(queue, time.Hour) }
 
-var topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Hour}}
+// Topology has one retry queue, in which messages stay until they are recorded.
+var Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Hour}}
 
 // Service is one instance.
 type Service struct {
@@ -80,9 +81,9 @@ func Open(t testing.TB, base *shop.Shop) *Service {
 	shop.Must(t, s.DB.QueryRow("SELECT coalesce(max(turn), 0) FROM applied").Scan(&s.turn))
 
 	var err error
-	s.App, err = service.Open(t.Context(), s.database(), s.URL, service.Config{
+	s.App, err = service.Open(t.Context(), Database(s.Database), s.URL, service.Config{
 		Name: "shop", Hooks: inbox.Hooks{Done: s.done}, Outbox: outbox.Config{Owner: "shop"},
-		Router: router.Config{Topology: topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond}},
+		Router: router.Config{Topology: Topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond}},
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	shop.Must(t, err)
@@ -93,21 +94,22 @@ func Open(t testing.TB, base *shop.Shop) *Service {
 	return s
 }
 
-func (s *Service) database() inbox.Database {
-	switch s.Driver {
+// Database returns d as package service takes it.
+func Database(d shop.Database) inbox.Database {
+	switch d.Driver {
 	case "postgres":
-		return pginbox.Database(s.DB, pginbox.Config{})
+		return pginbox.Database(d.DB, pginbox.Config{})
 	case "mysql":
-		return mysqlinbox.Database(s.DB, mysqlinbox.Config{})
+		return mysqlinbox.Database(d.DB, mysqlinbox.Config{})
 	default:
-		return sqliteinbox.Database(s.DB, sqliteinbox.Config{})
+		return sqliteinbox.Database(d.DB, sqliteinbox.Config{})
 	}
 }
 
 // Declare creates the queues.
 func (s *Service) Declare() {
 	s.t.Helper()
-	s.DeclareQueues(topology, Consumed...)
+	s.DeclareQueues(Topology, Consumed...)
 	_, err := s.Channel.QueueDeclare(Events.Name, true, false, false, false, nil)
 	shop.Must(s.t, err)
 }
@@ -127,23 +129,26 @@ func (s *Service) AddHandlers() {
 }
 
 // Run runs the instance until stop is called.
-func (s *Service) Run() (stop func()) {
-	s.t.Helper()
-	ctx, cancel := context.WithCancel(s.t.Context())
+func (s *Service) Run() (stop func()) { return Run(s.t, s.App) }
+
+// Run runs any service until stop is called.
+func Run(t testing.TB, app *service.App) (stop func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- s.App.Run(ctx) }()
+	go func() { ended <- app.Run(ctx) }()
 
 	stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-ended; err != nil {
-			s.t.Error(err)
+			t.Error(err)
 		}
 	})
-	s.t.Cleanup(stop)
-	shop.Await(s.t, "the service", func() bool { return len(ended) > 0 || s.App.Ready() == nil })
+	t.Cleanup(stop)
+	shop.Await(t, "the service", func() bool { return len(ended) > 0 || app.Ready() == nil })
 	if len(ended) > 0 {
 		stop()
-		s.t.Fatal("the service has ended")
+		t.Fatal("the service has ended")
 	}
 	return stop
 }
@@ -199,10 +204,4 @@ func (s *Service) Deliver(queue, key string, p amqp.Publishing) inbox.Outcome {
 func (s *Service) Applied(name string) string {
 	s.t.Helper()
 	return strings.Join(s.Column(s.t, "SELECT version FROM applied WHERE name = '"+name+"' ORDER BY turn"), " ")
-}
-
-// AwaitRows waits until a query has n rows.
-func (s *Service) AwaitRows(n int, query string) {
-	s.t.Helper()
-	shop.Await(s.t, fmt.Sprint(n, " rows of ", query), func() bool { return len(s.Column(s.t, query)) == n })
 }
