@@ -19,6 +19,8 @@ type Scope struct {
 	Tx *Tx
 	// OnPool: statements on a joining pool stay outside of Tx.
 	OnPool bool
+	// AllowPool: without a Tx, a strict pool runs statements by themselves.
+	AllowPool bool
 	// Later is set in the handler of a call, whose messages are written with its answer.
 	Later Later
 	// Call is set together with Later.
@@ -50,6 +52,13 @@ func From(ctx context.Context) *Tx { return ScopeOf(ctx).Tx }
 func WithOnPool(ctx context.Context) context.Context {
 	s := ScopeOf(ctx)
 	s.OnPool = true
+	return context.WithValue(ctx, Key{}, &s)
+}
+
+// WithAllowPool sets Scope.AllowPool.
+func WithAllowPool(ctx context.Context) context.Context {
+	s := ScopeOf(ctx)
+	s.AllowPool = true
 	return context.WithValue(ctx, Key{}, &s)
 }
 

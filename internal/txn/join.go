@@ -118,7 +118,7 @@ func (j *Join) Verdict() error {
 	if j.failed == nil && len(j.stack) > 0 {
 		return errLeftOpen
 	}
-	return j.failed
+	return cmp.Or(j.failed, j.tx.unreleased())
 }
 
 // Nests reports whether a repository has an open transaction.

@@ -27,18 +27,51 @@ func (p *Pool) Find(s Scope) *Join {
 		return nil
 	}
 
-	for tx := s.Tx; tx != nil; tx = tx.Outer {
+	join := p.joinIn(s.Tx)
+	if join != nil {
+		join.tx.MarkUsed()
+	}
+	return join
+}
+
+func (p *Pool) joinIn(innermost *Tx) *Join {
+	for tx := innermost; tx != nil; tx = tx.Outer {
 		if h, ok := tx.Handle.(Native); ok && h.Join().rules.Database == p.Database {
-			tx.MarkUsed()
 			return h.Join()
 		}
 	}
 	return nil
 }
 
-// AdmitOutside decides on a statement that joins no transaction.
+// Bypassed is a run whose transaction a statement stays out of, because of Scope.OnPool. The zero value is none.
+type Bypassed struct{ join *Join }
+
+// Bypassed returns the run of this database that the statements of ctx stay out of.
+func (p *Pool) Bypassed(ctx context.Context) Bypassed {
+	switch s := ScopeOf(ctx); {
+	case !s.OnPool:
+		return Bypassed{}
+	case s.Tx == nil: // the handler of a request may use a context from outside of the middleware
+		return Bypassed{p.joinIn(OwnRequest())}
+	default:
+		return Bypassed{p.joinIn(s.Tx)}
+	}
+}
+
+const writesOnPool = "a write with OnPool(ctx) commits by itself, and again whenever the handler runs again: " +
+	"unless that is meant, use AllowPool(ctx), which joins the transaction if there is one"
+
+// Note warns once if one of the statements writes while the handler runs.
+func (b Bypassed) Note(batch ...Statement) {
+	if j := b.join; j != nil && j.tx.Open() && j.rules.Words.Writes(batch...) {
+		j.tx.Owner.Warn(writesOnPool)
+	}
+}
+
+// AdmitOutside decides on a statement that joins no transaction. AllowPool counts only outside of runs, so that it
+// hides no wrong pool, and no context that the handler of a request took from outside of the middleware.
 func (p *Pool) AdmitOutside(ctx context.Context) error {
-	if !p.Strict || ScopeOf(ctx).OnPool {
+	if s := ScopeOf(ctx); !p.Strict || s.OnPool || s.AllowPool && s.Tx == nil && p.joinIn(OwnRequest()) == nil {
 		return nil
 	}
 

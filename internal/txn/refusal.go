@@ -43,31 +43,35 @@ func RefusedSince(mark uint64) bool {
 	return max(refusals.recent[id], refusals.older[id]) > mark
 }
 
-// Runners knows which goroutines run the handler of a transaction. It costs a stack trace for each.
-type Runners struct {
+// requests knows which goroutines run the handler of an HTTP request. It costs a stack trace for each.
+var requests struct {
 	count atomic.Int64
 	txs   sync.Map // by goroutine
 }
 
-// Enter notes that the caller runs the handler of tx, until leave.
-func (r *Runners) Enter(tx *Tx) (leave func()) {
+// EnterRequest notes that the caller runs the handler of a request in tx, until leave.
+func EnterRequest(tx *Tx) (leave func()) {
 	id := goroutineID()
-	r.txs.Store(id, tx)
-	r.count.Add(1)
+	outer, nested := requests.txs.Swap(id, tx)
+	requests.count.Add(1)
 
 	return func() {
-		r.txs.Delete(id)
-		r.count.Add(-1)
+		if nested {
+			requests.txs.Store(id, outer)
+		} else {
+			requests.txs.Delete(id)
+		}
+		requests.count.Add(-1)
 	}
 }
 
-// Own returns the transaction whose handler the caller runs, or nil.
-func (r *Runners) Own() *Tx {
-	if r.count.Load() == 0 {
+// OwnRequest returns the innermost transaction of the request whose handler the caller runs, or nil.
+func OwnRequest() *Tx {
+	if requests.count.Load() == 0 {
 		return nil
 	}
 
-	found, _ := r.txs.Load(goroutineID())
+	found, _ := requests.txs.Load(goroutineID())
 	tx, _ := found.(*Tx)
 	return tx
 }

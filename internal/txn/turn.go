@@ -94,7 +94,7 @@ func (j *Join) foreign() *Nested {
 
 // foreignSavepoint returns the open Tx.Savepoint if neither the caller nor its context is inside.
 func (j *Join) foreignSavepoint(ctx context.Context) *savepoint {
-	if part := j.tx.innermost.Load(); part != nil && ScopeOf(ctx).savepoint == nil && part.goroutine != goroutineID() {
+	if part := j.tx.innermost.Load(); part != nil && ScopeOf(ctx).savepoint != part && part.goroutine != goroutineID() {
 		return part
 	}
 	return nil

@@ -42,8 +42,18 @@ func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 	return store.DB(c, b.config.LockWait, b.config.Logger), nil
 }
 
-// OnPool returns a context whose statements on [Inbox.DB] join no transaction, and are allowed with Strict. Use it for
-// HTTP requests and migrations. Inside of a handler, such a write is repeated whenever the handler runs again.
+// AllowPool returns a context for code that runs with and without a transaction, such as GET routes and jobs. Its
+// statements on [Inbox.DB] join the transaction of a handler, of an idempotent request or of InTx. Without one, they
+// use the pool, also with Strict. As HTTP middleware, it can stand inside or outside of the idempotent middleware.
+//
+// The handler of a call has no transaction, so its writes commit by themselves.
+func AllowPool(ctx context.Context) context.Context {
+	return txn.WithAllowPool(ctx)
+}
+
+// OnPool returns a context whose statements on [Inbox.DB] join no transaction, and are allowed with Strict. Inside of
+// a handler, such a write is repeated whenever the handler runs again, and the log warns of that once. For code that
+// handlers share with GET routes and jobs, use [AllowPool].
 func OnPool(ctx context.Context) context.Context {
 	return txn.WithOnPool(ctx)
 }
@@ -65,23 +75,26 @@ func Raw(ctx context.Context, conn *sql.Conn, fn func(driverConn any) error) err
 // unless it hides the failure of a queued write or of a Savepoint.
 //
 // InTx neither deduplicates nor retries. As with Do, only Config.Deadline ends the context of fn once it runs.
+//
+// Inside a transaction of this inbox, InTx is a savepoint: an error of fn undoes its writes and messages, and a success
+// commits with the outer transaction. Several goroutines take turns. A deadlock, a serialization failure, a lost
+// connection or a panic fails the outer transaction, whatever its handler returns.
 func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
 	return b.InTxAt(ctx, sql.LevelDefault, fn)
 }
 
 // InTxAt is InTx at an isolation level: sql.LevelReadCommitted, LevelRepeatableRead or LevelSerializable. With the last
 // two, be ready to call it again after an error of class Transient. SQLite is always serializable.
+//
+// A savepoint has the level of its outer transaction. That transaction fails if it cannot have the level.
 func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
 	switch level {
 	case sql.LevelDefault, sql.LevelReadCommitted, sql.LevelRepeatableRead, sql.LevelSerializable:
 	default:
 		return driver.ConfigErrorf("InTxAt", "the level is %s: use READ COMMITTED, REPEATABLE READ or SERIALIZABLE", level)
 	}
-	for outer := runOf(ctx); outer != nil; outer = runOf(outer.caller) {
-		if outer.inbox == b {
-			return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox: "+
-				"call the function directly, or use BeginTx of Inbox.DB for a savepoint")
-		}
+	if outer := b.runIn(txn.From(ctx)); outer != nil {
+		return outer.nest(ctx, level, fn)
 	}
 	if err := b.refuseBesideRequest(ctx); err != nil {
 		return err
@@ -103,13 +116,23 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 	return err
 }
 
+// runIn returns the run of this inbox among a transaction and the transactions around it, or nil.
+func (b *Inbox) runIn(innermost *txn.Tx) *run {
+	for tx := innermost; tx != nil; tx = tx.Outer {
+		if r, ok := tx.Owner.(*run); ok && r.inbox == b {
+			return r
+		}
+	}
+	return nil
+}
+
 var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was refused: %w", ErrNoTransaction)
 
 // callStrictly calls fn, and aborts the run if a strict pool refused one of its statements. Such a statement has no
 // context that leads here, so it is known by its goroutine.
 func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
 	if r.request {
-		defer r.inbox.requests.Enter(&r.tx)()
+		defer txn.EnterRequest(&r.tx)()
 	}
 
 	defer func() {

@@ -31,13 +31,16 @@ func (r *run) claimWait() time.Duration {
 }
 
 var errBesideRequest = fmt.Errorf("InTx in the handler of an idempotent request would commit by itself, and again with each "+
-	"retry: call the function directly with the request's r.Context(), or pass inbox.OnPool(ctx) if that is meant: %w",
+	"retry: pass the request's r.Context(), or pass inbox.OnPool(ctx) if that is meant: %w",
 	ErrNoTransaction)
 
 // refuseBesideRequest fails the request whose handler calls InTx with another context, such as that of a framework.
 func (b *Inbox) refuseBesideRequest(ctx context.Context) error {
-	if tx := b.requests.Own(); tx != nil && !txn.ScopeOf(ctx).OnPool {
-		return tx.Abort(errBesideRequest)
+	if txn.ScopeOf(ctx).OnPool {
+		return nil
+	}
+	if r := b.runIn(txn.OwnRequest()); r != nil {
+		return r.tx.Abort(errBesideRequest)
 	}
 	return nil
 }

@@ -2,9 +2,11 @@ package inbox
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -20,13 +22,69 @@ func Savepoint(ctx context.Context, fn func(ctx context.Context) error) error {
 	if r == nil {
 		return driver.ConfigErrorf("inbox.Savepoint", "%w", errNoTx)
 	}
-	return r.tx.Savepoint(ctx, r.isTemporary, fn)
+
+	return r.savepoint(ctx, txn.Part{Fatal: func(returned, failure error) error {
+		if _, later := RetryDelay(returned); later || r.isTemporary(returned) {
+			return returned
+		}
+		return r.fatalFailure(returned, failure)
+	}}, fn)
+}
+
+// nest is InTxAt inside of a run. As the Rollback of a repository, it undoes any error that has not harmed the run.
+func (r *run) nest(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
+	switch scope := txn.ScopeOf(ctx); {
+	case !r.tx.Open():
+		return driver.ConfigErrorf("InTx", "the context is from a handler that has returned: wait for this goroutine, "+
+			"or give it a context of its own")
+	case scope.OnPool:
+		return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox, and OnPool "+
+			"forbids joining it: use AllowPool, with which InTx is a savepoint")
+	case scope.Tx != &r.tx:
+		return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox, and in one of "+
+			"another inbox within that: pass the context of the outer transaction")
+	case ctx.Err() != nil:
+		return &Error{Op: "InTx", Class: driver.Cancelled, Err: context.Cause(ctx)}
+	}
+
+	part := txn.Part{Fatal: r.fatalFailure, Waits: true, Isolation: level}
+	return r.savepoint(endsWithRun{r, context.WithoutCancel(ctx)}, part, fn)
+}
+
+// endsWithRun is the context of a nested InTx. As in any InTx, the end of the caller's context interrupts no statement.
+type endsWithRun struct {
+	context.Context
+
+	values context.Context //nolint:containedctx // of the caller
+}
+
+// Value implements context.Context.
+func (c endsWithRun) Value(key any) any { return c.values.Value(key) }
+
+func (r *run) savepoint(ctx context.Context, p txn.Part, fn func(ctx context.Context) error) error {
+	return r.tx.Savepoint(ctx, p, func(ctx context.Context) error {
+		if err := fn(ctx); !succeeded(err) { // the run would commit after a rollback of Failures without an error
+			return err
+		}
+		return nil
+	})
+}
+
+// fatalFailure returns the failure of the transaction if no savepoint may undo it, whatever fn has made of it. After a
+// deadlock or a serialization failure, the transaction keeps its older locks and its snapshot. For Skip, see checkSkip.
+func (r *run) fatalFailure(returned, failure error) error {
+	switch {
+	case failure == nil:
+		return nil
+	case r.isTemporary(failure), errors.Is(returned, Skip) && !r.rejectsData(failure):
+		return failure
+	}
+	return nil
 }
 
 func (r *run) isTemporary(err error) bool {
-	_, later := RetryDelay(err)
 	class := r.inbox.Class(err)
-	return later || class != driver.Plain && class != driver.Permanent
+	return class != driver.Plain && class != driver.Permanent
 }
 
 // acknowledges reports whether a handler's result would acknowledge the message.

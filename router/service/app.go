@@ -41,7 +41,8 @@ type App struct {
 
 	routes    []route
 	endpoints []string // consumers of Idempotent
-	refused   []error  // of handlers, for Run
+	once      onceConsumers
+	refused   []error // of handlers, for Run
 	ran       atomic.Bool
 	misread   sync.Map // topics and types whose codec has warned
 
@@ -71,6 +72,7 @@ func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (
 
 func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) error) (*App, error) {
 	a := &App{config: c.withDefaults(), pool: db.Pool}
+	a.once.first = make(chan struct{}, 1)
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)
 	}
@@ -122,6 +124,8 @@ func (a *App) DB() *sql.DB { return a.db }
 //
 // Once fn runs, cancelling ctx does not stop it: only the Deadline of the store does. So the transaction can commit after
 // the client of a request has given up.
+//
+// Inside a handler or another InTx, it is a savepoint, see [inbox.Inbox.InTx]. So one use case serves handlers and jobs.
 func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
 	return a.inbox.InTx(ctx, fn)
 }

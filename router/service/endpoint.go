@@ -55,16 +55,17 @@ func (a *App) addEndpoint(ctx context.Context, c endpoint.Config) (func(http.Han
 	return middleware, nil
 }
 
-// endEndpoints tells operators that this process serves no more requests. The HTTP server can outlive Run.
+// endEndpoints tells operators that this process serves no more requests and jobs. The HTTP server can outlive Run.
 func (a *App) endEndpoints() {
 	const limit = 2 * time.Second
-	if len(a.endpoints) == 0 {
+	consumers := append(a.once.all(), a.endpoints...)
+	if len(consumers) == 0 {
 		return
 	}
 
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	a.inbox.Ended(ctx, a.endpoints...)
+	a.inbox.Ended(ctx, consumers...)
 }
 
 // migrateResponses lets a service start whose user may not create tables. Only Idempotent needs this one.

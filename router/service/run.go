@@ -43,9 +43,12 @@ func (a *App) Run(ctx context.Context) error {
 
 		group, ctx := errgroup.WithContext(ctx)
 		group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })
-		if len(a.endpoints) > 0 {
-			group.Go(func() error { a.retain(ctx); return nil })
-		}
+		group.Go(func() error {
+			if len(a.endpoints) > 0 || a.awaitOnce(ctx) {
+				a.retain(ctx)
+			}
+			return nil
+		})
 
 		return secret.Error(group.Wait())
 	}

@@ -9,8 +9,8 @@ import (
 
 // DBConfig configures the pool that Inbox.DB returns.
 type DBConfig struct {
-	// Strict refuses a statement unless its context comes from a handler, Inbox.InTx or inbox.OnPool. This catches
-	// calls such as db.Exec, which have no context. Defaults to false: they are committed apart from the claim.
+	// Strict refuses a statement unless its context comes from a handler, Inbox.InTx, inbox.AllowPool or inbox.OnPool.
+	// This catches calls such as db.Exec, which have no context. Defaults to false: they are committed apart from the claim.
 	Strict bool
 	// StatementSavepoints lets code go on after a failed write outside of BeginTx, such as a duplicate key. Only
 	// PostgreSQL needs it, and it costs two round trips per write there. Defaults to false: the run fails.
@@ -29,4 +29,5 @@ type Joiner interface {
 
 // ErrNoTransaction is inbox.ErrNoTransaction.
 var ErrNoTransaction = errors.New("the context has no transaction of this inbox: pass the handler's context " +
-	"(ExecContext, BeginTx, WithContext); outside of handlers, use InTx or inbox.OnPool(ctx)")
+	"(ExecContext, BeginTx, WithContext); outside of handlers, use InTx or service.AllowPool(ctx); " +
+	"only inbox.OnPool(ctx) stays out of a handler's transaction")

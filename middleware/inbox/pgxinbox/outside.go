@@ -6,6 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/sekali-mq/sekali/internal/txn"
 )
 
 var (
@@ -34,7 +36,7 @@ func (t *outsideTx) route(ctx context.Context) querier {
 		_ = s.Locked(func() error { return s.join.Refuse(errBegunOutside) })
 		return refusal{errBegunOutside}
 	}
-	return t.Tx
+	return t.pool.watch(ctx, t.Tx)
 }
 
 func (t *outsideTx) Begin(ctx context.Context) (pgx.Tx, error) {
@@ -59,6 +61,46 @@ func (t *outsideTx) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResult
 
 func (t *outsideTx) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error) {
 	return t.route(ctx).CopyFrom(ctx, table, columns, src)
+}
+
+// watched sends statements past the transaction of a running handler, and warns of their writes.
+type watched struct {
+	to  querier
+	run txn.Bypassed
+}
+
+func (p *Pool) watch(ctx context.Context, to querier) querier {
+	if run := p.shared.Bypassed(ctx); run != (txn.Bypassed{}) {
+		return watched{to, run}
+	}
+	return to
+}
+
+func (w watched) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
+	w.run.Note(txn.Statement{SQL: sql})
+	return w.to.Exec(ctx, sql, args...)
+}
+
+func (w watched) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
+	w.run.Note(txn.Statement{SQL: sql})
+	return w.to.Query(ctx, sql, args...)
+}
+
+func (w watched) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+	w.run.Note(txn.Statement{SQL: sql})
+	return w.to.QueryRow(ctx, sql, args...)
+}
+
+func (w watched) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
+	for _, q := range b.QueuedQueries {
+		w.run.Note(txn.Statement{SQL: q.SQL})
+	}
+	return w.to.SendBatch(ctx, b)
+}
+
+func (w watched) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error) {
+	w.run.Note(txn.Statement{SQL: "COPY " + table.Sanitize()})
+	return w.to.CopyFrom(ctx, table, columns, src)
 }
 
 // refusal answers every statement with an error.

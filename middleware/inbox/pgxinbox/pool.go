@@ -22,7 +22,8 @@ type Pool struct {
 // With the context of a handler or of [inbox.Inbox.InTx], statements run in that transaction, one at a time, and
 // Begin makes a savepoint. Others see nothing before the handler has returned: notify them through the outbox.
 // Outside of handlers, statements run on pool, unless c.Strict refuses them. Transactions of several goroutines take
-// turns. A handler whose inbox has another pool must use [inbox.OnPool].
+// turns. [inbox.AllowPool] lifts c.Strict outside of handlers. A handler whose inbox has another pool must use
+// [inbox.OnPool].
 //
 // The run fails if a transaction is left open, or if its Rollback would undo a write that was made outside of it.
 // Results are read into memory, so a loop over rows may write. Read more than c.MaxBuffer through [Tx].
@@ -70,7 +71,7 @@ func (p *Pool) route(ctx context.Context) querier {
 	if err != nil {
 		return refusal{err}
 	}
-	return p.pool
+	return p.watch(ctx, p.pool)
 }
 
 // Exec is that of pgxpool.Pool.

@@ -164,6 +164,7 @@ func (c *joinConn) send(ctx context.Context, r *request) error {
 	case j != nil:
 		return j.send(ctx, c, r)
 	case c.plain != nil:
+		c.plain.bypassed.Note(txn.Statement{SQL: r.query})
 		return r.sendTo(ctx, c.plain.tx)
 	}
 
@@ -172,6 +173,7 @@ func (c *joinConn) send(ctx context.Context, r *request) error {
 			return err
 		}
 	}
+	c.pool.Bypassed(ctx).Note(txn.Statement{SQL: r.query})
 	err := c.borrow(ctx, func() error { return r.sendTo(ctx, c.borrowed) })
 	c.hasState = c.hasState || c.pool.words.HoldsState(r.query)
 	return err
@@ -210,7 +212,7 @@ func (c *joinConn) BeginTx(ctx context.Context, o driversql.TxOptions) (_ driver
 	err = c.borrow(ctx, func() error {
 		tx, err := c.borrowed.BeginTx(ctx, &options)
 		if err == nil {
-			c.plain = &plainTx{conn: c, tx: tx, onPool: txn.ScopeOf(ctx).OnPool}
+			c.plain = &plainTx{conn: c, tx: tx, onPool: txn.ScopeOf(ctx).OnPool, bypassed: c.pool.Bypassed(ctx)}
 		}
 		return err
 	})
@@ -223,6 +225,8 @@ type plainTx struct {
 	tx      *sql.Tx
 	onPool  bool // begun with inbox.OnPool
 	refused bool // it got a statement of a handler
+
+	bypassed txn.Bypassed
 }
 
 // Commit implements driversql.Tx.

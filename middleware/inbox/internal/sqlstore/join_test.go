@@ -95,7 +95,9 @@ var joinCases = map[string]func(t *testing.T, s shop){
 		s.expect(t, s.box.InTx(inbox.OnPool(t.Context()), s.sell), "", 1, 3)
 		err := s.box.InTx(t.Context(), func(ctx context.Context) error { return errors.Join(s.sell(ctx), errHandler) })
 		s.expect(t, err, errHandler.Error(), 0, 0)
-		s.expect(t, s.do(t, func(ctx context.Context) error { return s.box.InTx(ctx, s.sell) }), "already inside", 0, 0)
+		s.expect(t, s.do(t, func(ctx context.Context) error { return s.box.InTx(ctx, s.sell) }), "", 1, 3)
+		err = s.box.InTx(t.Context(), func(ctx context.Context) error { return s.box.InTx(inbox.OnPool(ctx), s.sell) })
+		s.expect(t, err, "already inside", 0, 0)
 	},
 	"a batch takes effect once": func(t *testing.T, s shop) {
 		for _, want := range []int64{2, 0} {

@@ -1,0 +1,120 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// oncePrefix begins the consumer of each name of Once. It is stored. Such a consumer has the key rule of endpoints,
+// because it has no queue either: nothing waits while it is absent, and no recovery replays its work.
+const oncePrefix = "once:"
+
+// onceConsumers are the consumers that Once has registered in this process.
+type onceConsumers struct {
+	names sync.Map
+	first chan struct{} // gets a value with the first name
+}
+
+// Once is [App.InTx] with an idempotency key, for cron jobs and gRPC methods. fn commits at most once for each name and
+// key, on any number of instances. name is a constant, such as "invoices". key is the job's time slot or the request's
+// ID. No content is compared, and no result is stored: let fn write a row if a repeated request needs one.
+//
+//	true, nil    this call has committed
+//	false, nil   another call has committed, so fn was not needed
+//	false, err   the error of fn or of the database; call Once again, which is safe also after an unknown commit
+//
+// While another call runs fn for the key, Once waits for its outcome, or until ctx ends. As a handler, fn can run more
+// than once before it commits, and the store's Deadline limits it.
+//
+// Operators see the consumer "once:" + name. Its keys are purged after Config.Keep, by a process of the service that has
+// called Run or Start. Once cannot run inside a handler or InTx.
+func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Context) error) (ran bool, err error) {
+	claim := inbox.Claim{Consumer: oncePrefix + name, Key: key}
+	switch {
+	case name == "" || strings.TrimSpace(key) == "":
+		return false, errors.New("once: the name or the key is empty: pass a constant name, and a time slot or request ID")
+	case txn.From(ctx) != nil || txn.OwnRequest() != nil:
+		return false, driver.ConfigErrorf("once", "%q is called inside a transaction, which has its own key or none: "+
+			"call Once only in the job or the method, and use InTx in the code that handlers share", name)
+	}
+	if err := a.registerOnce(ctx, claim.Consumer); err != nil {
+		return false, err
+	}
+
+	for waits := backoff.New(10*time.Millisecond, time.Second); ; {
+		var returned error
+		outcome, err := a.inbox.Do(ctx, claim, func(ctx context.Context) error {
+			txn.From(ctx).AllowIdle()
+			returned = fn(ctx)
+			return returned
+		})
+
+		switch {
+		case outcome == inbox.Later:
+			if ended := backoff.Sleep(ctx, waits.Next()); ended != nil {
+				return false, errors.Join(ended, err)
+			}
+		case outcome == inbox.Unclaimed, returned != nil && errors.Is(err, returned): // as it is, for a gRPC status
+			return false, returned
+		default:
+			return outcome == inbox.Processed, err
+		}
+	}
+}
+
+func (a *App) registerOnce(ctx context.Context, consumer string) error {
+	if _, known := a.once.names.Load(consumer); known {
+		return nil
+	}
+	if err := a.inbox.Register(ctx, inbox.Consumer{Name: consumer, KeyRule: identity.RequestRule}); err != nil {
+		return err
+	}
+
+	a.once.names.Store(consumer, true)
+	select {
+	case a.once.first <- struct{}{}:
+	default:
+	}
+
+	return nil
+}
+
+// all returns the names of the consumers.
+func (o *onceConsumers) all() (names []string) {
+	for name := range o.names.Range {
+		if name, ok := name.(string); ok {
+			names = append(names, name)
+		}
+	}
+
+	return names
+}
+
+// isOnce reports whether any process of this service has made a consumer with Once.
+func (a *App) isOnce(c inbox.Consumer) bool {
+	return c.Service == a.config.Name && c.KeyRule == identity.RequestRule && strings.HasPrefix(c.Name, oncePrefix)
+}
+
+// awaitOnce reports whether the service has claims of Once. Otherwise it waits for the first one until ctx ends.
+func (a *App) awaitOnce(ctx context.Context) bool {
+	if consumers, _ := a.inbox.Consumers(ctx); slices.ContainsFunc(consumers, a.isOnce) { // the next start asks again
+		return true
+	}
+
+	select {
+	case <-a.once.first:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,145 @@
+package service_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+func nothing(context.Context) error { return nil }
+
+func TestOnceRunsEachSlotOnceOnSeveralInstances(t *testing.T) {
+	t.Parallel()
+	onEachStore(t, func(t *testing.T, db inbox.Database) {
+		const instances, slots = 3, 5
+		testkit.Exec(t, db.Pool, "CREATE TABLE reports (name VARCHAR(99))")
+		var apps []*service.App
+		for range instances {
+			apps = append(apps, open(t, db, service.InProcess, service.Config{Name: "shop"}))
+		}
+
+		var ran atomic.Int64
+		var all sync.WaitGroup
+		for instance, app := range apps {
+			all.Go(func() {
+				for i := range 2 * slots {
+					name, slot := []string{"daily", "other"}[i/slots], fmt.Sprint(i%slots)
+					did, err := app.Once(t.Context(), name, slot, func(ctx context.Context) error {
+						return errors.Join(insertInto(ctx, "reports", slot), service.Topic[int]{Name: name}.Publish(ctx, app, instance))
+					})
+					if err != nil {
+						t.Error(err)
+					} else if did {
+						ran.Add(1)
+					}
+				}
+			})
+		}
+		all.Wait()
+
+		rows, events := count(t, db.Pool, "reports"), count(t, db.Pool, "sekali_outbox")
+		if ran.Load() != 2*slots || rows != 2*slots || events != 2*slots {
+			t.Errorf("%d runs, %d rows and %d events, want %d of each", ran.Load(), rows, events, 2*slots)
+		}
+	})
+}
+
+func TestOnceWaitsForTheOutcomeOfAnotherCall(t *testing.T) {
+	t.Parallel()
+	for _, first := range []error{nil, errRefusedNote, service.Skip} {
+		waited := make(chan struct{})
+		app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", Hooks: inbox.Hooks{
+			Done: func(_ context.Context, e inbox.Event) {
+				if e.Outcome == inbox.Later {
+					select {
+					case waited <- struct{}{}:
+					default:
+					}
+				}
+			},
+		}})
+
+		var second sync.WaitGroup
+		ran, err := app.Once(t.Context(), "daily", "monday", func(context.Context) error {
+			second.Go(func() {
+				if ran, err := app.Once(t.Context(), "daily", "monday", nothing); ran != (first != nil) || err != nil {
+					t.Errorf("after %v, the second call returned %t, %v", first, ran, err)
+				}
+			})
+			<-waited
+			return first
+		})
+		second.Wait()
+		if ran != (first == nil) || err != first { //nolint:errorlint // a gRPC status must not be wrapped
+			t.Errorf("the first call returned %t, %v, want the error %v", ran, err, first)
+		}
+	}
+}
+
+func TestOnceRefusesWhatItCannotDeduplicate(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+	app := open(t, db, service.InProcess, service.Config{Name: "shop"})
+	once := func(ctx context.Context, name, key string) error {
+		_, err := app.Once(ctx, name, key, nothing)
+		return err
+	}
+
+	mentions(t, once(t.Context(), "", "k"), "empty")
+	mentions(t, once(t.Context(), "daily", " "), "empty")
+	mentions(t, app.InTx(t.Context(), func(ctx context.Context) error { return once(ctx, "daily", "k") }), "use InTx")
+
+	testkit.Must(t, once(t.Context(), "daily", "k"))
+	app = open(t, db, service.InProcess, service.Config{Name: "renamed"})
+	mentions(t, once(t.Context(), "daily", "k"), `belongs to service "shop"`)
+}
+
+func TestTheKeysOfOnceArePurgedAndCauseNoProblem(t *testing.T) {
+	t.Parallel()
+	for _, handles := range []bool{false, true} {
+		db, log, purged := sqlite(t), &testkit.Log{Level: slog.LevelWarn}, make(chan error, 2)
+		config := service.Config{Name: "shop", Keep: service.Day, Logger: log.Logger()}
+		job := open(t, db, service.InProcess, config) // a process of its own, which never calls Run
+		for _, key := range []string{"old", "new"} {
+			testkit.Exec(t, db.Pool, "UPDATE processed_messages SET processed_at = 1")
+			_, err := job.Once(t.Context(), "daily", key, nothing)
+			testkit.Must(t, err)
+		}
+		testkit.Must(t, job.Close())
+
+		config.Hooks.Purged = func(_ context.Context, e inbox.Event) {
+			if e.Claim.Consumer == "once:daily" {
+				purged <- e.Err
+			}
+		}
+		app := open(t, db, service.InProcess, config)
+		if handles {
+			service.Handle(app, placed, ignore, service.Options{})
+		}
+		start(t, app)
+		until(t, "the purge has ended", func() bool { return len(purged) > 0 })
+		testkit.Must(t, <-purged)
+
+		if all, kept := count(t, db.Pool, "processed_messages"), count(t, db.Pool, "processed_messages WHERE message_key = 'new'"); all != 1 || kept != 1 {
+			t.Errorf("%d claims are left, want the new one", all)
+		}
+		statuses, err := app.Letters().Status(t.Context(), nil)
+		testkit.Must(t, err)
+		for _, s := range statuses {
+			if s.Consumer == "once:daily" {
+				t.Errorf("status waits for the job: %+v", s)
+			}
+		}
+		if log.String() != "" {
+			t.Errorf("the log is not empty:\n%s", log)
+		}
+	}
+}
