@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -20,7 +22,7 @@ func init() {
 	commands["bench"] = command{"measure a service beside the consumers that people write by hand", bench}
 }
 
-// workers is how many messages each system handles at once. It is the default of a service.
+// workers is how many messages a system handles at once, unless it has one loop. It is the default of a service.
 const workers = 32
 
 // work is one measurement, as a system sees it.
@@ -29,8 +31,19 @@ type work struct {
 
 	Broker, Database, Queue string
 
-	store store
-	fails failing
+	store   store
+	fails   failing
+	oneLoop bool          // see system
+	rows    int           // see system
+	runs    *atomic.Int64 // of a write-back handler
+}
+
+// concurrency is how many messages the system handles at once.
+func (w work) concurrency() int {
+	if w.oneLoop {
+		return 1
+	}
+	return workers
 }
 
 // The places of the database: on this machine, and behind a link that adds latency.
@@ -50,10 +63,11 @@ func (c trial) label(system string) string { return c.place + ": " + system }
 
 func bench(ctx context.Context, t *tool) {
 	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
-	messages := t.flags.Int("messages", 10_000, "messages of each measurement; batches get four times as many")
+	messages := t.flags.Int("messages", 10_000, "messages of each measurement; batches get four times as many, and slow systems a fifth")
 	trip := t.flags.Duration("trip", 500*time.Microsecond, "latency added to each round trip to the database; 0: measure only locally")
 	tolerance := t.flags.Float64("tolerance", 0.2, "share of -trip by which the measured latency may differ")
 	only := t.flags.String("only", "", "regular expression for the names of systems to run; their peers run, too")
+	against := t.flags.String("against", "", "compare each system with itself at this `commit`, in place of its peer")
 	cpuProfile := t.flags.String("cpuprofile", "", "file for a CPU profile of the whole run")
 	t.parse()
 	profile(t, *cpuProfile)
@@ -65,23 +79,37 @@ func bench(ctx context.Context, t *tool) {
 		places = append(places, far)
 	}
 	all := trials(names, places)
+	if *against != "" {
+		all = slices.DeleteFunc(all, func(c trial) bool { return c.byHand() || !names.MatchString(c.name) })
+	}
 	if len(all) == 0 {
 		t.Fatalf("no system matches %q: see tools/bench/rows.go", *only)
 	}
 
-	r := rig{broker: testkit.NewVirtualHost(t), trip: *trip, databases: map[bool]*database{}}
-	r.conn, err = amqp.Dial(r.broker)
-	t.must(err)
-	t.Cleanup(func() { _ = r.conn.Close() })
+	r := newRig(t, *trip)
+	builds := []func(trial){func(c trial) { r.run(ctx, t, c, *messages) }}
+	var other baseline
+	if *against != "" {
+		other = startBaseline(ctx, t, *against, *trip)
+		builds = append(builds, func(c trial) { other.run(t, c, *messages) })
+	}
 
 	for round := range *rounds {
 		for _, c := range shuffled(all) {
 			fmt.Fprintf(os.Stderr, "round %d of %d: %s\n", round+1, *rounds, c.label(c.name))
-			r.run(ctx, t, c, *messages)
+			for _, measure := range builds {
+				measure(c)
+			}
 		}
+		slices.Reverse(builds) // neither build always goes first
+	}
+
+	if *against != "" {
+		other.compare(t, all)
+	} else {
+		t.leadWithRatios(all)
 	}
 	t.checkLatency(*trip, *tolerance)
-	t.leadWithRatios(all)
 }
 
 // trials returns the systems with these names, and their peers.
@@ -106,7 +134,8 @@ func shuffled(all []trial) []trial {
 	first := slices.Clone(all)
 	group := func(c trial) int {
 		return slices.IndexFunc(first, func(o trial) bool {
-			return o.place == c.place && o.store == c.store && o.fast == c.fast && o.activeMQ == c.activeMQ
+			return o.place == c.place && o.store == c.store && o.activeMQ == c.activeMQ &&
+				o.fast == c.fast && o.slow == c.slow && o.rows == c.rows
 		})
 	}
 	slices.SortStableFunc(all, func(a, b trial) int { return group(a) - group(b) })
@@ -136,19 +165,32 @@ type rig struct {
 	databases map[bool]*database // true: MariaDB
 }
 
+func newRig(t *tool, trip time.Duration) rig {
+	broker := testkit.NewVirtualHost(t)
+	conn, err := amqp.Dial(broker)
+	t.must(err)
+	t.Cleanup(func() { _ = conn.Close() })
+
+	return rig{broker: broker, conn: conn, trip: trip, databases: map[bool]*database{}}
+}
+
 // run measures one trial, and counts its effects.
 func (r rig) run(ctx context.Context, t *tool, c trial, messages int) {
 	if c.fast {
 		messages *= 4
+	}
+	if c.slow {
+		messages /= 5
 	}
 	mariaDB := c.store == onMariaDB
 	if r.databases[mariaDB] == nil {
 		r.databases[mariaDB] = newDatabase(ctx, t, mariaDB, r.trip)
 	}
 	d := r.databases[mariaDB]
-	d.reset(ctx, t, messages)
+	d.reset(ctx, t, cmp.Or(c.rows, messages))
 
 	w := work{Broker: r.broker, Database: d.url, Queue: "bench", store: stores[c.store], fails: c.fails}
+	w.oneLoop, w.rows, w.runs = c.oneLoop, c.rows, new(atomic.Int64)
 	w.meter = newMeter(messages/10, messages-messages/10)
 	if c.place == far {
 		w.Database = d.far.url
@@ -168,7 +210,13 @@ func (r rig) run(ctx context.Context, t *tool, c trial, messages int) {
 	if c.place == far {
 		t.add(c.label(c.name)+addedLatency, d.far.added(t), "µs")
 	}
-	count(t, d.db, messages, c.fails.wanted)
+	if c.rows == 0 {
+		count(t, d.db, messages, c.fails.wanted)
+		return
+	}
+
+	t.add(c.label(c.name)+", runs", float64(w.runs.Load())/float64(messages), "a message")
+	t.checkBooks(c.label(c.name), messages, c.rows, read(t, d.db, "SELECT id, n FROM effects"))
 }
 
 // measure runs the system until the meter has all messages.

@@ -70,8 +70,8 @@ func (d *database) exec(ctx context.Context, t *tool, statements ...string) {
 	}
 }
 
-// reset prepares for so many messages. On PostgreSQL, each measurement begins after a checkpoint.
-func (d *database) reset(ctx context.Context, t *tool, messages int) {
+// reset makes so many rows of effects. On PostgreSQL, each measurement begins after a checkpoint.
+func (d *database) reset(ctx context.Context, t *tool, rows int) {
 	// The systems register one name with different rules.
 	for _, table := range append([]string{"sekali_consumers", "sekali_actions", "sekali_processes"}, busyTables...) {
 		d.exec(ctx, t, "TRUNCATE "+table)
@@ -79,10 +79,10 @@ func (d *database) reset(ctx context.Context, t *tool, messages int) {
 	d.exec(ctx, t, "DELETE FROM sekali_outbox_relay WHERE id = 1")
 
 	if d.mariaDB {
-		d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT seq, 0 FROM seq_0_to_%d", messages-1))
+		d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT seq, 0 FROM seq_0_to_%d", rows-1))
 		return
 	}
-	d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT generate_series(0, %d), 0", messages-1), "VACUUM ANALYZE effects", "CHECKPOINT")
+	d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT generate_series(0, %d), 0", rows-1), "VACUUM ANALYZE effects", "CHECKPOINT")
 }
 
 // relayElsewhere gives the lease of the relay to another process, whose work costs this machine nothing. It renews the

@@ -142,7 +142,11 @@ func start(log *os.File, args ...string) (*child, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(self, args...)
+	return startProgram(self, log, args...)
+}
+
+func startProgram(path string, log *os.File, args ...string) (*child, error) {
+	cmd := exec.Command(path, args...)
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true} // not ended by Ctrl-C
 	in, err := cmd.StdinPipe()

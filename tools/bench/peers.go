@@ -75,7 +75,7 @@ func byHand(handle func(ctx context.Context, pool *pgxpool.Pool, e event) error)
 			return err
 		}
 		defer pool.Close()
-		return consume(ctx, w, workers, func(d amqp.Delivery) error {
+		return consume(ctx, w, w.concurrency(), func(d amqp.Delivery) error {
 			e, err := decode(d.Body)
 			if err != nil {
 				return err
@@ -170,7 +170,7 @@ func byHandSQL(ctx context.Context, w work) error {
 	}
 
 	unending := context.WithoutCancel(ctx) // a shutdown lets a message finish
-	return consume(ctx, w, workers, func(d amqp.Delivery) error {
+	return consume(ctx, w, w.concurrency(), func(d amqp.Delivery) error {
 		e, err := decode(d.Body)
 		if err != nil {
 			return err

@@ -1,6 +1,9 @@
 package main
 
-import "context"
+import (
+	"context"
+	"strings"
+)
 
 // system consumes until ctx ends.
 type system struct {
@@ -10,10 +13,18 @@ type system struct {
 	run   func(ctx context.Context, w work) error
 
 	fast     bool // it gets more messages, or its measurement would be too short
+	slow     bool // it gets fewer messages, or its measurement would be too long
+	oneLoop  bool // it handles one message at a time
+	rows     int  // of the table that a write-back changes; otherwise, each message has its own row
 	activeMQ bool // instead of RabbitMQ
 	relays   bool // it sends its events; otherwise, another process has the lease of the relay
 	apart    int  // with ordering, the distance of a group's events in the queue
 	fails    failing
+}
+
+// byHand reports whether the system runs without Sekali.
+func (s system) byHand() bool {
+	return strings.HasSuffix(s.name, "by hand") || strings.HasPrefix(s.name, "limit:")
 }
 
 // The keys of stores.
@@ -24,8 +35,8 @@ const (
 	onMariaDB = "mysqlinbox"
 )
 
-// systems are the rows of docs/design/performance.md, in its order. Those of package service have the settings of the README.
-var systems = []system{
+// systems are the rows of docs/design/performance.md, in its order. Those of package service have the default settings.
+var systems = append([]system{
 	{name: "pgx", peer: "pgx by hand", store: onPgx, run: app{}.run},
 	{name: "pgx by hand", store: onPgx, run: byHand(withClaim)},
 	{name: "pgx with an event", peer: "pgx with an event by hand", store: onPgx, run: app{event: true}.run},
@@ -53,4 +64,11 @@ var systems = []system{
 	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
 	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},
 	{name: "named failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true, names: true}.run},
-}
+
+	{name: "concurrency 1, pgx", peer: "concurrency 1, pgx by hand", store: onPgx, slow: true, oneLoop: true, run: app{}.run},
+	{name: "concurrency 1, pgx by hand", store: onPgx, slow: true, oneLoop: true, run: byHand(withClaim)},
+	{name: "concurrency 1, lib/pq", peer: "concurrency 1, lib/pq by hand", store: onPQ, slow: true, oneLoop: true, run: app{}.run},
+	{name: "concurrency 1, lib/pq by hand", store: onPQ, slow: true, oneLoop: true, run: byHandSQL},
+	{name: "concurrency 1, MariaDB", peer: "concurrency 1, MariaDB by hand", store: onMariaDB, slow: true, oneLoop: true, run: app{}.run},
+	{name: "concurrency 1, MariaDB by hand", store: onMariaDB, slow: true, oneLoop: true, run: byHandSQL},
+}, writeBackRows()...)

@@ -31,6 +31,8 @@ type app struct {
 	names    bool // a batch handler names the messages that fail
 	ordered  bool
 	held     int // messages of another group wait behind a gap
+
+	isolation sql.IsolationLevel // of a store on database/sql
 }
 
 // repository runs a statement.
@@ -44,6 +46,9 @@ func (a app) run(ctx context.Context, w work) error {
 	defer closeAll()
 
 	orders, options := service.Topic[event]{Name: w.Queue}, service.Options{Key: "json:/id"}
+	if w.oneLoop {
+		options.Concurrency = 1
+	}
 	if a.queues {
 		write = pgxinbox.Queue
 	}
@@ -101,9 +106,9 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 		if err != nil {
 			return nil, nil, nil, err
 		}
-		database, closePool = pginbox.Database(db, pginbox.Config{}), func() { _ = db.Close() }
+		database, closePool = pginbox.Database(db, pginbox.Config{Isolation: a.isolation}), func() { _ = db.Close() }
 		if w.store.name == onMariaDB {
-			database = mysqlinbox.Database(db, mysqlinbox.Config{})
+			database = mysqlinbox.Database(db, mysqlinbox.Config{Isolation: a.isolation})
 		}
 		write = func(ctx context.Context, query string, args ...any) error {
 			_, err := svc.DB().ExecContext(ctx, query, args...)

@@ -55,7 +55,15 @@ func TestReportFindsWrongCounts(t *testing.T) {
 			t.Errorf("%s: %q", name, r.Faults)
 		}
 	}
+	for fault, books := range map[string]map[int]int{"1 updates lost": {0: 2}, "1 doubled": {0: 4}} {
+		var r report
+		if r.checkBooks("write-back", 3, 1, books); len(r.Faults) != 1 || !strings.Contains(r.Faults[0], fault) {
+			t.Errorf("%s: %q", fault, r.Faults)
+		}
+	}
+
 	var r report
+	r.checkBooks("write-back", 3, 1, map[int]int{0: 3})
 	r.check(2, map[int]int{0: 1, 1: 1}, once)
 	if len(r.Faults) > 0 {
 		t.Errorf("right counts: %q", r.Faults)
