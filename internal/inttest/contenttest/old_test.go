@@ -35,8 +35,12 @@ func TestOldInstancesStillSeeConflicts(t *testing.T) {
 	})
 }
 
-func TestContentPrintsAreSharedWithFormat3(t *testing.T) {
-	program := release.Build(t, release.Format3, "testdata/old")
+func TestContentPrintsAreSharedWithFormat3(t *testing.T) { sharePrints(t, release.Format3) }
+
+func TestContentPrintsAreSharedWithFormat4(t *testing.T) { sharePrints(t, release.Format4) }
+
+func sharePrints(t *testing.T, v release.Version) {
+	program := release.Build(t, v, "testdata/old")
 
 	everyStore(t, func(s *store) {
 		s.want(inbox.Processed, "new", paid)

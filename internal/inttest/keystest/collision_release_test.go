@@ -32,7 +32,7 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 			}
 		}
 	}
-	format2, format3 := build(release.Format2), build(release.Format3)
+	format2, format3, format4 := build(release.Format2), build(release.Format3), build(release.Format4)
 	format3("ran", zipped("1", "2"))
 
 	box, err := pginbox.Open(t.Context(), testinbox.Open(t, "postgres", url), pginbox.Config{Config: inbox.Config{Service: "shop"}})
@@ -49,7 +49,11 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 	format2("duplicate conflict duplicate conflict duplicate conflict duplicate", all...)
 	format3("duplicate conflict duplicate conflict duplicate duplicate duplicate", all...)
 	format3("duplicate duplicate", zipped("2", "p"), zipped("4", "q"))
-	for _, s := range all {
+	format4("duplicate duplicate duplicate duplicate duplicate duplicate duplicate", all...)
+
+	byFormat4 := []sent{zipped("7", "8"), plain("8", "r"), plain("10", "s"), zipped("9", "10")}
+	format4("ran ran ran ran", byFormat4...)
+	for _, s := range append(all, byFormat4...) {
 		r.ran(0, r.send(s))
 	}
 }

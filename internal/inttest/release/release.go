@@ -23,18 +23,25 @@ const (
 	Format2 Version = "e3ebfa916f43e3770fffaf8ac31c2acae6375a4b"
 	// Format3 is the release that wrote storage format 3.
 	Format3 Version = "dcf79826d98873f1acb211629259689c8a418f29"
+	// Format4 is the release that wrote storage format 4.
+	Format4 Version = "412048956cd7844e810bf3f1b82695b80b307e32"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )
 
 // Short returns the name by which the docs know a release.
-func (v Version) Short() string { return string(v[:7]) }
+func (v Version) Short() string {
+	if v == Format2 || v == Format3 { // git abbreviated to seven digits then
+		return string(v[:7])
+	}
+	return string(v[:8])
+}
 
 const module = "github.com/sekali-mq/sekali"
 
 // Build compiles the main package in the folder program against v, and returns the path of the executable. As a
 // user's program, it is a module of its own: it can import the public packages of v, and the dependencies of v.
-// Against Format2, it has the build tag "format2".
+// Against Format2 and Format3, it has the build tag "format2" or "format3".
 func Build(t testing.TB, v Version, program string) string {
 	t.Helper()
 
@@ -69,10 +76,8 @@ func build(ctx context.Context, v Version, program, dir string) (string, error) 
 		return "", err
 	}
 
-	executable, tags := filepath.Join(dir, "program"), "-tags="
-	if v == Format2 {
-		tags += "format2"
-	}
+	executable := filepath.Join(dir, "program")
+	tags := "-tags=" + map[Version]string{Format2: "format2", Format3: "format3"}[v]
 	_, err = run(ctx, dir, "go", "build", "-buildvcs=false", tags, "-o", executable)
 	return executable, err
 }

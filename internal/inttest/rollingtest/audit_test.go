@@ -146,7 +146,8 @@ func (w *world) awaitKept(orders []string) {
 	}
 }
 
-// auditKeeping wants no tables without KeepSent. With it, only its own messages are kept, and the old relay was named.
+// auditKeeping wants no tables without KeepSent. If both builds have it, all messages are kept. If only the new build
+// has it, only its own messages are kept, and the old relay was named.
 func (w *world) auditKeeping() {
 	if !w.keeps {
 		if _, err := w.db.Exec("SELECT COUNT(*) FROM sekali_sent"); err == nil {
@@ -155,12 +156,21 @@ func (w *world) auditKeeping() {
 		return
 	}
 
+	warned := slices.ContainsFunc(w.instances, func(in *instance) bool {
+		return strings.Contains(in.log.String(), "without keeping them")
+	})
+	if w.sinceFormat4() {
+		if warned {
+			w.t.Error("an instance has warned of a relay that keeps all messages")
+		}
+		w.awaitKept(w.orders)
+		return
+	}
+
 	if n := w.count("SELECT COUNT(*) FROM sekali_sent WHERE metadata NOT LIKE '%writer=new%'"); n > 0 {
 		w.t.Errorf("%d messages of the old build were kept", n)
 	}
-	if !slices.ContainsFunc(w.instances, func(in *instance) bool {
-		return strings.Contains(in.log.String(), "without keeping them")
-	}) {
+	if !warned {
 		w.t.Error("no instance has warned of the old relay")
 	}
 }

@@ -38,7 +38,7 @@ func (o *output) has(line string) bool {
 
 func (w *world) launch(b build, flags []string) *instance {
 	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(w.fixes)})
-	if w.keeps && b.name == "new" && slices.Contains(flags, "-migrate") {
+	if w.keeps && (w.sinceFormat4() || b.name == "new" && slices.Contains(flags, "-migrate")) {
 		args = append(args, "-keep")
 	}
 	in := &instance{build: b, cmd: exec.CommandContext(w.t.Context(), b.executable, args...)}

@@ -5,6 +5,8 @@ package rollingtest
 import (
 	"fmt"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/inttest/release"
@@ -34,6 +36,8 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 		wiring    string
 		databases []database
 	}{
+		{release.Format4, "service", databases},
+		{release.Format4, "router", databases[:1]},
 		{release.Format3, "service", databases},
 		{release.Format3, "router", databases[:1]},
 		{release.Format2, "router", databases},
@@ -49,13 +53,18 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 
 func TestUpgradeAndRollbackWithKeepSent(t *testing.T) {
 	testkit.RabbitMQ(t)
-	old, head := build{"old", release.Build(t, release.Format3, "service")}, build{"new", release.Build(t, release.Checkout, "service")}
+	head := build{"new", release.Build(t, release.Checkout, "service")}
 
-	for _, d := range databases[1:3] {
-		t.Run(d.name, func(t *testing.T) {
-			w := newWorld(t, release.Format3, "service", d)
-			w.keeps = true
-			upgradeAndRollBack(w, old, head)
+	for _, from := range []release.Version{release.Format4, release.Format3} {
+		t.Run(from.Short(), func(t *testing.T) {
+			old := build{"old", release.Build(t, from, "service")}
+			for _, d := range databases[1:3] {
+				t.Run(d.name, func(t *testing.T) {
+					w := newWorld(t, from, "service", d)
+					w.keeps = true
+					upgradeAndRollBack(w, old, head)
+				})
+			}
 		})
 	}
 }
@@ -79,6 +88,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.interrupt(head)
 	unmigrated := w.start(head)
 	w.awaitWork(old, head)
+	w.exchangeRequests(old, head)
 
 	w.stage("migration")
 	w.crash(w.start(head, "-migrate"), "after the call")
@@ -106,6 +116,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.interrupt(old)
 	lastOld := w.start(old, "-migrate")
 	w.awaitWork(old, head)
+	w.exchangeRequests(head, old)
 
 	w.stage("old only, on the new tables")
 	w.stop(lastNew)
@@ -124,6 +135,33 @@ func (w *world) interrupt(b build) {
 	if w.ordered {
 		w.crash(w.start(b), "between two requests")
 		w.crash(w.start(b), "before an ordered commit")
+	}
+}
+
+// exchangeRequests gives each build a new HTTP request, and a retry of all earlier ones. A retry must get the response
+// of the build that ran the handler.
+func (w *world) exchangeRequests(builds ...build) {
+	if !w.ordered || !w.sinceFormat4() {
+		return
+	}
+
+	for _, b := range builds {
+		w.responders = append(w.responders, b.name)
+		var keys []string
+		for key := range w.responders {
+			keys = append(keys, strconv.Itoa(key))
+		}
+
+		w.reports.forget()
+		w.stop(w.start(b, "-requests", strings.Join(keys, " ")))
+		for key, first := range w.responders {
+			if !w.reports.has(fmt.Sprintf("response %d 200 %s", key, first)) {
+				w.t.Fatalf("the %s build did not answer request %d with the response of the %s build", b.name, key, first)
+			}
+		}
+	}
+	if n := w.count("SELECT COUNT(*) FROM requests"); n != len(w.responders) {
+		w.t.Fatalf("%d effects of %d requests", n, len(w.responders))
 	}
 }
 

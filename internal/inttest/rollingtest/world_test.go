@@ -35,7 +35,7 @@ type world struct {
 	from     release.Version
 	database database
 	ordered  bool     // the wiring has ordering, and calls with two requests
-	keeps    bool     // instances of the checkout that migrate also set KeepSent
+	keeps    bool     // instances set KeepSent: all if sinceFormat4, or else the instances of the checkout that migrate
 	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
 	charges  []string // of each order
 
@@ -49,6 +49,8 @@ type world struct {
 	held    []string // orders whose change one build holds for the other
 	letters int      // orders that are meant to become dead letters
 	effects map[effect]signatures
+
+	responders []string // for each HTTP request, the build that got it first
 }
 
 func newWorld(t *testing.T, from release.Version, wiring string, d database) *world {
@@ -61,6 +63,7 @@ func newWorld(t *testing.T, from release.Version, wiring string, d database) *wo
 		w.steps, w.charges = append(w.steps, "changed"), append(w.charges, "deposit")
 		w.exec("CREATE TABLE changes (group_key TEXT, number INTEGER, place INTEGER)")
 	}
+	w.exec("CREATE TABLE requests (request_key TEXT)")
 	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
 
 	broker := testkit.NewVirtualHost(t)
@@ -73,6 +76,9 @@ func newWorld(t *testing.T, from release.Version, wiring string, d database) *wo
 	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
 	return w
 }
+
+// sinceFormat4 reports whether the old build has KeepSent and HTTP endpoints.
+func (w *world) sinceFormat4() bool { return w.from != release.Format2 && w.from != release.Format3 }
 
 // schemaOf returns the schema versions that a build gives a new database.
 func (w *world) schemaOf(b build) string {

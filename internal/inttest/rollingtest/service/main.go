@@ -1,5 +1,5 @@
 // Service is the program that the rolling upgrade test builds against each release and against the checkout.
-// It must use only their common API; the build tag format2 leaves out what e3ebfa9 lacks.
+// It must use only their common API; the build tags format2 and format3 leave out what e3ebfa9 and dcf7982 lack.
 //
 // It reports to the test on standard output. A line on standard input names a point at which it kills itself, and
 // the end of standard input stops it gracefully.
@@ -38,7 +38,8 @@ var (
 	provider = flag.String("provider", "", "URL of the payment provider")
 	fixes    = flag.Int("fixes", 0, "orders that need a later fix than this fail")
 	migrate  = flag.Bool("migrate", false, "call Migrate at the start")
-	keep     = flag.Bool("keep", false, "set KeepSent, which only the checkout has")
+	keep     = flag.Bool("keep", false, "set KeepSent, which exists since format 4")
+	requests = flag.String("requests", "", "idempotency keys of HTTP requests to serve when it is ready, since format 4")
 	redrive  = flag.Bool("redrive", false, "redrive all dead letters and exit")
 )
 

@@ -26,6 +26,9 @@ import (
 
 func init() { wirings["service"] = openService }
 
+// addEndpoint returns a func that makes a request, and reports the response. It is nil before format 4.
+var addEndpoint func(app *service.App) (request func(key string))
+
 // openService wires the shop with package service, and adds what format 2 lacks: ordering, steps and an SDK's keys.
 func openService(ctx context.Context) (*shop, error) {
 	db, err := database(ctx)
@@ -56,10 +59,18 @@ func openService(ctx context.Context) (*shop, error) {
 	service.Handle(app, changes, change, service.Options{Order: &order.Config{}})
 	service.HandleCall(app, topic("charges", ""), answers, chargeWithSDK, callConfig, service.Options{})
 
+	var request func(key string)
+	if *requests != "" {
+		request = addEndpoint(app)
+	}
+
 	s.serve = func(ctx context.Context) error {
 		go func() {
 			for tick := time.Tick(20 * time.Millisecond); app.Ready() != nil; {
 				<-tick
+			}
+			for key := range strings.FieldsSeq(*requests) {
+				request(key)
 			}
 			fmt.Println("ready")
 		}()
