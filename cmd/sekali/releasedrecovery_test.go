@@ -22,7 +22,7 @@ func TestReleasedOutputOfReconcileAndReplay(t *testing.T) {
 	k.place(3)
 	k.settled()
 	s := transcriptOf(k.caller)
-	s.run("reconcile # complete", "reconcile nobody", "reconcile --since yesterday", "explain order-1")
+	s.run("reconcile # complete", "reconcile unknown", "reconcile --since yesterday", "explain order-1")
 
 	k.restore(1)
 	s.run(
