@@ -153,7 +153,7 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 	if t != nil && failure != nil && !s.undoes {
 		return abortedError{failure.Error()}
 	}
-	if t != nil && t.options.ReadOnly && !j.postgres() && s.effect == changesData {
+	if t != nil && t.options.ReadOnly && j.showsWrite(&s) {
 		return j.rejectWrite(&s)
 	}
 	for i := range batch {
@@ -192,7 +192,7 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 }
 
 // rejectWrite answers a write in a read-only transaction, which only PostgreSQL can enforce in a savepoint. The run
-// fails, too, if a plain pool might have accepted it: on SQLite, in a procedure, or into a temporary table.
+// fails, too, if a plain pool might have accepted it: on SQLite, or into a temporary table.
 func (j *Join) rejectWrite(s *statement) error {
 	if j.rules.Words.Dialect == sqldb.MySQL && !s.opaque && !j.altered && len(s.parts) == 1 {
 		return errReadOnly
@@ -213,6 +213,9 @@ func (abortedError) SQLState() string { return "25P02" }
 
 // run calls send. PostgreSQL needs statements of ours around it for SET LOCAL, ReadOnly and StatementSavepoints.
 func (j *Join) run(pool *Pool, t *Nested, s *statement, send func() error) error {
+	if !j.postgres() && t != nil && t.options.ReadOnly && s.effect == changesData {
+		return j.withoutWrites(send)
+	}
 	if !j.postgres() || s.effect == reads && len(s.calls) == 0 {
 		return send()
 	}

@@ -47,9 +47,14 @@ func (p part) temporaryTable() (name token, ok bool) {
 // noteTemporaryTables remembers the ON COMMIT of new tables. The catalog does not show it, and a table with DELETE ROWS
 // outlasts the run. t may be nil.
 func (r *Rules) noteTemporaryTables(t *Nested, s *statement) {
-	for _, p := range s.parts {
+	r.noteTablesOf(t, s.parts)
+}
+
+func (r *Rules) noteTablesOf(t *Nested, parts []part) {
+	for _, p := range parts {
+		r.noteTablesOf(t, p.inner)
 		name, ok := p.temporaryTable()
-		if !ok || r.Words.Dialect != sqldb.Postgres {
+		if !ok || !name.isName() || r.Words.Dialect != sqldb.Postgres {
 			continue
 		}
 

@@ -19,7 +19,7 @@ type setting struct {
 }
 
 var (
-	errSettingName = errors.New("set_config has a computed name, so Commit could not restore the setting: " +
+	errSettingName = errors.New("SET LOCAL or set_config has a computed name, so Commit could not restore the setting: " +
 		"pass the name as a literal or as a string argument")
 
 	// settingNames has the settings with a syntax of their own, by its first word.
@@ -42,11 +42,8 @@ func (p part) assignments() (all []assignment) {
 			first++
 		}
 
-		var name strings.Builder
-		for i := first; i <= p.lastOfPath(first); i++ {
-			name.WriteString(p.at(i).text)
-		}
-		all = append(all, assignment{cmp.Or(settingNames[name.String()], name.String()), p.is(1, "local")})
+		name := p.settingAt(first)
+		all = append(all, assignment{cmp.Or(settingNames[name], name), p.is(1, "local")})
 	}
 
 	for i := range p.tokens {
@@ -54,7 +51,24 @@ func (p part) assignments() (all []assignment) {
 			all = append(all, assignment{p.constant(i + 2), !p.is(p.closing(i+1)-2, ",", "false")})
 		}
 	}
+	for _, inner := range p.inner {
+		all = append(all, inner.assignments()...)
+	}
 	return all
+}
+
+// settingAt returns the name that begins at i, or "" if a DO block completes it with format or ||.
+func (p part) settingAt(i int) string {
+	last := p.lastOfPath(i)
+	if !p.at(last).isName() || p.is(last+1, "%") && !p.is(i, "role") && !p.is(i, "schema") {
+		return ""
+	}
+
+	var name strings.Builder
+	for _, t := range p.tokens[i : last+1] {
+		name.WriteString(t.text)
+	}
+	return name.String()
 }
 
 // constant returns the value of the argument at i if it is a literal or a string parameter, with or without a cast.

@@ -45,7 +45,8 @@ type statement struct {
 type part struct {
 	tokens
 
-	args []any
+	args  []any
+	inner []part // see Words.body
 }
 
 // harmless are keywords and built-in functions that often stand before a parenthesis. For all others, the server is
@@ -90,7 +91,11 @@ func (w *Words) read(batch ...Statement) (s statement) {
 				end = len(rest)
 			}
 			if end > 0 {
-				s.add(w.Dialect, part{rest[:end], one.Args})
+				p := part{tokens: rest[:end], args: one.Args}
+				if w.Dialect == sqldb.Postgres {
+					p.inner = w.body(p)
+				}
+				s.add(w.Dialect, p)
 			}
 			rest = rest[min(end+1, len(rest)):]
 		}
@@ -107,11 +112,11 @@ func (s *statement) add(d *sqldb.Dialect, p part) {
 
 	e, verb := changesState, p.at(first).text
 	switch verb {
-	case "select", "with", "values", "table", "show", "explain", "describe":
-		e = s.effectOfQuery(p.tokens)
+	case "select", "with", "values", "table", "show", "explain", "describe", "desc":
+		e = s.effectOfQuery(d, p.tokens)
 	case "insert", "replace", "update", "delete", "merge", "copy", "truncate":
 		e, s.readsForWrite = changesData, s.readsForWrite || p.has("select")
-		s.effectOfQuery(p.tokens)
+		s.effectOfQuery(d, p.tokens)
 	case "savepoint", "release", "rollback":
 		e = movesSavepoint
 	case "set":
@@ -135,10 +140,12 @@ func (s *statement) add(d *sqldb.Dialect, p part) {
 	s.addNames(d, p.tokens, e == changesData)
 }
 
-func (s *statement) effectOfQuery(ts tokens) (e effect) {
+func (s *statement) effectOfQuery(d *sqldb.Dialect, ts tokens) (e effect) {
 	for i, t := range ts {
 		switch {
-		case t.kind != word:
+		case t.kind != word, ts.is(i-1, ".") && ts.at(i-2).isKeywordOrName(): // a column
+		case d == sqldb.MySQL && ts.is(i-1, "@"): // a variable
+		case t.text == "into" && d == sqldb.MySQL: // it names variables or a file
 		case ts.is(i-1, "for", "update"), ts.is(i-2, "no", "key", "update"), ts.is(i-1, "for", "share"),
 			ts.is(i-1, "key", "share"), ts.is(i-1, "in", "share"):
 			e, s.locksRows = max(e, changesState), true

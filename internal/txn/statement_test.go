@@ -51,6 +51,12 @@ func TestTheTextShowsTheSettings(t *testing.T) {
 		"SELECT set_config('a.b', f($1), false); SET SESSION TIME ZONE 'UTC'":   "[{a.b false} {timezone false}]",
 		"UPDATE t SET local = '; SET LOCAL a = 1'":                              "[]",
 		"SELECT set_config('a.' || k, v, true) FROM t":                          "[{ true}]",
+
+		"DO $$ BEGIN IF a THEN SET LOCAL a.b = 1; ELSE SET c.d = 1; END IF; END $$":   "[{a.b true} {c.d false}]",
+		"DO LANGUAGE plpgsql 'BEGIN PERFORM set_config(''a.b'', ''x'', true); END'":   "[{a.b true}]",
+		"DO $x$ BEGIN EXECUTE format('SET LOCAL ROLE %I', r); END $x$":                "[{role true}]",
+		"DO $$ BEGIN EXECUTE 'SET LOCAL a.' || k; EXECUTE 'SET LOCAL %I = 1'; END $$": "[{ true} { true}]",
+		"DO $$ BEGIN UPDATE t SET a = 1; RAISE NOTICE 'SET LOCAL a.b = 1'; END $$":    "[]",
 	} {
 		var got []assignment
 		for _, p := range postgres.read(Statement{query, []any{"c.d"}}).parts {
@@ -78,7 +84,7 @@ func TestOnlyCallsOfLockFunctionsAreRewritten(t *testing.T) {
 // FuzzRead checks that no text makes the reader panic, and that one without lock functions is sent as it is.
 func FuzzRead(f *testing.F) {
 	for _, s := range []string{"'", `E'\'`, "$a$", "$$", "/*", `"`, "[", "set", "set local a.", "declare", "create temp table",
-		"select set_config(", "select pg_advisory_lock(", "insert into", "rollback to", "é", "e'"} {
+		"select set_config(", "select pg_advisory_lock(", "insert into", "rollback to", "é", "e'", "do '", "do $$ execute 'set' ($$", "select from a."} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -90,6 +96,7 @@ func FuzzRead(f *testing.F) {
 				_ = p.at(1).onServer()
 			}
 			rules.noteTemporaryTables(new(Nested), &s)
+			rules.Words.Reuse(text)
 
 			if got := rules.Rewrite(text); got != text && !strings.Contains(lower(text), "lock") {
 				t.Errorf("%s: %q becomes %q", d, text, got)

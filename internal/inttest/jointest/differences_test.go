@@ -102,8 +102,8 @@ var differences = []difference{{
 	},
 }, {
 	name: "Hidden state",
-	sentence: "Sekali does not see what a stored function or `DO` block sets or locks, nor an `ON COMMIT` table that was " +
-		"created outside of runs. A repository's `Commit` does not end these.",
+	sentence: "Sekali does not see what a stored function or procedure sets or locks, nor the locks and cursors of a `DO` block, " +
+		"nor an `ON COMMIT` table that was created outside of runs. A repository's `Commit` does not end these.",
 	// The function's setting becomes one of the session. Locks in functions and such tables are not drawn.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.makeLasting(func(s *step) bool { return s.inFunction })
