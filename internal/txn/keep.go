@@ -9,8 +9,13 @@ import (
 type Reuse struct {
 	// Keep: only a change of its tables or of the session can make the prepared statement differ from a new one.
 	Keep bool
-	// Names has each name and each pair a.b as it is spelled. The tables are among them. It is set only with Keep.
+	// Names has each name as it is spelled. It is set only with Keep, as are Tables and Doubtful.
 	Names []string
+	// Tables has the names, with their schemas, that stand where PostgreSQL expects a table.
+	Tables []string
+	// Doubtful has the names of WITH queries and of types. The text does not show whether the statement also depends on
+	// a table with such a name.
+	Doubtful []string
 	// Constants: it has a string literal or a cast, which the server resolves only once. It is set only with Keep.
 	Constants bool
 	// Unsettles: it may change what later statements mean, as SET search_path and USE do, also inside a function.
@@ -37,7 +42,7 @@ func (w *Words) Reuse(query string) (r Reuse) {
 	if s.opaque {
 		return Reuse{Unsettles: true}
 	}
-	if len(query) > LongestKept { // readOnce takes over 100 ms for each megabyte
+	if len(query) > LongestKept || len(s.tokens) >= manyTokens { // readOnce takes over 100 ms for each megabyte
 		return Reuse{}
 	}
 
@@ -46,14 +51,17 @@ func (w *Words) Reuse(query string) (r Reuse) {
 			return Reuse{}
 		}
 		r.Constants = r.Constants || t.kind == literal || s.tokens.is(i, "cast") || t.kind == symbol && t.text[0] == ':'
-		if !t.isKeywordOrName() {
-			continue
-		}
-		r.Names = append(r.Names, t.spelling)
-		if before := s.tokens.at(i - 2); s.tokens.is(i-1, ".") && before.isKeywordOrName() {
-			r.Names = append(r.Names, before.spelling+"."+t.spelling)
+		if t.isKeywordOrName() {
+			r.Names = append(r.Names, t.spelling)
 		}
 	}
-	slices.Sort(r.Names)
-	return Reuse{Keep: true, Constants: r.Constants, Names: slices.Compact(r.Names)}
+	return Reuse{
+		Keep: true, Constants: r.Constants,
+		Names: distinct(r.Names), Tables: distinct(s.tokens.relations()), Doubtful: distinct(s.tokens.doubtful()),
+	}
+}
+
+func distinct(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
 }

@@ -218,3 +218,30 @@ func TestAPoolerThatOpenHasMissedCostsNoAttempt(t *testing.T) {
 		}
 	}, pq)
 }
+
+func TestAKeptStatementDoesNotWaitForATableThatItDoesNotUse(t *testing.T) {
+	each(t, func(t *testing.T, d database) {
+		testkit.Exec(t, d.admin, "CREATE TABLE orders (id int)", "CREATE TABLE customers (id int, orders int)",
+			"CREATE SCHEMA archive", "CREATE TABLE archive.orders (id int)")
+		s := d.open(t, inbox.Config{LockWait: time.Second})
+		statements := []string{
+			"UPDATE customers SET orders = orders + 1 WHERE id = $1",
+			"SELECT orders.id FROM customers orders WHERE id = $1",
+			"DELETE FROM archive.orders WHERE id = $1",
+			"WITH orders AS (SELECT id FROM customers) SELECT id FROM orders WHERE id = $1", // the only one that is not kept
+		}
+		for _, statement := range statements {
+			s.warm(statement, 1)
+		}
+
+		migration := must(d.admin.Begin())
+		defer migration.Rollback()
+		must(migration.Exec("ALTER TABLE orders ADD more int"))
+		for _, statement := range statements {
+			s.process(s.sends(statement, 1))
+		}
+		if runs, want := s.runs.Load(), len(statements)*(warmUp+1); runs != int64(want) || s.kept() != len(statements)-1 {
+			t.Errorf("%d runs of %d messages, and %d kept statements", runs, want, s.kept())
+		}
+	}, pq)
+}

@@ -15,12 +15,12 @@ import (
 
 // guardQuery returns the text of a guard, and whether that is enough. It is not if a type can change without its table: a prepared
 // statement keeps the default of a domain, the fields of a composite, and what a label of an enum or a cast has meant. A view can hide
-// such a type.
+// such a type. Nor is it enough if a doubtful name is a table: a guard must not wait for a table that its statement does not use.
 //
 //nolint:unqueryvet // the guard must notice every column
 const guardQuery = `, tables AS (
 	SELECT name, n, id, relkind, relpersistence, relnatts
-	FROM given, unnest(names) WITH ORDINALITY list(name, n) CROSS JOIN to_regclass(name) id
+	FROM given, unnest(relations) WITH ORDINALITY list(name, n) CROSS JOIN to_regclass(name) id
 		LEFT JOIN pg_catalog.pg_class c ON c.oid = id
 	WHERE id IS NOT NULL AND coalesce(relkind IN ('r', 'p', 'v', 'm', 'f'), true)
 ), types AS (
@@ -34,6 +34,7 @@ const guardQuery = `, tables AS (
 SELECT format('SELECT * FROM %s WHERE false LIMIT CASE WHEN %s THEN 0 ELSE -1 END',
 		string_agg(format('%s t%s', id, n), ', '), string_agg(format('to_regclass(%L)::oid = %s', name, id::oid), ' AND ')),
 	bool_and(coalesce(has_table_privilege(id, 'SELECT') AND relkind IN ('r', 'p') AND relpersistence <> 't', false)) AND sum(relnatts) <= 1600
+	AND NOT EXISTS (SELECT FROM given, unnest(doubtful) name WHERE to_regclass(name) IS NOT NULL)
 	AND NOT EXISTS (
 		SELECT FROM given, types JOIN pg_catalog.pg_type t ON t.oid = types.id
 			JOIN pg_catalog.pg_type e ON e.oid = coalesce(nullif(t.typelem, 0), t.oid)
@@ -46,8 +47,11 @@ FROM tables`
 // a new table that hides one on the search path: then the guard's LIMIT is negative, which is an error.
 func guard(ctx context.Context, conn sqlstore.DriverConn, r txn.Reuse) (g sqlstore.Guard, ok bool, err error) {
 	b := postgres.Literals()
-	names := sqlstore.Join(r.Names, ", ", func(_ int, name string) string { return b.Text(name) })
-	given := fmt.Sprintf("WITH given AS (SELECT ARRAY[%s]::text[] AS names, %t AS constants)", names, r.Constants)
+	array := func(names []string) string {
+		return "ARRAY[" + sqlstore.Join(names, ", ", func(_ int, name string) string { return b.Text(name) }) + "]::text[]"
+	}
+	given := fmt.Sprintf("WITH given AS (SELECT %s AS names, %s AS relations, %s AS doubtful, %t AS constants)",
+		array(r.Names), array(r.Tables), array(r.Doubtful), r.Constants)
 	rows, err := conn.QueryContext(ctx, given+guardQuery, nil) //nolint:unqueryvet // the guard must notice every column
 	if err != nil {
 		return g, false, err
