@@ -101,7 +101,7 @@ func (db *DB) startWrite() (first []string, restore string) {
 
 // ask reads one row in a transaction of its own.
 func (d *Dialect) ask(ctx context.Context, pool *sql.DB, text string, into ...any) (err error) {
-	tx, err := d.Begin(ctx, pool, sql.TxOptions{ReadOnly: true}, DefaultTimeout)
+	tx, err := d.BeginCheck(ctx, pool)
 	if err != nil {
 		return err
 	}

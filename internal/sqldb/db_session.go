@@ -29,7 +29,7 @@ func checkSession(ctx context.Context, pool *sql.DB, component string) error {
 }
 
 func checkPostgres(ctx context.Context, pool *sql.DB) (err error) {
-	tx, err := Postgres.Begin(ctx, pool, sql.TxOptions{ReadOnly: true}, DefaultTimeout)
+	tx, err := Postgres.BeginCheck(ctx, pool)
 	if err != nil {
 		return err
 	}

@@ -89,6 +89,8 @@ var (
 type options struct {
 	level    string // the default isolation level of PostgreSQL
 	lockWait time.Duration
+
+	migration []string // runs on the pool before Open
 }
 
 // on runs a test on each store, with the tables accounts (1 and 2, with 50 each) and facts.
@@ -126,7 +128,9 @@ func (r *rig) open(o options) {
 		db = r.openPostgres(o.level)
 	}
 	r.ok(db.Migrate(ctx))
-	r.plain, r.box = db.Pool, must(db.Open(ctx, c))
+	r.plain = db.Pool
+	r.setUp(o.migration...)
+	r.box = must(db.Open(ctx, c))
 	if r.store == "pgx" {
 		return
 	}

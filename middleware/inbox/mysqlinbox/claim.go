@@ -57,7 +57,8 @@ func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
 		} else if cl.mariaDB {
 			continue // the waits are limited for the claim only
 		}
-		if now != s[1] {
+		// A session that was in use during Open may have an older level. Beside autocommit, the level costs no round trip.
+		if now != s[1] || s == session[0] && v.on("autocommit") {
 			set, restore = append(set, "SESSION "+s[0]+" = "+s[1]), append(restore, "SESSION "+s[0]+" = "+now)
 		}
 	}

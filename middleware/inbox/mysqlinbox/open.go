@@ -47,7 +47,8 @@ const (
 // missing then. ctx limits only the check. The caller keeps db and closes it.
 //
 // db can be any pool of github.com/go-sql-driver/mysql, with or without autocommit. Set
-// db.SetMaxIdleConns to the number of handlers that run at once.
+// db.SetMaxIdleConns to the number of handlers that run at once. Open closes the idle connections, because
+// their sessions can be older than a SET GLOBAL.
 func Open(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
 	store, err := openStore(ctx, db, c, manner{})
 	if err != nil {
@@ -82,6 +83,9 @@ func openStore(ctx context.Context, db *sql.DB, c Config, m manner) (driver.Stor
 func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.Store, error) {
 	t, err := c.table()
 	if err != nil {
+		return nil, err
+	}
+	if err := renewSessions(ctx, db); err != nil {
 		return nil, err
 	}
 	if _, err := migrations(t).Check(ctx, db, "mysqlinbox", c.Logger); err != nil {

@@ -11,12 +11,31 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // variables of the server, and of a session as the pool opens it.
 type variables map[string]string
+
+// renewSessions makes sure that Open reads the server's present defaults, and that the pool's sessions agree with them.
+// A program may have prepared the only session of a pool by hand, so that session stays unless the server's isolation
+// level is stronger.
+func renewSessions(ctx context.Context, db *sql.DB) error {
+	const level = "/*M!100000 @@%[1]s.tx_isolation */ /*!80000 @@%[1]s.transaction_isolation */"
+
+	if db.Stats().MaxOpenConnections == 1 {
+		var server, session string
+		err := db.QueryRowContext(ctx, "SELECT "+fmt.Sprintf(level, "GLOBAL")+", "+fmt.Sprintf(level, "SESSION")).Scan(&server, &session)
+		if err != nil || txn.ParseLevel(server) <= txn.ParseLevel(session) {
+			return err
+		}
+	}
+	sqldb.MySQL.RenewSessions(db)
+	return nil
+}
 
 func readVariables(ctx context.Context, db *sql.Tx) (variables, error) {
 	v := make(variables)

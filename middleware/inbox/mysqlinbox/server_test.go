@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -95,6 +96,8 @@ func TestServerSettings(t *testing.T) {
 			t.Errorf("innodb_flush_log_at_trx_commit %s, allowed: %v", value, err)
 		}
 	}
+
+	t.Run("sessions before SET GLOBAL", func(t *testing.T) { sessionsBeforeSetGlobal(t, admin, direct) })
 
 	dsn, user := plainUser(t, admin, direct)
 	exec(t, admin, "GRANT SELECT, INSERT, UPDATE, DELETE ON *.* TO "+user)
@@ -203,5 +206,32 @@ func TestIdleConnectionsThatTheServerCloses(t *testing.T) {
 				t.Errorf("%d effects, want 3", n)
 			}
 		})
+	}
+}
+
+// sessionsBeforeSetGlobal checks Open on a pool whose sessions are older than the server's default level.
+func sessionsBeforeSetGlobal(t *testing.T, admin *sql.DB, dsn string) {
+	defer exec(t, admin, "SET GLOBAL TRANSACTION ISOLATION LEVEL REPEATABLE READ")
+	exec(t, admin, "CREATE TABLE accounts (id INT PRIMARY KEY, n INT)", "INSERT INTO accounts VALUES (1, 0)")
+	for _, size := range []int{1, 4} {
+		db := testkit.PoolOf(t, size, "mysql", dsn)
+		exec(t, admin, "SET GLOBAL TRANSACTION ISOLATION LEVEL READ COMMITTED")
+		exec(t, db, "SET GLOBAL TRANSACTION ISOLATION LEVEL SERIALIZABLE")
+		box, err := mysqlinbox.Open(t.Context(), db, mysqlinbox.Config{})
+		testkit.Must(t, err)
+		register(t, box)
+		joined, err := box.DB(inbox.DBConfig{})
+		testkit.Must(t, err)
+
+		var locked error
+		_, err = box.Do(t.Context(), claim(fmt.Sprint("older", size)), func(ctx context.Context) error {
+			err := joined.QueryRowContext(ctx, "SELECT n FROM accounts WHERE id = 1").Scan(new(int))
+			locked = admin.QueryRowContext(t.Context(), "SELECT n FROM accounts WHERE id = 1 FOR UPDATE NOWAIT").Scan(new(int))
+			return err
+		})
+		testkit.Must(t, errors.Join(err, joined.Close()))
+		if locked == nil {
+			t.Errorf("%d connections: the repository's read took no lock, so it was not SERIALIZABLE", size)
+		}
 	}
 }

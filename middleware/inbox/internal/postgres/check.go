@@ -40,9 +40,8 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	if _, err := Migrations(*t).Check(ctx, db, o.Package, o.Logger); err != nil {
 		return Server{}, err
 	}
-	// In one transaction, for poolers that change the server between statements. It is read-only,
-	// because lib/pq cannot begin another one on a standby.
-	begun, err := sqldb.Postgres.Begin(ctx, db, sql.TxOptions{ReadOnly: true}, sqldb.DefaultTimeout)
+	// In one transaction, for poolers that change the server between statements.
+	begun, err := sqldb.Postgres.BeginCheck(ctx, db)
 	if err != nil {
 		return Server{}, err
 	}

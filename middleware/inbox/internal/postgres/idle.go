@@ -17,7 +17,7 @@ type Idle time.Duration
 
 // CheckFailover reads Idle, and warns about a URL with which the driver cannot leave a frozen server.
 func CheckFailover(ctx context.Context, db *sql.DB, log *slog.Logger) (_ Idle, err error) {
-	tx, err := sqldb.Postgres.Begin(ctx, db, sql.TxOptions{ReadOnly: true}, sqldb.DefaultTimeout)
+	tx, err := sqldb.Postgres.BeginCheck(ctx, db)
 	if err != nil {
 		return 0, err
 	}
