@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -108,8 +109,12 @@ func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration)
 
 // take runs those steps that are due, in one transaction if DDL is transactional.
 func (s Migrations) take(ctx context.Context, conn *sql.Conn, steps []Step, wait time.Duration) error {
-	begin := s.Dialect.begin(wait)
-	if _, err := conn.ExecContext(ctx, begin); err != nil {
+	begin, setup, _ := strings.Cut(s.Dialect.begin(wait), "; ") // Pgpool-II notices only a BEGIN that comes alone
+	_, err := conn.ExecContext(ctx, begin)
+	if err == nil && setup != "" {
+		_, err = conn.ExecContext(ctx, setup)
+	}
+	if err != nil {
 		return err
 	}
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"math"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -60,6 +61,28 @@ func TestAHandlerGetsATransactionOfThePool(t *testing.T) {
 			s.wantTaken(taken)
 		}
 	}, pq, mariaDB)
+}
+
+func TestNoShortcutsSendsBeginAlone(t *testing.T) {
+	each(t, func(t *testing.T, d database) {
+		trips := func(c inbox.Config) int {
+			d, proxy := d.proxied(t)
+			s := d.open(t, c)
+			s.warm(take, 1)
+			fewest := math.MaxInt // a heartbeat can add some
+			for range 5 {
+				before := proxy.RoundTrips()
+				s.process(s.sends(take, 1))
+				fewest = min(fewest, int(proxy.RoundTrips()-before))
+			}
+			return fewest
+		}
+
+		want := map[string][2]int{pq: {3, 5}, stdlib: {4, 5}, native: {3, 4}, mariaDB: {3, 8}}[d.driver]
+		if got := [2]int{trips(inbox.Config{}), trips(inbox.Config{NoShortcuts: true})}; got != want {
+			t.Errorf("round trips with and without shortcuts: %d, want %d", got, want)
+		}
+	}, pq, stdlib, native, mariaDB)
 }
 
 func TestAShortcutCommitsOnlyWhatIsWhole(t *testing.T) {

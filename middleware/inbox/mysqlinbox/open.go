@@ -147,7 +147,10 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	}
 	_ = tx.Rollback() // the rest needs its connection
 	d := cl.backend()
-	if d.Shortcuts = cl.shortcuts(ctx, db); d.Shortcuts != nil {
+	if !c.NoShortcuts {
+		d.Shortcuts = cl.shortcuts(ctx, db)
+	}
+	if d.Shortcuts != nil {
 		d.Shortcuts.Eager = m.eager
 	}
 	d.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)

@@ -71,8 +71,12 @@ func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.In
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)
 	}
+	c.NoShortcuts = c.NoShortcuts || c.AllowReadOnly || !claims.bare // a wrapper may rely on seeing BeginTx
+	if err == nil && !c.NoShortcuts {
+		c.NoShortcuts, err = postgres.BehindPgpool(ctx, db)
+	}
 	backend := claims.backend()
-	if err == nil {
+	if err == nil && !c.NoShortcuts {
 		backend.Shortcuts = claims.shortcuts(ctx, db, t)
 	}
 	if backend.Shortcuts != nil {

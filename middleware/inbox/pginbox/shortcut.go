@@ -13,11 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
-// shortcuts returns nil for a wrapped or unknown driver. pgx keeps prepared statements by itself.
+// shortcuts is for lib/pq and pgx without a wrapper. pgx keeps prepared statements by itself.
 func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *sqlstore.Shortcuts {
-	if !c.bare {
-		return nil
-	}
 	if !c.pq {
 		return &sqlstore.Shortcuts{Claim: c.claimAfterBegin, Commit: commit, Rollback: rollback}
 	}

@@ -16,7 +16,7 @@ var (
 	_ txn.Pipeliner = executor{}
 )
 
-// Control implements txn.Conn, in one round trip.
+// Control implements txn.Conn. With shortcuts, it takes one round trip.
 func (s *session) Control(statements ...string) error {
 	saved := s.saved
 	undoes, err := s.admit(statements...)
@@ -24,7 +24,12 @@ func (s *session) Control(statements ...string) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.conn.Exec(s.own, strings.Join(statements, "; "))
+	if s.store.shortcuts {
+		statements = []string{strings.Join(statements, "; ")}
+	}
+	for i := 0; i < len(statements) && err == nil; i++ {
+		_, err = s.conn.Exec(s.own, statements[i])
+	}
 	return s.sent(undoes, err)
 }
 

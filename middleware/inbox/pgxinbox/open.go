@@ -65,6 +65,10 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	if err == nil && pool.Config().MaxConns > 1 {
 		err = postgres.CheckPooler(ctx, db)
 	}
+	c.NoShortcuts = c.NoShortcuts || c.AllowReadOnly
+	if err == nil && !c.NoShortcuts {
+		c.NoShortcuts, err = postgres.BehindPgpool(ctx, db)
+	}
 	err = errors.Join(err, db.Close())
 	store := newStore(pool, t, c, server)
 	store.idle = idle

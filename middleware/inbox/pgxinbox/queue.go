@@ -116,12 +116,16 @@ func (s *session) abort(err error) error { return s.join.Tx().Abort(err) }
 
 // commit sends COMMIT, and before it what the handler and the outbox left for the end.
 func (s *session) commit() (pgconn.CommandTag, error) {
-	if len(s.queued)+len(s.last) == 0 {
-		return s.conn.Exec(s.own, "COMMIT")
+	if s.queued = append(s.queued, s.last...); len(s.queued) > 0 {
+		if s.store.shortcuts {
+			s.queued = append(s.queued, txn.Pending{SQL: "COMMIT"})
+			return s.sendQueued()
+		}
+		if tag, err := s.sendQueued(); err != nil {
+			return tag, err
+		}
 	}
-
-	s.queued = append(append(s.queued, s.last...), txn.Pending{SQL: "COMMIT"})
-	return s.sendQueued()
+	return s.conn.Exec(s.own, "COMMIT")
 }
 
 // sendQueued empties the queue in one round trip, and returns the last result.

@@ -80,7 +80,14 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 			batch.ExecStatement(prepared[n], values, binary, nil)
 		}
 	}
-	add(textBegin)
+	if err := s.beginAlone(); err != nil {
+		return record, err
+	}
+	first := textLocks
+	if s.store.shortcuts {
+		first = textBegin
+		add(textBegin)
+	}
 	add(textLocks)
 	add(textIdle)
 	if c.Key != "" {
@@ -99,7 +106,7 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	}
 	missing := ""
 	results := conn.ExecBatch(s.own, &batch)
-	for n := 0; results.NextResult(); n++ {
+	for n := first; results.NextResult(); n++ {
 		rows := results.ResultReader()
 		if n == textClaim && c.Key != "" && rows.NextRow() {
 			var micros int64
@@ -125,6 +132,14 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	}
 	conn.CustomData()[s.store.id] = prepared
 	return record, nil
+}
+
+// beginAlone sends BEGIN if the store takes no shortcuts.
+func (s *session) beginAlone() (err error) {
+	if !s.store.shortcuts {
+		_, err = s.conn.Exec(s.own, begins[s.level])
+	}
+	return err
 }
 
 // found reads the claim that exists.

@@ -32,7 +32,9 @@ type store struct {
 	id    string
 	// prepares: connections keep prepared statements, as in the default mode of pgx.
 	prepares bool
-	rules    *txn.Rules
+	// shortcuts: BEGIN, COMMIT and savepoints travel with other statements.
+	shortcuts bool
+	rules     *txn.Rules
 }
 
 // Indexes of store.texts.
@@ -56,7 +58,7 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 	texts := [...]string{textClaim: commit.Claim(postgres.Parameters(), t, driver.Claim{})}
 	return &store{
 		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit,
-		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim],
+		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim], shortcuts: !c.NoShortcuts,
 		prepares: config.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
 		rules: &txn.Rules{
 			Database: pool, Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
@@ -101,11 +103,17 @@ func (s *store) dropIdle() {
 	}
 }
 
-// BeginBatch implements driver.Store. Everything is one round trip.
+// BeginBatch implements driver.Store. With shortcuts, everything is one round trip.
 func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Duration) (_ driver.Session, records []driver.Record, err error) {
 	level := s.rules.LevelFor(ctx, true)
-	text := begins[level] + "; " + s.commit.StartBatch(s.table, cs[0].Consumer, wait) + "; " + postgres.ClaimAll(postgres.Literals(), s.table, cs) + "; " + postgres.Limit(postgres.Locks, wait)
+	text := s.commit.StartBatch(s.table, cs[0].Consumer, wait) + "; " + postgres.ClaimAll(postgres.Literals(), s.table, cs) + "; " + postgres.Limit(postgres.Locks, wait)
+	if s.shortcuts {
+		text = begins[level] + "; " + text
+	}
 	session, err := s.begin(ctx, level, wait, func(session *session) error {
+		if err := session.beginAlone(); err != nil {
+			return err
+		}
 		results, err := session.conn.Conn().PgConn().Exec(session.own, text).ReadAll()
 		if err != nil {
 			return err

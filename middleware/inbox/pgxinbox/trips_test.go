@@ -3,7 +3,9 @@ package pgxinbox_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -38,6 +40,27 @@ func TestRoundTrips(t *testing.T) {
 				{Name: "failed", Key: "c", Want: 2, Do: do(inbox.Failed, func(context.Context) error { return errors.New("no") })},
 			})
 		})
+	}
+}
+
+func TestWithoutShortcutsQueuedWritesGoBeforeCommit(t *testing.T) {
+	t.Parallel()
+	pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+	testkit.Must(t, err)
+	t.Cleanup(pool.Close)
+	migrate(t, pool, pgxinbox.Config{})
+	box := openOn(t, pool, pgxinbox.Config{Config: inbox.Config{NoShortcuts: true}})
+	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "c", Service: "shop"}))
+	_, err = pool.Exec(t.Context(), "CREATE TABLE seats (id int PRIMARY KEY)")
+	testkit.Must(t, err)
+
+	book := func(ctx context.Context) error { return pgxinbox.Queue(ctx, "INSERT INTO seats VALUES ($1)", 1) }
+	if out, err := box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: "first"}, book); out != inbox.Processed {
+		t.Fatalf("%s, %v", out, err)
+	}
+	out, err := box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: "second"}, book)
+	if out != inbox.Failed || !strings.Contains(fmt.Sprint(err), "not committed: queued write") {
+		t.Errorf("a queued write that fails: %s, %v", out, err)
 	}
 }
 

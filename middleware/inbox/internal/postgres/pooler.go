@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // probeWait limits the wait for a connection of a pool that is in use.
@@ -43,4 +44,21 @@ func probe(ctx context.Context, conn *sql.Conn) error {
 	defer func() { _ = tx.Rollback() }()
 
 	return tx.QueryRowContext(ctx, "SELECT 'sekali'").Scan(new(string))
+}
+
+// BehindPgpool reports whether Pgpool-II answers for the server. It sends a text with several statements only to the
+// primary, but a single BEGIN, SAVEPOINT or COMMIT to the standby, too. So it would split a transaction with shortcuts.
+// PostgreSQL itself answers the question with an error, and logs that.
+func BehindPgpool(ctx context.Context, db *sql.DB) (_ bool, err error) {
+	tx, err := sqldb.Postgres.Begin(ctx, db, sql.TxOptions{ReadOnly: true}, sqldb.DefaultTimeout)
+	if err != nil {
+		return false, err
+	}
+	defer tx.End(&err)
+
+	_, err = tx.ExecContext(tx.Context(), "SHOW pool_version /* Sekali looks for Pgpool-II; an error is harmless */")
+	if sqldb.SQLState(err) != "" && Class(err) != driver.Down {
+		return false, nil
+	}
+	return err == nil, err
 }
