@@ -22,15 +22,16 @@ func (r *Router) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
 	}
 }
 
-// relay sends the messages of the outbox until stop is called. If it cannot start, it closes the router.
+// relay announces the start, and sends the messages of the outbox until stop is called. If it cannot, it closes the router.
 func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func() error) {
-	if r.config.Outbox == nil {
-		return func() error { return nil }
-	}
 	relaying, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	go func() {
-		if !r.subscribed(ctx, relaying.Done()) {
+		subscribed := r.subscribed(ctx, relaying.Done())
+		if subscribed {
+			r.announce()
+		}
+		if !subscribed || r.config.Outbox == nil {
 			ended <- nil
 			return
 		}

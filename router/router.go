@@ -18,6 +18,7 @@ import (
 // Router is one service: its consumers, its connection to the broker, and a publisher.
 type Router struct {
 	linkedPermit //nolint:unused // see there
+	linkedPlan   //nolint:unused // package startup calls its method
 
 	config   Config
 	inbox    *inbox.Inbox

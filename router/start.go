@@ -5,18 +5,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/port"
 	"github.com/sekali-mq/sekali/internal/recovery"
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/startup"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
+
+type linkedPlan = startup.Link //nolint:unused // package startup calls its method
 
 func (r *Router) start(ctx context.Context) error {
 	if len(r.handlers) == 0 && !r.others.expected {
@@ -28,10 +33,27 @@ func (r *Router) start(ctx context.Context) error {
 	if r.others.expected {
 		r.router.AddMiddleware(r.others.middleware) // the last one is the innermost
 	}
+
+	return startup.PlanOf(r).Patience.Do(ctx, startup.Step{
+		Broker: r.broker, Limit: r.config.StartTimeout,
+		Try: func() error { return r.prepareAll(ctx) },
+		BeforeWait: func() error {
+			history.Of(r.inbox).Watch(r, r.stalls) // operators see why the service waits
+			return r.checkWithoutBroker(ctx)
+		},
+	})
+}
+
+// prepareAll adds the handlers that an earlier try has not added.
+func (r *Router) prepareAll(ctx context.Context) error {
 	limited, cancel := context.WithTimeoutCause(ctx, r.config.StartTimeout, fmt.Errorf("not ready within the StartTimeout of %s", r.config.StartTimeout))
 	defer cancel()
 	var errs []error
 	for _, h := range r.handlers {
+		if slices.ContainsFunc(r.running, func(c consumer) bool { return c.queue == r.broker.Queue(h.topic) }) {
+			continue
+		}
+
 		err := r.declare(ctx, h.topic)
 		if err == nil {
 			err = r.prepare(limited, h)
@@ -104,7 +126,18 @@ type failFast struct {
 }
 
 func (s failFast) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
-	return s.others.subscribe(ctx, topic, s.Subscriber.Subscribe), nil
+	return s.others.subscribe(ctx, topic, s.patiently), nil
+}
+
+func (s failFast) patiently(ctx context.Context, topic string) (msgs <-chan *message.Message, err error) {
+	r := s.others.router
+	try := func() (err error) {
+		msgs, err = s.Subscriber.Subscribe(ctx, topic)
+		return err
+	}
+	err = startup.PlanOf(r).Patience.Do(ctx, startup.Step{Broker: r.broker, Limit: r.config.StartTimeout, Try: try})
+
+	return msgs, err
 }
 
 func (s failFast) String() string { return nameOf(s.Subscriber) }

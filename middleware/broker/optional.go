@@ -7,6 +7,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
+// Connector is a Broker that can tell an outage from a refused login. The Start of package service needs that to
+// succeed during an outage.
+type Connector interface {
+	// Connect returns nil if the broker has accepted the login. It must return after one failed try, or when ctx ends.
+	// retry must be true unless only another configuration can help, as after a refused password or certificate.
+	Connect(ctx context.Context) (retry bool, err error)
+}
+
 // Declarer is a Broker that can create queues. Whether it may is a setting of the transport.
 type Declarer interface {
 	// Declare creates a queue if it is missing. With a topic, it must also bind the queue to it, and create its

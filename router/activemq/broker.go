@@ -2,6 +2,7 @@ package activemq
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,9 +19,10 @@ import (
 )
 
 var (
-	_ broker.Broker  = (*Broker)(nil)
-	_ broker.Counter = (*Broker)(nil)
-	_ broker.Capable = (*Broker)(nil)
+	_ broker.Broker    = (*Broker)(nil)
+	_ broker.Connector = (*Broker)(nil)
+	_ broker.Counter   = (*Broker)(nil)
+	_ broker.Capable   = (*Broker)(nil)
 )
 
 // Broker is a service's access to ActiveMQ. It has one connection for events, one for retries and dead letters, and
@@ -74,6 +76,32 @@ func (b *Broker) Capabilities() broker.Capabilities {
 
 // ToQueues implements broker.Broker.
 func (b *Broker) ToQueues() broker.Publisher { return publisher{b, b.queues} }
+
+// Connect implements broker.Connector, with the connection for events.
+func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+	c, err := b.topics.get(ctx)
+	if err == nil {
+		err = context.Cause(c.Ended())
+		return err != nil, err
+	}
+	if refused := refusal(err); refused != nil {
+		return false, refused
+	}
+
+	return b.closing.Err() == nil, err
+}
+
+// refusal returns an error if no other try can help, and otherwise nil.
+func refusal(err error) error {
+	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
+		return fmt.Errorf("%w: put its authority into activemq.Config.TLS, or into the file SSL_CERT_FILE", err)
+	}
+	if _, refused := errors.AsType[*stomp.Error](err); refused || errors.Is(err, errors.ErrUnsupported) {
+		return err
+	}
+
+	return nil
+}
 
 // Ready implements broker.Broker.
 func (b *Broker) Ready() error {

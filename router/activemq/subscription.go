@@ -2,14 +2,12 @@ package activemq
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/pump"
-	"github.com/sekali-mq/sekali/internal/stomp"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -71,17 +69,13 @@ func (s *subscription) start(ctx context.Context) (*session, error) {
 			}
 		}
 
-		_, refused := errors.AsType[*stomp.Error](err)
-		_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 		switch {
 		case ctx.Err() != nil:
 			return nil, errors.Join(context.Cause(ctx), last)
 		case forbidden(err) && s.topic == "":
 			return nil, fmt.Errorf("%w: grant that; the URL's parameter dlq names the broker's dead letter queue, or none", err)
-		case untrusted:
-			return nil, fmt.Errorf("%w: put its authority into activemq.Config.TLS, or into the file SSL_CERT_FILE", err)
-		case refused || errors.Is(err, errors.ErrUnsupported):
-			return nil, err
+		case refusal(err) != nil:
+			return nil, refusal(err)
 		}
 
 		last = err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -18,11 +19,12 @@ type Broker struct {
 }
 
 var (
-	_ broker.Broker   = (*Broker)(nil)
-	_ broker.Declarer = (*Broker)(nil)
-	_ broker.Delayer  = (*Broker)(nil)
-	_ broker.Counter  = (*Broker)(nil)
-	_ broker.Capable  = (*Broker)(nil)
+	_ broker.Broker    = (*Broker)(nil)
+	_ broker.Connector = (*Broker)(nil)
+	_ broker.Declarer  = (*Broker)(nil)
+	_ broker.Delayer   = (*Broker)(nil)
+	_ broker.Counter   = (*Broker)(nil)
+	_ broker.Capable   = (*Broker)(nil)
 )
 
 // NewBroker takes over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
@@ -78,6 +80,23 @@ func (b *Broker) Capabilities() broker.Capabilities {
 
 // ToQueues returns a *Publisher, see [Publisher.ToQueues].
 func (b *Broker) ToQueues() broker.Publisher { return b.publisher.ToQueues() }
+
+// Connect implements broker.Connector, with the connection for publishing.
+func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+	l := b.publish
+	var failed error
+	conn, err := l.wait(ctx, func() bool { failed = l.lastErr; return l.conn != nil || failed != nil })
+	switch {
+	case err != nil:
+		return !errors.Is(err, ErrClosed), err
+	case conn == nil:
+		return !lasting(failed), failed
+	case conn.IsClosed(): // the link has not noticed it yet
+		return true, amqp.ErrClosed
+	}
+
+	return false, nil
+}
 
 // Declare declares by the Topology. Without one, it only looks for the queue of a topic.
 func (b *Broker) Declare(ctx context.Context, topic, queue string) error {

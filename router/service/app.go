@@ -42,10 +42,10 @@ type App struct {
 	routes    []route
 	endpoints []string // consumers of Idempotent
 	once      onceConsumers
-	refused   []error // of handlers, for Run
-	ran       atomic.Bool
+	refused   []error  // of handlers, for Run
 	misread   sync.Map // topics and types whose codec has warned
 
+	life      atomic.Pointer[lifetime] // nil before Run and Start
 	newRouter func() (*router.Router, error)
 	router    atomic.Pointer[router.Router] // nil before Run, and without handlers
 	relaying  atomic.Bool                   // without handlers
@@ -100,8 +100,11 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 	return a, nil
 }
 
-// Close releases what Open made. Call it after Run has returned. Your own pool stays open.
+// Close releases what Open made. Call it after Run or Stop has returned. Your own pool stays open.
 func (a *App) Close() error {
+	if l := a.life.Load(); l != nil && l.patience != nil { // nothing else would end it
+		l.stop()
+	}
 	if a.closers != nil {
 		a.endEndpoints()
 	}

@@ -19,7 +19,7 @@ import (
 // [App.Run] reports a wrong Config or a missing table, and requests then get status 500. Idempotent panics if Run was
 // called already.
 func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
-	if a.ran.Load() {
+	if a.life.Load() != nil {
 		panic("make an idempotent endpoint: Run was called already: call Idempotent before")
 	}
 

@@ -169,7 +169,7 @@ func (a *App) newQueue(topic string) *queue {
 
 // add gives a handler to the queue of its topic, or records why it cannot.
 func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func(context.Context, []*message.Message) error) {
-	if a.ran.Load() {
+	if a.life.Load() != nil {
 		panic(fmt.Sprintf("handle %q: Run was called already: add all handlers before", topic.Name))
 	}
 

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,42 +16,17 @@ import (
 	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/port"
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/startup"
 	"github.com/sekali-mq/sekali/router"
 )
 
-// Run handles messages until ctx ends, and lets running handlers finish. It also relays the outbox, moves dead letters
-// to their table, sends the redrives that the CLI hands over, and purges old claims. It returns the errors of [Handle]
-// and its siblings before it starts anything. An App runs once.
-//
-// With Config.Keep, the purge runs at start and every 12 to 24 hours, on the claims of this service's handlers. It also
-// deletes the finished calls and closed dead letters of the whole database, after Keep or 30 days, whichever is longer.
-//
-// An idle instance makes at most 10 round trips a second to its database, however many handlers it has. It makes more
-// while messages wait, such as held ones, and on MySQL with autocommit off.
-func (a *App) Run(ctx context.Context) error {
-	if a.ran.Swap(true) {
-		return errors.New("run: this service has been started before: open a new one")
-	}
+// run does the work of the service until ctx ends.
+func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := errors.Join(a.refused...); err != nil {
 		return err
 	}
-
 	if len(a.routes) == 0 {
-		a.relaying.Store(true)
-		defer a.relaying.Store(false)
-		defer a.watchRelay()()
-
-		group, ctx := errgroup.WithContext(ctx)
-		group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })
-		group.Go(func() error {
-			if len(a.endpoints) > 0 || a.awaitOnce(ctx) {
-				a.retain(ctx)
-			}
-			return nil
-		})
-
-		return secret.Error(group.Wait())
+		return a.relayOnly(ctx, l)
 	}
 
 	if err := a.checkNewConsumers(ctx); err != nil {
@@ -66,6 +42,8 @@ func (a *App) Run(ctx context.Context) error {
 		}
 	}
 	direct.Allow(r) // users cannot reach it; their middleware runs inside the claim
+	subscribed := make(chan struct{})
+	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func() { close(subscribed) }}
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)
@@ -73,20 +51,43 @@ func (a *App) Run(ctx context.Context) error {
 
 	select {
 	case <-ctx.Done():
-	case <-r.Watermill().Running(): // the queues exist now
-		for _, queue := range a.allDeadLetterQueues() {
-			group.Go(func() error {
-				if err := a.collect(ctx, queue); ctx.Err() == nil {
-					return fmt.Errorf("run: collect dead letters from %q: %w", queue, err)
-				}
-				return nil
-			})
-		}
+	case <-subscribed: // the queues exist now
 		group.Go(func() error { a.retain(ctx); return nil })
 		group.Go(func() error { a.serveRedrives(ctx); return nil })
+		if a.startCollectors(ctx, l, group) {
+			l.started()
+		}
 	}
 
-	return secret.Error(group.Wait())
+	return group.Wait()
+}
+
+// relayOnly runs a service without handlers.
+func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
+	defer a.relaying.Store(false)
+	defer a.watchRelay()()
+
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })
+	group.Go(func() error {
+		if len(a.endpoints) > 0 || a.awaitOnce(ctx) {
+			a.retain(ctx)
+		}
+		return nil
+	})
+	group.Go(func() error {
+		switch err := l.patience.Do(ctx, startup.Step{Broker: a.broker}); {
+		case ctx.Err() != nil:
+		case err != nil:
+			return fmt.Errorf("run: %w", err)
+		default:
+			a.relaying.Store(true)
+			l.started()
+		}
+		return nil
+	})
+
+	return group.Wait()
 }
 
 // watchRelay shows operators a service without handlers, and its stalls, until stop is called.
@@ -102,18 +103,6 @@ func (a *App) watchRelay() (stop func()) {
 		defer cancel()
 		a.inbox.Ended(ctx)
 	}
-}
-
-// Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
-func (a *App) Ready() error {
-	if a.relaying.Load() {
-		return secret.Error(errors.Join(a.broker.Ready(), a.outbox.Ready()))
-	}
-	if r := a.router.Load(); r != nil {
-		return r.Ready()
-	}
-
-	return errors.New("the service is starting or stopping")
 }
 
 func (r route) addTo(to *router.Router) (err error) {
@@ -160,18 +149,51 @@ func (a *App) serveRedrives(ctx context.Context) {
 	a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)
 }
 
-// collect moves dead letters to their table. It always returns why it has ended.
-func (a *App) collect(ctx context.Context, queue string) error {
+// startCollectors moves dead letters to their table until ctx ends. It reports whether all queues are being read.
+func (a *App) startCollectors(ctx context.Context, l *lifetime, group *errgroup.Group) bool {
+	queues := a.allDeadLetterQueues()
+	subscribed := make(chan struct{}, len(queues))
+	for _, queue := range queues {
+		group.Go(func() error {
+			if err := a.collect(ctx, l, queue, subscribed); ctx.Err() == nil {
+				return fmt.Errorf("run: collect dead letters from %q: %w", queue, err)
+			}
+			return nil
+		})
+	}
+
+	for range queues {
+		select {
+		case <-subscribed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+
+	return true
+}
+
+// subscribeTimeout is how long the transports try to subscribe by default.
+const subscribeTimeout = 30 * time.Second
+
+// collect moves the dead letters of one queue. It always returns why it has ended.
+func (a *App) collect(ctx context.Context, l *lifetime, queue string, subscribed chan<- struct{}) error {
 	sub, err := port.DeadLetters(a.broker, 1)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = sub.Close() }()
 
+	var wait func() error
 	store := a.letters.Collector(dlq.CollectorConfig{Unstorable: port.Unstorable(a.broker)})
-	if err := drain.Run(ctx, sub, queue, drain.Config{Store: store}); err != nil {
+	err = l.patience.Do(ctx, startup.Step{Limit: subscribeTimeout, Try: func() (err error) {
+		wait, err = drain.Start(ctx, sub, queue, drain.Config{Store: store})
+		return err
+	}})
+	if err != nil {
 		return err
 	}
 
-	return errors.New("the subscription has ended, the log has the cause")
+	subscribed <- struct{}{}
+	return cmp.Or(wait(), errors.New("the subscription has ended, the log has the cause"))
 }

@@ -1,0 +1,19 @@
+// Package startup lets a service follow the start of its router, and lets that start wait for a broker that is
+// unavailable. Its Link is embedded, and adds no exported name.
+package startup
+
+// Plan says how a router starts. The zero value starts within StartTimeout.
+type Plan struct {
+	// Patience lets the start outlast an outage. Defaults to nil: each step has one try.
+	Patience *Patience
+	// Started is called when every handler has its subscription. Defaults to nil.
+	Started func()
+}
+
+// Link is embedded in a router.Router.
+type Link struct{ plan Plan }
+
+func (l *Link) startupPlan() *Plan { return &l.plan }
+
+// PlanOf returns the plan of a router. Change it before Run.
+func PlanOf(router interface{ startupPlan() *Plan }) *Plan { return router.startupPlan() }

@@ -1,0 +1,58 @@
+package router
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// checkWithoutBroker returns the configuration errors that a start can find during an outage of the broker. So a
+// rollout stops now, and not when the broker is back.
+func (r *Router) checkWithoutBroker(ctx context.Context) error {
+	for _, h := range r.handlers {
+		if err := r.checkHandler(ctx, h); err != nil {
+			return fmt.Errorf("run: handler of %q: %w", h.topic, err)
+		}
+	}
+
+	return nil
+}
+
+func (r *Router) checkHandler(ctx context.Context, h handler) error {
+	queue := r.broker.Queue(h.topic)
+	c := r.stackConfig(queue)
+	if h.batch != nil && c.Order != nil {
+		return settle.ErrOrderedBatch
+	}
+
+	c.Logger = slog.New(slog.DiscardHandler)
+	if c.Delayer == nil { // the broker chooses them
+		c.Delays = nil
+	}
+	if _, err := middleware.NewStack(h.inbox, port.Queues(r.broker), c); err != nil {
+		return err
+	}
+
+	row, found, err := h.inbox.Consumer(ctx, cmp.Or(c.Consumer, queue))
+	if err != nil || !found {
+		return nil //nolint:nilerr // the start asks again
+	}
+
+	// The default rule has an older form, and the rule of a call has a prefix. The start compares these.
+	wanted := inbox.Consumer{Name: row.Name, Queue: row.Queue}
+	if c.Key != nil && c.Key.String() != inbox.DefaultKey.String() && !strings.HasSuffix(row.KeyRule, c.Key.String()) {
+		wanted.KeyRule = c.Key.String()
+	}
+	if wanted.KeyRule == "" && row.Service == h.inbox.Service() {
+		return nil
+	}
+
+	return h.inbox.Register(ctx, wanted) // it refuses, and names the fix
+}

@@ -1,0 +1,194 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/startup"
+)
+
+// maxSilence is how long Start waits for the answer to a login. RabbitMQ refuses a wrong password after 3 s.
+const maxSilence = 5 * time.Second
+
+// lifetime is the one run of an App, by Run or by Start.
+type lifetime struct {
+	patience *startup.Patience // nil for Run
+	stop     context.CancelFunc
+
+	up      chan struct{} // closed when the service consumes, or waits for its broker
+	markUp  func()
+	waiting atomic.Pointer[error] // why it does not consume yet
+
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+// Run handles messages until ctx ends, and lets running handlers finish. It also relays the outbox, moves dead letters
+// to their table, sends the redrives that the CLI hands over, and purges old claims. It returns the errors of [Handle]
+// and its siblings before it starts anything. An App runs once.
+//
+// With handlers, Run fails if the broker is unavailable for Router.StartTimeout. A process that also serves requests
+// calls [App.Start] instead.
+//
+// With Config.Keep, the purge runs at start and every 12 to 24 hours, on the claims of this service's handlers. It also
+// deletes the finished calls and closed dead letters of the whole database, after Keep or 30 days, whichever is longer.
+//
+// An idle instance makes at most 10 round trips a second to its database, however many handlers it has. It makes more
+// while messages wait, such as held ones, and on MySQL with autocommit off.
+func (a *App) Run(ctx context.Context) error {
+	ctx, l, err := a.begin(ctx, 0)
+	if err != nil {
+		return err
+	}
+
+	l.end(a.run(ctx, l))
+	return l.err
+}
+
+// Start does the work of [App.Run] in the background, until [App.Stop]. It returns when every handler has its queue,
+// also if an operator has paused a consumer. ctx limits only the start: if it ends first, the service stops.
+//
+// If the broker is unavailable, Start succeeds, and the service connects later. Meanwhile endpoints and InTx work, their
+// events wait in the outbox, and [App.Ready] has the cause. A broker that is silent counts as unavailable after 5 s,
+// or after half of the time that ctx has left.
+//
+// A refused login or a configuration error fails Start. If it shows only later, as when the broker is back, the service
+// ends: it logs an error, and Ready, Stop and [App.Wait] return the cause.
+func (a *App) Start(ctx context.Context) error {
+	silence := maxSilence
+	if deadline, ok := ctx.Deadline(); ok {
+		silence = min(maxSilence, max(time.Until(deadline)/2, time.Millisecond))
+	}
+	running, l, err := a.begin(context.WithoutCancel(ctx), silence)
+	if err != nil {
+		return err
+	}
+
+	go func() {
+		err := a.run(running, l)
+		if err != nil && closed(l.up) { // Start has returned nil, and no one may call Wait
+			a.config.Logger.ErrorContext(running, "the service has ended, so it neither handles nor sends messages", "err", err)
+		}
+		l.end(err)
+	}()
+
+	select {
+	case <-l.up:
+		return nil
+	case <-l.done:
+		if l.err == nil {
+			return errors.New("start: Stop or Close was called before the service had started")
+		}
+		return l.err
+	case <-ctx.Done():
+		l.stop()
+		return fmt.Errorf("start: the database or the broker was too slow, so the service stops: %w", context.Cause(ctx))
+	}
+}
+
+// Stop ends the service, and waits for its running handlers until ctx ends. It returns the result of [App.Wait], or an
+// error if ctx ends first. Endpoints and InTx work until [App.Close]. Before Start, Stop does nothing.
+func (a *App) Stop(ctx context.Context) error {
+	l := a.life.Load()
+	if l == nil {
+		return nil
+	}
+
+	l.stop()
+	select {
+	case <-l.done:
+	case <-ctx.Done():
+	}
+	if closed(l.done) {
+		return l.err
+	}
+
+	return fmt.Errorf("stop: handlers or the relay are still running, and unfinished messages are delivered again: "+
+		"allow more time, or lower Router.CloseTimeout: %w", context.Cause(ctx))
+}
+
+// Wait returns when a started service has ended. The error is nil after an orderly [App.Stop]. Otherwise it says why
+// the service has ended by itself, and the application should exit.
+func (a *App) Wait() error {
+	l := a.life.Load()
+	if l == nil {
+		return errors.New("wait: the service has not been started: call Start first")
+	}
+
+	<-l.done
+	return l.err
+}
+
+// Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
+func (a *App) Ready() error {
+	if l := a.life.Load(); l != nil {
+		if closed(l.done) && l.err != nil {
+			return fmt.Errorf("the service has ended: %w", l.err)
+		}
+		if cause := l.waiting.Load(); cause != nil {
+			return secret.Error(*cause)
+		}
+	}
+
+	if a.relaying.Load() {
+		return secret.Error(errors.Join(a.broker.Ready(), a.outbox.Ready()))
+	}
+	if r := a.router.Load(); r != nil {
+		return r.Ready()
+	}
+
+	return errors.New("the service is starting or stopping")
+}
+
+// begin returns the context of the App's only run. If silence is not 0, that run waits for its broker.
+func (a *App) begin(ctx context.Context, silence time.Duration) (context.Context, *lifetime, error) {
+	l := &lifetime{up: make(chan struct{}), done: make(chan struct{})}
+	l.markUp = sync.OnceFunc(func() { close(l.up) })
+	ctx, l.stop = context.WithCancel(ctx)
+	if silence != 0 {
+		l.patience = &startup.Patience{Silence: silence, Waits: func(cause error) { a.noteWait(ctx, l, cause) }}
+	}
+	if !a.life.CompareAndSwap(nil, l) {
+		l.stop()
+		return nil, nil, errors.New("run: this service has been started before: open a new one")
+	}
+
+	return ctx, l, nil
+}
+
+// noteWait lets Start return, although the service cannot consume yet.
+func (a *App) noteWait(ctx context.Context, l *lifetime, cause error) {
+	waiting := fmt.Errorf("the service waits for its broker: %w", cause)
+	if l.waiting.Swap(&waiting) == nil {
+		a.config.Logger.WarnContext(ctx, "the service starts without its broker, and connects later: "+
+			"its events wait in the outbox", "err", cause)
+	}
+	l.markUp()
+}
+
+// started records that the service does all its work.
+func (l *lifetime) started() {
+	l.waiting.Store(nil)
+	l.markUp()
+}
+
+func (l *lifetime) end(err error) {
+	l.stop()
+	l.err = secret.Error(err)
+	close(l.done)
+	l.waiting.Store(nil)
+}
+
+func closed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
