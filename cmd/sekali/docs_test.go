@@ -7,7 +7,6 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -19,7 +18,7 @@ type Change struct {
 
 func handleInOrder(app *service.App, apply func(context.Context, Change) error) service.Topic[Change] {
 	changes := service.Topic[Change]{Name: "orders.changes", Group: func(c Change) string { return c.Order }}
-	service.Handle(app, changes, apply, service.Options{Order: &order.Config{}})
+	service.Handle(app, changes, apply, service.Options{Order: &service.OrderConfig{}})
 
 	return changes
 }

@@ -37,7 +37,7 @@ func setUp(app *service.App, courier string) {
 	service.Handle(app, placed, s.place, service.Options{})
 	service.Handle(app, paid, s.pay, service.Options{})
 	service.Handle(app, overdue, s.expire, service.Options{})
-	service.HandleCall(app, book, booked, s.bookLabel, calls.Config{Remembers: service.Day}, service.Options{})
+	service.HandleCall(app, book, booked, s.bookLabel, service.CallConfig{Remembers: service.Day}, service.Options{})
 	service.Handle(app, booked, s.saveLabel, service.Options{})
 }
 

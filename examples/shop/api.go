@@ -10,8 +10,6 @@ import (
 	"net/http"
 	netmail "net/mail"
 
-	"github.com/sekali-mq/sekali/middleware/endpoint"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -24,7 +22,7 @@ type status struct {
 }
 
 func (s *shop) routes() http.Handler {
-	once := s.app.Idempotent(endpoint.Config{Caller: func(r *http.Request) string { return tenant(r.Context()) }})
+	once := s.app.Idempotent(service.EndpointConfig{Caller: func(r *http.Request) string { return tenant(r.Context()) }})
 
 	mux := http.NewServeMux()
 	mux.Handle("POST /orders", once(http.HandlerFunc(s.postOrder)))
@@ -78,13 +76,13 @@ func (s *shop) place(ctx context.Context, o Order) error {
 }
 
 func (s *shop) getOrder(w http.ResponseWriter, r *http.Request) {
-	ctx, found := inbox.OnPool(r.Context()), status{ID: r.PathValue("id")} // a read needs no transaction
+	ctx, found := service.AllowPool(r.Context()), status{ID: r.PathValue("id")} // a read needs no transaction
 	err := s.db.QueryRowContext(ctx, "SELECT state FROM orders WHERE tenant = $1 AND id = $2", tenant(ctx), found.ID).Scan(&found.State)
 	respond(w, http.StatusOK, found, err)
 }
 
 func (s *shop) getStock(w http.ResponseWriter, r *http.Request) {
-	ctx, item, n := inbox.OnPool(r.Context()), r.PathValue("item"), 0
+	ctx, item, n := service.AllowPool(r.Context()), r.PathValue("item"), 0
 	err := s.db.QueryRowContext(ctx, "SELECT n FROM stock WHERE tenant = $1 AND item = $2", tenant(ctx), item).Scan(&n)
 	respond(w, http.StatusOK, map[string]int{item: n}, err)
 }

@@ -8,7 +8,6 @@ import (
 	"log"
 	"time"
 
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -68,7 +67,7 @@ func logDuplicate(_ context.Context, e inbox.Event) {
 
 func requireTenant(ctx context.Context, _ service.Incoming, next func(context.Context) error) error {
 	if tenant(ctx) == "" {
-		return inbox.Permanent(errors.New("the message has no tenant"))
+		return service.Permanent(errors.New("the message has no tenant"))
 	}
 	return next(ctx)
 }
@@ -101,10 +100,10 @@ func newShop(app *service.App, with settings) *shop {
 	service.Handle(app, charged, s.settle, o)
 	service.Handle(app, overdue, s.expire, o)
 
-	provider := calls.Config{Remembers: service.Day, OnlyTransport: true, Timeout: 5 * time.Second}
+	provider := service.CallConfig{Remembers: service.Day, OnlyTransport: true, Timeout: 5 * time.Second}
 	service.HandleCall(app, charge, charged, s.charge, provider, o)
 	service.HandleCall(app, refund, noAnswer, s.refund, provider, o)
-	service.HandleCall(app, mail, noAnswer, s.sendMail, calls.Config{MayRepeat: true, Timeout: 5 * time.Second}, o)
+	service.HandleCall(app, mail, noAnswer, s.sendMail, service.CallConfig{MayRepeat: true, Timeout: 5 * time.Second}, o)
 
 	return s
 }

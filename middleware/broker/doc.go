@@ -29,6 +29,8 @@
 //
 // # Optional interfaces
 //
+//   - [Connector] tells an outage from a refused login. Without it, Start of package service waits only if
+//     Subscribe does, and it cannot check the login of a service without handlers.
 //   - [Declarer] creates queues at startup. Without it, they must exist, or be created on first use.
 //   - [Delayer] holds retries back. Without it, they wait in the outbox.
 //   - [Counter] counts waiting messages. Without it, the web console shows no queue depths, and the purge does not

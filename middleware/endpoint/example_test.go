@@ -51,7 +51,7 @@ func (s Shop) Create(w http.ResponseWriter, r *http.Request) {
 
 func Example() {
 	mux := http.NewServeMux()
-	idempotent := app.Idempotent(endpoint.Config{Caller: accountID})
+	idempotent := app.Idempotent(service.EndpointConfig{Caller: accountID})
 	mux.Handle("POST /orders", authenticate(idempotent(http.HandlerFunc(shop.Create))))
 }
 

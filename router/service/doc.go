@@ -57,11 +57,11 @@
 //
 // The handler's error decides what happens to the message:
 //
-//	nil                        committed, then acknowledged
-//	an error or a panic        rolled back, and retried with backoff; a dead letter after the last attempt
-//	inbox.Permanent(err)       rolled back, and a dead letter at once
-//	inbox.RetryAfter(err, d)   rolled back, and retried after d
-//	inbox.Skip                 rolled back, and acknowledged
+//	nil                   committed, then acknowledged
+//	an error or a panic   rolled back, and retried with backoff; a dead letter after the last attempt
+//	Permanent(err)        rolled back, and a dead letter at once
+//	RetryAfter(err, d)    rolled back, and retried after d
+//	Skip                  rolled back, and acknowledged
 //
 // # Publishing and timers
 //
@@ -72,17 +72,26 @@
 // # Calls to other services
 //
 // A rollback cannot undo a payment or an email. [HandleCall] makes such a request outside of any transaction, records
-// it, and repeats it only when that is safe. [calls.Config] says what the other service promises.
+// it, and repeats it only when that is safe. [CallConfig] says what the other service promises.
 //
 // # HTTP endpoints
 //
 // [App.Idempotent] is net/http middleware for the header Idempotency-Key. A request that is sent twice takes effect
-// once, and gets the same response.
+// once, and gets the same response. [EndpointConfig] names its caller.
+//
+// # GET routes, jobs and gRPC methods
+//
+// The repositories of handlers also work elsewhere. With [AllowPool], their statements join a transaction if there is
+// one, and otherwise use the pool. [App.InTx] is a transaction, or a savepoint inside of one. [App.Once] adds a key,
+// so that a cron job or a repeated request commits once.
 //
 // # Running and testing
 //
 // [App.Run] consumes, relays the outbox, collects dead letters and purges old claims. A service without message
 // handlers calls it, too, or its messages are not sent. [App.Handler] serves the web console and a readiness probe.
+//
+// An application that owns its process calls [App.Start] and [App.Stop] in place of Run. It then also starts during an
+// outage of the broker.
 //
 //   - [github.com/sekali-mq/sekali/router/service/servicetest] tests your handlers with duplicates, crashes and races.
 //   - [github.com/sekali-mq/sekali/middleware/sekaliprom] exports Prometheus metrics.

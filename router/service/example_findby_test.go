@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -33,5 +32,5 @@ func takePayments(app *service.App, bank Bank) {
 	find := service.FindBy(payments, receipts, func(ctx context.Context, p Payment) (Receipt, bool, error) {
 		return bank.ByOrder(ctx, p.Order)
 	})
-	service.HandleCall(app, payments, receipts, bank.Charge, calls.Config{FindBy: find, FindAfter: time.Minute}, service.Options{})
+	service.HandleCall(app, payments, receipts, bank.Charge, service.CallConfig{FindBy: find, FindAfter: time.Minute}, service.Options{})
 }

@@ -85,7 +85,7 @@ func ExampleHandleBatch() {
 		items, failed := make([]string, len(orders)), inbox.Failures{}
 		for i, o := range orders {
 			if items[i] = o.Item; o.Item == "" {
-				failed[i] = inbox.Permanent(errNoItem)
+				failed[i] = service.Permanent(errNoItem)
 			}
 		}
 		if len(failed) > 0 {

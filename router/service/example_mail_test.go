@@ -24,5 +24,5 @@ func sendMails(app *service.App, server string, auth smtp.Auth) {
 		text := fmt.Sprintf("Message-ID: <%s@shop.example>\nFrom: shop@shop.example\nTo: %s\nSubject: %s\n"+
 			"Content-Type: text/plain; charset=utf-8\n\n%s", calls.Key(ctx), m.To, mime.QEncoding.Encode("utf-8", m.Subject), m.Text)
 		return nil, smtp.SendMail(server, auth, "shop@shop.example", []string{m.To}, []byte(text))
-	}, calls.Config{MayRepeat: true}, service.Options{})
+	}, service.CallConfig{MayRepeat: true}, service.Options{})
 }

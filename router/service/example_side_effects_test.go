@@ -89,7 +89,7 @@ func ExampleHandleCall_courier() {
 
 	book := service.Topic[Order]{Name: "courier.book"}
 	booked := service.Topic[Booking]{Name: "courier.booked"}
-	service.HandleCall(app, book, booked, bookCourier, calls.Config{Remembers: service.Day, OnlyTransport: true}, service.Options{})
+	service.HandleCall(app, book, booked, bookCourier, service.CallConfig{Remembers: service.Day, OnlyTransport: true}, service.Options{})
 }
 
 // With pgx, repositories get pgxinbox.DB in place of App.DB.

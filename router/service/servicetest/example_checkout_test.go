@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 	"github.com/sekali-mq/sekali/router/service"
@@ -46,7 +45,7 @@ func addHandlers(app *service.App, bankURL string) {
 
 	service.HandleCall(app, due, settled, func(ctx context.Context, o Order) (Order, error) {
 		return o, post(ctx, sendsKeys, bankURL+"/charges/"+url.PathEscape(o.ID))
-	}, calls.Config{Remembers: service.Day, OnlyTransport: true}, service.Options{})
+	}, service.CallConfig{Remembers: service.Day, OnlyTransport: true}, service.Options{})
 }
 
 func TestCheckout(t *testing.T) {
