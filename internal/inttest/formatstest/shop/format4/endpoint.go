@@ -2,6 +2,7 @@ package format4
 
 import (
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -42,9 +43,7 @@ func (s *Service) addEndpoint() {
 			status = http.StatusPaymentRequired
 		}
 
-		for name, values := range ResponseHeader {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), ResponseHeader)
 		w.WriteHeader(status)
 		io.Copy(w, r.Body)
 	}))
