@@ -155,6 +155,7 @@ var imports = map[string][]string{
 	"dlq/console": {"internal/gauges", "internal/history", "internal/port", "internal/ops", "internal/drain", "dlq", "middleware", "middleware/calls", "middleware/order", "middleware/inbox", "internal/letter", "internal/wire", "github.com/ThreeDotsLabs/watermill/message"},
 
 	"internal/txn":                  {"internal/sqldb", "middleware/inbox/driver"},
+	"internal/contention":           {"internal/txn"},
 	"internal/sqldb":                {"middleware/inbox/driver"},
 	"internal/backoff":              {"github.com/cenkalti/backoff/v5"},
 	"internal/letter":               {"internal/wire", "middleware/broker", "internal/inbound", "internal/firstid", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
