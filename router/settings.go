@@ -73,6 +73,18 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 	return nil
 }
 
+// concurrency returns how many messages of a queue run at once. The messages of a failed batch do, too.
+func (r *Router) concurrency(queue string) int {
+	for _, h := range r.handlers {
+		if r.broker.Queue(h.topic) == queue && h.inbox != r.inbox {
+			return cmp.Or(h.config.Concurrency, r.config.CallConcurrency)
+		} else if r.broker.Queue(h.topic) == queue {
+			return cmp.Or(h.config.Concurrency, r.config.Concurrency)
+		}
+	}
+	return r.config.Concurrency
+}
+
 // stackConfig returns Config.Stack with the settings of the queue's handler.
 func (r *Router) stackConfig(queue string) middleware.StackConfig {
 	c := r.config.Stack

@@ -166,6 +166,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err := stack.Register(ctx, queue); err != nil {
 		return nil, err
 	}
+	box.SetConcurrency(cmp.Or(c.Consumer, queue), r.concurrency(queue), r.config.OrderBy != nil)
 	return stack, stack.StartOrder(r.lifetime, queue)
 }
 

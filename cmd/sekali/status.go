@@ -144,6 +144,9 @@ func (a *app) status(system *ops.System, h ops.Health) {
 	if age := h.At.Sub(h.ComparedAt); !h.ComparedAt.IsZero() && age > time.Second {
 		a.out.Linef("Sent messages were compared %s ago.", report.Duration(age))
 	}
+	for _, n := range h.Notices {
+		a.out.Object(n, func() { a.out.Wrap("Notice: ", report.Printable(n.String())+".") })
+	}
 	for _, c := range h.Caveats {
 		if a.out.Wrap("Not known: ", report.Printable(c.Text)+"."); a.flags.json {
 			a.stderr.Linef("sekali: not known: %s", c.Text)

@@ -90,15 +90,24 @@ type Stall struct {
 	Since time.Time `json:"since"`
 }
 
+// Notice is a risk that an instance has found in its own service. It is no failure, and lasts until the process ends.
+type Notice struct {
+	// Consumer is empty if the notice concerns the whole instance.
+	Consumer string `json:"consumer,omitempty"`
+	// Text has the cause and the fix, without customers' data.
+	Text string `json:"text"`
+}
+
 // Instance is one process of a service. A service that only publishes has them, too.
 type Instance struct {
 	Service string `json:"service"`
 	// Process is the host and the process ID.
 	Process string `json:"process"`
-	// Running is false if it has shut down or missed three heartbeats. It has no Stalls then.
+	// Running is false if it has shut down or missed three heartbeats. It has no Stalls or Notices then.
 	Running bool      `json:"running"`
 	Seen    time.Time `json:"seen"`
 	Stalls  []Stall   `json:"stalls,omitempty"`
+	Notices []Notice  `json:"notices,omitempty"`
 }
 
 // Report is the history of one inbox. Its times are those of the database's clock.

@@ -29,6 +29,7 @@ type Recorder struct {
 	mu      sync.Mutex
 	watches map[any]func() []Stall
 	stalls  map[stallID]*stalled
+	notices []Notice
 	due     time.Time // of the next write
 
 	writing chan struct{}       // has a value during a Flush, and guards the rest
@@ -152,6 +153,7 @@ func (r *Recorder) Write(ctx context.Context, consumers map[string]Consumer) err
 		stalls, running := r.state(skew)
 		instance.Ended = !running
 		instance.Stalls, _ = json.Marshal(stalls) // it has only texts and times of today
+		instance.Notices = r.encodeNotices()
 		return instance
 	})
 }

@@ -24,6 +24,9 @@ type Store interface {
 	UpdateHistory(ctx context.Context, consumers []string, edit func(now time.Time, rows []Row) InstanceRow) error
 	// SweepHistory deletes the rows that no instance has written for a day, and those of a service's former instances.
 	SweepHistory(ctx context.Context, service string) error
+	// OtherInstance returns the process of another instance of the same service that runs, and has written its row
+	// within a period. It returns "" if there is none.
+	OtherInstance(ctx context.Context, own InstanceRow, within time.Duration) (string, error)
 	// ReadHistory returns all rows.
 	ReadHistory(ctx context.Context) (Stored, error)
 }
@@ -39,6 +42,7 @@ type InstanceRow struct {
 	ID, Service, Process string
 	Ended                bool
 	Stalls               []byte
+	Notices              []byte    // nil without any, and in a table without their column
 	Seen                 time.Time // ignored as input
 }
 
@@ -105,6 +109,14 @@ func (r *Report) addInstances(stored Stored) error {
 			return fmt.Errorf("read the stalls of %s: %w", row.Process, err)
 		}
 		in.Running, in.Stalls = in.Running || !row.Ended, append(in.Stalls, stalls...)
+
+		if len(row.Notices) > 0 && !row.Ended {
+			var notices []Notice
+			if err := json.Unmarshal(row.Notices, &notices); err != nil {
+				return fmt.Errorf("read the notices of %s: %w", row.Process, err)
+			}
+			in.Notices = append(in.Notices, notices...)
+		}
 	}
 
 	r.Unrecorded = make(map[string][]string)

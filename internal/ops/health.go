@@ -33,6 +33,8 @@ type Health struct {
 	Unknown   []Unknown
 	// Caveats say what is not known although its server answers. Unasked adds to them.
 	Caveats []Caveat
+	// Notices are risks that running instances have found. They are no Problems: nothing may have gone wrong yet.
+	Notices []Notice
 	// Undecided says that a look after UntouchedAfter, with the same Memory, will know more.
 	Undecided bool
 

@@ -1,9 +1,12 @@
 package ops
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/history"
 )
 
 // Caveat is a fact that is not known, with the fix. It is no Problem, but a system that has one is not called healthy.
@@ -14,6 +17,25 @@ type Caveat struct {
 
 func (h *Health) caveatf(database, format string, args ...any) {
 	h.Caveats = append(h.Caveats, Caveat{database, fmt.Sprintf(format, args...)})
+}
+
+// Notice is a risk that an instance has found in its service, with the fix.
+type Notice struct {
+	Database string `json:"inbox,omitempty"`
+	Service  string `json:"service"`
+	Consumer string `json:"consumer,omitempty"`
+	Text     string `json:"notice"`
+}
+
+func (n Notice) String() string { return cmp.Or(n.Consumer, n.Service) + ": " + n.Text }
+
+// addNotices leaves out a notice that another instance has reported in the same words.
+func (h *Health) addNotices(database string, in history.Instance) {
+	for _, found := range in.Notices {
+		if n := (Notice{database, in.Service, found.Consumer, found.Text}); !slices.Contains(h.Notices, n) {
+			h.Notices = append(h.Notices, n)
+		}
+	}
 }
 
 // Healthy reports that there are no Problems, and that everything was read.
@@ -34,11 +56,16 @@ func (h Health) Headline() string {
 			observing++
 		}
 	}
+
+	text := h.verdict()
 	if observing > 0 {
-		return fmt.Sprintf("%s; duplicates run in %s (observe mode)", h.verdict(), Plural(observing, "consumer"))
+		text += fmt.Sprintf("; duplicates run in %s (observe mode)", Plural(observing, "consumer"))
+	}
+	if len(h.Notices) > 0 {
+		text += "; " + Plural(len(h.Notices), "notice")
 	}
 
-	return h.verdict()
+	return text
 }
 
 func (h Health) verdict() string {

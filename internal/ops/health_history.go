@@ -78,6 +78,7 @@ func (h *Health) addInstances(
 	for _, in := range r.Instances {
 		if in.Running {
 			all = append(all, Instance{Database: database, Service: in.Service, Process: in.Process, Seen: in.Seen, Stalls: in.Stalls})
+			h.addNotices(database, in)
 		}
 	}
 

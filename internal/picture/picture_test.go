@@ -18,7 +18,7 @@ const module = "github.com/sekali-mq/sekali"
 // their path. "/..." at the end stands for the package and all below it.
 var imports = map[string][]string{
 	"middleware/inbox/driver":    {},
-	"middleware/inbox":           {"internal/history", "internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/shell"},
+	"middleware/inbox":           {"internal/contention", "internal/history", "internal/inbound", "internal/sqldb", "internal/stall", "internal/txn", "internal/identity", "middleware/inbox/driver", "internal/shell"},
 	"middleware/inbox/inboxtest": {"middleware/inbox/..."},
 	// What stores share.
 	"middleware/inbox/internal/postgres": {"internal/txn", "internal/sqldb", "middleware/inbox/driver", "middleware/inbox/internal/sqlstore"},

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Delivery is the state of one delivery until it is settled.
@@ -29,6 +30,8 @@ type Delivery struct {
 	facts   wire.Facts       // attempts and waits so far, over all deliveries of the message
 	started time.Time        // of the retries in place; moves forward by waits that do not count
 	retries *backoff.Backoff // between retries in place
+
+	conflicts int // deadlocks and serialization failures of this delivery
 
 	tally *history.Tally
 
@@ -145,7 +148,10 @@ func (d *Delivery) run(probe bool) (next decision) {
 
 	d.call = nil
 	ctx, handle := d.runContext(), func(ctx context.Context) error {
-		d.call = txn.ScopeOf(ctx).Call
+		scope := txn.ScopeOf(ctx)
+		if d.call = scope.Call; d.position != nil && scope.Tx != nil {
+			scope.Tx.Ordered = true
+		}
 		if probe && d.breaker.probeClaimed() {
 			probe = false
 		}
@@ -181,8 +187,9 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	if err != nil && d.retries == nil {
 		d.retries = backoff.New(retryFirst, retryLimit)
 	}
+	atOnce := d.repeatsAtOnce(err)
 	r := runResult{outcome: out, err: err, attempts: d.facts.Attempts + 1, waits: d.facts.Waits, spent: time.Since(d.started), final: final}
-	if err != nil {
+	if err != nil && !atOnce {
 		r.backoff = d.retries.Next()
 	}
 	r.trial = d.facts.Trial
@@ -221,6 +228,20 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		d.log().Warn("handler failed, it runs again at once", "attempt", d.facts.Attempts, "wait", next.wait, "err", err)
 	}
 	return next
+}
+
+// repeatsAtOnce counts a conflict, and reports whether the next run needs no backoff. The inbox lets fewer runs begin
+// after a conflict, so a wait would only let newer messages pass.
+func (d *Delivery) repeatsAtOnce(err error) bool {
+	const most = 20
+	if inbox.ClassOf(err) != driver.Transient || !sqldb.IsConflict(err) {
+		return false
+	}
+
+	if d.conflicts++; d.conflicts == 1 { // the time until now was mostly the wait for a place
+		d.started = time.Now()
+	}
+	return d.conflicts <= most
 }
 
 // failsAlone reports whether a configuration error concerns only this message, because others have succeeded since it

@@ -91,6 +91,10 @@ func IsDenied(err error) bool { return HasCode(err, "42501", "1044", "1142", "11
 // IsLocked reports that a statement did not get its lock: it could not wait longer, or lost a deadlock.
 func IsLocked(err error) bool { return HasCode(err, "55P03", "40P01", "1205", "1213", "3572") }
 
+// IsConflict reports that the database rolled a transaction back for the sake of a concurrent one: a serialization
+// failure or a deadlock.
+func IsConflict(err error) bool { return HasCode(err, "40001", "40P01", "1213", "1020") }
+
 // IsAborted reports that PostgreSQL refused a statement because an earlier one of its transaction had failed.
 func IsAborted(err error) bool { return SQLState(err) == "25P02" }
 

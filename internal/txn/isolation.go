@@ -51,6 +51,37 @@ func (r *Rules) LevelFor(ctx context.Context, batch bool) Level {
 	return cmp.Or(levels.Declared, sql.LevelReadCommitted)
 }
 
+// Rules returns the rules of the transaction's store, or nil if the store is not one of our SQL stores.
+func (tx *Tx) Rules() *Rules {
+	if h, ok := tx.Handle.(Native); ok {
+		return h.Join().rules
+	}
+	return nil
+}
+
+// Isolated reports whether the transaction is SERIALIZABLE, or has a level that its user has chosen.
+func (tx *Tx) Isolated() bool {
+	h, ok := tx.Handle.(Native)
+	if !ok {
+		return false
+	}
+
+	j := h.Join()
+	chosen := j.level == j.rules.Isolation.Declared || !tx.Repeatable && tx.Isolation != sql.LevelDefault
+	return chosen || j.level == sql.LevelSerializable
+}
+
+// Declarations returns the code with which a user of this store declares the two usual levels.
+func (r *Rules) Declarations() (serializable, readCommitted string) {
+	prefix, store := "sql.Level", "pginbox"
+	if _, ok := r.Database.(*sql.DB); !ok {
+		prefix, store = "pgx.", "pgxinbox"
+	} else if r.Words.Dialect == sqldb.MySQL {
+		store = "mysqlinbox"
+	}
+	return "Isolation: " + prefix + "Serializable in " + store + ".Config", "Isolation: " + prefix + "ReadCommitted"
+}
+
 // checkLevel refuses a level that a repository names and cannot get. Raising the run for it would be unsafe: its
 // snapshot would date from the claim, and so be older than the locks that other repositories take.
 func (j *Join) checkLevel(named Level) error {

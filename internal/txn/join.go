@@ -36,6 +36,9 @@ type Conn interface {
 	Control(statements ...string) error
 	// Strings returns the only column of a query.
 	Strings(query string, args ...any) ([]string, error)
+	// Final is Strings after the handler has returned. It closes the handle, and with flush sends what that has
+	// queued. It returns nothing if the transaction has failed, also through this query.
+	Final(query string, flush bool) []string
 	// Failure returns the error that keeps the transaction from accepting statements, or nil.
 	Failure() error
 	// Streaming reports whether an open result blocks the connection.

@@ -26,6 +26,10 @@ type Tx struct {
 	Origin string
 	// Batch is true if the transaction has the claims of a batch.
 	Batch bool
+	// Handler names the handler among those of its consumer: the type of the message, or the route of the request.
+	Handler string
+	// Ordered is true if the transaction holds the position of its message's group.
+	Ordered bool
 	// Isolation is the level to begin with. sql.LevelDefault leaves the choice to the store.
 	Isolation sql.IsolationLevel
 	// ClaimWait limits the wait for the claim, but not for the handler's locks. Zero leaves it to the wait of Begin.

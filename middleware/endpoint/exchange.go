@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -49,6 +50,9 @@ func (x *exchange) commit() (outcome inbox.Outcome, err error) {
 		repeatable := class == driver.Transient || class == driver.Unknown && x.claim.Key != ""
 		if outcome != inbox.Failed || !repeatable || attempt == maxAttempts || time.Since(began) > retryWindow {
 			return outcome, err
+		}
+		if sqldb.IsConflict(err) && attempt <= maxAttempts/2 { // the inbox lets fewer requests run now
+			continue
 		}
 		if backoff.Sleep(ctx, waits.Next()) != nil {
 			return outcome, err

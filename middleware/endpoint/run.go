@@ -53,6 +53,7 @@ func (x *exchange) handle(ctx context.Context) (err error) {
 	txn.From(ctx).AllowIdle()
 	current := &run{exchange: x}
 	x.response, err = current.record(ctx)
+	txn.From(ctx).Handler = current.pattern
 	if x.first == nil {
 		x.first = current
 	}

@@ -35,8 +35,9 @@ type run struct {
 	unclaimed bool               // a blank key is allowed
 	request   bool               // of an HTTP client, see request.go
 	tx        txn.Tx
-	scope     txn.Scope   // has tx
-	open      bool        // the transaction is neither committed nor rolled back
+	scope     txn.Scope // has tx
+	open      bool      // the transaction is neither committed nor rolled back
+	committed bool
 	raised    atomic.Bool // see Raise
 }
 
@@ -154,8 +155,8 @@ func (r *run) enter() (err error) {
 
 var errContradiction = errors.New("the claim inserted nothing, but there is no such row: look for a trigger, a rule or row security on the table")
 
-// transaction runs fn in one transaction: begin and claim, handler, commit.
-func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err error) {
+// transact runs fn in one transaction: begin and claim, handler, commit.
+func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), r.inbox.config.Deadline)
 	defer cancel()
 	r.Context = ctx
@@ -213,6 +214,11 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 		r.took = time.Since(r.called)
 	} else if errors.Is(err, errAlready) {
 		out, err = Duplicate, nil
+	}
+	if stale := r.tx.Abort(r.tx.CheckSnapshot(err == nil || succeeded(err))); stale != nil {
+		return r.finish(session, Failed, &Error{
+			Op: "commit", Claim: r.claim, Class: driver.Transient, Claimed: true, ClaimedAt: r.claimedAt(), Err: stale,
+		})
 	}
 	switch {
 	case err != nil && !succeeded(err): // a batch can return Failures without an error
@@ -275,6 +281,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 	r.open = false
 	err = session.Commit(r)
 	if err == nil {
+		r.committed = true
 		r.tx.Committed()
 		r.reportUnused(out)
 		return out, nil

@@ -53,6 +53,16 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 	return &Error{Op: "join", Class: driver.Transient, Err: fmt.Errorf("the run is repeated at %s, because %s", level, reason)}
 }
 
+// warnIfRaised says what a level costs that no one has asked for. Call it after a conflict.
+func (r *run) warnIfRaised() {
+	rules, level := r.tx.Rules(), r.tx.Isolation
+	if rules != nil && r.tx.Repeatable && level > max(rules.Isolation.Declared, rules.Isolation.Pool) {
+		_, readCommitted := rules.Declarations()
+		r.Warn("runs conflict and are repeated, because this consumer was raised to " + level.String() + " for the sake of " +
+			"its repositories: if they lock what they read and write back, set " + readCommitted + " in the store's Config")
+	}
+}
+
 // mustRepeat reports whether a run has failed because its level was too low, or the store wants it repeated.
 func (r *run) mustRepeat(err error) bool {
 	split := errors.Is(err, ErrSplit) || r.turn != nil && r.turn.split != nil

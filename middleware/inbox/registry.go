@@ -25,8 +25,16 @@ const (
 
 // registry remembers the rows of the consumers that this process registered.
 type registry struct {
-	mu sync.Mutex
-	m  map[string]*entry
+	mu    sync.Mutex
+	m     map[string]*entry
+	first time.Time // of the first registration
+}
+
+// since returns when this process registered its first consumer, or zero.
+func (g *registry) since() time.Time {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.first
 }
 
 type entry struct {
@@ -157,7 +165,7 @@ func (g *registry) set(row Consumer, origin string, derives bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.m == nil {
-		g.m = make(map[string]*entry)
+		g.m, g.first = make(map[string]*entry), time.Now()
 	}
 	e := &entry{row: row, origin: origin, derives: derives, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {

@@ -103,8 +103,8 @@ func (a *App) inProcess() error {
 	return nil
 }
 
-// closeTimeout is the default of router.Config.CloseTimeout.
-const closeTimeout = 25 * time.Second
+// These are the defaults of router.Config.
+const closeTimeout, defaultConcurrency = 25 * time.Second, 32
 
 // withoutRabbitMQ lets a test keep the Config of production. The router that runs on a.broker ignores names and
 // concurrency. judge gets what RabbitMQ would refuse, and returns the error of Run, if any.
@@ -128,6 +128,9 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 				refused = cmp.Or(routes.Check(r.topic), r.addTo(unused))
 			}
 
+			// A handler that would lose updates in production is reported here, too.
+			concurrency := cmp.Or(r.config.Concurrency, production.Concurrency, defaultConcurrency)
+			a.inbox.SetConcurrency(a.broker.Queue(r.topic), concurrency, production.OrderBy != nil)
 			a.routes[i].config.Concurrency = 0
 			if r.call != nil { // the router refuses a call that a shutdown would interrupt
 				c.CloseTimeout = max(cmp.Or(c.CloseTimeout, closeTimeout), cmp.Or(r.callConfig.Timeout, calls.DefaultTimeout)+time.Second)

@@ -181,7 +181,10 @@ func (q *queue) handle(msg *message.Message) (began bool, err error) {
 }
 
 func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (began bool, err error) {
-	txn.From(ctx).AllowIdle()
+	if tx := txn.From(ctx); tx != nil { // a call has none
+		tx.AllowIdle()
+		tx.Handler = h.kind
+	}
 
 	return h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
 		return h.run(ctx, msgs)

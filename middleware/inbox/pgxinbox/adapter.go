@@ -43,6 +43,18 @@ func (s *session) Strings(query string, args ...any) ([]string, error) {
 	return values, s.sent(false, err)
 }
 
+// Final implements txn.Conn.
+func (s *session) Final(query string, flush bool) []string {
+	if s.close(); s.failed != nil || flush && s.flush() != nil {
+		return nil
+	}
+
+	rows, _ := s.conn.Query(s.own, query) // they have the error
+	values, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	_ = s.sent(false, err)
+	return values
+}
+
 // Failure implements txn.Conn.
 func (s *session) Failure() error {
 	if !s.closed && !s.conn.Conn().PgConn().IsBusy() {

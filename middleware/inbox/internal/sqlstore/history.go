@@ -76,8 +76,41 @@ func (a *Admin) UpdateHistory(ctx context.Context, consumers []string, edit func
 				b.Text(string(in.Stalls)), a.d.TimeOf(a.d.Now()))
 			return a.upsert(a.t.Instances, "id", "service, process, ended, stalls, seen", values, "ended", "stalls", "seen")
 		})
-		return err
+		if err != nil || in.Notices == nil {
+			return err
+		}
+		return a.putNotices(ctx, tx, in)
 	}))
+}
+
+// noticesColumn is missing until the tables are migrated. Notices are then only in the log.
+const noticesColumn = "notices"
+
+func (a *Admin) hasNotices(ctx context.Context, tx *sql.Tx) (bool, error) {
+	presence, err := a.d.Find(ctx, tx, a.t.Schema, InstanceTable, noticesColumn)
+	return presence != sqldb.Missing && err == nil, err
+}
+
+func (a *Admin) putNotices(ctx context.Context, tx *sql.Tx, in history.InstanceRow) error {
+	if has, err := a.hasNotices(ctx, tx); !has {
+		return err
+	}
+
+	_, err := a.exec(ctx, tx, func(b *Binder) string {
+		return "UPDATE " + a.t.Instances + " SET " + noticesColumn + " = " + b.Text(string(in.Notices)) + " WHERE id = " + b.Text(in.ID)
+	})
+	return err
+}
+
+// OtherInstance implements history.Store.
+func (a *Admin) OtherInstance(ctx context.Context, own history.InstanceRow, within time.Duration) (process string, err error) {
+	err = a.read(ctx, "look for other instances", func(ctx context.Context, tx *sql.Tx) error {
+		b := a.d.Bind()
+		statement := "SELECT " + a.d.Text("process") + " FROM " + a.t.Instances + " WHERE service = " + b.Text(own.Service) +
+			" AND id <> " + b.Text(own.ID) + " AND NOT ended AND NOT " + a.silentFor(b, within) + " LIMIT 1"
+		return Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error { return rows.Scan(&process) })
+	})
+	return process, err
 }
 
 // lockHistory returns the rows of consumers. All instances lock them in the same order.
@@ -169,12 +202,18 @@ func (a *Admin) ReadHistory(ctx context.Context) (s history.Stored, err error) {
 			return err
 		}
 
-		statement = "SELECT " + text("service") + ", " + text("process") + ", ended, " + text("stalls") + ", " + a.d.Time("seen") +
-			" FROM " + a.t.Instances
+		notices := "NULL"
+		if has, err := a.hasNotices(ctx, tx); err != nil {
+			return err
+		} else if has {
+			notices = text(noticesColumn)
+		}
+		statement = "SELECT " + text("service") + ", " + text("process") + ", ended, " + text("stalls") + ", " + notices + ", " +
+			a.d.Time("seen") + " FROM " + a.t.Instances
 		err = Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
 			var in history.InstanceRow
 			var seen sql.NullInt64
-			err := rows.Scan(&in.Service, &in.Process, &in.Ended, &in.Stalls, &seen)
+			err := rows.Scan(&in.Service, &in.Process, &in.Ended, &in.Stalls, &in.Notices, &seen)
 			in.Seen = micros(seen)
 			s.Instances = append(s.Instances, in)
 			return err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 )
 
@@ -50,11 +51,33 @@ func (j *joined) Control(statements ...string) error {
 }
 
 // Strings implements txn.Conn.
-func (j *joined) Strings(query string, args ...any) (values []string, err error) {
+func (j *joined) Strings(query string, args ...any) ([]string, error) {
 	rows, err := j.handle.query(j.handle.session.ctx, nil, query, args)
 	if err != nil {
 		return nil, err
 	}
+	return column(rows)
+}
+
+// Final implements txn.Conn.
+func (j *joined) Final(query string, _ bool) (values []string) {
+	h := j.handle
+	if h.close(); j.Failure() != nil {
+		return nil
+	}
+
+	rows, err := h.session.tx.QueryContext(h.session.ctx, query)
+	if err == nil {
+		values, err = column(rows)
+	}
+	if !sqldb.IsAborted(err) && !errors.Is(err, sql.ErrTxDone) { // the session finds the cause of these two
+		_ = h.sent(txn.Verdict{}, err)
+	}
+	return values
+}
+
+// column reads a result of one column, and closes it.
+func column(rows *sql.Rows) (values []string, err error) {
 	defer rows.Close()
 
 	for rows.Next() {
