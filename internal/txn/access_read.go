@@ -58,34 +58,16 @@ func (ts tokens) names() (all []string) {
 	return all
 }
 
-// endsSources has the keywords that end the list of tables after FROM.
-var endsSources = setOf(`where group order having limit offset fetch for union intersect except window returning set
-	select values when into conflict duplicate`)
-
-// sources returns the tables that ts reads.
+// sources returns the tables that ts reads or locks.
 func (ts tokens) sources() (tables []string) {
-	inList := []bool{ts.is(0, "lock")} // for each open parenthesis: a comma announces another table
-	expected := inList[0]
-	for i, t := range ts {
-		depth := len(inList) - 1
-		switch {
-		case ts.is(i, "("):
-			inList = append(inList, expected)
-		case ts.is(i, ")") && depth > 0:
-			inList, expected = inList[:depth], false
-		case ts.is(i, ","):
-			expected = inList[depth]
-		case ts.is(i-1, "delete", "from"), ts.is(i-2, "is", "distinct", "from"), ts.is(i-2, "not", "distinct", "from"):
-		case ts.is(i, "from"), ts.is(i, "join"), ts.is(i, "using") && !ts.is(i+1, "("):
-			inList[depth], expected = true, true
-		case t.kind == word && endsSources[t.text]:
-			inList[depth], expected = false, false
-		case ts.is(i, "lock"), ts.is(i, "only"), ts.is(i, "table"), ts.is(i, "lateral"):
-		case expected:
-			expected = false
-			if last := ts.lastOfPath(i); ts.at(last).isKeywordOrName() && !ts.is(last+1, "(") && !slices.Contains(tables, ts[last].text) {
-				tables = append(tables, strings.Clone(ts[last].text))
-			}
+	for _, i := range ts.relationsAt() {
+		last := ts.lastOfPath(i)
+		if ts.is(i-1, "only") {
+			i--
+		}
+		isTarget := ts.is(i-1, "into") || ts.is(i-1, "update") || ts.is(i-2, "delete", "from") || ts.is(0, "truncate")
+		if name := ts.at(last).text; !isTarget && !ts.is(last+1, "(") && !slices.Contains(tables, name) {
+			tables = append(tables, strings.Clone(name))
 		}
 	}
 	return tables

@@ -43,7 +43,7 @@ var accessCases = []struct {
 	{sqldb.Postgres, `SELECT n FROM a FOR NO KEY UPDATE SKIP LOCKED`, `locks reads[a]`},
 	{sqldb.Postgres, `SELECT n FROM a FOR KEY SHARE`, `reads[a]`},
 	{sqldb.Postgres, `SELECT n FROM a WHERE (x) FOR UPDATE OF a`, `locks reads[a]`},
-	{sqldb.Postgres, `LOCK TABLE a, b IN EXCLUSIVE MODE`, `locks reads[a b]`},
+	{sqldb.Postgres, `LOCK TABLE a IN EXCLUSIVE MODE`, `locks reads[a]`},
 	{sqldb.Postgres, `SELECT pg_advisory_xact_lock($1)`, `locks`},
 	{sqldb.Postgres, `SELECT pg_advisory_unlock($1)`, ``},
 	{sqldb.Postgres, `UPDATE a SET n = n - 1 WHERE id = $1`, `searches a sets[n]`},

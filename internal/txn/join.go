@@ -18,6 +18,7 @@ import (
 type Rules struct {
 	// Database is the plain pool.
 	Database any
+	Strays   *Strays // of Database
 	Words    *Words
 	Class    func(err error) driver.Class
 	// State returns the SQLSTATE of an error of PostgreSQL, or "". Other databases leave it nil.

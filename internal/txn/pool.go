@@ -13,8 +13,10 @@ import (
 type Pool struct {
 	driver.DBConfig
 
-	// Database is the plain pool, as in Rules.
+	// Database, Words and Strays are as in Rules.
 	Database any
+	Words    *Words
+	Strays   *Strays
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 
@@ -43,28 +45,36 @@ func (p *Pool) joinIn(innermost *Tx) *Join {
 	return nil
 }
 
-// Bypassed is a run whose transaction a statement stays out of, because of Scope.OnPool. The zero value is none.
-type Bypassed struct{ join *Join }
+// Outside is told of the statements that join no transaction. The zero value needs to know of none.
+type Outside struct {
+	pool     *Pool // nil unless its Strays are wanted
+	bypassed *Join // the run that the statements stay out of, because of Scope.OnPool
+}
 
-// Bypassed returns the run of this database that the statements of ctx stay out of.
-func (p *Pool) Bypassed(ctx context.Context) Bypassed {
-	switch s := ScopeOf(ctx); {
-	case !s.OnPool:
-		return Bypassed{}
-	case s.Tx == nil: // the handler of a request may use a context from outside of the middleware
-		return Bypassed{p.joinIn(OwnRequest())}
-	default:
-		return Bypassed{p.joinIn(s.Tx)}
+// Outside returns the listener for the statements of ctx.
+func (p *Pool) Outside(ctx context.Context) (o Outside) {
+	if p.Strays.wanted.Load() {
+		o.pool = p
 	}
+	if s := ScopeOf(ctx); s.OnPool && s.Tx != nil {
+		o.bypassed = p.joinIn(s.Tx)
+	} else if s.OnPool { // the handler of a request may use a context from outside of the middleware
+		o.bypassed = p.joinIn(OwnRequest())
+	}
+	return o
 }
 
 const writesOnPool = "a write with OnPool(ctx) commits by itself, and again whenever the handler runs again: " +
 	"unless that is meant, use AllowPool(ctx), which joins the transaction if there is one"
 
-// Note warns once if one of the statements writes while the handler runs.
-func (b Bypassed) Note(batch ...Statement) {
-	if j := b.join; j != nil && j.tx.Open() && j.rules.Words.Writes(batch...) {
+// Note records the writes of a text, and warns once of one that a running handler sends past its transaction.
+func (o Outside) Note(query string) {
+	if j := o.bypassed; j != nil && j.tx.Open() && j.rules.Words.Writes(Statement{SQL: query}) {
 		j.tx.Owner.Warn(writesOnPool)
+	} else if o.pool != nil && j == nil {
+		for _, a := range o.pool.Words.Accesses(query) {
+			o.pool.Strays.add(a)
+		}
 	}
 }
 

@@ -23,15 +23,22 @@ type SlotSharer interface {
 var pools sync.Map // by weak pointer
 
 // SlotsOf returns the same Slots for as long as connections lives.
-func SlotsOf[T any](connections *T) *Slots {
-	key := weak.Make(connections)
-	found, known := pools.LoadOrStore(key, new(Slots))
-	if !known {
-		runtime.AddCleanup(connections, func(key weak.Pointer[T]) { pools.Delete(key) }, key)
+func SlotsOf[T any](connections *T) *Slots { return attachedTo[Slots](&pools, connections) }
+
+// attachedTo returns the value that all has for owner, for as long as owner lives. The value must not refer to owner.
+func attachedTo[V, T any](all *sync.Map, owner *T) *V {
+	if owner == nil {
+		return new(V)
 	}
 
-	p, _ := found.(*Slots)
-	return p
+	key := weak.Make(owner)
+	found, known := all.LoadOrStore(key, new(V))
+	if !known {
+		runtime.AddCleanup(owner, func(key weak.Pointer[T]) { all.Delete(key) }, key)
+	}
+
+	v, _ := found.(*V)
+	return v
 }
 
 // Slot is the right to one connection. The zero value holds nothing.

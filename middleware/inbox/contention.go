@@ -19,6 +19,7 @@ type traffic struct {
 	consumers sync.Map // *flow by name; InTx has the empty name
 	watch     contention.Watch
 	rules     atomic.Pointer[txn.Rules] // of the store; set before watch gets a run
+	strays    atomic.Int64              // how many writes outside of runs watch has got
 }
 
 // flow is the traffic of one consumer.
@@ -92,11 +93,31 @@ func (b *Inbox) observe(ctx context.Context, tx *txn.Tx, s contention.Setting) {
 		return
 	}
 
-	b.traffic.rules.Store(tx.Rules())
+	if b.traffic.rules.Load() == nil {
+		b.traffic.rules.Store(tx.Rules())
+	}
 	found, dormant := b.traffic.watch.Observe(contention.Run{Setting: s, Accesses: tx.Accesses()})
 	b.reportHazards(ctx, found)
-	if dormant {
+	if b.observeStrays(ctx); dormant {
 		go b.lookForInstances()
+	}
+}
+
+// observeStrays reports the hazards that new kinds of writes outside of runs reveal.
+func (b *Inbox) observeStrays(ctx context.Context) {
+	rules := b.traffic.rules.Load()
+	if rules == nil {
+		return
+	}
+
+	writes := rules.Strays.Writes()
+	if b.traffic.strays.Load() == int64(len(writes)) {
+		return
+	}
+	b.traffic.strays.Store(int64(len(writes)))
+	for i := range writes {
+		found, _ := b.traffic.watch.Observe(contention.Run{Setting: contention.Setting{Isolated: true}, Accesses: writes[i : i+1]})
+		b.reportHazards(ctx, found)
 	}
 }
 

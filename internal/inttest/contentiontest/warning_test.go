@@ -87,6 +87,17 @@ func TestOneLoopWarnsBesideAJob(t *testing.T) {
 	}, libPQ)
 }
 
+func TestOneLoopWarnsBesideAPlainRoute(t *testing.T) {
+	each(t, func(t *testing.T, w *world) {
+		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).start()
+		w.oneByOne(func(r repository, o order) {
+			testkit.Must(t, r.apply(service.AllowPool(t.Context()), in, o))
+			w.publish(queue, r, o)
+		})
+		in.expect("code outside of handlers can write")
+	}, libPQ, pgxNative)
+}
+
 func TestOneLoopWarnsBesideASecondInstance(t *testing.T) {
 	each(t, func(_ *testing.T, w *world) {
 		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).start()

@@ -63,43 +63,43 @@ func (t *outsideTx) CopyFrom(ctx context.Context, table pgx.Identifier, columns 
 	return t.route(ctx).CopyFrom(ctx, table, columns, src)
 }
 
-// watched sends statements past the transaction of a running handler, and warns of their writes.
+// watched sends statements that join no transaction, and reports them.
 type watched struct {
-	to  querier
-	run txn.Bypassed
+	to      querier
+	outside txn.Outside
 }
 
 func (p *Pool) watch(ctx context.Context, to querier) querier {
-	if run := p.shared.Bypassed(ctx); run != (txn.Bypassed{}) {
-		return watched{to, run}
+	if o := p.shared.Outside(ctx); o != (txn.Outside{}) {
+		return watched{to, o}
 	}
 	return to
 }
 
 func (w watched) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
-	w.run.Note(txn.Statement{SQL: sql})
+	w.outside.Note(sql)
 	return w.to.Exec(ctx, sql, args...)
 }
 
 func (w watched) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
-	w.run.Note(txn.Statement{SQL: sql})
+	w.outside.Note(sql)
 	return w.to.Query(ctx, sql, args...)
 }
 
 func (w watched) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
-	w.run.Note(txn.Statement{SQL: sql})
+	w.outside.Note(sql)
 	return w.to.QueryRow(ctx, sql, args...)
 }
 
 func (w watched) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 	for _, q := range b.QueuedQueries {
-		w.run.Note(txn.Statement{SQL: q.SQL})
+		w.outside.Note(q.SQL)
 	}
 	return w.to.SendBatch(ctx, b)
 }
 
 func (w watched) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error) {
-	w.run.Note(txn.Statement{SQL: "COPY " + table.Sanitize()})
+	w.outside.Note("COPY " + table.Sanitize())
 	return w.to.CopyFrom(ctx, table, columns, src)
 }
 

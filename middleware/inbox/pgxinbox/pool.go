@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 )
 
 // Pool has the query methods of a pgxpool.Pool, and joins the claim. It is safe for concurrent use. See [DB].
@@ -31,7 +32,7 @@ func DB(pool *pgxpool.Pool, c inbox.DBConfig) *Pool {
 	if c.MaxBuffer <= 0 {
 		c.MaxBuffer = defaultMaxBuffer
 	}
-	return &Pool{pool: pool, shared: txn.Pool{DBConfig: c, Database: pool}}
+	return &Pool{pool: pool, shared: txn.Pool{DBConfig: c, Database: pool, Words: &postgres.Words, Strays: txn.StraysOf(pool)}}
 }
 
 const defaultMaxBuffer = 16 << 20

@@ -61,7 +61,7 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim], shortcuts: !c.NoShortcuts,
 		prepares: config.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
 		rules: &txn.Rules{
-			Database: pool, Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
+			Database: pool, Strays: txn.StraysOf(pool), Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
 			Isolation: txn.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},
 		},
 	}

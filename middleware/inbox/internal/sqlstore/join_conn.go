@@ -19,7 +19,7 @@ var _ driver.Joiner = (*Store)(nil)
 
 // DB implements driver.Joiner.
 func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB {
-	db := sql.OpenDB(&joinPool{Pool: txn.Pool{DBConfig: c, Database: s.db, Logger: log}, db: s.db, words: &s.d.Words})
+	db := sql.OpenDB(&joinPool{txn.Pool{DBConfig: c, Database: s.db, Words: &s.d.Words, Strays: s.rules.Strays, Logger: log}, s.db})
 	db.SetMaxIdleConns(math.MaxInt) // an idle joinConn holds no connection
 	return db
 }
@@ -28,8 +28,7 @@ func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB
 type joinPool struct {
 	txn.Pool
 
-	db    *sql.DB
-	words *txn.Words
+	db *sql.DB
 }
 
 // Connect implements driversql.Connector.
@@ -164,7 +163,7 @@ func (c *joinConn) send(ctx context.Context, r *request) error {
 	case j != nil:
 		return j.send(ctx, c, r)
 	case c.plain != nil:
-		c.plain.bypassed.Note(txn.Statement{SQL: r.query})
+		c.plain.outside.Note(r.query)
 		return r.sendTo(ctx, c.plain.tx)
 	}
 
@@ -173,9 +172,9 @@ func (c *joinConn) send(ctx context.Context, r *request) error {
 			return err
 		}
 	}
-	c.pool.Bypassed(ctx).Note(txn.Statement{SQL: r.query})
+	c.pool.Outside(ctx).Note(r.query)
 	err := c.borrow(ctx, func() error { return r.sendTo(ctx, c.borrowed) })
-	c.hasState = c.hasState || c.pool.words.HoldsState(r.query)
+	c.hasState = c.hasState || c.pool.Words.HoldsState(r.query)
 	return err
 }
 
@@ -212,7 +211,7 @@ func (c *joinConn) BeginTx(ctx context.Context, o driversql.TxOptions) (_ driver
 	err = c.borrow(ctx, func() error {
 		tx, err := c.borrowed.BeginTx(ctx, &options)
 		if err == nil {
-			c.plain = &plainTx{conn: c, tx: tx, onPool: txn.ScopeOf(ctx).OnPool, bypassed: c.pool.Bypassed(ctx)}
+			c.plain = &plainTx{conn: c, tx: tx, onPool: txn.ScopeOf(ctx).OnPool, outside: c.pool.Outside(ctx)}
 		}
 		return err
 	})
@@ -226,7 +225,7 @@ type plainTx struct {
 	onPool  bool // begun with inbox.OnPool
 	refused bool // it got a statement of a handler
 
-	bypassed txn.Bypassed
+	outside txn.Outside
 }
 
 // Commit implements driversql.Tx.

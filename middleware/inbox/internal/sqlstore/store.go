@@ -27,7 +27,7 @@ var _ driver.Store = (*Store)(nil)
 // New returns a store. The tables must have been checked.
 func New(db *sql.DB, d *Backend, t Table, levels txn.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
-	rules := &txn.Rules{Database: db, Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
+	rules := &txn.Rules{Database: db, Strays: txn.StraysOf(db), Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
 	return &Store{Admin: admin, db: db, rules: rules}
 }
 

@@ -12,8 +12,17 @@ type fromList struct {
 	joined bool // USING is followed by columns
 }
 
-// relations returns the names that stand where PostgreSQL expects a table. It misses none, and may add a keyword.
+// relations returns the names of relationsAt.
 func (ts tokens) relations() (names []string) {
+	for _, i := range ts.relationsAt() {
+		names = append(names, ts.path(i))
+	}
+	return names
+}
+
+// relationsAt returns where the names begin that stand where PostgreSQL expects a table. It misses none, and may add a
+// keyword.
+func (ts tokens) relationsAt() (found []int) {
 	var outer []fromList
 	var list fromList
 	expected := false
@@ -43,12 +52,12 @@ func (ts tokens) relations() (names []string) {
 			expected = true
 		case t.isKeywordOrName():
 			if here {
-				names = append(names, ts.path(i))
+				found = append(found, i)
 			}
 			i = ts.lastOfPath(i) // a column may be named like a keyword
 		}
 	}
-	return names
+	return found
 }
 
 // doubtful returns the names of WITH queries, which hide a table, and of types, which may be a table's rows. It also
