@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // HandlerConfig overrides the Config for one handler.
@@ -60,7 +61,7 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 	}
 
 	prefetch := r.config.Prefetch
-	if isCall || prefetch < c.Concurrency {
+	if isCall || prefetch < c.Concurrency && prefetch != rabbit.ReadAhead {
 		prefetch = 0
 	}
 

@@ -93,6 +93,11 @@ func (s *subscription) window() int {
 
 // adapt replaces the consumer if a delivery calls for another prefetch.
 func (s *subscription) adapt(ses *session, it *item, d *amqp.Delivery) error {
+	if s.ordered {
+		it.widens = s.careful && s.endsCarefulLoop(it)
+		return nil
+	}
+
 	resized, shifted := s.resize(len(d.Body)), s.pace.note(d)
 	switch {
 	case s.careful && s.harmless(&it.ctx.Delivery), !s.careful && resized:

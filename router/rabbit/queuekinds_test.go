@@ -37,7 +37,7 @@ func TestSingleActiveConsumerKeepsTheOrderAtStartAndShutdown(t *testing.T) {
 	r := newRig(t)
 	lanes := rabbit.SubscriberConfig{Concurrency: 4, OrderBy: func(*message.Message) string { return "one" }}
 	for _, kind := range []string{"quorum", "classic"} {
-		for _, c := range []rabbit.SubscriberConfig{lanes, {}} {
+		for _, c := range []rabbit.SubscriberConfig{lanes, {}, {Prefetch: rabbit.ReadAhead}} {
 			c.CloseTimeout = patience
 			q := r.queue(amqp.Table{"x-queue-type": kind, "x-single-active-consumer": true})
 			ctx, stop := context.WithCancel(t.Context())

@@ -35,6 +35,7 @@ type SubscriberConfig struct {
 	// smaller than Concurrency. Defaults to 1 for a Concurrency of 1, which keeps the order
 	// of the queue even if a message is returned. Otherwise defaults to a quarter more than
 	// Concurrency, and without OrderBy up to four times Concurrency while the middleware commits quickly.
+	// See also ReadAhead.
 	Prefetch int
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
 	// other, in the order of the queue. A returned message may be overtaken, and other
@@ -90,7 +91,7 @@ type SubscriberConfig struct {
 //
 // Any prefetch starts at 1, to isolate a message that crashes the process, and shrinks for large messages. Each change
 // replaces the consumer. On RabbitMQ 3.10, that can crash a classic queue with x-single-active-consumer. With OrderBy or
-// a Concurrency of 1, the prefetch is fixed.
+// a Concurrency of 1, the prefetch is fixed, unless it is [ReadAhead].
 //
 // # Acknowledgements
 //
@@ -103,7 +104,8 @@ type Subscriber struct {
 	conn   *Connection
 	config SubscriberConfig
 	stats  stats
-	widest int // see pace
+	widest int  // see pace
+	ahead  bool // see ReadAhead
 
 	closing context.Context //nolint:containedctx // ends when Close is called
 	close   context.CancelFunc
@@ -153,6 +155,7 @@ func NewSubscriber(conn *Connection, c SubscriberConfig) (*Subscriber, error) {
 	c.Topology, err = c.Topology.withDefaults()
 	errs = append(errs, err, notNegative("CloseTimeout", c.CloseTimeout), notNegative("StartTimeout", c.StartTimeout), notNegative("RequeueDelay", c.RequeueDelay))
 	errs = append(errs, c.forwardDeprecated())
+	ahead := c.resolveReadAhead()
 	if c.Concurrency < 0 || c.Prefetch < 0 {
 		errs = append(errs, fmt.Errorf("Concurrency is %d, Prefetch %d: must not be negative", c.Concurrency, c.Prefetch))
 	}
@@ -176,7 +179,7 @@ func NewSubscriber(conn *Connection, c SubscriberConfig) (*Subscriber, error) {
 	if c.Marshaler == nil {
 		c.Marshaler = DefaultMarshaler{}
 	}
-	s := &Subscriber{conn: conn, config: c, widest: widest, topics: make(map[string]string)}
+	s := &Subscriber{conn: conn, config: c, widest: widest, ahead: ahead, topics: make(map[string]string)}
 	s.closing, s.close = context.WithCancel(context.Background())
 	conn.subscribers.Add(1)
 	return s, nil

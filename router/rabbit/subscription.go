@@ -55,6 +55,9 @@ type subscription struct {
 	careful  bool // see harmless
 	suspects int
 	alone    <-chan time.Time // ends the careful start; nil before the first suspicious delivery
+
+	narrows bool               // see mustNarrow
+	idle    chan chan struct{} // see widenBeforeAck
 }
 
 // item is one delivery in this process.
@@ -68,6 +71,7 @@ type item struct {
 	lane         string
 	passage      letter.Passage
 	spot         spot
+	widens       bool // see widenBeforeAck
 }
 
 func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *subscription {
@@ -76,8 +80,9 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
 		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency),
 		direct: direct.Of(s, topic), lanes: lanes{waiting: make(map[string][]*item)},
-		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, parking: parking{grown: make(chan struct{}, 1)},
-		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
+		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, idle: make(chan chan struct{}),
+		parking: parking{grown: make(chan struct{}, 1)},
+		waits:   backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
 	}
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
@@ -90,9 +95,12 @@ func (s *subscription) run(ses *session) {
 	s.owner.conn.subscriptions.Store(s, nil)
 
 	for ses != nil && s.consume(ses) {
-		err := s.whyLost(ses)
-		s.log.Error("consumer lost, opening it again", "err", s.explain(err))
-		s.sessions.Go(ses.end)
+		if s.narrows {
+			s.narrow(ses)
+		} else {
+			s.log.Error("consumer lost, opening it again", "err", s.explain(s.whyLost(ses)))
+			s.sessions.Go(ses.end)
+		}
 		if time.Since(ses.since) >= stable {
 			s.waits.Reset()
 		}
@@ -117,6 +125,11 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			if s.careful && s.widen(ses) != nil {
 				return s.stopping.Err() == nil
 			}
+		case done := <-s.idle:
+			err := s.widen(ses)
+			if close(done); err != nil {
+				return s.stopping.Err() == nil
+			}
 		case <-s.parking.grown:
 			if s.crowded() && s.widen(ses) != nil {
 				return s.stopping.Err() == nil
@@ -131,6 +144,9 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			}
 			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses.until, ses) {
 				return true // open did not find it out, and will now
+			}
+			if s.mustNarrow(&d) {
+				return true
 			}
 			it := s.take(ses, &d)
 			if s.adapt(ses, it, &d) != nil {
@@ -297,10 +313,6 @@ const unsettledBytes = 256 << 20
 // resize reports whether the consumer needs another prefetch, because messages have become larger, or
 // smaller for a while.
 func (s *subscription) resize(size int) bool {
-	if s.ordered {
-		return false
-	}
-
 	fits := max(1, min(s.owner.config.Prefetch, unsettledBytes/max(1, size)))
 	s.small++
 	if fits <= s.prefetch {

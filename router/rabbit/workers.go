@@ -62,7 +62,9 @@ func (s *subscription) finish(it *item) {
 			return
 		}
 		s.owner.stats.acked.Add(1)
-		s.nacks.Store(0)
+		if s.nacks.Store(0); it.widens {
+			s.widenBeforeAck(it)
+		}
 		s.settle(it, true)
 	case <-it.msg.Nacked():
 		s.requeue(it)

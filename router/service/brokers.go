@@ -46,6 +46,9 @@ func (a *App) onRabbitMQ(url string) error {
 func (a *App) rabbitConfig() router.Config {
 	c := a.config.Router
 	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
+	if a.config.Concurrency == 1 { // Router.Concurrency alone keeps its documented prefetch of 1
+		c.Prefetch = cmp.Or(c.Prefetch, rabbit.ReadAhead)
+	}
 	if !a.config.NoDeclare {
 		c.Topology = cmp.Or(c.Topology, &rabbit.Topology{})
 	}

@@ -1,0 +1,74 @@
+package rabbit
+
+import (
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/letter"
+)
+
+// ReadAhead as a Prefetch lets a Concurrency of 1 fetch 20 messages ahead, so that none waits for the broker. Messages
+// that a quorum queue has taken back twice come alone, because one of them may crash the process. A message that is
+// returned can be overtaken. With another Concurrency, or with OrderBy, ReadAhead means the default.
+const ReadAhead = -1
+
+// aheadPrefetch messages, each of which takes the default Deadline, stay within the broker's default consumer timeout.
+const aheadPrefetch = 20
+
+// resolveReadAhead replaces ReadAhead by a number, and reports whether it applies.
+func (c *SubscriberConfig) resolveReadAhead() bool {
+	if c.Prefetch != ReadAhead {
+		return false
+	}
+
+	// Each restart counts twice against a message that crashes the process, and once against those behind it.
+	const lowestLimit = 8
+	lowLimit := c.Topology != nil && c.Topology.DeliveryLimit > 0 && c.Topology.DeliveryLimit < lowestLimit
+	if c.Prefetch = 0; c.Concurrency <= 1 && c.OrderBy == nil && !lowLimit {
+		c.Prefetch = aheadPrefetch
+	}
+	return c.Prefetch != 0
+}
+
+// mustNarrow reports whether the consumer of one loop must be opened again with a prefetch of 1. It does not start so,
+// as other consumers do: in RabbitMQ 3, a classic queue with a single active consumer stops if that one is replaced.
+// Only a quorum queue counts returns.
+func (s *subscription) mustNarrow(d *amqp.Delivery) bool {
+	n, _ := letter.Int(d.Headers["x-delivery-count"])
+	if !s.owner.ahead || s.careful || !d.Redelivered || n < suspectReturns {
+		return false
+	}
+
+	s.careful, s.narrows, s.suspects = true, true, 0
+	return true
+}
+
+// narrow closes the channel after its running handler, which returns the other deliveries to their places.
+func (s *subscription) narrow(ses *session) {
+	s.log.Info("messages that came back twice now run alone, because one of them may crash the process")
+	s.narrows = false
+
+	ended := make(chan struct{})
+	s.sessions.Go(func() { defer close(ended); ses.end() })
+	select {
+	case <-ended:
+	case <-s.stopping.Done():
+	}
+}
+
+// endsCarefulLoop reports whether the prefetch of one loop can widen after this delivery.
+func (s *subscription) endsCarefulLoop(it *item) bool {
+	harmless := s.harmless(&it.ctx.Delivery)
+	s.alone = nil // a suspect that hangs keeps the only worker anyway
+	return harmless
+}
+
+// widenBeforeAck has the consumer replaced while no handler runs and no other delivery is under way. So the order
+// stays, and a queue with a single active consumer can pass to another instance without an overlap.
+func (s *subscription) widenBeforeAck(it *item) {
+	done := make(chan struct{})
+	select {
+	case s.idle <- done:
+		<-done
+	case <-it.session.until.Done():
+	}
+}
