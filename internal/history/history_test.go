@@ -130,7 +130,7 @@ func TestOldRowsAreDeletedWithoutAPurge(t *testing.T) {
 		}
 		testkit.Exec(t, db,
 			"INSERT INTO sekali_history (consumer, errors, seen) VALUES ('renamed', '[]', "+old+")",
-			"INSERT INTO sekali_instances VALUES ('x', 'retired', 'host/1', false, '[]', "+old+")")
+			"INSERT INTO sekali_instances (id, service, process, ended, stalls, seen) VALUES ('x', 'retired', 'host/1', false, '[]', "+old+")")
 
 		r := read(t, box, history.Day)
 		if n := testkit.Count(t, db, "SELECT count(*) FROM sekali_history"); n != 0 || len(r.Instances) != 1 {
