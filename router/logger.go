@@ -15,9 +15,10 @@ type leveled struct {
 	log *slog.Logger
 }
 
-// newLogger logs the lines of level Info at info.
-func newLogger(l *slog.Logger, info slog.Level) watermill.LoggerAdapter {
-	return leveled{watermill.NewSlogLoggerWithLevelMapping(l, map[slog.Level]slog.Level{slog.LevelInfo: info}), l}
+// newLogger logs Watermill's lines about starting and stopping at level Debug. The router has its own line.
+func newLogger(l *slog.Logger) watermill.LoggerAdapter {
+	quieter := map[slog.Level]slog.Level{slog.LevelInfo: slog.LevelDebug}
+	return leveled{watermill.NewSlogLoggerWithLevelMapping(l, quieter), l}
 }
 
 func (l leveled) Trace(msg string, fields watermill.LogFields) {

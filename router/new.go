@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"log/slog"
 	"reflect"
 	"time"
 
@@ -36,7 +35,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 		Window: 1000, // for the outbox
 	})
 	if err == nil {
-		err = r.init(r.rabbit, slog.LevelInfo)
+		err = r.init(r.rabbit)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("new router: %w", errors.Join(err, conn.Close()))
@@ -59,7 +58,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 
 	r := &Router{config: c, inbox: b}
 	if err == nil {
-		err = r.init(on, slog.LevelDebug)
+		err = r.init(on)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("new router: %w", err)
@@ -68,13 +67,13 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 	return r, nil
 }
 
-// init puts the router on a broker. progress is the level of Watermill's lines about starting and stopping.
-func (r *Router) init(on broker.Broker, progress slog.Level) (err error) {
+// init puts the router on a broker.
+func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
-	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger, progress))
+	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))
 	if err != nil {
 		return err
 	}

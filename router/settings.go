@@ -57,7 +57,7 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 	if n := r.inbox.MaxConnections(); !isCall && n > 0 && n < c.Concurrency {
 		r.config.Logger.Warn("concurrency lowered to the connections of the pool: raise its limit",
 			"topic", topic, "concurrency", c.Concurrency, "connections", n)
-		c.Concurrency = n
+		c.Concurrency, h.config.Concurrency = n, n
 	}
 
 	prefetch := r.config.Prefetch

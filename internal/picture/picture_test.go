@@ -62,7 +62,7 @@ var imports = map[string][]string{
 	"internal/direct":  {"github.com/ThreeDotsLabs/watermill/message"},
 	"internal/startup": {"internal/backoff", "middleware/broker", "middleware/inbox", "middleware/inbox/driver"},
 	"router": {
-		"internal/startup", "internal/direct", "internal/identity",
+		"internal/startup", "internal/txn", "internal/direct", "internal/identity",
 		"internal/history", "middleware/broker", "internal/port", "internal/recovery",
 		"middleware", "middleware/calls", "middleware/inbox", "middleware/inbox/driver", "router/rabbit", "internal/letter", "internal/wire", "internal/settle",
 		"github.com/ThreeDotsLabs/watermill/...",

@@ -6,8 +6,9 @@ package startup
 type Plan struct {
 	// Patience lets the start outlast an outage. Defaults to nil: each step has one try.
 	Patience *Patience
-	// Started is called when every handler has its subscription. Defaults to nil.
-	Started func()
+	// Started is called when every handler has its subscription, with a text about the queues. Defaults to nil: the
+	// router logs that text.
+	Started func(queues string)
 }
 
 // Link is embedded in a router.Router.

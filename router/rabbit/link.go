@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"time"
@@ -188,6 +189,10 @@ func unreadable(e *amqp.Error) error {
 
 func (l *link) set(conn *amqp.Connection, blocked string, err error) {
 	l.mu.Lock()
+	connected := slog.LevelInfo
+	if !l.ever && l.lastErr == nil { // only the end of an outage is news
+		connected = slog.LevelDebug
+	}
 	l.conn, l.blocked, l.lastErr = conn, blocked, err
 	if blocked != "" {
 		l.noteOutage(fmt.Errorf("the broker accepts no messages: %s", blocked))
@@ -216,7 +221,7 @@ func (l *link) set(conn *amqp.Connection, blocked string, err error) {
 		log.Error("RabbitMQ accepts no messages, publishers wait", "reason", blocked)
 	default:
 		change.State = Connected
-		log.Info("connected to RabbitMQ", "node", conn.RemoteAddr().String())
+		log.Log(l.ctx, connected, "connected to RabbitMQ", "node", conn.RemoteAddr().String())
 	}
 	if l.owner.config.OnState != nil {
 		l.owner.config.OnState(change)

@@ -1,15 +1,19 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/startup"
+	"github.com/sekali-mq/sekali/internal/txn"
 )
 
 // maxSilence is how long Start waits for the answer to a login. RabbitMQ refuses a wrong password after 3 s.
@@ -171,8 +175,11 @@ func (a *App) noteWait(ctx context.Context, l *lifetime, cause error) {
 	l.markUp()
 }
 
-// started records that the service does all its work.
-func (l *lifetime) started() {
+// started says in one line what runs, and lets Start return.
+func (a *App) started(ctx context.Context, l *lifetime, queues string) {
+	a.config.Logger.InfoContext(ctx, "the service runs", "service", a.config.Name, "queues", cmp.Or(queues, "none"),
+		"endpoints", cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(a.endpoints))), ", "), "none"),
+		"isolation", txn.IsolationOf(a.inbox))
 	l.waiting.Store(nil)
 	l.markUp()
 }

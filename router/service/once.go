@@ -33,8 +33,8 @@ type onceConsumers struct {
 //	false, nil   another call has committed, so fn was not needed
 //	false, err   the error of fn or of the database; call Once again, which is safe also after an unknown commit
 //
-// While another call runs fn for the key, Once waits for its outcome, or until ctx ends. As a handler, fn can run more
-// than once before it commits, and the store's Deadline limits it.
+// While another call runs fn for the key, Once waits for its outcome, or until ctx ends. After a deadlock or a
+// serialization failure, fn runs again, up to 20 times. The store's Deadline limits each run.
 //
 // Operators see the consumer "once:" + name. Its keys are purged after Config.Keep, by a process of the service that has
 // called Run or Start. Once cannot run inside a handler or InTx.
@@ -51,23 +51,34 @@ func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Co
 		return false, err
 	}
 
-	for waits := backoff.New(10*time.Millisecond, time.Second); ; {
+	return a.commitOnce(ctx, claim, fn)
+}
+
+// maxConflicts limits the runs that the database rolls back, as after a deadlock or a serialization failure.
+const maxConflicts = 20
+
+func (a *App) commitOnce(ctx context.Context, claim inbox.Claim, fn func(ctx context.Context) error) (bool, error) {
+	waits := backoff.New(5*time.Millisecond, 500*time.Millisecond)
+	for attempt := 1; ; {
 		var returned error
-		outcome, err := a.inbox.Do(ctx, claim, func(ctx context.Context) error {
+		outcome, err := a.inbox.Do(inbox.WithAttempt(ctx, attempt), claim, func(ctx context.Context) error {
 			txn.From(ctx).AllowIdle()
 			returned = fn(ctx)
 			return returned
 		})
 
 		switch {
-		case outcome == inbox.Later:
-			if ended := backoff.Sleep(ctx, waits.Next()); ended != nil {
-				return false, errors.Join(ended, err)
-			}
+		case outcome == inbox.Later: // another call runs
+		case inbox.ClassOf(err) == driver.Transient && attempt < maxConflicts:
+			attempt++
 		case outcome == inbox.Unclaimed, returned != nil && errors.Is(err, returned): // as it is, for a gRPC status
 			return false, returned
 		default:
 			return outcome == inbox.Processed, err
+		}
+
+		if ended := backoff.Sleep(ctx, waits.Next()); ended != nil {
+			return false, errors.Join(ended, err)
 		}
 	}
 }

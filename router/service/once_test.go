@@ -2,6 +2,7 @@ package service_test
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -10,7 +11,9 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -81,6 +84,25 @@ func TestOnceWaitsForTheOutcomeOfAnotherCall(t *testing.T) {
 		if ran != (first == nil) || err != first { //nolint:errorlint // a gRPC status must not be wrapped
 			t.Errorf("the first call returned %t, %v, want the error %v", ran, err, first)
 		}
+	}
+}
+
+func TestOnceRepeatsARunAfterASerializationFailure(t *testing.T) {
+	t.Parallel()
+	pool := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))
+	testkit.Exec(t, pool, "CREATE TABLE stock (n INT)", "INSERT INTO stock VALUES (0)")
+	db := pginbox.Database(pool, pginbox.Config{Isolation: sql.LevelSerializable})
+	app := open(t, db, service.InProcess, service.Config{Name: "shop"})
+
+	ran, err := app.Once(t.Context(), "daily", "monday", func(ctx context.Context) error {
+		if inbox.Attempt(ctx) == 1 {
+			testkit.Exec(t, pool, "UPDATE stock SET n = n + 1")
+		}
+		_, err := app.DB().ExecContext(ctx, "UPDATE stock SET n = n + 10")
+		return err
+	})
+	if n := testkit.Count(t, pool, "SELECT n FROM stock"); !ran || err != nil || n != 11 {
+		t.Errorf("Once returned %t, %v, and the stock is %d, want 11", ran, err, n)
 	}
 }
 

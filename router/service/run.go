@@ -42,8 +42,8 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		}
 	}
 	direct.Allow(r) // users cannot reach it; their middleware runs inside the claim
-	subscribed := make(chan struct{})
-	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func() { close(subscribed) }}
+	subscribed := make(chan string, 1)
+	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func(queues string) { subscribed <- queues }}
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)
@@ -51,11 +51,11 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 
 	select {
 	case <-ctx.Done():
-	case <-subscribed: // the queues exist now
+	case queues := <-subscribed: // the queues exist now
 		group.Go(func() error { a.retain(ctx); return nil })
 		group.Go(func() error { a.serveRedrives(ctx); return nil })
 		if a.startCollectors(ctx, l, group) {
-			l.started()
+			a.started(ctx, l, queues)
 		}
 	}
 
@@ -82,7 +82,7 @@ func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
 			return fmt.Errorf("run: %w", err)
 		default:
 			a.relaying.Store(true)
-			l.started()
+			a.started(ctx, l, "")
 		}
 		return nil
 	})

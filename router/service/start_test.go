@@ -2,12 +2,14 @@ package service_test
 
 import (
 	"context"
+	"database/sql"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -84,4 +86,22 @@ func TestReadyDoesNotWaitForTheEndOfAShutdown(t *testing.T) {
 	go stop()
 	defer close(finish) // if Ready waits for the handler, Run fails at its CloseTimeout
 	until(t, "the service is not ready", func() bool { return app.Ready() != nil })
+}
+
+func TestTheLineOfAStartHasTheIsolationOfEachStore(t *testing.T) {
+	t.Parallel()
+	onEachStore(t, func(t *testing.T, db inbox.Database) {
+		want := `isolation="READ COMMITTED (not declared)"`
+		if strings.HasSuffix(t.Name(), "sqlite") {
+			want = "isolation=SERIALIZABLE"
+		} else if strings.HasSuffix(t.Name(), "postgres") {
+			db, want = pginbox.Database(db.Pool, pginbox.Config{Isolation: sql.LevelRepeatableRead}), `isolation="REPEATABLE READ"`
+		}
+
+		var log testkit.Log
+		app := open(t, db, service.InProcess, service.Config{Name: "shop", Logger: log.Logger()})
+		service.Handle(app, placed, ignore, service.Options{Order: &service.OrderConfig{}})
+		start(t, app)
+		log.Line(t, "the service runs", "(ordered, concurrency 1)", want)
+	})
 }

@@ -125,6 +125,8 @@ func TestAServiceStartsDuringAnOutageAndConnectsLater(t *testing.T) {
 			r.awaitMessage()
 		}
 		testkit.Until(t, "the event is sent, and the service ready", func() bool { return r.waiting() == 0 && app.Ready() == nil })
+		r.log.Line(t, "level=INFO", "connected to")
+		r.log.Line(t, "the service runs", "endpoints=shop.http")
 		testkit.Must(t, errors.Join(app.Stop(t.Context()), app.Wait()))
 	}, true, false)
 }
@@ -157,6 +159,20 @@ func TestASubscriptionIsTriedAgainAfterStartTimeout(t *testing.T) {
 		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return r.topic.Publish(ctx, app, "placed") }))
 		r.awaitMessage()
 	}, true)
+}
+
+func TestAStartLogsOneLine(t *testing.T) {
+	onEachBroker(t, func(t *testing.T, r *rig) {
+		testkit.Must(t, r.start(r.open(), time.Minute))
+
+		queues := "queues=none"
+		if r.handles {
+			queues = r.topic.Name + " (concurrency 1)"
+		}
+		if r.log.Line(t, "level=INFO", "the service runs", queues, "isolation=SERIALIZABLE") != r.log.String() {
+			t.Errorf("the log has other lines:\n%s", &r.log)
+		}
+	}, true, false)
 }
 
 func TestARefusedLoginFailsStart(t *testing.T) {

@@ -70,6 +70,9 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 // MaxOpen implements driver.Store.
 func (s *store) MaxOpen() int { return s.size }
 
+// Rules implements txn.Ruled.
+func (s *store) Rules() *txn.Rules { return s.rules }
+
 // Slots implements txn.SlotSharer.
 func (s *store) Slots() *txn.Slots { return txn.SlotsOf(s.pool) }
 

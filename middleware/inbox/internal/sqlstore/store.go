@@ -158,5 +158,8 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	return session, nil
 }
 
+// Rules implements txn.Ruled.
+func (s *Store) Rules() *txn.Rules { return s.rules }
+
 // Slots implements txn.SlotSharer.
 func (s *Store) Slots() *txn.Slots { return txn.SlotsOf(s.db) }
