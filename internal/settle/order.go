@@ -93,6 +93,7 @@ func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
 		return d.claim, out, err
 	}, handle)
 
+	d.noteFailure(err)
 	switch {
 	case errors.Is(err, ErrHeld):
 		return decision{action: ack}

@@ -27,8 +27,7 @@ const (
 // delay puts the message into a retry queue.
 func (d *Delivery) delay(next decision) bool {
 	facts := d.facts
-	facts.LastError, facts.ClaimedAt = next.reason, claimedAt(next.reason)
-	facts.NotBefore = d.notBefore(next)
+	facts.LastError, facts.NotBefore = next.reason, d.notBefore(next)
 	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
 		wait, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, next.wait)
 		if err != nil {
@@ -47,14 +46,6 @@ func (d *Delivery) delay(next decision) bool {
 	})
 }
 
-// claimedAt is when a failed run had the claim. It proves that the message was not processed before.
-func claimedAt(err error) time.Time {
-	if e, ok := errors.AsType[*inbox.Error](err); ok {
-		return e.ClaimedAt
-	}
-	return time.Time{}
-}
-
 // deadLetter makes the message a dead letter. If the dead letter queue accepts none,
 // the message goes to a retry queue, so that it does not take the place of others. If
 // there is no retry queue, it stays here until the dead letter is confirmed.
@@ -64,7 +55,6 @@ func (d *Delivery) deadLetter(next decision) bool {
 	if d.claim.Key != "" {
 		facts.Key = inbox.StoredKey(d.claim.Key)
 	}
-	facts.ClaimedAt = claimedAt(next.reason)
 	if d.position != nil {
 		facts.Reason = d.position.Describe(facts.Reason)
 	}

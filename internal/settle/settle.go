@@ -149,7 +149,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	d.call = nil
 	ctx, handle := d.runContext(), func(ctx context.Context) error {
 		scope := txn.ScopeOf(ctx)
-		if d.call = scope.Call; d.position != nil && scope.Tx != nil {
+		if d.enter(scope); d.position != nil && scope.Tx != nil {
 			scope.Tx.Ordered = true
 		}
 		if probe && d.breaker.probeClaimed() {
@@ -163,6 +163,31 @@ func (d *Delivery) run(probe bool) (next decision) {
 	out, err := d.once(ctx, &d.claim, d.message, handle)
 	d.countCall(err, probe)
 	return d.decide(out, err, false)
+}
+
+// enter notes what a dead letter needs to know of a run. A handler that panics returns no error that could say it.
+func (d *Delivery) enter(scope txn.Scope) {
+	switch d.call = scope.Call; {
+	case d.call != nil:
+		d.noteUnprocessed(d.call.ClaimedAt())
+	case scope.Tx != nil:
+		d.noteUnprocessed(scope.Tx.Owner.ClaimedAt())
+	}
+}
+
+// noteFailure takes the same proof from the error of a run, which may have failed before its handler.
+func (d *Delivery) noteFailure(err error) {
+	if e, ok := errors.AsType[*inbox.Error](err); ok {
+		d.noteUnprocessed(e.ClaimedAt)
+	}
+}
+
+// noteUnprocessed records a time at which the message was not processed yet. The latest time proves most, and a later
+// attempt that never had the claim does not take the proof away.
+func (d *Delivery) noteUnprocessed(at time.Time) {
+	if !at.IsZero() {
+		d.facts.ClaimedAt = at
+	}
 }
 
 // acquire takes the semaphore. A failed batch frees hundreds of messages at once. If they waited for a connection
@@ -181,6 +206,7 @@ func (d *Delivery) acquire() (release func()) {
 // decide applies the policy to the result of a run, and updates the counts of the message and of the breaker. final
 // says that the handler cannot run again on this goroutine.
 func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
+	d.noteFailure(err)
 	if !final && d.interrupted(err) {
 		return decision{action: pause}
 	}

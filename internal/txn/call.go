@@ -12,6 +12,8 @@ import (
 type Call interface {
 	// Result is final when the run has ended.
 	Result() CallResult
+	// ClaimedAt is when the run found that the call's message had no claim, by the database's clock.
+	ClaimedAt() time.Time
 	// Conclude ends a call that is still open before its message becomes a dead letter. It returns the reason for the
 	// letter, or nil if it has found and committed the answer.
 	Conclude(reason error) error

@@ -77,6 +77,8 @@ type Owner interface {
 
 	// Holds reports whether the transaction made the claim of a stored key.
 	Holds(key string) bool
+	// ClaimedAt is when the transaction made the claim of its one message, by the database's clock, or zero.
+	ClaimedAt() time.Time
 	// Raise says that the statements of a repository need a higher isolation level. The result, if any, aborts the run.
 	Raise(level sql.IsolationLevel, reason string) error
 	// Warn logs a text once for the consumer.

@@ -29,7 +29,7 @@ type Facts struct {
 	// Trial reports that the first failure makes it a dead letter. Only Before sets it.
 	Trial bool
 
-	// ClaimedAt is when the last attempt inserted the claim, by the database's clock.
+	// ClaimedAt is when an attempt last inserted the claim, by the database's clock.
 	ClaimedAt time.Time
 	// LastError says why a retry is necessary. Nil for a dead letter.
 	LastError error
@@ -92,7 +92,7 @@ func setTime(headers map[string]string, name string, at time.Time) {
 const maxCount = 1 << 20
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
-// FirstFailure and Redriven. A message with a reason is a dead letter that someone put
+// FirstFailure, ClaimedAt and Redriven. A message with a reason is a dead letter that someone put
 // back by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
 func Before(m inbox.Message) (f Facts) {
@@ -104,6 +104,7 @@ func Before(m inbox.Message) (f Facts) {
 	}
 	f.Attempts, f.Waits = count(attempts), count(header(m, HeaderWaits))
 	f.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(m, HeaderFirstFailure))
+	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	return f
 }
 
@@ -122,7 +123,6 @@ func Early(m inbox.Message) (f Facts, early bool) {
 func Unchanged(m inbox.Message) Facts {
 	f := Before(m)
 	f.NotBefore, _ = time.Parse(time.RFC3339Nano, header(m, HeaderNotBefore))
-	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	if text := header(m, HeaderLastError); text != "" {
 		f.LastError = errors.New(text)
 	}

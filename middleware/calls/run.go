@@ -38,6 +38,9 @@ type run struct {
 // Result implements txn.Call.
 func (r *run) Result() txn.CallResult { return r.result }
 
+// ClaimedAt implements txn.Call.
+func (r *run) ClaimedAt() time.Time { return r.row.at }
+
 // Conclude implements txn.Call.
 func (r *run) Conclude(reason error) error {
 	if !r.open {

@@ -217,7 +217,7 @@ func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err err
 	}
 	if stale := r.tx.Abort(r.tx.CheckSnapshot(err == nil || succeeded(err))); stale != nil {
 		return r.finish(session, Failed, &Error{
-			Op: "commit", Claim: r.claim, Class: driver.Transient, Claimed: true, ClaimedAt: r.claimedAt(), Err: stale,
+			Op: "commit", Claim: r.claim, Class: driver.Transient, Claimed: true, ClaimedAt: r.ClaimedAt(), Err: stale,
 		})
 	}
 	switch {
@@ -292,7 +292,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 	if out == Duplicate { // no handler failed: the consumer waits until the standby is back
 		return r.notBegun(err)
 	}
-	e := &Error{Op: "commit", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.claimedAt(), Err: err}
+	e := &Error{Op: "commit", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
 	switch {
 	case errors.Is(err, driver.ErrUnknownCommit):
 		e.Class = driver.Unknown
@@ -308,7 +308,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 // transaction makes it an error of this database: a handler may use other databases
 // and services, whose errors look the same.
 func (r *run) failed(session driver.Session, err error) (Outcome, error) {
-	e := &Error{Op: "handle", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.claimedAt(), Err: err}
+	e := &Error{Op: "handle", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
 	if (e.Class == driver.Transient || e.Class == driver.Down) && session.Check(r) == nil {
 		e.Class = driver.Plain
 	}
@@ -337,7 +337,8 @@ func (r *run) tooLong(err error) error {
 	return fmt.Errorf("handler took longer than the Deadline of %s: %w", r.inbox.config.Deadline, err)
 }
 
-func (r *run) claimedAt() time.Time {
+// ClaimedAt implements txn.Owner.
+func (r *run) ClaimedAt() time.Time {
 	if !r.record.New {
 		return time.Time{}
 	}

@@ -62,11 +62,19 @@ type turn struct {
 
 // Run implements settle.Turn.
 func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Handler) (inbox.Outcome, error) {
+	returned := false
+	defer func() {
+		if !returned && t.timing == next { // the handler panicked or called runtime.Goexit
+			t.noteFailure(ctx)
+		}
+	}()
+
 	t.awaitPredecessor()
 	claim, out, err := t.try(attempt, handle)
 	if err == nil && t.timing == early && t.awaitPredecessor() {
 		claim, out, err = t.try(attempt, handle)
 	}
+	returned = true
 
 	if out == inbox.Unclaimed && t.timing == next { // the handler skipped it; without a claim, its copies would be late
 		claim, out, err = t.try(attempt, func(ctx context.Context) error {
@@ -87,7 +95,9 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 		err = t.hold(ctx, claim, out == inbox.Duplicate)
 	case err == nil || duplicate:
 	case t.timing == next:
-		t.noteFailure(ctx, err)
+		if class := inbox.ClassOf(err); class == driver.Plain || class == driver.Permanent {
+			t.noteFailure(ctx)
+		}
 	case t.timing == late:
 		err = t.stopIfReused(ctx, err)
 	case t.timing == foreign:
@@ -209,8 +219,8 @@ func (t *turn) useUp(ctx context.Context) error {
 }
 
 // noteFailure records that the awaited message has come, so that no operator takes it for lost while it is retried.
-func (t *turn) noteFailure(ctx context.Context, failure error) {
-	if class := inbox.ClassOf(failure); t.noted || class != driver.Plain && class != driver.Permanent {
+func (t *turn) noteFailure(ctx context.Context) {
+	if t.noted {
 		return
 	}
 
