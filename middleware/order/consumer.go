@@ -41,7 +41,8 @@ type consumer struct {
 	count    atomic.Int64 // of held messages, as far as this process knows
 	lastHeld atomic.Int64 // when this process last held one, in Unix nanoseconds
 
-	ungrouped sync.Once // logged a message without a group
+	serializable atomic.Bool // a transaction of the consumer had that level
+	ungrouped    sync.Once   // logged a message without a group
 
 	mu     sync.Mutex
 	active map[string][]*turn // by group

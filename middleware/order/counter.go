@@ -72,7 +72,7 @@ func (t *turn) refusal() error {
 			t.header(CounterHeader), StreamHeader)
 	case halted:
 		why = "cannot run, because the group is stopped: see its first dead letter, and resume it with sekali order start"
-	case unchecked, early, next, belowFirst:
+	case unchecked, early, next, belowFirst, unread:
 		return nil
 	}
 	return fmt.Errorf("%w: number %d of group %q %s", settle.ErrUnordered, t.n, t.key, why)

@@ -30,6 +30,7 @@ const (
 	foreign    // the number is of another counter than the group's
 	halted     // the group is stopped
 	belowFirst // the number is 0, and the consumer counts from 1
+	unread     // the run is SERIALIZABLE, and the group was not read ahead
 )
 
 // turn is one message of a group on its way.
@@ -50,6 +51,7 @@ type turn struct {
 	before    *turn // the predecessor, if both were in this process at once
 	overtaken bool  // such a successor was held
 
+	ahead    *place // see readAhead
 	timing   timing
 	was      counter // of the group, when timing was set
 	checked  time.Time
@@ -70,14 +72,14 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 	}()
 
 	t.awaitPredecessor()
-	claim, out, err := t.try(attempt, handle)
+	claim, out, err := t.try(ctx, attempt, handle)
 	if err == nil && t.timing == early && t.awaitPredecessor() {
-		claim, out, err = t.try(attempt, handle)
+		claim, out, err = t.try(ctx, attempt, handle)
 	}
 	returned = true
 
 	if out == inbox.Unclaimed && t.timing == next { // the handler skipped it; without a claim, its copies would be late
-		claim, out, err = t.try(attempt, func(ctx context.Context) error {
+		claim, out, err = t.try(ctx, attempt, func(ctx context.Context) error {
 			inbox.NoWrites(ctx)
 			return nil
 		})
@@ -112,9 +114,12 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 }
 
 // try claims the message, and calls handle if its number is the next one.
-func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, inbox.Outcome, error) {
+func (t *turn) try(ctx context.Context, attempt settle.Attempt, handle settle.Handler) (inbox.Claim, inbox.Outcome, error) {
 	t.timing = unchecked
-	return attempt(func(ctx context.Context) error {
+	known := t.serializable.Load()
+	t.readAhead(ctx)
+
+	claim, out, err := attempt(func(ctx context.Context) error {
 		if t.zero {
 			t.timing = belowFirst
 		}
@@ -126,6 +131,10 @@ func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, 
 		}
 
 		q := t.inside(ctx)
+		if q.serializable && !known {
+			t.timing = unread
+			return inbox.Skip
+		}
 		switch t.advance(q); {
 		case q.err != nil:
 			return fmt.Errorf("advance group %q: %w", t.key, q.err)
@@ -136,70 +145,10 @@ func (t *turn) try(attempt settle.Attempt, handle settle.Handler) (inbox.Claim, 
 		}
 		return handle(ctx)
 	})
-}
-
-// advance sets t.timing, and moves the position if the number is the next one. Unless the timing is next, the caller
-// must roll back.
-func (t *turn) advance(q *inboxTx) {
-	t.was = t.step(q)
-	switch was := t.was; {
-	case q.err != nil: // nothing was read, so it must not stop the group
-		t.timing = unchecked
-	case was == stopped:
-		t.timing = halted
-	case was.excludes(t.counter, t.timing):
-		t.timing = foreign
-	case t.timing == next:
-		t.bind(q, was)
-		if t.row != 0 {
-			q.exec(t.db.DeleteByID(t.held)+"id = ?", t.row)
-		}
+	if err == nil && t.timing == unread {
+		return t.try(ctx, attempt, handle)
 	}
-}
-
-// step compares the number with the position, moves that, and returns the counter of the group. An early message waits
-// for no lock.
-func (t *turn) step(q *inboxTx) (was counter) {
-	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
-	facts := "EXISTS (SELECT 1 FROM " + t.held + whereGroup + " AND number = ?), coalesce(" + t.selectDone() + ", 0)"
-	factArgs := []any{name, key, t.n + 1, name, sqldb.UTF8(counterKey(t.key))}
-
-	move := func(begun bool) (string, []any) {
-		if !begun {
-			return t.insertNew(groupsTable, "?, ?, ?, ?"), []any{name, key, t.n, followGrace}
-		}
-		return "UPDATE " + t.groups + " SET done = ?, sweep_at = ?" + whereGroup + " AND done = ?",
-			[]any{t.n, followGrace, name, key, t.n - 1}
-	}
-
-	// MySQL reads first: it has no RETURNING, and its UPDATE waits for a row that does not match.
-	t.timing, t.checked = next, time.Now()
-	text, args := move(t.n != t.first)
-	if !t.db.MySQL() && q.one([]any{&t.follow, (*int64)(&was)}, text+" RETURNING "+facts, append(args, factArgs...)...) {
-		return was
-	}
-
-	for range 2 { // another transaction can move the position between the two statements
-		var done sql.NullInt64
-		q.one([]any{&done, &t.follow, (*int64)(&was)}, "SELECT "+t.selectDone()+", "+facts, append([]any{name, key}, factArgs...)...)
-		if !done.Valid {
-			done.Int64 = t.first - 1
-		}
-
-		if done.Int64 < t.n-1 {
-			t.timing = early
-			return was
-		}
-		if done.Int64 >= t.n {
-			break
-		}
-		if text, args := move(done.Valid); q.exec(text, args...) {
-			return was
-		}
-	}
-
-	t.timing = late
-	return was
+	return claim, out, err
 }
 
 // errRollBack ends a transaction that must change nothing.
@@ -207,6 +156,7 @@ var errRollBack = errors.New("roll back")
 
 // useUp advances the group without a claim, for a message that has no effect.
 func (t *turn) useUp(ctx context.Context) error {
+	t.ahead = nil
 	err := t.alone(ctx, func(q *inboxTx) {
 		if t.advance(q); q.err == nil && (t.timing == foreign || t.timing == halted) {
 			q.err = errRollBack
@@ -235,9 +185,14 @@ func (t *turn) noteFailure(ctx context.Context) {
 	}
 }
 
-// alone runs statements in a transaction without a claim.
+// alone runs statements in a transaction without a claim. They need no more than READ COMMITTED.
 func (t *turn) alone(ctx context.Context, fn func(q *inboxTx)) error {
-	return t.Inbox.InTx(ctx, func(ctx context.Context) error {
+	level := sql.LevelDefault // a store that is not ours accepts no other
+	if t.serializable.Load() {
+		level = sql.LevelReadCommitted
+	}
+
+	return t.Inbox.InTxAt(ctx, level, func(ctx context.Context) error {
 		q := t.inside(ctx)
 		if fn(q); q.err != nil {
 			return &inbox.Error{Op: "order", Class: t.Inbox.Class(q.err), Claimed: true, Err: q.err}

@@ -17,10 +17,16 @@ type inboxTx struct {
 	db  *sqldb.DB
 	tx  *txn.Tx
 	err error
+
+	serializable bool // its reads would conflict with the writes of other groups
 }
 
-func (s *Store) inside(ctx context.Context) *inboxTx {
-	return &inboxTx{ctx: ctx, db: s.db, tx: txn.From(ctx)}
+func (c *consumer) inside(ctx context.Context) *inboxTx {
+	q := &inboxTx{ctx: ctx, db: c.db, tx: txn.From(ctx)}
+	if q.serializable = c.db.Dialect != sqldb.SQLite && q.tx.Level() == sql.LevelSerializable; q.serializable {
+		c.serializable.Store(true)
+	}
+	return q
 }
 
 func (q *inboxTx) exec(text string, args ...any) (changed bool) {
@@ -37,6 +43,20 @@ func (q *inboxTx) exec(text string, args ...any) (changed bool) {
 	n, err := result.RowsAffected()
 	q.err = err
 	return n > 0
+}
+
+// execByIndex is exec for a statement that an index can serve. PostgreSQL prefers to scan a small table, and then a
+// SERIALIZABLE transaction has read the rows of all others.
+func (q *inboxTx) execByIndex(text string, args ...any) {
+	if !q.serializable || q.db.MySQL() {
+		q.exec(text, args...)
+		return
+	}
+
+	var before, after string
+	q.one([]any{&before, &after}, "SELECT current_setting('enable_seqscan'), set_config('enable_seqscan', 'off', true)")
+	q.exec(text+" AND true", args...) // the other form may have a cached plan
+	q.one([]any{&after}, "SELECT set_config('enable_seqscan', ?, true)", before)
 }
 
 func (q *inboxTx) one(into []any, text string, args ...any) (found bool) {

@@ -28,7 +28,8 @@ func (p publication) counter(
 	cause context.Context, given message.Metadata, metadata url.Values, event string, scheduled bool,
 ) (none numbering.Counter, _ error) {
 	group := metadata.Get(wire.HeaderGroup)
-	stream := cmp.Or(metadata.Get(wire.HeaderStream), p.topic)
+	declared := metadata.Get(wire.HeaderStream)
+	stream := cmp.Or(declared, p.topic)
 	metadata.Del(wire.HeaderStream)
 
 	number := metadata.Get(wire.HeaderNumber)
@@ -57,6 +58,12 @@ func (p publication) counter(
 	case !migrated:
 		return none, driver.ConfigErrorf("publish", "there is no table %s to number a group's messages: "+
 			"call outbox.Migrate before outbox.Open", numbersTable)
+	}
+
+	if declared == "" && p.outbox.owner.name != "" {
+		p.outbox.warnOnce(cause, p.topic, "outbox: all Owners of a database share the counters of a topic's name, and "+
+			"consumers wait forever for numbers that another Owner took: set Topic.Stream (the header "+wire.HeaderStream+
+			") to the topic's name if no other Owner numbers that topic, else to a name for each Owner", "topic", p.topic)
 	}
 
 	metadata.Del(wire.HeaderNumber)
@@ -103,35 +110,38 @@ func (p publication) number(rows []*row) error {
 	return nil
 }
 
-func (p publication) increment(c numbering.Counter) (n int64, err error) {
-	db := p.outbox.db
-	table := db.Schema + numbersTable
-
-	var floor int64
-	result, into, args := "last_number", []any{&n}, []any{c.Key}
-	if c.Floor != "" {
-		result += ", coalesce((SELECT f.last_number FROM " + table + " f WHERE f.counter = ?), 0)"
-		into, args = append(into, &floor), append(args, c.Floor)
-	}
-	query := "INSERT INTO " + table + " AS c (counter, last_number) VALUES (?, 1) " +
-		"ON CONFLICT (counter) DO UPDATE SET last_number = c.last_number + 1 RETURNING " + result
-
-	if db.MySQL() {
-		text, key := db.Compose("INSERT INTO "+table+" (counter, last_number) VALUES (?, 1) "+
-			"ON DUPLICATE KEY UPDATE last_number = last_number + 1", c.Key)
-		if _, err := p.exec.Exec(p.ctx, text, key...); err != nil {
-			return 0, err
-		}
-		query = "SELECT " + result + " FROM " + table + " WHERE counter = ?"
-		slices.Reverse(args)
-	}
-
-	text, args := db.Compose(query, args...)
-	if err := p.exec.QueryRow(p.ctx, text, args...).Scan(into...); err != nil || n > floor {
+// increment returns the next number of a counter.
+func (p publication) increment(c numbering.Counter) (int64, error) {
+	n, err := p.add(c.Key, 1)
+	if err != nil || c.Floor == "" {
 		return n, err
 	}
 
-	text, args = db.Compose("UPDATE "+table+" SET last_number = ? WHERE counter = ?", floor+1, c.Key)
-	_, err = p.exec.Exec(p.ctx, text, args...)
-	return floor + 1, err
+	floor, err := p.add(c.Floor, 0)
+	if err != nil || n > floor {
+		return n, err
+	}
+	return p.add(c.Key, floor+1-n)
+}
+
+// add adds to a row of the counters, which starts at 0, and returns the sum. It is also the way to read a row: at
+// SERIALIZABLE, the search for a missing one would conflict with the counters of other groups.
+func (p publication) add(key string, amount int64) (sum int64, err error) {
+	db := p.outbox.db
+	table := db.Schema + numbersTable
+
+	query, args := "INSERT INTO "+table+" AS c (counter, last_number) VALUES (?, ?) "+
+		"ON CONFLICT (counter) DO UPDATE SET last_number = c.last_number + excluded.last_number RETURNING last_number",
+		[]any{key, amount}
+	if db.MySQL() {
+		if _, err := p.run("INSERT INTO "+table+" (counter, last_number) VALUES (?, ?) "+
+			"ON DUPLICATE KEY UPDATE last_number = last_number + ?", key, amount, amount); err != nil {
+			return 0, err
+		}
+		query, args = "SELECT last_number FROM "+table+" WHERE counter = ?", []any{key}
+	}
+
+	query, args = db.Compose(query, args...)
+	err = p.exec.QueryRow(p.ctx, query, args...).Scan(&sum)
+	return sum, err
 }
