@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // lockWaits limit how long DDL waits for a table in each attempt, because writers queue behind it.
@@ -39,13 +37,8 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 	if err != nil || len(state.Due) == 0 {
 		return err
 	}
-	if state.Shadowed == 1 { // in front of usable tables, a tenant may create its own
+	if state.Shadowed > 0 && s.mayCreate(ctx, db) { // otherwise the steps are denied, and Run accepts usable tables
 		return s.ShadowError()
-	}
-	if state.Shadowed > 1 {
-		log := secret.Logger(nil)
-		log.WarnContext(ctx, "new tables hide the rows of those further down the search path: "+
-			"unless that is intended, drop the new ones and correct search_path", "component", s.Component)
 	}
 
 	for _, wait := range lockWaits {
@@ -62,6 +55,11 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 		}
 	}
 	return fmt.Errorf("%w: long transactions use the table; try again after them, or pause the consumers", err)
+}
+
+// mayCreate reports whether the user may create tables in PostgreSQL's first schema. In doubt, it may.
+func (s Migrations) mayCreate(ctx context.Context, db *sql.DB) (may bool) {
+	return s.Dialect.ask(ctx, db, "SELECT has_schema_privilege(current_schema(), 'CREATE')", &may) != nil || may
 }
 
 // race repeats an attempt if another process took one of its steps first. On Galera, the lock holds on one node only.

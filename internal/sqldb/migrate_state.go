@@ -47,7 +47,8 @@ func (s Migrations) Inspect(ctx context.Context, db *sql.DB) (SchemaState, error
 // ShadowError is the refusal to hide tables, see SchemaState.Shadowed.
 func (s Migrations) ShadowError() error {
 	return &VersionError{fmt.Sprintf("the %s tables are not in the first schema of the search path, and new ones "+
-		"would hide their rows: connect with search_path set to only the schema to migrate", s.Component)}
+		"would hide their rows: put their schema first in search_path; if separate tables are intended, "+
+		"migrate once with search_path set to only the new schema", s.Component)}
 }
 
 func (s Migrations) inspect(ctx context.Context, db *sql.DB, search bool) (_ SchemaState, err error) {
