@@ -105,6 +105,7 @@ type Write struct {
 	Content [sha256.Size]byte
 	Timer   bool
 	Name    string
+	Cause   string // the key of the incoming message, or ""
 }
 
 // Prober is one of our tables. Its values must be comparable.

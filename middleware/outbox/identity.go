@@ -78,7 +78,7 @@ func (p publication) row(msg *message.Message, later *timer) (*row, error) {
 	case p.derives(claim):
 		r.derived, r.content, r.payload = true, unlikeAny(), withID(r.payload, id.placeholder, event)
 	}
-	r.timer, r.counter = later, counter
+	r.timer, r.counter, r.cause = later, counter, claim
 	return r, nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/numbering"
 	"github.com/sekali-mq/sekali/internal/outrow"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // eventID is the metadata that identifies an event, however often it is sent.
@@ -29,6 +30,7 @@ type row struct {
 	counter numbering.Counter  // that numbers it, if any
 	content *[sha256.Size]byte // nil if the id is random
 	derived bool               // the id, from the claim
+	cause   inbox.Claim        // of the incoming message, if any
 }
 
 // columns of a row without its id, in the order of row.values.

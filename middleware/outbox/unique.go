@@ -33,7 +33,7 @@ func unlikeAny() *[sha256.Size]byte {
 	return &content
 }
 
-// checkUnique refuses an id that this call has twice, or that the transaction has written with other content.
+// checkUnique refuses an id that this call has twice, or that the transaction has written for another event.
 func (p publication) checkUnique(rows []*row) error {
 	seen := make(map[string]bool)
 	for _, r := range rows {
@@ -49,23 +49,31 @@ func (p publication) checkUnique(rows []*row) error {
 			return p.errSecondEvent()
 		}
 		if taken || seen[r.eventID] {
-			return inbox.Permanent(fmt.Errorf("publish: two messages to %q have the event_id %q, "+
-				"so consumers would skip the second one: give each event its own", p.topic, decode(r.eventID)))
+			return inbox.Permanent(fmt.Errorf("publish: two messages to %q have the event_id %q, so consumers would skip "+
+				"the second one: give each event its own, such as with the number of its line", p.topic, decode(r.eventID)))
 		}
 		seen[r.eventID] = true
 	}
 	return nil
 }
 
-// taken reports whether an earlier write has the id of r and other content. It asks the table, because Cancel or a
+// taken reports whether an earlier write has the id of r and is another event. It asks the table, because Cancel or a
 // rollback to a savepoint may have removed that row.
 func (p publication) taken(r *row) (bool, error) {
 	event := txn.Event{Topic: r.topic, ID: r.eventID}
 	earlier := p.tx.Published.Chosen[event]
-	differs := func(w txn.Write) bool { return w.Content != *r.content }
+	repeats := func(w txn.Write) bool { return w == r.write() }
+
+	// Equal content can be a copy, or a second event such as an equal line of an order. With KeepSent, a handler has to
+	// choose IDs for such events, which would have had their own otherwise.
+	other := func(w txn.Write) bool { return w.Content != *r.content || repeats(w) && p.derives(r.cause) }
+	if !p.derives(r.cause) && r.timer == nil && slices.ContainsFunc(earlier, repeats) { // a timer may be cancelled by now
+		p.outbox.warnOnce(p.ctx, p.topic, "outbox: a transaction publishes an event_id twice, so consumers skip the second "+
+			"message: if they are two events, give each its own ID", "topic", p.topic, "event_id", decode(r.eventID))
+	}
 
 	for _, w := range earlier {
-		if !differs(w) {
+		if !other(w) {
 			continue
 		}
 
@@ -79,9 +87,18 @@ func (p publication) taken(r *row) (bool, error) {
 	}
 
 	if len(earlier) > 0 {
-		p.tx.Published.Chosen[event] = slices.DeleteFunc(earlier, differs)
+		p.tx.Published.Chosen[event] = slices.DeleteFunc(earlier, other)
 	}
 	return false, nil
+}
+
+// write describes a row that has a content.
+func (r *row) write() txn.Write {
+	w := txn.Write{Content: *r.content, Cause: r.cause.Key}
+	if r.timer != nil {
+		w.Timer, w.Name = true, r.timer.name
+	}
+	return w
 }
 
 // remember records written rows for checkUnique.
@@ -95,10 +112,7 @@ func (p publication) remember(rows []*row) {
 			published.Chosen = make(map[txn.Event][]txn.Write)
 		}
 
-		event, w := txn.Event{Topic: r.topic, ID: r.eventID}, txn.Write{Content: *r.content}
-		if r.timer != nil {
-			w.Timer, w.Name = true, r.timer.name
-		}
+		event, w := txn.Event{Topic: r.topic, ID: r.eventID}, r.write()
 		if !slices.Contains(published.Chosen[event], w) {
 			published.Chosen[event] = append(published.Chosen[event], w)
 		}
