@@ -18,6 +18,9 @@ func (r *run) describeTx() {
 		tx.Isolation = b.levels.of(r.claim.Consumer)
 		tx.Origin, tx.Batch = b.registry.originOf(r.claim.Consumer), len(r.batch) > 0
 	}
+	if r.outer != nil && tx.Isolation == sql.LevelDefault { // the answer of a call touches only our tables
+		tx.Isolation = sql.LevelReadCommitted
+	}
 	if r.request && r.claim.Key != "" {
 		tx.ClaimWait = r.claimWait()
 	}
@@ -87,6 +90,7 @@ func SQLTx(ctx context.Context) (*sql.Tx, error) {
 		tx, err := h.SQLTx()
 		if err == nil {
 			txn.From(ctx).Bind(tx)
+			noteOpaque(ctx)
 		}
 		return tx, err
 	}

@@ -31,9 +31,10 @@ type run struct {
 	record    driver.Record
 	aliased   *aliased           // nil for most
 	checked   *identity.KeyState // nil for most, see checkKey
-	wouldBe   Outcome            // of Enforce, in mode Observe
-	unclaimed bool               // a blank key is allowed
-	request   bool               // of an HTTP client, see request.go
+	hiding    hiding
+	wouldBe   Outcome // of Enforce, in mode Observe
+	unclaimed bool    // a blank key is allowed
+	request   bool    // of an HTTP client, see request.go
 	tx        txn.Tx
 	scope     txn.Scope // has tx
 	open      bool      // the transaction is neither committed nor rolled back
@@ -48,7 +49,8 @@ type run struct {
 // The effect of one (consumer, key) is committed at most once, no matter how often
 // and where Do is called for it. fn may run more than once before a commit, and
 // never after one. Do repeats it only to raise the isolation level for a repository, if a migration has outdated a
-// prepared statement, or once for a consumer that begins to call [SQLTx]. The caller may call it again after any error.
+// prepared statement, once for a consumer that begins to call [SQLTx], or if fn may have found its own claim in the table.
+// The caller may call it again after any error.
 //
 // The error is nil exactly for Processed, Duplicate and Unclaimed. Otherwise it is an
 // *Error, whose class says what can be done. If fn panics or calls runtime.Goexit,
@@ -108,7 +110,8 @@ func (r *run) again() *run {
 	return &run{
 		caller: r.caller, began: r.began, inbox: r.inbox, outer: r.outer,
 		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked, unclaimed: r.unclaimed, request: r.request,
-		tx: txn.Tx{Repeated: r.tx.Repeated || r.tx.Repeats()},
+		tx:     txn.Tx{Repeated: r.tx.Repeated || r.tx.Repeats()},
+		hiding: hiding{given: r.hiding.given, wanted: r.hiding.wanted, trial: r.hiding.trial},
 	}
 }
 
@@ -139,7 +142,7 @@ func (r *run) enter() (err error) {
 		}
 		return nil
 	}
-	r.claim.Key = StoredKey(r.claim.Key)
+	r.hiding.given, r.claim.Key = r.claim.Key, StoredKey(r.claim.Key)
 	if r.turn, err = r.inbox.copies.enter(r.caller, r.claim, r.claimWait(), r.inbox.config.LockWait); err != nil {
 		return err
 	}
@@ -206,13 +209,14 @@ func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err err
 			r.tx.Original = record.Fingerprint
 		}
 	}
-	out, err = Processed, r.already()
+	out, err = Processed, r.beforeHandler()
 	if err == nil {
 		r.called = time.Now()
 		r.tx.TakeUsage() // that of Already
 		err = r.unlessAborted(r.callStrictly(fn))
 		r.took = time.Since(r.called)
-	} else if errors.Is(err, errAlready) {
+	}
+	if err = r.afterHandler(err); errors.Is(err, errAlready) {
 		out, err = Duplicate, nil
 	}
 	if stale := r.tx.Abort(r.tx.CheckSnapshot(err == nil || succeeded(err))); stale != nil {
@@ -241,28 +245,6 @@ func (r *run) compare() (Outcome, error) {
 		return Duplicate, nil
 	}
 	return Conflict, &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: cause}
-}
-
-var errAlready = errors.New("done before Sekali was in use")
-
-// already asks Config.Already about a new claim.
-func (r *run) already() error {
-	if r.inbox.config.Already == nil || !r.record.New {
-		return nil
-	}
-	done, err := r.inbox.config.Already(r, r.claim)
-	if err == nil && !done && r.aliased != nil && r.aliased.record.New {
-		done, err = r.inbox.config.Already(r, r.aliased.record.Claim)
-	}
-	switch {
-	case err != nil:
-		return fmt.Errorf("Already: %w", err)
-	case done && r.mode == Enforce:
-		return errAlready
-	case done:
-		r.wouldBe = Duplicate
-	}
-	return nil
 }
 
 // finish commits, or rolls back if err is not nil.

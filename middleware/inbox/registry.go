@@ -135,6 +135,7 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 	}
 	for _, row := range rows {
 		if row.Name == c.Name {
+			b.warnOfIgnoredRows(ctx)
 			return b.adoptVirtualHost(ctx, row, c)
 		}
 	}
@@ -145,6 +146,9 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 		return Consumer{}, err
 	}
 	if err := b.checkLeftBehind(ctx, rows, c); err != nil {
+		return Consumer{}, err
+	}
+	if err := b.checkAdoption(ctx, c); err != nil {
 		return Consumer{}, err
 	}
 	if host != "" {

@@ -40,8 +40,8 @@ type Config struct {
 	// topics. Defaults to false: a topic is one queue.
 	PubSub bool
 	// Alongside names the other services in this database that read one of this service's topics. It can also name
-	// consumers of this service that read the topic from another queue. Defaults to none: Run takes them for a former Name
-	// or queue, whose claims a new consumer would lack.
+	// consumers of this service that read the topic from another queue, and hand-written ones with rows in the table of
+	// claims. Defaults to none: Run takes them for a former Name or queue, whose claims a new consumer would lack.
 	Alongside []string
 	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.
 	Middleware []Middleware

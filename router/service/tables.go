@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/recovery"
@@ -32,6 +33,7 @@ func (a *App) migrate(ctx context.Context, db inbox.Database) error {
 func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	c := db.Config
 	c.Service, c.Hooks, c.Logger = a.config.Name, c.Hooks.And(a.config.Hooks), cmp.Or(c.Logger, a.config.Logger)
+	c.Alongside = slices.Concat(c.Alongside, a.config.Alongside)
 	if a.inbox, err = db.Open(ctx, c); err != nil {
 		return err
 	}

@@ -1,0 +1,20 @@
+package sqldb
+
+import "context"
+
+// ClaimsTable describes the table of claims, which the user may have made and may still use.
+type ClaimsTable struct {
+	*Dialect
+
+	// Name is in lower case, without its schema. Quoted is the table in a statement.
+	Name, Quoted string
+	// Fingerprint and Content report that it has the columns fingerprint and content_print.
+	Fingerprint, Content bool
+}
+
+// ClaimsKeeper is a store that has its claims in a SQL table.
+type ClaimsKeeper interface {
+	ClaimsTable() ClaimsTable
+	// ClaimOwners returns the consumer names that have rows in the table, registered or not.
+	ClaimOwners(ctx context.Context) ([]string, error)
+}

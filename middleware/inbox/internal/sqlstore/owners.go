@@ -1,0 +1,39 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+)
+
+var _ sqldb.ClaimsKeeper = (*Admin)(nil)
+
+// ClaimsTable implements sqldb.ClaimsKeeper.
+func (a *Admin) ClaimsTable() sqldb.ClaimsTable {
+	return sqldb.ClaimsTable{
+		Dialect: a.d.Dialect, Name: strings.ToLower(a.t.Name), Quoted: a.t.Claims,
+		Fingerprint: a.t.Fingerprint, Content: a.t.Content,
+	}
+}
+
+// ClaimOwners implements sqldb.ClaimsKeeper. It reads one entry of the table's key for each name.
+func (a *Admin) ClaimOwners(ctx context.Context) (names []string, err error) {
+	first := "SELECT min(consumer_name) FROM " + a.t.Claims
+	query := "WITH RECURSIVE owners (name) AS (" + first + " UNION ALL SELECT (" + first + " WHERE consumer_name > owners.name) " +
+		"FROM owners WHERE name IS NOT NULL) SELECT " + a.d.Text("name") + " FROM owners WHERE name IS NOT NULL"
+	if a.d.MySQL() { // it skips through an index by itself
+		query = "SELECT " + a.d.Text("consumer_name") + " FROM " + a.t.Claims + " GROUP BY consumer_name"
+	}
+
+	err = a.read(ctx, "list the consumers that have claims", func(ctx context.Context, tx *sql.Tx) error {
+		return Each(ctx, tx, query, nil, func(rows *sql.Rows) error {
+			var name string
+			err := rows.Scan(&name)
+			names = append(names, name)
+			return err
+		})
+	})
+	return names, err
+}
