@@ -56,11 +56,23 @@ func (b *Inbox) owners(ctx context.Context) (foreign, undeclared []string, err e
 		if slices.ContainsFunc(rows, func(c Consumer) bool { return c.Name == name || slices.Contains(c.FormerNames, name) }) {
 			continue
 		}
+
+		first, err := b.firstRows(ctx, name, 1)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(first) == 0 || len(first[0].Claim.Fingerprint) > 0 { // Sekali wrote it, and the registry lost the name
+			continue
+		}
 		if foreign = append(foreign, name); b.config.Already == nil && !slices.Contains(b.config.Alongside, name) {
 			undeclared = append(undeclared, name)
 		}
 	}
 	return foreign, undeclared, nil
+}
+
+func (b *Inbox) firstRows(ctx context.Context, consumer string, n int) ([]driver.PurgeCandidate, error) {
+	return b.store.PurgeWindow(ctx, driver.PurgeWindow{Consumer: consumer, First: true, Limit: n, Cutoff: time.Now()})
 }
 
 // ignoredRows says what to do about rows of other names.
@@ -94,7 +106,7 @@ func (b *Inbox) checkAdoption(ctx context.Context, c Consumer) error {
 
 // takeOver checks the rows that a new consumer finds under its own name.
 func (b *Inbox) takeOver(ctx context.Context, c Consumer) error {
-	rows, err := b.store.PurgeWindow(ctx, driver.PurgeWindow{Consumer: c.Name, First: true, Limit: adoptSample, Cutoff: time.Now()})
+	rows, err := b.firstRows(ctx, c.Name, adoptSample)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ func renaming(h *test) {
 	}
 	h.register(h.box, taken)
 	h.register(h.box, left)
-	h.want(inbox.Processed, inbox.Claim{Consumer: left, Key: "k"}, h.write("k"))
+	h.want(inbox.Processed, inbox.Claim{Consumer: left, Key: "k", Fingerprint: []byte("ours")}, h.write("k"))
 	if err := h.db.Outside(h.ctx, "DELETE FROM sekali_consumers WHERE name = '"+left+"'"); err != nil {
 		h.Fatal(err)
 	}
