@@ -52,3 +52,20 @@ func TestAnIgnoredWriteOnAnEndedContextFailsTheRunUnlessPackageSQLHidesIt(t *tes
 		r.want(0, "SELECT count(*) FROM facts")
 	})
 }
+
+func TestAnIgnoredWriteOnAnEndedContextFailsARunOfPgxUnlessItIsRolledBack(t *testing.T) {
+	on(t, []string{"pgx"}, options{}, func(r *rig) {
+		loses := func(end func(tx transaction) error) func(ctx context.Context) error {
+			return func(ctx context.Context) error {
+				ended, cancel := context.WithCancel(ctx)
+				cancel()
+				tx := must(r.begin(ctx))
+				_ = tx.exec(ended, "INSERT INTO facts VALUES (1)")
+				_ = end(tx)
+				return nil
+			}
+		}
+		r.wantError(r.do("commits", loses(func(tx transaction) error { return tx.commit() })), "its context had ended")
+		r.ok(r.do("rolls back", loses(func(tx transaction) error { return tx.rollback() })))
+	})
+}

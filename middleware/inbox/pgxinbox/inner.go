@@ -21,6 +21,7 @@ type innerTx struct {
 	parent    *innerTx    // nil if the Pool began it
 	savepoint string      // the statement that creates it, if it has a parent
 	ended     bool
+	lost      error // see member.lose
 }
 
 var levels = map[pgx.TxIsoLevel]sql.IsolationLevel{
@@ -72,6 +73,13 @@ func (t *innerTx) Commit(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return errors.Join(fmt.Errorf("%w: %w", pgx.ErrTxCommitRollback, err), t.Rollback(ctx))
 	}
+
+	_ = t.enter(t.session.own, func() error { // end reports its errors
+		if t.lost == nil {
+			return nil
+		}
+		return member{session: t.session, tx: t.parent}.lose(t.lost)
+	})
 	return t.end("RELEASE ", func() error { return t.sender.Tx.Commit(pgx.ErrTxCommitRollback) })
 }
 

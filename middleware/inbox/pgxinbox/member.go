@@ -39,9 +39,10 @@ func (m member) run(ctx context.Context, batch []txn.Statement, send func(*pgx.C
 	by := &txn.Sender{Pool: m.pool}
 	if m.tx != nil {
 		by = m.tx.sender
-	} else if err := ctx.Err(); err != nil && !m.pool.StatementSavepoints && postgres.Words.Writes(batch...) {
-		return s.Locked(func() error {
-			return s.join.Fail(fmt.Errorf("a write was not sent, because its context had ended: %w", err))
+	}
+	if err := ctx.Err(); err != nil && (m.tx != nil || !m.pool.StatementSavepoints) && postgres.Words.Writes(batch...) {
+		return m.enter(s.own, func() error {
+			return m.lose(fmt.Errorf("a write was not sent, because its context had ended: %w", err))
 		})
 	}
 
@@ -60,9 +61,21 @@ func (m member) run(ctx context.Context, batch []txn.Statement, send func(*pgx.C
 			if err != nil {
 				return err
 			}
+			if undoes && m.tx != nil {
+				m.tx.lost = nil
+			}
 			return s.sent(undoes, send(s.conn.Conn()))
 		})
 	})
+}
+
+// lose notes a write that was not sent, and returns err. The run fails unless a transaction around it rolls back.
+func (m member) lose(err error) error {
+	if m.tx == nil {
+		return m.session.join.Fail(err)
+	}
+	m.tx.lost = err
+	return err
 }
 
 func (m member) Exec(ctx context.Context, sql string, args ...any) (tag pgconn.CommandTag, err error) {
