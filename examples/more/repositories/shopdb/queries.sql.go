@@ -23,6 +23,53 @@ func (q *Queries) AddSale(ctx context.Context, arg AddSaleParams) error {
 	return err
 }
 
+const countSales = `-- name: CountSales :one
+SELECT count(*) FROM sales WHERE item = $1
+`
+
+func (q *Queries) CountSales(ctx context.Context, item string) (int64, error) {
+	row := q.db.QueryRowContext(ctx, countSales, item)
+	var count int64
+	err := row.Scan(&count)
+	return count, err
+}
+
+const lastOrder = `-- name: LastOrder :one
+SELECT coalesce(max(order_id), 0)::bigint FROM sales
+`
+
+func (q *Queries) LastOrder(ctx context.Context) (int64, error) {
+	row := q.db.QueryRowContext(ctx, lastOrder)
+	var column_1 int64
+	err := row.Scan(&column_1)
+	return column_1, err
+}
+
+const saveStock = `-- name: SaveStock :exec
+UPDATE stock SET n = $2 WHERE item = $1
+`
+
+type SaveStockParams struct {
+	Item string
+	N    int64
+}
+
+func (q *Queries) SaveStock(ctx context.Context, arg SaveStockParams) error {
+	_, err := q.db.ExecContext(ctx, saveStock, arg.Item, arg.N)
+	return err
+}
+
+const stockOf = `-- name: StockOf :one
+SELECT n FROM stock WHERE item = $1
+`
+
+func (q *Queries) StockOf(ctx context.Context, item string) (int64, error) {
+	row := q.db.QueryRowContext(ctx, stockOf, item)
+	var n int64
+	err := row.Scan(&n)
+	return n, err
+}
+
 const takeFromStock = `-- name: TakeFromStock :exec
 UPDATE stock SET n = n - 1 WHERE item = $1
 `
@@ -30,4 +77,29 @@ UPDATE stock SET n = n - 1 WHERE item = $1
 func (q *Queries) TakeFromStock(ctx context.Context, item string) error {
 	_, err := q.db.ExecContext(ctx, takeFromStock, item)
 	return err
+}
+
+const upsertStock = `-- name: UpsertStock :exec
+INSERT INTO stock (item, n) VALUES ($1, $2) ON CONFLICT (item) DO UPDATE SET n = excluded.n
+`
+
+type UpsertStockParams struct {
+	Item string
+	N    int64
+}
+
+func (q *Queries) UpsertStock(ctx context.Context, arg UpsertStockParams) error {
+	_, err := q.db.ExecContext(ctx, upsertStock, arg.Item, arg.N)
+	return err
+}
+
+const wasSold = `-- name: WasSold :one
+SELECT EXISTS (SELECT 1 FROM sales WHERE item = $1)
+`
+
+func (q *Queries) WasSold(ctx context.Context, item string) (bool, error) {
+	row := q.db.QueryRowContext(ctx, wasSold, item)
+	var exists bool
+	err := row.Scan(&exists)
+	return exists, err
 }
