@@ -18,7 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-var config = service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
+var config = service.Config{Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day}
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
@@ -35,7 +35,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer db.Close()
-	db.SetMaxIdleConns(32) // one for each message that is handled at once
+	db.SetMaxIdleConns(8) // one for each message that is handled at once, and a few for Sekali
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), os.Getenv("BROKER_URL"), config)
 	if err != nil {

@@ -18,7 +18,7 @@
 // # Smallest use
 //
 //	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
-//		Name: "shop", Migrate: true, Keep: 30 * service.Day,
+//		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
 //	})
 //	if err != nil {
 //		return err
@@ -52,8 +52,9 @@
 // attempts and the ordering. [Middleware] wraps handlers, and [Header] reads a header of the message.
 //
 // Build your repositories on [App.DB] (with pgx, on pgxinbox.DB), and pass them the handler's context. Their statements
-// then join the transaction. Handlers run concurrently, by default up to 32 for each queue and instance, so a
-// repository that reads a row and writes it back must lock it.
+// then join the transaction. Begin with a [Config.Concurrency] of 1, which is one loop for each queue and instance.
+// With more, or beside another writer, a repository that reads a row and writes it back needs a lock or SERIALIZABLE.
+// The log warns of one that has neither.
 //
 // The handler's error decides what happens to the message:
 //

@@ -17,7 +17,7 @@ func ExampleOpenOn() {
 		b   broker.Broker // of your transport
 	)
 
-	app, err := service.OpenOn(ctx, pginbox.Database(db, pginbox.Config{}), b, service.Config{Name: "shop"})
+	app, err := service.OpenOn(ctx, pginbox.Database(db, pginbox.Config{}), b, service.Config{Name: "shop", Concurrency: 1})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -23,7 +23,7 @@ func ExampleMiddleware() {
 		logger.InfoContext(ctx, "handled", "topic", in.Topic, "tenant", service.Header(ctx, "Tenant"), "took", time.Since(began), "err", err)
 		return err
 	})
-	config := service.Config{Name: "shop", Middleware: []service.Middleware{logging}, Propagate: []string{"Tenant"}}
+	config := service.Config{Name: "shop", Concurrency: 1, Middleware: []service.Middleware{logging}, Propagate: []string{"Tenant"}}
 	slowly := service.Options{Middleware: service.FromWatermill(middleware.NewThrottle(10, time.Second).Middleware)}
 	_, _ = config, slowly
 }
@@ -124,7 +124,7 @@ func ExampleConfig_adopting() {
 		return already, err
 	}
 
-	config := service.Config{Name: "shop"}
+	config := service.Config{Name: "shop", Concurrency: 1}
 	config.Router.Stack.Mode = inbox.Observe
 	config.Hooks.Done = func(_ context.Context, e inbox.Event) {
 		if e.WouldBe != e.Outcome {

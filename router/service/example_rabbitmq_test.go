@@ -17,7 +17,7 @@ func ExampleOpen_rabbitMQ() {
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
-		Name: "stock", Migrate: true, PubSub: true,
+		Name: "stock", Concurrency: 1, Migrate: true, PubSub: true,
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -27,6 +27,6 @@ func ExampleOpen_rabbitMQ() {
 
 // All topics are routing keys of the topic exchange "events". A handler's topic may be a pattern, such as "orders.*".
 func ExampleConfig_topicExchange() {
-	config := service.Config{Name: "stock", Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
+	config := service.Config{Name: "stock", Concurrency: 1, Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
 	_ = config
 }

@@ -8,7 +8,7 @@ import (
 
 // The service creates and upgrades its own tables, and recognises duplicates for 30 days.
 func ExampleConfig_retention() {
-	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
+	config := service.Config{Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day}
 
 	fmt.Println(config.Keep)
 	// Output: 720h0m0s

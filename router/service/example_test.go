@@ -27,10 +27,10 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	db.SetMaxIdleConns(32) // one for each message that is handled at once
+	db.SetMaxIdleConns(8) // one for each message that is handled at once, and a few for Sekali
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day,
+		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {
 		log.Fatal(err)

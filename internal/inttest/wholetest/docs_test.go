@@ -37,7 +37,7 @@ func run(ctx context.Context) error {
 
 	metrics := sekaliprom.New()
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), os.Getenv("AMQP_URL"), service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day, Hooks: metrics.Hooks(),
+		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day, Hooks: metrics.Hooks(),
 	})
 	if err != nil {
 		return err

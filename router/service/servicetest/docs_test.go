@@ -37,7 +37,7 @@ var (
 	expired  = service.Topic[Order]{Name: "orders.expired"}
 	charge   = service.Topic[Order]{Name: "payments.charge"}
 
-	config = service.Config{Name: "shop", Keep: 30 * service.Day, Propagate: []string{"tenant"}}
+	config = service.Config{Name: "shop", Concurrency: 1, Keep: 30 * service.Day, Propagate: []string{"tenant"}}
 )
 
 const schema = `

@@ -7,7 +7,6 @@ import (
 	"log"
 	"net/http"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -26,7 +25,7 @@ func (s *shop) restock(ctx context.Context, d Delivery) error {
 		return err
 	}
 	if !found {
-		return inbox.Permanent(fmt.Errorf("unknown item %s", d.Item))
+		return service.Permanent(fmt.Errorf("unknown item %s", d.Item))
 	}
 
 	log.Printf("restocked %s: +%d", d.Item, d.Quantity)

@@ -1,0 +1,43 @@
+package service_test
+
+import (
+	"context"
+	"database/sql"
+	"log"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// A consumer that was one loop stays one loop, so its repository may read a row and save it.
+func ExampleConfig_oneLoop() {
+	var (
+		ctx = context.Background()
+		db  *sql.DB
+	)
+
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
+		Name: "stock", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer app.Close()
+}
+
+// At SERIALIZABLE, the same repository is right beside other messages, endpoints and instances.
+func ExampleConfig_serializable() {
+	var (
+		ctx = context.Background()
+		db  *sql.DB
+	)
+
+	store := pginbox.Config{Isolation: sql.LevelSerializable}
+	app, err := service.Open(ctx, pginbox.Database(db, store), "amqp://localhost", service.Config{
+		Name: "stock", Concurrency: 32, Migrate: true, Keep: 30 * service.Day,
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer app.Close()
+}
