@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/prometheus/client_golang/prometheus"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
@@ -46,9 +47,6 @@ func (a app) run(ctx context.Context, w work) error {
 	defer closeAll()
 
 	orders, options := service.Topic[event]{Name: w.Queue}, service.Options{Key: "json:/id"}
-	if w.oneLoop {
-		options.Concurrency = 1
-	}
 	if a.queues {
 		write = pgxinbox.Queue
 	}
@@ -79,6 +77,12 @@ func (a app) run(ctx context.Context, w work) error {
 // open returns the service, and a repository on its joining pool.
 func (a app) open(ctx context.Context, w work) (svc *service.App, write repository, closeAll func(), err error) {
 	config := service.Config{Name: "bench", Migrate: true, Hooks: w.hooks(), Logger: errorsOnly}
+	// -against also builds this with releases that lack Config.Concurrency.
+	if field := reflect.ValueOf(&config).Elem().FieldByName("Concurrency"); field.IsValid() {
+		field.SetInt(int64(w.concurrency()))
+	} else {
+		config.Router.Concurrency = w.concurrency()
+	}
 	if w.fails > 0 {
 		config.Logger = silent
 	}

@@ -14,7 +14,7 @@ import (
 const workTime = 3 * time.Millisecond
 
 // writeBackRows returns the systems whose repository reads a row and saves it, at SERIALIZABLE. The peer of each is
-// the same program with concurrency 1.
+// the same repository with the README's settings: concurrency 1, and no declared level.
 func writeBackRows() (all []system) {
 	for _, database := range []struct{ name, store string }{{"PostgreSQL", onPQ}, {"MariaDB", onMariaDB}} {
 		for _, rows := range []int{5000, 20, 1} {
@@ -31,7 +31,11 @@ func writeBackRows() (all []system) {
 }
 
 func writeBack(ctx context.Context, w work) error {
-	svc, _, closeAll, err := app{isolation: sql.LevelSerializable}.open(ctx, w)
+	a := app{isolation: sql.LevelSerializable}
+	if w.oneLoop {
+		a = app{}
+	}
+	svc, _, closeAll, err := a.open(ctx, w)
 	if err != nil {
 		return err
 	}
@@ -49,7 +53,7 @@ func writeBack(ctx context.Context, w work) error {
 		time.Sleep(workTime)
 		_, err := svc.DB().ExecContext(ctx, save, n+1, row)
 		return err
-	}, service.Options{Key: "json:/id", Concurrency: w.concurrency()})
+	}, service.Options{Key: "json:/id"})
 
 	return svc.Run(ctx)
 }
