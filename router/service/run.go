@@ -76,11 +76,11 @@ func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
 		return nil
 	})
 	group.Go(func() error {
-		switch err := l.patience.Do(ctx, startup.Step{Broker: a.broker}); {
-		case ctx.Err() != nil:
-		case err != nil:
+		err := l.patience.Do(ctx, startup.Step{Broker: a.broker})
+		if err != nil && ctx.Err() == nil {
 			return fmt.Errorf("run: %w", err)
-		default:
+		}
+		if err == nil {
 			a.relaying.Store(true)
 			a.started(ctx, l, "")
 		}
