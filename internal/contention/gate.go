@@ -14,6 +14,8 @@ const (
 	aloneAfter = 3
 	// patience is how long runs wait at a gate that no run has left. The limit is then lifted (invariant I7).
 	patience = 2 * time.Second
+	// calm is the time without a conflict after which the limit is forgotten.
+	calm = time.Minute
 	// mostLosers bounds the memory for messages that conflicted and did not come back.
 	mostLosers = 1024
 )
@@ -38,6 +40,7 @@ type Gate struct {
 	alone   bool // the running transaction must not get company
 	waiting []*waiter
 	losses  map[string]int // conflicts in a row, by key
+	lost    time.Time      // of the last conflict
 	moved   time.Time      // when a run last left while others waited
 }
 
@@ -83,6 +86,10 @@ func (g *Gate) Enter(ctx context.Context, key string) error {
 func (g *Gate) enqueue(key string) *waiter {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
+	if g.limit > 0 && time.Since(g.lost) > calm {
+		g.limit = 0
+	}
 
 	losses := g.losses[key]
 	if len(g.waiting) == 0 && g.take(losses) {
@@ -166,7 +173,7 @@ func (g *Gate) lose(key string) {
 	if g.limit == 0 || g.limit > float64(g.running+1) {
 		g.limit = float64(g.running + 1)
 	}
-	g.limit = max(1, g.limit*shrinkage)
+	g.limit, g.lost = max(1, g.limit*shrinkage), time.Now()
 
 	if g.losses == nil || len(g.losses) >= mostLosers {
 		g.losses = map[string]int{}

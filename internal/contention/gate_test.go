@@ -100,3 +100,16 @@ func TestARunThatHangsHoldsOthersUpOnlyInOneLoop(t *testing.T) {
 		})
 	}
 }
+
+func TestOneConflictDoesNotSlowALaterBurst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var g Gate
+		_ = g.Enter(t.Context(), "lost")
+		g.Leave("lost", Conflicted)
+		<-time.After(calm + time.Second)
+
+		if _, _, took := load(t, &g, 32, 1<<20, func(int) time.Duration { return time.Second }); took > 2*time.Second {
+			t.Errorf("32 messages of a second took %s", took)
+		}
+	})
+}
