@@ -54,19 +54,25 @@ func (j *Join) observe(query string) {
 	for _, a := range j.rules.Words.Accesses(query) {
 		known := slices.ContainsFunc(j.accesses, func(other *Access) bool { return other.Shape == a.Shape })
 		if !known && len(j.accesses) < mostAccesses {
+			j.accessMu.Lock()
 			j.accesses = append(j.accesses, a)
+			j.accessMu.Unlock()
 		}
 	}
 }
 
 // Accesses returns the statements that the user has sent so far, each once, in their order. It lacks those of
 // inbox.SQLTx, and those of a store that is not ours.
-func (tx *Tx) Accesses() (all []*Access) {
-	if h, ok := tx.Handle.(Native); ok {
-		j := h.Join()
-		_ = j.conn.Locked(func() error { all = j.accesses; return nil })
+func (tx *Tx) Accesses() []*Access {
+	h, ok := tx.Handle.(Native)
+	if !ok {
+		return nil
 	}
-	return all
+
+	j := h.Join()
+	j.accessMu.Lock()
+	defer j.accessMu.Unlock()
+	return j.accesses
 }
 
 type accessKey struct {

@@ -72,6 +72,7 @@ type Join struct {
 	altered  bool            // a statement changed the session in a way that no rollback undoes
 	hidden   map[string]bool // see lookUp; nil until needed
 	accesses []*Access       // see observe
+	accessMu sync.Mutex      // also guards accesses, so that reading them waits for no statement
 }
 
 // Init prepares j for the session that ctx began. wait limits how long a goroutine waits for another.

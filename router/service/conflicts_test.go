@@ -104,7 +104,7 @@ func TestOurTablesCauseNoConflictsBetweenUnrelatedMessages(t *testing.T) {
 	}
 	numbers := func(prefix string) func(*overlap, *service.App, *sql.DB) {
 		out := service.Topic[Order]{Name: "out", Group: func(o Order) string { return prefix + o.ID }}
-		return writes(func(ctx context.Context, app *service.App, v Order) error { return out.Publish(ctx, app, v) })
+		return writes(out.Publish)
 	}
 
 	features := map[string]func(o *overlap, app *service.App, db *sql.DB){

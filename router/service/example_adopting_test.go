@@ -59,4 +59,4 @@ func askOldTable(store *pginbox.Config) {
 }
 
 // A service keeps its claims apart from its predecessor's table, and stops writing to that table in a second release.
-func ExampleConfig_besideATable() { _, _, _ = claimsApart, keepingInsert, askOldTable }
+func ExampleConfig_besideATable() { _ = []any{claimsApart, keepingInsert, askOldTable} }
