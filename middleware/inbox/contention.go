@@ -99,7 +99,7 @@ func (b *Inbox) observe(ctx context.Context, tx *txn.Tx, s contention.Setting) {
 	found, dormant := b.traffic.watch.Observe(contention.Run{Setting: s, Accesses: tx.Accesses()})
 	b.reportHazards(ctx, found)
 	if b.observeStrays(ctx); dormant {
-		go b.lookForInstances()
+		go b.lookForInstances(ctx)
 	}
 }
 
@@ -122,11 +122,11 @@ func (b *Inbox) observeStrays(ctx context.Context) {
 }
 
 // lookForInstances reports the handlers that are right in one loop, if a second instance runs another loop.
-func (b *Inbox) lookForInstances() {
+func (b *Inbox) lookForInstances(ctx context.Context) {
 	if !b.traffic.watch.Dormant() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), ReportEvery)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ReportEvery)
 	defer cancel()
 
 	// A predecessor that was killed looks alive for a while, but has sent no heartbeat since this process began.
