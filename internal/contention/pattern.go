@@ -101,9 +101,10 @@ func (r read) sees(c change) bool {
 	return c.Table == r.table && (len(c.Columns) == 0 || r.selects(c.Columns))
 }
 
-// race returns a read of p, and a write by which a run of other makes it stale. A stale read alone does no harm: p
-// could have run first. So race also needs a reason why p cannot have run first.
-func (p *pattern) race(other *pattern) (stale read, by change, found bool) {
+// races returns the reads of p that a run of other can make stale. A stale read alone does no harm: p could have run
+// first. So races also needs a reason why p cannot have run first.
+func (p *pattern) races(other *pattern) (all []Race) {
+	harmful := false
 	for _, r := range p.reads {
 		at := slices.IndexFunc(other.changes, func(c change) bool { return !c.guarded && r.sees(c) })
 		if at < 0 {
@@ -111,12 +112,14 @@ func (p *pattern) race(other *pattern) (stale read, by change, found bool) {
 		}
 
 		// Of two such reads, one can come before the other run's commit, and one after it.
-		if found || slices.ContainsFunc(p.changes, func(c change) bool { return other.dependsOn(c, r.table) }) {
-			return r, other.changes[at], true
-		}
-		found = len(p.changes) > 0
+		harmful = harmful || slices.ContainsFunc(p.changes, func(c change) bool { return len(all) > 0 || other.dependsOn(c, r.table) })
+		all = append(all, Race{Table: r.table, Read: r.Text, Write: other.changes[at].by.Text})
 	}
-	return read{}, change{}, false
+
+	if !harmful {
+		return nil
+	}
+	return all
 }
 
 // dependsOn reports whether the order of p and c matters. contested is the table that the run of c has read.

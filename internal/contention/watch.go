@@ -2,7 +2,6 @@ package contention
 
 import (
 	"hash/maphash"
-	"maps"
 	"slices"
 	"sync"
 
@@ -31,25 +30,27 @@ type Setting struct {
 	Isolated bool
 }
 
-// Hazard is a read that another transaction can make stale before its own transaction commits.
+// Hazard is a handler whose reads another transaction can make stale before its own transaction commits.
 type Hazard struct {
-	// Reader has sent Read, and Writer has sent Write. Both statements are without their values.
 	Reader, Writer Setting
-	Read, Write    string
-	Table          string
+	// Races has one entry for each table.
+	Races []Race
 	// Instance is the other process that makes it a hazard, or empty.
 	Instance string
 }
 
+// Race is a statement of the reader and one of the writer, both without their values.
+type Race struct{ Table, Read, Write string }
+
 // mostPatterns bounds the memory for a service whose statements keep changing.
 const mostPatterns = 512
 
-// Watch compares the statements of all runs of one service. It reports one Hazard for each handler. The zero value is
-// ready.
+// Watch compares the statements of all runs of one service. It reports each table once for each handler: a user who
+// finds one read harmless must still learn of the others. The zero value is ready.
 type Watch struct {
 	mu       sync.RWMutex
 	patterns map[uint64]*pattern
-	reported map[handler]bool
+	reported map[handler][]string // tables
 	// dormant has the hazards that only another instance would wake.
 	dormant map[handler]Hazard
 }
@@ -75,7 +76,7 @@ func (w *Watch) Observe(run Run) (found []Hazard, dormant bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.patterns == nil {
-		w.reported, w.dormant = map[handler]bool{}, map[handler]Hazard{}
+		w.reported, w.dormant = map[handler][]string{}, map[handler]Hazard{}
 	}
 	if w.patterns == nil || len(w.patterns) >= mostPatterns {
 		w.patterns = map[uint64]*pattern{}
@@ -90,29 +91,54 @@ func (w *Watch) Observe(run Run) (found []Hazard, dormant bool) {
 	return found, len(w.dormant) > before
 }
 
-// compare appends the hazard that writer is for reader, if it is the first one of that handler.
+// compare appends the hazard that writer is for reader, unless all its tables were reported for that handler.
 func (w *Watch) compare(found []Hazard, reader, writer *pattern) []Hazard {
-	who := handler{reader.Consumer, reader.Handler}
 	sameConsumer := reader.Consumer == writer.Consumer
-	if reader.Isolated || w.reported[who] || sameConsumer && reader.Ordered && writer.Ordered {
-		return found
-	}
-	r, c, races := reader.race(writer)
-	if !races {
+	if reader.Isolated || sameConsumer && reader.Ordered && writer.Ordered {
 		return found
 	}
 
-	h := Hazard{Reader: reader.Setting, Writer: writer.Setting, Read: r.Text, Write: c.by.Text, Table: r.table}
-	if sameConsumer && !reader.Overlaps && !writer.Overlaps {
-		if reader.Consumer != "" {
+	h := Hazard{Reader: reader.Setting, Writer: writer.Setting, Races: reader.races(writer)}
+	if !sameConsumer || reader.Overlaps || writer.Overlaps {
+		return w.report(found, h)
+	}
+
+	if who := h.handler(); reader.Consumer != "" {
+		h.Races = unreported(append(w.dormant[who].Races, h.Races...), w.reported[who])
+		if len(h.Races) > 0 {
 			w.dormant[who] = h
 		}
+	}
+	return found
+}
+
+func (h Hazard) handler() handler { return handler{h.Reader.Consumer, h.Reader.Handler} }
+
+// report appends what is new in h.
+func (w *Watch) report(found []Hazard, h Hazard) []Hazard {
+	who := h.handler()
+	if h.Races = unreported(h.Races, w.reported[who]); len(h.Races) == 0 {
 		return found
 	}
 
-	w.reported[who] = true
-	delete(w.dormant, who)
+	for _, r := range h.Races {
+		w.reported[who] = append(w.reported[who], r.Table)
+	}
+	if len(unreported(w.dormant[who].Races, w.reported[who])) == 0 {
+		delete(w.dormant, who)
+	}
 	return append(found, h)
+}
+
+// unreported returns the first race of each table that is not among reported.
+func unreported(races []Race, reported []string) (fresh []Race) {
+	for _, r := range races {
+		listed := slices.ContainsFunc(fresh, func(other Race) bool { return other.Table == r.Table })
+		if !listed && !slices.Contains(reported, r.Table) {
+			fresh = append(fresh, r)
+		}
+	}
+	return fresh
 }
 
 // Dormant reports whether a handler is right only as long as this is the one instance of its service.
@@ -123,13 +149,13 @@ func (w *Watch) Dormant() bool {
 }
 
 // Beside returns the hazards that another instance wakes.
-func (w *Watch) Beside(instance string) []Hazard {
+func (w *Watch) Beside(instance string) (found []Hazard) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	found := slices.Collect(maps.Values(w.dormant))
-	for i, h := range found {
-		found[i].Instance, w.reported[handler{h.Reader.Consumer, h.Reader.Handler}] = instance, true
+	for _, h := range w.dormant {
+		h.Instance = instance
+		found = w.report(found, h)
 	}
 	clear(w.dormant)
 	return found

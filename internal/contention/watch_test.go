@@ -88,6 +88,28 @@ func TestTwoLoopsAreReportedIfNoOrderOfThemExplainsTheResult(t *testing.T) {
 	}
 }
 
+// The first read may be harmless, and a user who sees only that one would declare the whole handler right.
+func TestEachTableOfAHandlerIsReportedOnce(t *testing.T) {
+	const payment = "SELECT 1 FROM sales; " + selectStock + saveStock + addSale
+	var w Watch
+	for _, c := range []struct{ statements, want string }{
+		{payment, "sales stock"},
+		{payment + takeOne, ""},
+		{payment + "SELECT n FROM accounts; UPDATE accounts SET n = $1", "accounts"},
+	} {
+		found, _ := w.Observe(run(Setting{Consumer: "orders", Overlaps: true}, c.statements))
+		var tables []string
+		for _, h := range found {
+			for _, r := range h.Races {
+				tables = append(tables, r.Table)
+			}
+		}
+		if got := strings.Join(tables, " "); got != c.want || len(found) > 1 {
+			t.Errorf("%s\n%d warnings about %q, want %q", c.statements, len(found), got, c.want)
+		}
+	}
+}
+
 func TestOnlyASecondInstanceWakesTheHazardOfOneLoop(t *testing.T) {
 	for _, s := range []Setting{{Consumer: "ordered", Ordered: true, Overlaps: true}, {Consumer: "isolated", Isolated: true}} {
 		var w Watch
@@ -100,7 +122,7 @@ func TestOnlyASecondInstanceWakesTheHazardOfOneLoop(t *testing.T) {
 	if found, dormant := w.Observe(run(Setting{Consumer: "loop"}, selectStock+saveStock)); len(found) > 0 || !dormant {
 		t.Fatalf("found %v, dormant %t", found, dormant)
 	}
-	if found := w.Beside("pod/2"); len(found) != 1 || found[0].Instance != "pod/2" || found[0].Table != "stock" || w.Dormant() {
+	if found := w.Beside("pod/2"); len(found) != 1 || found[0].Instance != "pod/2" || found[0].Races[0].Table != "stock" || w.Dormant() {
 		t.Errorf("found %v, still dormant: %t", found, w.Dormant())
 	}
 }

@@ -3,6 +3,8 @@ package inbox
 import (
 	"context"
 	"fmt"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -155,22 +157,28 @@ func (b *Inbox) otherProcess(ctx context.Context, within time.Duration) string {
 
 func (b *Inbox) reportHazards(ctx context.Context, all []contention.Hazard) {
 	for _, h := range all {
-		cause, fix := b.explain(h)
+		var tables, reads, writes []string
+		for _, r := range h.Races {
+			tables, reads, writes = append(tables, strconv.Quote(r.Table)), append(reads, r.Read), append(writes, r.Write)
+		}
+		read, write := strings.Join(reads, "; "), strings.Join(writes, "; ")
+
+		cause, fix := b.explain(h, "table "+strings.Join(tables, " and table "))
 		log := b.config.Logger.With("consumer", h.Reader.Consumer)
 		if h.Reader.Handler != "" {
 			log = log.With("handler", h.Reader.Handler)
 		}
-		log.WarnContext(ctx, "updates can be lost: "+cause, "read", h.Read, "write", h.Write, "fix", fix)
+		log.WarnContext(ctx, "updates can be lost: "+cause, "read", read, "write", write, "fix", fix)
 
 		history.Of(b).Notify(history.Notice{
 			Consumer: h.Reader.Consumer,
-			Text:     fmt.Sprintf("updates can be lost: %s (read: %s; write: %s). To fix it, %s", cause, h.Read, h.Write, fix),
+			Text:     fmt.Sprintf("updates can be lost: %s. To fix it, %s. Read: %s. Write: %s", cause, fix, read, write),
 		})
 	}
 }
 
 // explain says how a hazard comes about, and how to end it.
-func (b *Inbox) explain(h contention.Hazard) (cause, fix string) {
+func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) {
 	rules := b.traffic.rules.Load()
 	serializable, readCommitted := rules.Declarations()
 	fix = "set " + serializable
@@ -194,6 +202,6 @@ func (b *Inbox) explain(h contention.Hazard) (cause, fix string) {
 		fix = "send the statements of the batch through App.DB, which gives them the level of Isolation"
 	}
 
-	return fmt.Sprintf("%s reads table %q without a lock, and %s can write it meanwhile", reader, h.Table, writer),
-		fix + "; if the code is right as it is, set " + readCommitted + " (see docs/guides/adopting.md)"
+	return fmt.Sprintf("%s reads %s without a lock, and %s can write there meanwhile", reader, tables, writer),
+		fix + "; if all handlers are right as they are, set " + readCommitted + " (see docs/guides/adopting.md)"
 }
