@@ -275,6 +275,8 @@ func (j *Join) checkUsable(t *Nested) error {
 	switch {
 	case failure == nil:
 		j.last = t
+	case j.last != nil && j.last != t && j.last.ended: // no rollback could undo the failure
+		return fmt.Errorf("not sent, because the run has failed: %w", failure)
 	case j.last != nil && j.last != t:
 		return fmt.Errorf("%w: %w", errOverlap, failure)
 	case j.last != t, t != nil && !j.abortsOnPool(failure):

@@ -67,7 +67,7 @@ func (tx *Tx) undoOnError(ctx context.Context, p Part, fn func(ctx context.Conte
 
 	refusal := fn(ctx)
 	if refusal != nil {
-		if err := p.Fatal(refusal, tx.failure()); err != nil {
+		if err := p.Fatal(refusal, tx.Failure()); err != nil {
 			return tx.Abort(err)
 		}
 		if err := send("ROLLBACK TO " + name); err != nil {
@@ -78,8 +78,8 @@ func (tx *Tx) undoOnError(ctx context.Context, p Part, fn func(ctx context.Conte
 	return cmp.Or(send("RELEASE "+name), refusal)
 }
 
-// failure returns the error that keeps the transaction from accepting statements, or nil.
-func (tx *Tx) failure() error {
+// Failure returns the error that keeps the transaction from accepting statements, or nil.
+func (tx *Tx) Failure() error {
 	h, ours := tx.Handle.(Native)
 	if !ours {
 		return nil

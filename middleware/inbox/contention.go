@@ -89,6 +89,18 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 	return out, err
 }
 
+// unlessConflict returns the deadlock or serialization failure of the transaction in place of an error that hides it.
+// A handler that marks every error as permanent has not judged its message.
+func (r *run) unlessConflict(err error) error {
+	if _, later := RetryDelay(err); sqldb.IsConflict(err) && !isPermanent(err) && !later {
+		return err
+	}
+	if failure := r.tx.Failure(); sqldb.IsConflict(failure) {
+		return fmt.Errorf("%w (then the handler returned: %s)", failure, err.Error())
+	}
+	return err
+}
+
 // observe reports the hazards that a committed transaction reveals.
 func (b *Inbox) observe(ctx context.Context, tx *txn.Tx, s contention.Setting) {
 	if s.Consumer == "" && b.registry.since().IsZero() { // seed data, before any message

@@ -290,6 +290,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 // transaction makes it an error of this database: a handler may use other databases
 // and services, whose errors look the same.
 func (r *run) failed(session driver.Session, err error) (Outcome, error) {
+	err = r.unlessConflict(err)
 	e := &Error{Op: "handle", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
 	if (e.Class == driver.Transient || e.Class == driver.Down) && session.Check(r) == nil {
 		e.Class = driver.Plain

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -96,6 +97,28 @@ func TestConflictsOnAHotRowCostFewRuns(t *testing.T) {
 		w.open(0, sql.LevelSerializable).handle(queue, writeBack).start()
 		if runs := w.heat(writeBack); runs > 1.4 {
 			t.Errorf("a message needs %.2f runs, want at most 1.4", runs)
+		}
+	}, libPQ, pgxNative, mariaDB)
+}
+
+func TestAConflictIsRepeatedWhateverTheHandlerMakesOfIt(t *testing.T) {
+	disguises := []func(error) error{
+		inbox.Permanent,
+		func(err error) error { return inbox.RetryAfter(err, time.Hour) },
+		func(err error) error { return errors.New(err.Error()) },
+	}
+	r := writeBack
+	r.apply = func(ctx context.Context, in *instance, o order) error {
+		if err := writeBack.apply(ctx, in, o); err != nil {
+			return disguises[int(o.ID)%len(disguises)](err)
+		}
+		return nil
+	}
+
+	each(t, func(t *testing.T, w *world) {
+		w.open(0, sql.LevelSerializable).handle(queue, r).start()
+		if runs := w.heat(r); runs == 1 {
+			t.Error("no run has conflicted")
 		}
 	}, libPQ, pgxNative, mariaDB)
 }
