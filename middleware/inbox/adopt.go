@@ -91,6 +91,9 @@ func (b *Inbox) checkAdoption(ctx context.Context, c Consumer) error {
 
 	foreign, undeclared, err := b.owners(ctx)
 	if err != nil {
+		if class := b.store.Class(err); class == driver.Config || class == driver.Plain {
+			return nil // the first claim meets the missing table or privilege, too, and pauses the consumer
+		}
 		return err
 	}
 	s.looked.Store(true)
