@@ -153,7 +153,7 @@ func TestConcurrencyOneAlsoHoldsForTheMessagesOfAFailedBatch(t *testing.T) {
 				return inbox.Permanent(errors.New("one at a time"))
 			}
 			return writeBack.apply(ctx, in, orders[0])
-		}, service.Options{Key: "json:/ID"})
+		}, service.Options{Key: "json:/id"})
 		in.start()
 
 		for range count {

@@ -75,11 +75,11 @@ func newWorld(t *testing.T, store string) *world {
 
 // order names a row of a table.
 type order struct {
-	ID    int64
-	Table string
-	Row   int
+	ID    int64  `json:"id"`
+	Table string `json:"table"`
+	Row   int    `json:"row"`
 	// Limit is the stock or the number of seats.
-	Limit int
+	Limit int `json:"limit"`
 }
 
 // instance is one process of the service.
@@ -182,7 +182,7 @@ func (in *instance) handle(queue string, all ...repository) *instance {
 	for _, r := range all {
 		service.Handle(in.App, service.Topic[order]{Name: queue, Type: r.name}, func(ctx context.Context, o order) error {
 			return r.apply(ctx, in, o)
-		}, service.Options{Key: "json:/ID"})
+		}, service.Options{Key: "json:/id"})
 	}
 	return in
 }

@@ -136,6 +136,7 @@ func TestSafeRepositoriesGetNoWarning(t *testing.T) {
 		for _, r := range safe {
 			o := w.create(r, 1, 5)
 			w.publish(queue, r, o)
+			w.settle() // a raised consumer would warn of a real conflict
 			in.post(r, o)
 			w.settle()
 		}
