@@ -76,7 +76,7 @@ func TestSerializableGivesASerialResultOnTwoInstancesAndAnEndpoint(t *testing.T)
 
 // heat sends orders for one row, and returns the runs that each has needed.
 func (w *world) heat(r repository) float64 {
-	const count = 300
+	const count = 500
 
 	o := w.create(r, 1, count)
 	for range count {
