@@ -22,7 +22,7 @@ func load(t *testing.T, g *Gate, messages, rows int, duration func(message int) 
 	for range 32 {
 		workers.Go(func() {
 			for n := int(next.Add(1)); n <= messages; n = int(next.Add(1)) {
-				random := rand.New(rand.NewPCG(7, uint64(n))) //nolint:gosec // n is positive
+				random := rand.New(rand.NewPCG(7, uint64(n)))
 				row, key := &versions[random.IntN(rows)], fmt.Sprint(n)
 				for result, tries := Conflicted, int64(1); result == Conflicted; tries++ {
 					if err := g.Enter(t.Context(), key); err != nil {
