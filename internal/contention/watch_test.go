@@ -24,7 +24,7 @@ func TestConcurrentRunsOfOneHandler(t *testing.T) {
 	for statements, want := range map[string]bool{
 		selectStock + saveStock:                                        true,
 		selectStock + takeOne:                                          true,
-		"SELECT stock.* FROM stock; " + takeOne:                        true,
+		"SELECT * FROM stock; " + takeOne:                              true, //nolint:unqueryvet // as GORM writes it
 		"INSERT INTO sales SELECT max(id) + 1 FROM sales":              true,
 		takeOne + "INSERT INTO stock VALUES ($1, -1)":                  true,
 		lockAccount + selectStock + saveStock:                          true,
