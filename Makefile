@@ -60,7 +60,7 @@ test: chromium prometheus ## Run all tests on real servers, which it starts and 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
 .PHONY: test-race
 test-race: cc ## Run the same tests with the race detector
-	GORACE="atexit_sleep_ms=0 $${GORACE:-}" $(MAKE) --no-print-directory test TESTFLAGS='$(RACE) $(TESTFLAGS)'
+	GORACE="atexit_sleep_ms=0 $${GORACE:-}" $(MAKE) --no-print-directory test TESTFLAGS='$(RACE) -timeout 40m $(TESTFLAGS)'
 
 # The storms of these packages run a second time, with the race detector. It makes the others too slow for their own deadlines.
 STORMS := ./router/... ./middleware/inbox/... ./middleware/order/... ./middleware/outbox/... ./tools/stress/...
