@@ -44,7 +44,7 @@ func (s *sharing) init(store driver.Store) {
 // account for.
 func (b *Inbox) owners(ctx context.Context) (foreign, undeclared []string, err error) {
 	names, err := b.sharing.keeper.ClaimOwners(ctx)
-	if err != nil {
+	if err != nil || len(names) == 0 {
 		return nil, nil, err
 	}
 	rows, err := b.store.Consumers(ctx) // afterwards: a consumer registers before its first claim
