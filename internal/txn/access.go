@@ -61,8 +61,8 @@ func (j *Join) observe(query string) {
 	}
 }
 
-// Accesses returns the statements that the user has sent so far, each once, in their order. It lacks those of
-// inbox.SQLTx, and those of a store that is not ours.
+// Accesses returns the statements that the user has sent so far, each once, in their order. It lacks statements
+// sent through inbox.SQLTx or through a third-party store.
 func (tx *Tx) Accesses() []*Access {
 	h, ok := tx.Handle.(Native)
 	if !ok {
