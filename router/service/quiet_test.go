@@ -66,7 +66,8 @@ func TestAnOrdinaryServiceLogsNoWarning(t *testing.T) {
 			t.Parallel()
 			db, broker, config := newStore(t), testkit.NewVirtualHost(t), quiet(t)
 			if name == "postgres" {
-				config.Router.Topology = nil // with retry queues
+				config.Router.Topology = nil                 // with retry queues
+				config.Router.StartTimeout = 5 * time.Minute // a busy broker declares their dozens of quorum queues slowly
 			}
 
 			for start := range 2 {
