@@ -52,6 +52,30 @@ func TestConcurrentRunsOfOneHandler(t *testing.T) {
 	}
 }
 
+func TestAColumnOfAnotherRelationIsNotTheStoredValue(t *testing.T) {
+	const values = " FROM (VALUES ($1, $2)) AS v(id, n) WHERE v.id = s.id"
+	for statements, want := range map[string]bool{
+		selectStock + "UPDATE stock AS s SET n = v.n" + values:                        true,
+		selectStock + "UPDATE stock s SET n = v.n" + values + " AND v.n >= 0":         true,
+		selectStock + "UPDATE stock s SET n = s.n - v.n" + values:                     true,
+		selectStock + "UPDATE stock s SET n = s.n - v.n" + values + " AND v.n > 0":    true,
+		selectStock + "UPDATE stock s SET n = s.n - v.n" + values + " AND s.n >= v.n": false,
+		selectStock + "UPDATE stock AS s SET n = s.n - 1 WHERE s.n > 0":               false,
+		selectStock + "UPDATE shop.stock SET n = stock.n - 1 WHERE stock.n > 0":       false,
+
+		lockAccount + selectStock + "UPDATE stock s JOIN v ON v.id = s.id SET s.n = v.n":                             true,
+		lockAccount + selectStock + "INSERT INTO stock VALUES (1, 2) AS v ON DUPLICATE KEY UPDATE n = v.n":           true,
+		lockAccount + selectStock + "INSERT INTO stock VALUES (1, 2) ON DUPLICATE KEY UPDATE n = VALUE(n)":           true,
+		lockAccount + selectStock + "MERGE INTO stock s USING v ON v.id = s.id WHEN MATCHED THEN UPDATE SET n = v.n": true,
+	} {
+		var w Watch
+		found, _ := w.Observe(run(Setting{Consumer: "orders", Overlaps: true}, statements))
+		if len(found) > 0 != want {
+			t.Errorf("%s\nhazards %v, want one: %t", statements, found, want)
+		}
+	}
+}
+
 func TestTwoLoopsAreReportedIfNoOrderOfThemExplainsTheResult(t *testing.T) {
 	for _, c := range []struct {
 		first, second string

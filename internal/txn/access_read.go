@@ -101,6 +101,12 @@ func (ts tokens) changeAt(i int) (c Change, ok bool) {
 		return c, false
 	}
 
+	alias := rest.lastOfPath(0) + 1 // without an alias, this is a keyword or a symbol, which qualifies no column
+	if rest.is(alias, "as") {
+		alias++
+	}
+	target := []string{table.text, rest.at(alias).text}
+
 	for at, depth := 0, 0; at < len(rest); at++ {
 		switch {
 		case rest.is(at, "("):
@@ -109,7 +115,7 @@ func (ts tokens) changeAt(i int) (c Change, ok bool) {
 			depth--
 		case depth == 0 && (rest.is(at, "set") && (verb == "update" || rest.is(at-1, "update")) || rest.is(at-1, "key", "update")):
 			c.Searches = true
-			c.assign(rest[at+1:])
+			c.assign(rest[at+1:], target)
 		}
 	}
 	if c.Inserts {
@@ -118,8 +124,9 @@ func (ts tokens) changeAt(i int) (c Change, ok bool) {
 	return c, true
 }
 
-// assign reads the assignments of an UPDATE or an upsert, and the condition after them.
-func (c *Change) assign(ts tokens) {
+// assign reads the assignments of an UPDATE or an upsert, and the condition after them. target has the names of
+// the table that is written.
+func (c *Change) assign(ts tokens, target []string) {
 	var relative []string
 	end, begin := 0, 0
 	for ; end <= len(ts); end++ {
@@ -127,7 +134,7 @@ func (c *Change) assign(ts tokens) {
 		if ts.is(end, "(") {
 			end = min(ts.closing(end), len(ts)-1)
 		} else if last || ts.is(end, ",") {
-			columns, own := ts[begin:end].assignment()
+			columns, own := ts[begin:end].assignment(target)
 			c.Columns, relative, begin = append(c.Columns, columns...), append(relative, own...), end+1
 		}
 		if last {
@@ -136,17 +143,22 @@ func (c *Change) assign(ts tokens) {
 	}
 	c.Replaced = slices.DeleteFunc(slices.Clone(c.Columns), func(name string) bool { return slices.Contains(relative, name) })
 
+	for ; end < len(ts) && !ts.is(end, "where"); end++ { // the FROM clause compares nothing
+		if ts.is(end, "(") {
+			end = ts.closing(end)
+		}
+	}
 	for i := end; i < len(ts) && !ts.is(i, "returning"); i++ {
 		name := ts[i].text
 		expects := ts.is(i+1, "=") && (slices.Contains(c.Columns, name) || name == "xmin")
-		if ts[i].isName() && (expects || slices.Contains(relative, name)) {
+		if ts[i].isName() && (expects || slices.Contains(relative, name) && ts.isColumnOf(i, target)) {
 			c.Compared = append(c.Compared, strings.Clone(name))
 		}
 	}
 }
 
 // assignment returns the columns that "a = ..." or "(a, b) = ..." sets, and those among them whose old value it uses.
-func (ts tokens) assignment() (columns, relative []string) {
+func (ts tokens) assignment(target []string) (columns, relative []string) {
 	equals := slices.IndexFunc(ts, func(t token) bool { return t.kind == symbol && t.text == "=" })
 	for i := range equals {
 		if ts[i].isName() && !ts.is(i+1, ".") {
@@ -155,13 +167,18 @@ func (ts tokens) assignment() (columns, relative []string) {
 	}
 
 	for i := equals + 1; i < len(ts); i++ {
-		isNew := ts.is(i-1, ".") && (ts.at(i-2).text == "excluded" || ts.at(i-2).text == "new") ||
-			ts.is(i-2, "values", "(") || ts.is(i-1, "@") || ts.is(i-1, ":")
-		if at := slices.Index(columns, ts[i].text); at >= 0 && ts[i].isName() && !isNew {
+		if at := slices.Index(columns, ts[i].text); at >= 0 && ts.isColumnOf(i, target) {
 			relative = append(relative, columns[at])
 		}
 	}
 	return columns, relative
+}
+
+// isColumnOf reports whether the name at i can be a stored column of a table with these names. A parameter, a column of
+// a joined table and the new value of an upsert are not.
+func (ts tokens) isColumnOf(i int, table []string) bool {
+	isNew := ts.is(i-2, "values", "(") || ts.is(i-2, "value", "(") || ts.is(i-1, "@") || ts.is(i-1, ":")
+	return ts[i].isName() && !isNew && (!ts.is(i-1, ".") || slices.Contains(table, ts.at(i-2).text))
 }
 
 // withoutValues spells a statement with ? for each literal: some libraries write customers' data into the text.
