@@ -208,7 +208,7 @@ func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) 
 	case b.registry.servesRequests(h.Reader.Consumer):
 		writer = "a concurrent request"
 	default:
-		writer, fix = "a concurrent message", "set Concurrency: 1 in service.Config, or "+serializable
+		writer, fix = "a concurrent message", "set Concurrency: 1 in service.Config if nothing else writes there, or "+serializable
 	}
 	if rules.Isolation.Declared != 0 { // only a batch runs below the declared level
 		fix = "send the statements of the batch through App.DB, which gives them the level of Isolation"
