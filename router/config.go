@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/startup"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -76,11 +77,11 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	}
 	lowered := slog.LevelWarn
 	if c.Concurrency == 0 { // the limit of the pool is then the user's only choice
-		c.Concurrency, lowered = 32, slog.LevelInfo
+		c.Concurrency, lowered = startup.DefaultConcurrency, slog.LevelInfo
 	}
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
 	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
-	c.CloseTimeout = cmp.Or(c.CloseTimeout, 25*time.Second)
+	c.CloseTimeout = cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout)
 	c.Logger = secret.Logger(c.Logger)
 	c.Stack.Logger = cmp.Or(c.Stack.Logger, c.Logger)
 	if c.Outbox == nil {

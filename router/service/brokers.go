@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/harness"
 	"github.com/sekali-mq/sekali/internal/inprocess"
+	"github.com/sekali-mq/sekali/internal/startup"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
@@ -106,9 +107,6 @@ func (a *App) inProcess() error {
 	return nil
 }
 
-// These are the defaults of router.Config.
-const closeTimeout, defaultConcurrency = 25 * time.Second, 32
-
 // withoutRabbitMQ lets a test keep the Config of production. The router that runs on a.broker ignores names and
 // concurrency. judge gets what RabbitMQ would refuse, and returns the error of Run, if any.
 func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
@@ -132,11 +130,12 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 			}
 
 			// A handler that would lose updates in production is reported here, too.
-			concurrency := cmp.Or(r.config.Concurrency, production.Concurrency, defaultConcurrency)
+			concurrency := cmp.Or(r.config.Concurrency, production.Concurrency, startup.DefaultConcurrency)
 			a.inbox.SetConcurrency(a.broker.Queue(r.topic), concurrency, production.OrderBy != nil)
 			a.routes[i].config.Concurrency = 0
 			if r.call != nil { // the router refuses a call that a shutdown would interrupt
-				c.CloseTimeout = max(cmp.Or(c.CloseTimeout, closeTimeout), cmp.Or(r.callConfig.Timeout, calls.DefaultTimeout)+time.Second)
+				c.CloseTimeout = max(cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout),
+					cmp.Or(r.callConfig.Timeout, calls.DefaultTimeout)+time.Second)
 			}
 		}
 		if refused != nil {
