@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/ops"
 	"github.com/sekali-mq/sekali/internal/shell"
 	"github.com/sekali-mq/sekali/internal/wire"
@@ -248,7 +249,11 @@ message takes effect twice.`,
 		},
 		next: func(after inbox.Consumer) []string {
 			if servesHTTP(after) {
-				return []string{"Paused " + after.Name + ". Its requests get status 503 within 10 s. To continue: " + ops.SuggestResume(after.Name)}
+				effect := "Its requests get status 503"
+				if strings.HasPrefix(after.Name, identity.OncePrefix) {
+					effect = "Its calls of Once return an error"
+				}
+				return []string{"Paused " + after.Name + ". " + effect + " within 10 s. To continue: " + ops.SuggestResume(after.Name)}
 			}
 			return []string{
 				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",

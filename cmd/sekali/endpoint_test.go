@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/erase"
+	"github.com/sekali-mq/sekali/internal/identity"
 	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -64,4 +65,12 @@ func TestOperatingAnHTTPEndpoint(t *testing.T) {
 			t.Errorf("it has no queue:\n%s", text)
 		}
 	})
+}
+
+func TestPauseSaysWhatHappensToAJob(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "once:invoices", KeyRule: identity.RequestRule}))
+
+	s.call("pause", "once:invoices", "--why", "repair").wants(exitDone, "calls of Once return an error")
 }

@@ -15,10 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// oncePrefix begins the consumer of each name of Once. It is stored. Such a consumer has the key rule of endpoints,
-// because it has no queue either: nothing waits while it is absent, and no recovery replays its work.
-const oncePrefix = "once:"
-
 // onceConsumers are the consumers that Once has registered in this process.
 type onceConsumers struct {
 	names sync.Map
@@ -39,7 +35,7 @@ type onceConsumers struct {
 // Operators see the consumer "once:" + name. Its keys are purged after Config.Keep, by a process of the service that has
 // called Run or Start. Once cannot run inside a handler or InTx.
 func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Context) error) (ran bool, err error) {
-	claim := inbox.Claim{Consumer: oncePrefix + name, Key: key}
+	claim := inbox.Claim{Consumer: identity.OncePrefix + name, Key: key}
 	switch {
 	case name == "" || strings.TrimSpace(key) == "":
 		return false, errors.New("once: the name or the key is empty: pass a constant name, and a time slot or request ID")
@@ -113,7 +109,7 @@ func (o *onceConsumers) all() (names []string) {
 
 // isOnce reports whether any process of this service has made a consumer with Once.
 func (a *App) isOnce(c inbox.Consumer) bool {
-	return c.Service == a.config.Name && c.KeyRule == identity.RequestRule && strings.HasPrefix(c.Name, oncePrefix)
+	return c.Service == a.config.Name && c.KeyRule == identity.RequestRule && strings.HasPrefix(c.Name, identity.OncePrefix)
 }
 
 // awaitOnce reports whether the service has claims of Once. Otherwise it waits for the first one until ctx ends.
