@@ -123,7 +123,7 @@ func TestARunEndsAlthoughAllItsLettersComeBackAtOnce(t *testing.T) {
 // the two is first. SEKALI_RACES=10000 runs longer.
 func TestALetterThatDiesAtOnceWaitsInTheEnd(t *testing.T) {
 	t.Parallel()
-	for _, d := range databases {
+	for _, d := range testkit.Sample(t, databases...) {
 		t.Run(d.name, func(t *testing.T) { race(t, d, testkit.Size(21, 60)) })
 	}
 	t.Run("fast", func(t *testing.T) {

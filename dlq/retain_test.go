@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -81,7 +82,7 @@ func TestRetentionKeepsAllClaimsIfKeysAreNotKnown(t *testing.T) {
 
 func TestOpenSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
-	for _, d := range databases {
+	for _, d := range testkit.Sample(t, databases...) {
 		t.Run(d.name, func(t *testing.T) {
 			db := d.open(t)
 			if _, err := dlq.Open(t.Context(), db, dlq.Config{}); err == nil || !strings.Contains(err.Error(), "dlq.Migrate") {

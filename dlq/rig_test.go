@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -85,10 +86,8 @@ func pool(t testing.TB, driver, dsn string) *sql.DB { return testkit.PoolOf(t, 8
 // each runs a test on every database, with one driver each.
 func each(t *testing.T, f func(r *rig)) {
 	t.Helper()
-	for _, d := range databases {
-		if d.name == "pgx" {
-			continue
-		}
+	dialects := slices.DeleteFunc(slices.Clone(databases), func(d database) bool { return d.name == "pgx" })
+	for _, d := range testkit.Sample(t, dialects...) {
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel() // these tests wait most of the time
 			f(newRig(t, d, dlq.Config{}))
@@ -99,7 +98,7 @@ func each(t *testing.T, f func(r *rig)) {
 // eachDriver runs a test on every database with every driver.
 func eachDriver(t *testing.T, f func(r *rig)) {
 	t.Helper()
-	for _, d := range databases {
+	for _, d := range testkit.Sample(t, databases...) {
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel() // these tests wait most of the time
 			f(newRig(t, d, dlq.Config{}))

@@ -25,7 +25,7 @@ import (
 )
 
 func TestExistingHandlersOnEachDatabase(t *testing.T) {
-	for name, open := range testinbox.Databases {
+	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, box, err := open(t)

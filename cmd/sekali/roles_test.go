@@ -87,7 +87,7 @@ func (d *desk) wantWritable(c caller, table string) {
 
 func atServers(t *testing.T, test func(d *desk)) {
 	t.Helper()
-	for _, p := range places[1:] {
+	for _, p := range testkit.Sample(t, places[1:]...) {
 		t.Run(p.name, func(t *testing.T) {
 			d := newDesk(t, p)
 			d.call("outbox", "migrate").wants(exitDone)

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func TestTopologiesFollowARenameAndNeedNoMigration(t *testing.T) {
 	t.Parallel()
-	for name, open := range testinbox.Databases {
+	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			db, box, err := open(t)
 			if err != nil {

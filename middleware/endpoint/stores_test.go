@@ -38,7 +38,7 @@ func TestOnEveryStore(t *testing.T) {
 		"the largest response is stored whole":       largestResponse,
 	}
 
-	for store := range drivers {
+	for store := range testkit.SampleMap(t, drivers) {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
 			d := newDatabase(t, store)

@@ -13,7 +13,7 @@ import (
 )
 
 func TestRegistry(t *testing.T) {
-	for database := range testinbox.Databases {
+	for database := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			s := newShop(t, database)

@@ -27,7 +27,7 @@ type world struct {
 
 // onEach runs a test on each database, with one driver for PostgreSQL.
 func onEach(t *testing.T, postgres string, test func(t *testing.T, database string)) {
-	for _, database := range []string{postgres, "mariadb", "sqlite"} {
+	for _, database := range testkit.Sample(t, postgres, "mariadb", "sqlite") {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			test(t, database)

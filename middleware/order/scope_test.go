@@ -19,7 +19,7 @@ import (
 )
 
 func TestNumbersKeepTheirMeaning(t *testing.T) {
-	for database := range testinbox.Databases {
+	for database := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			s := newShop(t, database)

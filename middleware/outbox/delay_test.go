@@ -23,7 +23,7 @@ import (
 // number of their attempts, and only on the topic of the consumer.
 func TestRetriesWaitInTheOutbox(t *testing.T) {
 	t.Parallel()
-	for name, open := range testinbox.Databases {
+	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, box, err := open(t)

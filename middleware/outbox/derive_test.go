@@ -20,7 +20,7 @@ import (
 
 func TestKeepSentDerivesIDs(t *testing.T) {
 	t.Parallel()
-	for database := range testinbox.Databases {
+	for database := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			shared := withoutBroker(t, database)

@@ -128,7 +128,7 @@ func TestIDsBeginAgain(t *testing.T) {
 // TestOpenTransaction checks that a transaction which stays open delays only its own messages.
 func TestOpenTransaction(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"lib/pq", "mariadb"} { // SQLite has one writer
+	for _, name := range testkit.Sample(t, "lib/pq", "mariadb") { // SQLite has one writer
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t, name)

@@ -23,7 +23,7 @@ import (
 // TestWriting runs the rules for writers on one database of each kind.
 func TestWriting(t *testing.T) {
 	t.Parallel()
-	for database := range testinbox.Databases {
+	for database := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			shared := withoutBroker(t, database)

@@ -256,7 +256,7 @@ func TestWrongClock(t *testing.T) {
 // commit and the relay changes.
 func TestLargeTransaction(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"lib/pq", "mariadb"} { // SQLite has one writer
+	for _, name := range testkit.Sample(t, "lib/pq", "mariadb") { // SQLite has one writer
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t, name)

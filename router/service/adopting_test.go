@@ -203,7 +203,7 @@ func TestAHandWrittenConsumerIsReplacedUnderTraffic(t *testing.T) {
 		"forgetting its own INSERT":   func(a *adoption) { takesOver(a, keepsInsert(a)) },
 		"keeping the claims separate": func(a *adoption) { a.replaceBeside(keepsInsert(a)) },
 	}
-	for _, driver := range []string{"postgres", "mysql"} {
+	for _, driver := range testkit.Sample(t, "postgres", "mysql") {
 		for name, way := range ways {
 			t.Run(driver+"/"+name, func(t *testing.T) {
 				t.Parallel()

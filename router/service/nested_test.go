@@ -22,7 +22,7 @@ import (
 
 // onEachStore runs a test on an empty database of each SQL store.
 func onEachStore(t *testing.T, test func(t *testing.T, db inbox.Database)) {
-	for name, database := range map[string]func(t *testing.T) inbox.Database{
+	for name, database := range testkit.SampleMap(t, map[string]func(t *testing.T) inbox.Database{
 		"sqlite": sqlite,
 		"postgres": func(t *testing.T) inbox.Database {
 			return pginbox.Database(testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), pginbox.Config{})
@@ -36,7 +36,7 @@ func onEachStore(t *testing.T, test func(t *testing.T, db inbox.Database)) {
 			t.Cleanup(pool.Close)
 			return pgxinbox.Database(pool, pgxinbox.Config{})
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(t, database(t))

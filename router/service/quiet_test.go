@@ -61,7 +61,7 @@ func quiet(t *testing.T) service.Config {
 
 func TestAnOrdinaryServiceLogsNoWarning(t *testing.T) {
 	t.Parallel()
-	for name, newStore := range untunedStores {
+	for name, newStore := range testkit.SampleMap(t, untunedStores) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, broker, config := newStore(t), testkit.NewVirtualHost(t), quiet(t)

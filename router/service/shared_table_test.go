@@ -196,7 +196,7 @@ func (s *sharedTable) adopt(consumer inbox.Consumer, owner, way string, check ow
 
 func eachStore(t *testing.T, test func(s *sharedTable)) {
 	t.Parallel()
-	for _, driver := range []string{"postgres", "pgx", "mysql", "sqlite"} {
+	for _, driver := range testkit.Sample(t, "postgres", "pgx", "mysql", "sqlite") {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
 			test(newSharedTable(t, driver))
@@ -226,7 +226,7 @@ func TestTheUsersOwnDeduplicationDoesNotFindOurClaim(t *testing.T) {
 
 func TestADeduplicationOnTheRawTransactionDoesNotFindOurClaim(t *testing.T) {
 	t.Parallel()
-	for _, driver := range []string{"postgres", "mysql", "sqlite"} {
+	for _, driver := range testkit.Sample(t, "postgres", "mysql", "sqlite") {
 		newSharedTable(t, driver).adopt(inbox.Consumer{Name: "stock"}, "stock", "handler",
 			func(ctx context.Context, s *sharedTable, owner, key string) (bool, error) {
 				tx, err := inbox.SQLTx(ctx)

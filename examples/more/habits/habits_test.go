@@ -23,7 +23,7 @@ import (
 )
 
 func TestHabitsAreRightOrRefused(t *testing.T) {
-	for _, driver := range []string{"postgres", "pgx", "mysql", "sqlite"} {
+	for _, driver := range testkit.Sample(t, "postgres", "pgx", "mysql", "sqlite") {
 		t.Run(driver, func(t *testing.T) {
 			pool, box := open(t, driver)
 			for _, h := range habits {

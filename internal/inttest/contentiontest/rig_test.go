@@ -41,7 +41,7 @@ const (
 // each runs a test for each store, side by side.
 func each(t *testing.T, test func(t *testing.T, w *world), stores ...string) {
 	t.Helper()
-	for _, store := range stores {
+	for _, store := range testkit.Sample(t, stores...) {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
 			test(t, newWorld(t, store))

@@ -51,13 +51,13 @@ type store struct {
 }
 
 func everyStore(t *testing.T, test func(s *store)) {
-	for kind, address := range map[string]func(testing.TB) string{
+	for kind, address := range testkit.SampleMap(t, map[string]func(testing.TB) string{
 		"postgres": testkit.NewPostgresDatabase,
 		"pgx":      testkit.NewPostgresDatabase,
 		"mysql":    testkit.NewMariaDBDatabase,
 		"sqlite":   func(t testing.TB) string { return sqliteinbox.DSN(filepath.Join(t.TempDir(), "db")) },
 		"redis":    func(t testing.TB) string { return testkit.Start(t, "redis").URL() },
-	} {
+	}) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			s := &store{T: t, kind: kind, address: address(t)}

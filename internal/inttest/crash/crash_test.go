@@ -35,7 +35,7 @@ func TestKilledConsumer(t *testing.T) {
 		{name: "commit delivered, answer lost", hold: &holder{deliver: true}, committed: true},
 		{name: "after commit, before ack", point: beforeAck, committed: true},
 	} {
-		for _, store := range stores {
+		for _, store := range testkit.Sample(t, stores...) {
 			t.Run(crash.name+"/"+store, func(t *testing.T) {
 				w := newWorld(t, store)
 				first := w.settings
@@ -82,7 +82,7 @@ func TestKilledConsumer(t *testing.T) {
 // TestNextConsumerWaitsForTheTransactionOfADeadOne checks a server that has not noticed the death of a
 // consumer. Its transaction still holds the claim, so the next consumer waits for the end of it.
 func TestNextConsumerWaitsForTheTransactionOfADeadOne(t *testing.T) {
-	for _, store := range stores {
+	for _, store := range testkit.Sample(t, stores...) {
 		t.Run(store, func(t *testing.T) {
 			w := newWorld(t, store)
 			h := &holder{outlive: true}

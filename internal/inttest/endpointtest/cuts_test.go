@@ -147,7 +147,7 @@ func (s *shop) retry(t *testing.T, key string) (w *httptest.ResponseRecorder) {
 
 // onEachStore passes a func that checks how many orders took effect.
 func onEachStore(t *testing.T, test func(t *testing.T, store, source string, sold func(n int))) {
-	for _, store := range []string{"pq", "pgx", "mariadb"} {
+	for _, store := range testkit.Sample(t, "pq", "pgx", "mariadb") {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
 			source := testinbox.NewSource(t, driverOf(store))

@@ -47,7 +47,7 @@ type recording struct {
 }
 
 func eachRecording(t *testing.T, release string, test func(t *testing.T, r recording)) {
-	for _, driver := range shop.Drivers {
+	for _, driver := range testkit.Sample(t, shop.Drivers...) {
 		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
 			test(t, recording{release, driver, release == kept4 || release == recovering4})

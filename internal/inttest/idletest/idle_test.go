@@ -17,7 +17,7 @@ import (
 // The instances run on the fake clock of synctest. It stands still while they wait for the database, so load changes
 // neither the counts nor the delays.
 func TestIdleServiceIsQuietAndNoticesWork(t *testing.T) {
-	for _, driver := range testkit.Size([]string{"pgx", "mariadb"}, slices.Collect(maps.Keys(drivers))) {
+	for _, driver := range testkit.Sample(t, testkit.Size([]string{"pgx", "mariadb"}, slices.Collect(maps.Keys(drivers)))...) {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
 			first, second := routes(t, driver)

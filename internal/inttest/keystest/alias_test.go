@@ -26,7 +26,7 @@ var scenarios = map[string]func(*rig){
 }
 
 func TestAliases(t *testing.T) {
-	for name, open := range testinbox.Databases {
+	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			db, box, err := open(t)
 			testkit.Must(t, err)

@@ -47,7 +47,7 @@ func TestAnAliasDoesNotTakeTheKeyOfAnotherEvent(t *testing.T) {
 		t.Run("drawn", func(t *testing.T) { drawn(newRig(t, box)) })
 	}
 
-	for name, open := range testinbox.Databases {
+	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			db, box, err := open(t)
 			testkit.Must(t, err)

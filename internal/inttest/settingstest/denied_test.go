@@ -75,7 +75,7 @@ func TestATableThatMayNotBeReadIsNotMissing(t *testing.T) {
 }
 
 func TestOnlyAMissingTableOrColumnCountsAsEmpty(t *testing.T) {
-	for name, open := range testinbox.Databases {
+	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			ctx := t.Context()
 			db, box, err := open(t)

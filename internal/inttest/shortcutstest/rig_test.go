@@ -41,7 +41,7 @@ type database struct {
 // each runs a test on a new database for each driver.
 func each(t *testing.T, test func(t *testing.T, d database), drivers ...string) {
 	t.Parallel()
-	for _, driver := range drivers {
+	for _, driver := range testkit.Sample(t, drivers...) {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
 			if driver != mariaDB {

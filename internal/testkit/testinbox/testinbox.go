@@ -46,9 +46,9 @@ func onDriver(driver string) func(testing.TB) (*sql.DB, *inbox.Inbox, error) {
 	}
 }
 
-// Each runs a test for each name in Databases, side by side.
+// Each runs a test for each name in Databases, side by side. Under -short, it takes a sample of one.
 func Each(t *testing.T, test func(t *testing.T, database string)) {
-	for database := range Databases {
+	for database := range testkit.SampleMap(t, Databases) {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			test(t, database)

@@ -21,7 +21,7 @@ import (
 
 func TestLockedUpdatesPass(t *testing.T) {
 	t.Parallel()
-	for _, store := range []string{"postgres", "mariadb"} {
+	for _, store := range testkit.Sample(t, "postgres", "mariadb") {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
 			shop := on(t, store, func(app *service.App, db *sql.DB) http.Handler {
