@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts the broker in the container of compose.yaml, as scripts/services-activemq.sh does on this machine.
+# Starts the broker in the container of compose.yaml, as scripts/servers/60-activemq.sh does on this machine.
 set -euo pipefail
 
 if [ ! -e keystore.p12 ]; then

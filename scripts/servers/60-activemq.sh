@@ -1,0 +1,65 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# ActiveMQ Classic. Its configuration is in scripts/activemq.
+
+variables="SEKALI_ACTIVEMQ_URL SEKALI_ACTIVEMQ_OPENWIRE_URL SEKALI_ACTIVEMQ_TLS_URL SEKALI_ACTIVEMQ_CA"
+usage='SEKALI_ACTIVEMQ_URL   stomp://user:password@host:port, configured as in scripts/activemq; with it go
+         SEKALI_ACTIVEMQ_OPENWIRE_URL   tcp://user:password@host:port
+         SEKALI_ACTIVEMQ_TLS_URL        stomp+ssl://user:password@host:port
+         SEKALI_ACTIVEMQ_CA             the path of a PEM file with the certificate to trust'
+packages="activemq libxstream-java libjettison-java"
+has javac || packages+=" default-jdk-headless" # for Forbidden.java and the tests' JMS client
+port_names="port openwire_port tls_port"
+
+# Outside the data folder, which only the server may enter.
+activemq_certificate=$dir.pem
+activemq_home=/usr/share/activemq
+# Without them, the broker cannot give a MapMessage to a STOMP client.
+activemq_xstream=(/usr/share/java/xstream.jar /usr/share/java/jettison.jar)
+# A quick start matters more than peak speed.
+java_quickly=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData)
+
+# activemq_stock: is the instance to be as Debian ships the broker, without the statistics plug-in and XStream?
+activemq_stock() { [[ $instance = stock* ]]; }
+
+server_values() {
+  local login=sekali:$password@127.0.0.1
+  values=("stomp://$login:$port" "tcp://$login:$openwire_port" "stomp+ssl://$login:$tls_port" "$activemq_certificate")
+}
+
+server_locate() {
+  local jar
+  for jar in "$activemq_home/bin/activemq.jar" "${activemq_xstream[@]}"; do [ -e "$jar" ] || return 1; done
+  find_programs "java javac keytool"
+}
+
+server_environment() {
+  vars+=(ADDRESS=127.0.0.1 STOMP_PORT="$port" OPENWIRE_PORT="$openwire_port" TLS_PORT="$tls_port" PASSWORD="$password")
+}
+
+server_configure() {
+  local compiler
+  cp "$root/scripts/activemq/"{activemq.xml,log4j.properties} "$dir" || return 1
+  if activemq_stock; then sed /statisticsBrokerPlugin/d "$root/scripts/activemq/activemq.xml" >"$dir/activemq.xml"; fi
+
+  "$bin/javac" "${java_quickly[@]/#/-J}" -proc:none -cp "$activemq_home/lib/*" -d "$dir" \
+    "$root/scripts/activemq/Forbidden.java" &
+  compiler=$!
+  local keytool=("$bin/keytool" "${java_quickly[@]/#/-J}" -keystore "$dir/keystore.p12" -storepass:env PASSWORD -alias sekali)
+  PASSWORD=$password "${keytool[@]}" -genkeypair -keyalg EC -dname CN=127.0.0.1 -ext san=ip:127.0.0.1 -validity 3650 &&
+    PASSWORD=$password "${keytool[@]}" -exportcert -rfc >"$activemq_certificate" &&
+    wait "$compiler"
+} >>"$log" 2>&1 </dev/null
+
+server_run() {
+  local path="$dir:$activemq_home/lib/*:$activemq_home/lib/optional/*"
+  activemq_stock || path+=$(printf :%s "${activemq_xstream[@]}")
+  # Without localport, the broker opens a port on all addresses to make its message IDs unique.
+  launch activemq "$bin/java" "${java_quickly[@]}" -Xmx512m -Djava.io.tmpdir="$dir/tmp" -cp "$path" \
+    -Dactivemq.idgenerator.localport="$port" org.apache.activemq.console.command.ShellCommand start xbean:file:activemq.xml
+}
+
+server_ready() { greets "$port" CONNECT "CONNECT\nlogin:sekali\npasscode:$password\n\n\0DISCONNECT\n\n\0"; }
+
+server_compose_env() { if activemq_stock; then echo SEKALI_ACTIVEMQ_STOCK=yes; fi; }
+
+server_container_ready() { docker_exec cat certificate.pem >"$activemq_certificate"; }
