@@ -1,34 +1,56 @@
 package testkit
 
 import (
+	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"strings"
 	"testing"
 )
 
-// installScript installs the package $0, and keeps it from starting a server of its own.
-const installScript = `policy=/usr/sbin/policy-rc.d
-if [ ! -e $policy ]; then
-	trap 'rm -f $policy' EXIT
-	printf '#!/bin/sh\nexit 101\n' >$policy
-	chmod 755 $policy
-fi
-apt-get update
-apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "$0"`
+// statusUnavailable is the exit status of scripts/services and scripts/install if this machine lacks a program and they
+// may not install it.
+const statusUnavailable = 69
 
-// Program makes sure that the program of a Debian package with the same name is installed. It skips the test where it
-// cannot install it.
+// Program makes sure that the program of a Debian package with the same name is installed, or skips the test as
+// [Install] does.
 func Program(t testing.TB, name string) {
 	t.Helper()
-	if _, err := exec.LookPath(name); err == nil {
-		return
+	if _, err := exec.LookPath(name); err != nil {
+		Install(t, name)
 	}
-	if _, err := exec.LookPath("apt-get"); err != nil || os.Getuid() != 0 {
-		t.Skipf("install the package %s", name)
+}
+
+// Install installs Debian packages. It skips the test outside "make test", and without root or apt-get.
+func Install(t testing.TB, packages ...string) {
+	t.Helper()
+	names := strings.Join(packages, " ")
+	SkipUnlessInstalling(t, names)
+
+	services, err := find()
+	Must(t, err)
+	// No context: a killed installation would leave packages half configured.
+	out, err := exec.Command(filepath.Join(filepath.Dir(services), "install"), packages...).CombinedOutput()
+	if Unavailable(err) {
+		t.Skipf("install the packages %s (Debian's names)", names)
 	}
-	install := exec.CommandContext(t.Context(), "sh", "-ec", installScript, name)
-	install.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive")
-	if out, err := install.CombinedOutput(); err != nil {
-		t.Fatalf("install %s: %v\n%s", name, err, out)
+	if err != nil {
+		t.Fatalf("install %s: %v\n%s", names, err, out)
 	}
+}
+
+// SkipUnlessInstalling comes before every installation or download: a plain "go test" installs nothing. Only
+// SEKALI_SERVICES=required, which "make test" sets, allows it.
+func SkipUnlessInstalling(t testing.TB, what string) {
+	t.Helper()
+	if os.Getenv("SEKALI_SERVICES") != "required" {
+		t.Skipf(`needs %s, and a plain "go test" installs nothing: use make, or set SEKALI_SERVICES=required`, what)
+	}
+}
+
+// Unavailable reports whether scripts/services or scripts/install failed only because this machine lacks a program.
+func Unavailable(err error) bool {
+	var exit *exec.ExitError
+	return errors.As(err, &exit) && exit.ExitCode() == statusUnavailable
 }

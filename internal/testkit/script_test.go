@@ -2,6 +2,7 @@ package testkit
 
 import (
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -44,14 +45,17 @@ func TestUpIsIdempotentAndDownLeavesNothing(t *testing.T) {
 
 	// Several at once, as when two terminals run the tests.
 	var group sync.WaitGroup
-	for range 3 {
-		group.Go(func() {
-			if _, err := script(env, "up", postgres); err != nil {
-				t.Error(err)
-			}
-		})
+	errs := make([]error, 3)
+	for i := range errs {
+		group.Go(func() { _, errs[i] = script(env, "up", "--owner", strconv.Itoa(os.Getpid()), postgres) })
 	}
 	group.Wait()
+	for _, err := range errs {
+		if Unavailable(err) {
+			t.Skip(err)
+		}
+		Must(t, err)
+	}
 	first := mustScript(t, env, "env", postgres)
 	mustScript(t, env, "up", postgres)
 	if again := mustScript(t, env, "env", postgres); again != first {

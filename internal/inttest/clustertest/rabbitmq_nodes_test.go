@@ -60,6 +60,7 @@ func installRabbitMQ(t *testing.T) string {
 	testkit.Must(t, err)
 	prefix := filepath.Join(cache, "sekali", "rabbitmq-4.2")
 	if _, err := os.Stat(prefix + "/bin/rabbitmq-server"); err != nil {
+		testkit.SkipUnlessInstalling(t, "RabbitMQ 4 (SEKALI_RABBITMQ_BIN)")
 		install := exec.Command("micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", "rabbitmq-server=4.2")
 		if out, err := install.CombinedOutput(); err != nil {
 			t.Fatalf("install micromamba, or set SEKALI_RABBITMQ_BIN to a folder with rabbitmq-server 4 and epmd: %v\n%s", err, out)

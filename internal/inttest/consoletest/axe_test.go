@@ -33,6 +33,7 @@ func axePackage(t *testing.T) []byte {
 		return packed
 	}
 
+	testkit.SkipUnlessInstalling(t, "axe-core from npm")
 	testkit.Program(t, "npm")
 	testkit.Must(t, os.MkdirAll(cache, 0o700))
 	npm := exec.CommandContext(t.Context(), "npm", "pack", "--ignore-scripts", "axe-core@"+axeVersion)

@@ -23,7 +23,7 @@ func TestProgramsOfThePage(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := client{
-		check: "command -v node npm", packages: "nodejs npm", long: true,
+		check: "command -v node npm", packages: "nodejs npm", downloads: "packages from npm", long: true,
 		prepare: "cp $PAGE/package*.json . && npm ci --no-audit --no-fund", run: "node producer.mjs", file: "producer.mjs",
 	}
 	java := client{
@@ -58,17 +58,21 @@ func TestProgramsOfThePage(t *testing.T) {
 
 // client runs programs of one language. The commands are for a shell in the folder of the program.
 type client struct {
-	check    string // fails if packages are missing
-	packages string // of Debian
-	prepare  string
-	run      string
-	file     string // name of the program
-	long     bool   // takes long to install
+	check     string // fails if packages are missing
+	packages  string // of Debian
+	prepare   string
+	downloads string // what prepare downloads
+	run       string
+	file      string // name of the program
+	long      bool   // takes long to install
 }
 
 // install returns a func that runs the program.
 func (c client) install(w *world, program string) func() {
 	w.Helper()
+	if c.downloads != "" {
+		testkit.SkipUnlessInstalling(w, c.downloads)
+	}
 	here, err := os.Getwd()
 	w.must(err)
 	folder := w.TempDir()
@@ -78,7 +82,7 @@ func (c client) install(w *world, program string) func() {
 		defer cancel()
 		cmd := exec.CommandContext(ctx, "sh", "-ec", command)
 		cmd.Dir = folder
-		cmd.Env = append(os.Environ(), "RABBITMQ_URL="+w.broker, "PAGE="+filepath.Join(here, "testdata"), "JARS=/usr/share/java", "DEBIAN_FRONTEND=noninteractive")
+		cmd.Env = append(os.Environ(), "RABBITMQ_URL="+w.broker, "PAGE="+filepath.Join(here, "testdata"), "JARS=/usr/share/java")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			w.Logf("%s: %v\n%s", command, err, out)
@@ -86,10 +90,7 @@ func (c client) install(w *world, program string) func() {
 		return err
 	}
 	if shell(c.check) != nil {
-		if _, err := exec.LookPath("apt-get"); err != nil || os.Getuid() != 0 {
-			w.Skipf("install the packages %s (Debian's names)", c.packages)
-		}
-		w.must(shell("apt-get update && apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends " + c.packages))
+		testkit.Install(w, strings.Fields(c.packages)...)
 	}
 	if c.prepare != "" {
 		w.must(shell(c.prepare))

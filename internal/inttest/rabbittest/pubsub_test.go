@@ -157,6 +157,9 @@ func restartable(t *testing.T) (url string, restart []string) {
 		c := exec.Command(command[0], append(command[1:len(command):len(command)], args...)...)
 		c.Stderr = os.Stderr
 		out, err := c.Output()
+		if testkit.Unavailable(err) {
+			t.Skip("a private RabbitMQ needs Docker or the package rabbitmq-server")
+		}
 		if err != nil {
 			t.Fatalf("scripts/services %v: %v", args, err)
 		}
