@@ -70,13 +70,15 @@ type Client struct {
 	broker *url.URL
 }
 
-// New returns a client for an OpenWire URL, tcp://user:password@host:port. Without a JDK or ActiveMQ's jars it skips the
-// test, or fails it if SEKALI_SERVICES=required.
+// New returns a client for an OpenWire URL, tcp://user:password@host:port. Without a JDK it skips the test. Without Debian's
+// package of ActiveMQ, "make test" downloads the client's jars with Maven; until then, the test is skipped, too.
 func New(t testing.TB, openWireURL string) *Client {
 	t.Helper()
-	if err := installed(); err != nil {
-		testkit.Missingf(t, "no JMS client: %v: install the packages activemq and default-jdk-headless", err)
+	if err := findJDK(); err != nil {
+		t.Skipf("the JMS client needs a JDK, version 11 or later: %v", err)
 	}
+	needJars(t)
+
 	broker, err := url.Parse(openWireURL)
 	if err != nil {
 		t.Fatalf("parse the URL of ActiveMQ: %v", err)

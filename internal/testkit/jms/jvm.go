@@ -1,7 +1,6 @@
 package jms
 
 import (
-	"crypto/sha256"
 	_ "embed"
 	"encoding/json"
 	"errors"
@@ -9,12 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"sync"
 )
-
-// libraries is the folder of ActiveMQ's jars in Debian's package.
-const libraries = "/usr/share/activemq/lib"
 
 //go:embed Client.java
 var source []byte
@@ -52,21 +49,23 @@ type jvm struct {
 	waiting  map[int]chan answer
 }
 
-func installed() error {
-	_, compiler := exec.LookPath("javac")
-	_, jars := os.Stat(filepath.Join(libraries, "activemq-client.jar"))
-	return errors.Join(compiler, jars)
-}
+var findJDK = sync.OnceValue(func() error {
+	if runtime.GOOS == "darwin" { // it has a javac even without a JDK
+		return exec.Command("javac", "-version").Run()
+	}
+	_, err := exec.LookPath("javac")
+	return err
+})
 
 var shared = sync.OnceValues(func() (*jvm, error) {
-	classes, err := compile()
+	path, err := classPath()
 	if err != nil {
 		return nil, err
 	}
 
 	// Without localport, the client opens a port on all addresses to make its message IDs unique.
 	java := exec.Command("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx512m",
-		"-Dactivemq.idgenerator.localport="+strconv.Itoa(os.Getpid()), "-cp", classes+":"+libraries+"/*", "sekali.Client")
+		"-Dactivemq.idgenerator.localport="+strconv.Itoa(os.Getpid()), "-cp", path, "sekali.Client")
 	java.Stderr = os.Stderr
 	in, err := java.StdinPipe()
 	if err != nil {
@@ -82,40 +81,34 @@ var shared = sync.OnceValues(func() (*jvm, error) {
 	}, java.Start()
 })
 
-// compile returns the folder of the classes, which is kept in the user's cache under the hash of the source.
-func compile() (string, error) {
-	cache, err := os.UserCacheDir()
+// classPath returns the class path of Client.java. It downloads and compiles what the user's cache lacks.
+func classPath() (string, error) {
+	jars, err := jarFolder()
 	if err != nil {
 		return "", err
 	}
-	classes := filepath.Join(cache, fmt.Sprintf("sekali-jms-%x", sha256.Sum256(source)))
-	if _, err := os.Stat(classes); err == nil {
-		return classes, nil
+	if err := createOnce(jars, func(draft string) error { return download(draft, pinnedJars) }); err != nil {
+		return "", err
 	}
 
-	if err := os.MkdirAll(cache, 0o700); err != nil {
-		return "", err
-	}
-	draft, err := os.MkdirTemp(cache, "sekali-jms-draft-")
+	classes, err := cacheFolder(append([]byte(jars), source...))
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = os.RemoveAll(draft) }()
-	file := filepath.Join(draft, "Client.java")
+	return classes + ":" + jars + "/*", createOnce(classes, func(draft string) error { return compile(draft, jars) })
+}
+
+func compile(folder, jars string) error {
+	file := filepath.Join(folder, "Client.java")
 	if err := os.WriteFile(file, source, 0o600); err != nil {
-		return "", err
+		return err
 	}
 	javac := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "--release", "11", "-proc:none",
-		"-cp", libraries+"/*", "-d", draft, file)
+		"-cp", jars+"/*", "-d", folder, file)
 	if out, err := javac.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("javac: %w\n%s", err, out)
+		return fmt.Errorf("javac: %w\n%s", err, out)
 	}
-
-	// Another test process may have been faster.
-	if err := os.Rename(draft, classes); err != nil && !errors.Is(err, os.ErrExist) {
-		return "", err
-	}
-	return classes, nil
+	return nil
 }
 
 func (j *jvm) call(r request) ([]wireMessage, error) {
