@@ -33,7 +33,7 @@ func Install(t testing.TB, packages ...string) {
 	// No context: a killed installation would leave packages half configured.
 	out, err := exec.Command(filepath.Join(filepath.Dir(services), "install"), packages...).CombinedOutput()
 	if Unavailable(err) {
-		t.Skipf("install the packages %s (Debian's names)", names)
+		skipf(t, "install the packages %s (Debian's names)", names)
 	}
 	if err != nil {
 		t.Fatalf("install %s: %v\n%s", names, err, out)
@@ -45,7 +45,7 @@ func Install(t testing.TB, packages ...string) {
 func SkipUnlessInstalling(t testing.TB, what string) {
 	t.Helper()
 	if os.Getenv("SEKALI_SERVICES") != "required" {
-		t.Skipf(`needs %s, and a plain "go test" installs nothing: use make, or set SEKALI_SERVICES=required`, what)
+		skipf(t, `needs %s, and a plain "go test" installs nothing: use make, or set SEKALI_SERVICES=required`, what)
 	}
 }
 

@@ -41,7 +41,11 @@ func start(t testing.TB, service, instance string) *Server {
 	s := &Server{t: t, service: service, instance: instance, env: map[string]string{}}
 	t.Cleanup(func() { s.script("down") })
 	// Should this process die before its cleanup, "scripts/services down" ends the server all the same.
-	s.script("up", "--owner", strconv.Itoa(os.Getpid()), service)
+	_, err := script(nil, "--instance", instance, "up", "--owner", strconv.Itoa(os.Getpid()), service)
+	if Unavailable(err) {
+		skipf(t, "no private %s: %v", service, err)
+	}
+	Must(t, err)
 	for line := range strings.Lines(s.script("env", service)) {
 		name, value, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "=")
 		s.env[name] = strings.Trim(value, "'")

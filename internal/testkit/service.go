@@ -72,7 +72,7 @@ func Missingf(t testing.TB, format string, args ...any) {
 	if os.Getenv("SEKALI_SERVICES") == "required" {
 		t.Fatalf(format, args...)
 	}
-	t.Skipf(format, args...)
+	skipf(t, format, args...)
 }
 
 // Name returns a name that no other test and no other run uses: for queues, exchanges, databases and consumers. It begins with

@@ -91,7 +91,7 @@ func Promtool(t testing.TB, input string, args ...string) (string, error) {
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, exec.ErrNotFound) {
 		end := t.Skip
-		if os.Getenv("CI") != "" {
+		if os.Getenv("CI") != "" && os.Getenv("SEKALI_SERVICES") == "required" {
 			end = t.Fatal
 		}
 		end(`promtool is not installed: run "make prometheus"`)
