@@ -21,6 +21,7 @@ func (r *rig) asNew(l *dlq.Letter) string {
 }
 
 func TestAsNewGivesTheSameKeyOnlyAfterARestore(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
 		const forgetHistory = "DELETE FROM sekali_dead_letter_events"
@@ -87,6 +88,7 @@ func allAsNew() dlq.RedriveConfig {
 
 // After a restore, the operator knows that the letter needs an edit, and leaves out the redrive that failed.
 func TestAnEditDoesNotChangeTheNewKey(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
 		r.process("k", "first")

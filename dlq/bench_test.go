@@ -100,6 +100,7 @@ func (r *rig) oneByOne(pub *rabbit.Publisher) {
 
 // Listing and redriving needs the memory of one page. SEKALI_LETTERS is the number of letters.
 func TestMemoryStaysFlatHoweverManyLettersThereAre(t *testing.T) {
+	testkit.FullOnly(t)
 	n := testkit.Size(1100, 3000)
 	if text := os.Getenv("SEKALI_LETTERS"); text != "" {
 		if _, err := fmt.Sscan(text, &n); err != nil {

@@ -143,6 +143,7 @@ func (b *brokerRig) send(c dlq.RedriveConfig) dlq.Run {
 }
 
 func TestLettersGoFromTheQueueToTheTableAndBackOnRabbitMQ(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBroker(t, dlq.Config{})
 	b.serve("stock")
@@ -215,6 +216,7 @@ func TestOtherQueuesGetNoCopyOfARedrive(t *testing.T) {
 }
 
 func TestOneEventThatDiesInTwoQueuesIsTwoLetters(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBroker(t, dlq.Config{})
 	b.serve("a")
@@ -242,6 +244,7 @@ func TestOneEventThatDiesInTwoQueuesIsTwoLetters(t *testing.T) {
 }
 
 func TestTheHistoryOfALetterSaysThatItsQueueIsGone(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBroker(t, dlq.Config{})
 	l := b.store(b.died("k", "x"))

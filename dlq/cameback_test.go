@@ -20,6 +20,7 @@ import (
 )
 
 func TestALetterThatComesBackTooOftenIsParked(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		id := r.fill(1)[0]
@@ -173,6 +174,7 @@ func race(t *testing.T, d database, letters int) {
 
 // "Since when?" must have the same answer after each redrive and each edit.
 func TestTheFirstFailureStays(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		first := r.clock().Add(-time.Hour).Truncate(time.Millisecond)
@@ -205,6 +207,7 @@ func TestTheFirstFailureStays(t *testing.T) {
 
 // The consumer was renamed after the letter was collected, and its handler still fails.
 func TestALetterOfARenamedConsumerComesBack(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		id := r.fill(1)[0]

@@ -14,11 +14,13 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 // Neither fingerprint nor verdict matters to a key that was made for a redrive.
 func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		done, unproven, bare := r.store(r.died("done", "x")), r.store(r.died("unproven", "x", map[string]any{wire.HeaderClaimedAt: nil})), r.store(r.died("", "x"))

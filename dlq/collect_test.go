@@ -99,6 +99,7 @@ func TestALetterWithoutAKeyThatComesTwiceIsOnlySentByItsID(t *testing.T) {
 }
 
 func TestTwoDeliveriesAtTheSameTimeMakeOneLetter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		keyed, bare := r.died("k", "body"), r.died("", "body")

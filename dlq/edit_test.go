@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -47,6 +48,7 @@ func TestAnEditedLetterIsSentAndItsOriginalIsKept(t *testing.T) {
 }
 
 func TestALetterCanGoToAnotherQueue(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		r.must(r.box.Register(r.Context(), inbox.Consumer{Name: "v2", Queue: "orders.v2", KeyRule: inbox.DefaultKey.String()}))

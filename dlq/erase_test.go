@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -73,6 +74,7 @@ func TestALetterThatIsBeingSentIsNotErased(t *testing.T) {
 
 // A redrive with AsNew gives a letter another key. It is still the message of the customer.
 func TestALetterThatWasSentAsNewIsErasedUnderItsFirstKey(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		r.store(r.died("ada", "ada's address"))

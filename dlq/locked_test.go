@@ -35,6 +35,7 @@ func (r *rig) between(lock func(tx *sql.Tx) error, then func(), f func() error) 
 
 // A run takes the letter while an operator parks it.
 func TestALetterThatARunTakesMeanwhileIsNotParked(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, databases[0], dlq.Config{})
 	id := r.fill(1)[0]
@@ -57,6 +58,7 @@ func TestALetterThatARunTakesMeanwhileIsNotParked(t *testing.T) {
 }
 
 func TestALetterThatWaitsAgainMeanwhileKeepsItsHistory(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, databases[0], dlq.Config{})
 	id := r.fill(1)[0]
@@ -80,6 +82,7 @@ func TestALetterThatWaitsAgainMeanwhileKeepsItsHistory(t *testing.T) {
 
 // An operator sends the letter to another queue after a run has read it, and before the run marks it.
 func TestALetterThatIsEditedMeanwhileDoesNotGoToItsOldQueue(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, databases[0], dlq.Config{})
 	id := r.fill(1)[0]

@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // Handlers share the pool with the letters, and may leave settings on its connections.
 func TestSettingsThatOthersLeftOnAConnectionChangeNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	left := map[string][]string{
 		"postgres": {"CREATE SCHEMA other", "SET search_path = other", "SET client_encoding = 'LATIN1'", "SET synchronous_commit = off"},

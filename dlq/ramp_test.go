@@ -29,6 +29,7 @@ func (r *rig) fixed(_ string, m *message.Message) {
 }
 
 func TestARampSendsTenIfTheBugIsNotFixed(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		n := testkit.Size(30, 150)

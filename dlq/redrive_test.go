@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
@@ -68,6 +69,7 @@ func TestARedrivenMessageIsTheOneThatDied(t *testing.T) {
 }
 
 func TestADryRunChangesNothingAndCountsAsTheRunDoes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		ids := r.fill(7)

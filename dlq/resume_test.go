@@ -98,6 +98,7 @@ func TestARunThatWasKilledTakesNoMoreThanItsLimit(t *testing.T) {
 
 // They have another error then, so the filter does not match them any more.
 func TestAResumedRunWithALimitSendsTheLettersThatCameBack(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, ramped := range map[string]bool{"ramp": true, "no ramp": false} {
 		t.Run(name, func(t *testing.T) {
@@ -226,6 +227,7 @@ func TestAStateAloneChoosesLetters(t *testing.T) {
 
 // An age counts from the begin of the run, or a run that continues days later would choose others.
 func TestAResumedRunChoosesByTheAgeAtItsBegin(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const age = time.Hour
 	for name, f := range map[string]dlq.Filter{"at most": {MaxAge: age}, "at least": {MinAge: age}} {

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAStoppedRunIsResumedWhereItWas(t *testing.T) {
@@ -44,6 +45,7 @@ func TestAStoppedRunIsResumedWhereItWas(t *testing.T) {
 }
 
 func TestTheNextRunSendsLettersOfAPublisherThatPanicked(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		r.fill(3)

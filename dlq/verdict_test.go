@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -139,6 +140,7 @@ func TestLettersOfARenamedConsumerAreJudgedByItsNewName(t *testing.T) {
 
 // The broker made this dead letter, so consumer and key come from the registry.
 func TestTheRegistryKnowsTheConsumerOfALetterFromTheBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		m := func(id string) *letter.Delivery {
@@ -169,6 +171,7 @@ func TestOnlyTheServiceComputesAFuncKey(t *testing.T) {
 // A service registers a consumer with its first message, so the registry may be older than that when
 // the message dies.
 func TestALetterRightAfterTheRegistrationHasItsConsumer(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
 		r.store(r.died("before", "x"))

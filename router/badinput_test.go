@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -109,6 +110,7 @@ func TestBadInput(t *testing.T) {
 // The queue is deleted while a service consumes from it. With a Topology, the service declares
 // it again. Otherwise it logs that, and resumes when an operator has created the queue.
 func TestQueueIsDeletedWhileAServiceConsumes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, topology := range map[string]*rabbit.Topology{"declared": quick(), "by operators": nil} {
 		t.Run(name, func(t *testing.T) {

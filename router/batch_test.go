@@ -107,6 +107,7 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 // A message that fails for good takes no other message with it, and its dead letter looks as that of any
 // other handler.
 func TestBatchWithAMessageThatFails(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, named := range []bool{false, true} {
 		t.Run(fmt.Sprint("named ", named), func(t *testing.T) { batchWithAMessageThatFails(t, named) })
@@ -172,6 +173,7 @@ func TestBatchWithManyMessagesThatFail(t *testing.T) {
 // If hundreds of messages have to run alone, they do not all wait for a connection: that would look as
 // if the database were away.
 func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const messages = 200
 	r := newRig(t)
@@ -219,6 +221,7 @@ func TestBatchWhoseHandlerHangs(t *testing.T) {
 
 // The batches of several instances take turns, however short the limit for a statement is.
 func TestBatchesOfInstancesTakeTurns(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const messages = 1000
 	r := newRig(t)
@@ -287,6 +290,7 @@ func TestBatchWhoseHandlerEndsTheTransaction(t *testing.T) {
 
 // Large messages come in small batches, and small ones after them in large batches.
 func TestBatchesOfLargeMessages(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events

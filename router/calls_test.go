@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -122,6 +123,7 @@ func TestHandleCallRefuses(t *testing.T) {
 
 // The handler of the answer may fail as often as it likes.
 func TestHandlerOfTheAnswerFails(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newRig(t).shipping(courier.Config{})
 	var runs atomic.Int32
@@ -141,6 +143,7 @@ func TestHandlerOfTheAnswerFails(t *testing.T) {
 
 // The courier ignores keys and cannot be searched, so each interrupted call would stay uncertain.
 func TestDeployInTheMiddleOfCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newRig(t).shipping(courier.Config{Takes: 2 * time.Second})
 	stop := s.process(8)
 	const n = 100
@@ -158,6 +161,7 @@ func TestDeployInTheMiddleOfCalls(t *testing.T) {
 
 // Each message comes twice, to two processes.
 func TestCopiesOfCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newRig(t).shipping(courier.Config{Takes: 100 * time.Millisecond})
 	s.process(4)
@@ -172,6 +176,7 @@ func TestCopiesOfCalls(t *testing.T) {
 
 // Calls that wait for the courier hold no connection and no transaction: there can be more of them than connections.
 func TestWaitingCallsHoldNoTransaction(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const n, connections = 20, 4
 	s := newRig(t).shipping(courier.Config{})

@@ -11,6 +11,7 @@ import (
 	mill "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -87,6 +88,7 @@ func TestChainWithDeduplicatorLosesNoRetry(t *testing.T) {
 }
 
 func TestOwnDeclarationBeforeHandleSurvivesRestarts(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	conn, err := rabbit.NewConnection(r.broker, rabbit.ConnectionConfig{Logger: r.log.Logger()})

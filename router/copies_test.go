@@ -22,6 +22,7 @@ import (
 // Several handlers on one queue each get a part of the messages. They must share one
 // consumer name, or each would process copies that another one has processed.
 func TestFourHandlersOnOneQueueShareTheirClaims(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -69,6 +70,7 @@ func TestFourHandlersOnOneQueueShareTheirClaims(t *testing.T) {
 
 // Eight services have fifty copies at the same time. There is one effect.
 func TestFiftyCopiesAtOnceOverEightConsumers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const copies, consumers = 50, 8
 	levels := []sql.IsolationLevel{sql.LevelReadCommitted, sql.LevelSerializable, sql.LevelRepeatableRead}

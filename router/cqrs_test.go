@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/cqrs"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -80,6 +81,7 @@ func insert(ctx context.Context, name string) error {
 // TestEventsAndCommands checks Watermill's processors on a router. A command leads to an event with two
 // handlers. Each of them has its own effects, once, although the command is sent three times.
 func TestEventsAndCommands(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newRig(t).shop()
 	s.eventHandlers(rabbit.PubSub,
@@ -125,6 +127,7 @@ func TestTwoHandlersOnOneQueue(t *testing.T) {
 
 // TestHandleAndPublish checks a chain of two handlers, of which the first returns messages.
 func TestHandleAndPublish(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newRig(t).shop()
 	s.must(s.svc.HandleAndPublish("orders", "reserved", func(msg *message.Message) ([]*message.Message, error) {

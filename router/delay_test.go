@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -19,6 +20,7 @@ import (
 // A message that fails waits in a retry queue, comes back with its attempts counted, and is
 // processed once.
 func TestFailedMessageComesBackAndTakesEffect(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -56,6 +58,7 @@ func TestFailedMessageComesBackAndTakesEffect(t *testing.T) {
 // A message that always fails becomes one dead letter after its last attempt, unchanged and
 // with the reason.
 func TestMessageThatAlwaysFailsBecomesADeadLetter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -80,6 +83,7 @@ func TestMessageThatAlwaysFailsBecomesADeadLetter(t *testing.T) {
 // A service that the handler calls is away for a short time. No message waits much longer
 // than that. (The delays are a twentieth of the default ones, which allow for 20 s and 40 s.)
 func TestShortOutageDelaysNoMessageForLong(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const orders, outage = 20, time.Second
 	r := newRig(t)
@@ -115,6 +119,7 @@ func TestShortOutageDelaysNoMessageForLong(t *testing.T) {
 // Messages that fail must not stop good ones, although there are as many as places. That is
 // also true if they are dead letters whose queue is full.
 func TestBadMessagesDoNotStopGoodOnes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const places = 4
 	for name, failure := range map[string]error{"failing": errHandler, "dead letter queue is full": inbox.Permanent(errHandler)} {

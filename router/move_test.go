@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -80,6 +81,7 @@ func settled(e *events) int { return e.of(inbox.Processed) + e.of(inbox.Duplicat
 // TestTwoTransportsShareTheirClaims checks a service that moves from another transport to RabbitMQ. A
 // producer sends each event both ways, because it repeats its work after it has moved.
 func TestTwoTransportsShareTheirClaims(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events

@@ -19,6 +19,7 @@ import (
 // The database goes away under load and comes back. The consumer pauses, and processes
 // everything afterwards.
 func TestDatabaseStoppedUnderLoad(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	testkit.RabbitMQ(t)
 	server := testkit.Start(t, "postgres")
@@ -85,6 +86,7 @@ func TestDatabaseStoppedUnderLoad(t *testing.T) {
 // The table of the claims is renamed while a service runs. The consumer pauses, and resumes
 // when the table is back.
 func TestTableOfClaimsIsMissing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -123,6 +125,7 @@ func TestTableOfClaimsIsMissing(t *testing.T) {
 
 // A table of the handler is missing. The consumer pauses until the table is there.
 func TestHandlersTableIsMissing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -139,6 +142,7 @@ func TestHandlersTableIsMissing(t *testing.T) {
 
 // All connections of the pool are in use. The service waits for them.
 func TestServiceWaitsForItsPool(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -37,6 +38,7 @@ func runService(ctx context.Context, databaseURL, brokerURL string) error {
 }
 
 func TestServiceInTwentyLines(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -62,6 +64,7 @@ func TestServiceInTwentyLines(t *testing.T) {
 }
 
 func TestPublisherAndHandlerShareTopics(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -81,6 +84,7 @@ func TestPublisherAndHandlerShareTopics(t *testing.T) {
 }
 
 func TestConcurrencyIsLoweredToThePool(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events

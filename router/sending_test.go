@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -37,6 +38,7 @@ func (r *rig) sender(c router.Config, h func(*outbox.Outbox, *message.Message) e
 }
 
 func TestNewHandlerGetsWaitingEvents(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newRig(t).sender(router.Config{Topics: rabbit.PubSub("old")},
 		func(_ *outbox.Outbox, msg *message.Message) error { return effect(msg) })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -58,6 +59,7 @@ func TestRunReturnsAfterOneCloseTimeout(t *testing.T) {
 
 // Run waits for running handlers, and not longer.
 func TestRunWaitsForHandlers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events
@@ -80,6 +82,7 @@ func TestRunWaitsForHandlers(t *testing.T) {
 
 // After a clean end, operators do not see the last state of the old process beside the new one.
 func TestOperatorsDoNotSeeAProcessThatEnded(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	var e events

@@ -22,6 +22,7 @@ import (
 )
 
 func TestMissingQueueIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	err := r.refused(r.service(r.box("test", 2, new(events)), router.Config{}, effect))
@@ -48,6 +49,7 @@ func TestMissingDeadLetterQueueIsRefused(t *testing.T) {
 // Without retry queues, a failing message becomes a dead letter after InPlace. That is logged
 // at start.
 func TestMissingRetryQueuesTurnDelayedRetryOff(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	r.declare(queue, rabbit.DeadLetterQueue(queue))
@@ -67,6 +69,7 @@ func TestMissingRetryQueuesTurnDelayedRetryOff(t *testing.T) {
 
 // Two owners of one name would skip each other's messages.
 func TestConsumerNameOfAnotherServiceOrQueueIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	named := router.Config{Topology: quick(), Stack: middleware.StackConfig{Config: middleware.Config{Consumer: "stock"}}}
@@ -97,6 +100,7 @@ func TestConsumerNameOfAnotherServiceOrQueueIsRefused(t *testing.T) {
 // Two virtual hosts have queues with the same name, and their services one database. The
 // second one would skip messages that the first one has processed.
 func TestSameQueueOfAnotherVirtualHostIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	r.start(r.box("shop", 2, new(events)), router.Config{Topology: quick()}, effect)()
@@ -121,6 +125,7 @@ func TestSameQueueOfAnotherVirtualHostIsRefused(t *testing.T) {
 }
 
 func TestErrorOfMissingTablesHasTheFix(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	r.exec("DROP TABLE processed_messages")
@@ -136,6 +141,7 @@ func TestErrorOfMissingTablesHasTheFix(t *testing.T) {
 }
 
 func TestErrorOfAMissingDatabaseHasNoPassword(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	u, err := url.Parse(r.database)
@@ -193,6 +199,7 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 
 // A service can be stopped while it waits for its broker.
 func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	svc, err := router.New("amqp://"+testkit.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.Logger()})
@@ -216,6 +223,7 @@ func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
 // TestQueueMovesBeforeTheFirstMessage checks a consumer that has started, and whose queue an operator then
 // moves. It must still handle the messages that are left in the old queue.
 func TestQueueMovesBeforeTheFirstMessage(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	box := r.box("test", 4, &events{})

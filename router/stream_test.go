@@ -7,11 +7,13 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 func TestRunOnAStreamIsAnError(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	r.declare("other", rabbit.DeadLetterQueue("other"), rabbit.DeadLetterQueue(queue))
@@ -23,6 +25,7 @@ func TestRunOnAStreamIsAnError(t *testing.T) {
 }
 
 func TestReadyNamesAQueueThatBecameAStream(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	r.declare(queue, rabbit.DeadLetterQueue(queue))

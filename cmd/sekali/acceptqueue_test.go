@@ -34,6 +34,7 @@ func (s *shop) schedule(topic string, at time.Time) *outbox.Outbox {
 }
 
 func TestWhatAnOutboxHasForTheOldQueueReachesTheNewOne(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
@@ -90,6 +91,7 @@ func TestAcceptingAQueueFindsTheTimersOfItsTopicInOtherDatabases(t *testing.T) {
 }
 
 func TestAcceptingAQueueSaysWhatIsLeftInTheOldRetryQueues(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	retry, stop := d.retried()

@@ -91,6 +91,7 @@ func TestTheCLIWorksOnActiveMQ(t *testing.T) {
 }
 
 func TestWithActiveMQsURLTheQueuesOnRabbitMQAreNamed(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)

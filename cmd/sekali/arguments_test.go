@@ -7,9 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestNoFlagIsEmptyOrOverwritten(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	c := caller{t: t}
 	values := map[string][]string{"bool": {"true", "false"}, "time": {"1h", "2h"}, "duration": {"1h", "2h"}}

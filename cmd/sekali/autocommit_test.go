@@ -3,9 +3,12 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestCommandsCommitWithoutAutocommit(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, p := range places {
 		if p.name != "MariaDB" {

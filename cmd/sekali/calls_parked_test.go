@@ -1,8 +1,13 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
 
 func TestResolveSendsALetterThatCameBackTooOften(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
@@ -82,6 +83,7 @@ func (d *desk) uncertain(orders ...string) {
 }
 
 func TestUncertainCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
@@ -124,6 +126,7 @@ func TestUncertainCalls(t *testing.T) {
 }
 
 func TestUnsentMessagesOfAKey(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(_ *testing.T, s *shop) {
 		s.call("outbox", "migrate").wants(exitDone)

@@ -7,6 +7,7 @@ import (
 )
 
 func TestCheckCanAcceptAServerWithoutFsync(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t, place{dsn: func(t *testing.T) string {
 		return testkit.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"

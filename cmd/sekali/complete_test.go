@@ -70,6 +70,7 @@ func TestCompletionOffersOnlyWhatStaysText(t *testing.T) {
 }
 
 func TestCompletionKnowsKinds(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)

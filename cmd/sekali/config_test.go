@@ -109,6 +109,7 @@ func TestNamedSystems(t *testing.T) {
 }
 
 func TestPasswordFilesFromWindowsLogIn(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	dir := t.TempDir()

@@ -3,6 +3,8 @@ package main
 import (
 	"strconv"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // backlog declares a work queue whose consumer is not registered, and adds n messages to it.
@@ -35,6 +37,7 @@ func TestLiveMessagesStayUnlessConfirmed(t *testing.T) {
 }
 
 func TestARampDoesNotDrainAWorkQueueThatWasCollectedOnce(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.backlog("billing", 1)

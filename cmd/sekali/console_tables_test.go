@@ -184,6 +184,7 @@ func TestTheConsoleCollectsAndRedrivesInEachDatabase(t *testing.T) {
 }
 
 func TestARedriveThatTheConsoleHandsOverKeepsItsOperatorsName(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	shops, c := threeDatabases(t)
 	r := newBranch(shops[1], &memory{name: "nats"}, "mail", 1)
@@ -197,6 +198,7 @@ func TestARedriveThatTheConsoleHandsOverKeepsItsOperatorsName(t *testing.T) {
 }
 
 func TestTheConsoleResolvesACallAndRedrivesTheLetterOfItsDatabase(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	shops, c := threeDatabases(t)
 	shops[0].register("courier.book")

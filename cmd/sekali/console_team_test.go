@@ -249,6 +249,7 @@ func TestLoginFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 }
 
 func TestTheConsoleStartsWhileEverythingIsDown(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t, places[0])
 	s.register("orders.stock")

@@ -5,9 +5,12 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestLettersGoFromTheQueueToTheTableAndBack(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
@@ -58,6 +61,7 @@ func TestLettersGoFromTheQueueToTheTableAndBack(t *testing.T) {
 }
 
 func TestShowAndExplainPrintEverythingAboutALetter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.letters(1)
@@ -103,6 +107,7 @@ func TestShowAndExplainPrintEverythingAboutALetter(t *testing.T) {
 }
 
 func TestVerdictsDecideWhatARedriveDoes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.fix()
@@ -149,6 +154,7 @@ func TestVerdictsDecideWhatARedriveDoes(t *testing.T) {
 }
 
 func TestParkReopenAndDiscardLetters(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
@@ -170,6 +176,7 @@ func TestParkReopenAndDiscardLetters(t *testing.T) {
 }
 
 func TestARedriveIsRefusedBeforeAnythingIsSent(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -193,6 +200,7 @@ func TestARedriveIsRefusedBeforeAnythingIsSent(t *testing.T) {
 }
 
 func TestAskingBeforeAllLettersAreSent(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -205,6 +213,7 @@ func TestAskingBeforeAllLettersAreSent(t *testing.T) {
 }
 
 func TestPurgeKeepsClaimsThatLettersNeed(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.fix()
@@ -220,6 +229,7 @@ func TestPurgeKeepsClaimsThatLettersNeed(t *testing.T) {
 }
 
 func TestCheckLooksAtTheQueuesOfAllConsumers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.call("inbox", "check").wants(exitDone, "broker", "answers", "queue orders.stock")
@@ -237,6 +247,7 @@ func TestCheckLooksAtTheQueuesOfAllConsumers(t *testing.T) {
 
 // The summary of a redrive suggests this command.
 func TestAStateAloneChoosesLetters(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -248,6 +259,7 @@ func TestAStateAloneChoosesLetters(t *testing.T) {
 }
 
 func TestALetterThatWasPutAsideIsNotCountedAsCollected(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.declare("orders.stock.dlq.unstorable")
@@ -265,6 +277,7 @@ func TestALetterThatWasPutAsideIsNotCountedAsCollected(t *testing.T) {
 
 // Two virtual hosts have a queue with the same name, and the broker URL names one of them.
 func TestARedriveSaysThatItLeavesLettersOfOtherVirtualHosts(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -277,6 +290,7 @@ func TestARedriveSaysThatItLeavesLettersOfOtherVirtualHosts(t *testing.T) {
 }
 
 func TestARedriveSaysThatALetterIsParked(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
 
 func TestAnOperatorEditsALetterAndSendsIt(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.letters(1)
@@ -29,6 +31,7 @@ func TestAnOperatorEditsALetterAndSendsIt(t *testing.T) {
 }
 
 func TestLettersWithoutAQueueFindTheirWayBack(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.fix()

@@ -1,6 +1,10 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
+)
 
 func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
 	t.Parallel()
@@ -21,6 +25,7 @@ func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
 }
 
 func TestErasingAKeyKeepsItsClaim(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)

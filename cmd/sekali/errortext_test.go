@@ -31,6 +31,7 @@ func TestABusyRunIsExplainedWhole(t *testing.T) {
 
 // MariaDB lists only the tables on which a user has a privilege.
 func TestATableWithoutAGrantIsNotTakenForMissing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[2])
 	d.call("calls", "migrate").wants(exitDone)
@@ -55,6 +56,7 @@ func TestATableWithoutAGrantIsNotTakenForMissing(t *testing.T) {
 }
 
 func TestANewKeyRuleWarnsOfWhatStillUsesTheOldOne(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)

@@ -42,6 +42,7 @@ func changed(t *testing.T, raw string, change func(*url.URL)) string {
 }
 
 func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	dsn := testkit.NewPostgresDatabase(t)
 	c := caller{t: t}
@@ -110,6 +111,7 @@ func TestAWrongSQLiteFileIsOneSentenceWithTheFix(t *testing.T) {
 }
 
 func TestAWrongBrokerIsOneSentenceWithTheFix(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t, places[0])
 	s.call("dlq", "migrate").wants(exitDone)

@@ -100,6 +100,7 @@ func (r *branch) lastRun() string {
 }
 
 func TestAnotherInstanceContinuesARedrive(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		r := newBranch(s, &memory{name: "nats"}, "stock", 3)
@@ -114,6 +115,7 @@ func TestAnotherInstanceContinuesARedrive(t *testing.T) {
 }
 
 func TestAnOperatorStopsARedriveOfAService(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		r := newBranch(s, &memory{name: "nats"}, "stock", 3)
@@ -135,6 +137,7 @@ func TestAnOperatorStopsARedriveOfAService(t *testing.T) {
 }
 
 func TestLettersOfSeveralServicesAreRedrivenSeparately(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.publish(d.queue, "order-1", "x")

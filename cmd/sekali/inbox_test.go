@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func TestMigrateCheckAndStats(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		s.call("inbox", "migrate", "--json").wants(exitDone).line() // again does no harm
@@ -36,6 +38,7 @@ func TestMigrateCheckAndStats(t *testing.T) {
 }
 
 func TestExplainSaysWhetherAKeyWasProcessed(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		long := strings.Repeat("k", 300)
@@ -57,6 +60,7 @@ func TestExplainSaysWhetherAKeyWasProcessed(t *testing.T) {
 }
 
 func TestForgetLetsTheNextCopyRunAndIsInTheListOfChanges(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		s.register("stock")
@@ -157,6 +161,7 @@ func TestRenameMovesAllClaims(t *testing.T) {
 
 // TestRefusedRenameLeavesTheCalls checks that each call stays with its consumer: without its row, it would be made again.
 func TestRefusedRenameLeavesTheCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		s.register("stock", "mail")
@@ -270,6 +275,7 @@ func TestATableOfAnotherNameIsUsed(t *testing.T) {
 
 // A queue is replaced by a new one, for example by a quorum queue. Both get each event for a while.
 func TestAQueueThatReplacesAnotherSkipsWhatWasProcessed(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.fix()

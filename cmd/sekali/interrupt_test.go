@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func itoa(v any) string { return fmt.Sprintf("%.0f", v) }
@@ -56,6 +58,7 @@ func (p *process) wait() result {
 }
 
 func TestAnInterruptedRedriveSaysHowToContinueAndNothingIsDoubled(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	const n = 60
@@ -86,6 +89,7 @@ func TestAnInterruptedRedriveSaysHowToContinueAndNothingIsDoubled(t *testing.T) 
 }
 
 func TestAnInterruptedRunCanBeCancelled(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(40)
@@ -99,6 +103,7 @@ func TestAnInterruptedRunCanBeCancelled(t *testing.T) {
 }
 
 func TestACollectorRunsUntilItIsInterrupted(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	p := d.spawn("dlq", "collect", "orders.stock.dlq")

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // follow runs a command that another one has printed. fill replaces what the operator has to choose.
@@ -21,6 +23,7 @@ func (c caller) follow(r result, command string, fill ...string) result {
 }
 
 func TestPrintedCommandsWorkWithSeveralInboxes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.courier()
@@ -54,6 +57,7 @@ func TestPrintedCommandsWorkWithSeveralInboxes(t *testing.T) {
 }
 
 func TestAChangeOfMoreThanTenLettersAsks(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(11)
@@ -73,6 +77,7 @@ func TestAChangeOfMoreThanTenLettersAsks(t *testing.T) {
 }
 
 func TestListPrintsBodies(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -89,6 +94,7 @@ func TestListPrintsBodies(t *testing.T) {
 }
 
 func TestBrokenJSONIsNoAccident(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -110,6 +116,7 @@ func (t thinking) Read(b []byte) (int, error) {
 }
 
 func TestLettersThatDieDuringTheQuestionAreNotPartOfIt(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, change := range []string{"discard", "edit --set-header a=b", "redrive"} {
 		t.Run(change, func(t *testing.T) {

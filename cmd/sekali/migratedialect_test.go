@@ -23,6 +23,7 @@ func migrateWithoutDatabase(t *testing.T, args string, code int, want ...string)
 }
 
 func TestMigratePrintsAllTablesForADialect(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, dialect := range dialects {
 		script := migrateWithoutDatabase(t, "migrate --print --dialect "+dialect, exitDone, "processed_messages")

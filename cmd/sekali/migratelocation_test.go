@@ -41,6 +41,7 @@ func TestMigrateDoesNotShadowTables(t *testing.T) {
 }
 
 func TestMigrateDoesNotOverlookACustomTable(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, release := range []string{"7a9ae20", "e3ebfa9"} {
 		url := fromDump(t, release, "ALTER TABLE public.processed_messages RENAME TO claims")
@@ -61,6 +62,7 @@ func TestMigrateDoesNotMixDatabasesInAScript(t *testing.T) {
 }
 
 func TestTablesOfVersion1AskForMigrateApply(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	c := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + fromDump(t, "7a9ae20", "")}}
 

@@ -121,6 +121,7 @@ func TestStatusAndTheConsoleShowWhatTheBrokerHasLost(t *testing.T) {
 }
 
 func TestStatusThinksOfALostBrokerIfAQueueIsGone(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	k := keeper{newShop(t, places[0]), testkit.NewVirtualHost(t)}
 	k.env = append(k.env, "SEKALI_AMQP_URL="+k.url)

@@ -36,6 +36,7 @@ func TestTheRelayTellsTwoOtherBrokersApart(t *testing.T) {
 }
 
 func TestAServiceMovesFromRabbitMQToAnotherBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	var log testkit.Log
 	r := &branch{shop: newShop(t, places[0]), broker: &memory{name: "nats"}, service: "stock", logger: log.Logger()}

@@ -9,11 +9,14 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // These tests repeat what hid the facts from an operator during a night on call.
 
 func TestStatusShowsWhatIsStoppedAndWhatIsDying(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
@@ -41,6 +44,7 @@ func TestStatusShowsWhatIsStoppedAndWhatIsDying(t *testing.T) {
 }
 
 func TestStatusSaysWhenTheLastProcessEnded(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.exec(`INSERT INTO sekali_processes (consumer, process, stopped, since, seen)
@@ -72,6 +76,7 @@ func TestRetriedMessagesAreShownWithTheirErrorAndCanBeSentSooner(t *testing.T) {
 }
 
 func TestParkedLettersAreShownWithTheWayBack(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -80,6 +85,7 @@ func TestParkedLettersAreShownWithTheWayBack(t *testing.T) {
 }
 
 func TestARunSaysThatItsLettersAreInTheDeadLetterQueueAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -89,6 +95,7 @@ func TestARunSaysThatItsLettersAreInTheDeadLetterQueueAgain(t *testing.T) {
 }
 
 func TestARedriveNeedsAReasonAndADryRunNone(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -97,6 +104,7 @@ func TestARedriveNeedsAReasonAndADryRunNone(t *testing.T) {
 }
 
 func TestCollectingSaysHowManyCopiesWereMerged(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -112,6 +120,7 @@ func TestCollectingSaysHowManyCopiesWereMerged(t *testing.T) {
 }
 
 func TestAConsumerThatIsNotNeededAnyMoreIsRetired(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.stop()
@@ -127,6 +136,7 @@ func TestAConsumerThatIsNotNeededAnyMoreIsRetired(t *testing.T) {
 }
 
 func TestStatusNeedsNoTableOfDeadLetters(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.exec("DROP TABLE sekali_dead_letters")
@@ -142,6 +152,7 @@ func TestStatusNeedsNoTableOfDeadLetters(t *testing.T) {
 }
 
 func TestAProcessThatIsSilentIsNotCalledRunning(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.stop()
@@ -165,6 +176,7 @@ func TestAProcessThatIsSilentIsNotCalledRunning(t *testing.T) {
 }
 
 func TestDeadLettersThatAreNotCollectedAreCounted(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.dead(3)
@@ -178,6 +190,7 @@ func TestDeadLettersThatAreNotCollectedAreCounted(t *testing.T) {
 }
 
 func TestAMistypedNameIsAnErrorWithTheNamesThatExist(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -197,6 +210,7 @@ func TestAMistypedNameIsAnErrorWithTheNamesThatExist(t *testing.T) {
 }
 
 func TestTheListOfActionsHasEachOperatorWithTheirReason(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.letters(30)
@@ -221,6 +235,7 @@ func TestTheListOfActionsHasEachOperatorWithTheirReason(t *testing.T) {
 }
 
 func TestAMessageCannotSteerTheTerminal(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	const attack = "\x1b]0;pwned\a\u009b2J\u202e"
@@ -262,6 +277,7 @@ func TestAQuestionSaysWhatFollowsInNumbers(t *testing.T) {
 }
 
 func TestADryRunSaysThatTheConsumerIsPaused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -314,6 +330,7 @@ func TestEveryCommandThatIsSuggestedHasAReason(t *testing.T) {
 }
 
 func TestAConsumerWithMessagesInARetryQueueIsNotRetired(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	_, stop := d.retried()
@@ -329,6 +346,7 @@ func TestAConsumerWithMessagesInARetryQueueIsNotRetired(t *testing.T) {
 }
 
 func TestACountHasOnlyWhatWasAskedFor(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.register("other")

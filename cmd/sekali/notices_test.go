@@ -13,6 +13,7 @@ import (
 )
 
 func TestStatusAndTheConsoleShowAHandlerThatCanLoseUpdates(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url, broker, log := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t), new(testkit.Log)
 	db, cli := testkit.Pool(t, "pgx", url), caller{t: t, env: []string{"SEKALI_INBOX_STOCK=" + url, "SEKALI_AMQP_URL=" + broker}}

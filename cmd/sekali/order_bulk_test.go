@@ -7,9 +7,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestAllGroupsAreReleasedWithOneCommand(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	o := newDesk(t, places[0]).ordered()
 	age := func() { o.exec("UPDATE sekali_order_held SET held_at = held_at - 3600000000") }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // put publishes a message of a group as the broker moves one: without a word from its consumer.
@@ -70,6 +72,7 @@ func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
 }
 
 func TestAGroupThatGotAZeroIsReleased(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	o := newDesk(t, places[0]).ordered()
 	o.send("axon", 0)

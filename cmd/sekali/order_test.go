@@ -144,6 +144,7 @@ func (o *orderedDesk) browse(path string, form url.Values, status int, words ...
 }
 
 func TestGapsAreFoundAndReleased(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		o := newDesk(t, p).ordered()
@@ -238,6 +239,7 @@ func (o *orderedDesk) rampEndsWithHeld() {
 }
 
 func TestOnlyAnOldGapIsAProblem(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	o := newDesk(t, places[0]).ordered()
 	o.send("own", 4)

@@ -19,6 +19,7 @@ import (
 )
 
 func TestCommandsGiveNoAdviceForRabbitMQOnAnotherBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newBranch(newShop(t, places[0]), &memory{name: "nats"}, "stock", 1)
 	r.heard()

@@ -56,6 +56,7 @@ func (d *desk) refused(n int) {
 }
 
 func TestOperatorsSeeATopicThatWaitsForAQueue(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.call("outbox", "migrate").wants(exitDone)
@@ -71,6 +72,7 @@ func TestOperatorsSeeATopicThatWaitsForAQueue(t *testing.T) {
 }
 
 func TestMessagesThatTheBrokerRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
@@ -117,6 +119,7 @@ func TestMessagesThatTheBrokerRefused(t *testing.T) {
 }
 
 func TestDiscardingMessagesAsksFirst(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.call("outbox", "migrate").wants(exitDone)
@@ -130,6 +133,7 @@ func TestDiscardingMessagesAsksFirst(t *testing.T) {
 }
 
 func TestTheRelaySendsToExchanges(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.call("outbox", "migrate").wants(exitDone)
@@ -153,6 +157,7 @@ func TestTheRelaySendsToExchanges(t *testing.T) {
 }
 
 func TestTwoRelays(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.call("outbox", "migrate").wants(exitDone)

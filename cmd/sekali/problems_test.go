@@ -16,6 +16,7 @@ import (
 )
 
 func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	const (
@@ -137,6 +138,7 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 
 // TestProblemsAreFoundInEachOfThreeDatabases breaks one service of a system that has PostgreSQL, MariaDB and SQLite.
 func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	const (

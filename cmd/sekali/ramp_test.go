@@ -11,6 +11,7 @@ import (
 )
 
 func TestARampSendsTenFirstAndNeedsNoCollector(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	const n = 130
@@ -27,6 +28,7 @@ func TestARampSendsTenFirstAndNeedsNoCollector(t *testing.T) {
 }
 
 func TestARampAlsoSendsWhatWasNotCollected(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.dead(15)
@@ -40,6 +42,7 @@ func TestARampAlsoSendsWhatWasNotCollected(t *testing.T) {
 }
 
 func TestARampThatWasKilledLosesAndDoublesNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	n, rate := testkit.Size(60, 200), testkit.Size("10", "40")
@@ -64,6 +67,7 @@ func TestARampThatWasKilledLosesAndDoublesNothing(t *testing.T) {
 }
 
 func TestAResumedRampCountsFromThere(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
 	d.letters(30)
@@ -73,6 +77,7 @@ func TestAResumedRampCountsFromThere(t *testing.T) {
 }
 
 func TestARunWithoutLettersSaysSo(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.call("dlq", "redrive", "--queue", d.queue, "--why", "I hope it is fixed")
@@ -80,6 +85,7 @@ func TestARunWithoutLettersSaysSo(t *testing.T) {
 }
 
 func TestARampCollectsOnlyWhatItCanSend(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(1)
@@ -102,6 +108,7 @@ func TestARampCollectsOnlyWhatItCanSend(t *testing.T) {
 }
 
 func TestARampToAPausedConsumerIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(2)
@@ -114,6 +121,7 @@ func TestARampToAPausedConsumerIsRefused(t *testing.T) {
 }
 
 func TestTheNumbersOfAResumedRamp(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(15)
@@ -127,6 +135,7 @@ func TestTheNumbersOfAResumedRamp(t *testing.T) {
 
 // Letters were once collected from a retry queue. A ramp must not take other messages from there.
 func TestARampLeavesMessagesInRetryQueues(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	retry, _ := d.retried()
@@ -141,6 +150,7 @@ func TestARampLeavesMessagesInRetryQueues(t *testing.T) {
 }
 
 func TestAResumedRampSaysThatItsConsumerIsGone(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(15)

@@ -94,6 +94,7 @@ func TestRecoverWithoutKeepSentNamesTheManualWay(t *testing.T) {
 }
 
 func TestARestoreIsKnownByItsTime(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		b := newBackup(t, p)

@@ -4,10 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func TestAFormerNameMeansItsNewOwner(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		s.register("changes")

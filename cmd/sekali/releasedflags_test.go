@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 )
 
@@ -46,6 +47,7 @@ func observeFlags(facts pinned.Facts, path string, c *cobra.Command) {
 }
 
 func TestReleasedEnvironmentVariables(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	d := newDesk(t, places[0])

@@ -123,6 +123,7 @@ func observeJSON(facts pinned.Facts, subject, path string, value any) {
 }
 
 func TestReleasedOutputOfInboxCommands(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	s := newTranscript(t)
@@ -190,6 +191,7 @@ func TestReleasedOutputOfDeadLetterCommands(t *testing.T) {
 }
 
 func TestReleasedOutputOfOutboxCommands(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	s := newTranscript(t)

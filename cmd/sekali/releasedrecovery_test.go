@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 )
 
@@ -16,6 +17,7 @@ func transcriptOf(c caller) *transcript {
 }
 
 func TestReleasedOutputOfReconcileAndReplay(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	k := newKeeping(t)
@@ -96,6 +98,7 @@ func TestReleasedOutputOfRepairs(t *testing.T) {
 
 // The routes of the web console for its live overview, its metrics and missing messages.
 func TestReleasedRoutesOfMonitoringAndReplay(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	k := newKeeping(t)
@@ -119,6 +122,7 @@ func TestReleasedRoutesOfMonitoringAndReplay(t *testing.T) {
 }
 
 func TestReleasedOutputOfWatch(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	s := newTranscript(t)

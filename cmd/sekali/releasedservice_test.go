@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/pinned"
 	"github.com/sekali-mq/sekali/internal/wire"
 )
@@ -69,6 +70,7 @@ func TestReleasedOutputOfMigrate(t *testing.T) {
 }
 
 func TestReleasedOutputOfDeprecatedCommands(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 
 	s := newTranscript(t)

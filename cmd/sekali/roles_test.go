@@ -101,6 +101,7 @@ func atServers(t *testing.T, test func(d *desk)) {
 }
 
 func TestARoleThatReadsCanLookAtEverything(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atServers(t, func(d *desk) {
 		d.call("dlq", "edit", "1", "--set-header", "a=b", "--why", "x").wants(exitDone)
@@ -126,6 +127,7 @@ func TestARoleThatReadsCanLookAtEverything(t *testing.T) {
 }
 
 func TestTheRoleOfOperatorsCanDoTheirWork(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atServers(t, func(d *desk) {
 		c := d.as("sekali_operator")

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // sessionsFile has the commands of the runbook with all of their output.
@@ -16,6 +18,7 @@ const sessionsFile = "testdata/sessions.md"
 // TestTheRunbookIsTrue runs the commands in sessionsFile and compares their output. With SEKALI_UPDATE_RUNBOOK=1, it
 // writes the output into the file. TestTheRunbookQuotesItsSessions compares the pages with that file.
 func TestTheRunbookIsTrue(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	text, err := os.ReadFile(sessionsFile)
 	if err != nil {

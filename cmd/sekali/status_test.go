@@ -81,6 +81,7 @@ func TestAWatchRedrawsOnlyATerminal(t *testing.T) {
 }
 
 func TestAWatchOutlastsOutages(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t, places[1])
 	s.register("orders.stock")
@@ -153,6 +154,7 @@ func TestASystemInWhichNothingHasRunIsNotHealthy(t *testing.T) {
 }
 
 func TestAConsumerThatRunsDuplicatesIsMarked(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := situationMaker(t)(t, places[0])
 	if r := s.run("status").wants(exitDone); strings.Contains(r.out, "duplicates") {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // pasted returns the arguments that bash makes of the printed command that begins with start. It ends with its line,
@@ -29,6 +31,7 @@ func (r result) pasted(start string) []string {
 }
 
 func TestSuggestedCommandsWorkWhenPasted(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 

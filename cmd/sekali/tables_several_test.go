@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func (c caller) typed(text string) result { c.t.Helper(); return c.call(strings.Fields(text)...) }
@@ -83,6 +85,7 @@ const setAside = "INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metada
 	"VALUES ('e', 'nowhere', 'u', '', 'x', 0, 0, 'no queue')"
 
 func TestTwoNamesForOneDatabaseCountOnce(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		s := newShop(t, p)
@@ -119,6 +122,7 @@ func TestOutboxesOfAllDatabasesAreCovered(t *testing.T) {
 
 // The guards look into the service's own table, also while --db names an empty one.
 func TestGuardsSeeTheLettersOfAServicesOwnTable(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	o := newDesk(t, places[0]).ordered()
 	o.send("broken", 1, 2)
@@ -138,6 +142,7 @@ func TestGuardsSeeTheLettersOfAServicesOwnTable(t *testing.T) {
 }
 
 func TestAResolvedCallIsSentFromItsServicesOwnTable(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	made := d.courier()

@@ -59,6 +59,7 @@ func (s *shop) respelled() string {
 }
 
 func TestStatusCountsTheLettersOfEveryDatabaseOnce(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		stock, mail, c := twoServices(t, p)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // everyCommand calls fn with each command that does something.
@@ -109,6 +111,7 @@ func TestWrongUseEndsWithTwoAndSaysWhatIsRight(t *testing.T) {
 
 // The runbook has a test of its own, which runs its commands.
 func TestCommandsOnOtherPagesAreRight(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	pages, err := filepath.Glob("../../docs/*/*.md")
 	if err != nil || len(pages) == 0 {

@@ -67,6 +67,7 @@ func TestDeadLettersCountUntilTheyAreSentBack(t *testing.T) {
 }
 
 func TestKeysOfAFuncAndSkippedMessagesAreKnownByReceipts(t *testing.T) {
+	testkit.FullOnly(t)
 	onEach(t, uncounted, func(t *testing.T, r *rig) {
 		t.Helper()
 		r.options.KeyFunc = inbox.KeyFunc("upper", func(m inbox.Message) (string, error) {

@@ -52,6 +52,7 @@ func succeed(string) error { return nil }
 
 // A restored producer makes such duplicates, and so does one that publishes an event twice.
 func TestRecoverSendsADuplicateWhoseNumberItsGroupLacks(t *testing.T) {
+	testkit.FullOnly(t)
 	onEach(t, uncounted, func(_ *testing.T, r *rig) {
 		r.inOneGroup(order.Config{})
 		for _, id := range []string{"placed", "placed", "paid", "paid", "placed", "closed"} {
@@ -77,6 +78,7 @@ func TestRecoverSendsAnIgnoredDuplicateWhoseNumberItsGroupLacks(t *testing.T) {
 }
 
 func TestADuplicateIsLackingUntilItsNumberIsUsedUp(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "sqlite", uncounted)
 	r.inOneGroup(order.Config{})
 	r.orders.publish(r.topic, "placed")
@@ -91,6 +93,7 @@ func TestADuplicateIsLackingUntilItsNumberIsUsedUp(t *testing.T) {
 }
 
 func TestRecoverWaitsForHeldMessagesWhoseTurnHasCome(t *testing.T) {
+	testkit.FullOnly(t)
 	onEach(t, uncounted, func(_ *testing.T, r *rig) {
 		r.stock.config.Router.Stack.Delays = []time.Duration{time.Second}
 		r.inOneGroup(order.Config{ViaQueue: true})

@@ -18,6 +18,7 @@ import (
 const long = 10 * time.Minute
 
 func TestAfterARestoreExactlyTheLostAreMissing(t *testing.T) {
+	testkit.FullOnly(t)
 	onEach(t, onRabbitMQ, func(_ *testing.T, r *rig) {
 		r.start()
 		kept, lost := r.process(5), r.process(7)
@@ -79,6 +80,7 @@ func (r *rig) blocks(at func(order string) bool) (release func()) {
 
 // RabbitMQ counts none of these messages, and they are older than the grace period.
 func TestPrefetchedMessagesOfASlowOrPausedConsumerAreNotMissing(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "postgres", onRabbitMQ)
 	r.options.Concurrency, r.stock.config.Router.Prefetch = 1, 50
 	r.start().pass(long)

@@ -15,6 +15,7 @@ import (
 )
 
 func TestRecoverStartsARestoredServiceAndGivesItWhatItLacks(t *testing.T) {
+	testkit.FullOnly(t)
 	onEach(t, uncounted, func(t *testing.T, r *rig) {
 		orders := r.start().process(5)
 		r.stock.stop()
@@ -105,6 +106,7 @@ func TestRecoverReportsAConsumerThatIsNewerThanTheBackup(t *testing.T) {
 }
 
 func TestRecoverReportsConflictsThatItCausesInOtherServices(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "sqlite", uncounted)
 	priced := service.Topic[int64]{Name: "priced"}
 	var price atomic.Int64

@@ -122,6 +122,7 @@ func (r *rig) restore(phase recovery.Phase) {
 }
 
 func TestCallsNeedARecordedRestoreOrADeclaration(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "sqlite", uncounted)
 	r.calling()
 	r.start()
@@ -145,6 +146,7 @@ func TestCallsNeedARecordedRestoreOrADeclaration(t *testing.T) {
 
 // Not even one that makes calls, and has live traffic.
 func TestANewConsumerIsFilledWithoutAnOverride(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "postgres", uncounted)
 	mail := r.node("mail")
 	mail.handle = func(app *service.App) {
@@ -167,6 +169,7 @@ func TestANewConsumerIsFilledWithoutAnOverride(t *testing.T) {
 }
 
 func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "postgres", uncounted).start()
 	lost := r.process(3)
 	r.lose(lost...)

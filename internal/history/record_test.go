@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func sum(buckets []Bucket) (c Counts) {
@@ -16,6 +18,7 @@ func sum(buckets []Bucket) (c Counts) {
 }
 
 func TestARowStaysBoundedOverDays(t *testing.T) {
+	testkit.FullOnly(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	row, now := Row{Consumer: "stock"}, time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
 	var all []Bucket

@@ -86,6 +86,7 @@ func (r releases) write() *sql.Tx {
 }
 
 func TestManyInstancesUpgradeAndOneRollsBack(t *testing.T) {
+	testkit.FullOnly(t)
 	withReleases(t, func(r releases) {
 		r.want(r.later, 0, 5)
 		r.must(r.old.Apply(r.Context(), r.db))
@@ -182,6 +183,7 @@ func TestTablesThatNeedALaterReleaseAreRefused(t *testing.T) {
 }
 
 func TestTablesThatAnotherProcessIsCreatingHideNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 	set, err := sqldb.FindMigrations("endpoint", sqldb.Postgres.Name, "")

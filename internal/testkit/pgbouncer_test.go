@@ -8,6 +8,7 @@ import (
 )
 
 func TestPgBouncerFollowsAGivenPostgres(t *testing.T) {
+	FullOnly(t)
 	t.Parallel()
 	if _, err := exec.LookPath("pgbouncer"); err != nil { // as where Docker runs the servers
 		t.Skip("install the package pgbouncer")

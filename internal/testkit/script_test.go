@@ -37,6 +37,7 @@ func mustScript(t *testing.T, env []string, args ...string) string {
 }
 
 func TestUpIsIdempotentAndDownLeavesNothing(t *testing.T) {
+	FullOnly(t)
 	t.Parallel()
 	need(t, variables[postgres])
 	env := home(t)

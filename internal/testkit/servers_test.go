@@ -55,6 +55,7 @@ func openChannel(t *testing.T, url string) *amqp.Channel {
 }
 
 func TestEachTestHasAPostgresDatabaseOfItsOwn(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for range 2 {
 		conn := connectPostgres(t, testkit.NewPostgresDatabase(t))

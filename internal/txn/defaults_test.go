@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // alterDatabase changes a default, as a migration does.
@@ -14,6 +16,7 @@ func alterDatabase(setting string) string {
 var onEachPostgresDriver = []string{"lib/pq", "pgx/stdlib", "pgx"}
 
 func TestADefaultLevelThatIsNewerThanThePoolsSessionsCounts(t *testing.T) {
+	testkit.FullOnly(t)
 	o := options{migration: []string{alterDatabase("default_transaction_isolation = SERIALIZABLE")}}
 	on(t, onEachPostgresDriver, o, func(r *rig) {
 		const n = 12
@@ -34,6 +37,7 @@ func TestARunDoesNotWeakenOtherNewDefaults(t *testing.T) {
 }
 
 func TestTheURLOverridesANewDefault(t *testing.T) {
+	testkit.FullOnly(t)
 	o := options{level: "read committed", migration: []string{alterDatabase("default_transaction_isolation = SERIALIZABLE")}}
 	on(t, onEachPostgresDriver, o, func(r *rig) { r.wantSetting("transaction_isolation", "read committed") })
 }

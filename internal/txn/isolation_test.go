@@ -63,6 +63,7 @@ func (r *rig) withdraw(ctx context.Context, _ int) error {
 }
 
 func TestWithdrawalsGetTheDefaultLevelOfThePool(t *testing.T) {
+	testkit.FullOnly(t)
 	for _, level := range []string{"serializable", "repeatable read"} {
 		for name, handle := range ways {
 			t.Run(level+"/"+name, func(t *testing.T) {
@@ -79,6 +80,7 @@ func TestWithdrawalsGetTheDefaultLevelOfThePool(t *testing.T) {
 }
 
 func TestInTxGetsTheDefaultLevelOfPostgreSQL(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, onPostgres, options{level: "serializable"}, func(r *rig) {
 		err := r.box.InTx(r.Context(), func(ctx context.Context) error {
 			r.ok(r.exec(ctx, "SELECT n FROM accounts"))

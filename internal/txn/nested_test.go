@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestTheServerSaysWhichFunctionsWrite(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, onPostgres, options{}, func(r *rig) {
 		r.setUp("CREATE FUNCTION audit() RETURNS void LANGUAGE sql AS 'INSERT INTO facts VALUES (1)'",
 			"CREATE FUNCTION price() RETURNS int STABLE LANGUAGE sql AS 'SELECT 1'")
@@ -103,6 +106,7 @@ func TestATransactionEndsWithItsContext(t *testing.T) {
 }
 
 func TestTwoTransactionsCanUseOneNameForSavepoints(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, everywhere, options{}, func(r *rig) {
 		r.ok(r.do("k", func(ctx context.Context) error {
 			return r.inTx(ctx, func(older sender) error {
@@ -156,6 +160,7 @@ func TestARollbackOfOnlyLocksKeepsAnEvent(t *testing.T) {
 }
 
 func TestTheEndOfANewerTransactionKeepsTheSavepointOfAnOlderOne(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, everywhere, options{}, func(r *rig) {
 		r.ok(r.do("k", func(ctx context.Context) error {
 			older, newer := must(r.begin(ctx)), must(r.begin(ctx))

@@ -45,6 +45,7 @@ func TestASessionLockLastsUntilTheRealCommit(t *testing.T) {
 }
 
 func TestGoroutinesDoNotShareASessionLock(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, onServers, options{}, func(r *rig) {
 		take, release, _ := r.lock()
 		r.ok(r.do("k", func(ctx context.Context) error {
@@ -135,6 +136,7 @@ func TestCommitEndsWhatARealCommitEnds(t *testing.T) {
 }
 
 func TestSetLocalOutsideOfATransactionHoldsUntilTheRunEnds(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, onPostgres, options{}, func(r *rig) {
 		r.ok(r.do("k", func(ctx context.Context) error {
 			return r.all(ctx, "SET LOCAL app.tenant = 2", "DELETE FROM accounts WHERE id::text = current_setting('app.tenant', true)")
@@ -211,6 +213,7 @@ func TestTemporaryTablesAreNotShared(t *testing.T) {
 }
 
 func TestTheLastIDIsNotThatOfAnEvent(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, everywhere, options{}, func(r *rig) {
 		key, lastID := "SERIAL", "SELECT lastval()"
 		switch r.store {

@@ -50,6 +50,7 @@ func beside(ctx context.Context, fn func(ctx context.Context) error) (result fun
 }
 
 func TestAGoroutineDoesNotReadHalfOfATransfer(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, everywhere, options{}, func(r *rig) {
 		r.setUp("CREATE VIEW total AS SELECT sum(n) AS amount FROM accounts")
 		for _, query := range []string{"SELECT sum(n) FROM accounts", "SELECT amount FROM total"} {
@@ -94,6 +95,7 @@ func TestAReadOfOtherTablesDoesNotWait(t *testing.T) {
 }
 
 func TestAReadOfTheSameGoroutineSeesOpenTransactionsWithAWarning(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, everywhere, options{}, func(r *rig) {
 		for i, table := range []string{"facts", "accounts"} {
 			r.ok(r.do(table, func(ctx context.Context) error {
@@ -149,6 +151,7 @@ func TestASavepointDoesNotUndoTheWriteOfAnotherGoroutine(t *testing.T) {
 }
 
 func TestAWriteOfPgxWithAnEndedContextFailsTheRun(t *testing.T) {
+	testkit.FullOnly(t)
 	on(t, []string{"pgx"}, options{}, func(r *rig) {
 		r.wantError(r.do("k", func(ctx context.Context) error {
 			ended, end := context.WithCancel(ctx)

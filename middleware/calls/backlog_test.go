@@ -17,6 +17,7 @@ import (
 )
 
 func TestARequestDoesNotWaitBehindTheAnswersOfOtherCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	const others = 8 // the connections that calls use at once
 	b := newBank(t, newRig(t, "lib/pq", courier.Config{}), calls.Config{Remembers: time.Hour, Timeout: 20 * time.Second})
 	b.db.SetMaxOpenConns(others + 1)

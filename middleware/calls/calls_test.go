@@ -146,6 +146,7 @@ func TestResolve(t *testing.T) {
 
 // TestRedriveAfterTheServiceForgotTheKey checks that an old dead letter is not charged again.
 func TestRedriveAfterTheServiceForgotTheKey(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{Remembers: time.Hour})
 	r.courier.Next(lost)
@@ -223,6 +224,7 @@ func TestFindIsAddedLater(t *testing.T) {
 
 // TestClockOfTheDatabaseJumps checks that the clock of the database alone ends no time.
 func TestClockOfTheDatabaseJumps(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	t.Run("forward", func(t *testing.T) {
 		r := newRig(t, "pgx", courier.Config{})
@@ -406,6 +408,7 @@ func TestPurgeKeepsOpenCalls(t *testing.T) {
 
 // TestNotMade checks when the next attempt has a new key.
 func TestNotMade(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{})
 	box := r.process(calls.Config{Remembers: time.Hour})
@@ -459,6 +462,7 @@ func (s *signal) Write(p []byte) (int, error) {
 
 // TestAnswerIsKeptWhileTheDatabaseFails checks that an answer is written later, and the call not repeated.
 func TestAnswerIsKeptWhileTheDatabaseFails(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
 		log := &signal{logged: make(chan struct{})}
@@ -516,6 +520,7 @@ func TestAnswersOfTheService(t *testing.T) {
 
 // TestSlowAnswer checks a service that answers after the deadline.
 func TestSlowAnswer(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{Remembers: time.Hour, Takes: 3 * timeout})
 	box := r.process(calls.Config{Remembers: time.Hour})

@@ -19,6 +19,7 @@ func (e typedEvent) MessageID() string              { return "" }
 func (e typedEvent) Body() []byte                   { return []byte(e.body) }
 
 func TestOpenCallIsComparedByValueAndType(t *testing.T) {
+	testkit.FullOnly(t)
 	everywhere(t, courier.Config{}, func(r *rig) {
 		conflicts := func(key string, e typedEvent, want bool) {
 			r.Helper()

@@ -142,6 +142,7 @@ func TestFindGetsTheKeyThatTheHandlerHasSent(t *testing.T) {
 }
 
 func TestChangedRequestIsRepeatedAfterTheFixInItsError(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
 		b := newBank(r.TB, r, remembering, dropped)

@@ -58,6 +58,7 @@ func TestPlainWatermill(t *testing.T) {
 
 // TestPlainAMQP makes calls in a loop of a service that uses no Watermill.
 func TestPlainAMQP(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{})
 	broker := testkit.NewVirtualHost(t)

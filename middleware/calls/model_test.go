@@ -23,6 +23,7 @@ import (
 // Each seed draws a handler and its faults. No request may take effect twice, a finished call must have had all its
 // effects, and a handler that has declared enough must finish without an operator.
 func TestModelOfCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	checkModel(t, 0, 200, false)
 }
@@ -30,6 +31,7 @@ func TestModelOfCalls(t *testing.T) {
 // With MayRepeat, every call must finish with all its effects. Only a fault may repeat one, and not even that if the
 // handler has declared enough.
 func TestModelOfCallsThatMayRepeat(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	checkModel(t, 0, 100, true)
 }

@@ -33,6 +33,7 @@ func (r *rig) timeoutPasses() {
 }
 
 func TestMayRepeatKeepsItsKeyUntilItSucceeds(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
 		box := r.process(calls.Config{MayRepeat: true, Timeout: time.Hour})

@@ -41,6 +41,7 @@ func (r *rig) delivers(box *inbox.Inbox, order string, want inbox.Outcome) {
 }
 
 func TestRestartedProcessLearnsWhetherItsHandlerUsesKeys(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	keys := calls.Config{Remembers: time.Hour, Timeout: time.Minute}
 	repeated := func(r *rig, c calls.Config) {

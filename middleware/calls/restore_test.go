@@ -81,6 +81,7 @@ func (r *restoreRig) checkLostTime(b acquirer, l lostTime) {
 }
 
 func TestRestoreRepeatsNoRequest(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	testinbox.Each(t, func(t *testing.T, database string) {
 		r := newRestoreRig(t, database)

@@ -130,6 +130,7 @@ func TestNothingBeginsAfterTheContext(t *testing.T) {
 }
 
 func TestOverdueTimerIsWaiting(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		due := time.Now().Add(-time.Hour)

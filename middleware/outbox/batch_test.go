@@ -17,6 +17,7 @@ import (
 // TestBatchPublishes checks a batch handler that forwards its messages with one publish. Each event has an
 // id of its own, and the correlation id of the message that it comes from.
 func TestBatchPublishes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const messages = 50
 	everywhere(t, func(r *rig) {

@@ -22,6 +22,7 @@ import (
 // A broker that cannot delay messages gets failed messages back from the outbox: unchanged, with the
 // number of their attempts, and only on the topic of the consumer.
 func TestRetriesWaitInTheOutbox(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
@@ -90,6 +91,7 @@ func retries(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 // While the database is away, a message that failed waits for it. Only a message that the database refuses
 // may become a dead letter.
 func TestDelayWhileTheDatabaseIsAway(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "lib/pq")
 	delay := func() broker.Result {

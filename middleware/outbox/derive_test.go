@@ -19,6 +19,7 @@ import (
 )
 
 func TestKeepSentDerivesIDs(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for database := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(database, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 )
 
 func TestFutureTimersAreNotRead(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for driver, analyze := range map[string]string{"pgx": "ANALYZE ", "mysql": "ANALYZE TABLE "} {
 		t.Run(driver, func(t *testing.T) {

@@ -23,6 +23,7 @@ import (
 // TestOverlappingTransactions has six writers, whose transactions take up to 200 ms and sometimes end
 // with a rollback. Each message must come after all messages whose commit its writer could see.
 func TestOverlappingTransactions(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
@@ -102,6 +103,7 @@ func (r *rig) beginWith(name string) (*sql.Tx, error) {
 // TestIDsBeginAgain checks a table that someone truncated, or restored from a dump. The ids of new
 // messages are then smaller than those that were sent.
 func TestIDsBeginAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
@@ -127,6 +129,7 @@ func TestIDsBeginAgain(t *testing.T) {
 
 // TestOpenTransaction checks that a transaction which stays open delays only its own messages.
 func TestOpenTransaction(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range testkit.Sample(t, "lib/pq", "mariadb") { // SQLite has one writer
 		t.Run(name, func(t *testing.T) {
@@ -151,6 +154,7 @@ func TestOpenTransaction(t *testing.T) {
 
 // TestCachedSequence checks a sequence of which each connection takes 50 ids at once.
 func TestCachedSequence(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "lib/pq")
 	r.queue("events")
@@ -200,6 +204,7 @@ func (f *frozen) VirtualHost() string {
 // TestFrozenRelay stops a relay until another one has taken over. Then both send the same message, with
 // the same id, and nothing else is lost or deleted.
 func TestFrozenRelay(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
@@ -236,6 +241,7 @@ func TestFrozenRelay(t *testing.T) {
 // TestWaitingRelay checks that a relay does not ask for its turn after each commit. That would slow down
 // the one that sends.
 func TestWaitingRelay(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r, began := newRig(t, "pgx"), time.Now()
 	r.queue("events")
@@ -296,6 +302,7 @@ func (c *failureCounter) PublishEach(ctx context.Context, topic string, msgs ...
 // TestBrokerAway stops the broker, and then makes it accept nothing. No message may be lost, set aside or
 // sent twice with different ids.
 func TestBrokerAway(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	server := testkit.Start(t, "rabbitmq")
 	r := newRigAt(t, "pgx", server.URL())
@@ -353,6 +360,7 @@ func TestBrokerAway(t *testing.T) {
 // TestStoppedRelay stops a relay while it sends a message. It must wait for the broker and delete the row, or
 // each deployment would send copies.
 func TestStoppedRelay(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx")
 	r.queue("events")

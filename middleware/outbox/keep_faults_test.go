@@ -164,6 +164,7 @@ func TestEraseRemovesSentMessagesAndReceipts(t *testing.T) {
 }
 
 func TestEraseFindsARowThatMovesMeanwhile(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	k := newKeeping(t, "pgx")
 	k.write(k.writer(time.Hour), "c", "ada", nil)

@@ -30,6 +30,7 @@ func (p picky) Close() error { return nil }
 
 // TestMessageThatIsNeverTaken checks that such a message does not stop the others of its topic. It stays in the outbox.
 func TestMessageThatIsNeverTaken(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		got := make(picky, 100)

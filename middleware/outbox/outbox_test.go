@@ -55,6 +55,7 @@ func TestOnlyCommittedMessagesAreSent(t *testing.T) {
 // TestMessageWithoutTheContextOfTheHandler checks a common mistake on plain AMQP. The message must not be sent
 // outside of the transaction, and the writes of the handler are undone.
 func TestMessageWithoutTheContextOfTheHandler(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "sqlite")
 	_, err := r.box.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: "1"}, func(context.Context) error {
@@ -111,6 +112,7 @@ func TestPublishWithoutTransaction(t *testing.T) {
 
 // TestAnyContent checks that a message arrives as it was written, whatever its bytes are.
 func TestAnyContent(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		const topic = `a/b?c=d&e '"\;%00 -- éñ☃`
@@ -136,6 +138,7 @@ func TestAnyContent(t *testing.T) {
 // TestRefusedMessage checks that a message without a queue does not stop the others, and can be sent
 // later.
 func TestRefusedMessage(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
@@ -189,6 +192,7 @@ func TestHookPanics(t *testing.T) {
 // TestHooks checks that a trace can be passed on: from the transaction that writes a message to the relay
 // that sends it, and to its consumer.
 func TestHooks(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx")
 	r.queue("orders")
@@ -277,6 +281,7 @@ func TestLater(t *testing.T) {
 
 // TestTheExampleWorks runs the shop of the documentation.
 func TestTheExampleWorks(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := &rig{TB: t, db: testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))}
 	url := testkit.NewVirtualHost(t)
@@ -387,6 +392,7 @@ func TestLatePublish(t *testing.T) {
 
 // TestOutboxOfAnotherDatabase checks that messages are not written where no relay looks for them.
 func TestOutboxOfAnotherDatabase(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		db, _, err := testinbox.Databases["lib/pq"](t)

@@ -60,6 +60,7 @@ func TestOtherTopicsNeedAnOwner(t *testing.T) {
 }
 
 func TestOwnerSurvivesSettingAside(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	operator := newRig(t, "sqlite")
 	shop := operator.ownedBy("shop")

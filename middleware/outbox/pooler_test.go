@@ -53,6 +53,7 @@ func (r *rig) relayLarge(n int) {
 }
 
 func TestBehindPgBouncerNoStatementOfAnotherClientRuns(t *testing.T) {
+	testkit.FullOnly(t)
 	for name, c := range map[string]struct{ driver, parameter string }{
 		"pq":                   {"postgres", ""},
 		"pq binary_parameters": {"postgres", "binary_parameters=yes"},
@@ -132,6 +133,7 @@ func TestNoStatementThatAPoolerCanSplitIsOutsideATransaction(t *testing.T) {
 }
 
 func TestRelayBesideQueriesThatLeaveTransactionsOpen(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	dsn := testkit.NewMariaDBDatabase(t)
 	db := testinbox.Open(t, "mysql", dsn)

@@ -59,6 +59,7 @@ func (r *rig) rest(queue string) (got []amqp.Delivery) {
 // TestDeletedWhileRead deletes large messages while the relay reads them, as another relay does that has
 // sent them. This one must not send them without their content.
 func TestDeletedWhileRead(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "lib/pq")
 	r.queue("events")
@@ -127,6 +128,7 @@ func TestWrongNumberOfResults(t *testing.T) {
 // TestTopicTooLong checks that a message whose topic no broker can take is set aside, also if the publisher looks for
 // the exchange or the queue of each topic first.
 func TestTopicTooLong(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, config := range map[string]rabbit.PublisherConfig{"queues": {}, "declared queues": {Topology: &rabbit.Topology{}}, "exchanges": {Topics: rabbit.PubSub("s")}} {
 		t.Run(name, func(t *testing.T) {
@@ -199,6 +201,7 @@ func TestMarshalerPanics(t *testing.T) {
 
 // TestSetAsideFails checks that messages which were sent are deleted, even if a refused one cannot be set aside.
 func TestSetAsideFails(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
@@ -242,6 +245,7 @@ func TestRowWrittenByHand(t *testing.T) {
 
 // TestWrongClock checks that a relay which ended while the database had a wrong clock stops no other one.
 func TestWrongClock(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx")
 	r.queue("events")
@@ -255,6 +259,7 @@ func TestWrongClock(t *testing.T) {
 // TestLargeTransaction checks the order around a transaction that writes many messages, while others
 // commit and the relay changes.
 func TestLargeTransaction(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range testkit.Sample(t, "lib/pq", "mariadb") { // SQLite has one writer
 		t.Run(name, func(t *testing.T) {
@@ -295,6 +300,7 @@ func (f failing) PublishEach(ctx context.Context, topic string, msgs ...*message
 // TestFailingTopic checks that others do not wait for a topic that takes no messages, however many
 // messages it has.
 func TestFailingTopic(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
@@ -327,6 +333,7 @@ func (s slow) PublishEach(ctx context.Context, topic string, msgs ...*message.Me
 
 // TestOtherEncoding checks that the reason of a refused message fits a database that is not in UTF-8.
 func TestOtherEncoding(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "lib/pq")
 	const name = "sekali_outbox_latin1"

@@ -23,6 +23,7 @@ func (r *rig) countAside() int64 {
 }
 
 func TestEachUnroutableMessageWaitsBeforeItIsSetAside(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const wait = time.Second
 	everywhere(t, func(shared *rig) {
@@ -49,6 +50,7 @@ func TestEachUnroutableMessageWaitsBeforeItIsSetAside(t *testing.T) {
 }
 
 func TestAnOldMessageWaitsForItsQueueToo(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r, log := newRig(t, "pgx").configured(outbox.Config{})
 	r.write("orders", "before an outage")

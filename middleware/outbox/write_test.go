@@ -112,6 +112,7 @@ func TestAnotherDatabaseAfterTheFirstPublish(t *testing.T) {
 }
 
 func TestWritingOnMariaDB(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	config, err := mysql.ParseDSN(testkit.NewMariaDBDatabase(t))
 	testkit.Must(t, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -40,6 +41,7 @@ func take(ctx context.Context, msgs []*message.Message) error {
 }
 
 func TestRightBatches(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	handlers := map[string]func() middleware.BatchHandler{
 		"one statement for each message": func() middleware.BatchHandler { return take },
@@ -93,6 +95,7 @@ func TestRightBatches(t *testing.T) {
 
 // The mistakes that people make in handlers of batches.
 func TestMistakesInBatches(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	type start func(db *sql.DB) middleware.BatchHandler
 	s := postgres(t)

@@ -155,6 +155,7 @@ func write(ctx context.Context, query string, args ...any) error {
 
 // These handlers were written without knowledge of how the kit works.
 func TestTenMoreMistakes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := sekalitest.New(t, testkit.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, billingTables)
 	var paid sekalitest.Counter
@@ -292,6 +293,7 @@ func (*billing) eachCustomer(msg *message.Message) (err error) {
 }
 
 func TestMoreRightHandlers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := sekalitest.New(t, testkit.Postgres(t), withOutbox(pginbox.Migrate), pginbox.Open, billingTables)
 	for name, handle := range map[string]func(b *billing, msg *message.Message) error{

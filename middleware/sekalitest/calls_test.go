@@ -65,6 +65,7 @@ var (
 )
 
 func TestRightCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	right := func(c *courier) func(*sql.DB) message.HandlerFunc {
 		return func(*sql.DB) message.HandlerFunc {
@@ -113,6 +114,7 @@ func TestRightCalls(t *testing.T) {
 
 // The mistakes that people make in handlers that call another service.
 func TestMistakesInCalls(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := sqlite(t)
 	for name, test := range map[string]struct {

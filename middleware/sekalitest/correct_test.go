@@ -105,6 +105,7 @@ var right = map[string]handler{
 }
 
 func TestRightHandlers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, s := range map[string]func(t *testing.T) *sekalitest.Service[*sql.DB]{
 		"sqlite": func(t *testing.T) *sekalitest.Service[*sql.DB] { return sqlite(t) }, "postgres": postgres, "mariadb": mariaDB,
@@ -124,6 +125,7 @@ func TestRightHandlers(t *testing.T) {
 }
 
 func TestRightHandlersOfOtherForms(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	t.Run("returned messages", func(t *testing.T) {
 		sekalitest.Once(t, sqlite(t), order(), func(*sql.DB) message.HandlerFunc {
@@ -193,6 +195,7 @@ func TestGoroutineThatNeverEnds(t *testing.T) {
 
 // Foreign keys, triggers and generated columns make it hard to restore the tables.
 func TestTablesAreRestored(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, `
 		CREATE TABLE customers (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name TEXT, boss INT REFERENCES customers);

@@ -134,6 +134,7 @@ func TestUnusualTablesOnPostgres(t *testing.T) {
 }
 
 func TestUnusualTablesThatForbidDelete(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	test := func(t *testing.T, s *sekalitest.Service[*sql.DB]) {
 		const add = "INSERT INTO log VALUES ('sold')"

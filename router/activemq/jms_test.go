@@ -128,6 +128,7 @@ func TestJavaMessagesTakeEffectOnceUnderTheirJMSMessageID(t *testing.T) {
 }
 
 func TestAHandlerSeesTheFieldsOfJMSAndCanReply(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t, "", service.Config{})
 	service.Handle(s.App, service.Topic[order]{Name: s.name, Type: "Placed"}, func(ctx context.Context, _ order) error {
 		var seen []string
@@ -150,6 +151,7 @@ func TestAHandlerSeesTheFieldsOfJMSAndCanReply(t *testing.T) {
 }
 
 func TestJavaReadsWhatTheOutboxSends(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t, "", service.Config{})
 	s.start()
 
@@ -177,6 +179,7 @@ func TestJavaReadsWhatTheOutboxSends(t *testing.T) {
 }
 
 func TestAnEventWaitsForTheFirstQueueOfItsVirtualTopic(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t, "", service.Config{PubSub: true})
 	s.start()
 	testkit.Must(t, s.InTx(t.Context(), func(ctx context.Context) error {
@@ -199,6 +202,7 @@ var unreadable = []jms.Message{
 }
 
 func TestWhatSTOMPCannotCarryStaysInTheBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	for name, c := range map[string]struct {
 		topic, parameters, stays string // NAME is replaced
 		nonPersistent            bool
@@ -301,6 +305,7 @@ func TestATextWithNULArrivesWhole(t *testing.T) {
 }
 
 func TestTheServiceCollectsOnlyItsOwnLettersOfTheBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t, "", service.Config{})
 	service.Handle(s.App, service.Topic[order]{Name: s.name}, s.record, service.Options{})
 
@@ -331,6 +336,7 @@ func TestTheServiceCollectsOnlyItsOwnLettersOfTheBroker(t *testing.T) {
 }
 
 func TestANullPropertyIsAbsent(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t, "", service.Config{})
 	service.Handle(s.App, service.Topic[order]{Name: s.name}, s.record, service.Options{})
 	s.start()

@@ -18,6 +18,7 @@ import (
 // A plain consumer handles batches, and is stopped in the middle. A second one on another channel
 // handles the rest.
 func TestPlainConsumerHandlesBatches(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	messages := testkit.Size(1000, 2000)
 	r := newRig(t)

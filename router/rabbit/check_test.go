@@ -54,6 +54,7 @@ func (r *rig) has(found rabbit.Findings, queue string, severity rabbit.Severity,
 }
 
 func TestCheckFindsNoFaultInQueuesOfTopology(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, kind := range []string{"quorum", "classic"} {
 		r := newRig(t)

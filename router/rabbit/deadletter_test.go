@@ -12,6 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -26,6 +27,7 @@ func (r *rig) fill(dlq string) {
 // Without retry queues, a message stays unsettled until its dead letter is confirmed. The
 // publish is repeated with growing waits, and the handler does not run again.
 func TestMessageWaitsForItsDeadLetterQueue(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		breakIt func(r *rig, dlq string)
@@ -91,6 +93,7 @@ func TestMessageWaitsForItsDeadLetterQueue(t *testing.T) {
 // A full dead letter queue must not stop good messages. There are as many bad messages as
 // places, and they go to a retry queue.
 func TestFullDeadLetterQueueStopsNoGoodMessage(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const places = 4
 	r := newRig(t)

@@ -33,6 +33,7 @@ func (r *rig) delaying(steps ...time.Duration) (queue string, msgs <-chan *messa
 // The broker must not take a message that is delayed again and again for a cycle of dead
 // letters.
 func TestMessageIsDelayedSeveralTimes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const rounds = 4
 	r := newRig(t)

@@ -18,6 +18,7 @@ import (
 )
 
 func TestShutdownUnderLoadReturnsNoRunningMessage(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, how := range []string{"router closed", "context cancelled"} {
 		t.Run(how, func(t *testing.T) {

@@ -219,6 +219,7 @@ func TestLoopHandlesEachMessageOnce(t *testing.T) {
 
 // The channel dies between commit and ack. The message comes again, and is skipped.
 func TestLoopSurvivesADeadChannel(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	box, db := r.shop()
@@ -319,6 +320,7 @@ func TestLoopWithAutoAckIsNamedAsTheCause(t *testing.T) {
 // A loop that still receives after the end of its context keeps the deliveries. Otherwise
 // the delivery limit of the queue would make dead letters of good messages.
 func TestHandleReturnsNothingToTheQueueAfterItsEnd(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const n = 10
 	r := newRig(t)
@@ -389,6 +391,7 @@ func TestPanicsOutsideOfTheHandlerReturnTheMessage(t *testing.T) {
 // Neither the next run, nor the fingerprint, nor the dead letter sees what a run changes in
 // its delivery.
 func TestHandlerMayChangeItsDelivery(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	box, _ := r.shop()
@@ -428,6 +431,7 @@ func TestHandlerMayChangeItsDelivery(t *testing.T) {
 
 // A call that only waits, here for its dead letter queue, ends when its channel dies.
 func TestWaitsOfALoopEndWithTheChannel(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	box, _ := r.shop()

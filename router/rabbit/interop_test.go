@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -227,6 +228,7 @@ func inLoop(r *rig, box *inbox.Inbox, key inbox.Key, queue string, _ map[string]
 
 // A dead letter keeps headers that nearly fill a frame.
 func TestDeadLetterKeepsLargeHeadersOfSpring(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	box, _ := r.shop()

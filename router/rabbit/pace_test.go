@@ -65,6 +65,7 @@ func number(msg *message.Message) (n int) {
 
 // The first crash returns a wide prefetch. Messages that were behind the deadly one then come before it, with a lower count.
 func TestOnlyTheDeadlyMessageOfAWidePrefetchReachesItsLimit(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const wide, deadly = 16, "0"
 	r := newRig(t)

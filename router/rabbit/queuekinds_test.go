@@ -67,6 +67,7 @@ func TestSingleActiveConsumerKeepsTheOrderAtStartAndShutdown(t *testing.T) {
 }
 
 func TestCheckKnowsWhenAFullQuorumQueueDrops(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, overflow := range []string{"drop-head", "reject-publish-dlx", "reject-publish"} {
 		t.Run(overflow, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -31,6 +32,7 @@ func (m refusing) Marshal(msg *message.Message) (amqp.Publishing, error) {
 // One message that the broker refuses closes the channel. The messages behind it were not
 // published, so they are published again, once.
 func TestRefusedMessageDoesNotAffectThoseBehindIt(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const n = 100
 	for _, bad := range []string{"user", "expiration"} {

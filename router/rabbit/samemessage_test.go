@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -117,6 +118,7 @@ func TestRetryIsTheSameMessageAndNeverEarly(t *testing.T) {
 }
 
 func TestRetryLeavesRoomForTheHeadersOfTheBroker(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	queue, msgs, delayer := r.delaying(time.Millisecond)

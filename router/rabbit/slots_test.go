@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -32,6 +33,7 @@ func (u unpublishable) PublishEach(_ context.Context, _ string, msgs ...*message
 // A message whose dead letter is refused takes one place, also after the channel was lost
 // several times.
 func TestRefusedDeadLetterTakesOnePlace(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	box, _ := r.shop()
@@ -78,6 +80,7 @@ func TestRefusedDeadLetterTakesOnePlace(t *testing.T) {
 
 // When the channel dies, waits end. The context of a running handler does not.
 func TestWaitsEndWithTheirChannel(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	q := r.queue(nil)

@@ -38,6 +38,7 @@ func TestInstancesStartTogetherOnNewQueues(t *testing.T) {
 }
 
 func TestAStartOutlastsABrokenConnection(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, method := range map[string]uint32{"declare": testkit.QueueDeclare, "consume": testkit.BasicConsume} {
 		t.Run(name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -135,6 +136,7 @@ func TestMessagesOfOneLaneRunOneAfterTheOther(t *testing.T) {
 }
 
 func TestNackedMessageComesBackWithoutAHotLoop(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {

@@ -44,6 +44,7 @@ func TestPubSubDoesNotReplaceTheQueueOfWatermillSilently(t *testing.T) {
 
 // One service consumes the same routing key of two exchanges.
 func TestSameRoutingKeyOfTwoExchanges(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}

@@ -34,6 +34,7 @@ func TestNothingIsDeclaredWithoutTopology(t *testing.T) {
 }
 
 func TestPresetsRouteAsTheTableSays(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
 	for name, c := range map[string]struct {
@@ -122,6 +123,7 @@ func TestQueueWithOtherArgumentsIsLoggedOnce(t *testing.T) {
 
 // A message that kills its readers becomes a dead letter at the delivery limit.
 func TestMessageOverTheDeliveryLimitBecomesADeadLetter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
 	q := testkit.Name(t)

@@ -169,6 +169,7 @@ func (a *adoption) check(releases int) {
 
 // The steps are in docs/guides/adopting.md.
 func TestAHandWrittenConsumerIsReplacedUnderTraffic(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	takesOver := func(a *adoption, wrap wrapper) {
 		var stopOld, stopNew func()

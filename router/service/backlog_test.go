@@ -38,6 +38,7 @@ func (s *sharer) handle(ctx context.Context, slow bool) error {
 
 // It runs before the parallel tests, because the prefetch widens only at 64 commits a second.
 func TestSlowHandlersShareABacklogEvenly(t *testing.T) {
+	testkit.FullOnly(t)
 	const workers, usual, wide, backlog = 4, 5, 16, 48
 
 	for name, c := range map[string]struct{ fastFirst, late bool }{

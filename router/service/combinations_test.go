@@ -31,6 +31,7 @@ func drawFeatures(seed uint64) features {
 }
 
 func TestFeaturesTogetherKeepEffectTypeAndTenant(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for seed := range testkit.Size[uint64](8, 150) {
 		f := drawFeatures(seed)

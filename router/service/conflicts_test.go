@@ -86,6 +86,7 @@ func (o *overlap) rounds(app *service.App, topic service.Topic[Order]) {
 }
 
 func TestOurTablesCauseNoConflictsBetweenUnrelatedMessages(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	in := service.Topic[Order]{Name: "in", Group: func(o Order) string { return o.ID }}
 	atOnce := service.Options{Concurrency: unrelated}

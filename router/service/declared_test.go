@@ -59,6 +59,7 @@ func drain(t *testing.T, app *service.App) {
 }
 
 func TestADeclaredEventIDStaysOnAnotherTopic(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	onEachStore(t, func(t *testing.T, db inbox.Database) {
 		app, ship := open(t, db, service.InProcess, service.Config{Name: "shop"}), ofOrder("ship")
@@ -202,6 +203,7 @@ func TestEqualIDsOfTwoTopicsInOneQueueAreAConflict(t *testing.T) {
 }
 
 func TestADeclaredExpirationStays(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	broker := testkit.NewVirtualHost(t)
 	app := open(t, sqlite(t), broker, service.Config{Name: "shop", Router: fewQueues()})

@@ -50,6 +50,7 @@ func fillQueue(t *testing.T, url, queue string, texts ...string) *amqp.Channel {
 }
 
 func TestMessagesSkipWatermillsRouterButHaveItsNames(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url, seen := testkit.NewVirtualHost(t), make(chan string, 2)
 	c := service.Config{Name: "shop", Router: hourlyRetries(), Logger: new(testkit.Log).Logger()}
@@ -74,6 +75,7 @@ func TestMessagesSkipWatermillsRouterButHaveItsNames(t *testing.T) {
 }
 
 func TestWrappedSubscriberSeesEveryMessage(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url, logger := testkit.NewVirtualHost(t), new(testkit.Log).Logger()
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: logger})
@@ -100,6 +102,7 @@ func TestWrappedSubscriberSeesEveryMessage(t *testing.T) {
 }
 
 func TestOnlyWorkerSurvivesPanicsAndGoexit(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	var dead, done atomic.Int64

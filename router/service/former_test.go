@@ -29,6 +29,7 @@ func (r renaming) Name() string              { return "kafka" }
 func (r renaming) Queue(topic string) string { return topic + r.suffix }
 
 func TestAMoveToAnotherQueueDoesNotForgetTheClaims(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	type opener func(t *testing.T, db inbox.Database) *service.App
 	quiet := service.Config{Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger()}
@@ -104,6 +105,7 @@ func refusalOf(t *testing.T, app *service.App) error {
 }
 
 func TestAMoveFromQueuesOfTopicsIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	recorded := ownQueueNames()
 	recorded.KeepSent = 7 * service.Day
@@ -129,6 +131,7 @@ func TestAMoveFromQueuesOfTopicsIsRefused(t *testing.T) {
 }
 
 func TestANewConsumerBesideAnUnreadOneWarns(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const warning = "duplicates of earlier messages run again"
 	db, url := sqlite(t), testkit.NewVirtualHost(t)
@@ -173,6 +176,7 @@ func TestAMoveFromQueuesOfUnknownTopicsMustBeDeclared(t *testing.T) {
 }
 
 func TestOneStartPrintsTheCommandsForAllMovedQueues(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db, c, topics := sqlite(t), service.Config{Router: fewQueues()}, []string{"a", "b", "c", "d"}
 	start(t, shopOn(t, db, testkit.NewVirtualHost(t), c, topics...))()

@@ -49,6 +49,7 @@ func markFromWatermill(h message.HandlerFunc) message.HandlerFunc {
 }
 
 func TestMiddlewareAndHeadersReachEveryKindOfHandler(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, broker string, c service.Config) {
 		c.Middleware, c.Propagate = []service.Middleware{mark("a"), mark("b")}, []string{"tenant"}
 		c.Outbox.Hooks.Write = func(topic string, msg *message.Message) {

@@ -39,6 +39,7 @@ func forKeepSent(t *testing.T) inbox.Database {
 }
 
 func TestAnotherNameIsRefusedUnlessItIsASecondService(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		url    func(testing.TB) string
@@ -89,6 +90,7 @@ func TestAProgramForTheLastReleaseOnlyWarnsOfAnotherName(t *testing.T) {
 }
 
 func TestOtherTopicsAreRefusedUnlessBothQueuesStay(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db, url := forKeepSent(t), testkit.NewVirtualHost(t)
 	on := func(exchange string, alongside ...string) *service.App {

@@ -15,6 +15,7 @@ import (
 )
 
 func TestAnOrderedTopicMoves(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for stream, want := range map[string][]int{"changes": {1, 2, 3, 4, 5}, "": {1, 2}} {
 		t.Run("stream="+stream, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 )
 
 func TestAHandlerThatDoesNotReturnLeavesANewLetter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	paid, ship := service.Topic[Order]{Name: "paid"}, service.Topic[Order]{Name: "ship"}
 	paid.Group = func(o Order) string { return o.ID }

@@ -246,6 +246,7 @@ func someEventsAreWrittenAtOnce(p *pipelined) {
 }
 
 func TestOnPgxKeepSentSeesAQueuedEvent(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	database := testkit.NewPostgresDatabase(t)
 	p := openPipelined(t, database, database, service.Config{Outbox: outbox.Config{KeepSent: service.Day}})

@@ -60,6 +60,7 @@ func quiet(t *testing.T) service.Config {
 }
 
 func TestAnOrdinaryServiceLogsNoWarning(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, newStore := range testkit.SampleMap(t, untunedStores) {
 		t.Run(name, func(t *testing.T) {
@@ -162,6 +163,7 @@ func loggedInbox(t *testing.T, db inbox.Database) (*service.App, *testkit.Log) {
 }
 
 func TestAHandlerThatNeverUsesItsTransactionIsReported(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for publishes, want := range map[bool]int{false: 1, true: 0} {
 		memory := testkit.PoolOf(t, 1, "sqlite", ":memory:?_pragma=busy_timeout(10000)")
@@ -185,6 +187,7 @@ func TestAHandlerThatNeverUsesItsTransactionIsReported(t *testing.T) {
 }
 
 func TestAPoolIsReportedOnlyIfItsLoadNeedsMoreIdleConnections(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for concurrency, want := range map[int]int{1: 0, 4: 1} {
 		app, log := loggedInbox(t, untunedStores["mariadb"](t)) // it keeps two

@@ -113,6 +113,7 @@ func allowingPool(next http.Handler) http.Handler {
 }
 
 func TestAllowPoolServesReadsAndIdempotentWritesFromEitherSide(t *testing.T) {
+	testkit.FullOnly(t)
 	withNotes(t, func(t *testing.T, n notes) {
 		idempotent, status := n.Idempotent(asAlice), 0
 		routes := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -140,6 +141,7 @@ func TestAllowPoolServesReadsAndIdempotentWritesFromEitherSide(t *testing.T) {
 }
 
 func TestAllowPoolDoesNotHideAContextFromOutsideOfTheEndpoint(t *testing.T) {
+	testkit.FullOnly(t)
 	withNotes(t, func(t *testing.T, n notes) {
 		outer := service.AllowPool(t.Context())
 		h := n.Idempotent(asAlice)(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -199,6 +201,7 @@ func TestOnPoolWarnsOnceOfAWriteInsideARun(t *testing.T) {
 var errRefusedNote = errors.New("refused")
 
 func TestInTxInsideARunIsASavepoint(t *testing.T) {
+	testkit.FullOnly(t)
 	withNotes(t, func(t *testing.T, n notes) {
 		work := func(ctx context.Context) error {
 			testkit.Must(t, n.note(ctx, "kept", nil))
@@ -228,6 +231,7 @@ func TestInTxInsideARunIsASavepoint(t *testing.T) {
 }
 
 func TestTheNestedTransactionsOfGoroutinesTakeTurns(t *testing.T) {
+	testkit.FullOnly(t)
 	withNotes(t, func(t *testing.T, n notes) {
 		var want []string
 		work := func(ctx context.Context) error {
@@ -277,6 +281,7 @@ func TestANestedTransactionThatDoesNotEndCommitsNothing(t *testing.T) {
 }
 
 func TestANestedTransactionOutlivesTheContextOfItsCaller(t *testing.T) {
+	testkit.FullOnly(t)
 	withNotes(t, func(t *testing.T, n notes) {
 		testkit.Must(t, n.handle(t, func(ctx context.Context) error {
 			ctx, cancel := context.WithCancel(ctx)

@@ -14,6 +14,7 @@ import (
 )
 
 func TestOpenNamesAllMissingTables(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, dialect := range map[string]string{"postgres": "postgres", "pgx": "postgres", "mariadb": "mysql", "sqlite": "sqlite"} {
 		_, err := service.Open(t.Context(), untunedStores[name](t), service.InProcess, service.Config{Name: "shop"})

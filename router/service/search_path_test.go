@@ -12,6 +12,7 @@ import (
 )
 
 func TestAChangedSearchPathMakesNoEmptyTables(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	dsn := testinbox.NewSource(t, "postgres")
 	on := func(path string) inbox.Database {

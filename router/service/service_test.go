@@ -127,6 +127,7 @@ func mentions(t *testing.T, err error, parts ...string) {
 }
 
 func TestAProducerReachesAHandlerWithItsOwnConcurrency(t *testing.T) {
+	testkit.FullOnly(t)
 	pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
 	testkit.Must(t, err)
 	t.Cleanup(pool.Close)
@@ -164,6 +165,7 @@ func (w *logWatch) Write(line []byte) (int, error) {
 }
 
 func TestRetentionIsExplicitAndSparesOtherServices(t *testing.T) {
+	testkit.FullOnly(t)
 	db, broker := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), testkit.NewVirtualHost(t)
 	run := func(name string, keep time.Duration, logged string) (*service.App, func()) {
 		watch := &logWatch{text: logged}

@@ -205,6 +205,7 @@ func eachStore(t *testing.T, test func(s *sharedTable)) {
 }
 
 func TestTheUsersOwnDeduplicationDoesNotFindOurClaim(t *testing.T) {
+	testkit.FullOnly(t)
 	eachStore(t, func(s *sharedTable) {
 		for kind, check := range ownChecks {
 			for _, way := range []string{"handler", "batch", "observe", "Already"} {

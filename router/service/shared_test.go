@@ -37,6 +37,7 @@ func sentAll(t *testing.T, app *service.App) (aside []string, reasons error) {
 }
 
 func TestARelayDropsOnlyWhatItsWriterAllows(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db, broker := sqlite(t), testkit.NewVirtualHost(t)
 	watch := &logWatch{text: "another service"}

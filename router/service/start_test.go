@@ -31,6 +31,7 @@ func TestARefusedStartDoesNotWaitForHandlersThatNeverRan(t *testing.T) {
 }
 
 func TestAServiceAdoptsAPlainQueueWithoutAWarning(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	broker, log := testkit.NewVirtualHost(t), new(testkit.Log)
 	testkit.Declare(t, testkit.Channel(t, broker), nil, "placed")

@@ -110,6 +110,7 @@ func queueExists(t *testing.T, conn *amqp.Connection, queue string) bool {
 }
 
 func TestDeletedQueuesAndExchangesAreDeclaredAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	conn, ch := testkit.Dial(t, url), testkit.Channel(t, url)
@@ -249,6 +250,7 @@ func betweenAttempts(t *testing.T, c *service.Config) func(fn func()) {
 }
 
 func TestAProducerMayStartBeforeItsConsumer(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	topicExchange := func(name string) router.Config { return router.Config{Topics: rabbit.TopicExchange("shop@eu", name)} }
 

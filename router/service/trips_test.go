@@ -22,6 +22,7 @@ import (
 
 // The round trips are those of docs/design/performance.md, counted on the wire.
 func TestRoundTripsOfTheREADMEsProgram(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for driver, want := range map[string]struct{ alone, withEvent int }{
 		"pgxpool":  {3, 3},

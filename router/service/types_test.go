@@ -21,6 +21,7 @@ var (
 )
 
 func TestEachTypeOfAQueueReachesItsHandler(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, broker string, c service.Config) {
 		e := openEffects(t, broker, c)
 		service.Handle(e.App, orderPaid, e.writes("ship"), service.Options{})
@@ -66,6 +67,7 @@ func TestAHandlerWithoutATypeGetsOnlyMessagesWithoutOneBesideTypedHandlers(t *te
 }
 
 func TestIgnoredTypesNeedNoKeyAndUseUpTheirNumber(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, broker string, c service.Config) {
 		log := new(testkit.Log)
 		c.Logger = log.Logger()

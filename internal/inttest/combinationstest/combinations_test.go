@@ -18,6 +18,7 @@ var (
 )
 
 func TestCombinations(t *testing.T) {
+	testkit.FullOnly(t)
 	if *firstSeed == 0 {
 		seeds := coveringSeeds(t)[:quickDraws]
 		for _, choices := range pinned {

@@ -66,6 +66,7 @@ func (s *shop) unchanged() {
 }
 
 func TestOtherSitesChangeNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	page := s.page("ada").URL
@@ -80,6 +81,7 @@ func TestOtherSitesChangeNothing(t *testing.T) {
 }
 
 func TestWithoutConsentNothingChanges(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	refusing, err := console.New(s.letters, console.Config{
@@ -108,6 +110,7 @@ func TestWithoutConsentNothingChanges(t *testing.T) {
 var editors = regexp.MustCompile(`<textarea[^>]*>[^<]*</textarea>`)
 
 func TestWhatProducersWriteIsOnlyText(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	const attack = "mark\"'><xss onload=x></textarea></script>\x1b[2J\u202e{{.}}"
 	s.die(1, attack, attack, map[string]string{"event_id": attack, attack: attack, "correlation_id": attack, "amqp-type": attack, "amqp-content-type": attack, "amqp-app-id": attack})
@@ -147,6 +150,7 @@ func (p pipes) Close() error   { return nil }
 func (p pipes) Addr() net.Addr { return &net.TCPAddr{} }
 
 func TestAReaderThatStopsReadingIsDisconnected(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	s.fixed.Store(true)

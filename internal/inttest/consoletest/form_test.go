@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 func TestNoPartOfAFormIsIgnored(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	kinds, err := s.letters.Kinds(s.Context(), dlq.Filter{})

@@ -16,6 +16,7 @@ import (
 )
 
 func TestALetterShowsItsCallsAndWhatIsNotSent(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	l, err := s.letters.Get(t.Context(), 1)
@@ -72,6 +73,7 @@ func TestAnOperatorCorrectsHeadersAndQueue(t *testing.T) {
 }
 
 func TestAnOperatorLooksForOneMessage(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	l, err := s.letters.Get(t.Context(), 1)
@@ -128,6 +130,7 @@ func TestAnOperatorCorrectsJSON(t *testing.T) {
 
 // The operator read that one letter would be discarded.
 func TestALetterThatDiesAfterThePageWasShownIsNotDiscarded(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	kinds, err := s.letters.Kinds(t.Context(), dlq.Filter{})
@@ -149,6 +152,7 @@ func TestALetterThatDiesAfterThePageWasShownIsNotDiscarded(t *testing.T) {
 
 // A long key is shown as its hash, which an operator copies into the field.
 func TestAPrintedKeyFindsItsClaim(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	long := strings.Repeat("long", 100)
 	msg := message.NewMessage("m", nil)
@@ -164,6 +168,7 @@ func TestAPrintedKeyFindsItsClaim(t *testing.T) {
 }
 
 func TestALetterThatWasSentIsNotOfferedAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
 	page := s.page("ada").URL

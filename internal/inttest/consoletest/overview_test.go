@@ -47,6 +47,7 @@ func (b *countingBroker) Depth(ctx context.Context, name string) (dlq.Depth, err
 }
 
 func TestManyTabsShareOneReading(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t)
 	broker := &countingBroker{Broker: s.conn}
 	handler, err := console.New(s.letters, console.Config{Broker: broker, Logger: silent})

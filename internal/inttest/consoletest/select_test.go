@@ -19,6 +19,7 @@ import (
 )
 
 func TestAnOperatorClearsAnIncidentInTheBrowser(t *testing.T) {
+	testkit.FullOnly(t)
 	b := &tab{ctx: browser(t), shop: newShop(t), name: "ada"}
 	b.die(3, "unknown currency XBT", `{"order":#,"customer":"Grace@example.com"}`, map[string]string{"tenant": "acme"})
 	b.die(50, "price of item 17 is missing", `{"order":#}`, nil)

@@ -14,6 +14,7 @@ import (
 )
 
 func TestTheKeyPageShowsASentMessageUntilItIsErased(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t)
 	s.must(recovery.Tables.Migrate(t.Context(), s.db))

@@ -50,6 +50,7 @@ func TestTheSettingsOfTheREADMEGiveTheResultOfOneLoop(t *testing.T) {
 
 // Each of the repositories has the same result in all serial orders.
 func TestSerializableGivesASerialResultOnTwoInstancesAndAnEndpoint(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
 		first := w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).serve(rightInOneLoop...).start()
 		second := w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).start()
@@ -93,6 +94,7 @@ func (w *world) heat(r repository) float64 {
 }
 
 func TestConflictsOnAHotRowCostFewRuns(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
 		w.open(0, sql.LevelSerializable).handle(queue, writeBack).start()
 		if runs := w.heat(writeBack); runs > 1.4 {
@@ -102,6 +104,7 @@ func TestConflictsOnAHotRowCostFewRuns(t *testing.T) {
 }
 
 func TestAConflictIsRepeatedWhateverTheHandlerMakesOfIt(t *testing.T) {
+	testkit.FullOnly(t)
 	disguises := []func(error) error{
 		inbox.Permanent,
 		func(err error) error { return inbox.RetryAfter(err, time.Hour) },
@@ -125,6 +128,7 @@ func TestAConflictIsRepeatedWhateverTheHandlerMakesOfIt(t *testing.T) {
 
 // At SERIALIZABLE, the plain read takes a shared lock, so any two runs deadlock.
 func TestARaisedLevelIsCheapAndNotSilent(t *testing.T) {
+	testkit.FullOnly(t)
 	locked := readThen(selectRow+" FOR UPDATE", saveOneLess)
 	r := repository{"read_then_lock", true, true, func(ctx context.Context, in *instance, o order) error {
 		if _, err := in.number(ctx, "SELECT n FROM "+o.Table+" WHERE k = ?", o.Row); err != nil {
@@ -144,6 +148,7 @@ func TestARaisedLevelIsCheapAndNotSilent(t *testing.T) {
 
 // The messages of a failed batch run alone, and used to do so side by side.
 func TestConcurrencyOneAlsoHoldsForTheMessagesOfAFailedBatch(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
 		const count = 40
 

@@ -25,6 +25,7 @@ func (w *world) rewrite(table string, round int) string {
 }
 
 func TestATableRewriteUnderLoadLosesNoWrite(t *testing.T) {
+	testkit.FullOnly(t)
 	r := steps("stock", takeOne)
 	r.want = oneLessEach
 

@@ -58,6 +58,7 @@ func TestNothingDeclaredWarnsAtTheFirstMessage(t *testing.T) {
 }
 
 func TestOneLoopWarnsBesideASecondQueue(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(_ *testing.T, w *world) {
 		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).handle("returns", rightInOneLoop...).start()
 		w.oneByOne(func(r repository, o order) { w.publish("returns", r, o) })
@@ -66,6 +67,7 @@ func TestOneLoopWarnsBesideASecondQueue(t *testing.T) {
 }
 
 func TestOneLoopWarnsBesideAnEndpoint(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
 		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).serve(rightInOneLoop...).start()
 		w.oneByOne(in.post)
@@ -88,6 +90,7 @@ func TestOneLoopWarnsBesideAJob(t *testing.T) {
 }
 
 func TestOneLoopWarnsBesideAPlainRoute(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
 		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).start()
 		w.oneByOne(func(r repository, o order) {
@@ -99,6 +102,7 @@ func TestOneLoopWarnsBesideAPlainRoute(t *testing.T) {
 }
 
 func TestOneLoopWarnsBesideASecondInstance(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(_ *testing.T, w *world) {
 		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).start()
 		w.open(1, sql.LevelDefault).serve(rightInOneLoop...).start() // it takes no messages, but has the same code
@@ -122,6 +126,7 @@ func steps(name string, queries ...string) repository {
 }
 
 func TestSafeRepositoriesGetNoWarning(t *testing.T) {
+	testkit.FullOnly(t)
 	safe := []repository{
 		steps("atomic", takeOne),
 		steps("atomic_then_read", takeOne, selectRow),
@@ -147,6 +152,7 @@ func TestSafeRepositoriesGetNoWarning(t *testing.T) {
 }
 
 func TestADeclaredLevelEndsTheWarning(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
 		in := w.open(0, sql.LevelReadCommitted).handle(queue, writeBack).start()
 		w.publish(queue, writeBack, w.create(writeBack, 1, 5))
@@ -158,6 +164,7 @@ func TestADeclaredLevelEndsTheWarning(t *testing.T) {
 
 // A developer sees the warning without a broker, although handlers then run one at a time.
 func TestTheWarningFollowsTheSettingsOfProductionInProcess(t *testing.T) {
+	testkit.FullOnly(t)
 	for name, c := range map[string]struct {
 		options service.Options
 		warns   bool

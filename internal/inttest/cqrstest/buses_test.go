@@ -41,6 +41,7 @@ func TestSendWithoutATransactionNamesInTx(t *testing.T) {
 }
 
 func TestACommandInAQueueCausesAnEventInAFanout(t *testing.T) {
+	testkit.FullOnly(t)
 	w := newWorld(t)
 	out, commandBus, eventBus := w.buses()
 	svc, err := newRouter(testkit.NewVirtualHost(t), w.box, out)

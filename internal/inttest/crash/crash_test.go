@@ -23,6 +23,7 @@ var stores = []string{"pginbox", "pgxinbox"}
 // TestKilledConsumer checks that a consumer which is killed at any point leaves claim and effect, or
 // neither, and the message in the queue. The next consumer brings it to one effect.
 func TestKilledConsumer(t *testing.T) {
+	testkit.FullOnly(t)
 	for _, crash := range []struct {
 		name      string
 		point     string // in the child

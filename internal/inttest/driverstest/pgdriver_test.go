@@ -112,6 +112,7 @@ func TestErrorsOfPgdriverHaveTheirClass(t *testing.T) {
 }
 
 func TestPgdriverCommitsEffectAndEventOnce(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db, box := openPgdriver(t)
 	ctx := t.Context()

@@ -52,6 +52,7 @@ func behindEachWrapper(t *testing.T, test func(t *testing.T, db *sql.DB, box *in
 }
 
 func TestNothingCommitsOnAFencedPrimaryBehindAWrapper(t *testing.T) {
+	testkit.FullOnly(t)
 	behindEachWrapper(t, func(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 		db.SetMaxOpenConns(1)
 		_, err := db.Exec("SET default_transaction_read_only = on")
@@ -65,6 +66,7 @@ func TestNothingCommitsOnAFencedPrimaryBehindAWrapper(t *testing.T) {
 }
 
 func TestAWaitEndsBehindAWrapper(t *testing.T) {
+	testkit.FullOnly(t)
 	behindEachWrapper(t, func(t *testing.T, db *sql.DB, _ *inbox.Inbox) {
 		conn, err := sqldb.Postgres.Connect(t.Context(), db)
 		must(t, err)

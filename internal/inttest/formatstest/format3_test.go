@@ -13,16 +13,19 @@ import (
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop/format2"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop/format3"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 func TestServiceOfFormat3Continues(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	beforeAndAfterMigrate(t, service3, continueService)
 }
 
 func TestServiceOfFormat4Continues(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	beforeAndAfterMigrate(t, service4, continueService)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop/format3"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop/format4"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // openFormat4 compares the view, and restores the queues. The instance does not run yet.
@@ -32,6 +33,7 @@ func (r recording) openFormat4(t *testing.T, d shop.Database) *format4.Service {
 }
 
 func TestKeptMessagesAndResponsesOfFormat4Continue(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	beforeAndAfterMigrate(t, kept4, func(t *testing.T, r recording, d shop.Database) {
 		s := r.openFormat4(t, d)
@@ -80,6 +82,7 @@ func TestKeptMessagesAndResponsesOfFormat4Continue(t *testing.T) {
 }
 
 func TestRecoveryOfFormat4Continues(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	eachRecording(t, recovering4, func(t *testing.T, r recording) {
 		d := r.loadTables(t)
@@ -186,6 +189,7 @@ func (h atItsTime) ReadHistory(context.Context) (history.Stored, error) {
 }
 
 func TestHistoryOfFormat4IsReadable(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	eachRecording(t, kept4, func(t *testing.T, r recording) {
 		r.backdated = false // the buckets have their times in binary

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
 
@@ -34,10 +35,12 @@ func migrateAndWork(t *testing.T, r recording) {
 }
 
 func TestFormat2OpensWholeWithoutMigrate(t *testing.T) {
+	testkit.FullOnly(t)
 	eachRecording(t, release2, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
 }
 
 func TestPgxMigratesAllFormats(t *testing.T) {
+	testkit.FullOnly(t)
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			r := recording{release: release, driver: "postgres"}

@@ -10,12 +10,12 @@ import (
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
 )
 
-// TestServiceOfFormat3Continues covers the same tables in make test.
+// TestServiceOfFormat3Continues covers the same tables in make test-full.
 func TestFormat3OpensWholeWithoutMigrate(t *testing.T) {
 	eachRecording(t, release3, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
 }
 
-// TestServiceOfFormat4Continues covers the same tables in make test.
+// TestServiceOfFormat4Continues covers the same tables in make test-full.
 func TestFormat4OpensWholeWithoutMigrate(t *testing.T) {
 	eachRecording(t, release4, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 // childVariable makes the test a process that migrates: "<write that it dies before> <driver> <dsn>".
@@ -21,6 +22,7 @@ const childVariable = "SEKALI_TEST_KILLED_MIGRATION"
 const lastWords = "killed before: "
 
 func TestKilledMigrationRunsAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	if job := os.Getenv(childVariable); job != "" {
 		migrateAndDie(t, strings.SplitN(job, " ", 3))
 		return

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testkit"
 )
 
 var (
@@ -19,6 +21,7 @@ var (
 )
 
 func TestDrawnProgramsGiveAPlainResultOrFailCleanly(t *testing.T) {
+	testkit.FullOnly(t)
 	for _, each := range targets {
 		t.Run(each.name, func(t *testing.T) {
 			t.Parallel()
@@ -142,6 +145,7 @@ func TestTheOracleIsNotDisturbedByWritesOfTheInbox(t *testing.T) {
 
 // The list has nothing that the pools do not need, and no entry of it allows what another describes.
 func TestEachIntendedDifferenceExists(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, driver := range []string{"postgres", ""} {
 		tg := onPostgres(t, driver)

@@ -104,6 +104,7 @@ type frozen []gauges.Sample
 func (f frozen) Gauges(context.Context) []gauges.Sample { return f }
 
 func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
+	testkit.FullOnly(t)
 	pool := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 	db := sqliteinbox.Database(pool, sqliteinbox.Config{})
 	c := service.Config{Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger()}

@@ -51,6 +51,7 @@ func family(series string) string {
 // TestMetrics makes everything happen that a metric counts. Then all of them must have changed, OpenTelemetry must agree
 // with Prometheus, and a real server must answer all queries of the dashboard and the alerts.
 func TestMetrics(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t)
 	tooLong := strings.Repeat("t", 256) // its messages are set aside
 	r.must(r.svc.HandleAndPublish("orders", tooLong, func(msg *message.Message) ([]*message.Message, error) {

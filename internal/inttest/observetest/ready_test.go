@@ -6,10 +6,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
 )
 
 func TestReadyGauge(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t)
 	var state error
 	ready := func() error { return state }

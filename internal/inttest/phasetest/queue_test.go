@@ -24,6 +24,7 @@ import (
 )
 
 func TestAReplayedMessageArrivesAsTheFirstOneDid(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	t.Run("a broker that drops known IDs", func(t *testing.T) { t.Parallel(); testReplay(t, inMemory(t), true) })
 	t.Run("RabbitMQ", func(t *testing.T) { t.Parallel(); testReplay(t, onRabbitMQ(testkit.NewVirtualHost(t)), true) })

@@ -23,6 +23,7 @@ func (r *rig) receipts(ids ...string) map[string]recovery.Receipt {
 }
 
 func TestReceiptsTellWhatClaimsCannot(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachDialect(t, true, func(t *testing.T, db inbox.Database) {
 		r := open(t, db, inMemory(t), func(c *service.Config) {
 			c.Router.Stack.InPlace, c.Router.Stack.Delays = time.Nanosecond, []time.Duration{time.Hour}

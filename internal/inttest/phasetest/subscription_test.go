@@ -157,6 +157,7 @@ func TestModeObserveDoesNotDerive(t *testing.T) {
 }
 
 func TestARouterOfTheUsersOwnTakesPart(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	r := open(t, newDatabase(t, "sqlite"), onRabbitMQ(url))

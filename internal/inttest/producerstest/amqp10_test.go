@@ -51,6 +51,7 @@ func amqp10Sender(t *testing.T, broker string) *amqp10.Sender {
 
 // RabbitMQ makes headers of the application properties that clients of AMQP 1.0 send, such as Qpid JMS.
 func TestAMQP10(t *testing.T) {
+	testkit.FullOnly(t)
 	w := newWorld(t, testkit.NewVirtualHost(t))
 	sender := amqp10Sender(t, w.broker)
 	send := func(properties map[string]any) func() {
@@ -84,6 +85,7 @@ func TestAMQP10(t *testing.T) {
 
 // An event of the Go SDK in structured mode.
 func TestCloudEventsSDK(t *testing.T) {
+	testkit.FullOnly(t)
 	w := newWorld(t, testkit.NewVirtualHost(t))
 	ch := testkit.Channel(t, w.broker)
 	body, err := json.Marshal(lampEvent(w))

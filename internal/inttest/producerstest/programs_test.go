@@ -18,6 +18,7 @@ const lamp = `{"item":"lamp"}`
 
 // Each program of the page runs as it stands there.
 func TestProgramsOfThePage(t *testing.T) {
+	testkit.FullOnly(t)
 	page, err := os.ReadFile("../../../docs/guides/producers.md")
 	if err != nil {
 		t.Fatal(err)

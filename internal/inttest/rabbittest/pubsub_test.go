@@ -23,6 +23,7 @@ var restart bool
 
 // Watermill's own suite, with 32 messages at once.
 func TestWatermillSuite(t *testing.T) {
+	testkit.FullOnly(t)
 	var url string
 	features := tests.Features{ConsumerGroups: true, Persistent: true, ForceShort: testkit.Size(true, false)}
 	if restart {

@@ -115,6 +115,7 @@ func TestRedeliveryMarkIsNotSentOn(t *testing.T) {
 
 // The second step: old and new instances share a queue, with publishers of both.
 func TestOldAndNewInstancesSideBySide(t *testing.T) {
+	testkit.FullOnly(t)
 	url, topic, service := testkit.NewVirtualHost(t), testkit.Name(t), "stock"
 	old := wamqp.NewDurablePubSubConfig(url, wamqp.GenerateQueueNameTopicNameWithSuffix(service))
 	oldSub, err := wamqp.NewSubscriber(old, watermill.NopLogger{})

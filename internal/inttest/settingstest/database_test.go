@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/inttest/formatstest/shop"
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -91,6 +92,7 @@ func with(t *testing.T, d shop.Database, driver, setting string) shop.Database {
 }
 
 func TestSettingsWorkOrAreRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	for driver, settings := range working {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()

@@ -27,6 +27,7 @@ type (
 func (u unwrapping) Unwrap() middleware.Confirmed { return u.Confirmed }
 
 func TestWrappedPublishers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := shop.Open(t, migrated(t, "sqlite"))
 	s.Connect("shop")

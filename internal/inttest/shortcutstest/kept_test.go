@@ -91,6 +91,7 @@ func TestStatementsAreKeptAgainAfterAMigration(t *testing.T) {
 }
 
 func TestDeallocatingCostsNoAttempt(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		handlers := []func(s *shop){
 			func(s *shop) { testkit.Exec(t, s.pool, "DISCARD ALL") },
@@ -154,6 +155,7 @@ func (c *connector) inMemory() (n int) {
 }
 
 func TestClosedConnectionsAreForgotten(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		c, pool := newConnector(t, d.dsn)
 		s := d.openOn(t, pool, inbox.Config{})
@@ -167,6 +169,7 @@ func TestClosedConnectionsAreForgotten(t *testing.T) {
 }
 
 func TestNothingIsKeptBehindAPooler(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		d.dsn = testkit.BehindPgBouncer(t, d.dsn)
 		s := d.open(t, inbox.Config{})
@@ -220,6 +223,7 @@ func TestAPoolerThatOpenHasMissedCostsNoAttempt(t *testing.T) {
 }
 
 func TestAKeptStatementDoesNotWaitForATableThatItDoesNotUse(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		testkit.Exec(t, d.admin, "CREATE TABLE orders (id int)", "CREATE TABLE customers (id int, orders int)",
 			"CREATE SCHEMA archive", "CREATE TABLE archive.orders (id int)")

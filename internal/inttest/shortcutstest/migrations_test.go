@@ -84,6 +84,7 @@ var migrations = []migration{
 // A run gets what a plain pool gets that has sent the same statements, or it is repeated at no cost. The plain pools of
 // pgx keep statements, too, so some of their results are stale.
 func TestAMigrationGivesWhatAPlainPoolGives(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		other := "other"
 		if d.driver == mariaDB {
@@ -167,6 +168,7 @@ func describe(rows string, err error) string {
 
 // Each message stores a number that only the column's present type can hold exactly, and reads all columns.
 func TestMigrationsUnderLoadCostNoAttempt(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		testkit.Exec(t, d.admin, "CREATE TABLE t (id int, v float4)")
 		s := d.open(t, inbox.Config{})

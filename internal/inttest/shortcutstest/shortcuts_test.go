@@ -64,6 +64,7 @@ func TestAHandlerGetsATransactionOfThePool(t *testing.T) {
 }
 
 func TestNoShortcutsSendsBeginAlone(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		trips := func(c inbox.Config) int {
 			d, proxy := d.proxied(t)
@@ -122,6 +123,7 @@ func TestAShortcutCommitsOnlyWhatIsWhole(t *testing.T) {
 }
 
 func TestAShortcutLeavesItsConnectionAsItWas(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		s := d.open(t, inbox.Config{})
 		query := "SELECT concat_ws(' ', pg_backend_pid(), current_setting('lock_timeout'), now() = statement_timestamp())"
@@ -148,6 +150,7 @@ func TestAShortcutLeavesItsConnectionAsItWas(t *testing.T) {
 }
 
 func TestAShortcutDoesNotCommitATransactionThatWasLeftOpen(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		s := d.open(t, inbox.Config{})
 		s.warm(take, 1)

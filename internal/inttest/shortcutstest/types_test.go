@@ -10,6 +10,7 @@ import (
 
 // These changes leave the columns of the statement's tables as they are, so no guard notices them.
 func TestAChangedTypeOrZoneGivesWhatAPlainPoolGives(t *testing.T) {
+	testkit.FullOnly(t)
 	const (
 		enum     = "CREATE TYPE state AS ENUM ('paid'); CREATE TABLE t (id int, v state)"
 		relabel  = "ALTER TYPE state RENAME VALUE 'paid' TO 'old'; ALTER TYPE state ADD VALUE 'paid'"
@@ -71,6 +72,7 @@ func TestAChangedTypeOrZoneGivesWhatAPlainPoolGives(t *testing.T) {
 
 // After the rollback of a Skip, a guard would see the former search path again.
 func TestAStatementFollowsASettingOfAFunction(t *testing.T) {
+	testkit.FullOnly(t)
 	each(t, func(t *testing.T, d database) {
 		testkit.Exec(t, d.admin, "CREATE TABLE t (id int, v real); INSERT INTO t VALUES (1, 0.1)",
 			"CREATE SCHEMA other; CREATE TABLE other.t (id int, v float8); INSERT INTO other.t VALUES (1, 0.1)",

@@ -96,6 +96,7 @@ func says(t *testing.T, err error, words ...string) {
 }
 
 func TestAServiceStartsDuringAnOutageAndConnectsLater(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, r *rig) {
 		r.proxy.Down()
 		r.timeout = 2 * time.Second
@@ -132,6 +133,7 @@ func TestAServiceStartsDuringAnOutageAndConnectsLater(t *testing.T) {
 }
 
 func TestASilentBrokerLeavesStartAndStopWithinTheirDeadlines(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, r *rig) {
 		r.proxy.BlackHole()
 		app := r.open()
@@ -162,6 +164,7 @@ func TestASubscriptionIsTriedAgainAfterStartTimeout(t *testing.T) {
 }
 
 func TestAStartLogsOneLine(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, r *rig) {
 		testkit.Must(t, r.start(r.open(), time.Minute))
 
@@ -176,6 +179,7 @@ func TestAStartLogsOneLine(t *testing.T) {
 }
 
 func TestARefusedLoginFailsStart(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, r *rig) {
 		r.spoilLogin()
 		says(t, r.start(r.open(), time.Minute), "password")
@@ -213,6 +217,7 @@ func TestAConfigurationErrorFailsStartDuringAnOutage(t *testing.T) {
 }
 
 func TestAPausedConsumerStarts(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, r *rig) {
 		first := r.open()
 		testkit.Must(t, errors.Join(r.start(first, time.Minute), first.Ready(), first.Stop(t.Context())))

@@ -11,6 +11,7 @@ import (
 )
 
 func TestTheRulesPassTheirUnitTests(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, args := range [][]string{
 		{"check", "rules", "--lint-fatal", RulesFile()},

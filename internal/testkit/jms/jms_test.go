@@ -12,6 +12,7 @@ import (
 )
 
 func TestEachKindArrivesAsItWasSent(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	properties := map[string]any{
 		"string": "ü:\n", "int": 1 << 30, "long": int64(1<<62 + 1), "short": int16(-3), "byte": int8(-4),

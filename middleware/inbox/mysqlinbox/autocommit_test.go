@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 )
 
 // TestDSNKeepsOrdinaryWrites shares one connection between a service's own writes and its handlers.
 func TestDSNKeepsOrdinaryWrites(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	_, other, direct := stock(t, variant{}, mysqlinbox.Config{})
 	dsn, err := mysqlinbox.DSN(direct, mysqlinbox.Config{})
@@ -50,6 +52,7 @@ func TestDSNKeepsOrdinaryWrites(t *testing.T) {
 }
 
 func TestOpenWarnsWithoutAutocommit(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	_, _, dsn := stock(t, variant{}, mysqlinbox.Config{})
 	for _, v := range variants[:2] {

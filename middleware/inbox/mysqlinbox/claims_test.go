@@ -97,6 +97,7 @@ func TestLongFingerprint(t *testing.T) {
 // TestProcessedAtIdentifiesAClaim checks that key and ProcessedAt identify one insertion. Otherwise a
 // failed run could mark the claim of a later one as split. An existing column can have coarser times.
 func TestProcessedAtIdentifiesAClaim(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, table := range map[string]string{
 		"ours":      "",

@@ -103,6 +103,7 @@ func victim(ctx context.Context, t *testing.T, db *sql.DB, ask func(ctx context.
 // however it sent the statement. The server has undone the transaction, and nothing stays of what the
 // handler sends then. The message runs again.
 func TestDeadlock(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range claimVariants {
 		for way, ask := range ways {
@@ -139,6 +140,7 @@ func TestDeadlock(t *testing.T) {
 // TestIgnoredLockWait checks that nothing is committed if the handler ignores that a statement waited
 // too long for a lock. The server undoes only that statement.
 func TestIgnoredLockWait(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range claimVariants {
 		for _, way := range []string{"exec", "rows"} {
@@ -258,6 +260,7 @@ func TestCopiesThatWaitForARollback(t *testing.T) {
 // TestSnapshotConflict checks error 1020 of MariaDB: a row changed after the handler had read it. The
 // server undoes the transaction. The message runs again, whether the handler returned the error or not.
 func TestSnapshotConflict(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	needMariaDB(t)
 	v := variants[4]
@@ -329,6 +332,7 @@ func TestImplicitCommits(t *testing.T) {
 // TestProceduresAndCompoundStatements checks code that the server runs for the handler: the proof
 // shows whether it committed.
 func TestProceduresAndCompoundStatements(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	box, db, _ := stock(t, variant{}, mysqlinbox.Config{})
 	exec(t, db, "CREATE PROCEDURE commits() COMMIT", "CREATE PROCEDURE adds() UPDATE stock SET n = n + 1 WHERE item = 1")
@@ -465,6 +469,7 @@ func TestStatementTimeout(t *testing.T) {
 }
 
 func TestPreparedOnThePool(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	_, _, dsn := stock(t, variant{}, mysqlinbox.Config{})
 	c := mysqlinbox.Config{Config: inbox.Config{Service: "shop"}}
@@ -476,6 +481,7 @@ func TestPreparedOnThePool(t *testing.T) {
 }
 
 func TestArgumentPanics(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range []variant{{}, {own: true}} {
 		_, _, dsn := stock(t, v, mysqlinbox.Config{})

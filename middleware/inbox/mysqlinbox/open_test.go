@@ -23,6 +23,7 @@ const plainTable = `CREATE TABLE processed_messages (consumer_name VARBINARY(100
 // TestOpenRefuses checks that Open refuses every table in which claims would not hold, and that the
 // statement in the error fixes it.
 func TestOpenRefuses(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const (
 		full = "CREATE TABLE processed_messages (consumer_name VARBINARY(100) NOT NULL, message_key VARBINARY(200) NOT NULL, processed_at DATETIME(6) NOT NULL, fingerprint VARBINARY(255)"

@@ -20,6 +20,7 @@ import (
 // deletes. New keys between them can be claimed meanwhile. In a large table, the optimizer could choose
 // another plan.
 func TestPurgeOfALargeTableLocksItsRowsOnly(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range claimVariants {
 		t.Run(v.name, func(t *testing.T) {
@@ -83,6 +84,7 @@ func TestPurgeOfALargeTableLocksItsRowsOnly(t *testing.T) {
 // one of 70 minutes is deleted. An existing table with TIMESTAMP is as exact. One with the local time of
 // its sessions is purged late, never early.
 func TestPurgeInEveryTimeZone(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const timestamp = "CREATE TABLE processed_messages (consumer_name VARBINARY(100) NOT NULL, message_key VARBINARY(200) NOT NULL, processed_at TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6), PRIMARY KEY (consumer_name, message_key)) ENGINE = InnoDB"
 	local := strings.Replace(timestamp, "TIMESTAMP(6) NOT", "DATETIME(6) NOT", 1)

@@ -74,6 +74,7 @@ func (m mariaDB) Restart(t *testing.T) {
 // TestServerSettings checks that Open refuses a server that can lose commits, unless the Config
 // allows it, and that a consumer pauses while the server is read-only, as during a failover.
 func TestServerSettings(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	testkit.MariaDB(t) // skips this test without servers
 	server := testkit.Start(t, "mariadb")
@@ -132,6 +133,7 @@ func TestServerSettings(t *testing.T) {
 // fault of the message, not an outage. The driver must know the limit, because the server may close
 // the connection before it says why.
 func TestStatementOverThePacketLimit(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, v := range map[string]variant{
 		"own":                        {own: true},
@@ -171,6 +173,7 @@ func TestStatementOverThePacketLimit(t *testing.T) {
 // TestIdleConnectionsThatTheServerCloses checks that they cost no message its run if they were in
 // the pool. In a handler, the transaction is lost with the connection.
 func TestIdleConnectionsThatTheServerCloses(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range variants[:2] {
 		t.Run(v.name, func(t *testing.T) {

@@ -44,6 +44,7 @@ func TestDSN(t *testing.T) {
 // TestSessionIsRestored checks that a connection of a pool that others use, too, is after each run as
 // it was before.
 func TestSessionIsRestored(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range []variant{{}, {plain: true}} {
 		_, _, dsn := stock(t, v, mysqlinbox.Config{})
@@ -75,6 +76,7 @@ func TestSessionIsRestored(t *testing.T) {
 // TestReadOnlySession checks that a connection on which a handler left a read-only mode costs no
 // message its run.
 func TestReadOnlySession(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, v := range claimVariants {
 		_, _, dsn := stock(t, v, v.config)
@@ -94,6 +96,7 @@ func TestReadOnlySession(t *testing.T) {
 
 // TestSQLModes checks that no SQL mode changes the meaning of the store's statements.
 func TestSQLModes(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	modes := []string{"", "ANSI", "TRADITIONAL", "PAD_CHAR_TO_FULL_LENGTH", "NO_BACKSLASH_ESCAPES,IGNORE_SPACE,HIGH_NOT_PRECEDENCE,NO_UNSIGNED_SUBTRACTION"}
 	if isMariaDB(t) {
@@ -156,6 +159,7 @@ func TestSessionSettings(t *testing.T) {
 // TestTimeZones checks that times and ages are those of the server, in every time zone of session and
 // driver.
 func TestTimeZones(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	direct := testkit.NewMariaDBDatabase(t)
 	if err := mysqlinbox.Migrate(t.Context(), openDB(t, direct), mysqlinbox.Config{}); err != nil {

@@ -13,6 +13,7 @@ import (
 
 // TestRoundTrips counts on the wire how often a message waits for the database.
 func TestRoundTrips(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	direct := testkit.NewMariaDBDatabase(t)
 	if err := mysqlinbox.Migrate(t.Context(), openDB(t, direct), mysqlinbox.Config{}); err != nil {

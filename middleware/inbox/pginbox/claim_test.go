@@ -34,6 +34,7 @@ func refusedClaim(t *testing.T, box *inbox.Inbox, key string, want inbox.Outcome
 // TestTableLockedByDDL checks that a claim waits for DDL no longer than for another claim, and that a
 // statement_timeout which ends the wait is not the fault of the message.
 func TestTableLockedByDDL(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		url := testkit.NewPostgresDatabase(t)
@@ -78,6 +79,7 @@ func TestMissingPartition(t *testing.T) {
 // TestDroppedTableIsCreatedAgain checks that Migrate looks at the tables, and not at a note of what it
 // did before.
 func TestDroppedTableIsCreatedAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.NewPostgresDatabase(t)
 	boxOn(t, "postgres", url, pginbox.Config{})
@@ -88,6 +90,7 @@ func TestDroppedTableIsCreatedAgain(t *testing.T) {
 // TestConnectionLeftInATransaction checks a connection of the pool that somebody left in a transaction.
 // The claim's COMMIT must not commit that one.
 func TestConnectionLeftInATransaction(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		url := testkit.NewPostgresDatabase(t)

@@ -48,6 +48,7 @@ func nothing(context.Context) error { return nil }
 // TestClasses checks that errors of the server get the class that says what can be done, wrapped or
 // not, with both drivers.
 func TestClasses(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		t.Run(name, func(t *testing.T) {
@@ -153,6 +154,7 @@ func TestIgnoredErrorsAreNotCommitted(t *testing.T) {
 // TestHandlerWithAnotherRole checks that a handler may switch to a role that cannot read the claims, as
 // services with row-level security do, also through the *sql.Tx.
 func TestHandlerWithAnotherRole(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		box := boxOn(t, name, testkit.NewPostgresDatabase(t), pginbox.Config{})
@@ -202,6 +204,7 @@ func TestIdleInTransactionTimeout(t *testing.T) {
 // TestDeadlock checks that the victim of a deadlock can run again, and that each handler has one effect
 // in the end.
 func TestDeadlock(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.NewPostgresDatabase(t)
 	admin := open(t, "pgx", url)
@@ -245,6 +248,7 @@ func TestDeadlock(t *testing.T) {
 // TestPreparedStatementsEnd checks that prepared statements end with the deadline, whatever their
 // context, and that their open results do not block the next message.
 func TestPreparedStatementsEnd(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	box := boxOn(t, "postgres", testkit.NewPostgresDatabase(t), pginbox.Config{Config: inbox.Config{Deadline: 3 * time.Second, LockWait: 500 * time.Millisecond}})
 	for what, statement := range map[string]string{"left open": "SELECT generate_series(1, 10)", "endless": "SELECT pg_sleep(1000)"} {
@@ -274,6 +278,7 @@ func TestPreparedStatementsEnd(t *testing.T) {
 }
 
 func TestArgumentPanics(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		db := open(t, name, testkit.NewPostgresDatabase(t))
@@ -282,6 +287,7 @@ func TestArgumentPanics(t *testing.T) {
 }
 
 func TestPreparedOnThePool(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		db := open(t, name, testkit.NewPostgresDatabase(t))
@@ -291,6 +297,7 @@ func TestPreparedOnThePool(t *testing.T) {
 
 // TestPreparedStatementFails checks that an error of a prepared statement counts, and that a prepared one can undo it.
 func TestPreparedStatementFails(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		db := open(t, name, testkit.NewPostgresDatabase(t))
@@ -329,6 +336,7 @@ func TestPreparedStatementFails(t *testing.T) {
 // TestMigrationWithPreparedStatements checks that messages are processed after a column was added to a table that a
 // prepared statement returns whole. Its old plan stays on each connection of the pool.
 func TestMigrationWithPreparedStatements(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	type query func(ctx context.Context, args ...any) (*sql.Rows, error)
 	for _, name := range drivers {
@@ -382,6 +390,7 @@ func TestMigrationWithPreparedStatements(t *testing.T) {
 
 // TestArgumentsKeepTheirType checks a day in a zone whose midnight is another day in UTC. pgx knows what to do with its type.
 func TestArgumentsKeepTheirType(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db := open(t, "pgx", testkit.NewPostgresDatabase(t)+"&default_query_exec_mode=exec")
 	day := pgtype.Date{Time: time.Date(2024, 3, 1, 2, 0, 0, 0, time.FixedZone("WIB", 7*3600)), Valid: true}

@@ -136,6 +136,7 @@ func withOption(raw, option string) string {
 
 // TestOpenNamesMissingPrivileges checks that the error names the statement that gives the privilege.
 func TestOpenNamesMissingPrivileges(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	dsn := testkit.NewPostgresDatabase(t)
 	admin := open(t, "postgres", dsn)
@@ -160,6 +161,7 @@ func TestOpenNamesMissingPrivileges(t *testing.T) {
 // TestPlainTableIsAdopted checks that a table of three columns works as it is, and that the log says
 // what it cannot do.
 func TestPlainTableIsAdopted(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, name := range drivers {
 		t.Run(name, func(t *testing.T) {

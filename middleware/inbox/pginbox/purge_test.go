@@ -34,6 +34,7 @@ func selectNumber(t *testing.T, db *sql.DB, query string) (n int64) {
 }
 
 func TestPurgeReadsPagesWhereThatIsShorter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const partitioned = plainTable + ` PARTITION BY HASH (message_key);
 		CREATE TABLE part0 PARTITION OF processed_messages FOR VALUES WITH (MODULUS 2, REMAINDER 0);
@@ -90,6 +91,7 @@ func TestPurgeReadsPagesWhereThatIsShorter(t *testing.T) {
 // TestPurgeOfPagesIsBounded checks that a range with too many old claims is shortened and misses none, and
 // that a claim which is marked split after it was read stays.
 func TestPurgeOfPagesIsBounded(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	db := open(t, "pgx", testkit.NewPostgresDatabase(t))
 	boxIn(t, db, pginbox.Config{})

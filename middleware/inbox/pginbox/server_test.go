@@ -27,6 +27,7 @@ import (
 
 // TestOnAServerOfItsOwn has the tests that stop the server or change its settings.
 func TestOnAServerOfItsOwn(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	testkit.Postgres(t) // the same condition
 	server := testkit.Start(t, "postgres")

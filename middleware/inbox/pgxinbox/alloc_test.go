@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
 
 // TestAllocations checks that a new message allocates little: a service does this for each one.
 func TestAllocations(t *testing.T) {
+	testkit.FullOnly(t)
 	const most = 36 // of Do and the store, without the handler's own
 	b := newBench(t, inbox.Config{})
 	n := 0

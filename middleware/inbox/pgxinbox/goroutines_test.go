@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
@@ -37,6 +38,7 @@ func TestPoolKeepsGoroutinesApart(t *testing.T) {
 }
 
 func TestPoolFailsTheRunThatIgnoresARefusal(t *testing.T) {
+	testkit.FullOnly(t)
 	b := newBench(t, inbox.Config{})
 	err := b.handle("k", pgxinbox.DB(b.pool, inbox.DBConfig{Strict: true}), func(ctx context.Context, db *pgxinbox.Pool) {
 		db.Exec(ctx, insert("a"))

@@ -212,6 +212,7 @@ func TestEveryWayIsGuarded(t *testing.T) {
 // TestSavepoints checks that Commit of a savepoint keeps its writes, that Rollback undoes them with
 // their errors, and that a savepoint that has ended cannot be used, also from inside.
 func TestSavepoints(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBench(t, inbox.Config{})
 	b.processed("k", func(ctx context.Context, tx pgx.Tx) error {

@@ -26,6 +26,7 @@ func pooled(t *testing.T, database, mode string) *pgxpool.Pool {
 }
 
 func TestBehindPgBouncerEachModeWorksOrIsRefusedWithTheFix(t *testing.T) {
+	testkit.FullOnly(t)
 	config := inbox.Config{Service: "shop"}
 	for name, open := range map[string]func(*testing.T, *pgxpool.Pool) (*inbox.Inbox, error){
 		"pgxinbox": func(t *testing.T, pool *pgxpool.Pool) (*inbox.Inbox, error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -83,6 +84,7 @@ func TestQueuedArgumentsMayBeReused(t *testing.T) {
 }
 
 func TestFailedQueuedWriteFailsTheRun(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	writes := map[string]struct {
 		sql   string
@@ -159,6 +161,7 @@ func TestQueueIsRefusedOutsideItsHandler(t *testing.T) {
 }
 
 func TestLongQueueIsSentInParts(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBench(t, inbox.Config{})
 	b.exec("CREATE SEQUENCE sent")

@@ -71,6 +71,7 @@ func (p postgres) Restart(t *testing.T) {
 // TestTableLockedByDDL checks that a claim waits for DDL no longer than for another claim, also on a
 // connection that has prepared no claim yet.
 func TestTableLockedByDDL(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBench(t, inbox.Config{LockWait: 50 * time.Millisecond})
 	b.processed("before", func(context.Context, pgx.Tx) error { return nil })
@@ -168,6 +169,7 @@ func TestDuplicateWhoseContextEnds(t *testing.T) {
 // TestResetSessions checks connections that lose their prepared statements between two messages, and
 // two inboxes with other settings on one pool.
 func TestResetSessions(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBench(t, inbox.Config{})
 	lossy := openOn(t, b.pool, pgxinbox.Config{AllowLossOnCrash: true, Isolation: pgx.Serializable})

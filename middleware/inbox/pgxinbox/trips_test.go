@@ -20,6 +20,7 @@ import (
 
 // TestRoundTrips counts on the wire how often a message waits for the database, in all modes of pgx.
 func TestRoundTrips(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, mode := range modes {
 		t.Run(mode.String(), func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 )
 
 func TestPermissionsWorkOrAreRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	_, admin, _ := rig(t, redisinbox.Config{})
 
@@ -58,6 +59,7 @@ func TestPermissionsWorkOrAreRefused(t *testing.T) {
 }
 
 func TestClusterModeIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	testkit.Program(t, "redis-server")
 	port, bus := freePorts(t)

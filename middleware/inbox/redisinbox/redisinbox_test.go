@@ -137,6 +137,7 @@ func none(context.Context) error { return nil }
 // If a command fails at the commit, the others are written already. So the message must not count as
 // processed, and must not run again by itself.
 func TestFailedCommandIsADeadLetter(t *testing.T) {
+	testkit.FullOnly(t)
 	_, client, box := rig(t, redisinbox.Config{})
 	claim := inbox.Claim{Consumer: "mails", Key: "k"}
 	_, err := box.Do(t.Context(), claim, func(ctx context.Context) error {
@@ -185,6 +186,7 @@ func TestClaimsExpire(t *testing.T) {
 
 // While the server is away, the consumer pauses, and nothing counts as an attempt.
 func TestServerIsAway(t *testing.T) {
+	testkit.FullOnly(t)
 	server, _, box := rig(t, redisinbox.Config{})
 	server.Kill()
 	_, err := box.Do(t.Context(), inbox.Claim{Consumer: "mails", Key: "k"}, none)
@@ -219,6 +221,7 @@ func TestRedisLosesItsData(t *testing.T) {
 // A script cannot pass on a command with many thousand words. Such a message must become a dead letter before
 // anything is written, and the longest command that is allowed must work.
 func TestLongCommand(t *testing.T) {
+	testkit.FullOnly(t)
 	_, client, box := rig(t, redisinbox.Config{})
 	for n, want := range map[int]inbox.Outcome{7000: inbox.Processed, 7001: inbox.Failed} {
 		claim := inbox.Claim{Consumer: "mails", Key: strconv.Itoa(n)}

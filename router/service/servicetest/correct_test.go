@@ -20,6 +20,7 @@ import (
 )
 
 func TestLockedUpdatesPass(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, store := range testkit.Sample(t, "postgres", "mariadb") {
 		t.Run(store, func(t *testing.T) {
@@ -37,6 +38,7 @@ func TestLockedUpdatesPass(t *testing.T) {
 }
 
 func TestACallThatMayRepeatPasses(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url, mailed := provider(t)
 	shop := on(t, "sqlite", paying(url, sendsNoKeys, calls.Config{MayRepeat: true}), mailed)

@@ -87,6 +87,7 @@ func placeOrder(place func(context.Context, Order) error) http.HandlerFunc {
 }
 
 func TestShop(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Setenv("TEST_DATABASE_URL", testkit.Postgres(t)) // not on the page
 	shop := servicetest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Database, schema, config, setUp)
 	shop.Deliver(t,
@@ -134,6 +135,7 @@ func setUpWith(url string) func(*service.App, *sql.DB) http.Handler {
 }
 
 func TestACallWithRemembersPasses(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.Postgres(t)
 
@@ -157,6 +159,7 @@ func yourMigrations(ctx context.Context, db *sql.DB) error {
 
 // The report in docs/guides/testing.md is what a developer reads.
 func TestDocsShowTheReportOfARace(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	store := func(db *sql.DB, c pginbox.Config) inbox.Database {
 		if err := yourMigrations(t.Context(), db); err != nil {

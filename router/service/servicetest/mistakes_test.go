@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -26,6 +27,7 @@ func TestALostUpdateIsFoundOnMariaDB(t *testing.T) {
 }
 
 func TestSQLiteSaysThatItHasNoRaces(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	got := deliver(t, on(t, "sqlite", reserving(readThenWrite(""))), twoOrders()...)
 	if mentions(t, got.log, "not checked: races between messages"); got.failure != "" {
@@ -44,6 +46,7 @@ func provider(t *testing.T) (url string, requests *sekalitest.Counter) {
 }
 
 func TestACallWithoutAKeyIsFound(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	t.Run("in a call", func(t *testing.T) {
 		t.Parallel()
@@ -61,6 +64,7 @@ func TestACallWithoutAKeyIsFound(t *testing.T) {
 }
 
 func TestAnUnstableEventIDIsFound(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, id := range map[string]func(Order) string{
 		"random": func(Order) string { return rand.Text() },                           // line: random

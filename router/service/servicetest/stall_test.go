@@ -16,6 +16,7 @@ import (
 )
 
 func TestACallThatStallsInAnUndisturbedRunPasses(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url, charged := provider(t)
 

@@ -7,6 +7,7 @@ import (
 )
 
 func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
+	testkit.FullOnly(t)
 	s, err := Parse("--db", testkit.BehindPgBouncer(t, testkit.NewPostgresDatabase(t)))
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testkit"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -206,6 +207,7 @@ func TestJoinStaysInItsDatabase(t *testing.T) {
 }
 
 func TestJoinRepeatsTheWholeRunAfterADeadlock(t *testing.T) {
+	testkit.FullOnly(t)
 	s := openShop(t, "lib/pq")
 	must(s.pool.Exec("CREATE FUNCTION stuck() RETURNS void LANGUAGE plpgsql AS 'BEGIN RAISE deadlock_detected; END'"))
 
@@ -220,6 +222,7 @@ func TestJoinRepeatsTheWholeRunAfterADeadlock(t *testing.T) {
 }
 
 func TestJoinOnNativePgxHasOnlyInTx(t *testing.T) {
+	testkit.FullOnly(t)
 	s := openShop(t, "pgx")
 	s.expect(t, errOf(s.box.DB(inbox.DBConfig{})), "pginbox", 0, 0)
 	s.expect(t, s.box.InTx(t.Context(), func(ctx context.Context) error {
