@@ -2,6 +2,7 @@
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DELETE_ON_ERROR:
+.NOTPARALLEL:
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-builtin-rules --warn-undefined-variables
 
@@ -26,10 +27,10 @@ MODULES := $(PUBLISHED) examples/brokers examples/more examples/shop internal/ap
 
 .PHONY: help
 help: ## List the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "%-16s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "%-18s %s\n", $$1, $$2 }'
 
-# More packages than processors run at once, because tests wait, too. Vet is part of lint.
-QUICKLY := -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2) -vet=off
+# Runs so many more packages than processors at once, because tests wait, too.
+side_by_side = -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + $(1))
 
 # The race detector, as cheaply as possible. Only the standard library and SQLite are worth inlining (-l is without it). DWARF is for
 # debuggers, and the code has no unsafe pointers to check. It leaves out SQLite and its C library, which are C made into Go.
@@ -37,7 +38,7 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/inttest/consoletest \
+LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/inttest/consoletest \
 	internal/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
 	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash router/activemq
 
@@ -53,28 +54,64 @@ IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/de
 TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
 
-.PHONY: test
-test: chromium prometheus ## Run all tests on real servers, which it starts and stops
-	$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_SERVICES=required scripts/services run -- $(MAKE) --no-print-directory go-test TESTFLAGS='$(QUICKLY) -shuffle=on -parallel 8 -timeout 20m $(TESTFLAGS)'
+# What the quick tests leave out: tools, and examples whose libraries take long to compile.
+FULL_ONLY := ./examples/more/... ./internal/apicheck/... ./tools/...
 
-# By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds.
-.PHONY: test-race
-test-race: cc ## Run the same tests with the race detector
-	GORACE="atexit_sleep_ms=0 $${GORACE:-}" $(MAKE) --no-print-directory test TESTFLAGS='$(RACE) -timeout 40m $(TESTFLAGS)'
+# A target can set build tags, packages to leave out, and further flags.
+TAGS :=
+EXCEPT :=
+MODE :=
+GO_TEST = env MODULES='$(MODULES)' PACKAGES='$(PACKAGES)' EXCEPT='$(EXCEPT)' TAGS='$(TAGS)' scripts/go-test
 
-# The storms of these packages run a second time, with the race detector. It makes the others too slow for their own deadlines.
-STORMS := ./router/... ./middleware/inbox/... ./middleware/order/... ./middleware/outbox/... ./tools/stress/...
-# The long tests keep the processors busy.
-LONG := -tags long -timeout 2h -p $(shell getconf _NPROCESSORS_ONLN)
-LONGEST_LONG := $(addprefix internal/inttest/,drilltest jointest brokerstest rollingtest formatstest) middleware/calls $(LONGEST)
+.PHONY: test-short
+test-short: ## Run the quick tests that need no servers
+	@$(TEMP_IN_MEMORY) $(GO_TEST) -short $(call side_by_side,2) -vet=off $(TESTFLAGS)
 
-.PHONY: test-long
-test-long: mysql ## Run the tests that take long, too: storms, large sizes, releases and clusters
-	$(MAKE) test TESTFLAGS='$(LONG) $(TESTFLAGS)' LONGEST='$(LONGEST_LONG)'
-	$(MAKE) test-race TESTFLAGS='$(LONG) $(TESTFLAGS)' PACKAGES='$(STORMS)'
-	$(MAKE) test-mysql
-	$(MAKE) test-million
-	$(MAKE) test-cluster
+.PHONY: test test-full test-race
+test: ## Run the quick tests on real servers, which it starts and stops
+test-full: ## Run the full matrix: also the costly tests, and shared logic on every store
+test-race: cc ## Run the full matrix with the race detector, as CI does
+test: MODE := -short $(call side_by_side,4)
+test test-short: EXCEPT := $(if $(filter file,$(origin PACKAGES)),$(FULL_ONLY))
+test-race: MODE := $(RACE)
+
+# The packages of each part of test-long. The part "features" has all others.
+SIMULATION := ./internal/sim
+STORMS := ./tools/... $(addprefix ./internal/inttest/,brokerstest combinationstest crash wholetest)
+RELEASES := $(addprefix ./internal/inttest/,rollingtest formatstest keystest contenttest installtest)
+RECOVERY := ./internal/inttest/drilltest ./internal/inttest/phasetest ./dlq/replay
+REPOSITORIES := $(addprefix ./internal/inttest/,jointest contentiontest corpustest shortcutstest)
+# These run a second time, with the race detector. It makes the others too slow for their own deadlines.
+RACES := ./router/... ./middleware/inbox/... ./middleware/order/... ./middleware/outbox/... ./tools/stress/...
+
+LONG_PARTS := $(addprefix test-,storms releases recovery repositories features races)
+
+.PHONY: test-long $(LONG_PARTS)
+test-long: mysql test-sim $(LONG_PARTS) test-mysql test-million test-cluster ## Run all of the following parts
+test-storms: ## Kill whole systems on each real server
+test-releases: ## Upgrade from each release, roll back, and install a tagged copy
+test-recovery: ## Restore databases and brokers, and recover
+test-repositories: ## Compare repositories on joining pools with plain pools
+test-features: ## Run the other packages at large sizes
+test-races: cc ## Run the message path at large sizes with the race detector
+test-storms: PACKAGES := $(STORMS)
+test-releases: PACKAGES := $(RELEASES)
+test-recovery: PACKAGES := $(RECOVERY)
+test-repositories: PACKAGES := $(REPOSITORIES)
+test-features: EXCEPT := $(SIMULATION) $(STORMS) $(RELEASES) $(RECOVERY) $(REPOSITORIES)
+test-races: PACKAGES := $(RACES)
+$(LONG_PARTS): TAGS := long
+$(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,0)
+test-races: MODE += $(RACE)
+
+# By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
+test test-full test-race $(LONG_PARTS): chromium prometheus
+	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run -- \
+		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(MODE) $(TESTFLAGS)
+
+.PHONY: test-sim
+test-sim: ## Run many seeds of the simulation, which needs no servers
+	$(TEMP_IN_MEMORY) go test -tags long -count 1 -timeout 2h $(SIMULATION) $(TESTFLAGS)
 
 .PHONY: test-mysql
 test-mysql: mysql ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
@@ -91,14 +128,6 @@ test-million: ## Count a million dead letters on each database, without -race, w
 test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time
 	SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local scripts/services run -- \
 		go -C internal/inttest test -tags cluster -count 1 -v -timeout 2h ./clustertest $(TESTFLAGS)
-
-.PHONY: test-short
-test-short: go-test ## Run the tests that need no servers
-
-.PHONY: go-test
-go-test:
-	folder=$$(mktemp -d); trap 'rm -rf "$$folder"' EXIT; export GOWORK="$$folder/go.work"; \
-	go work init $(MODULES); go test $(TESTFLAGS) $(PACKAGES)
 
 .PHONY: lint
 lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
@@ -157,38 +186,22 @@ demo: ## Show Sekali at work: no services needed
 
 .PHONY: screenshot
 screenshot: chromium ## Take the README's picture of the web console, docs/images/console.png
-	@[ -d /usr/share/doc/fonts-inter ] || { \
-		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
-			apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends fonts-inter >/dev/null; \
-		else \
-			echo "without the font Inter (package fonts-inter), the picture has your system's font"; \
-		fi; }
+	@[ -d /usr/share/doc/fonts-inter ] || scripts/install fonts-inter || \
+		{ [ $$? = 69 ] && echo "without the font Inter (package fonts-inter), the picture has your system's font"; }
 	SEKALI_SERVICES=required SEKALI_SCREENSHOTS="$(CURDIR)/docs/images" scripts/services run postgres rabbitmq -- \
 		go -C internal/inttest test -tags long -count 1 -v ./consoletest -run PictureForTheREADME
 
 # The web console is tested in a browser.
 .PHONY: chromium
 chromium:
-	@command -v "$${SEKALI_CHROMIUM:-chromium}" >/dev/null || { \
-		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
-			apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium >/dev/null; \
-		else \
-			echo "the browser tests are skipped: install the package chromium, or set SEKALI_CHROMIUM to the path of Chrome"; \
-		fi; }
+	@command -v "$${SEKALI_CHROMIUM:-chromium}" >/dev/null || scripts/install chromium || \
+		{ [ $$? = 69 ] && echo "the browser tests are skipped: install the package chromium, or set SEKALI_CHROMIUM to the path of Chrome"; }
 
-# The alerts are tested with promtool, which newer releases of Debian package separately. The policy keeps the package from starting
-# its server.
+# The alerts are tested with promtool, which newer releases of Debian package separately.
 .PHONY: prometheus
 prometheus:
-	@command -v promtool >/dev/null || { \
-		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
-			policy=/usr/sbin/policy-rc.d; \
-			[ -e $$policy ] || { trap 'rm -f $$policy' EXIT; printf '#!/bin/sh\nexit 101\n' >$$policy; chmod 755 $$policy; }; \
-			get() { DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$$1" >/dev/null; }; \
-			apt-get update -qq && get prometheus && { command -v promtool >/dev/null || get promtool; }; \
-		else \
-			echo "the tests of the alerts are skipped: install promtool, which is part of Prometheus"; \
-		fi; }
+	@command -v promtool >/dev/null || { scripts/install prometheus && { command -v promtool >/dev/null || scripts/install promtool; }; } || \
+		{ [ $$? = 69 ] && echo "the tests of the alerts are skipped: install promtool, which is part of Prometheus"; }
 
 # Debian has no package of MySQL.
 .PHONY: mysql
@@ -199,9 +212,5 @@ mysql:
 # The race detector needs cgo, and cgo a C compiler.
 .PHONY: cc
 cc:
-	@command -v gcc >/dev/null || command -v "$${CC:-cc}" >/dev/null || { \
-		if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
-			apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends gcc libc6-dev >/dev/null; \
-		else \
-			echo "the race detector needs a C compiler: install the package gcc (and libc6-dev)"; exit 1; \
-		fi; }
+	@command -v gcc >/dev/null || command -v "$${CC:-cc}" >/dev/null || scripts/install gcc libc6-dev || \
+		{ echo "the race detector needs a C compiler: install the package gcc (and libc6-dev)"; exit 1; }

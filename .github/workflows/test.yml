@@ -12,7 +12,7 @@ concurrency:
 jobs:
   # docs/reference/versions.md lists the versions of all jobs.
   #
-  # The same as on a new Debian machine: all tests, also with -race, then the linters. It has the oldest servers: PostgreSQL 15,
+  # The same as on a new Debian machine: the quick tests, the full matrix with -race, then the linters. It has the oldest servers: PostgreSQL 15,
   # MariaDB 10.11, RabbitMQ 3.10.
   debian:
     runs-on: ubuntu-latest
@@ -41,7 +41,6 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: "**/go.sum" }
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
       - run: sudo make prometheus
       - run: make test-race
 
@@ -63,6 +62,5 @@ jobs:
           docker run --detach --name mysql --publish 127.0.0.1:3306:3306 --env MYSQL_ROOT_PASSWORD=sekali --env MYSQL_DATABASE=sekali \
             mysql:${{ matrix.mysql }} --max-connections=300 --max-connect-errors=1000000000 --skip-name-resolve
           timeout 120 sh -c 'until docker exec mysql mysqladmin ping --host=127.0.0.1 --password=sekali; do sleep 1; done'
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends activemq # the JMS client of the tests
       - run: sudo make prometheus
       - run: make test-race
