@@ -110,10 +110,20 @@ func (l *Letters) collect(msg *message.Message, c CollectorConfig) error {
 	if perr := l.probe(ctx); perr != nil {
 		return fmt.Errorf("%w (the database refuses others, too: %w)", err, perr)
 	}
-	if err = l.store(ctx, d, c.Merged); err == nil || ctx.Err() != nil {
+	if err = l.store(ctx, d, c.Merged); err == nil || ctx.Err() != nil || !l.refuses(ctx, d, err) {
 		return err
 	}
 	return l.putAside(ctx, msg, c, d.Source, err)
+}
+
+// refuses reports whether storing a letter failed because of its content. A successful probe does not prove that: the
+// database can fail again right after it.
+func (l *Letters) refuses(ctx context.Context, d *death, err error) bool {
+	var values []any
+	for _, f := range d.row(d.identity, 0) {
+		values = append(values, f.value)
+	}
+	return sqldb.IsRefusal(err) || sqldb.ExceedsPacket(ctx, l.db, values)
 }
 
 // probe stores a small letter with its history, changes it, and undoes that.
