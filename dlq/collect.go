@@ -123,7 +123,7 @@ func (l *Letters) refuses(ctx context.Context, d *death, err error) bool {
 	for _, f := range d.row(d.identity, 0) {
 		values = append(values, f.value)
 	}
-	return sqldb.IsRefusal(err) || sqldb.ExceedsPacket(ctx, l.db, values)
+	return sqldb.Refuses(ctx, l.db, err, values)
 }
 
 // probe stores a small letter with its history, changes it, and undoes that.

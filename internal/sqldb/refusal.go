@@ -8,10 +8,14 @@ import (
 	"strings"
 )
 
-// IsRefusal reports whether the database rejected the values of a write, and would reject them again. An outage, a
+// Refuses reports whether the database rejected the values of a write, and would reject them again. An outage, a
 // timeout, an unknown outcome and any error that is not known here are no refusals. Neither is a duplicate key, which
 // a concurrent transaction can cause.
-func IsRefusal(err error) bool {
+func Refuses(ctx context.Context, db *DB, err error, values []any) bool {
+	return isRefusal(err) || exceedsPacket(ctx, db, values)
+}
+
+func isRefusal(err error) bool {
 	if err == nil || HasCode(err, "23505", "1062") {
 		return false
 	}
@@ -46,9 +50,9 @@ func hasClass(state string, classes ...string) bool {
 	return slices.ContainsFunc(classes, func(class string) bool { return strings.HasPrefix(state, class) })
 }
 
-// ExceedsPacket reports whether a statement with these arguments can exceed max_allowed_packet. MySQL refuses such a
+// exceedsPacket reports whether a statement with these arguments can exceed max_allowed_packet. MySQL refuses such a
 // statement by closing the connection, so its error looks like an outage. If the limit cannot be read, it returns false.
-func ExceedsPacket(ctx context.Context, db *DB, args []any) bool {
+func exceedsPacket(ctx context.Context, db *DB, args []any) bool {
 	if !db.MySQL() {
 		return false
 	}

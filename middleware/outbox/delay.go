@@ -54,7 +54,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 	})
 	if err != nil {
 		err = fmt.Errorf("delay a message by %s: %w", d, err)
-		if o.away(ctx) {
+		if !sqldb.Refuses(ctx, o.db, err, r.values()) || o.away(ctx) {
 			err = fmt.Errorf("%w: %w", errAway, err)
 		}
 		return 0, err
