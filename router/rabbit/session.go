@@ -21,6 +21,7 @@ type session struct {
 	closed     <-chan *amqp.Error
 	cancelled  <-chan string
 	since      time.Time
+	guard      deletionGuard
 	noStream   bool            // see isStream
 	until      context.Context //nolint:containedctx // ends when the channel dies or the subscription stops
 	answers
@@ -34,16 +35,12 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	}
 	s.pace.shift(usual)
 	ses, prefetch := &session{conn: conn, since: time.Now()}, s.window()
-	err = bounded(ctx, func() (err error) {
-		if ses.ch, err = conn.Channel(); err != nil {
-			return fmt.Errorf("open channel: %w", err)
-		}
-		ses.to = ses.ch
-		ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
-		ses.cancelled = ses.ch.NotifyCancel(make(chan string, 1))
-		ses.tag, ses.deliveries, err = s.startConsumer(ses.ch, prefetch)
-		if err != nil {
-			_ = ses.ch.Close()
+	ses.guard = s.owner.conn.firstGuard(conn, s.queue)
+	err = bounded(ctx, func() error {
+		err := s.openChannel(ses, prefetch)
+		if ses.guard.refusedBy(err) {
+			ses.guard = quorumGuard
+			err = s.openChannel(ses, prefetch)
 		}
 		return err
 	}, func() { _ = ses.ch.Close() })
@@ -58,6 +55,22 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	return ses, nil
 }
 
+// openChannel gives a session its channel and its first consumer.
+func (s *subscription) openChannel(ses *session, prefetch int) (err error) {
+	if ses.ch, err = ses.conn.Channel(); err != nil {
+		return fmt.Errorf("open channel: %w", err)
+	}
+
+	ses.to = ses.ch
+	ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
+	// The connection's reader waits for room here, and during replace the broker can cancel two consumers.
+	ses.cancelled = ses.ch.NotifyCancel(make(chan string, 2))
+	if ses.tag, ses.deliveries, err = s.startConsumer(ses, prefetch); err != nil {
+		_ = ses.ch.Close()
+	}
+	return err
+}
+
 var errStream = errors.New("the queue is a stream, and a stream cannot take a message back: " +
 	"use a quorum queue or a classic queue")
 
@@ -67,16 +80,13 @@ var consumerNumber atomic.Uint64
 // channel in the order of its tags, and those of a replaced consumer are the older ones.
 func nextTag(name string) string { return fmt.Sprintf("%s-%010d", name, consumerNumber.Add(1)) }
 
-func (s *subscription) startConsumer(ch *amqp.Channel, prefetch int) (tag string, deliveries <-chan amqp.Delivery, err error) {
+func (s *subscription) startConsumer(ses *session, prefetch int) (tag string, deliveries <-chan amqp.Delivery, err error) {
 	s.pace.spare.Store(0)
 	if spare := prefetch - s.owner.config.Concurrency; spare >= s.owner.config.Concurrency {
 		s.pace.spare.Store(int64(spare))
 	}
-	if err := ch.Qos(prefetch, 0, false); err != nil {
-		return "", nil, fmt.Errorf("set prefetch: %w", err)
-	}
 	tag = nextTag(s.owner.conn.config.Name)
-	deliveries, err = ch.Consume(s.queue, tag, false, false, false, false, s.owner.config.ConsumeArguments)
+	deliveries, err = ses.guard.consume(ses.ch, s.queue, tag, prefetch, s.owner.config.ConsumeArguments)
 	return tag, deliveries, err
 }
 
@@ -99,7 +109,7 @@ func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) err
 	ses.needed.Add(1)
 	err := bounded(ctx, func() (err error) {
 		defer ses.needed.Done()
-		if tag, deliveries, err = s.startConsumer(ses.ch, prefetch); err == nil {
+		if tag, deliveries, err = s.startConsumer(ses, prefetch); err == nil {
 			kept, err = ses.retire(ses.ch, ses.tag, ses.deliveries, keep)
 		}
 		return err

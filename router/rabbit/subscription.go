@@ -100,6 +100,7 @@ func (s *subscription) run(ses *session) {
 		} else {
 			s.log.Error("consumer lost, opening it again", "err", s.explain(s.whyLost(ses)))
 			s.sessions.Go(ses.end)
+			s.owner.conn.quorumQueues.Delete(s.queue) // it may come back with another type
 		}
 		if time.Since(ses.since) >= stable {
 			s.waits.Reset()

@@ -207,6 +207,7 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 			_, err := ch.QueueDeclare(q.name, true, false, false, false, q.args)
 			return err
 		})
+		l.owner.noteType(q, err)
 		if isCode(err, amqp.PreconditionFailed) { // the queue has other arguments, or the broker will not create it
 			switch _, found := l.declared(ctx, q.name); {
 			case found == nil:
