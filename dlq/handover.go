@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -41,9 +42,10 @@ func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) 
 	var running sync.WaitGroup
 	defer running.Wait()
 
+	var check sqldb.IdleCheck
 	foreign, failed := make(map[string]bool), false
 	for ; ctx.Err() == nil; _ = backoff.Sleep(ctx, serveEvery) {
-		offered, err := l.offered(ctx, queues)
+		offered, err := l.offered(ctx, &check, queues)
 		for _, id := range offered {
 			if foreign[id] {
 				continue
@@ -68,10 +70,11 @@ func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) 
 }
 
 // offered returns the runs that wait for an instance with one of these queues.
-func (l *Letters) offered(ctx context.Context, queues []string) (runs []string, err error) {
-	if l.db.Confirms(ctx, "NOT EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_run_leases "+
-		"WHERE until <= now() AND instr(owner, '"+redriveJob+"') = 1)") {
-		return nil, nil
+func (l *Letters) offered(ctx context.Context, check *sqldb.IdleCheck, queues []string) (runs []string, err error) {
+	none, err := check.Confirms(ctx, l.db, "NOT EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_run_leases "+
+		"WHERE until <= now() AND instr(owner, '"+redriveJob+"') = 1)")
+	if none || err != nil {
+		return nil, err
 	}
 
 	err = l.read(ctx, func(q *tx) {

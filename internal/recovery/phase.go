@@ -39,8 +39,9 @@ func (p Phase) Admits(replayed bool) bool { return p == Done || p == Replay && r
 type watch struct {
 	mu      sync.Mutex
 	restore Restore
-	at      time.Time // before it was read
-	reading *reading  // nil while nothing reads it
+	at      time.Time       // before it was read
+	reading *reading        // nil while nothing reads it
+	check   sqldb.IdleCheck // belongs to the reading
 
 	notify    sync.Mutex // one change at a time
 	listeners map[string]func(Phase)
@@ -136,8 +137,11 @@ func (l *Link) read(r *reading) {
 
 	restore, _ := l.Known()
 	store, err := l.Store(ctx)
-	at := time.Now()
-	if err == nil && !store.isLatest(ctx, restore) {
+	at, latest := time.Now(), false
+	if err == nil {
+		latest, err = store.isLatest(ctx, &l.watch.check, restore)
+	}
+	if err == nil && !latest {
 		err = store.DB.Poll(ctx, func(q *sqldb.Tx) { at = time.Now(); restore = store.RestoreIn(q) })
 	}
 

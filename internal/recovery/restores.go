@@ -49,12 +49,16 @@ func (s *Store) RestoreIn(q *sqldb.Tx) Restore {
 }
 
 // isLatest reports whether Restore would return r again, except for Now. That is cheaper than to read it.
-func (s *Store) isLatest(ctx context.Context, r Restore) bool {
+func (s *Store) isLatest(ctx context.Context, check *sqldb.IdleCheck, r Restore) (bool, error) {
+	if r.Phase != Done {
+		return false, nil
+	}
+
 	db := s.DB
 	same := fmt.Sprintf("id = %d AND phase = '%s' AND %s = %d AND %s = %d",
 		r.ID, Done, db.Time("restored_at"), r.At.UnixMicro(), db.Time("changed_at"), r.Changed.UnixMicro())
 
-	return r.Phase == Done && db.Confirms(ctx, fmt.Sprintf(
+	return check.ConfirmsPatiently(ctx, db, fmt.Sprintf(
 		"coalesce((SELECT %s FROM %ssekali_restores ORDER BY id DESC LIMIT 1), %d = 0)", same, db.Schema, r.ID))
 }
 

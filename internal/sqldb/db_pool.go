@@ -30,8 +30,13 @@ func (db *DB) Autocommit(ctx context.Context, text string) (rows int64, err erro
 // Confirms reports whether the database says that a condition is true. It takes one round trip where Poll takes three
 // or four, so a poller asks it whether there is nothing to do. The condition is written as for Poll, without arguments.
 //
-// After an error the result is false, and the poller's transaction meets the cause.
+// After an error the result is false. Pollers ask through an IdleCheck, which reports a server that does not answer.
 func (db *DB) Confirms(ctx context.Context, condition string) bool {
+	holds, _ := db.confirms(ctx, condition)
+	return holds
+}
+
+func (db *DB) confirms(ctx context.Context, condition string) (bool, error) {
 	var rows int64
 	condition = db.words.Replace(condition)
 	err := db.alone(ctx, ReplyTimeout, func(ctx context.Context, conn *Conn) error {
@@ -55,7 +60,7 @@ func (db *DB) Confirms(ctx context.Context, condition string) bool {
 		}
 		return err
 	})
-	return err == nil && rows == 1
+	return err == nil && rows == 1, err
 }
 
 // alone runs fn on a connection without a transaction.

@@ -23,6 +23,8 @@ const (
 	acquireTries = 5
 )
 
+var errNoConnection = fmt.Errorf("the pool has no free connection, or %w", ErrUnresponsive)
+
 // Acquire takes a connection with get. A pool may ping an idle connection to a frozen server, so after a while it
 // calls dropIdle and starts again. Each try gets twice the time: the pool may be busy, or the driver trying its hosts.
 func Acquire[C any](ctx context.Context, get func(context.Context) (C, error), dropIdle func()) (conn C, err error) {
@@ -37,7 +39,7 @@ func Acquire[C any](ctx context.Context, get func(context.Context) (C, error), d
 
 		dropIdle()
 	}
-	return conn, fmt.Errorf("the pool has no free connection, or %w", ErrUnresponsive)
+	return conn, errNoConnection
 }
 
 // ConsumerRefresher is a store that can read a consumer's row with a short timeout. Claims wait for that read.

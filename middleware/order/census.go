@@ -18,17 +18,23 @@ type census struct {
 	at, until time.Time
 	holding   map[string]bool
 	err       error
+	check     sqldb.IdleCheck
 }
 
-// mayHold reports whether the consumer needs a sweep. After an error it does: the sweep reports the cause.
-func (c *consumer) mayHold(ctx context.Context) bool {
+// mayHold reports whether the consumer needs a sweep. After an error it does, and the sweep reports the cause. Only
+// a database that does not answer is an error here.
+func (c *consumer) mayHold(ctx context.Context) (bool, error) {
 	s := c.census
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	if now := time.Now(); !now.Before(s.until) {
 		s.at, s.holding, s.err = now, make(map[string]bool), nil
-		if !c.db.Confirms(ctx, "NOT EXISTS (SELECT 1 FROM "+c.held+")") {
+		none, err := s.check.Confirms(ctx, c.db, "NOT EXISTS (SELECT 1 FROM "+c.held+")")
+		if err != nil {
+			return false, err
+		}
+		if !none {
 			s.err = c.db.Poll(ctx, func(q *sqldb.Tx) {
 				q.Each(func(scan func(...any)) {
 					var name string
@@ -40,5 +46,5 @@ func (c *consumer) mayHold(ctx context.Context) bool {
 		s.until = now.Add(min(max(censusEvery, 50*time.Since(now)), sweepLease))
 	}
 
-	return s.err != nil || s.holding[c.Consumer] || c.lastHeld.Load() >= s.at.UnixNano()
+	return s.err != nil || s.holding[c.Consumer] || c.lastHeld.Load() >= s.at.UnixNano(), nil
 }

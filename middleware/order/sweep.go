@@ -43,8 +43,10 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, workTimeout)
 	defer cancel()
 
-	if c.count.Load() == 0 && !c.mayHold(ctx) {
-		return 0, nil
+	if c.count.Load() == 0 {
+		if may, err := c.mayHold(ctx); !may {
+			return 0, err
+		}
 	}
 	if restore, err := c.Recovery.Restore(ctx); err != nil || !restore.Phase.Admits(true) {
 		return 0, err

@@ -35,6 +35,7 @@ type lease struct {
 	causes   causes          // likewise
 	stored   string          // the holder as it was last written
 	leader   string          // the holder that this relay followed at its last look, if any
+	check    sqldb.IdleCheck
 
 	checkLeader func(ctx context.Context, holder string) // when another relay leads
 
@@ -49,9 +50,12 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	if time.Since(l.renewed) < leaseTime/3 {
 		return true, nil
 	}
-	if l.leader != "" && l.db.Confirms(ctx, "EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_outbox_relay"+l.heldBy(l.leader)+
-		" AND until BETWEEN now() AND "+l.in(2*leaseTime)+")") {
-		return false, nil
+	if l.leader != "" {
+		held, err := l.check.Confirms(ctx, l.db, "EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_outbox_relay"+l.heldBy(l.leader)+
+			" AND until BETWEEN now() AND "+l.in(2*leaseTime)+")")
+		if held || err != nil {
+			return false, err
+		}
 	}
 
 	began, stored, led := time.Now(), l.holderNow(), !l.renewed.IsZero()

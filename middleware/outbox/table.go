@@ -56,6 +56,7 @@ type table struct {
 	sweepAt   time.Time
 	dueAt     time.Time
 	busyAt    time.Time // when there last was a reason to expect messages
+	check     sqldb.IdleCheck
 }
 
 // restart forgets everything, because another relay has sent messages.
@@ -77,8 +78,12 @@ func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err err
 	if sweep {
 		from = 0
 	}
-	began := now
-	if where := t.sendable(from, now); !t.staysIdle(ctx, where) {
+	began, where := now, t.sendable(from, now)
+	idle, err := t.staysIdle(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	if !idle {
 		if err := t.due(ctx, phase); err != nil {
 			return nil, fmt.Errorf("move those whose time has come: %w", err)
 		}
@@ -125,14 +130,14 @@ func (t *table) sendable(from int64, now time.Time) string {
 
 // staysIdle reports whether an idle relay still has neither a row to send nor a timer that is due. ORDER BY makes the
 // database use the indexes.
-func (t *table) staysIdle(ctx context.Context, where string) bool {
+func (t *table) staysIdle(ctx context.Context, where string) (bool, error) {
 	if time.Since(t.busyAt) < idleAfter {
-		return false
+		return false, nil
 	}
 
 	t.dueAt = time.Time{}
-	return t.db.Confirms(ctx, "(SELECT id FROM "+t.db.Schema+"sekali_outbox WHERE "+where+" ORDER BY id LIMIT 1) IS NULL AND "+
-		t.firstDue(t.isDue())+" IS NULL")
+	return t.check.Confirms(ctx, t.db, "(SELECT id FROM "+t.db.Schema+"sekali_outbox WHERE "+where+
+		" ORDER BY id LIMIT 1) IS NULL AND "+t.firstDue(t.isDue())+" IS NULL")
 }
 
 // read returns the first rows that meet a condition.

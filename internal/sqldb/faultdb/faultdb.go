@@ -48,6 +48,16 @@ func Open(t testing.TB, driverName, dsn string) *Pool {
 // Set replaces the faults.
 func (p *Pool) Set(f Faults) { p.faults.Store(&f) }
 
+// Fail answers err to each statement that contains part.
+func (p *Pool) Fail(part string, err error) {
+	p.Set(Faults{Statement: func(_ context.Context, text string) error {
+		if strings.Contains(text, part) {
+			return err
+		}
+		return nil
+	}})
+}
+
 // LoseCommit answers ErrLost to the next COMMIT of a transaction whose statements contain part. committed says whether
 // the database commits it all the same. lost reports whether that COMMIT has come.
 func (p *Pool) LoseCommit(part string, committed bool) (lost func() bool) {

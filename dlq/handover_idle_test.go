@@ -1,0 +1,22 @@
+package dlq_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/memorybroker"
+)
+
+func TestAnIdleServeReportsADatabaseThatDoesNotAnswer(t *testing.T) {
+	t.Parallel()
+	r, db := newFaultyRig(t)
+	db.Fail(") IS TRUE", sqldb.ErrUnresponsive)
+
+	testkit.Run(t, func(ctx context.Context) error {
+		r.letters.Serve(ctx, memorybroker.New(memorybroker.Faults{}).Connect("test"), queue)
+		return nil
+	}, nil)
+	r.log.Line(t, "cannot look for redrives", "did not answer in time")
+}
