@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/sqldb/faultdb"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 )
 

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/sqldb/faultdb"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
