@@ -68,7 +68,7 @@ var imports = map[string][]string{
 		"github.com/ThreeDotsLabs/watermill/...",
 	},
 	"router/service": {
-		"internal/history", "internal/ops", "internal/inprocess", "internal/harness", "internal/recovery",
+		"internal/jitter", "internal/history", "internal/ops", "internal/inprocess", "internal/harness", "internal/recovery",
 		"internal/port", "internal/gauges",
 		"middleware/broker", "internal/inbound",
 		"internal/txn", "middleware/order", "middleware/endpoint", "internal/sqldb",
@@ -156,8 +156,9 @@ var imports = map[string][]string{
 
 	"internal/txn":                  {"internal/sqldb", "middleware/inbox/driver"},
 	"internal/contention":           {"internal/txn"},
-	"internal/sqldb":                {"middleware/inbox/driver"},
-	"internal/backoff":              {"github.com/cenkalti/backoff/v5"},
+	"internal/jitter":               {},
+	"internal/sqldb":                {"internal/jitter", "middleware/inbox/driver"},
+	"internal/backoff":              {"internal/jitter", "github.com/cenkalti/backoff/v5"},
 	"internal/letter":               {"internal/wire", "middleware/broker", "internal/inbound", "internal/firstid", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
 	"internal/identity":             {"middleware/inbox/driver"},
 	"internal/millguard":            {"internal/inbound", "internal/letter", "internal/wire", "internal/txn", "middleware/inbox", "middleware/inbox/driver", "github.com/ThreeDotsLabs/watermill/message"},
