@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/backoff"
@@ -307,8 +309,8 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 			ids[e.State] = append(ids[e.State], l.ID)
 			events = append(events, e)
 		}
-		for state, ids := range ids {
-			q.close(state, ids)
+		for _, state := range slices.Sorted(maps.Keys(ids)) {
+			q.close(state, ids[state])
 		}
 		if len(givenUp) > 0 { // each letter counts once
 			q.Exec("UPDATE sekali_dead_letters SET run_id = '' WHERE id IN ?", givenUp)

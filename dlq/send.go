@@ -132,7 +132,8 @@ func (r *runner) publish(ctx context.Context, items []*item) error {
 		}
 		queues[it.Queue] = append(queues[it.Queue], it)
 	}
-	for queue, items := range queues {
+	for _, queue := range slices.Sorted(maps.Keys(queues)) {
+		items := queues[queue]
 		r.warnHiddenHost(items[0].VirtualHost)
 		out := make([]*message.Message, len(items))
 		for i, it := range items {
