@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/letter"
 	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -89,7 +90,10 @@ func (d *Delivery) SettleInTurn(t Turn) {
 // close the circuit breaker.
 func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
 	out, err := d.position.Run(ctx, func(handle Handler) (inbox.Claim, inbox.Outcome, error) {
-		out, err := d.once(ctx, &d.claim, d.message, handle)
+		out, err := d.once(ctx, &d.claim, d.message, func(ctx context.Context) error {
+			d.enter(txn.ScopeOf(ctx)) // an early message never reaches its handler, and may fail to be stored
+			return handle(ctx)
+		})
 		return d.claim, out, err
 	}, handle)
 
