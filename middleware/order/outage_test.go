@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -53,5 +54,13 @@ func TestTheLetterOfAnEarlyMessageProvesThatItWasNotProcessed(t *testing.T) {
 
 	if letter := receive(t, dead); letter.Metadata[wire.HeaderClaimedAt] == "" {
 		t.Errorf("the letter does not say when its attempt held the claim: %v", letter.Metadata)
+	}
+}
+
+func TestAnOutageAtTheStartIsNoConfigurationError(t *testing.T) {
+	stack, _ := stackLosingInserts(t, "sekali_order_groups")
+
+	if err := stack.StartOrder(t.Context(), "orders"); inbox.ClassOf(err) != driver.Down {
+		t.Errorf("got class %v, want %v: %v", inbox.ClassOf(err), driver.Down, err)
 	}
 }

@@ -34,7 +34,12 @@ func (c *consumer) prepare(ctx context.Context) error {
 		return driver.ConfigErrorf(opStart, "%w", err)
 	}
 	if err := c.checkDatabase(ctx); err != nil {
-		return driver.ConfigErrorf(opStart, "order.Open needs the SQL database of the inbox: %w", err)
+		switch class := c.Inbox.Class(err); class {
+		case driver.Down, driver.Transient, driver.Unknown, driver.Cancelled:
+			return &inbox.Error{Op: opStart, Class: class, Err: err}
+		default:
+			return driver.ConfigErrorf(opStart, "order.Open needs the SQL database of the inbox: %w", err)
+		}
 	}
 
 	if err := c.Inbox.RegisterOrder(ctx, c.Consumer, c.rule()); err != nil {
