@@ -243,9 +243,9 @@ func (m *caller) next(caller context.Context, b *inbox.Inbox, c inbox.Claim, adm
 		return settled, row{}, err
 	}
 	next, r, err := m.follow(ctx, c, home, admitted)
-	if err != nil && r.id != 0 && next == request && r.first { // it may be committed, and only this process has the key
+	if err != nil && r.id != 0 && next == request && r.first { // it may be committed, and no request has left
 		release()
-		m.repeat(caller, c, func(ctx context.Context) error { return m.notMade(ctx, r, false) })
+		m.repeat(caller, c, func(ctx context.Context) error { return m.unreserve(ctx, r) })
 	}
 	return next, r, err
 }

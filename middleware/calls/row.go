@@ -236,6 +236,17 @@ func (m *caller) giveUp(ctx context.Context, r row, quiet bool) error {
 // notMade notes that the last request did not take effect, and cannot any more. If no earlier one with the same
 // key may have, the next request has a new key.
 func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
+	return m.endRequest(ctx, r, earlier, unchanged, r.id, r.key, r.requests)
+}
+
+// unreserve withdraws the reservation of a first request whose commit is unknown. If it was rolled back, a copy of the
+// message may have made its own since, with the same id, derived key and number. Only the clocks tell the two apart.
+func (m *caller) unreserve(ctx context.Context, r row) error {
+	return m.endRequest(ctx, r, false, unchanged+" AND first_at = ? AND ahead = ?", r.id, r.key, r.requests, r.firstAt, r.ahead())
+}
+
+// endRequest writes what notMade says, if the row meets a condition.
+func (m *caller) endRequest(ctx context.Context, r row, earlier bool, where string, args ...any) error {
 	set, values := "", []any(nil)
 	if !earlier {
 		key := r.key
@@ -247,7 +258,7 @@ func (m *caller) notMade(ctx context.Context, r row, earlier bool) error {
 	}
 
 	return m.ledger.write(ctx, func(q *sqldb.Tx) error {
-		q.Exec("UPDATE sekali_calls SET "+set+"until_at = now() WHERE "+unchanged, append(values, r.id, r.key, r.requests)...)
+		q.Exec("UPDATE sekali_calls SET "+set+"until_at = now() WHERE "+where, append(values, args...)...)
 		return nil
 	})
 }
