@@ -221,7 +221,7 @@ func (l *Ledger) ResolveMade(ctx context.Context, id int64, answer []byte, n inb
 }
 
 // ResolveNotMade says that an uncertain call did not take effect. When the message is handled again, the
-// call is made with a new key.
+// call is made with a new key. Ask the provider after Call.Until: before that, the last request can still take effect.
 func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) error {
 	restore, err := l.restores.latest(ctx)
 	if err != nil {
