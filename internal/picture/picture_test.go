@@ -169,6 +169,7 @@ var imports = map[string][]string{
 	"internal/stall":                {},
 	"internal/nodes":                {"internal/textfile", "github.com/rabbitmq/amqp091-go"},
 	"internal/textfile":             {"internal/identity"},
+	"internal/sim":                  {},
 	"internal/picture":              {},
 	"internal/testkit/memorybroker": {"internal/pump", "middleware/broker", "github.com/ThreeDotsLabs/watermill/..."},
 	"internal/testkit/pinned":       {},
