@@ -173,6 +173,7 @@ var imports = map[string][]string{
 	"internal/picture":              {},
 	"internal/testkit/memorybroker": {"internal/pump", "middleware/broker", "github.com/ThreeDotsLabs/watermill/..."},
 	"internal/testkit/pinned":       {},
+	"internal/testkit/faultdb":      {},
 	"internal/testkit/dashboard":    {},
 	"internal/testkit/alerts":       {"internal/testkit"},
 	"internal/testkit/jms":          {"internal/testkit"},

@@ -17,13 +17,13 @@ import (
 )
 
 // newFaultyRig returns a rig without a courier, whose database fails where the test says.
-func newFaultyRig(t *testing.T) (*rig, *faultdb.Pool) {
-	ctx, pool := t.Context(), faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+func newFaultyRig(t *testing.T, driver string) (*rig, *faultdb.Pool) {
+	ctx, pool := t.Context(), faultdb.Open(t, driver, testinbox.NewSource(t, driver))
 	r := &rig{TB: t, db: pool.DB}
-	testkit.Must(t, errors.Join(testinbox.Migrate(t, "sqlite", r.db), outbox.Migrate(ctx, r.db), calls.Migrate(ctx, r.db)))
+	testkit.Must(t, errors.Join(testinbox.Migrate(t, driver, r.db), outbox.Migrate(ctx, r.db), calls.Migrate(ctx, r.db)))
 
 	var errs [3]error
-	r.box, errs[0] = testinbox.Inbox(t, "sqlite", r.db, inbox.Config{Service: "test"})
+	r.box, errs[0] = testinbox.Inbox(t, driver, r.db, inbox.Config{Service: "test"})
 	r.outbox, errs[1] = outbox.Open(ctx, r.db, outbox.Config{})
 	r.ledger, errs[2] = calls.Open(ctx, r.db)
 	testkit.Must(t, errors.Join(errs[:]...))
@@ -43,7 +43,7 @@ func TestAnUnknownCommitNeitherHidesARequestNorLosesItsAnswer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, pool := newFaultyRig(t)
+			r, pool := newFaultyRig(t, "sqlite")
 			box, requests := r.process(calls.Config{Timeout: time.Hour}), 0
 
 			cut := pool.LoseCommit(test.statement, test.committed)

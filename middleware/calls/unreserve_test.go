@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb/faultdb"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -18,16 +18,19 @@ import (
 func TestAnUnknownCommitWithdrawsOnlyItsOwnReservation(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
+		driver   string
 		set      string // makes the row that the copy finds after its COMMIT
 		reserved int
 	}{
-		"its own":                           {"ahead = ahead", 0},
-		"of a later copy":                   {"first_at = first_at + 1", 1},
-		"of a copy in the same millisecond": {"ahead = ahead + 1", 1},
+		"its own":                           {"sqlite", "ahead = ahead", 0},
+		"its own on PostgreSQL":             {"postgres", "ahead = ahead", 0},
+		"its own on MariaDB":                {"mysql", "ahead = ahead", 0},
+		"of a later copy":                   {"sqlite", "first_at = first_at + 1", 1},
+		"of a copy in the same millisecond": {"sqlite", "ahead = ahead + 1", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, pool := newFaultyRig(t)
+			r, pool := newFaultyRig(t, test.driver)
 			box := r.process(calls.Config{Timeout: time.Hour})
 			pool.Set(faultdb.Faults{Commit: func(statements string, tx driver.Tx) error {
 				if err := tx.Commit(); err != nil || !strings.Contains(statements, "INSERT INTO sekali_calls") {
