@@ -41,14 +41,24 @@ func (s *scenario) redrive(in *instance, service string) {
 	}
 
 	// A message that died before its first attempt has no proof that it is new. Any other letter must not need force.
-	waiting, _ := letters.List(in.ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}}, dlq.OldestFirst, 0)
-	for _, letter := range waiting {
+	for _, letter := range in.letters(dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}}, dlq.OldestFirst) {
 		if letter.Attempts == 0 {
 			config.Filter, config.AcceptUnknown = dlq.Filter{IDs: []int64{letter.ID}}, true
 			_, err := letters.Redrive(in.ctx, queues, config)
 			s.tracef(in.name, "REDRIVE of letter %d with AcceptUnknown: %v", letter.ID, err)
 		}
 	}
+}
+
+// letters returns the dead letters that could be read.
+func (in *instance) letters(f dlq.Filter, o dlq.Order) (all []*dlq.Letter) {
+	for letter, err := range in.app.Letters().Each(in.ctx, f, o) {
+		if err == nil {
+			all = append(all, letter)
+		}
+	}
+
+	return all
 }
 
 // resolveCalls asks the provider about each uncertain call. The call's dead letter names the order.
@@ -59,7 +69,7 @@ func (s *scenario) resolveCalls(in *instance) {
 		if time.Now().Before(call.Until) { // the last request can still take effect
 			continue
 		}
-		letters, _ := app.Letters().List(ctx, dlq.Filter{Consumer: call.Consumer, Key: call.Key, Limit: 1}, dlq.NewestFirst, 0)
+		letters := in.letters(dlq.Filter{Consumer: call.Consumer, Key: call.Key, Limit: 1}, dlq.NewestFirst)
 		if len(letters) == 0 {
 			continue
 		}
