@@ -10,7 +10,6 @@ import (
 )
 
 func TestTheServerSaysWhichFunctionsWrite(t *testing.T) {
-	testkit.FullOnly(t)
 	on(t, onPostgres, options{}, func(r *rig) {
 		r.setUp("CREATE FUNCTION audit() RETURNS void LANGUAGE sql AS 'INSERT INTO facts VALUES (1)'",
 			"CREATE FUNCTION price() RETURNS int STABLE LANGUAGE sql AS 'SELECT 1'")
