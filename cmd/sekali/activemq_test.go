@@ -106,8 +106,8 @@ func TestARampOnActiveMQ(t *testing.T) {
 	caller{t: t, env: r.env[:2]}.call("dlq", "redrive", "--resume", r.lastRun()).wants(exitDone, "2 processed") // by the service
 }
 
+// It runs alone, because its short --timeout also limits the opening of the database.
 func TestCollectingEndsAtAMessageThatNeverComes(t *testing.T) {
-	t.Parallel()
 	address := testkit.ActiveMQURL(t)
 	r := onActiveMQ(t, address, 0)
 	r.stop()

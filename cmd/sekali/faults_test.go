@@ -46,7 +46,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	t.Parallel()
 	dsn := testkit.NewPostgresDatabase(t)
 	c := caller{t: t}
-	stats := func(dsn string) result { return c.call("inbox", "stats", "--timeout", "5s", "--inbox", "stock="+dsn) }
+	stats := func(dsn string) result { return c.call("inbox", "stats", "--inbox", "stock="+dsn) }
 
 	stats(dsn).sentence(exitFailed, `table "processed_messages" does not exist`, `run "sekali inbox migrate"`)
 	stats(changed(t, dsn, func(u *url.URL) { u.User = url.UserPassword(u.User.Username(), "wrong-password") })).
@@ -83,7 +83,7 @@ func TestAWrongMySQLIsOneSentenceWithTheFix(t *testing.T) {
 			t.Fatal(err)
 		}
 		change(config)
-		return c.call("inbox", "stats", "--timeout", "5s", "--inbox", "stock="+config.FormatDSN())
+		return c.call("inbox", "stats", "--inbox", "stock="+config.FormatDSN())
 	}
 	stats(func(*mysql.Config) {}).sentence(exitFailed, "does not exist for this user", `run "sekali inbox migrate"`)
 	stats(func(m *mysql.Config) { m.Passwd = "wrong-password" }).sentence(exitFailed, "login refused: check user and password")
@@ -117,7 +117,7 @@ func TestAWrongBrokerIsOneSentenceWithTheFix(t *testing.T) {
 	s.call("dlq", "migrate").wants(exitDone)
 	host := testkit.NewVirtualHost(t)
 	collect := func(url string) result {
-		return s.call("dlq", "collect", "no.such.dlq", "--until-empty", "--timeout", "5s", "--amqp", url)
+		return s.call("dlq", "collect", "no.such.dlq", "--until-empty", "--amqp", url)
 	}
 	collect(host).sentence(exitFailed, `there is no queue "no.such.dlq"`, "check its name")
 	collect(changed(t, host, func(u *url.URL) { u.User = url.UserPassword(u.User.Username(), "wrong-password") })).

@@ -45,8 +45,8 @@ func TestAServiceOnABrokerWithoutANameSendsRedrives(t *testing.T) {
 	r.call("dlq", "show", "1").wants(exitDone, "#redrive-")
 }
 
+// It runs alone, because its short --timeout also limits the opening of the database.
 func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
-	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		r := newBranch(s, &memory{name: "nats"}, "stock", 2)
 		r.stop()

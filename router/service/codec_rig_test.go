@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -52,7 +53,9 @@ func as[T any](codec service.Codec[T]) handlerOf {
 func checkReadings(t *testing.T, readings []reading) {
 	t.Parallel()
 	var log testkit.Log
-	e := openEffects(t, service.InProcess, service.Config{Logger: log.Logger()})
+	config := service.Config{Logger: log.Logger()}
+	config.Router.StartTimeout = 5 * time.Minute // each reading registers a consumer
+	e := openEffects(t, service.InProcess, config)
 	topic := func(i int) string { return "t" + strconv.Itoa(1000+i) }
 
 	for i, r := range readings {
