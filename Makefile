@@ -69,7 +69,7 @@ test-short: ## Run the quick tests that need no servers
 
 .PHONY: test test-full test-race
 test: ## Run the quick tests on real servers, which it starts and stops
-test-full: ## Run the full matrix: also the costly tests, and shared logic on every store
+test-full: ## Run the full matrix: also the costly tests, and shared logic on more stores
 test-race: cc ## Run the full matrix with the race detector, as CI does
 test: MODE := -short $(call side_by_side,4)
 test test-short: EXCEPT := $(if $(filter file,$(origin PACKAGES)),$(FULL_ONLY))
