@@ -11,14 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// A transaction that the database has rolled back is repeated while the client waits.
-const (
-	maxAttempts = 20
-	retryWindow = 10 * time.Second
-
-	firstBackoff, maxBackoff = 5 * time.Millisecond, 500 * time.Millisecond
-)
-
 // exchange is one request and its response.
 type exchange struct {
 	*middleware
@@ -36,7 +28,8 @@ type exchange struct {
 // commit runs the handler until its transaction has a final outcome. After a lost reply to COMMIT, the next claim finds
 // out what happened.
 func (x *exchange) commit() (outcome inbox.Outcome, err error) {
-	began, waits := time.Now(), backoff.New(firstBackoff, maxBackoff)
+	var reruns backoff.Reruns
+	began := time.Now()
 	for attempt := 1; ; attempt++ {
 		x.response = nil
 		ctx := inbox.WithAttempt(x.r.Context(), attempt)
@@ -48,13 +41,12 @@ func (x *exchange) commit() (outcome inbox.Outcome, err error) {
 
 		class := inbox.ClassOf(err)
 		repeatable := class == driver.Transient || class == driver.Unknown && x.claim.Key != ""
-		if outcome != inbox.Failed || !repeatable || attempt == maxAttempts || time.Since(began) > retryWindow {
+		if outcome != inbox.Failed || !repeatable || time.Since(began) > backoff.RerunWindow {
 			return outcome, err
 		}
-		if sqldb.IsConflict(err) && attempt <= maxAttempts/2 { // the inbox lets fewer requests run now
-			continue
-		}
-		if backoff.Sleep(ctx, waits.Next()) != nil {
+
+		wait, again := reruns.Next(sqldb.IsConflict(err), time.Since(began))
+		if !again || backoff.Sleep(ctx, wait) != nil {
 			return outcome, err
 		}
 	}

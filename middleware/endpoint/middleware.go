@@ -38,8 +38,8 @@ type middleware struct {
 // in another process, one copy at a time waits in the database: 250 ms on PostgreSQL, 1 s on MySQL and MariaDB, and up
 // to LockWait on SQLite.
 //
-// After a deadlock or serialization failure, the handler runs again with a fresh request and response, up to 20 times
-// within 10 s. If the reply to COMMIT is lost, the key is claimed again, which shows whether to replay or to run.
+// After a deadlock or serialization failure, the handler runs again with a fresh request and response, for up to
+// 10 s. If the reply to COMMIT is lost, the key is claimed again, which shows whether to replay or to run.
 //
 // # Responses
 //

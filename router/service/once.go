@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/sqldb"
 	"github.com/sekali-mq/sekali/internal/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -30,7 +31,7 @@ type onceConsumers struct {
 //	false, err   the error of fn or of the database; call Once again, which is safe also after an unknown commit
 //
 // While another call runs fn for the key, Once waits for its outcome, or until ctx ends. After a deadlock or a
-// serialization failure, fn runs again, up to 20 times. The store's Deadline limits each run.
+// serialization failure, fn runs again: for 10 s or 20 runs, whichever is longer. The store's Deadline limits each run.
 //
 // Operators see the consumer "once:" + name. Its keys are purged after Config.Keep, by a process of the service that has
 // called Run or Start. Once cannot run inside a handler or InTx.
@@ -50,11 +51,9 @@ func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Co
 	return a.commitOnce(ctx, claim, fn)
 }
 
-// maxConflicts limits the runs that the database rolls back, as after a deadlock or a serialization failure.
-const maxConflicts = 20
-
 func (a *App) commitOnce(ctx context.Context, claim inbox.Claim, fn func(ctx context.Context) error) (bool, error) {
-	waits := backoff.New(5*time.Millisecond, 500*time.Millisecond)
+	var reruns backoff.Reruns
+	began, waits := time.Now(), backoff.New(5*time.Millisecond, 500*time.Millisecond)
 	for attempt := 1; ; {
 		var returned error
 		outcome, err := a.inbox.Do(inbox.WithAttempt(ctx, attempt), claim, func(ctx context.Context) error {
@@ -63,17 +62,23 @@ func (a *App) commitOnce(ctx context.Context, claim inbox.Claim, fn func(ctx con
 			return returned
 		})
 
-		switch {
-		case outcome == inbox.Later: // another call runs
-		case inbox.ClassOf(err) == driver.Transient && attempt < maxConflicts:
+		wait, again := time.Duration(0), false
+		if outcome == inbox.Later { // another call runs
+			wait, again = waits.Next(), true
+		} else if inbox.ClassOf(err) == driver.Transient {
+			wait, again = reruns.Next(sqldb.IsConflict(err), time.Since(began))
 			attempt++
+		}
+
+		switch {
+		case again:
 		case outcome == inbox.Unclaimed, returned != nil && errors.Is(err, returned): // as it is, for a gRPC status
 			return false, returned
 		default:
 			return outcome == inbox.Processed, err
 		}
 
-		if ended := backoff.Sleep(ctx, waits.Next()); ended != nil {
+		if ended := backoff.Sleep(ctx, wait); ended != nil {
 			return false, errors.Join(ended, err)
 		}
 	}
