@@ -75,34 +75,41 @@ test: MODE := -short $(call side_by_side,4)
 test test-short: EXCEPT := $(if $(filter file,$(origin PACKAGES)),$(FULL_ONLY))
 test-race: MODE := $(RACE)
 
-# The packages of each part of test-long. The part "features" has all others.
+# The packages of each part of test-long. The part "features" has all others that the tag long changes.
+WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
 SIMULATION := ./internal/sim
-STORMS := ./tools/... $(addprefix ./internal/inttest/,brokerstest combinationstest crash wholetest)
-RELEASES := $(addprefix ./internal/inttest/,rollingtest formatstest keystest contenttest installtest)
-RECOVERY := ./internal/inttest/drilltest ./internal/inttest/phasetest ./dlq/replay
+STORMS := ./tools/bench $(addprefix ./internal/inttest/,brokerstest shoptest combinationstest wholetest) ./internal/sdktest
+RELEASES := $(addprefix ./internal/inttest/,rollingtest formatstest installtest keystest contenttest)
+RECOVERY := ./internal/inttest/drilltest ./dlq/replay ./internal/inttest/phasetest
 REPOSITORIES := $(addprefix ./internal/inttest/,jointest contentiontest corpustest shortcutstest)
-# These run a second time, with the race detector. It makes the others too slow for their own deadlines.
-RACES := ./router/... ./middleware/inbox/... ./middleware/order/... ./middleware/outbox/... ./tools/stress/...
+# Only these run with the race detector. It makes the others too slow for their own deadlines.
+DELIVERY := ./middleware/order ./router ./middleware/outbox ./router/rabbit ./tools/stress/pipeline ./tools/stress/orders \
+	./router/activemq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox)
+MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/inttest/consoletest
 
-LONG_PARTS := $(addprefix test-,storms releases recovery repositories features races)
+LONG_PARTS := $(addprefix test-,storms releases recovery repositories delivery features million)
 
 .PHONY: test-long $(LONG_PARTS)
-test-long: mysql test-sim $(LONG_PARTS) test-mysql test-million test-cluster ## Run all of the following parts
+test-long: mysql test-sim $(LONG_PARTS) test-mysql test-cluster ## Run all of the following parts
 test-storms: ## Kill whole systems on each real server
 test-releases: ## Upgrade from each release, roll back, and install a tagged copy
 test-recovery: ## Restore databases and brokers, and recover
 test-repositories: ## Compare repositories on joining pools with plain pools
+test-delivery: cc ## Run the message path at large sizes with the race detector
 test-features: ## Run the other packages at large sizes
-test-races: cc ## Run the message path at large sizes with the race detector
+test-million: ## Work on a million dead letters, and on a million sent messages
 test-storms: PACKAGES := $(STORMS)
 test-releases: PACKAGES := $(RELEASES)
 test-recovery: PACKAGES := $(RECOVERY)
 test-repositories: PACKAGES := $(REPOSITORIES)
-test-features: EXCEPT := $(SIMULATION) $(STORMS) $(RELEASES) $(RECOVERY) $(REPOSITORIES)
-test-races: PACKAGES := $(RACES)
+test-delivery: PACKAGES := $(DELIVERY)
+test-features: PACKAGES = $(WITH_LONG_TESTS)
+test-features: EXCEPT := $(SIMULATION) $(STORMS) $(RELEASES) $(RECOVERY) $(REPOSITORIES) $(DELIVERY)
+test-million: PACKAGES := $(MILLION)
 $(LONG_PARTS): TAGS := long
-$(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,0)
-test-races: MODE += $(RACE)
+$(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion
+test-delivery: MODE += $(RACE)
+test-million: MODE := -run AMillion
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
 test test-full test-race $(LONG_PARTS): chromium prometheus
@@ -118,11 +125,6 @@ test-mysql: mysql ## Compare the joining pool with a plain pool on MySQL, whose 
 	$(IN_MEMORY) SEKALI_MARIADB_DSN= SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$(MYSQL_BIN) \
 		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/txn -run /mariadb && \
 		go -C internal/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
-
-.PHONY: test-million
-test-million: ## Count a million dead letters on each database, without -race, which makes SQLite too slow for that
-	$(IN_MEMORY) SEKALI_SERVICES=required scripts/services run -- \
-		go test -tags long -count 1 -v -parallel 3 -timeout 1h ./dlq -run AMillionLetters $(TESTFLAGS)
 
 .PHONY: test-cluster
 test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time

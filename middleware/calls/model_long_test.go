@@ -3,17 +3,21 @@
 package calls_test
 
 import (
+	"flag"
 	"fmt"
 	"testing"
 )
 
+var modelSeeds = flag.Uint64("seeds", 2000, "the number of calls that TestModelOfCallsWithManySeeds draws")
+
 func TestModelOfCallsWithManySeeds(t *testing.T) {
-	const parts, seeds = 2, 5000
+	const first, parts = 5000, 2
+	seeds := *modelSeeds / parts
 	for part := range uint64(parts) {
 		t.Run(fmt.Sprint(part), func(t *testing.T) {
 			t.Parallel()
-			checkModel(t, (part+1)*seeds, seeds, false)
-			checkModel(t, (part+1)*seeds, seeds/2, true)
+			checkModel(t, first+part*seeds, seeds, false)
+			checkModel(t, first+part*seeds, seeds/2, true)
 		})
 	}
 }

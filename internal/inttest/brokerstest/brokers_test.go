@@ -75,11 +75,13 @@ var (
 	}
 )
 
-// eachBroker runs a test on one broker after the other.
+// eachBroker runs a test on each broker, in parallel.
 func eachBroker(t *testing.T, kinds []kind, test func(t *testing.T, s *server, cli string)) {
 	cli := buildCLI(t)
+	t.Parallel()
 	for _, row := range kinds {
 		t.Run(row.name, func(t *testing.T) {
+			testkit.Heavy(t)
 			s := row.start(t)
 			s.name = row.name
 			test(t, s, cli)

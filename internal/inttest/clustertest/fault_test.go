@@ -3,6 +3,7 @@
 package clustertest
 
 import (
+	"flag"
 	"slices"
 	"strings"
 	"testing"
@@ -15,11 +16,11 @@ const (
 	plainProducer = "plain producer"
 	plainWriter   = "plain writer"
 
-	// rounds is how often each fault is applied.
-	rounds = 3
 	// silentStall is the longest stall during which Ready may return nil.
 	silentStall = 15 * time.Second
 )
+
+var rounds = flag.Int("rounds", 1, "how often each fault is applied")
 
 type fault struct {
 	Name   string

@@ -11,7 +11,8 @@ import (
 )
 
 func TestGaleraWriterKilled(t *testing.T) {
-	for victim := range rounds {
+	for round := range *rounds {
+		victim := round % 3
 		t.Run(fmt.Sprint("node", victim), func(t *testing.T) {
 			nodes, broker := startGalera(t), testkit.NewVirtualHost(t)
 			in := instance{

@@ -45,7 +45,7 @@ func failOverPostgres(t *testing.T, pooled bool) {
 		}})
 	}
 
-	for range rounds {
+	for range *rounds {
 		failOver("primary killed", 10*time.Second, p.primary.crash)
 		failOver("primary read-only", 10*time.Second, func() { p.set("default_transaction_read_only = on") })
 
@@ -63,7 +63,7 @@ func failOverPostgres(t *testing.T, pooled bool) {
 func TestPostgresEndsTheTransactionOfAFrozenInstance(t *testing.T) {
 	p := startPostgres(t)
 	w := p.serve(true, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING pg_sleep(0.02)")
-	for round := range rounds {
+	for round := range max(*rounds, len(w.Instances)) { // each driver
 		freezeInstance(t, p, w, round)
 	}
 

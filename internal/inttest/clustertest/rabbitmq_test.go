@@ -77,7 +77,7 @@ func (w *rabbitWorld) leader() *rabbitNode {
 
 func TestRabbitMQNodeFrozen(t *testing.T) {
 	w := startOnRabbitMQ(t)
-	for range rounds {
+	for range *rounds {
 		n := w.leader()
 		s := w.apply(fault{Name: n.name + " frozen", Within: 30 * time.Second, Inject: n.freeze, Heal: func() {
 			n.thaw()
@@ -97,7 +97,7 @@ func TestRabbitMQNodesLeave(t *testing.T) {
 	const target = 10 * time.Second
 	w := startOnRabbitMQ(t)
 
-	for range rounds {
+	for range *rounds {
 		w.apply(fault{Name: "password rotated", Within: target, Inject: func() {
 			w.newPassword(t)
 			testkit.Must(t, w.nodes[0].api(http.MethodDelete, "connections/username/shop", "", nil))

@@ -37,7 +37,7 @@ func TestShards(t *testing.T) {
 	server := testkit.Start(t, "postgres")
 	s := newShardedShop(t, server.NewDatabase())
 
-	for round := range rounds {
+	for round := range *rounds {
 		s.trade(time.Second)
 		began := time.Now()
 		stopped := make(chan struct{})

@@ -39,6 +39,7 @@ func (s *shop) age(orders int) {
 }
 
 func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
+	t.Parallel()
 	for _, run := range []struct {
 		name, restored, driver string
 		on                     func(*testing.T) server
@@ -99,6 +100,7 @@ func (s *shop) wantLostByAKill() {
 }
 
 func TestALostBrokerIsRefilled(t *testing.T) {
+	t.Parallel()
 	for name, on := range map[string]func(*testing.T) server{"rabbitmq": onRabbitMQ, "activemq": onActiveMQ, "nats": onNATS} {
 		t.Run(name, func(t *testing.T) {
 			s := newShop(t, on, postgres)

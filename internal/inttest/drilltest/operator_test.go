@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testkit"
@@ -17,10 +18,16 @@ import (
 // mostCommands are all that an operator may need in one run.
 const mostCommands = 5
 
-// cliFolder is empty until the CLI is built.
-var cliFolder string
+var (
+	// cliFolder is empty until the CLI is built.
+	cliFolder string
+	cliMutex  sync.Mutex
+)
 
 func cli(t *testing.T) string {
+	cliMutex.Lock()
+	defer cliMutex.Unlock()
+
 	if cliFolder == "" {
 		testkit.Postgres(t)
 		folder, err := os.MkdirTemp("", "drilltest")

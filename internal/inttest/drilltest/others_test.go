@@ -13,6 +13,7 @@ import (
 )
 
 func TestTwoDatabasesAreRecoveredTogether(t *testing.T) {
+	t.Parallel()
 	for _, names := range [][]string{{"stock", "billing"}, {"billing", "stock"}} {
 		t.Run(names[0]+"-is-older", func(t *testing.T) {
 			s := newShop(t, onRabbitMQ, postgres)

@@ -51,8 +51,9 @@ type shop struct {
 	traffic func() // stops it
 }
 
-// newShop returns when the services have been under traffic for a while.
+// newShop returns when the services have been under traffic for a while. It makes the test parallel.
 func newShop(t *testing.T, on func(*testing.T) server, driver string) *shop {
+	testkit.Heavy(t)
 	s := &shop{t: t, server: on(t), provider: newProvider(), nodes: map[string]*node{}}
 	cli(t)
 	provider := httptest.NewServer(s.provider)

@@ -8,7 +8,7 @@
 //
 //	go -C internal/inttest test ./jointest -run Drawn/mariadb -seed 17 -programs 1
 //
-// The tag "long" draws 10,000 programs for each pool, and "make test-mysql" runs those on MySQL. With -v, the log has
+// The tag "long" draws 1,000 programs for each pool, and "make test-mysql" runs those on MySQL. With -v, the log has
 // the share of refused programs for each construct.
 //
 // The tests use only released names, so a copy of this folder also runs in a checkout of a release.

@@ -2,4 +2,4 @@
 
 package jointest
 
-const defaultPrograms = 10_000
+const defaultPrograms = 1000

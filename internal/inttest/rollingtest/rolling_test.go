@@ -28,6 +28,7 @@ var databases = []database{
 }
 
 func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
+	t.Parallel()
 	testkit.RabbitMQ(t)
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
@@ -43,6 +44,7 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 		{release.Format2, "router", databases},
 	} {
 		t.Run(c.from.Short()+"-"+c.wiring, func(t *testing.T) {
+			t.Parallel()
 			old := build{"old", release.Build(t, c.from, "service")}
 			for _, d := range c.databases {
 				t.Run(d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, c.from, c.wiring, d), old, head) })
@@ -52,11 +54,13 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 }
 
 func TestUpgradeAndRollbackWithKeepSent(t *testing.T) {
+	t.Parallel()
 	testkit.RabbitMQ(t)
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
 	for _, from := range []release.Version{release.Format4, release.Format3} {
 		t.Run(from.Short(), func(t *testing.T) {
+			t.Parallel()
 			old := build{"old", release.Build(t, from, "service")}
 			for _, d := range databases[1:3] {
 				t.Run(d.name, func(t *testing.T) {

@@ -53,7 +53,9 @@ type world struct {
 	responders []string // for each HTTP request, the build that got it first
 }
 
+// newWorld makes the test parallel.
 func newWorld(t *testing.T, from release.Version, wiring string, d database) *world {
+	testkit.Heavy(t)
 	dsn := d.create(t)
 	w := &world{
 		t: t, began: time.Now(), db: testinbox.Open(t, d.driver, dsn), from: from, database: d, ordered: wiring == "service",
