@@ -92,7 +92,7 @@ func (x *exchange) answerFailure(err error) {
 		x.fail(x.w, x.r, unavailable, err)
 	case x.response != nil && x.response.status >= http.StatusInternalServerError:
 		if !errors.Is(err, errServerError) { // the handler has reported that one
-			x.log(x.r, err)
+			x.log(x.r, x.response.status, err)
 		}
 		x.response.send(x.w)
 	default:
