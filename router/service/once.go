@@ -66,6 +66,9 @@ func (a *App) commitOnce(ctx context.Context, claim inbox.Claim, fn func(ctx con
 		if outcome == inbox.Later { // another call runs
 			wait, again = waits.Next(), true
 		} else if inbox.ClassOf(err) == driver.Transient {
+			if attempt == 1 { // the wait for another call does not count
+				began = time.Now()
+			}
 			wait, again = reruns.Next(sqldb.IsConflict(err), time.Since(began))
 			attempt++
 		}

@@ -6,14 +6,23 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/lib/pq"
+
+	"github.com/sekali-mq/sekali/internal/backoff"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -104,6 +113,38 @@ func TestOnceRepeatsARunAfterASerializationFailure(t *testing.T) {
 	if n := testkit.Count(t, pool, "SELECT n FROM stock"); !ran || err != nil || n != 11 {
 		t.Errorf("Once returned %t, %v, and the stock is %d, want 11", ran, err, n)
 	}
+}
+
+func TestTheWaitForAnotherCallDoesNotUseUpTheRepeatsOfOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		pool := faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+		var conflicts atomic.Int64
+		pool.Set(faultdb.Faults{Statement: func(_ context.Context, text string) error {
+			if strings.Contains(text, "INSERT") && strings.Contains(text, "processed_messages") && conflicts.Add(-1) >= 0 {
+				return &driver.Error{Op: "claim", Class: driver.Transient, Err: &pq.Error{Code: "40001"}}
+			}
+			return nil
+		}})
+		db := sqliteinbox.Database(pool.DB, sqliteinbox.Config{})
+		app := open(t, db, service.InProcess, service.Config{Name: "shop"})
+
+		var second sync.WaitGroup
+		_, err := app.Once(t.Context(), "daily", "monday", func(context.Context) error {
+			second.Go(func() {
+				if ran, err := app.Once(t.Context(), "daily", "monday", nothing); !ran || err != nil {
+					t.Errorf("the second call returned %t, %v", ran, err)
+				}
+			})
+			time.Sleep(backoff.RerunWindow + time.Second)
+			conflicts.Store(30)
+			return errRefusedNote
+		})
+		second.Wait()
+		if !errors.Is(err, errRefusedNote) || conflicts.Load() > 0 {
+			t.Errorf("the first call returned %v, and %d conflicts are left", err, conflicts.Load())
+		}
+	})
 }
 
 func TestOnceRefusesWhatItCannotDeduplicate(t *testing.T) {
