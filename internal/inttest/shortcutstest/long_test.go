@@ -33,6 +33,8 @@ func TestTheServersLimitOnStatementsCostsNoAttempt(t *testing.T) {
 		return err == nil
 	})
 
+	// The server does not answer the close of a statement, so a closed one can still count on another connection.
+	testkit.Exec(t, d.admin, "SET GLOBAL max_prepared_stmt_count = 20")
 	s = d.open(t, inbox.Config{})
 	if s.warm(take, 1); s.kept() != 0 {
 		t.Error("a statement is kept, although the limit leaves none for each connection")
