@@ -109,7 +109,7 @@ test-million: PACKAGES := $(MILLION)
 $(LONG_PARTS): TAGS := long
 $(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion
 test-delivery: MODE += $(RACE)
-test-million: MODE := -run AMillion
+test-million: MODE := -count 1 -v -run AMillion
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
 test test-full test-race $(LONG_PARTS): chromium prometheus

@@ -52,6 +52,7 @@ func TestATokenIsNoCaller(t *testing.T) {
 	h := r.serve(endpoint.Config{Caller: func(r *http.Request) string { return r.Header.Get("Authorization") }}, r.created)
 	wantProblem(t, send(h, request("k", "{}", "Authorization", "Bearer s3cret")), 500)
 	r.logged("return the ID of the account")
+	r.logged("status=500")
 	if r.log.Count("s3cret") > 0 {
 		t.Error("the log has the token")
 	}
