@@ -65,12 +65,21 @@ func (s Migrations) mayCreate(ctx context.Context, db *sql.DB) (may bool) {
 // race repeats an attempt if another process took one of its steps first. On Galera, the lock holds on one node only.
 func (s Migrations) race(ctx context.Context, db *sql.DB, wait time.Duration) (err error) {
 	for range len(s.Upgrade) + len(s.steps()) + len(s.recordSteps()) + 1 {
-		// The table, column, index or row exists already.
-		if err = s.attempt(ctx, db, wait); !HasCode(err, "1050", "1060", "1061", "1062") {
+		if err = s.attempt(ctx, db, wait); !s.lostRace(ctx, db, err) {
 			break
 		}
 	}
 	return err
+}
+
+// lostRace reports whether another process's migration can have caused err.
+func (s Migrations) lostRace(ctx context.Context, db *sql.DB, err error) bool {
+	if HasCode(err, "1317") { // interrupted: by the DDL of another Galera node, and elsewhere only by KILL QUERY
+		var galera bool
+		return s.Dialect.ask(ctx, db, "SELECT @@wsrep_on", &galera) == nil && galera
+	}
+
+	return HasCode(err, "1050", "1060", "1061", "1062") // the table, column, index or row exists already
 }
 
 func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration) error {

@@ -8,14 +8,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/go-sql-driver/mysql"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -47,6 +51,22 @@ func TestGaleraWritersAtOnce(t *testing.T) {
 			return errors.Join(mysqlinbox.Migrate(ctx, db, config),
 				outbox.Migrate(ctx, db), calls.Migrate(ctx, db), dlq.Migrate(ctx, db))
 		})
+	})
+
+	t.Run("an interrupted migration is repeated only on Galera", func(t *testing.T) {
+		for galera, dsn := range map[bool]string{true: galeraDSN(nodes[0].client), false: testkit.NewMariaDBDatabase(t)} {
+			pool, interrupted := faultdb.Open(t, "mysql", dsn), false
+			pool.Set(faultdb.Faults{Statement: func(_ context.Context, text string) error {
+				if interrupted || !strings.Contains(text, "CREATE TABLE") {
+					return nil
+				}
+				interrupted = true
+				return &mysql.MySQLError{Number: 1317}
+			}})
+			if err := endpoint.Migrate(ctx, pool.DB); !interrupted || (err == nil) != galera {
+				t.Errorf("Galera %t, interrupted %t: %v", galera, interrupted, err)
+			}
+		}
 	})
 
 	t.Run("one key takes effect once", func(t *testing.T) {
