@@ -7,7 +7,7 @@ linters:
     - containedctx # a transaction, a subscription and a message carry the context that bounds them
     - contextcheck # a claim's transaction outlives the delivery's context on purpose
     - cyclop # a number does not tell a clear state machine from a tangle; reviews do
-    - depguard # internal/picture holds who may import what, and says why
+    - depguard # internal/testing/archtest holds who may import what, and says why
     - dupl # alike tests and dialects stay readable side by side
     - dupword # SQL and tables repeat words
     - embeddedstructfieldcheck # blank lines are for paragraphs of thought
@@ -26,7 +26,7 @@ linters:
     - godox # a note of what is left to do is not a fault
     - gomoddirectives # nested modules use the checkout through replace
     - gomodguard # deprecated in favour of the next; nothing is configured
-    - gomodguard_v2 # internal/picture lists the linked modules
+    - gomodguard_v2 # internal/testing/archtest lists the linked modules
     - inamedparam # an interface whose types say it all needs no names
     - interfacebloat # inbox.Store has as many methods as a store must have
     - intrange # modernize says it too
@@ -134,7 +134,7 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - path: _test\.go|/inboxtest/|internal/testkit/|internal/inttest/
+      - path: _test\.go|/inboxtest/|internal/testing/testkit/|internal/testing/inttest/
         linters:
           - errcheck # a test says what it asserts; the rest may fail
           - forcetypeassert # a panic fails the test as well
@@ -142,7 +142,7 @@ linters:
           - noctx # a test ends by its own timeout
           - unparam # helpers say what they can do
           - usetesting # the test's context is cancelled before cleanup runs
-      - path: internal/picture/
+      - path: internal/testing/archtest/
         linters: [musttag] # JSON between Go programs has Go's names
       - path: examples/|cmd/
         linters: [noctx]

@@ -23,7 +23,7 @@ GORELEASER ?= go run github.com/goreleaser/goreleaser/v2@v2.11.2
 LICENCES := MIT,BSD-2-Clause,BSD-3-Clause,Apache-2.0,ISC,MPL-2.0
 # The published modules, and all modules: also those for tests, tools and examples with other dependencies.
 PUBLISHED := . middleware/sekaliprom middleware/sekaliotel
-MODULES := $(PUBLISHED) examples/brokers examples/more examples/shop internal/apicheck internal/inttest internal/sdktest tools
+MODULES := $(PUBLISHED) examples/brokers examples/more examples/shop internal/testing/apicheck internal/testing/inttest internal/testing/sdktest tools
 
 .PHONY: help
 help: ## List the targets
@@ -38,9 +38,9 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/inttest/consoletest \
-	internal/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
-	middleware/inbox/pginbox middleware/calls internal/inttest/rabbittest internal/inttest/crash router/activemq
+LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/consoletest \
+	internal/testing/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
+	middleware/inbox/pginbox middleware/calls internal/testing/inttest/rabbittest internal/testing/inttest/crash router/activemq
 
 # What the tests cover, as in: make test PACKAGES=./dlq/...
 PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
@@ -55,7 +55,7 @@ TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
 
 # What the quick tests leave out: tools, and examples whose libraries take long to compile.
-FULL_ONLY := ./examples/more/... ./internal/apicheck/... ./tools/...
+FULL_ONLY := ./examples/more/... ./internal/testing/apicheck/... ./tools/...
 
 # A target can set build tags, packages to leave out, and further flags.
 TAGS :=
@@ -77,15 +77,15 @@ test-race: MODE := $(RACE)
 
 # The packages of each part of test-long. The part "features" has all others that the tag long changes.
 WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
-SIMULATION := ./internal/sim
-STORMS := ./tools/bench $(addprefix ./internal/inttest/,brokerstest shoptest combinationstest wholetest) ./internal/sdktest
-RELEASES := $(addprefix ./internal/inttest/,rollingtest formatstest installtest keystest contenttest)
-RECOVERY := ./internal/inttest/drilltest ./dlq/replay ./internal/inttest/phasetest
-REPOSITORIES := $(addprefix ./internal/inttest/,jointest contentiontest corpustest shortcutstest)
+SIMULATION := ./internal/testing/sim
+STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,brokerstest shoptest combinationstest wholetest) ./internal/testing/sdktest
+RELEASES := $(addprefix ./internal/testing/inttest/,rollingtest formatstest installtest keystest contenttest)
+RECOVERY := ./internal/testing/inttest/drilltest ./dlq/replay ./internal/testing/inttest/phasetest
+REPOSITORIES := $(addprefix ./internal/testing/inttest/,jointest contentiontest corpustest shortcutstest)
 # Only these run with the race detector. It makes the others too slow for their own deadlines.
 DELIVERY := ./middleware/order ./router ./middleware/outbox ./router/rabbit ./tools/stress/pipeline ./tools/stress/orders \
 	./router/activemq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox)
-MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/inttest/consoletest
+MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/consoletest
 
 LONG_PARTS := $(addprefix test-,storms releases recovery repositories delivery features million)
 
@@ -123,13 +123,13 @@ test-sim: ## Run many seeds of the simulation, which needs no servers
 .PHONY: test-mysql
 test-mysql: mysql ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
 	$(IN_MEMORY) SEKALI_MARIADB_DSN= SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$(MYSQL_BIN) \
-		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/txn -run /mariadb && \
-		go -C internal/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
+		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/core/txn -run /mariadb && \
+		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-cluster
 test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time
 	SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local scripts/services run -- \
-		go -C internal/inttest test -tags cluster -count 1 -v -timeout 2h ./clustertest $(TESTFLAGS)
+		go -C internal/testing/inttest test -tags cluster -count 1 -v -timeout 2h ./clustertest $(TESTFLAGS)
 
 .PHONY: lint
 lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
@@ -139,11 +139,11 @@ lint: fmt-check api licences ## Run go vet and the linters in all modules, and c
 
 .PHONY: api
 api: ## Check that the published modules keep the Go API of the releases
-	go -C internal/apicheck run . check released $(PUBLISHED:%=../../%)
+	go -C internal/testing/apicheck run . check released $(PUBLISHED:%=../../%)
 
 .PHONY: api-record
 api-record: api ## Record the Go API of a new release, as in: make api-record VERSION=v0.2.0
-	go -C internal/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../%)
+	go -C internal/testing/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../%)
 
 .PHONY: release-snapshot
 release-snapshot: ## Build the CLI's archives for Linux, macOS and Windows into dist/, and publish nothing
@@ -191,7 +191,7 @@ screenshot: chromium ## Take the README's picture of the web console, docs/image
 	@[ -d /usr/share/doc/fonts-inter ] || scripts/install fonts-inter || \
 		{ [ $$? = 69 ] && echo "without the font Inter (package fonts-inter), the picture has your system's font"; }
 	SEKALI_SERVICES=required SEKALI_SCREENSHOTS="$(CURDIR)/docs/images" scripts/services run postgres rabbitmq -- \
-		go -C internal/inttest test -tags long -count 1 -v ./consoletest -run PictureForTheREADME
+		go -C internal/testing/inttest test -tags long -count 1 -v ./consoletest -run PictureForTheREADME
 
 # The web console is tested in a browser.
 .PHONY: chromium

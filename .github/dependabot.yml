@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: gomod
-    directories: ["/", "/middleware/sekaliotel", "/middleware/sekaliprom", "/examples/*", "/internal/*", "/tools"]
+    directories: ["/", "/middleware/sekaliotel", "/middleware/sekaliprom", "/examples/*", "/internal/testing/*", "/tools"]
     schedule: { interval: weekly }
     groups:
       go: { patterns: ["*"] } # one pull request, tested together

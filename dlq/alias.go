@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

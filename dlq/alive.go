@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // errAlive means that a message stays in its queue, because a consumer may still want it.

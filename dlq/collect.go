@@ -8,10 +8,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -143,7 +143,7 @@ func (l *Letters) putAside(ctx context.Context, msg *message.Message, c Collecto
 		return fmt.Errorf("the database cannot keep it: set CollectorConfig.Unstorable to put it aside: %w", cause)
 	}
 	out, queue := letter.Copy(msg), c.unstorableTopic(source)
-	firstid.Renew(out)
+	copyid.Renew(out)
 	out.SetContext(ctx) // which has the typed headers
 	if err := c.Unstorable.PublishEach(ctx, queue, out)[0]; err != nil {
 		return fmt.Errorf("the database cannot keep it (%w), and queue %q does not accept it: %w", cause, queue, err)

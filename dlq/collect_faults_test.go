@@ -12,10 +12,10 @@ import (
 	"github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testkit"
-	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
-	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 )
 
 func newFaultyRig(t *testing.T) (*rig, *faultdb.Pool) {

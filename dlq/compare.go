@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

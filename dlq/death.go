@@ -14,10 +14,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/shape"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -60,7 +60,7 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 		on, _ := broker.DeliveryOf(msg.Context())
 		d.VirtualHost, d.Source = on.Broker, cmp.Or(on.Queue, message.SubscribeTopicFromCtx(msg.Context()))
 		msg = letter.Copy(msg)
-		firstid.Restore(msg) // if the subscriber is no Broker's
+		copyid.Restore(msg) // if the subscriber is no Broker's
 		headers := make(map[string]any, len(msg.Metadata))
 		for name, v := range msg.Metadata {
 			headers[name] = v
@@ -164,7 +164,7 @@ func (d *death) assign(all []registered) {
 			d.NoKey = errorText(fmt.Sprintf("key rule %q: %v", c.KeyRule, err))
 		}
 	}
-	d.Shape = shape.Error(d.Error, d.Key)
+	d.Shape = errorkind.Error(d.Error, d.Key)
 	d.Kind = d.kind()
 	d.identity = d.identify()
 }
@@ -264,4 +264,4 @@ func storedText(text string, limit int) bool {
 func errorText(text string) string { return clean(wire.MaskReason(text), maxText) }
 
 // clean returns text that every database accepts, at most limit bytes.
-func clean(text string, limit int) string { return shape.Clean(text, limit) }
+func clean(text string, limit int) string { return errorkind.Clean(text, limit) }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // Filter chooses letters. All conditions must be true; an empty one does not count.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testkit"
-	"github.com/sekali-mq/sekali/internal/testkit/memorybroker"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 )
 
 func TestAnIdleServeReportsADatabaseThatDoesNotAnswer(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // countHeld counts the sent letters that their consumers hold until their turn.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Kind is a group of letters that died alike: they have one queue, reason and error. IDs, numbers, email addresses, URL

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 var linksTable = sqldb.TableSpec{Name: "sekali_letter_links", Inserted: "link, letter_id", Defaulted: "id"}

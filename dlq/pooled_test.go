@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // Handlers share the pool with the letters, and may leave settings on its connections.

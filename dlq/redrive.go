@@ -12,8 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/port"
-	"github.com/sekali-mq/sekali/internal/shape"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -306,7 +306,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:
-				p.Why[strings.ReplaceAll(shape.Plain(s.why, letter.Key), "#T#Z", "...")]++ // that is a time
+				p.Why[strings.ReplaceAll(errorkind.Plain(s.why, letter.Key), "#T#Z", "...")]++ // that is a time
 			case resolve:
 			}
 		}

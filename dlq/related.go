@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // Relative is a letter that Related found. If it is neither Own nor Caused, only its correlation id matches.

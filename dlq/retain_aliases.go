@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

@@ -3,7 +3,7 @@ package dlq
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // route returns the exchange and routing key with which the consumer first got the message. They were recorded by

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // details is the JSON that the row of a run keeps.

@@ -12,11 +12,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/port"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -225,7 +225,7 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 	if headers[wire.HeaderFirstTime] != nil && it.given != it.sentKey && strings.Contains(it.given, redriveMark) {
 		headers[wire.HeaderFirstTime] = wire.FormatFirstTime(time.Now())
 	}
-	ported := !it.amqp && (m.header(firstid.Header) != "" || it.VirtualHost != "") // see letter.Ported
+	ported := !it.amqp && (m.header(copyid.Header) != "" || it.VirtualHost != "") // see letter.Ported
 	for name, v := range headers {
 		ofDelivery := wire.Broker(name) && (!ported || !wire.Routing(name))
 		if text, ok := letter.Text(v); ok && !wire.Ours(name) && !ofDelivery && name != "_watermill_message_uuid" {
@@ -260,8 +260,8 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		out.Metadata[wire.HeaderQueue], out.Metadata[wire.HeaderRoutingKey] = it.Queue, route
 	}
 	if ported {
-		firstid.Mark(out)
-		firstid.Renew(out)
+		copyid.Mark(out)
+		copyid.Renew(out)
 	}
 	out.SetContext(letter.ToQueue(ctx, it.Queue))
 	return out

@@ -3,15 +3,15 @@ package dlq
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/shape"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // joinStoredKind gives d the kind that older releases compute, as long as letters of that kind wait. So an upgrade
 // splits no kind, and the ids that operators have noted stay right.
 func (q *tx) joinStoredKind(d *death) {
 	old := d.Letter
-	if old.Shape = shape.Plain(d.Error, d.Key); old.Shape == d.Shape {
+	if old.Shape = errorkind.Plain(d.Error, d.Key); old.Shape == d.Shape {
 		return
 	}
 
@@ -31,5 +31,5 @@ func masked(text, stored, key string) (maskedText, maskedShape string) {
 	if maskedText = wire.MaskReason(text); maskedText == text {
 		return text, stored
 	}
-	return maskedText, shape.Error(maskedText, key)
+	return maskedText, errorkind.Error(maskedText, key)
 }

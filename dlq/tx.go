@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // tx is a transaction on the tables of letters.

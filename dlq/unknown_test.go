@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 )
 
 func TestARedriveWithAnUnknownCommitIsResumedWithoutLoss(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/shape"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 )
 
 // upgradeLetters converts the letters of format 1 in the page that follows an id. It returns the last id of that
@@ -53,7 +53,7 @@ func (q *tx) upgradeLetter(d *death, old oldRow) {
 		return
 	}
 
-	d.envelope, d.Message.Body, d.Shape = envelope, old.body, shape.Plain(d.Error, d.Key)
+	d.envelope, d.Message.Body, d.Shape = envelope, old.body, errorkind.Plain(d.Error, d.Key)
 	fields := []field{{"envelope", envelope}, {"shape", d.Shape}, {"kind", d.kind()}, {"run_id", old.sender}}
 	if d.State == Sending && d.sentKey != "" {
 		fields = append(fields, field{"sent_at", d.ChangedAt})

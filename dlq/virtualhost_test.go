@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // hosted is a publisher to one virtual host.

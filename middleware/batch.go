@@ -6,7 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 )
 
 // BatchHandler handles many messages in one transaction, which has the claims of all of them.

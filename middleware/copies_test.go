@@ -7,10 +7,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testkit"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -64,8 +64,8 @@ func TestCopiesBehindTrustKeepTheFirstUUID(t *testing.T) {
 	})
 
 	plain, retry, ported := message.NewMessage("0", nil), message.NewMessage("1", nil), message.NewMessage("2", nil)
-	firstid.Mark(retry) // an instance on a Broker made it
-	firstid.Renew(retry)
+	copyid.Mark(retry) // an instance on a Broker made it
+	copyid.Renew(retry)
 	broker.SetDelivery(ported, broker.Delivery{Queue: topic, Stopping: t.Context()})
 
 	for i, msg := range []*message.Message{plain, retry, ported} {
@@ -73,7 +73,7 @@ func TestCopiesBehindTrustKeepTheFirstUUID(t *testing.T) {
 		testkit.Must(t, err)
 
 		want, got := fmt.Sprint(i), letters.sent[i]
-		if got.UUID != want || got.Metadata[wire.HeaderLetterKey] != want || got.Metadata[firstid.Header] != "" {
+		if got.UUID != want || got.Metadata[wire.HeaderLetterKey] != want || got.Metadata[copyid.Header] != "" {
 			t.Errorf("letter %d has the UUID %q and %q", i, got.UUID, got.Metadata)
 		}
 	}
@@ -89,8 +89,8 @@ func TestCopyOnABrokerHasTheFingerprintOfItsOriginal(t *testing.T) {
 
 	original, retry := message.NewMessage("1", nil), message.NewMessage("1", nil)
 	wire.Facts{Attempts: 1, Queue: topic}.Write(retry.Metadata)
-	firstid.Mark(retry)
-	firstid.Renew(retry)
+	copyid.Mark(retry)
+	copyid.Renew(retry)
 
 	for _, msg := range []*message.Message{original, retry} {
 		broker.SetDelivery(msg, broker.Delivery{Queue: topic, Stopping: t.Context()})

@@ -10,13 +10,13 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/inbound"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/millguard"
-	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -50,15 +50,15 @@ type handler struct {
 	inbox   *inbox.Inbox
 	prepare func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error
 	ready   atomic.Bool
-	guard   *millguard.Guard
+	guard   *watermillcheck.Guard
 }
 
 // arrive prepares a message for its claim. While a service moves to a Broker, another subscriber may get the copies
 // that its new instances made. Its own copies keep their UUID.
 func (h *handler) arrive(msg *message.Message) {
 	h.guard.Arrive(msg)
-	if queueOf(msg.Context()) == "" && firstid.Restore(msg) {
-		delete(msg.Metadata, firstid.Header)
+	if queueOf(msg.Context()) == "" && copyid.Restore(msg) {
+		delete(msg.Metadata, copyid.Header)
 	}
 }
 
@@ -187,7 +187,7 @@ func (d *delivery) with(ctx context.Context, f wire.Facts) *message.Message {
 			m.Metadata[name] = value
 		}
 	}
-	firstid.Renew(m)
+	copyid.Renew(m)
 	return m
 }
 
@@ -236,7 +236,7 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	maps.Copy(msg.Metadata, d.msg.Metadata)
 	msg.SetContext(inbound.WithMetadata(ctx, d.msg.Metadata, msg.Metadata))
 	txn.Handling(msg.Context())
-	delete(msg.Metadata, millguard.ReasonPoisoned) // of an earlier delivery
+	delete(msg.Metadata, watermillcheck.ReasonPoisoned) // of an earlier delivery
 	return msg
 }
 
@@ -259,8 +259,8 @@ func (d *delivery) finish() {
 	if d.copy == nil {
 		return
 	}
-	if was, ok := d.msg.Metadata[millguard.ReasonPoisoned]; ok {
-		d.copy.Metadata[millguard.ReasonPoisoned] = was
+	if was, ok := d.msg.Metadata[watermillcheck.ReasonPoisoned]; ok {
+		d.copy.Metadata[watermillcheck.ReasonPoisoned] = was
 	}
 	d.msg.Metadata = d.copy.Metadata
 }

@@ -7,11 +7,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/millguard"
-	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/settle"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -141,7 +141,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		}
 		return i.config.subscribe(ctx, b, consumer, handler, on.Broker)
 	}}
-	h.guard = millguard.New(secret.Logger(nil))
+	h.guard = watermillcheck.New(secret.Logger(nil))
 	return func(msg *message.Message) ([]*message.Message, error) {
 		h.arrive(msg)
 		consumer, err := i.config.consumer(msg.Context())
@@ -170,7 +170,7 @@ const useOutbox = "open one with outbox.Open, set Config.Outbox, and pass it to 
 // checkPublisher refuses a handler whose messages Watermill's router would publish after the commit: a
 // crash between the two would lose them.
 func (c Config) checkPublisher(ctx context.Context) error {
-	name := millguard.Publisher(ctx)
+	name := watermillcheck.Publisher(ctx)
 	if name == "" || c.Outbox != nil && name == c.Outbox.String() {
 		return nil
 	}

@@ -7,10 +7,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/settle"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -39,7 +39,7 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 			maps.Copy(msgs[i].Metadata, metadata)
 			s.config.markHeld(msgs[i])
 			s.config.noteReleased(consumer, h)
-			firstid.Renew(msgs[i])
+			copyid.Renew(msgs[i])
 		}
 		return s.letters.PublishEach(letter.ToQueue(ctx, queue), queue, msgs...)
 	}

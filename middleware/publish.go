@@ -7,9 +7,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/millguard"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -43,8 +43,8 @@ type Delayer interface {
 // Retries, dead letters and redrives keep their UUID, so the broker must not drop a UUID that it knows. They are
 // refused on watermill-nats with TrackMsgId. Package router/pubsub works with it.
 func Trust(p message.Publisher) Confirmed {
-	millguard.WarnLossy(p)
-	return trusted{p, millguard.DropsKnownIDs(p)}
+	watermillcheck.WarnLossy(p)
+	return trusted{p, watermillcheck.DropsKnownIDs(p)}
 }
 
 type trusted struct {
@@ -66,8 +66,8 @@ func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message
 
 		switch isCopy := letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic); {
 		case !t.dropsKnownIDs:
-			msg = firstid.Plain(msg)
-		case isCopy && msg.Metadata[firstid.Header] == "":
+			msg = copyid.Plain(msg)
+		case isCopy && msg.Metadata[copyid.Header] == "":
 			errs[i] = errDropsCopies
 			continue
 		}

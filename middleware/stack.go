@@ -12,10 +12,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/millguard"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/settle"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -109,7 +109,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	if letters == nil {
 		err = errors.Join(err, errors.New("letters is nil: pass the publisher for dead letters (Trust adapts any message.Publisher)"))
 	}
-	if p, ok := PublisherAs[message.Publisher](letters); ok && millguard.DropsKnownIDs(p) {
+	if p, ok := PublisherAs[message.Publisher](letters); ok && watermillcheck.DropsKnownIDs(p) {
 		err = errors.Join(err, errDropsCopies)
 	}
 	if err != nil {
@@ -135,7 +135,7 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
-	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, guard: millguard.New(s.config.Logger)}
+	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, guard: watermillcheck.New(s.config.Logger)}
 	return func(msg *message.Message) ([]*message.Message, error) {
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()

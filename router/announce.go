@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/startup"
-	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // announce says what runs, once every handler has its subscription. Package service has more to say in the same line.

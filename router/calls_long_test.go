@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testkit/courier"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 )
 
 // A slow courier holds no connection and no transaction, and no backlog builds up: 50 messages a second, and

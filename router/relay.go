@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/port"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.

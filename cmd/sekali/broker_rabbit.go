@@ -8,8 +8,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/hostlist"
-	"github.com/sekali-mq/sekali/internal/nodes"
+	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -24,7 +24,7 @@ func (a *app) rabbitMQ(b *broker, url string) error {
 
 	b.product, b.address, b.rabbit = "RabbitMQ", conn.Address(), conn
 	b.probe = func(ctx context.Context) error {
-		dialer := nodes.Dialer{URLs: hostlist.Split(url), Timeout: b.timeout, Config: func() amqp.Config { return amqp.Config{} }}
+		dialer := amqpdial.Dialer{URLs: hostlist.Split(url), Timeout: b.timeout, Config: func() amqp.Config { return amqp.Config{} }}
 		first, err := dialer.Dial(ctx, nil)
 		if err == nil {
 			_ = first.CloseDeadline(time.Now().Add(time.Second))

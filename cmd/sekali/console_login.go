@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/operate/ops"
 )
 
 // login decides who a request to the console is from: by a proxy's header, or by the secret of the link. Loopback

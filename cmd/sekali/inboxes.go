@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

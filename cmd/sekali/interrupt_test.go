@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func itoa(v any) string { return fmt.Sprintf("%.0f", v) }

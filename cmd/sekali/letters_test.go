@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // follow runs a command that another one has printed. fill replaces what the operator has to choose.

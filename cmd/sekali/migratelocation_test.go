@@ -5,13 +5,13 @@ import (
 	"os"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // fromDump returns the URL of a database that a release wrote and a statement then changed.
 func fromDump(t *testing.T, release, change string) string {
 	t.Helper()
-	dump, err := os.ReadFile("../../internal/inttest/formatstest/testdata/" + release + "/postgres.sql")
+	dump, err := os.ReadFile("../../internal/testing/inttest/formatstest/testdata/" + release + "/postgres.sql")
 	if err != nil {
 		t.Fatal(err)
 	}

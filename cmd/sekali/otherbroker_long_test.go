@@ -7,7 +7,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // This takes the ten seconds of the lease.

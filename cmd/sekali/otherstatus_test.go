@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 )
 

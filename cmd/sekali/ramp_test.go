@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

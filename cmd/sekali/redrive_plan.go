@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ops"
 )
 
 // planned is the redrive of one table, before it begins.

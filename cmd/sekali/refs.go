@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ops"
 )
 
 // ref is an id as an operator gives it: 7, or mail:7 with the name of its table or database.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/history"
-	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // figure is a sum of which parts can be unknown.

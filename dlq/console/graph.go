@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // graphHeight is that of the drawing. Each step is two units wide, and has its point in the middle.

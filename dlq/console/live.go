@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 const (

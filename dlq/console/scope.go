@@ -3,8 +3,8 @@ package console
 import (
 	"net/url"
 
-	"github.com/sekali-mq/sekali/internal/history"
-	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // scope is what the address of the overview selects.

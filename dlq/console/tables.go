@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ops"
 )
 
 // in returns a copy of the handler for one table of dead letters. Only such a copy has letters. In a system with

@@ -15,7 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // when returns a time as a person reads it. The page says that all times are UTC.

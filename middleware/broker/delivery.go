@@ -6,8 +6,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/inbound"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // Delivery says how a message arrived.
@@ -37,13 +37,13 @@ const (
 // SetDelivery adds d to the context of msg. A transport calls it last, before it delivers the message. A retry or
 // redrive gets its first UUID and its first Route back.
 func SetDelivery(msg *message.Message, d Delivery) {
-	if _, marked := msg.Metadata[firstid.Header]; marked {
+	if _, marked := msg.Metadata[copyid.Header]; marked {
 		arrived := msg.UUID
-		firstid.Restore(msg)
+		copyid.Restore(msg)
 
 		d.Headers = maps.Clone(d.Headers) // key rules then read what Restore has left in the metadata
 		maps.DeleteFunc(d.Headers, func(name string, value any) bool {
-			return name == firstid.Header || name == firstid.GivenKey || value == arrived
+			return name == copyid.Header || name == copyid.GivenKey || value == arrived
 		})
 	}
 	if msg.Metadata[firstQueue] == d.Queue {

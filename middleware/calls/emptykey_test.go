@@ -3,7 +3,7 @@ package calls_test
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit/courier"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

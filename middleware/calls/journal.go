@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // journal is what the provider may have seen of a call. It is in the column answer until there is an answer. Older

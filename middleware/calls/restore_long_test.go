@@ -5,7 +5,7 @@ package calls_test
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit/testinbox"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 )
 
 func TestAnyHistoryWithRestoresOnEachDatabase(t *testing.T) {

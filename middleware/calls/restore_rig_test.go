@@ -12,12 +12,12 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/inbound"
-	"github.com/sekali-mq/sekali/internal/recovery"
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/testkit"
-	"github.com/sekali-mq/sekali/internal/testkit/courier"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"

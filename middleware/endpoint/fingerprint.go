@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // fingerprint identifies a request by method, path, query, media type and body. It ignores what clients change when they

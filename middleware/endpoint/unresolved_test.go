@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit/faultdb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 )
 
 func TestAnUnknownCommitOfTheLastAttemptIsNoSuccess(t *testing.T) {

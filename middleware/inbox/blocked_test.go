@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/stall"
+	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 

@@ -3,7 +3,7 @@ package inbox
 import (
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // Fingerprint returns a short hash of what identifies the content of a message. If

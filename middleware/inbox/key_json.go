@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // jsonKey is json:<pointer>. It gives a key for

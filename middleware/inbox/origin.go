@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // origin returns an identity of the consumer that a rename, a move and a restore all keep: its service, its first name,

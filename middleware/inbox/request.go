@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // A consumer with identity.RequestRule serves HTTP requests. Its client waits, and its handler returns no errors.

@@ -3,7 +3,7 @@ package inbox
 import (
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/history"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 

@@ -1,6 +1,6 @@
 package inbox
 
-import "github.com/sekali-mq/sekali/internal/txn"
+import "github.com/sekali-mq/sekali/internal/core/txn"
 
 // idleLimit is how many messages a handler of package service can process without any effect in its transaction, before
 // that is a warning. A correct one may ignore most of its messages.

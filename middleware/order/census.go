@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // censusEvery is how often a process looks for messages that only other processes have held. Those sweep for them,

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/numbering"
-	"github.com/sekali-mq/sekali/internal/settle"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // counter says where numbers come from. Numbers of two counters cannot be compared, so a group has only one.

@@ -3,7 +3,7 @@ package order_test
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 func TestAnIdleSweepReportsADatabaseThatDoesNotAnswer(t *testing.T) {

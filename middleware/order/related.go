@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Caused returns the keys of the held messages that the message with this key led to, in any service. Each has its

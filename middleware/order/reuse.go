@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/identity"
-	"github.com/sekali-mq/sekali/internal/settle"
-	"github.com/sekali-mq/sekali/internal/shell"
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

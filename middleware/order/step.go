@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // A SERIALIZABLE transaction locks what it reads: InnoDB the gap of a missing row, PostgreSQL a page of the index or

@@ -9,12 +9,12 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/outrow"
-	"github.com/sekali-mq/sekali/internal/port"
-	"github.com/sekali-mq/sekali/internal/sqldb"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,7 +22,7 @@ import (
 
 var _ middleware.Delayer = (*Outbox)(nil)
 
-const retryName = outrow.RetryName
+const retryName = outboxrow.RetryName
 
 // Delay makes the outbox a middleware.Delayer, for brokers that cannot delay messages, such as Kafka
 // and Redis Streams. A message whose handler failed becomes a row, and the relay sends it again after d.
@@ -36,7 +36,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 	}
 
 	msg = msg.Copy()
-	firstid.Restore(msg) // operators see the row, and an older relay may send it
+	copyid.Restore(msg) // operators see the row, and an older relay may send it
 	metadata := make(url.Values, len(msg.Metadata))
 	for name, value := range msg.Metadata {
 		if name != eventID && name != wire.HeaderSendExpiration {
@@ -44,7 +44,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 		}
 	}
 	if key := letter.ResendOf(ctx).Key; key != "" {
-		metadata.Set(outrow.RetryKey, inbox.StoredKey(key))
+		metadata.Set(outboxrow.RetryKey, inbox.StoredKey(key))
 	}
 	r := newRow(topic, msg.Metadata.Get(eventID), msg, metadata)
 	names, places := o.owner.inserted()
@@ -64,7 +64,7 @@ func (o *Outbox) Delay(ctx context.Context, msg *message.Message, d time.Duratio
 
 // checkRetry refuses to send the retry of a Broker's queue to a topic of that name, which no one reads.
 func (r *relay) checkRetry(ctx context.Context, topic string, msg *message.Message) error {
-	if msg.Metadata[firstid.Header] == "" || msg.Metadata[wire.HeaderRoutingKey] == topic || port.SendsRetries(ctx, r.target) {
+	if msg.Metadata[copyid.Header] == "" || msg.Metadata[wire.HeaderRoutingKey] == topic || port.SendsRetries(ctx, r.target) {
 		return nil
 	}
 

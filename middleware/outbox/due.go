@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/recovery"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // dueEvery is how often a busy relay looks for messages whose time has come. An idle one does with each poll.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/outrow"
-	"github.com/sekali-mq/sekali/internal/recovery"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -103,12 +103,12 @@ func (o *Outbox) eraseSent(ctx context.Context, key string, correlated bool, rec
 
 // ofKey returns the ids of the messages to erase.
 func ofKey(q *sqldb.Tx, table, key string, correlated bool) (ids []int64) {
-	where, args := outrow.Mentions(key)
+	where, args := outboxrow.Mentions(key)
 	q.Each(func(scan func(into ...any)) {
 		var r row
 		var u Unsent
 		scan(&r.id, &r.eventID, &r.metadata)
-		if outrow.Relate(key, r.eventID, r.topic, r.metadata, &u) && (correlated || !u.Correlated) {
+		if outboxrow.Relate(key, r.eventID, r.topic, r.metadata, &u) && (correlated || !u.Correlated) {
 			ids = append(ids, r.id)
 		}
 	}, "SELECT id, event_id, metadata FROM "+table+" WHERE "+where, args...)

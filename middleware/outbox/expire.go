@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/recovery"
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func TestAMillionSentMessagesArePagedErasedAndExpired(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/recovery"
-	"github.com/sekali-mq/sekali/internal/stall"
+	"github.com/sekali-mq/sekali/internal/base/stall"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 // Ready returns an error if the database or the broker has held up the relay of this process, or one of its topics,

@@ -3,7 +3,7 @@ package outbox
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // Refused summarises an [Aside]. Its fields are:

@@ -10,11 +10,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/port"
-	"github.com/sekali-mq/sekali/internal/recovery"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -177,7 +177,7 @@ func (r *relay) dispatch(ctx context.Context, page []*row) error {
 	var reasons []error
 	for _, row := range page {
 		topic, msg := row.message()
-		firstid.Renew(msg) // of a delayed retry
+		copyid.Renew(msg) // of a delayed retry
 		if err := cmp.Or(r.checkRetry(ctx, topic, msg), r.respect(ctx, row.writer, topic, msg)); err != nil {
 			misrouted, reasons = append(misrouted, row), append(reasons, err)
 			continue

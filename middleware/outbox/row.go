@@ -7,8 +7,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/numbering"
-	"github.com/sekali-mq/sekali/internal/outrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -47,7 +47,7 @@ func (r *row) table() string {
 
 func newRow(topic, event string, msg *message.Message, metadata url.Values) *row {
 	if msg.Payload == nil {
-		metadata.Set(outrow.NilPayload, "1")
+		metadata.Set(outboxrow.NilPayload, "1")
 	}
 
 	r := &row{eventID: url.QueryEscape(event), topic: url.QueryEscape(topic), uuid: url.QueryEscape(msg.UUID), metadata: metadata.Encode(), payload: msg.Payload}
@@ -59,14 +59,14 @@ func newRow(topic, event string, msg *message.Message, metadata url.Values) *row
 
 // message returns the message of a row, and its topic.
 func (r *row) message() (topic string, msg *message.Message) {
-	msg, stored := outrow.Message(r.eventID, r.uuid, r.metadata, r.payload)
-	r.writer = writer{service: stored.Get(outrow.Service), route: stored.Get(outrow.Route), drops: stored.Get(outrow.Drops)}
+	msg, stored := outboxrow.Message(r.eventID, r.uuid, r.metadata, r.payload)
+	r.writer = writer{service: stored.Get(outboxrow.Service), route: stored.Get(outboxrow.Route), drops: stored.Get(outboxrow.Drops)}
 	r.keep = keepOf(stored)
-	outrow.Address(msg, stored)
+	outboxrow.Address(msg, stored)
 	return decode(r.topic), msg
 }
 
-func decode(text string) string { return outrow.Decode(text) }
+func decode(text string) string { return outboxrow.Decode(text) }
 
 // errNoTx is for a publish without a transaction.
 var errNoTx = errors.New("the context of the message has no transaction: make it with message.NewMessageWithContext " +

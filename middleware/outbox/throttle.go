@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
 )
 
 // throttle is the backpressure on a topic that has a full queue, or none yet. With a full one, each attempt leaves a

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/outrow"
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Unsent is a message of an outbox that is not sent yet. Its fields are:
@@ -25,14 +25,14 @@ type Unsent = letter.Unsent
 // Unsent returns the messages that are not sent yet and have this event_id or correlation_id, or that the message with
 // this key caused. It reads the whole outbox.
 func (o *Outbox) Unsent(ctx context.Context, key string) (all []Unsent, err error) {
-	where, args := outrow.Mentions(key)
+	where, args := outboxrow.Mentions(key)
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		for table, more := range map[string]string{"sekali_outbox": "0, NULL", "sekali_outbox_later": "0, " + q.Time("send_at"), "sekali_outbox_aside": "id, NULL"} {
 			q.Each(func(scan func(into ...any)) {
 				var r row
 				var u Unsent
 				scan(&r.eventID, &r.topic, &r.metadata, sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt})
-				if outrow.Relate(key, r.eventID, r.topic, r.metadata, &u) {
+				if outboxrow.Relate(key, r.eventID, r.topic, r.metadata, &u) {
 					all = append(all, u)
 				}
 			}, "SELECT event_id, topic, metadata, "+q.Time("created_at")+", "+more+" FROM "+table+" WHERE "+where, args...)

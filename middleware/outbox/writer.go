@@ -12,10 +12,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/outrow"
-	"github.com/sekali-mq/sekali/internal/txn"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -81,9 +81,9 @@ func (p publication) signature() (text string) {
 	s := o.sender.Load()
 	switch {
 	case o.config.AllowUnroutable, s != nil && s.drops:
-		text = "&" + outrow.Drops + "=drop"
+		text = "&" + outboxrow.Drops + "=drop"
 	case s != nil && s.router != nil:
-		text = "&" + outrow.Drops + "=keep"
+		text = "&" + outboxrow.Drops + "=keep"
 	}
 
 	service := o.service(p.tx)
@@ -91,19 +91,19 @@ func (p publication) signature() (text string) {
 		return text
 	}
 	if s != nil && s.router != nil {
-		text += "&" + outrow.Route + "=" + s.route(p.topic)
+		text += "&" + outboxrow.Route + "=" + s.route(p.topic)
 	}
 	return text + signedBy(service)
 }
 
 // signedBy is in the encoded metadata of a row exactly if that service wrote it.
 func signedBy(service string) string {
-	return "&" + outrow.Service + "=" + url.QueryEscape(service) + "&"
+	return "&" + outboxrow.Service + "=" + url.QueryEscape(service) + "&"
 }
 
 // writtenBy returns a condition: the rows of a service, of those that it shares with, and of unknown writers.
 func (o *Outbox) writtenBy(service string) (condition string, args []any) {
-	args = []any{"&" + outrow.Service + "=", signedBy(service)}
+	args = []any{"&" + outboxrow.Service + "=", signedBy(service)}
 	for _, other := range o.config.SharesWith {
 		args = append(args, signedBy(other))
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq" // the driver that your service uses
 
-	"github.com/sekali-mq/sekali/internal/testkit" // not on the page
+	"github.com/sekali-mq/sekali/internal/testing/testkit" // not on the page
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/hostlist"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
 
 // Config of a Broker. The zero value works for queues.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/millguard"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -38,7 +38,7 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 		topic = PrivateName(name)
 	}
 
-	errs, distinct := make([]error, len(msgs)), !p.private && millguard.DropsKnownIDs(p.broker.publisher)
+	errs, distinct := make([]error, len(msgs)), !p.private && watermillcheck.DropsKnownIDs(p.broker.publisher)
 	for i, msg := range msgs {
 		if i > 0 && broker.ResultOf(errs[i-1]) == broker.NotSent {
 			errs[i] = errs[i-1]
@@ -46,7 +46,7 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 		}
 
 		if distinct {
-			msg = firstid.Distinct(topic, msg)
+			msg = copyid.Distinct(topic, msg)
 		}
 		err := p.broker.publish(ctx, topic, msg)
 		if err != nil {

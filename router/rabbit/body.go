@@ -3,7 +3,7 @@ package rabbit
 import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // Body returns the payload of a message. If a client of AMQP 1.0 sent it as a string or binary value, as for a JMS

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/shell"
+	"github.com/sekali-mq/sekali/internal/base/shell"
 )
 
 // unlimited is a delivery limit that no message reaches, for brokers that have no word for

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/brokertest"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -60,11 +60,11 @@ func TestCopyFromAnotherBrokerHasItsFirstUUID(t *testing.T) {
 	defer b.Close()
 
 	retry := message.NewMessage("1", nil)
-	firstid.Mark(retry)
-	firstid.Renew(retry)
+	copyid.Mark(retry)
+	copyid.Renew(retry)
 	testkit.Must(t, b.ToQueues().PublishEach(t.Context(), "stock", retry)[0])
 
-	if d := testkit.Take(t, ch, "stock"); d.MessageId != "1" || d.Headers[firstid.Header] != nil {
+	if d := testkit.Take(t, ch, "stock"); d.MessageId != "1" || d.Headers[copyid.Header] != nil {
 		t.Errorf("it has the message-id %q and %v", d.MessageId, d.Headers)
 	}
 }

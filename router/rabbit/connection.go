@@ -17,10 +17,10 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/hostlist"
-	"github.com/sekali-mq/sekali/internal/nodes"
+	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/stall"
+	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 )
 
 // ConnectionConfig configures a Connection. The zero value works.
@@ -176,7 +176,7 @@ var (
 // lasting reports whether a dial failed because of the configuration. At the start of a
 // service, nothing waits for such an error to go away.
 func lasting(err error) bool {
-	return errors.Is(err, errRefused) || errors.Is(err, errCertificate) || errors.Is(err, nodes.ErrPasswordFile)
+	return errors.Is(err, errRefused) || errors.Is(err, errCertificate) || errors.Is(err, amqpdial.ErrPasswordFile)
 }
 
 // hint adds the likely fix to an error of the handshake.

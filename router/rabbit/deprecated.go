@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/settle"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 )
 
 // These names of the release with storage format 1 were removed. Each arrow points to the replacement.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func TestDeprecatedIntervalsTakeEffect(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
-	"github.com/sekali-mq/sekali/internal/letter"
-	"github.com/sekali-mq/sekali/internal/wire"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -59,7 +59,7 @@ func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*mess
 
 // marshalLetter keeps our headers. AllowUnroutable never applies.
 func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Message) (outgoing, error) {
-	msg = p.withFirstRoute(firstid.Plain(msg))
+	msg = p.withFirstRoute(copyid.Plain(msg))
 	exchange, key := "", topic
 	if !direct {
 		exchange, key = p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic)

@@ -12,9 +12,9 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
-	"github.com/sekali-mq/sekali/internal/nodes"
-	"github.com/sekali-mq/sekali/internal/stall"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/stall"
+	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 )
 
 const (
@@ -35,7 +35,7 @@ type link struct {
 	direction Direction
 	ctx       context.Context //nolint:containedctx // ends when the link is closed
 	stop      context.CancelFunc
-	dialer    nodes.Dialer
+	dialer    amqpdial.Dialer
 	outage    stall.Meter
 	upkeep    *upkeep
 	idle      chan *amqp.Channel // see onIdleChannel
@@ -55,7 +55,7 @@ func newLink(c *Connection, d Direction) *link {
 	l := &link{owner: c, direction: d, changed: make(chan struct{}), done: make(chan struct{})}
 	l.idle = make(chan *amqp.Channel, idleChannels)
 	l.upkeep = &upkeep{link: l, repairing: make(chan struct{}, 1)}
-	l.dialer = nodes.Dialer{
+	l.dialer = amqpdial.Dialer{
 		URLs: c.urls, Timeout: c.config.DialTimeout, Config: func() amqp.Config { return c.clientConfig(d) },
 	}
 	l.ctx, l.stop = context.WithCancel(context.Background())

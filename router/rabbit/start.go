@@ -9,7 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/backoff"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
 )
 
 // acrossConnections runs a step of a start, and repeats it until ctx ends if the connection breaks during it.

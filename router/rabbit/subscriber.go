@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/direct"
+	"github.com/sekali-mq/sekali/router/internal/direct"
 )
 
 // SubscriberConfig configures a Subscriber. The zero value works.

@@ -7,7 +7,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // maxDepth is how deep arrays and tables may be nested, so that the client can read them.

@@ -7,13 +7,13 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/harness"
-	"github.com/sekali-mq/sekali/internal/inprocess"
-	"github.com/sekali-mq/sekali/internal/startup"
+	"github.com/sekali-mq/sekali/internal/testing/harness"
+	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/activemq"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 

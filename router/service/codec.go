@@ -1,7 +1,7 @@
 package service
 
 import (
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // Codec converts between values and message bodies, see docs/guides/codecs.md. It must be safe for concurrent use. An error of

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // shape is a type as encoding/json sees it. Only structs have fields.

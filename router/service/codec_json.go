@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/identity"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 // JSONAt returns the codec for a value inside a JSON envelope, such as "/message" for MassTransit, see docs/guides/codecs.md.

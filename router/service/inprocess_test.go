@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/harness"
-	"github.com/sekali-mq/sekali/internal/inprocess"
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/harness"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"

@@ -11,13 +11,13 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/direct"
-	"github.com/sekali-mq/sekali/internal/drain"
-	"github.com/sekali-mq/sekali/internal/harness"
-	"github.com/sekali-mq/sekali/internal/history"
-	"github.com/sekali-mq/sekali/internal/port"
-	"github.com/sekali-mq/sekali/internal/startup"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/testing/harness"
+	"github.com/sekali-mq/sekali/internal/transport/drain"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/direct"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // run does the work of the service until ctx ends.

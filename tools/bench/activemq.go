@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/stomp"
+	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
 
 // stompPrefetch is what package activemq asks of the broker for 32 workers.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -98,7 +98,7 @@ func repeat(ctx context.Context, p broker.Publisher, topic string, msgs ...*mess
 		out := make([]*message.Message, len(msgs))
 		for i, msg := range msgs {
 			out[i] = msg.CopyWithContext()
-			firstid.Renew(out[i])
+			copyid.Renew(out[i])
 		}
 		errs := p.PublishEach(ctx, topic, out...)
 		if len(errs) != len(msgs) {

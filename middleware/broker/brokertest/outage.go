@@ -9,7 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/firstid"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -40,7 +40,7 @@ type attempts struct {
 func (a *attempts) try(limit time.Duration) bool {
 	a.count++
 	letter := message.NewMessage("letter-"+strconv.Itoa(a.count), nil)
-	firstid.Mark(letter)
+	copyid.Mark(letter)
 	event := message.NewMessage("event-"+strconv.Itoa(a.count), nil)
 
 	redriven := a.publish(a.h.broker.ToQueues(), a.h.queue, letter, limit)
@@ -53,7 +53,7 @@ func (a *attempts) publish(p broker.Publisher, to string, msg *message.Message, 
 	defer cancel()
 
 	out := msg.Copy()
-	firstid.Renew(out)
+	copyid.Renew(out)
 	err := p.PublishEach(ctx, to, out)[0]
 	result := broker.ResultOf(err)
 	if a.results[result] = append(a.results[result], msg); result == broker.Refused {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"

@@ -11,7 +11,7 @@ import (
 	_ "github.com/lib/pq"              // driver "postgres"
 	"go.uber.org/goleak"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/faults"
-	"github.com/sekali-mq/sekali/internal/harness"
+	"github.com/sekali-mq/sekali/internal/testing/faults"
+	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/router/service"
 )
 

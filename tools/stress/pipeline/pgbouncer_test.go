@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func sellBehindPgBouncer(t *testing.T, driver string, orders, kills int) {

@@ -14,7 +14,7 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
-	"github.com/sekali-mq/sekali/internal/testkit/dashboard"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/dashboard"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/sekali-mq/sekali/internal/textfile"
+	"github.com/sekali-mq/sekali/internal/base/textfile"
 )
 
 // File is a configuration file.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // Printable replaces control characters, so that a header or a key cannot move the cursor, hide

@@ -9,8 +9,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/hostlist"
-	"github.com/sekali-mq/sekali/internal/textfile"
+	"github.com/sekali-mq/sekali/internal/base/textfile"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 )
 
 var (

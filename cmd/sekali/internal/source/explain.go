@@ -21,9 +21,9 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
-	"github.com/sekali-mq/sekali/internal/nodes"
-	"github.com/sekali-mq/sekali/internal/stomp"
-	"github.com/sekali-mq/sekali/internal/textfile"
+	"github.com/sekali-mq/sekali/internal/base/textfile"
+	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
+	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -151,7 +151,7 @@ func broker(err error) string {
 	}
 
 	switch {
-	case errors.Is(err, nodes.ErrPasswordFile): // not a fault of the network, whatever it wraps
+	case errors.Is(err, amqpdial.ErrPasswordFile): // not a fault of the network, whatever it wraps
 		return err.Error()
 	case errors.Is(err, textfile.ErrPadded):
 		return "login refused: " + textfile.ErrPadded.Error()

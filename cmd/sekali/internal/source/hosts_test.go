@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func TestAFrozenFirstHostIsPassedOver(t *testing.T) {

@@ -3,7 +3,7 @@ package source
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {

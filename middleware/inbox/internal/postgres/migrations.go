@@ -3,7 +3,7 @@ package postgres
 import (
 	"embed"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 

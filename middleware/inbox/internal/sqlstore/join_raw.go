@@ -3,7 +3,7 @@ package sqlstore
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 )
 
 // useInboxRaw is the connection that Conn.Raw shows. A type assertion on it fails with this name in its message.

@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 var _ driversql.RowsColumnScanner = (*joinRows)(nil)

@@ -7,7 +7,7 @@ import (
 	driversql "database/sql/driver"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 

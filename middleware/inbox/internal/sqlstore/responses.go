@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 var _ sqldb.ResponsePurger = (*Admin)(nil)

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"regexp"
 
-	"github.com/sekali-mq/sekali/internal/sqldb"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // names of tables in the files of a store.

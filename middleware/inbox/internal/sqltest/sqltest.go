@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/txn"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
 )

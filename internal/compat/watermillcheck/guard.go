@@ -1,0 +1,85 @@
+package watermillcheck
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// ReasonPoisoned is the metadata in which Watermill's PoisonQueue leaves the error that it turned into success. Remove
+// that of an earlier delivery before Call.
+const ReasonPoisoned = "reason_poisoned"
+
+// Guard watches the other middleware of one handler. It is safe for concurrent use.
+type Guard struct {
+	log    *slog.Logger
+	logged sync.Map // texts that were logged
+
+	first  sync.Once
+	around stock
+
+	inside atomic.Uint32 // a stock
+	probes atomic.Int32  // see maxProbes
+}
+
+// New returns the Guard for one handler.
+func New(log *slog.Logger) *Guard { return &Guard{log: log} }
+
+// Arrive notes that a message has passed the middleware around the claim.
+func (g *Guard) Arrive(msg *message.Message) {
+	ctx := msg.Context()
+	g.first.Do(func() {
+		g.around, _ = callers()
+		g.warnAround(ctx)
+	})
+
+	if g.around.has(stockInstantAck) { // the ack ends the context, and the message will not come again
+		msg.SetContext(context.WithoutCancel(ctx))
+	}
+	if p := letter.PassageOf(ctx); p != nil {
+		p.Accounted.Store(true)
+		p.Chain.Claims.Store(true)
+		p.Chain.Deduplicates.Store(g.around.has(stockDeduplicator))
+	}
+}
+
+// Call runs the handler inside its claim. again says that this delivery has run before.
+func (g *Guard) Call(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
+	ctx := msg.Context() // the handler may replace it
+	produced, err := g.probe(fn, msg, again)
+	if _, poisoned := msg.Metadata[ReasonPoisoned]; poisoned && err == nil {
+		return nil, driver.ConfigErrorf("handle", "a poison queue between the claim and the handler %q turned its error "+
+			"into success: remove it, the stack makes dead letters itself", message.HandlerNameFromCtx(ctx))
+	}
+	return produced, err
+}
+
+func (g *Guard) warnAround(ctx context.Context) {
+	if g.around.has(stockDeduplicator) {
+		g.warn(ctx, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
+	}
+	if g.around.has(stockInstantAck) {
+		g.warn(ctx, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
+	}
+	if message.SubscriberNameFromCtx(ctx) == "gochannel.FanOut" {
+		g.warn(ctx, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
+			"give each handler a queue of its own")
+	}
+	if g.around.has(stockRouter) && message.HandlerNameFromCtx(ctx)+message.SubscribeTopicFromCtx(ctx) == "" {
+		g.warn(ctx, "middleware replaced the context that names the queue and the handler: "+
+			"derive the new one from msg.Context()")
+	}
+}
+
+// warn logs a text once.
+func (g *Guard) warn(ctx context.Context, text string) {
+	if _, logged := g.logged.LoadOrStore(text, true); !logged {
+		g.log.WarnContext(ctx, text, "handler", message.HandlerNameFromCtx(ctx))
+	}
+}

@@ -1,0 +1,99 @@
+package watermillcheck
+
+import (
+	"reflect"
+	"runtime"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// stock is a set of Watermill's stock middleware. A router does not tell which middleware it has, so the call stack is
+// the only place to find that out. A frame that is not recognised is ignored, see ADR 19.
+type stock uint32
+
+const (
+	stockRouter stock = 1 << iota
+	stockDeduplicator
+	stockDuplicator
+	stockIgnoreErrors
+	stockInstantAck
+	stockRetry
+	stockRequestReply
+	stockSavepoint
+)
+
+func (s stock) has(other stock) bool { return s&other != 0 }
+
+// stockFiles goes by file, because inlining renames closures.
+var stockFiles = map[string]stock{
+	"/message/router.go":                          stockRouter,
+	"/message/router/middleware/deduplicator.go":  stockDeduplicator,
+	"/message/router/middleware/duplicator.go":    stockDuplicator,
+	"/message/router/middleware/ignore_errors.go": stockIgnoreErrors,
+	"/message/router/middleware/instant_ack.go":   stockInstantAck,
+	"/message/router/middleware/retry.go":         stockRetry,
+	"/components/requestreply/handler.go":         stockRequestReply,
+	"/middleware/inbox/savepoint.go":              stockSavepoint,
+}
+
+// callers returns what led to the function that calls it, and its direct caller. Inside a claim, it stops there.
+func callers() (all, direct stock) {
+	var pcs [128]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
+
+	for first := true; ; first = false {
+		frame, more := frames.Next()
+		for file, s := range stockFiles {
+			if strings.HasSuffix(frame.File, file) {
+				all |= s
+			}
+		}
+		if first {
+			direct = all
+		}
+		if !more || strings.HasSuffix(frame.Function, "watermillcheck.(*Guard).probe") {
+			return all, direct
+		}
+	}
+}
+
+// DropsKnownIDs reports whether p, or a publisher that it decorates, is watermill-nats with TrackMsgId. It is false for
+// a publisher whose fields it does not know.
+func DropsKnownIDs(p message.Publisher) bool { return tracksIDs(reflect.ValueOf(p), 8) }
+
+func tracksIDs(v reflect.Value, layers int) bool {
+	if v = reflect.Indirect(v); v.Kind() != reflect.Struct || layers == 0 {
+		return false
+	}
+	if jetStream := field(field(v, "config"), "JetStream"); isTrue(field(jetStream, "TrackMsgId")) {
+		return !isTrue(field(jetStream, "Disabled"))
+	}
+
+	for _, inner := range v.Fields() {
+		if !inner.Type().Implements(reflect.TypeFor[message.Publisher]()) {
+			continue
+		}
+		if inner.Kind() == reflect.Interface {
+			inner = inner.Elem()
+		}
+		if tracksIDs(inner, layers-1) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// field returns the zero Value if v has no such field of its own.
+func field(v reflect.Value, name string) reflect.Value {
+	if v.Kind() == reflect.Struct {
+		if f, ok := v.Type().FieldByName(name); ok && len(f.Index) == 1 {
+			return v.Field(f.Index[0])
+		}
+	}
+
+	return reflect.Value{}
+}
+
+func isTrue(v reflect.Value) bool { return v.Kind() == reflect.Bool && v.Bool() }

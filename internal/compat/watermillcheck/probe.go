@@ -1,0 +1,115 @@
+package watermillcheck
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// maxProbes limits the probed runs of a handler that never asks for its transaction.
+const maxProbes = 100
+
+// probeContext is a handler's context that notes who uses it. That reveals the middleware inside the claim.
+type probeContext struct {
+	context.Context
+
+	seen     atomic.Uint32 // a stock
+	used     atomic.Bool   // the transaction was asked for
+	tried    atomic.Bool   // Retry has begun a try
+	dirty    atomic.Bool   // a try asked for the transaction
+	repeated atomic.Bool   // and another try followed
+}
+
+// Deadline implements context.Context. The Deduplicator calls it.
+func (p *probeContext) Deadline() (time.Time, bool) {
+	all, _ := callers()
+	p.seen.Or(uint32(all))
+	return p.Context.Deadline()
+}
+
+// Done implements context.Context. Retry calls it before each try.
+func (p *probeContext) Done() <-chan struct{} {
+	all, direct := callers()
+	p.seen.Or(uint32(all))
+	if direct == stockRetry {
+		p.tried.Store(true)
+		p.repeated.Store(p.dirty.Load())
+	}
+	return p.Context.Done()
+}
+
+// Value implements context.Context.
+func (p *probeContext) Value(key any) any {
+	switch key.(type) {
+	case driver.HandleKey, txn.Key:
+		all, _ := callers()
+		p.seen.Or(uint32(all))
+		p.used.Store(true)
+		p.dirty.Store(p.tried.Load())
+	}
+	return p.Context.Value(key)
+}
+
+// probe runs the handler, and fails the run if middleware inside the claim has made its commit unsafe. Only the first
+// runs are probed, unless they found such middleware.
+func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
+	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockRequestReply
+	if g.probes.Load() >= maxProbes && !stock(g.inside.Load()).has(watched) {
+		return fn(msg)
+	}
+
+	ctx := msg.Context()
+	p := &probeContext{Context: ctx}
+	msg.SetContext(p)
+	produced, err := fn(msg)
+
+	g.inside.Or(p.seen.Load())
+	if g.probes.Add(1) > maxProbes || err == nil && p.used.Load() {
+		g.probes.Store(maxProbes)
+	}
+
+	inside := stock(g.inside.Load())
+	g.warnInside(ctx, inside, err)
+	again = again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Redelivered
+
+	switch {
+	case err != nil:
+		return nil, err
+	case inside.has(stockDuplicator):
+		return nil, driver.ConfigErrorf("handle",
+			"Watermill's Duplicator runs the handler twice in one claim: add it before the stack")
+	case p.repeated.Load():
+		return nil, errors.New("rolled back, because Watermill's Retry kept the writes of a failed try: remove it")
+	case inside.has(stockDeduplicator) && again && !p.used.Load() && len(produced) == 0:
+		return nil, inbox.Permanent(errors.New("Watermill's Deduplicator may have dropped this retry: remove it and redrive"))
+	}
+	return produced, nil
+}
+
+func (g *Guard) warnInside(ctx context.Context, inside stock, err error) {
+	if inside.has(stockRetry) {
+		g.warn(ctx, "Watermill's Retry repeats writes inside one claim: remove it, or add it before the claim")
+	}
+	if inside.has(stockDeduplicator) {
+		g.warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
+	}
+	if inside.has(stockIgnoreErrors) {
+		g.warn(ctx, "Watermill's IgnoreErrors commits the writes of a failed handler: return inbox.Skip instead")
+	}
+	if inside.has(stockRequestReply) && !inside.has(stockSavepoint) {
+		g.warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
+			"use inbox.Savepoint in the handler, and set AckCommandErrors")
+	}
+	if inside.has(stockRequestReply) && err != nil {
+		g.warn(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
+			"to reply with errors, set AckCommandErrors")
+	}
+}

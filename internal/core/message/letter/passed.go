@@ -1,0 +1,28 @@
+package letter
+
+import (
+	"cmp"
+	"context"
+	"maps"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+// Passed returns the headers that the messages of a handler take over from the message that it
+// handles: the trace context, and the correlation id. The first message of a chain has none, so its key
+// becomes the correlation id. There are none outside of a handler.
+func Passed(ctx context.Context, key string) map[string]string {
+	passed := make(map[string]string)
+	for _, name := range [...]string{wire.HeaderCorrelation, "traceparent", "tracestate", "baggage"} {
+		passed[name] = Incoming(ctx, name)
+	}
+	if d, ok := FromContext(ctx); ok {
+		key = cmp.Or(d.Properties.CorrelationID, key)
+	} else if Ported(ctx) {
+		key = cmp.Or(Incoming(ctx, wire.MetadataCorrelation), key)
+	}
+	passed[wire.HeaderCorrelation] = cmp.Or(passed[wire.HeaderCorrelation], key)
+
+	maps.DeleteFunc(passed, func(_, value string) bool { return value == "" })
+	return passed
+}

@@ -1,0 +1,190 @@
+package settle
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	// BatchMessages and batchBytes limit the size of a batch.
+	BatchMessages = 250
+	batchBytes    = 16 << 20
+	// batchTries is how often a batch runs after transient errors before it is split.
+	batchTries = 3
+	// batchFew is the size up to which a failed batch is not split: its messages are done sooner alone, in parallel.
+	batchFew = 8
+	// batchAlone limits how many messages run alone at once. The size of the pool is a limit, too.
+	batchAlone = 32
+)
+
+// Batcher settles the deliveries of one handler in batches. Deliveries that come while a batch runs are
+// the next one, so there is no timer.
+//
+// A batch only ever succeeds. Every message that cannot be processed in one runs alone, in
+// Delivery.Settle: so all rules for outcomes, retries and dead letters are there.
+type Batcher[M Message] struct {
+	// Partition names the messages that may share a batch. If it is nil, all do.
+	Partition func(m M) string
+
+	settler   *Settler
+	handle    func(ctx context.Context, msgs []M, each []context.Context) error
+	semaphore chan struct{} // see batchAlone
+
+	mu      sync.Mutex
+	waiting []*member[M]
+	running bool
+}
+
+// member is a delivery that waits for its batch.
+type member[M Message] struct {
+	ctx        context.Context //nolint:containedctx // of the message
+	message    M
+	claim      inbox.Claim
+	partition  string
+	done       chan bool    // whether the batch has processed it
+	ran        bool         // the handler got it in the last run
+	blamed     bool         // see Delivery.blamed
+	split      *inbox.Error // the handler ended the transaction of the batch
+	retryAfter *inbox.Error // the handler returned inbox.RetryAfter for it
+}
+
+// NewBatcher returns a Batcher. handle gets the messages, and the context of each one in the transaction.
+func NewBatcher[M Message](s *Settler, handle func(ctx context.Context, msgs []M, each []context.Context) error) *Batcher[M] {
+	limit := batchAlone
+	if n := s.config.Inbox.MaxConnections(); n > 0 {
+		limit = min(limit, n)
+	}
+	return &Batcher[M]{settler: s, handle: handle, semaphore: make(chan struct{}, limit)}
+}
+
+// Settle is Delivery.Settle for a message that can be handled in a batch. It returns when the message is
+// settled, so call it on a goroutine for each delivery.
+func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
+	done, w := b.process(ctx, consumer, m)
+	if done {
+		b.settler.Note(w.claim, m, recovery.Receipt{})
+		m.Settle(true)
+		return
+	}
+	d := b.settler.Delivery(ctx, consumer, m, func(ctx context.Context) error {
+		err := b.handle(ctx, []M{m}, []context.Context{ctx})
+		if failures, _ := errors.AsType[inbox.Failures](err); failures[0] != nil {
+			return failures[0]
+		}
+		return err
+	})
+	if w.split != nil { // something may have been committed, so it must not run again
+		d.claim = w.split.Claim
+		d.finish(d.apply(d.decide(inbox.Failed, w.split, true)))
+		return
+	}
+	d.blamed, d.semaphore = w.blamed, b.semaphore
+	if w.retryAfter == nil || !d.waitAfterBatch(w.retryAfter) {
+		d.Settle()
+	}
+}
+
+// process reports whether a batch has processed the message. A message that failed before, or that may
+// become a dead letter, is not put into one.
+func (b *Batcher[M]) process(ctx context.Context, consumer string, m M) (done bool, w *member[M]) {
+	w, queued := b.enqueue(ctx, consumer, m)
+	if batch := inbound.From(ctx).Batch; batch != nil {
+		batch.Done()
+	}
+	return queued && <-w.done, w
+}
+
+func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *member[M], queued bool) {
+	w = new(member[M])
+	if b.settler.breaker(consumer).paused() != nil || wire.Before(m).Attempts > 0 || m.Register(ctx) != nil {
+		return w, false // Delivery.Settle meets the error again
+	}
+	claim, partition, ok := b.claim(ctx, consumer, m)
+	if !ok {
+		return w, false // likewise
+	}
+	w = &member[M]{ctx: ctx, message: m, claim: claim, partition: partition, done: make(chan bool, 1)}
+	b.mu.Lock()
+	b.waiting = append(b.waiting, w)
+	if !b.running {
+		b.running = true
+		go b.run(inbound.From(ctx).Batch)
+	}
+	b.mu.Unlock()
+	return w, true
+}
+
+// claim returns the claim and the partition of a message. ok is false if there is none, or if a func of the configuration panics.
+func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.Claim, partition string, ok bool) {
+	defer func() {
+		if recover() != nil {
+			ok = false
+		}
+	}()
+	found, err := b.settler.key(ctx, consumer, m)
+	key := found.Key
+	if err != nil || found.Alias != "" { // DoBatch cannot claim an alias
+		return c, "", false
+	}
+
+	c = claimOf(consumer, key, m)
+	if p := identity.KeysOf(found.Context(ctx), inbox.StoredKey(key)); p != nil {
+		c.Content = p.Origin(p.Key).Stamp(c.Content)
+	}
+	if b.Partition != nil {
+		partition = b.Partition(m)
+	}
+	return c, partition, true
+}
+
+// run runs one batch after the other, until no message waits. A test can make the first one wait for its messages.
+func (b *Batcher[M]) run(first *sync.WaitGroup) {
+	if first != nil {
+		first.Wait()
+	}
+	for batch := b.next(); len(batch) > 0; batch = b.next() {
+		b.runBatch(b.admitted(batch))
+	}
+}
+
+// admitted returns the members that a recovery lets run. The others wait alone.
+func (b *Batcher[M]) admitted(batch []*member[M]) []*member[M] {
+	if !b.settler.config.Recovery.On() {
+		return batch
+	}
+
+	restore, err := b.settler.config.Recovery.Restore(batch[0].ctx)
+	return slices.DeleteFunc(batch, func(w *member[M]) bool {
+		waits := err != nil || !restore.Phase.Admits(isReplayed(w.message))
+		if waits {
+			w.done <- false
+		}
+		return waits
+	})
+}
+
+// next takes the oldest message, and those that may join it.
+func (b *Batcher[M]) next() (batch []*member[M]) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	size := 0
+	batch = make([]*member[M], 0, min(len(b.waiting), BatchMessages))
+	b.waiting = slices.DeleteFunc(b.waiting, func(w *member[M]) bool {
+		joins := len(batch) == 0 || len(batch) < BatchMessages && size < batchBytes && w.partition == batch[0].partition
+		if joins {
+			batch, size = append(batch, w), size+len(w.message.Body())
+		}
+		return joins
+	})
+	b.running = len(batch) > 0
+	return batch
+}

@@ -1,0 +1,218 @@
+package settle
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const (
+	// The waits between two probes of a paused consumer.
+	probeFirst = 200 * time.Millisecond
+	probeLimit = 5 * time.Second
+
+	// deadLetterLimit dead letters in a row trip the breaker: the messages are probably not at fault.
+	deadLetterLimit = 20
+
+	// maxPause limits how long a delivery waits for the breaker. It is half of RabbitMQ's consumer timeout, after which
+	// the broker would close the channel.
+	maxPause = 15 * time.Minute
+)
+
+// breaker is the circuit breaker of one consumer. It trips if the database is unavailable, the configuration is wrong,
+// or all messages or calls fail. The consumer is then paused: one delivery at a time runs as a probe, and the others
+// wait until a probe succeeds.
+type breaker struct {
+	log    *slog.Logger
+	report func(why error) // tells operators that the consumer is paused; nil if it resumed
+	probes chan struct{}   // semaphore for one probe
+
+	mu          sync.Mutex
+	resumed     chan struct{} // nil unless the breaker has tripped; closed by reset
+	why         error         // the reason for the trip
+	held        error         // by a recovery, which operators see instead of why
+	since       time.Time
+	waits       *backoff.Backoff // between probes
+	claimResets bool             // a probe succeeds with its claim; otherwise only when its message is settled
+
+	deadLetters      int // in a row
+	successes        int // of handlers; begins at 1, see Delivery.successesBefore
+	successesAtProbe int
+	outage           outage
+}
+
+func newBreaker(log *slog.Logger, report func(why error)) *breaker {
+	return &breaker{
+		log: log, report: report, probes: make(chan struct{}, 1), waits: backoff.New(probeFirst, probeLimit), successes: 1,
+	}
+}
+
+var errMaxPause = errors.New("the consumer was paused for as long as a delivery may wait")
+
+// admit waits until the consumer runs, or until the caller may probe. It sets a zero deadline when it first has to wait.
+// A probe must be ended, by probeClaimed or else by endProbe.
+func (b *breaker) admit(ctx context.Context, deadline *time.Time) (probe bool, err error) {
+	for {
+		if err := context.Cause(ctx); err != nil {
+			return false, err
+		}
+		resumed := b.paused()
+		if resumed == nil {
+			return false, nil
+		}
+		if deadline.IsZero() {
+			*deadline = time.Now().Add(maxPause)
+		}
+		over := time.NewTimer(time.Until(*deadline))
+		defer over.Stop()
+		select {
+		case <-resumed:
+			continue
+		case <-ctx.Done():
+			return false, context.Cause(ctx)
+		case <-over.C:
+			b.mu.Lock()
+			defer b.mu.Unlock()
+			return false, fmt.Errorf("%w: %w", errMaxPause, b.why)
+		case b.probes <- struct{}{}:
+		}
+		b.mu.Lock()
+		wait := b.probeWait()
+		b.mu.Unlock()
+		if err := backoff.Sleep(ctx, wait); err != nil {
+			<-b.probes
+			return false, err
+		}
+		return true, nil
+	}
+}
+
+// paused returns a channel that is closed when the consumer resumes, or nil if it is not paused.
+func (b *breaker) paused() chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.resumed
+}
+
+// probeClaimed ends a probe that has its claim, if a working database is all that it had to prove. The other
+// deliveries then do not wait for its handler.
+func (b *breaker) probeClaimed() (ended bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.claimResets {
+		b.reset()
+		<-b.probes
+	}
+	return b.claimResets
+}
+
+// endProbe resets the breaker if the probe settled its message, unless dead letters or failed calls still keep it open.
+func (b *breaker) endProbe(settled bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if settled && b.deadLetters < deadLetterLimit && !b.outage.active() {
+		b.reset()
+	}
+	<-b.probes
+}
+
+// reset resumes the consumer. The caller holds mu.
+func (b *breaker) reset() {
+	if b.resumed == nil {
+		return
+	}
+	close(b.resumed)
+	b.resumed = nil
+	b.report(b.held)
+	b.log.Info("consumer resumed", "paused_for", time.Since(b.since).Round(time.Millisecond))
+}
+
+// trip pauses the consumer and logs text. If it is paused already, only the reason is updated. The caller holds mu.
+func (b *breaker) trip(claimResets bool, text string, reason error, args ...any) {
+	if b.resumed != nil {
+		b.claimResets = b.claimResets && claimResets
+		if cause(reason) != cause(b.why) {
+			b.why = reason
+			b.report(cmp.Or(b.held, reason))
+		}
+		return
+	}
+	b.resumed, b.why, b.since, b.claimResets = make(chan struct{}), reason, time.Now(), claimResets
+	b.log.Error(text, args...)
+	b.report(cmp.Or(b.held, reason))
+}
+
+// hold shows operators that a recovery holds the consumer, or no longer does. It does not trip the breaker.
+func (b *breaker) hold(why error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if why == nil && b.held == nil {
+		return
+	}
+
+	if b.held = why; why == nil && b.resumed != nil {
+		why = b.why
+	}
+	b.report(why)
+}
+
+func cause(why error) string { return inbox.Event{Err: why}.Cause() }
+
+// pause trips the breaker after an error that concerns all messages.
+func (b *breaker) pause(err error) {
+	cause := "the database accepts no work; it resumes by itself"
+	if inbox.ClassOf(err) == driver.Config {
+		cause = "configuration error; nothing is lost, and it resumes when the error is fixed"
+	}
+	text := "consumer paused: " + cause
+	if errors.Is(err, inbox.ErrPaused) {
+		text = "consumer paused by an operator: its messages wait until it is resumed"
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.outage.active() && time.Now().After(b.outage.nextProbe) {
+		b.outage.nextProbe = time.Now().Add(b.waits.Next())
+	}
+	e, ok := errors.AsType[*inbox.Error](err)
+	b.trip(!ok || !e.Claimed, text, fmt.Errorf("%s: %w", cause, err), "err", err)
+}
+
+// countDeadLetter counts a message that has run out of attempts with err. It reports whether the limit was reached
+// before, so that this message is probably not at fault.
+func (b *breaker) countDeadLetter(err error) (spare bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	spare = b.deadLetters >= deadLetterLimit
+	b.deadLetters++
+	if b.deadLetters >= deadLetterLimit {
+		const cause = "its last messages all became dead letters; it tries one every few seconds, and resumes when one succeeds"
+		why := fmt.Errorf("%s; the last error: %v", cause, err) //nolint:errorlint // the cause is that all of them fail
+		b.trip(false, "consumer paused: "+cause, why, "dead_letters", deadLetterLimit, "err", err)
+	}
+	return spare
+}
+
+// countSuccess ends a series of dead letters. ran is false for a duplicate, which does not prove that the handler works.
+func (b *breaker) countSuccess(ran bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.deadLetters = 0
+	if ran {
+		b.successes++
+	}
+}
+
+// successCount grows with every message whose handler succeeds.
+func (b *breaker) successCount() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.successes
+}

@@ -1,0 +1,52 @@
+package settle
+
+import (
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// The subscriber lets the ack of such a delivery wait.
+func TestOnlyADeliveryThatWouldBeSkippedCountsAsClaimed(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		out     inbox.Outcome
+		err     error
+		claimed bool
+	}{
+		"processed":   {inbox.Processed, nil, true},
+		"duplicate":   {inbox.Duplicate, nil, true},
+		"unclaimed":   {inbox.Unclaimed, nil, false},
+		"dead letter": {inbox.Failed, inbox.Permanent(errBroken), false},
+		"retry":       {inbox.Failed, inbox.RetryAfter(errBroken, maxPause), false},
+	} {
+		var passage letter.Passage
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })
+		d := s.one(letter.WithDelivery(t.Context(), &letter.Delivery{Passage: &passage}), &delivered{})
+		if !d.acked || passage.Claimed.Load() != c.claimed {
+			t.Errorf("%s: acked %t, claimed %t", name, d.acked, passage.Claimed.Load())
+		}
+	}
+}
+
+func TestAnAttemptWithoutAClaimKeepsTheProofOfEarlierOnes(t *testing.T) {
+	t.Parallel()
+	claimed := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
+	policy := DefaultPolicy()
+	policy.MaxAttempts = 2
+
+	for name, before := range map[string]wire.Facts{"in place": {}, "after a delay": {Attempts: 1, ClaimedAt: claimed}} {
+		s := newSettler(policy, nil, func(attempt int) (inbox.Outcome, error) {
+			if attempt == 2 {
+				panic("the key rule is broken")
+			}
+			return inbox.Failed, &inbox.Error{Op: "handle", Claimed: true, ClaimedAt: claimed, Err: errBroken}
+		})
+		if d := s.one(t.Context(), &delivered{before: before}); d.letter.Reason == nil || !d.letter.ClaimedAt.Equal(claimed) {
+			t.Errorf("%s: the letter has the facts %+v", name, d.letter)
+		}
+	}
+}

@@ -1,0 +1,81 @@
+package settle
+
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+)
+
+// Detachable is a Message that is settled on the goroutine of a consume loop, which must not wait for a broker alarm.
+type Detachable interface {
+	// Detached returns a channel that is closed when the delivery is parked, or nil if its caller can wait.
+	Detached() <-chan struct{}
+}
+
+// publishOnce runs one try of a publish. If the broker blocks publishers meanwhile, the delivery is parked. A shutdown
+// then ends the try, which cannot succeed.
+func (d *Delivery) publishOnce(ctx context.Context, fn func(ctx context.Context) error) error {
+	on, ok := letter.FromContext(d.ctx)
+	if !ok || on.Parker == nil {
+		return fn(ctx)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	blocked := make(chan bool, 1)
+	go func() {
+		parked := on.Parker.Park(ctx)
+		if parked {
+			select {
+			case <-d.ctx.Done():
+				cancel()
+			case <-ctx.Done():
+			}
+		}
+		blocked <- parked
+	}()
+	defer func() {
+		cancel()
+		d.blocked = <-blocked
+		d.parked = d.parked || d.blocked
+	}()
+
+	return fn(ctx)
+}
+
+// leave runs a step that publishes, and settles the delivery if the step says so. It reports whether that is done, or
+// goes on in the background.
+func (d *Delivery) leave(step func() (settle, ack bool)) (settled bool) {
+	done := make(chan bool, 1)
+	run := func() {
+		settle, returned := true, false
+		defer func() {
+			if !returned {
+				d.settleAborted(recover())
+			}
+			done <- settle
+		}()
+
+		var ack bool
+		settle, ack = step()
+		if returned = true; settle {
+			d.finish(ack)
+		}
+	}
+
+	var detached <-chan struct{}
+	if m, ok := d.message.(Detachable); ok {
+		detached = m.Detached()
+	}
+	if detached == nil {
+		run()
+	} else {
+		go run()
+	}
+
+	select {
+	case settled = <-done:
+		return settled
+	case <-detached:
+		return true
+	}
+}

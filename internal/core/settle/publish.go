@@ -1,0 +1,128 @@
+package settle
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	// The waits between two tries to publish a retry or dead letter.
+	publishFirst = 200 * time.Millisecond
+	publishLimit = 5 * time.Second
+	// firstConfirm limits the first try, so that a confirm lost in a failover does not hold a worker for long.
+	firstConfirm = 10 * time.Second
+	// publishTries before the message leaves in another way.
+	publishTries = 5
+)
+
+// delay puts the message into a retry queue.
+func (d *Delivery) delay(next decision) bool {
+	facts := d.facts
+	facts.LastError, facts.NotBefore = next.reason, d.notBefore(next)
+	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
+		wait, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, next.wait)
+		if err != nil {
+			return err
+		}
+		if d.receipt.RetryAt = time.Now().Add(wait); facts.NotBefore.After(d.receipt.RetryAt) {
+			d.receipt.RetryAt = facts.NotBefore
+		}
+		level, text := slog.LevelInfo, "message will be tried again"
+		if next.attempt {
+			level, text = slog.LevelWarn, "handler failed, message will be tried again"
+		}
+		d.log().Log(ctx, level, text, "attempts", d.facts.Attempts, "waits", d.facts.Waits, "wait", wait, "err", next.reason)
+		d.callHook(d.hooks.Delayed, next.reason)
+		return nil
+	})
+}
+
+// deadLetter makes the message a dead letter. If the dead letter queue accepts none,
+// the message goes to a retry queue, so that it does not take the place of others. If
+// there is no retry queue, it stays here until the dead letter is confirmed.
+func (d *Delivery) deadLetter(next decision) bool {
+	facts := d.facts
+	facts.Reason, facts.Consumer, facts.Fingerprint = next.reason, d.claim.Consumer, d.claim.Fingerprint
+	if d.claim.Key != "" {
+		facts.Key = inbox.StoredKey(d.claim.Key)
+	}
+	if d.position != nil {
+		facts.Reason = d.position.Describe(facts.Reason)
+	}
+	publish := func(tries int) bool {
+		return d.publish("dead letter", next.reason, tries, func(ctx context.Context) error {
+			err := d.message.DeadLetter(ctx, facts)
+			if err == nil {
+				d.receipt.RetryAt = time.Now() // until it is collected, nothing else knows of it
+				d.log().Error("message became a dead letter", "attempts", facts.Attempts, "err", facts.Reason)
+				d.tally.Count(history.Counts{Dead: 1})
+				d.callHook(d.hooks.DeadLetter, facts.Reason)
+			}
+			return err
+		})
+	}
+	if delays := d.config.Policy.Delays; len(delays) > 0 {
+		if publish(publishTries) {
+			return true
+		}
+		if d.ctx.Err() != nil {
+			return false
+		}
+		if d.delay(decision{wait: delays[len(delays)-1], reason: fmt.Errorf("the dead letter queue accepts no message: %w", next.reason)}) {
+			return true
+		}
+	}
+	return publish(0)
+}
+
+// callHook calls a hook.
+func (d *Delivery) callHook(hook inbox.Hook, reason error) {
+	if hook == nil {
+		return
+	}
+	e := inbox.Event{Claim: d.claim, Attempt: d.facts.Attempts, Err: reason}
+	if e.Claim.Key != "" {
+		e.Claim.Key = inbox.StoredKey(e.Claim.Key)
+	}
+	hook(d.ctx, e)
+}
+
+// publish repeats fn until the broker confirms, or until it has failed so often; 0
+// means no limit. A broker that cannot be reached says nothing about the queue, so that
+// does not count. A shutdown ends it, but not before the first try: a message that
+// failed while the service stops is a dead letter all the same.
+func (d *Delivery) publish(what string, reason error, tries int, fn func(ctx context.Context) error) bool {
+	waits, failed := backoff.New(publishFirst, publishLimit), 0
+	for try := 1; ; try++ {
+		limit := d.config.PublishTimeout
+		if try == 1 {
+			limit = min(limit, firstConfirm)
+		}
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(d.ctx), limit)
+		err := d.publishOnce(ctx, fn)
+		cancel()
+		if err == nil {
+			return true
+		}
+		level := slog.LevelError
+		if d.blocked && broker.ResultOf(err) != broker.Refused { // the connection has logged the alarm, once for all
+			level = slog.LevelDebug
+		}
+		d.log().Log(d.ctx, level, what+" could not be published, the message is not acknowledged", "try", try, "err", err, "reason", reason)
+		if broker.ResultOf(err) != broker.NotSent || errors.Is(err, broker.ErrClosed) {
+			failed++
+		}
+		if tries > 0 && failed == tries || backoff.Sleep(d.ctx, waits.Next()) != nil {
+			return false
+		}
+	}
+}

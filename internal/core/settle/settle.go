@@ -1,0 +1,317 @@
+package settle
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Delivery is the state of one delivery until it is settled.
+type Delivery struct {
+	*Settler
+
+	ctx     context.Context //nolint:containedctx // of the consumer: ends when it shuts down
+	message Message
+	handle  Handler
+	claim   inbox.Claim
+	facts   wire.Facts       // attempts and waits so far, over all deliveries of the message
+	started time.Time        // of the retries in place; moves forward by waits that do not count
+	retries *backoff.Backoff // between retries in place
+
+	conflicts int // deadlocks and serialization failures of this delivery
+
+	tally *history.Tally
+
+	breaker         *breaker
+	pauseDeadline   time.Time // ends the wait for the breaker; zero if it never waited
+	successesBefore int       // the breaker's successCount when this message paused the consumer, or 0
+
+	semaphore chan struct{} // limits how many messages of failed batches run at once; nil outside of batches
+	blamed    bool          // a batch handler named it as a failure, and the batch's other messages succeeded
+
+	call      txn.Call // of the last run; nil unless the handler makes calls
+	lastError string   // of the last failed run, see txn.Attempt
+	position  Turn     // in its group; nil unless it is ordered
+
+	receipt recovery.Receipt // without the key
+
+	blocked bool // a broker alarm held up the last publish
+	parked  bool // one has held up any: the delivery may have no worker
+}
+
+// Delivery returns a delivery that handle can process. The caller must call Settle.
+//
+// ctx ends when the consumer shuts down. Handlers that are running can finish then;
+// deliveries that wait go back to the broker.
+func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, handle func(ctx context.Context) error) *Delivery {
+	d := &Delivery{
+		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
+		claim: inbox.Claim{Consumer: consumer}, facts: wire.Before(m), started: time.Now(),
+		tally: history.Of(s.config.Inbox).Tally(consumer),
+	}
+	d.tally.Settled.Store(true)
+	if d.facts.Attempts+d.facts.Waits > 0 {
+		last, _ := m.Header(wire.HeaderLastError)
+		d.lastError, _ = last.(string)
+	}
+	return d
+}
+
+// Settle runs the handler inside a claim, as often as necessary, and settles the delivery.
+// Nothing is acknowledged before it is committed, or confirmed as a retry or dead
+// letter.
+func (d *Delivery) Settle() {
+	settled := false
+	defer func() {
+		if !settled {
+			d.settleAborted(recover())
+		}
+	}()
+	if step := d.postpone(); step != nil {
+		if settled = true; d.leave(step) {
+			return
+		}
+		settled = false
+	}
+	for {
+		next, entered := decision{action: requeue}, time.Now()
+		if settled = d.Defer(d.ctx, d.message, d.facts); settled {
+			d.message.Settle(true)
+			return
+		}
+		probe, err := d.breaker.admit(d.ctx, &d.pauseDeadline)
+		d.started = d.started.Add(time.Since(entered)) // a pause is not spent in place
+		if err == nil {
+			next = d.run(probe)
+		} else if errors.Is(err, errMaxPause) && len(d.config.Policy.Delays) > 0 {
+			// Not back to the queue: that counts against the delivery limit of the broker.
+			next = decision{action: delay, wait: d.config.Policy.Delays[0], reason: err}
+		}
+		if next.action == retry && d.waitInPlace(next) || next.action == pause {
+			continue
+		}
+		if settled = true; next.action == ack {
+			d.finish(true)
+		} else {
+			last := next // only this copy escapes
+			d.leave(func() (bool, bool) { return true, d.apply(last) })
+		}
+		return
+	}
+}
+
+// settleAborted settles a delivery while its goroutine unwinds. Either the handler called runtime.Goexit, or a func of
+// the configuration panicked.
+func (d *Delivery) settleAborted(panicked any) {
+	ack := false
+	if panicked != nil {
+		d.log().Error("panic while a delivery was settled, it goes back to the queue",
+			"panic", fmt.Sprint(panicked), "stack", string(debug.Stack()))
+	} else {
+		ack = d.apply(d.decide(inbox.Failed, errGoexit, true))
+	}
+	d.finish(ack)
+}
+
+var errGoexit = errors.New("the handler called runtime.Goexit: it must return")
+
+// run runs the handler once and decides what comes next. probe says that the run tests a paused consumer.
+func (d *Delivery) run(probe bool) (next decision) {
+	if d.semaphore != nil {
+		defer d.acquire()()
+		if !probe && d.breaker.paused() != nil {
+			return decision{action: pause}
+		}
+	}
+	defer func() {
+		if v := recover(); v != nil { // nil for a Goexit, which propagates
+			d.log().Error("handler panicked", "attempt", d.facts.Attempts+1, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			next = d.decide(inbox.Failed, fmt.Errorf("handler panicked: %v", v), false)
+		}
+		if probe {
+			d.breaker.endProbe(next.action != pause && next.action != requeue)
+		}
+	}()
+
+	d.call = nil
+	ctx, handle := d.runContext(), func(ctx context.Context) error {
+		scope := txn.ScopeOf(ctx)
+		if d.enter(scope); d.position != nil && scope.Tx != nil {
+			scope.Tx.Ordered = true
+		}
+		if probe && d.breaker.probeClaimed() {
+			probe = false
+		}
+		return d.handle(ctx)
+	}
+	if d.position != nil {
+		return d.runOrdered(ctx, handle)
+	}
+	out, err := d.once(ctx, &d.claim, d.message, handle)
+	d.countCall(err, probe)
+	return d.decide(out, err, false)
+}
+
+// enter notes what a dead letter needs to know of a run. A handler that panics returns no error that could say it.
+func (d *Delivery) enter(scope txn.Scope) {
+	switch d.call = scope.Call; {
+	case d.call != nil:
+		d.noteUnprocessed(d.call.ClaimedAt())
+	case scope.Tx != nil:
+		d.noteUnprocessed(scope.Tx.Owner.ClaimedAt())
+	}
+}
+
+// noteFailure takes the same proof from the error of a run, which may have failed before its handler.
+func (d *Delivery) noteFailure(err error) {
+	if e, ok := errors.AsType[*inbox.Error](err); ok {
+		d.noteUnprocessed(e.ClaimedAt)
+	}
+}
+
+// noteUnprocessed records a time at which the message was not processed yet. The latest time proves most, and a later
+// attempt that never had the claim does not take the proof away.
+func (d *Delivery) noteUnprocessed(at time.Time) {
+	if !at.IsZero() {
+		d.facts.ClaimedAt = at
+	}
+}
+
+// acquire takes the semaphore. A failed batch frees hundreds of messages at once. If they waited for a connection
+// instead, their transactions would time out, as if the database were unavailable.
+func (d *Delivery) acquire() (release func()) {
+	began := time.Now()
+	select {
+	case d.semaphore <- struct{}{}:
+		d.started = d.started.Add(time.Since(began))
+		return func() { <-d.semaphore }
+	case <-d.ctx.Done(): // nothing begins
+		return func() {}
+	}
+}
+
+// decide applies the policy to the result of a run, and updates the counts of the message and of the breaker. final
+// says that the handler cannot run again on this goroutine.
+func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
+	d.noteFailure(err)
+	if !final && d.interrupted(err) {
+		return decision{action: pause}
+	}
+	if err != nil && d.retries == nil {
+		d.retries = backoff.New(retryFirst, retryLimit)
+	}
+	atOnce := d.repeatsAtOnce(err)
+	r := runResult{outcome: out, err: err, attempts: d.facts.Attempts + 1, waits: d.facts.Waits, spent: time.Since(d.started), final: final}
+	if err != nil && !atOnce {
+		r.backoff = d.retries.Next()
+	}
+	r.trial = d.facts.Trial
+	r.alone = d.successesBefore > 0 && d.failsAlone(err)
+	next := d.config.Policy.decide(r)
+	// These dead letters do not count for the breaker: a conflict or a missing key, which are the producer's fault;
+	// a redrive, which is expected to fail; and those that a batch blamed while its other messages succeeded.
+	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.blamed &&
+		d.breaker.countDeadLetter(err) {
+		next = d.config.Policy.whileTripped(r, next)
+	}
+	d.count(out, err, next)
+	switch {
+	case next.action == ack:
+		d.receipt.Skipped = out == inbox.Unclaimed
+		if p := letter.PassageOf(d.ctx); p != nil {
+			p.Claimed.Store(out != inbox.Unclaimed && !d.config.Inbox.Observes(d.claim.Consumer))
+		}
+		d.breaker.countSuccess(out != inbox.Duplicate)
+		return next
+	case next.action == pause:
+		if d.successesBefore == 0 {
+			d.successesBefore = d.breaker.successCount()
+		}
+		d.breaker.pause(err)
+		return next
+	case next.attempt:
+		d.facts.Attempts, d.facts.Waits = d.facts.Attempts+1, 0
+	case next.action == delay:
+		d.facts.Waits++
+	}
+	if d.facts.FirstFailure.IsZero() {
+		d.facts.FirstFailure = time.Now()
+	}
+	if next.action == retry && next.attempt {
+		d.log().Warn("handler failed, it runs again at once", "attempt", d.facts.Attempts, "wait", next.wait, "err", err)
+	}
+	return next
+}
+
+// repeatsAtOnce counts a conflict, and reports whether the next run needs no backoff. The inbox lets fewer runs begin
+// after a conflict, so a wait would only let newer messages pass.
+func (d *Delivery) repeatsAtOnce(err error) bool {
+	const most = 20
+	if inbox.ClassOf(err) != driver.Transient || !sqldb.IsConflict(err) {
+		return false
+	}
+
+	if d.conflicts++; d.conflicts == 1 { // the time until now was mostly the wait for a place
+		d.started = time.Now()
+	}
+	return d.conflicts <= most
+}
+
+// failsAlone reports whether a configuration error concerns only this message, because others have succeeded since it
+// paused the consumer.
+func (d *Delivery) failsAlone(err error) bool {
+	refusal, refused := errors.AsType[*sqldb.UnwritableError](err)
+	if refused && refusal.Certain { // the others do not write to that table
+		return false
+	}
+
+	successes := d.breaker.successCount()
+	alone := successes > d.successesBefore
+
+	// Messages that were running when one of our tables broke can still succeed. So each attempt needs new evidence.
+	if e, ok := errors.AsType[*inbox.Error](err); refused || ok && !e.Claimed {
+		d.successesBefore = successes
+	}
+	return alone
+}
+
+// apply does what was decided, and reports whether to acknowledge the delivery.
+func (d *Delivery) apply(next decision) (acknowledge bool) {
+	switch next.action {
+	case ack:
+		return true
+	case delay:
+		if d.delay(next) {
+			return true
+		}
+		if d.ctx.Err() != nil {
+			return false
+		}
+		// The retry queue is missing or full.
+		next.reason = fmt.Errorf("the retry queue accepts no message: %w", next.reason)
+		return d.conclude(next)
+	case deadLetter:
+		return d.conclude(next)
+	case requeue, retry, pause:
+	}
+	d.log().Debug("message goes back to the queue", "err", next.reason)
+	return false
+}
+
+// log names the message in every line.
+func (d *Delivery) log() *slog.Logger {
+	return d.config.Logger.With("consumer", d.claim.Consumer, "key", d.claim.Key)
+}

@@ -1,0 +1,130 @@
+package settle
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Config of a Settler. All fields are required, except where they say otherwise.
+type Config struct {
+	// Inbox holds the claims.
+	Inbox *inbox.Inbox
+	// Key is the rule that gives the idempotency key.
+	Key inbox.Key
+	// ProcessUnclaimed runs the handler for messages without a key. Otherwise they
+	// become dead letters.
+	ProcessUnclaimed bool
+	// Ordered says that Bind will be called. Defaults to false.
+	Ordered bool
+	// Policy limits attempts and waits.
+	Policy Policy
+	// FixedDelays says that the delayer is a Stepper, so a retry can come back early.
+	FixedDelays bool
+	// PublishTimeout limits one publish of a retry or dead letter.
+	PublishTimeout time.Duration
+	// Recovery has the phase of a restore, and takes receipts. Defaults to nil, as without KeepSent.
+	Recovery *recovery.Link
+	// Logger for operators.
+	Logger *slog.Logger
+}
+
+// Message is one delivery, as a transport passes it to Settle.
+type Message interface {
+	inbox.Message
+	// Register registers the consumer before its first message. Afterwards it returns nil
+	// at once.
+	Register(ctx context.Context) error
+	// Fingerprint identifies the content. It is called only if there is a key.
+	Fingerprint() []byte
+	// CustomFingerprint reports whether a func of the user makes the fingerprint.
+	CustomFingerprint() bool
+	// Delay publishes a copy that comes back after about wait. It returns the delay that
+	// it chose. Nil means that the broker confirmed the copy.
+	Delay(ctx context.Context, f wire.Facts, wait time.Duration) (time.Duration, error)
+	// DeadLetter publishes the dead letter. Nil means that the broker confirmed it.
+	DeadLetter(ctx context.Context, f wire.Facts) error
+	// Settle acknowledges the delivery, or returns it to the broker.
+	Settle(ack bool)
+}
+
+// Settler settles the deliveries of one process. It is safe for concurrent use.
+type Settler struct {
+	config Config
+	hooks  inbox.Hooks
+
+	// Tests replace these two.
+	stopped func(consumer string, why error)                                                                // Inbox.Stopped
+	once    func(ctx context.Context, claim *inbox.Claim, m Message, handle Handler) (inbox.Outcome, error) // Once
+
+	opaqueKey      bool     // tools cannot apply the key rule, see Note
+	onFirstDefault sync.Map // names of consumers, see Register
+	keyWarned      sync.Map // see readKey
+	keyWarnings    atomic.Int32
+
+	mu       sync.Mutex
+	breakers map[string]*breaker
+}
+
+// New returns a Settler.
+func New(c Config) *Settler {
+	s := &Settler{config: c, hooks: c.Inbox.Hooks(), stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker)}
+	s.once = s.Once
+	if c.Recovery.On() {
+		_, err := inbox.ParseKey(c.Key.String())
+		s.opaqueKey = err != nil
+	}
+	return s
+}
+
+// breaker returns the circuit breaker of a consumer.
+func (s *Settler) breaker(consumer string) *breaker {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b := s.breakers[consumer]
+	if b == nil {
+		b = newBreaker(s.config.Logger.With("consumer", consumer), func(why error) { s.stopped(consumer, why) })
+		s.breakers[consumer] = b
+	}
+	return b
+}
+
+// Once runs handle one time: it finds the key of the message and runs handle inside
+// the claim. claim must have the consumer; Once adds the key and the fingerprint.
+func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handle func(ctx context.Context) error) (out inbox.Outcome, err error) {
+	if err := m.Register(ctx); err != nil {
+		return inbox.Failed, err
+	}
+	if err := s.checkPhase(ctx, m); err != nil {
+		return inbox.Failed, err
+	}
+	found, err := s.key(ctx, claim.Consumer, m)
+	key := found.Key
+	noKey := errors.Is(err, inbox.ErrNoKey)
+	switch {
+	case err == nil:
+		*claim = claimOf(claim.Consumer, key, m)
+		if source, ok := m.(inbound.Source); ok {
+			ctx = inbound.WithSource(ctx, source)
+		}
+		return s.config.Inbox.Do(found.Context(ctx), *claim, handle)
+	case errors.Is(err, inbox.Skip):
+		return inbox.Unclaimed, nil
+	case noKey && s.config.ProcessUnclaimed && !errors.Is(err, inbox.ErrUnreadable), s.config.Inbox.Observes(claim.Consumer):
+		return s.config.Inbox.DoUnclaimed(ctx, claim.Consumer, handle)
+	}
+	err = fmt.Errorf("key for consumer %q by rule %q: %w", claim.Consumer, s.rule(claim.Consumer), err)
+	if noKey { // it will have none next time; the error of a func may go away
+		err = inbox.Permanent(err)
+	}
+	return inbox.Failed, err
+}

@@ -1,3 +1,0 @@
-// Package millguard detects Watermill's own middleware and publishers where they would lose or double an effect, such as
-// a Retry inside of a claim. It logs a warning once, or fails the run.
-package millguard

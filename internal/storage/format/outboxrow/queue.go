@@ -1,0 +1,40 @@
+package outboxrow
+
+import (
+	"context"
+	"encoding/base64"
+	"net/url"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+// RetryName is the name of all delayed retries and deferred messages, so that Cancel does not find them by accident.
+const RetryName = "sekali retry"
+
+// Address gives the message of a row the context that leads it to a queue, if it is meant for one.
+func Address(msg *message.Message, stored url.Values) {
+	queue := msg.Metadata[wire.HeaderQueue]
+	if queue == "" {
+		return
+	}
+
+	ctx := letter.Resend{Queue: queue, Direct: stored.Has(Direct)}.In(context.Background())
+	if raw, err := base64.RawURLEncoding.DecodeString(stored.Get(Deferred)); err == nil && len(raw) > 0 {
+		if held, err := letter.DecodeHeld(raw); err == nil && held.Delivery != nil {
+			held.Delivery.Body = msg.Payload
+			ctx = letter.WithDelivery(ctx, held.Delivery)
+		}
+	}
+	msg.SetContext(ctx)
+}
+
+// Delivery returns the value of Deferred for a delivery. Its body must become the payload of the row.
+func Delivery(d letter.Delivery) (string, error) {
+	d.Body = nil
+	raw, err := letter.Held{Delivery: &d}.Encode()
+
+	return base64.RawURLEncoding.EncodeToString(raw), err
+}

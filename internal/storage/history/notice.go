@@ -1,0 +1,41 @@
+package history
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+)
+
+// A row keeps mostNotices, each of at most maxNotice bytes.
+const mostNotices, maxNotice = 20, 2000
+
+// Notify shows operators a notice, within a second or two.
+func (r *Recorder) Notify(n Notice) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if n.Text = errorkind.Clean(n.Text, maxNotice); len(r.notices) < mostNotices {
+		r.notices, r.due = append(r.notices, n), time.Time{}
+	}
+}
+
+func (r *Recorder) encodeNotices() (text []byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if len(r.notices) > 0 {
+		text, _ = json.Marshal(r.notices) //nolint:errchkjson // they have only texts
+	}
+	return text
+}
+
+// OtherInstance returns the process of another running instance of this service that has sent a heartbeat within a
+// period, or "".
+func (r *Recorder) OtherInstance(ctx context.Context, within time.Duration) (string, error) {
+	if r.store == nil {
+		return "", errNoStore
+	}
+	return r.store.OtherInstance(ctx, r.instance, within)
+}

@@ -1,0 +1,86 @@
+package history
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+const (
+	// maxText is the longest cause of a stall or a setback, in bytes.
+	maxText = 1000
+	// maxRead is how much of an error is read for its shape, in bytes.
+	maxRead = 4096
+)
+
+// Tally counts for one consumer until the next heartbeat. It is safe for concurrent use.
+type Tally struct {
+	// Settled says that a retry policy settles the consumer's messages. It then counts failures and skipped messages in
+	// place of the inbox, because only it knows a failure from a wait.
+	Settled atomic.Bool
+
+	recorder *Recorder
+	mu       sync.Mutex
+	counts   Counts
+	errors   []Failure
+}
+
+// Count adds counts.
+func (t *Tally) Count(c Counts) {
+	t.mu.Lock()
+	t.counts.Add(c)
+	t.mu.Unlock()
+
+	if t.recorder.asleep.Load() { // a handler has outlasted the shutdown
+		t.recorder.wake(0)
+	}
+}
+
+// Fail counts a failed attempt of the message with this key, which may be its first. Only the shape of its error is
+// kept: an erase could not find a customer's data here.
+func (t *Tally) Fail(key string, first bool, cause string, err error) {
+	if e, ok := err.(*driver.Error); ok && e.Err != nil { //nolint:errorlint // only the outermost repeats the claim
+		err = e.Err
+	}
+	text := secret.Mask(fmt.Sprint(err)) // which survives an Error method that panics
+	if len(text) > maxRead {
+		text = text[:maxRead] + `"` // a quoted value stays one
+	}
+	text, now := errorkind.Error(text, key), time.Now()
+
+	t.mu.Lock()
+	t.errors = addFailure(t.errors, Failure{Text: text, Cause: cause, Count: 1, First: now, Last: now})
+	t.mu.Unlock()
+
+	c := Counts{Failed: 1}
+	if first {
+		c.FirstFailed = 1
+	}
+	t.Count(c)
+}
+
+// moveTo adds what was counted to c, and starts from zero. If c has too many buckets, the oldest two become one.
+func (t *Tally) moveTo(c *Consumer, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if t.counts != (Counts{}) {
+		c.Buckets = append(c.Buckets, Bucket{now, t.counts})
+	}
+	if len(c.Buckets) > int(time.Hour/Every) {
+		c.Buckets[1].Add(c.Buckets[0].Counts)
+		c.Buckets = c.Buckets[1:]
+	}
+	for _, f := range t.errors {
+		c.Errors = addFailure(c.Errors, f)
+	}
+	t.counts, t.errors = Counts{}, nil
+}
+
+// Text returns an error as it may be stored: masked, valid in every database, and short.
+func Text(err error) string { return errorkind.Clean(secret.Mask(err.Error()), maxText) }

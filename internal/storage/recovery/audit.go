@@ -1,0 +1,61 @@
+package recovery
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Audit is the table sekali_actions of an inbox. It needs none of this package's tables.
+type Audit struct{ db *sqldb.DB }
+
+// OpenAudit creates nothing.
+func OpenAudit(ctx context.Context, pool *sql.DB) (*Audit, error) {
+	db, err := sqldb.Open(ctx, pool, "sekali_actions")
+	if err != nil {
+		return nil, fmt.Errorf("open the list of changes: %w", err)
+	}
+
+	return &Audit{db}, nil
+}
+
+// Record adds an action.
+func (a *Audit) Record(ctx context.Context, who, why, action, consumer, detail string) error {
+	return a.db.Write(ctx, func(q *sqldb.Tx) error {
+		q.Action(a.db.Schema, who, why, action, consumer, "", detail)
+		return nil
+	})
+}
+
+// Latest returns when each kind of action was last recorded for a consumer with these names.
+func (a *Audit) Latest(ctx context.Context, names []string) (map[string]time.Time, error) {
+	latest := make(map[string]time.Time)
+	err := a.db.Read(ctx, func(q *sqldb.Tx) {
+		q.Each(func(scan func(...any)) {
+			var action string
+			var at time.Time
+			scan(&action, sqldb.Micros{Into: &at})
+			latest[action] = at
+		}, "SELECT action, "+q.Time("max(at)")+" FROM sekali_actions WHERE consumer IN ? GROUP BY action", names)
+	})
+
+	return latest, err
+}
+
+// History returns the actions of some kinds for a consumer with these names, oldest first, without who and why.
+func (a *Audit) History(ctx context.Context, names []string, kinds ...string) (all []driver.Action, err error) {
+	err = a.db.Read(ctx, func(q *sqldb.Tx) {
+		all = nil
+		q.Each(func(scan func(...any)) {
+			var one driver.Action
+			scan(&one.Action, &one.Detail, sqldb.Micros{Into: &one.At})
+			all = append(all, one)
+		}, "SELECT action, detail, "+q.Time("at")+" FROM sekali_actions WHERE consumer IN ? AND action IN ? ORDER BY id", names, kinds)
+	})
+
+	return all, err
+}

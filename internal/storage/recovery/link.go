@@ -1,0 +1,83 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Link leads from an outbox to the tables in its database.
+type Link struct {
+	// Keep is outbox.Config.KeepSent. If it is positive, IDs and call keys are derived.
+	Keep time.Duration
+	// Owner is outbox.Config.Owner.
+	Owner string
+	// Database is the random name of the outbox's database. A restore keeps it.
+	Database string
+	// InTest leaves out what runs on a timer, because a test kit controls each statement: there is no restore, no
+	// subscription and no receipt.
+	InTest bool
+
+	Pool   *sql.DB
+	Outbox *sqldb.DB // on the Pool
+	MySQL  bool      // which hides a table from a user without privileges on it
+	Logger *slog.Logger
+
+	store     atomic.Pointer[Store]
+	watch     watch
+	receipts  receipts
+	consumers sync.Map    // the *registered ones, by name
+	absent    atomic.Bool // the tables were, at the first registration without the setting
+}
+
+// On reports whether the setting is on. l may be nil.
+func (l *Link) On() bool { return l != nil && l.Keep > 0 }
+
+// follows reports whether this process takes part in recoveries.
+func (l *Link) follows() bool { return l.On() && !l.InTest }
+
+// Store opens the tables at its first success, so they may be created later. If l is nil, the error is ErrNoTable.
+func (l *Link) Store(ctx context.Context) (*Store, error) {
+	if l == nil {
+		return nil, ErrNoTable
+	}
+	if s := l.store.Load(); s != nil {
+		return s, nil
+	}
+
+	s, err := Open(ctx, l.Pool, l.Logger)
+	if err == nil {
+		l.store.Store(s)
+	}
+	if l.MySQL && errors.Is(err, ErrNoTable) {
+		err = cmp.Or(sqldb.CheckHidden(ctx, l.Pool, Component, "sekali_sent"), err)
+	}
+
+	return s, err
+}
+
+// Linked is embedded in an outbox. It gives that no exported name, and a user's wrapper that embeds the outbox keeps it.
+type Linked struct{ link *Link }
+
+// LinkedTo returns the value to embed.
+func LinkedTo(l *Link) Linked { return Linked{l} }
+
+func (l Linked) recoveryLink() *Link { return l.link }
+
+type linked interface{ recoveryLink() *Link }
+
+// Of returns the link of an outbox, or nil for any other value.
+func Of(outbox any) *Link {
+	if o, ok := outbox.(linked); ok {
+		return o.recoveryLink()
+	}
+
+	return nil
+}

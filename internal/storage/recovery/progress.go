@@ -1,0 +1,44 @@
+package recovery
+
+import (
+	"context"
+	"net/url"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Relaying reports whether a relay has renewed its lease within the last seconds. That in a backup has ended.
+func (s *Store) Relaying(ctx context.Context) (yes bool, err error) {
+	n, err := s.count(ctx, "SELECT count(*) FROM sekali_outbox_relay WHERE id > 0 AND until > now()")
+	return n > 0, err
+}
+
+// Unsent counts the rows for some topics that were written to the outbox until a time, and are still there.
+func (s *Store) Unsent(ctx context.Context, topics []string, until time.Time) (int64, error) {
+	stored := make([]string, len(topics))
+	for i, topic := range topics {
+		stored[i] = url.QueryEscape(topic)
+	}
+
+	return s.count(ctx, "SELECT count(*) FROM sekali_outbox WHERE topic IN ? AND created_at <= ?", stored, until)
+}
+
+// Deferred counts the messages that arrived during a recovery, and are not back in their queues.
+func (s *Store) Deferred(ctx context.Context) (int64, error) {
+	const deferred = " WHERE instr(metadata, '" + outboxrow.Deferred + "=') > 0)"
+
+	return s.count(ctx, "SELECT (SELECT count(*) FROM sekali_outbox_later"+deferred+" + (SELECT count(*) FROM sekali_outbox"+deferred)
+}
+
+// Period returns how long the latest sent message is kept, or 0 if there is none.
+func (s *Store) Period(ctx context.Context) (time.Duration, error) {
+	micros, err := s.count(ctx, "SELECT "+s.DB.Time("keep_until")+" - "+s.DB.Time("sent_at")+" FROM sekali_sent ORDER BY id DESC LIMIT 1")
+	return time.Duration(micros) * time.Microsecond, err
+}
+
+func (s *Store) count(ctx context.Context, query string, args ...any) (n int64, err error) {
+	err = s.DB.Read(ctx, func(q *sqldb.Tx) { q.One([]any{&n}, query, args...) })
+	return n, err
+}

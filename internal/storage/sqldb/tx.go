@@ -1,0 +1,175 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/jitter"
+)
+
+const (
+	// A transaction is tried so often if one of its statements fails.
+	writeTries = 5
+	// writePause follows the first try. It doubles with each one, and has jitter.
+	writePause = 20 * time.Millisecond
+)
+
+// Tx is a transaction. Its statements are written as Dialect.Compose reads them. After an error, it
+// sends nothing more, and Write or Read returns that error. So its users need not check each
+// statement.
+//
+// It is the only way to bind arguments or read rows. Drivers prepare and execute such statements in two requests.
+// Outside a transaction, a pooler can send the second one to another server, where it runs another client's statement.
+type Tx struct {
+	*Dialect
+
+	// Err is the first error.
+	Err error
+
+	ctx context.Context //nolint:containedctx // of the transaction
+	sql openTx
+}
+
+// Write runs fn in a transaction. If a statement fails, it runs fn again: the database rolled back the
+// transaction, or another one inserted the same row first. An error of fn itself is final.
+func (db *DB) Write(ctx context.Context, fn func(q *Tx) error) error {
+	for try := 1; ; try++ {
+		again, err := db.transaction(ctx, true, fn)
+		again = again && !errors.Is(err, ErrUnresponsive) // the caller must hear of an outage
+		if err == nil || !again || try == writeTries {
+			return err
+		}
+
+		wait := writePause << (try - 1)
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(wait/2 + jitter.Below(wait)):
+		}
+	}
+}
+
+// Read runs fn in a transaction that changes nothing.
+func (db *DB) Read(ctx context.Context, fn func(q *Tx)) error {
+	_, err := db.transaction(ctx, false, func(q *Tx) error {
+		fn(q)
+		return nil
+	})
+	return err
+}
+
+// Poll is Read for frequent queries. It saves the round trip for the settings, so DB.Schema must stand before the
+// names of tables. On SQLite it never takes the write lock.
+func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) (err error) {
+	t, err := db.begin(ctx, db.Dialect == SQLite)
+	if err != nil {
+		return err
+	}
+	defer t.End(&err)
+
+	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
+	if fn(q); q.Err != nil {
+		return ExplainPooler(q.Err)
+	}
+	return t.Commit()
+}
+
+func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error) (again bool, err error) {
+	t, err := db.begin(ctx, false)
+	if err != nil {
+		return true, err
+	}
+	defer t.End(&err)
+
+	start := []string{db.settings}
+	if writes {
+		start, t.Restore = db.startWrite()
+	}
+	for _, first := range start {
+		if first == "" {
+			continue
+		}
+		if _, err := t.ExecContext(t.ctx, first); err != nil {
+			return true, err
+		}
+	}
+	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
+	err = fn(q)
+	switch {
+	case q.Err != nil:
+		return true, ExplainPooler(q.Err)
+	case err != nil:
+		return false, err
+	}
+	if err := t.Commit(); err != nil {
+		return false, fmt.Errorf("commit: %w", err)
+	}
+	return false, nil
+}
+
+// Exec runs a statement that returns no rows.
+func (q *Tx) Exec(text string, args ...any) (res sql.Result) {
+	if q.Err == nil {
+		text, args = q.Compose(text, args...)
+		res, q.Err = q.sql.ExecContext(q.ctx, text, args...)
+	}
+	return res
+}
+
+// Each calls row for each row of a result.
+func (q *Tx) Each(row func(scan func(into ...any)), text string, args ...any) {
+	if q.Err != nil {
+		return
+	}
+	text, args = q.Compose(text, args...)
+	rows, err := q.sql.QueryContext(q.ctx, text, args...)
+	if q.Err = err; err != nil {
+		return
+	}
+	defer func() { _ = rows.Close() }()
+	for q.Err == nil && rows.Next() {
+		row(func(into ...any) { q.Err = rows.Scan(into...) })
+	}
+	if q.Err == nil {
+		q.Err = rows.Err()
+	}
+}
+
+// One reads a result of at most one row.
+func (q *Tx) One(into []any, text string, args ...any) (found bool) {
+	q.Each(func(scan func(...any)) {
+		found = true
+		scan(into...)
+	}, text, args...)
+	return found
+}
+
+// Insert adds a row and returns its id. text is an INSERT.
+func (q *Tx) Insert(text string, args ...any) (id int64) {
+	if q.Dialect == Postgres {
+		q.One([]any{&id}, text+" RETURNING id", args...)
+	} else if res := q.Exec(text, args...); q.Err == nil {
+		id, q.Err = res.LastInsertId()
+	}
+	return id
+}
+
+// Action adds a row to the list of changes that operators made. schema is where the list is, see DB.Schema.
+func (q *Tx) Action(schema, who, why, action, consumer, key, detail string) {
+	q.Exec("INSERT INTO "+schema+"sekali_actions (at, who, why, action, consumer, message_key, detail) VALUES (now(), ?, ?, ?, ?, ?, ?)",
+		who, why, action, consumer, key, detail)
+}
+
+// Within returns the transaction that is open on the connection of a migration step.
+func (d *Dialect) Within(ctx context.Context, conn *sql.Conn) *Tx {
+	return &Tx{Dialect: d, ctx: ctx, sql: conn}
+}
+
+// openTx is a *sql.Tx, or a *sql.Conn after BEGIN. It is never a pool.
+type openTx interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+}

@@ -1,0 +1,143 @@
+package faults
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/testing/harness"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// queues is the broker of one instance. It keeps nothing: a turn hands it each message, and gets back the retries and
+// dead letters. A topic is its queue.
+type queues struct {
+	mu        sync.Mutex
+	consumers map[string]*consumer // by topic; complete when the service is ready
+	released  []post               // by the sweep of an ordered consumer
+}
+
+// consumer is the subscription to one topic.
+type consumer struct {
+	harness.Consumer
+
+	ctx  context.Context
+	out  chan *message.Message
+	lane func(msg *message.Message) string // nil without OrderBy
+}
+
+// post is a message in a queue.
+type post struct {
+	queue, route string
+	msg          *message.Message
+}
+
+var (
+	_ harness.Broker = (*queues)(nil)
+	_ broker.Delayer = (*queues)(nil)
+)
+
+func newQueues() *queues { return &queues{consumers: map[string]*consumer{}} }
+
+func (q *queues) Name() string                           { return "" }
+func (q *queues) Queue(topic string) string              { return topic }
+func (q *queues) DeadLetterQueues(queue string) []string { return []string{queue + ".dlq"} }
+func (q *queues) ToTopics() broker.Publisher             { return q }
+func (q *queues) ToQueues() broker.Publisher             { return q }
+func (q *queues) Ready() error                           { return nil }
+func (q *queues) Close() error                           { return nil }
+
+// Consumes implements harness.Broker.
+func (q *queues) Consumes(c harness.Consumer) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	if c.Calls != nil {
+		configured := *c.Calls
+		*c.Calls, c.Calls = shortened(configured), &configured
+	}
+	q.consumers[c.Topic] = &consumer{Consumer: c}
+}
+
+// Delays implements broker.Delayer. A retry does not wait, whatever they are.
+func (q *queues) Delays(context.Context, string, []time.Duration) ([]time.Duration, error) {
+	return []time.Duration{time.Second}, nil
+}
+
+// Delay implements broker.Delayer.
+func (q *queues) Delay(ctx context.Context, queue string, msg *message.Message, _ time.Duration) error {
+	return q.PublishEach(ctx, queue, msg)[0]
+}
+
+// PublishEach takes retries, dead letters and released messages.
+func (q *queues) PublishEach(ctx context.Context, queue string, msgs ...*message.Message) []error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	errs := make([]error, len(msgs))
+	t, inTurn := harness.From(ctx).(*turn)
+	for i, msg := range msgs {
+		p, consumed := post{queue, queue, msg.Copy()}, q.consumers[queue] != nil
+		switch {
+		case inTurn && consumed:
+			t.retry(p)
+		case inTurn:
+			t.deadLetter(p.msg)
+		case consumed:
+			q.released = append(q.released, p)
+		default:
+			errs[i] = errors.New("only the test publishes to its topics")
+		}
+	}
+
+	return errs
+}
+
+// takeReleased returns the messages that came back by themselves.
+func (q *queues) takeReleased() (posts []post) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	posts, q.released = q.released, nil
+
+	return posts
+}
+
+// Subscriber implements broker.Broker.
+func (q *queues) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	s := &subscriber{queues: q, config: c}
+	s.open, s.close = context.WithCancel(context.Background())
+
+	return s, nil
+}
+
+type subscriber struct {
+	queues *queues
+	config broker.SubscriberConfig
+	open   context.Context
+	close  context.CancelFunc
+}
+
+// Subscribe implements message.Subscriber. An instance ends only while no turn runs.
+func (s *subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
+	out := make(chan *message.Message)
+	end := sync.OnceFunc(func() { close(out) })
+	context.AfterFunc(ctx, end)
+	context.AfterFunc(s.open, end)
+
+	s.queues.mu.Lock()
+	defer s.queues.mu.Unlock()
+	if c := s.queues.consumers[topic]; c != nil && !s.config.Queues {
+		c.ctx, c.out, c.lane = ctx, out, s.config.OrderBy
+	}
+
+	return out, nil
+}
+
+// Close implements message.Subscriber.
+func (s *subscriber) Close() error {
+	s.close()
+	return nil
+}

@@ -1,0 +1,186 @@
+package faults
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	header "github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/harness"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// turn is the way of one copy of a job through a service, with all its retries. It is a harness.Witness.
+type turn struct {
+	wire   *wire
+	result *result
+	once   bool // a failed attempt is not retried
+	limit  int  // of failed runs
+
+	mu       sync.Mutex
+	giveUp   context.CancelFunc // ends a delivery that the service retries by itself
+	called   bool
+	failures int
+	err      error // the latest
+	final    bool  // nothing is retried after it
+	back     []post
+	encoded  []*message.Message // in the latest run
+}
+
+// Observe implements harness.Witness.
+func (t *turn) Observe(ctx context.Context, run func(ctx context.Context) error) error {
+	t.locked(func() { t.called, t.encoded = true, nil })
+	err := t.wire.observe(harness.With(ctx, t), t.result, run, t.produced)
+	if err == nil || errors.Is(err, inbox.Skip) {
+		return err
+	}
+
+	t.locked(func() {
+		t.err = err
+		if t.failures++; t.failures >= t.limit {
+			t.final = true
+			t.giveUp()
+		}
+	})
+
+	return err
+}
+
+func (t *turn) produced() (c *content) {
+	t.locked(func() { c = returned(t.encoded) })
+	return c
+}
+
+func (t *turn) locked(fn func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	fn()
+}
+
+// Reached implements harness.Witness.
+func (t *turn) Reached(handler string) {
+	t.result.mu.Lock()
+	defer t.result.mu.Unlock()
+	t.result.reached = append(t.result.reached, handler)
+}
+
+// Encoded implements harness.Witness.
+func (t *turn) Encoded(topic string, msg *message.Message, id *harness.EventID) {
+	t.locked(func() { t.encoded = append(t.encoded, msg.Copy()) })
+	if id == nil {
+		return
+	}
+
+	first := issue(topic, id)
+	t.result.mu.Lock()
+	defer t.result.mu.Unlock()
+	t.result.ids = append(t.result.ids, first)
+}
+
+// retry takes a message back from the service. It may come again at once, and any number of times.
+func (t *turn) retry(p post) {
+	metadata := p.msg.Metadata
+	delete(metadata, header.HeaderNotBefore)
+	delete(metadata, header.HeaderWaits)
+
+	t.locked(func() {
+		t.back = append(t.back, p)
+		t.final = t.final || t.once && cmp.Or(metadata[header.HeaderAttempt], "0") != "0"
+		if text := metadata[header.HeaderLastError]; t.err == nil && text != "" {
+			t.err = errors.New(text)
+		}
+	})
+}
+
+// deadLetter turns the reason of a letter back into an error.
+func (t *turn) deadLetter(msg *message.Message) {
+	reason := msg.Metadata[header.HeaderReason]
+	err := inbox.Permanent(errors.New(reason))
+
+	switch {
+	case strings.Contains(reason, calls.ErrUncertain.Error()):
+		err = fmt.Errorf("%w (%w)", err, calls.ErrUncertain)
+	case strings.Contains(reason, inbox.ErrSplit.Error()):
+		err = inbox.ErrSplit
+	}
+
+	t.locked(func() { t.err, t.final = err, true })
+}
+
+// settle delivers messages of one queue until they are done. After the handler has failed, next gets them.
+func (t *turn) settle(posts []post, on, next *instance, redelivered bool) error {
+	for began := time.Now(); ; redelivered = true {
+		failures := t.failures
+		if err := t.deliver(posts, on, redelivered); err != nil {
+			return err
+		}
+
+		posts, t.back = t.back, nil
+		switch {
+		case t.final, len(posts) > 0 && time.Since(began) > waits:
+			return cmp.Or(t.err, errTooLong)
+		case len(posts) == 0:
+			return nil
+		case t.called:
+			on = next
+		}
+		t.pause(failures)
+	}
+}
+
+// pause is short after a failure, when the server may still end a lost transaction. Otherwise, the message waits for a
+// copy or for the Timeout of a call.
+func (t *turn) pause(failuresBefore int) {
+	const afterFailure, whileWaiting = time.Millisecond, 40 * time.Millisecond
+	if t.failures > failuresBefore {
+		time.Sleep(afterFailure)
+	} else {
+		time.Sleep(whileWaiting)
+	}
+}
+
+// deliver hands messages to an instance at once, and waits for their acks.
+func (t *turn) deliver(posts []post, on *instance, redelivered bool) error {
+	stopping, giveUp := context.WithTimeout(context.Background(), waits)
+	defer giveUp()
+	t.locked(func() { t.giveUp = giveUp })
+
+	var batch sync.WaitGroup
+	batch.Add(len(posts))
+	msgs := make([]*message.Message, len(posts))
+	for i, p := range posts {
+		c, msg := on.consumers[p.queue], p.msg.Copy()
+		msg.Payload = slices.Clone(msg.Payload)
+		msg.SetContext(harness.With(c.ctx, t))
+		broker.SetDelivery(msg, broker.Delivery{Queue: p.queue, Route: p.route, Redelivered: redelivered, Stopping: stopping})
+
+		in := inbound.From(msg.Context())
+		in.Batch = &batch
+		msg.SetContext(inbound.With(msg.Context(), in))
+		msgs[i] = msg
+		c.out <- msg
+	}
+
+	stuck := time.After(waits + answerTimeout)
+	for i, msg := range msgs {
+		select {
+		case <-msg.Acked():
+		case <-msg.Nacked():
+			t.locked(func() { t.back = append(t.back, posts[i]) })
+		case <-stuck:
+			return fmt.Errorf("the handler has not returned after %s: pass its context to everything that waits", waits)
+		}
+	}
+
+	return nil
+}

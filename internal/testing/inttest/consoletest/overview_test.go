@@ -1,0 +1,86 @@
+package consoletest
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// TestAGraphFollowsABadDeployByItself has the real waits.
+func TestTheOverviewIsLiveBehindAProxy(t *testing.T) {
+	s := newSite(t)
+	s.open("")
+	s.hurry("it is healthy", shows("is healthy"))
+	s.is("nothing is drawn", "!"+drawn("processed")+" && !"+drawn("failed"))
+	s.deploy(badRelease)
+	s.must(s.order(40))
+	testkit.Until(s, "a letter is collected", func() bool { return s.count() == 1 && s.handled.Load() >= 40 })
+	s.deploy(badRelease)
+	s.hurry("the graph has the failures", drawn("processed")+" && "+drawn("failed")+" && "+shows("the warehouse refuses"))
+	s.accessible("the overview")
+
+	s.refusesAViewer()
+}
+
+// countingBroker counts how often it is asked for the shop's queue, which is once for each reading of the health.
+type countingBroker struct {
+	dlq.Broker
+
+	asked atomic.Int64
+}
+
+func (b *countingBroker) Depth(ctx context.Context, name string) (dlq.Depth, error) {
+	if name == queue {
+		b.asked.Add(1)
+	}
+	return b.Broker.Depth(ctx, name)
+}
+
+func TestManyTabsShareOneReading(t *testing.T) {
+	testkit.FullOnly(t)
+	s := newShop(t)
+	broker := &countingBroker{Broker: s.conn}
+	handler, err := console.New(s.letters, console.Config{Broker: broker, Logger: silent})
+	s.must(err)
+	defer handler.Close()
+	get := func(ctx context.Context, path string) string {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodGet, path, http.NoBody))
+		return w.Body.String()
+	}
+
+	// A tab that is closed while it waits must not leave its errors to the others.
+	closed, cancel := context.WithCancel(t.Context())
+	cancel()
+	began := time.Now()
+	var tabs sync.WaitGroup
+	for range 20 {
+		tabs.Go(func() {
+			get(closed, "/live")
+			if page := get(t.Context(), "/live"); !strings.Contains(page, queue) || strings.Contains(page, "canceled") {
+				t.Errorf("a tab gets:\n%s", page)
+			}
+		})
+	}
+	tabs.Wait()
+	if n, most := broker.asked.Load(), 1+int64(time.Since(began)/(3*time.Second)); n > most {
+		t.Errorf("%d readings, want at most %d", n, most)
+	}
+
+	// After a change, neither the page nor its next refresh shows the old state.
+	paused := true
+	_, err = s.box.Change(t.Context(), queue, inbox.Change{Paused: &paused}, inbox.Note{Who: "bob", Why: "wrong prices"})
+	s.must(err)
+	testkit.Says(t, get(t.Context(), "/"), "wrong prices")
+	testkit.Says(t, get(t.Context(), "/live"), "wrong prices")
+}

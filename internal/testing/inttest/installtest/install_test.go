@@ -1,0 +1,142 @@
+//go:build long
+
+package installtest
+
+import (
+	"database/sql"
+	"os/exec"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	_ "github.com/lib/pq"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+func TestAReleaseInstallsAndRuns(t *testing.T) {
+	r := newRelease(t)
+
+	t.Run("git", func(t *testing.T) {
+		r.useGit(t)
+		installEverything(t, r)
+	})
+	t.Run("zips", func(t *testing.T) {
+		r.useZips(t)
+		installEverything(t, r)
+	})
+}
+
+func installEverything(t *testing.T, r *release) {
+	for _, plugin := range plugins {
+		name := path.Base(plugin)
+		t.Run(name, func(t *testing.T) {
+			r.evict(t) // alone: the plug-in must fetch the main module itself
+
+			program := r.build(t, plugin, read(t, "testdata", name, "main.go"))
+			if out := run(t, t.TempDir(), program); !regexp.MustCompile(`sekali[_.]messages`).MatchString(out) {
+				t.Errorf("the plug-in has no metric of messages:\n%s", out)
+			}
+		})
+	}
+
+	t.Run("every package", func(t *testing.T) {
+		dir := t.TempDir()
+		run(t, dir, "go", "mod", "init", "example.com/service")
+		run(t, dir, "go", "get", r.owner+"sekali@"+version)
+		for _, plugin := range plugins {
+			run(t, dir, "go", "get", r.query(plugin))
+		}
+		run(t, dir, "go", "build", "-mod=mod", r.owner+"sekali/...")
+	})
+
+	t.Run("CLI", func(t *testing.T) {
+		sekali, dir := r.install(t, "cmd/sekali"), t.TempDir()
+		if out := run(t, dir, sekali, "--version"); out != "sekali version "+version {
+			t.Errorf("--version prints %q", out)
+		}
+
+		run(t, dir, sekali, "inbox", "migrate", "--inbox", dir+"/shop.db")
+		run(t, dir, sekali, "inbox", "stats", "--inbox", dir+"/shop.db")
+	})
+
+	t.Run("quickstart", func(t *testing.T) {
+		run(t, t.TempDir(), r.install(t, "examples/quickstart"))
+	})
+
+	t.Run("README", func(t *testing.T) { runReadme(t, r) })
+}
+
+// readmeProgram returns the README's program with other URLs, and the SQL for its table.
+func readmeProgram(t *testing.T, database, broker string) (source, schema string) {
+	find := func(text, pattern string) string {
+		found := regexp.MustCompile(pattern).FindStringSubmatch(text)
+		if found == nil {
+			t.Fatalf("nothing in the README matches %s", pattern)
+		}
+
+		return found[1]
+	}
+
+	readme := read(t, checkout, "README.md")
+	source = find(readme, "(?s)```go\n(package main\n.*?)```")
+	urls := strings.NewReplacer(
+		find(source, `("postgres://.*?")`), strconv.Quote(database),
+		find(source, `("amqp://.*?")`), strconv.Quote(broker),
+	)
+
+	return urls.Replace(source), find(readme, "`(CREATE TABLE stock .*?)`")
+}
+
+// runReadme sends two orders to the README's program, one of them twice.
+func runReadme(t *testing.T, r *release) {
+	database, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
+	source, schema := readmeProgram(t, database, broker)
+	service := exec.CommandContext(t.Context(), r.build(t, "router/service", source))
+
+	db, err := sql.Open("postgres", database)
+	testkit.Must(t, err)
+	defer db.Close()
+	_, err = db.Exec(schema)
+	testkit.Must(t, err)
+	stock := func() (n int) {
+		testkit.Must(t, db.QueryRow("SELECT n FROM stock").Scan(&n))
+		return n
+	}
+	want := stock() - 2
+
+	conn, err := amqp.Dial(broker)
+	testkit.Must(t, err)
+	defer conn.Close()
+
+	service.Stderr = t.Output()
+	testkit.Must(t, service.Start())
+	t.Cleanup(func() { service.Wait() })
+
+	testkit.Until(t, "the service consumes", func() bool {
+		channel, err := conn.Channel()
+		testkit.Must(t, err)
+		defer channel.Close()
+		queue, err := channel.QueueDeclarePassive("orders.stock", true, false, false, false, nil)
+
+		return err == nil && queue.Consumers > 0
+	})
+
+	channel, err := conn.Channel()
+	testkit.Must(t, err)
+	for _, event := range []string{"order-1", "order-1", "order-2"} {
+		order := amqp.Publishing{Body: []byte(`{"id": "` + event + `", "item": "apple"}`)}
+		testkit.Must(t, channel.PublishWithContext(t.Context(), "", "orders.stock", false, false, order))
+	}
+	testkit.Until(t, "both orders are processed", func() bool { return stock() <= want })
+
+	testkit.Must(t, service.Process.Signal(syscall.SIGTERM))
+	testkit.Must(t, service.Wait())
+	if got := stock(); got != want {
+		t.Errorf("the stock is %d, want %d", got, want)
+	}
+}

@@ -1,0 +1,186 @@
+//go:build long
+
+package sdktest
+
+import (
+	"bytes"
+	"database/sql"
+	"flag"
+	"fmt"
+	"net/http/httptest"
+	"os/exec"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	_ "github.com/lib/pq"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+var waitLimit = flag.Duration("wait", 10*time.Minute, "limit of each wait")
+
+// world is one deployment, with its producer, its provider and its operator.
+type world struct {
+	t        *testing.T
+	db       *sql.DB
+	conn     *amqp.Connection
+	channel  *amqp.Channel
+	provider *provider
+	flags    []string
+	orders   []string
+	resolved int // by the operator
+}
+
+func newWorld(t *testing.T, sdk string) *world {
+	w := &world{t: t, provider: newProvider(sdk)}
+	dsn, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
+
+	var err error
+	w.db = testkit.Pool(t, "postgres", dsn)
+	_, err = w.db.Exec("CREATE TABLE payments (id TEXT)")
+	w.must(err)
+
+	w.conn = testkit.Dial(t, broker)
+	w.channel, err = w.conn.Channel()
+	w.must(err)
+
+	server := httptest.NewServer(w.provider)
+	t.Cleanup(server.Close)
+	w.flags = []string{"-sdk", sdk, "-dsn", dsn, "-broker", broker, "-provider", server.Listener.Addr().String()}
+	return w
+}
+
+// start runs an instance, waits until the queue has a consumer, and returns what sends it SIGKILL.
+func (w *world) start(executable string, flags ...string) (kill func()) {
+	var log bytes.Buffer
+	cmd := exec.Command(executable, slices.Concat(w.flags, flags)...)
+	cmd.Stderr = &log
+	w.must(cmd.Start())
+
+	kill = sync.OnceFunc(func() {
+		cmd.Process.Kill()
+		cmd.Wait()
+		if cmd.ProcessState.Exited() || w.t.Failed() {
+			w.t.Errorf("%s; end of the log:\n%s", cmd.ProcessState, log.Bytes()[max(0, log.Len()-1500):])
+		}
+	})
+	w.t.Cleanup(kill)
+
+	w.until("a consumer", func() bool { return w.queue("charges").Consumers > 0 })
+	return kill
+}
+
+// queue returns the zero value if the queue does not exist yet.
+func (w *world) queue(name string) amqp.Queue {
+	channel, err := w.conn.Channel()
+	w.must(err)
+	defer channel.Close()
+
+	q, _ := channel.QueueDeclarePassive(name, true, false, false, false, nil)
+	return q
+}
+
+func (w *world) order(n int) {
+	for range n {
+		order := fmt.Sprintf("order-%d", len(w.orders))
+		w.orders = append(w.orders, order)
+		w.publish(order)
+	}
+}
+
+func (w *world) publish(orders ...string) {
+	for _, order := range orders {
+		msg := amqp.Publishing{Headers: amqp.Table{"event_id": order}, Body: []byte(order)}
+		w.must(w.channel.PublishWithContext(w.t.Context(), "", "charges", false, false, msg))
+	}
+}
+
+// until fails at the first double charge.
+func (w *world) until(what string, done func() bool) {
+	w.t.Helper()
+
+	for ticks, deadline := time.Tick(100*time.Millisecond), time.Now().Add(*waitLimit); !done(); <-ticks {
+		w.checkCharges(0)
+		if time.Now().After(deadline) {
+			open, err := w.ledger().List(w.t.Context(), calls.Filter{State: "open", Limit: 3})
+			w.t.Fatalf("waited %s for %s; %d calls unfinished, such as %+v (%v)", *waitLimit, what, w.unfinished(), open, err)
+		}
+	}
+}
+
+func (w *world) checkCharges(least int) {
+	w.t.Helper()
+	for _, order := range w.orders {
+		if n, history := w.provider.statement(order); n < least || n > 1 {
+			w.t.Fatalf("%s was charged %d times: %q", order, n, history)
+		}
+	}
+}
+
+func (w *world) ledger() *calls.Ledger {
+	ledger, err := calls.Open(w.t.Context(), w.db)
+	w.must(err)
+	return ledger
+}
+
+// operate redrives the dead letters of calls that were not made, and of uncertain ones after it has resolved them by
+// the provider's statement. Any other dead letter stays unpaid.
+func (w *world) operate(ledger *calls.Ledger) {
+	note := inbox.Note{Who: "operator", Why: "the provider's statement"}
+
+	for {
+		letter, ok, err := w.channel.Get("charges.dlq", true)
+		w.must(err)
+		if !ok {
+			return
+		}
+
+		order := string(letter.Body)
+		found, err := ledger.List(w.t.Context(), calls.Filter{Key: order})
+		w.must(err)
+		charges, _ := w.provider.statement(order)
+
+		switch {
+		case len(found) == 0, found[0].State == "open" && found[0].First.IsZero(): // not made
+		case found[0].State != "uncertain":
+			continue
+		case charges > 0:
+			w.must(ledger.ResolveMade(w.t.Context(), found[0].ID, []byte(paymentID(order)), note))
+		default:
+			w.must(ledger.ResolveNotMade(w.t.Context(), found[0].ID, note))
+		}
+		w.resolved++
+		w.publish(order)
+	}
+}
+
+// finish checks that each order ends with one charge, one recorded payment and no open call.
+func (w *world) finish() {
+	w.t.Helper()
+	ledger := w.ledger()
+	w.until("all payments", func() bool {
+		w.operate(ledger)
+		return w.count("payments") >= len(w.orders)
+	})
+
+	w.checkCharges(1)
+	rows, distinct := w.count("payments"), w.count("(SELECT DISTINCT id FROM payments WHERE id LIKE 'payment-of-%') p")
+	if rows != len(w.orders) || distinct != rows || w.unfinished() > 0 {
+		w.t.Fatalf("%d orders: %d payments, %d distinct, %d calls unfinished", len(w.orders), rows, distinct, w.unfinished())
+	}
+	w.t.Logf("%d orders charged once; the operator resolved %d calls", rows, w.resolved)
+}
+
+func (w *world) unfinished() int { return w.count("sekali_calls WHERE state <> 'done'") }
+
+func (w *world) count(from string) (n int) {
+	w.must(w.db.QueryRow("SELECT count(*) FROM " + from).Scan(&n))
+	return n
+}
+
+func (w *world) must(err error) { w.t.Helper(); testkit.Must(w.t, err) }

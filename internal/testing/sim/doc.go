@@ -1,0 +1,64 @@
+// Package sim is a deterministic simulation test of whole services. It has only tests, and needs no servers.
+//
+// Two services, each with one or two instances of the real service.App, run in a testing/synctest bubble. Their databases
+// are SQLite files behind a simulated network. The broker and a payment provider are simulated. One seed decides the
+// configuration, the workload, each latency and each fault.
+//
+//	endpoint or App.Once -> shop -+- placed --> billing - charge -> call to the provider - paid -> shop cancels the timer
+//	                              |         `-> shop, in batches
+//	                              +- posted --> billing, in order for each account
+//	                              `- overdue -> shop, after a timer
+//
+// An operator redrives dead letters and resolves uncertain calls. In some seeds the broker loses its messages, or billing's
+// database is restored from a backup, and the operator runs the recovery.
+//
+// faults_test.go lists all kinds of fault. A run of 300 or more seeds fails if one of them was never reached.
+//
+// # What it checks
+//
+// At all times:
+//   - No effect is committed twice, and none comes from a transaction that was rolled back.
+//   - A success of the endpoint or of App.Once describes what is committed.
+//   - Ordered messages take effect in order.
+//   - No timer fires early, or after it was cancelled.
+//   - The provider charges no order twice, unless MayRepeat is set, and no order is paid without a charge.
+//   - Without faults, no message is published twice.
+//
+// Within ten simulated minutes after the last fault:
+//   - Each order has all its effects.
+//   - No queued or held message, outbox row, open call or dead letter is left, and reconcile misses nothing.
+//   - All instances are ready, except for circuit breakers that wait for a message to probe with.
+//
+// No goroutine may be left after the last process has ended.
+//
+// # What it cannot see
+//
+//   - SQLite has one writer, so there are no row locks, deadlocks, isolation levels or commits out of ID order.
+//   - The other stores and the real transports do not run.
+//   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
+//   - Only billing is restored, and its handlers publish the same events when they run again. Events with random IDs or
+//     timestamps, and the restore of a service with endpoints, are not covered.
+//   - The operator is careful: it resolves a call only after Call.Until, and recovers from a lost broker only after the
+//     relays have recorded what they had sent.
+//
+// # Running and repeating seeds
+//
+//	go test ./internal/testing/sim                                                       # 12 seeds
+//	go test ./internal/testing/sim -tags long                                            # 300 seeds
+//	go test ./internal/testing/sim -run Invariants -v -sim.seed 301 -sim.seeds 500 -sim.counts
+//	go test ./internal/testing/sim -run Invariants -v -sim.seed 7 -sim.seeds 1 -sim.trace
+//
+// A process uses one core, so give each core its own range. A failure prints the command that repeats it. In the trace,
+// search for VIOLATION, FAULT and the order's ID.
+//
+// A seed belongs to one version of the code: one more statement shifts all later times and faults. So give each bug that
+// a seed finds a test of its own. Go's scheduler and select are not seeded. They matter only if goroutines compete at the
+// same simulated nanosecond, which gives a few seeds more than one history. If a failure does not repeat, use -count 10.
+//
+// # What it needs from Sekali
+//
+//   - Jitter comes from package jitter, and IDs from crypto/rand or package uuid.
+//   - Requests are not sent in the iteration order of a map.
+//   - A lock that is held during a request is a sqldb.Mutex or a channel. A wait for a sync.Mutex stops the bubble's
+//     clock; the test then prints the waiting goroutines.
+package sim

@@ -1,0 +1,148 @@
+// Package amqpdial connects to a node of a RabbitMQ cluster that answers.
+package amqpdial
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/base/textfile"
+)
+
+// ErrPasswordFile means that the file of the URL parameter password_file cannot be read.
+var ErrPasswordFile = errors.New("read the password_file of the URL")
+
+// Dialer connects to a cluster. It is not safe for concurrent use.
+type Dialer struct {
+	// URLs are valid, and name one host each.
+	URLs []string
+	// Timeout limits one Dial.
+	Timeout time.Duration
+	// Config is called for each attempt, because the client erases credentials after a login.
+	Config func() amqp.Config
+	// Lookup resolves a host. Defaults to the system's resolver.
+	Lookup func(ctx context.Context, host string) ([]string, error)
+
+	lastURL, lastIP string
+}
+
+// node is a connection, and where it leads.
+type node struct {
+	conn    *amqp.Connection
+	url, ip string
+}
+
+// Dial connects to the first node that completes a login. The node of the previous connection comes last.
+// If user is not nil, it replaces the credentials of the URLs.
+func (d *Dialer) Dial(ctx context.Context, user *url.Userinfo) (*amqp.Connection, error) {
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	defer cancel()
+
+	lastIP := d.lastIP
+	won, err := race(ctx, after(d.URLs, d.lastURL), 0, func(ctx context.Context, raw string) (node, error) {
+		return d.dialHost(ctx, raw, lastIP, user)
+	})
+	if err == nil {
+		d.lastURL, d.lastIP = won.url, won.ip
+	}
+
+	return won.conn, err
+}
+
+// after rotates a list so that it ends with last.
+func after(all []string, last string) []string {
+	next := slices.Index(all, last) + 1
+	return slices.Concat(all[next:], all[:next])
+}
+
+func (d *Dialer) dialHost(ctx context.Context, raw, lastIP string, user *url.Userinfo) (node, error) {
+	uri, err := amqp.ParseURI(raw)
+	if err != nil {
+		return node{}, errors.New("the URL is not valid") // err would quote the password
+	}
+	login, doubt := withCredentials(raw, uri.Username, user)
+	if doubt != nil && !errors.Is(doubt, textfile.ErrPadded) {
+		return node{}, fmt.Errorf("%w: %w", ErrPasswordFile, doubt)
+	}
+
+	lookup := d.Lookup
+	if lookup == nil {
+		lookup = net.DefaultResolver.LookupHost
+	}
+	ips, err := lookup(ctx, uri.Host)
+	if err != nil {
+		return node{}, err
+	}
+
+	return race(ctx, after(ips, lastIP), balancerTries, func(ctx context.Context, ip string) (node, error) {
+		conn, err := d.dialAddress(ctx, login, net.JoinHostPort(ip, strconv.Itoa(uri.Port)))
+		if doubt != nil && errors.Is(err, amqp.ErrCredentials) {
+			err = fmt.Errorf("%w: %w", err, doubt)
+		}
+		return node{conn, raw, ip}, err
+	})
+}
+
+// withCredentials returns the URL to log in with. The error is that of textfile.Password.
+func withCredentials(raw, name string, user *url.Userinfo) (login string, err error) {
+	u, _ := url.Parse(raw) // ParseURI has accepted it
+	if file := u.Query().Get("password_file"); user == nil && file != "" {
+		var password string
+		password, err = textfile.Password(file)
+		user = url.UserPassword(name, password)
+	}
+	if user == nil {
+		return raw, nil
+	}
+
+	u.User = user
+	return u.String(), err
+}
+
+// dialAddress logs in at one address. TLS verifies the host of the URL.
+func (d *Dialer) dialAddress(ctx context.Context, login, addr string) (*amqp.Connection, error) {
+	tcp, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+
+	release := context.AfterFunc(ctx, func() { _ = tcp.Close() })
+	config := d.Config()
+	config.Dial = func(string, string) (net.Conn, error) { return socket{tcp}, nil }
+	conn, err := amqp.DialConfig(login, config)
+	if !release() {
+		err = fmt.Errorf("log in at %s: %w", addr, os.ErrDeadlineExceeded)
+	}
+	if err != nil {
+		_ = tcp.Close()
+		return nil, err
+	}
+
+	// The client clears its deadline after the login, and sets the next one only when a frame arrives.
+	if beat := conn.Config.Heartbeat; beat > 0 {
+		_ = tcp.SetReadDeadline(time.Now().Add(beat * 3 / 2))
+	}
+
+	return conn, nil
+}
+
+// socket ends a blocked write when heartbeats are missing. The client's shutdown would wait for that write.
+type socket struct{ net.Conn }
+
+// Read implements net.Conn.
+func (s socket) Read(p []byte) (int, error) {
+	n, err := s.Conn.Read(p)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		_ = s.SetWriteDeadline(time.Now())
+	}
+
+	return n, err
+}

@@ -1,0 +1,195 @@
+// Package drain is the loop that moves messages out of a dead letter queue. It acks a message only after it is stored.
+package drain
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+)
+
+// quiet is how long no message may come from an empty queue before a subscription ends.
+const quiet = 300 * time.Millisecond
+
+// requeueTime lets a quorum queue count returned messages again. The broker does not confirm that.
+const requeueTime = 100 * time.Millisecond
+
+// Config of one loop.
+type Config struct {
+	// Store keeps one message. If it fails, the message is nacked.
+	Store message.NoPublishHandlerFunc
+	// Workers store messages at once. Defaults to 1.
+	Workers int
+	// Empty asks the broker whether the queue is empty. The loop ends when it is, or when Store fails.
+	// Defaults to nil: it runs until the context or the subscription ends.
+	Empty func(context.Context) (bool, error)
+	// Patience ends a loop with Empty if no message comes for so long, because the queue has some that are never
+	// delivered, or because Empty returns errors.ErrUnsupported. Defaults to no limit.
+	Patience time.Duration
+}
+
+// Run is Start, and waits for the end.
+func Run(ctx context.Context, sub message.Subscriber, queue string, c Config) error {
+	wait, err := Start(ctx, sub, queue, c)
+	if err != nil {
+		return err
+	}
+
+	return wait()
+}
+
+// Start subscribes and runs the loop. When wait returns, every message that was taken is acked or nacked. The end of
+// ctx and a failure of Store are no errors of the loop.
+func Start(ctx context.Context, sub message.Subscriber, queue string, c Config) (wait func() error, err error) {
+	l := &loop{Config: c, quiet: quiet}
+	ended, err := l.subscribe(ctx, sub, queue)
+	if err != nil {
+		return nil, err
+	}
+
+	return func() error {
+		for {
+			if err := ended(); err != nil {
+				return err
+			}
+
+			again, err := l.missed(ctx)
+			if again {
+				l = l.next()
+				ended, err = l.subscribe(ctx, sub, queue)
+			}
+			if !again || err != nil {
+				return unlessEnded(ctx, err)
+			}
+		}
+	}, nil
+}
+
+func unlessEnded(ctx context.Context, err error) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	default:
+		return err
+	}
+}
+
+func (l *loop) subscribe(ctx context.Context, sub message.Subscriber, queue string) (wait func() error, err error) {
+	ctx, stop := context.WithCancel(ctx)
+	messages, err := sub.Subscribe(ctx, queue)
+	if err != nil {
+		stop()
+		return nil, fmt.Errorf("collect from %q: %w", queue, err)
+	}
+
+	l.stop = stop
+	var workers, watcher sync.WaitGroup
+	for range max(1, l.Workers) {
+		workers.Go(func() { l.work(messages) })
+	}
+
+	var failure error
+	if l.Empty != nil {
+		watcher.Go(func() { failure = l.stopWhenEmpty(ctx) })
+	}
+
+	return func() error {
+		workers.Wait()
+		stop()
+		watcher.Wait()
+
+		return failure
+	}, nil
+}
+
+// loop is one subscription.
+type loop struct {
+	Config
+
+	stop           context.CancelFunc
+	taken, settled atomic.Int64
+	failed         atomic.Bool
+	quiet          time.Duration
+	seemedEmpty    bool
+}
+
+// missed reports whether the subscription ended too early. The broker does not count messages that are on their way to
+// a consumer, so they show only after it has taken them back.
+func (l *loop) missed(ctx context.Context) (bool, error) {
+	if !l.seemedEmpty || l.failed.Load() {
+		return false, nil
+	}
+	if err := backoff.Sleep(ctx, requeueTime); err != nil {
+		return false, err
+	}
+
+	empty, err := l.Empty(ctx)
+	return err == nil && !empty, err
+}
+
+// next returns the following subscription. It waits longer if the broker was too slow for even one message.
+func (l *loop) next() *loop {
+	next := &loop{Config: l.Config, quiet: l.quiet}
+	if l.taken.Load() == 0 {
+		next.quiet *= 2
+	}
+	return next
+}
+
+func (l *loop) work(messages <-chan *message.Message) {
+	for msg := range messages {
+		l.taken.Add(1)
+		if l.Store(msg) == nil {
+			msg.Ack()
+		} else {
+			msg.Nack()
+			l.failed.Store(true)
+			if l.Empty != nil {
+				l.stop()
+			}
+		}
+		l.settled.Add(1)
+	}
+}
+
+// stopWhenEmpty waits once more after the queue was empty, because messages can be on their way.
+func (l *loop) stopWhenEmpty(ctx context.Context) error {
+	defer l.stop()
+
+	for emptyAt, before, since := int64(-1), int64(0), time.Now(); ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(l.quiet):
+		}
+
+		taken := l.taken.Load()
+		if taken == emptyAt {
+			l.seemedEmpty = true
+			return nil
+		}
+		busy := taken != l.settled.Load()
+		if busy || taken != before {
+			before, since = taken, time.Now()
+		}
+		if busy {
+			continue
+		}
+
+		empty, err := l.Empty(ctx)
+		switch {
+		case err != nil && ctx.Err() == nil && (l.Patience == 0 || !errors.Is(err, errors.ErrUnsupported)):
+			return err
+		case empty && err == nil:
+			emptyAt = taken
+		case l.Patience > 0 && time.Since(since) > l.Patience && taken == l.taken.Load():
+			return nil
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package inprocess
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Routes says which subscriptions RabbitMQ would give a message to. The zero value has a queue for each topic.
+type Routes struct {
+	// Topics is zero or complete.
+	Topics rabbit.Topics
+	// Undeclared says that operators make the bindings. They are assumed to bring each topic to its own handler.
+	Undeclared bool
+}
+
+func (r Routes) topics() rabbit.Topics {
+	if r.Topics.Queue == nil {
+		return rabbit.Queues()
+	}
+
+	return r.Topics
+}
+
+// Route returns a copy of a published message as the subscriber of a topic would get it, or nil.
+func (r Routes) Route(subscribed, published string, msg *message.Message) *message.Message {
+	if !r.reaches(subscribed, published) {
+		return nil
+	}
+
+	t, routed := r.topics(), msg.Copy()
+	if exchange := t.Exchange(published); exchange != "" {
+		routed.Metadata.Set(wire.MetadataExchange, exchange)
+	}
+	if key := t.RoutingKey(published); key != "" {
+		routed.Metadata.Set(wire.MetadataRoutingKey, key)
+	}
+
+	return routed
+}
+
+func (r Routes) reaches(subscribed, published string) bool {
+	t := r.topics()
+	exchange, key := t.Exchange(published), t.RoutingKey(published)
+
+	switch {
+	case r.Undeclared && subscribed == published:
+		return true
+	case exchange == "":
+		return key == t.Queue(subscribed)
+	case exchange != t.Exchange(subscribed):
+		return false
+	case t.ExchangeKind == "fanout", t.ExchangeKind == "headers": // a binding without arguments takes everything
+		return true
+	case t.ExchangeKind == "direct":
+		return key == t.BindingKey(subscribed)
+	}
+
+	return wire.Matches(t.BindingKey(subscribed), key)
+}
+
+// maxName is the limit of AMQP for names and keys.
+const maxName = 255
+
+// Check refuses a subscription whose names RabbitMQ refuses.
+func (r Routes) Check(topic string) error {
+	t := r.topics()
+	queue, exchange, kind := t.Queue(topic), t.Exchange(topic), t.ExchangeKind
+	knownKind := strings.HasPrefix(kind, "x-") || slices.Contains([]string{"", "direct", "fanout", "topic", "headers"}, kind)
+
+	switch {
+	case queue == "":
+		return fmt.Errorf("topic %q has no queue: return a name from Topics.Queue", topic)
+	case max(len(queue), len(exchange), len(t.BindingKey(topic))) > maxName:
+		return fmt.Errorf("the queue, exchange or binding key of topic %q has more than %d bytes: shorten it", topic, maxName)
+	case r.Undeclared:
+		return nil
+	case strings.HasPrefix(queue, "amq."):
+		return fmt.Errorf("queue %q begins with amq., which RabbitMQ reserves: choose another name", queue)
+	case exchange != "" && !knownKind:
+		return fmt.Errorf("Topics.ExchangeKind is %q: must be direct, fanout, topic or headers", kind)
+	}
+
+	return nil
+}

@@ -1,0 +1,67 @@
+package port
+
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Depths is dlq.Broker.
+type Depths interface {
+	VirtualHost() string
+	Depth(ctx context.Context, queue string) (letter.Depth, error)
+}
+
+// DepthsOf returns nil if the broker cannot count.
+func DepthsOf(b broker.Broker) Depths {
+	if own, ok := b.(Depths); ok {
+		return own
+	}
+	if c, ok := b.(broker.Counter); ok && b.Name() != "" {
+		return counted{c, b}
+	}
+
+	return nil
+}
+
+// Count counts one queue. Only a broker.Counter can leave out its retry and dead letter queues.
+func Count(ctx context.Context, b Depths, queue string) (broker.Count, error) {
+	if c, ok := b.(broker.Counter); ok {
+		return c.Count(ctx, queue)
+	}
+
+	d, err := b.Depth(ctx, queue)
+
+	return broker.Count{Waiting: d.Waiting, Consumers: d.Consumers, Missing: d.Missing}, err
+}
+
+type counted struct {
+	broker.Counter
+
+	broker broker.Broker
+}
+
+func (c counted) VirtualHost() string { return c.broker.Name() }
+
+func (c counted) Depth(ctx context.Context, queue string) (letter.Depth, error) {
+	own, err := c.Count(ctx, queue)
+	if err != nil {
+		return letter.Depth{}, err
+	}
+
+	d := letter.Depth{Waiting: own.Waiting, Consumers: own.Consumers, Missing: own.Missing, RetriesUnknown: true}
+	d.DeadIn = make(map[string]int)
+	for i, name := range c.broker.DeadLetterQueues(queue) {
+		dead, err := c.Count(ctx, name)
+		if err != nil {
+			return letter.Depth{}, err
+		}
+		if i == 0 {
+			d.DeadLetterQueue, d.NoDeadLetterQueue = name, dead.Missing
+		}
+		d.Dead, d.DeadIn[name] = d.Dead+dead.Waiting, dead.Waiting
+	}
+
+	return d, nil
+}

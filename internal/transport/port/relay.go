@@ -1,0 +1,86 @@
+package port
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// relayed sends the retries that waited in the outbox to their queues, and all other messages to their topics.
+type relayed struct {
+	topics, queues broker.Publisher
+	can            broker.Capabilities
+	broker         string
+	registry       *inbox.Inbox // may be nil
+}
+
+func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) (errs []error) {
+	isRetry := func(msg *message.Message) bool { return letter.IsQueue(msg.Context(), topic) }
+
+	for len(msgs) > 0 {
+		send := r.topics.PublishEach
+		if isRetry(msgs[0]) {
+			send = r.sendRetries
+		} else if err := r.check(topic, msgs[0]); err != nil {
+			errs, msgs = append(errs, err), msgs[1:]
+			continue
+		}
+
+		n := 1
+		for n < len(msgs) && isRetry(msgs[n]) == isRetry(msgs[0]) && (isRetry(msgs[n]) || r.check(topic, msgs[n]) == nil) {
+			n++
+		}
+		errs, msgs = append(errs, send(ctx, topic, msgs[:n]...)...), msgs[n:]
+	}
+
+	return errs
+}
+
+// sendRetries looks for the present queue, because the consumer may have been renamed while its retries waited. Most
+// brokers would confirm them for the old one, which no one reads.
+func (r relayed) sendRetries(ctx context.Context, queue string, msgs ...*message.Message) []error {
+	if r.registry == nil || r.broker == "" {
+		return r.queues.PublishEach(ctx, queue, msgs...)
+	}
+
+	consumers, err := r.registry.Consumers(ctx)
+	if err != nil {
+		return slices.Repeat([]error{broker.NotSent.Errorf("find the queue of a retry: %w", err)}, len(msgs))
+	}
+
+	present := queue
+	for _, c := range consumers {
+		name, here := strings.CutPrefix(c.Queue, wire.QueueName(r.broker, ""))
+		if here && name == queue {
+			present = queue
+			break
+		}
+		if here && slices.Contains(c.FormerNames, queue) {
+			present = name
+		}
+	}
+
+	return r.queues.PublishEach(ctx, present, msgs...)
+}
+
+// check refuses an event that the broker would confirm, but not treat as its sender asked.
+func (r relayed) check(topic string, event *message.Message) error {
+	isAddress := strings.HasPrefix(topic, "/") || strings.HasPrefix(topic, "amq.") // of ActiveMQ or RabbitMQ
+
+	switch {
+	case !r.can.Expiration && event.Metadata[wire.HeaderSendExpiration] != "":
+		return broker.Refused.Errorf("this broker cannot let an event expire: remove amqp-expiration, " +
+			"and send a deadline that the handler checks")
+	case !r.can.Replies && isAddress && event.Metadata[wire.HeaderReply] == topic:
+		return broker.Refused.Errorf("this broker cannot reach the reply address %q: let the requester name a topic in amqp-reply-to", topic)
+	}
+
+	return nil
+}
