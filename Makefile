@@ -139,11 +139,11 @@ lint: fmt-check api licences ## Run go vet and the linters in all modules, and c
 
 .PHONY: api
 api: ## Check that the published modules keep the Go API of the releases
-	go -C internal/testing/apicheck run . check released $(PUBLISHED:%=../../%)
+	go -C internal/testing/apicheck run . check released $(PUBLISHED:%=../../../%)
 
 .PHONY: api-record
 api-record: api ## Record the Go API of a new release, as in: make api-record VERSION=v0.2.0
-	go -C internal/testing/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../%)
+	go -C internal/testing/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../../%)
 
 .PHONY: release-snapshot
 release-snapshot: ## Build the CLI's archives for Linux, macOS and Windows into dist/, and publish nothing

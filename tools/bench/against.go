@@ -23,6 +23,7 @@ commit=$(git rev-parse --verify --end-of-options "$1^{commit}")
 mkdir -p "$2/$commit" && cd "$2/$commit"
 git -C "$top" archive "$commit" | tar -x
 rm -r tools/bench && cp -r "$top/tools/bench" tools/bench
+[ -d internal/core ] || sed -i.bak -E 's#(sekali/internal/)[a-z/]+/#\1#' tools/bench/*.go # its packages have no layers
 GOWORK=off go build -C tools/bench -buildvcs=false -o "$PWD/bench"
 echo "$PWD/bench"`
 

@@ -4,7 +4,8 @@
 //	apicheck record BASELINE_FILE MODULE_FOLDER...
 //
 // A baseline is the API of one release as Go declarations. Unlike the compiler's export data, every later Go version
-// reads it, and it needs no git history. golang.org/x/exp/apidiff decides what is a break.
+// reads it, and it needs no git history. golang.org/x/exp/apidiff decides what is a break. The file "moved" beside
+// the baselines lists the internal packages whose paths have changed.
 package main
 
 import (
@@ -64,9 +65,14 @@ func check(folder string, current *build) error {
 		return fmt.Errorf("folder %q has no baseline: restore it from git", folder)
 	}
 
+	moves, err := readMoves(filepath.Join(folder, "moved"))
+	if err != nil {
+		return err
+	}
+
 	var errs []error
 	for _, name := range names {
-		found, err := breaks(name, current)
+		found, err := breaks(name, moves, current)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("compare with %s: %w", name, err))
 		}
