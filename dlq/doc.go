@@ -1,7 +1,8 @@
 // Package dlq keeps dead letters in a table, finds out which of them were processed after all, and redrives the others
-// to the queues they died in. Most programs reach it through package [github.com/sekali-mq/sekali/router/service],
-// which collects the letters and returns the table from App.Letters. Operators use "sekali dlq", or the web console of
-// package [github.com/sekali-mq/sekali/dlq/console].
+// to the queues they died in. It is for teams that keep their router or loop, and for tools that work on dead letters.
+// Most programs reach it through package [github.com/sekali-mq/sekali/router/service], which collects the letters and
+// returns the table from App.Letters. Operators use "sekali dlq", or the web console of package
+// [github.com/sekali-mq/sekali/dlq/console].
 //
 // Reading a RabbitMQ queue changes it: that uses up delivery limits and changes the order. So a collector moves each
 // dead letter into the table, with its body, properties and typed headers. [Letters] is that table.

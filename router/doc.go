@@ -1,7 +1,7 @@
-// Package router runs Watermill handlers as idempotent consumers, with retries and dead letters. Most programs reach it
-// through package [github.com/sekali-mq/sekali/router/service], which adds typed handlers, and also runs the collector
-// of dead letters and the purge of old claims. Use it directly if your handlers take a *message.Message and you want to
-// connect these parts yourself.
+// Package router runs Watermill handlers as idempotent consumers, with retries and dead letters. It is for teams that
+// keep their router or loop. Most programs reach it through package [github.com/sekali-mq/sekali/router/service], which
+// adds typed handlers, and also runs the collector of dead letters and the purge of old claims. Use it directly if your
+// handlers take a *message.Message and you want to connect these parts yourself.
 //
 // # Guarantee
 //

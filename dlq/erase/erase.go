@@ -1,6 +1,6 @@
 // Package erase deletes what Sekali's tables store of one message and of the messages that it caused, as for a request
-// under the GDPR. It does for programs what "sekali erase" does. A program on package
-// [github.com/sekali-mq/sekali/router/service] gets the arguments from its App:
+// under the GDPR. It is for every user who must delete personal data, and does for programs what "sekali erase" does. A
+// program on package [github.com/sekali-mq/sekali/router/service] gets the arguments from its App:
 //
 //	done, err := erase.Message(ctx, app.Letters(), "order-4711", note, erase.Service{
 //		Name: "shop", Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order(),

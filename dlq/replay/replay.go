@@ -1,7 +1,7 @@
 // Package replay finds the messages that a producer has sent and a consumer does not have, as after a restore from a
-// backup or the loss of a queue, and sends them again. Most programs only set Config.KeepSent of package
-// [github.com/sekali-mq/sekali/router/service], and leave the rest to "sekali reconcile", "sekali replay" and "sekali
-// recover". [Reconcile], [Replay] and [Recover] do the same for programs.
+// backup or the loss of a queue, and sends them again. It is for every user who automates recovery. Most programs only
+// set Config.KeepSent of package [github.com/sekali-mq/sekali/router/service], and leave the rest to "sekali
+// reconcile", "sekali replay" and "sekali recover". [Reconcile], [Replay] and [Recover] do the same for programs.
 //
 // # Guarantee
 //

@@ -1,4 +1,4 @@
-// Package broker is the interface between Sekali and a message broker. You need it only to write a transport for a
+// Package broker is the interface between Sekali and a message broker. It is for implementers of a transport for a
 // broker that has no Watermill Pub/Sub. The [guide] covers the brokers that work already.
 //
 // # Writing a transport

@@ -1,6 +1,6 @@
 // Package calls keeps a retry from repeating a request to another service, such as a payment, a courier booking or an
-// email. Most programs reach it through HandleCall of package [github.com/sekali-mq/sekali/router/service], and import
-// it for [Config], [Transport], [Key] and [NotMade].
+// email. It is for every user whose handlers make such requests. Most programs reach it through HandleCall of package
+// [github.com/sekali-mq/sekali/router/service], and import it for [Config], [Transport], [Key] and [NotMade].
 //
 // # Guarantee
 //

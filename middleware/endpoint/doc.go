@@ -1,5 +1,6 @@
-// Package endpoint is net/http middleware for the header Idempotency-Key. Most programs reach it through App.Idempotent
-// of package [github.com/sekali-mq/sekali/router/service], and import it for [Config] and [KeepRefusal].
+// Package endpoint is net/http middleware for the header Idempotency-Key. It is for every user with an HTTP API. Most
+// programs reach it through App.Idempotent of package [github.com/sekali-mq/sekali/router/service], and import it for
+// [Config] and [KeepRefusal].
 //
 // # Guarantee
 //

@@ -1,6 +1,7 @@
 // Package inbox is a transactional inbox: it deduplicates messages by inserting a row, the claim, in the transaction of
-// their handler. Most programs reach it through package [github.com/sekali-mq/sekali/router/service], and import it for
-// what a handler can return ([Permanent], [RetryAfter], [Skip], [Failures]), and for [Savepoint], [AllowPool] and [Hooks].
+// their handler. It is for teams that keep their router or loop. Most programs reach it through package
+// [github.com/sekali-mq/sekali/router/service], and import it for what a handler can return ([Permanent], [RetryAfter],
+// [Skip], [Failures]), and for [Savepoint], [AllowPool] and [Hooks].
 //
 // # Guarantee
 //

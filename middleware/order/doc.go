@@ -1,6 +1,6 @@
 // Package order handles the messages of a group, such as the events of one order, in the order of their sequence
-// numbers. Most programs reach it through Topic.Group and Options.Order of package
-// [github.com/sekali-mq/sekali/router/service], and import it for [Config].
+// numbers. It is for every user who needs message ordering. Most programs reach it through Topic.Group and
+// Options.Order of package [github.com/sekali-mq/sekali/router/service], and import it for [Config].
 //
 // # Guarantee
 //

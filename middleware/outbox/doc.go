@@ -1,6 +1,6 @@
 // Package outbox is a transactional outbox: it sends a message if, and only if, the transaction that published it
-// commits. Most programs reach it through Topic.Publish of package [github.com/sekali-mq/sekali/router/service], which
-// also runs the relay.
+// commits. It is for teams that keep their router or loop. Most programs reach it through Topic.Publish of package
+// [github.com/sekali-mq/sekali/router/service], which also runs the relay.
 //
 // # Guarantee
 //

@@ -1,6 +1,7 @@
 // Package sekaliotel connects Sekali to OpenTelemetry, with metrics, and with traces that lead from the producer
-// through all services. Most programs use package [github.com/sekali-mq/sekali/router/service], and pass the result of
-// [New] to [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument].
+// through all services. It is for every user of OpenTelemetry. Most programs use package
+// [github.com/sekali-mq/sekali/router/service], and pass the result of [New] to
+// [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument].
 //
 // The context of a handler then has a span. Statements and requests that get this context are its children, if their
 // client is instrumented (otelpgx, otelsql, otelhttp). The relay's publish and the next consumer follow in the same

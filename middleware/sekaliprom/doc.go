@@ -1,5 +1,5 @@
-// Package sekaliprom exports Sekali's metrics to Prometheus. Most programs give its hooks to package
-// [github.com/sekali-mq/sekali/router/service]:
+// Package sekaliprom exports Sekali's metrics to Prometheus. It is for every user of Prometheus. Most programs give its
+// hooks to package [github.com/sekali-mq/sekali/router/service]:
 //
 //	metrics := sekaliprom.New()
 //	app, err := service.Open(ctx, database, brokerURL, service.Config{Name: "shop", Hooks: metrics.Hooks()})

@@ -1,6 +1,7 @@
 // Package sekalitest tests that one handler is idempotent, by cutting its database connection and redelivering its
-// message. Programs on package [github.com/sekali-mq/sekali/router/service] use
-// [github.com/sekali-mq/sekali/router/service/servicetest] instead, and import this package only for [Counter].
+// message. It is for teams that keep their router or loop. Programs on package
+// [github.com/sekali-mq/sekali/router/service] use [github.com/sekali-mq/sekali/router/service/servicetest] instead,
+// and import this package only for [Counter].
 //
 // # Use without package service
 //

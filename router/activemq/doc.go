@@ -1,6 +1,6 @@
-// Package activemq is the transport for ActiveMQ Classic, over STOMP. It exchanges messages with JMS clients. Most
-// programs reach it through package [github.com/sekali-mq/sekali/router/service], by passing a stomp:// URL to
-// service.Open.
+// Package activemq is the transport for ActiveMQ Classic, over STOMP. It is for teams that keep their router or loop.
+// It exchanges messages with JMS clients. Most programs reach it through package
+// [github.com/sekali-mq/sekali/router/service], by passing a stomp:// URL to service.Open.
 //
 // # Guarantee
 //

@@ -1,5 +1,5 @@
-// Package pubsub runs Sekali on a Watermill Pub/Sub, such as Kafka, NATS JetStream or watermill-sql. It makes a
-// [broker.Broker] of the Pub/Sub, which most programs pass to OpenOn of package
+// Package pubsub runs Sekali on a Watermill Pub/Sub, such as Kafka, NATS JetStream or watermill-sql. It is for every
+// user of such a broker. It makes a [broker.Broker] of the Pub/Sub, which most programs pass to OpenOn of package
 // [github.com/sekali-mq/sekali/router/service].
 //
 //	b, err := pubsub.New(publisher, newSubscriber, pubsub.Config{Name: "kafka", Service: "shop"})

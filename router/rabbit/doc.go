@@ -1,6 +1,6 @@
-// Package rabbit is the transport for RabbitMQ (AMQP 0-9-1), on github.com/rabbitmq/amqp091-go. Most programs reach it
-// through package [github.com/sekali-mq/sekali/router/service], by passing an amqp:// URL to service.Open, and import
-// it only for [Topics] and [Topology].
+// Package rabbit is the transport for RabbitMQ (AMQP 0-9-1), on github.com/rabbitmq/amqp091-go. It is for teams that
+// keep their router or loop. Most programs reach it through package [github.com/sekali-mq/sekali/router/service], by
+// passing an amqp:// URL to service.Open, and import it only for [Topics] and [Topology].
 //
 // # Guarantee
 //

@@ -1,6 +1,6 @@
-// Package service runs idempotent message consumers and HTTP endpoints on one broker and one SQL database. It is where
-// a program starts with Sekali: it has typed handlers, a transactional inbox and outbox, timers, calls to other
-// services, retries and dead letters.
+// Package service runs idempotent message consumers and HTTP endpoints on one broker and one SQL database. It is for
+// every user, and is where a program starts with Sekali: it has typed handlers, a transactional inbox and outbox,
+// timers, calls to other services, retries and dead letters.
 //
 // It works with RabbitMQ, ActiveMQ and Watermill's Pub/Subs, on PostgreSQL, MySQL, MariaDB and SQLite.
 //

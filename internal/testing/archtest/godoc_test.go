@@ -14,6 +14,16 @@ import (
 	"testing"
 )
 
+func TestEachPublicPackageSaysWhomItIsFor(t *testing.T) {
+	audience := regexp.MustCompile(`is for (every user|teams that keep their router or loop|implementers)`)
+	for name, p := range packageDocs(t) {
+		first, _, _ := strings.Cut(p.Doc, "\n\n")
+		if isPublic(name) && !audience.MatchString(strings.ReplaceAll(first, "\n", " ")) {
+			t.Errorf("%s: the first paragraph of the package comment must match %q", name, audience)
+		}
+	}
+}
+
 // pkg.go.dev shows no fields for an alias of an internal struct, so the comment of the alias lists them.
 func TestAliasesListTheirFields(t *testing.T) {
 	all, checked := packageDocs(t), 0

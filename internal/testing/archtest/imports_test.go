@@ -188,7 +188,7 @@ var imports = map[string][]string{
 const everywhere = "internal/secret"
 
 // free are the folders whose packages may import everything: no package imports them.
-var free = []string{"cmd/", "examples/"}
+var free = []string{"cmd/", "examples/", "tools/"}
 
 // What Watermill's message package brings along.
 var watermill = []string{

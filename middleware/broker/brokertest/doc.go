@@ -1,5 +1,5 @@
 // Package brokertest is the conformance suite for transports, and for a Watermill Pub/Sub behind package router/pubsub.
-// Call [Run] from a test, on a real broker:
+// It is for implementers. Call [Run] from a test, on a real broker:
 //
 //	func TestConformance(t *testing.T) {
 //		c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: time.Second}

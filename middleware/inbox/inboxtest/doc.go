@@ -1,6 +1,6 @@
-// Package inboxtest is the conformance suite for authors of stores: it checks that a [driver.Store] keeps its promises.
-// Most programs never import it. To test the handlers of a program on package
-// [github.com/sekali-mq/sekali/router/service], use [github.com/sekali-mq/sekali/router/service/servicetest].
+// Package inboxtest is the conformance suite for stores: it checks that a [driver.Store] keeps its promises. It is for
+// implementers. To test the handlers of a program on package [github.com/sekali-mq/sekali/router/service], use
+// [github.com/sekali-mq/sekali/router/service/servicetest].
 //
 // Every store runs the suite against a real database:
 //

@@ -1,5 +1,6 @@
-// Package mysqlinbox is the store for MySQL and MariaDB, through github.com/go-sql-driver/mysql. Most programs only
-// pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
+// Package mysqlinbox is the store for MySQL and MariaDB, through github.com/go-sql-driver/mysql. It is for every user
+// of these databases. Most programs only pass the result of [Database] to package
+// [github.com/sekali-mq/sekali/router/service]:
 //
 //	dsn, err := mysqlinbox.DSN("shop:secret@tcp(db:3306)/shop", mysqlinbox.Config{})
 //	...

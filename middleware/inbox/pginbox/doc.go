@@ -1,5 +1,6 @@
-// Package pginbox is the store for PostgreSQL through database/sql, with lib/pq or pgx's adapter. Most programs only
-// pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
+// Package pginbox is the store for PostgreSQL through database/sql, with lib/pq or pgx's adapter. It is for every user
+// of these drivers. Most programs only pass the result of [Database] to package
+// [github.com/sekali-mq/sekali/router/service]:
 //
 //	db, err := sql.Open("postgres", url)
 //	...

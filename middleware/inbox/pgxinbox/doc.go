@@ -1,6 +1,6 @@
-// Package pgxinbox is the store for PostgreSQL through pgx itself (github.com/jackc/pgx/v5). Most programs pass the
-// result of [Database] to package [github.com/sekali-mq/sekali/router/service], and give their repositories that of
-// [DB]:
+// Package pgxinbox is the store for PostgreSQL through pgx itself (github.com/jackc/pgx/v5). It is for every user with
+// a pgxpool.Pool. Most programs pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service],
+// and give their repositories that of [DB]:
 //
 //	pool, err := pgxpool.New(ctx, url)
 //	...

@@ -1,6 +1,7 @@
-// Package redisinbox keeps claims in Redis, for work that is not critical, such as notifications. It cannot promise
-// that a message takes effect once. Package [github.com/sekali-mq/sekali/router/service], which most programs use, does
-// not take this store: orders and payments need their claims in the SQL database of their writes.
+// Package redisinbox keeps claims in Redis, for work that is not critical, such as notifications. It is for teams that
+// keep their router or loop, and cannot promise that a message takes effect once. Package
+// [github.com/sekali-mq/sekali/router/service], which most programs use, does not take this store: orders and payments
+// need their claims in the SQL database of their writes.
 //
 // # Guarantee
 //

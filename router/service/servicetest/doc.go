@@ -1,6 +1,5 @@
-// Package servicetest tests that all handlers of a service are idempotent, and safe to run at the same time. It is the
-// test harness for programs on package [github.com/sekali-mq/sekali/router/service], and needs a database but no
-// broker.
+// Package servicetest tests that all handlers of a service are idempotent, and safe to run at the same time. It is for
+// every user of package [github.com/sekali-mq/sekali/router/service], and needs a database but no broker.
 //
 //	func TestShop(t *testing.T) {
 //		shop := servicetest.New(t, os.Getenv("TEST_DATABASE_URL"), pginbox.Database, schema, config, setUp)
