@@ -79,7 +79,7 @@ test-race: MODE := $(RACE)
 WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
 SIMULATION := ./internal/testing/sim
 STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,brokerstest shoptest combinationstest wholetest) ./internal/testing/sdktest
-RELEASES := $(addprefix ./internal/testing/inttest/,rollingtest formatstest installtest keystest contenttest)
+RELEASES := $(addprefix ./internal/testing/inttest/,rollingtest formatstest installtest keystest contenttest release)
 RECOVERY := ./internal/testing/inttest/drilltest ./dlq/replay ./internal/testing/inttest/phasetest
 REPOSITORIES := $(addprefix ./internal/testing/inttest/,jointest contentiontest corpustest shortcutstest)
 # Only these run with the race detector. It makes the others too slow for their own deadlines.
