@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -15,12 +16,12 @@ import (
 type attempt struct {
 	caller     *caller
 	consumer   string
-	ctx        context.Context //nolint:containedctx // of the handler
-	earlier    []sentKey       // what earlier attempts have sent
-	connected  atomic.Bool     // a request has had a connection
-	strayed    atomic.Bool     // a request without context and key may have been its own
-	unanswered atomic.Int32    // requests without a response, also of clients without Transport
-	announced  atomic.Int32    // connections that Transport or Harmless has seen before noteConnection does
+	ctx        context.Context      //nolint:containedctx // of the handler
+	earlier    []callanswer.SentKey // what earlier attempts have sent
+	connected  atomic.Bool          // a request has had a connection
+	strayed    atomic.Bool          // a request without context and key may have been its own
+	unanswered atomic.Int32         // requests without a response, also of clients without Transport
+	announced  atomic.Int32         // connections that Transport or Harmless has seen before noteConnection does
 
 	mu           sync.Mutex
 	row          row

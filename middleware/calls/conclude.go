@@ -93,14 +93,14 @@ func (r *run) conclude(ctx context.Context, reason error) error {
 func uncertain(r row) error {
 	const advice = "%w: ask the other service for %s, then run: sekali calls resolve %d"
 	j, what := r.journal, r.providerKey()
-	if others := j.otherKeys(what); others != "" {
+	if others := j.OtherKeys(what); others != "" {
 		what += " and " + others
 	}
 	switch {
 	case j.Forgotten:
 		what = "the content of the message (a restore of the database may have lost requests, with the key " + what +
 			" or with others; calls.Config.FindBy would decide)"
-	case j.Unkeyed || j.Unrecorded || !j.Read && len(j.keys()) == 0:
+	case j.Unkeyed || j.Unrecorded || !j.Read && len(j.Keys()) == 0:
 		what += " (it may not have got this key: also search by the content of the message)"
 	}
 

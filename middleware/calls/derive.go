@@ -40,7 +40,7 @@ func (a *attempt) newKey(s *send) string {
 	if a.named(s) {
 		what = s.endpoint
 	}
-	for n, taken := 0, a.row.journal.keys(); ; n++ {
+	for n, taken := 0, a.row.journal.Keys(); ; n++ {
 		if key := identity.Derive(s.step, "request", what, strconv.Itoa(n)); !slices.Contains(taken, key) {
 			return key
 		}

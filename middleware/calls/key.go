@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -40,7 +41,7 @@ func (a *attempt) withKey(key string, is func(*send) bool) bool {
 
 // inherited reports whether an earlier attempt has sent the key.
 func (a *attempt) inherited(key string) bool {
-	return slices.ContainsFunc(a.earlier, func(k sentKey) bool { return k.Key == key })
+	return slices.ContainsFunc(a.earlier, func(k callanswer.SentKey) bool { return k.Key == key })
 }
 
 // unspent reports whether the key was sent, and the provider has seen no request with it.
@@ -128,7 +129,7 @@ func (a *attempt) keyOfEarlierAttempt(s *send) (string, error) {
 		return "", errChanged // another request was mistaken for this one
 	}
 
-	var equal, alike, doubtful []sentKey
+	var equal, alike, doubtful []callanswer.SentKey
 	for _, k := range a.earlier {
 		taken := slices.IndexFunc(a.sends, func(e *send) bool { return e.leftAs(k) })
 		sameScope := k.Step == s.step && strings.EqualFold(k.Header, s.header)
@@ -164,6 +165,6 @@ func (a *attempt) keyOfEarlierAttempt(s *send) (string, error) {
 }
 
 // contradicts reports whether s shows that the Step of k has not always the same one request.
-func (a *attempt) contradicts(s *send, k sentKey) bool {
+func (a *attempt) contradicts(s *send, k callanswer.SentKey) bool {
 	return s.digest == k.Digest || s.step == k.Step && s.endpoint == k.Endpoint
 }

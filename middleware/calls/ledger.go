@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -185,8 +186,8 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 			var c Call
 			var data []byte
 			scan(&data, &c.ID, &c.Consumer, &c.Key, &c.CallKey, &c.State, &c.Requests, sqldb.Micros{Into: &c.First}, sqldb.Micros{Into: &c.Until})
-			if j, ok := readJournal(data, c.CallKey); ok {
-				c.SentKeys, c.Forgotten = j.otherKeys(c.CallKey), j.Forgotten
+			if j, ok := callanswer.ReadJournal(data, c.CallKey); ok {
+				c.SentKeys, c.Forgotten = j.OtherKeys(c.CallKey), j.Forgotten
 			}
 			if key, ok := keys[aliasID{c.Consumer, c.Key}]; ok {
 				c.Key = key
@@ -215,7 +216,7 @@ var ErrNotUncertain = errors.New("no uncertain call has this id")
 // ResolveMade says that an uncertain call took effect, and gives the answer. When the message is handled
 // again, the answer is published as if the handler had returned it. An empty answer publishes nothing.
 func (l *Ledger) ResolveMade(ctx context.Context, id int64, answer []byte, n inbox.Note) error {
-	return l.resolve(ctx, id, n, fmt.Sprintf("made, with an answer of %d bytes", len(answer)), func(journal) (string, []any) {
+	return l.resolve(ctx, id, n, fmt.Sprintf("made, with an answer of %d bytes", len(answer)), func(callanswer.Journal) (string, []any) {
 		return "state = 'made', answer = ?", []any{append([]byte{}, answer...)}
 	})
 }
@@ -232,14 +233,14 @@ func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) err
 		restoredAt = restore.At.UnixMicro()
 	}
 
-	return l.resolve(ctx, id, n, "not made", func(j journal) (string, []any) {
+	return l.resolve(ctx, id, n, "not made", func(j callanswer.Journal) (string, []any) {
 		return withoutRequests(replaced(j.Key, "resolved"), max(restoredAt, j.Restore))
 	})
 }
 
 // resolve changes a call, and adds that to the list of changes in the same transaction. change returns the
 // assignments for a call with this journal.
-func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail string, change func(journal) (string, []any)) error {
+func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail string, change func(callanswer.Journal) (string, []any)) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
 	}
@@ -255,7 +256,7 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail str
 			return fmt.Errorf("call %d: %w", id, ErrNotUncertain)
 		}
 
-		j, _ := readJournal(data, callKey)
+		j, _ := callanswer.ReadJournal(data, callKey)
 		j.Key = callKey
 		set, args := change(j)
 		q.Exec("UPDATE sekali_calls SET "+set+" WHERE id = ?", append(args, id)...)

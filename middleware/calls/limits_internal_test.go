@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -41,7 +42,7 @@ func TestTimeLimitsDecideWhatFollowsAnUnansweredRequest(t *testing.T) {
 			sent := time.Now().Add(-test.process)
 			r := row{
 				requests: 1, firstAt: sent, until: sent.Add(timeout), at: sent.Add(test.database),
-				journal: journal{Remembers: hour, Keyed: true},
+				journal: callanswer.Journal{Remembers: hour, Keyed: true},
 			}
 			if got := (&caller{config: test.config}).decide(inbox.Claim{}, &r, stored{state: "open"}); got != test.want {
 				t.Errorf("%s: step %d, want %d", name, got, test.want)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"unicode/utf8"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -45,7 +46,7 @@ func (l *Ledger) ResolveMadeWithMetadata(
 	}
 
 	detail := fmt.Sprintf("made, with an answer of %d bytes and metadata", len(answer))
-	return l.resolve(ctx, id, n, detail, func(journal) (string, []any) {
+	return l.resolve(ctx, id, n, detail, func(callanswer.Journal) (string, []any) {
 		return "state = 'made', answer = ?, answer_metadata = ?", []any{answer, encoded}
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -46,7 +47,7 @@ type row struct {
 
 	firstAt time.Time // by the clock of the database
 	quiet   time.Time // by the clock of this process: then no request can take effect any more
-	journal journal
+	journal callanswer.Journal
 }
 
 // ahead is how far the clock of this process is ahead of the database's, in microseconds.
@@ -187,7 +188,7 @@ func (m *caller) beginAnew(c inbox.Claim, in arrival, r *row) {
 		r.key = m.nextKey(c, in, r.key)
 	}
 	r.firstAt = r.at
-	r.journal = journal{
+	r.journal = callanswer.Journal{
 		Remembers: m.config.Remembers, Searchable: m.config.Find != nil, Keyed: m.usesKeys(),
 		Doubted: m.sawUnkeyed.Load(), Idle: m.config.OnlyTransport, Restore: r.journal.Restore,
 	}
@@ -269,7 +270,7 @@ func withoutRequests(key string, restore int64) (set string, values []any) {
 	if restore == 0 {
 		return set + "NULL", []any{key}
 	}
-	return set + "?", []any{key, journal{Key: key, Restore: restore}.encode()}
+	return set + "?", []any{key, callanswer.Journal{Key: key, Restore: restore}.Encode()}
 }
 
 // done notes in the transaction of the claim that the answer is there. If a failover has lost the row, the claim is

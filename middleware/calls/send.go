@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 )
 
 var (
@@ -153,10 +155,10 @@ func (a *attempt) asReleased(s *send) bool {
 }
 
 // journalWith returns the journal as it must be before a request leaves.
-func (a *attempt) journalWith(s *send) journal {
+func (a *attempt) journalWith(s *send) callanswer.Journal {
 	j := a.row.journal
 	j.Idle = false
-	if s.redirect && slices.ContainsFunc(j.Sent, func(k sentKey) bool { return k.Key == s.key }) {
+	if s.redirect && slices.ContainsFunc(j.Sent, func(k callanswer.SentKey) bool { return k.Key == s.key }) {
 		return j
 	}
 
@@ -165,7 +167,7 @@ func (a *attempt) journalWith(s *send) journal {
 		return j
 	}
 
-	sent := sentKey{
+	sent := callanswer.SentKey{
 		Key: s.key, Header: s.header, Step: s.step, Endpoint: s.endpoint, Digest: s.digest,
 		Declared: s.declared || a.caller.config.StableKey,
 	}
@@ -180,13 +182,13 @@ func (a *attempt) journalWith(s *send) journal {
 }
 
 // leftAs reports whether k is the record of this request.
-func (s *send) leftAs(k sentKey) bool { return k.Key == s.key && k.Endpoint == s.endpoint }
+func (s *send) leftAs(k callanswer.SentKey) bool { return k.Key == s.key && k.Endpoint == s.endpoint }
 
 // store commits a changed journal. The caller holds mu.
-func (a *attempt) store(j journal) error {
+func (a *attempt) store(j callanswer.Journal) error {
 	r := a.row
 	r.journal = j
-	if !j.equal(a.row.journal) {
+	if !j.Equal(a.row.journal) {
 		if err := a.caller.save(a.ctx, a.caller.ledger.urgent, r); err != nil {
 			a.unstored = true
 			return fmt.Errorf("store the key of the request: %w", err)
