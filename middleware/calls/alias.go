@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -16,9 +17,8 @@ import (
 // The call of a message with an alias is kept under the alias, where old instances can continue it. Its key is locked
 // by a pointer: an open row without a deadline, whose answer is the alias.
 const (
-	pointerKey  = "alias" // in place of a key for the provider
 	pointerLife = 10 * 365 * 24 * time.Hour
-	isPointer   = "consumer = ? AND state = 'open' AND call_key = '" + pointerKey + "'" + andUnfinished
+	isPointer   = "consumer = ? AND state = 'open' AND call_key = '" + callanswer.PointerKey + "'" + andUnfinished
 )
 
 // locate returns the stored key of the message's row in the ledger, or "" if a claim decides.
@@ -95,9 +95,10 @@ func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key, lock string) (r peeked)
 	var state, callKey string
 	r.found = q.One([]any{&r.prints.Fingerprint, &r.prints.Content, &state, &callKey}, "SELECT fingerprint, "+content+
 		", state, call_key FROM sekali_calls WHERE message_key = ? AND consumer = ?"+lock, key, c.Consumer)
-	r.unfinished, r.isPointer = r.found && state != "done", callKey == pointerKey
+	r.unfinished, r.isPointer = r.found && state != "done", callKey == callanswer.PointerKey
 	r.pointed = r.found &&
-		q.One([]any{new(int64)}, "SELECT id FROM sekali_calls WHERE "+isPointer+" AND answer = ?", c.Consumer, []byte(key))
+		q.One([]any{new(int64)}, "SELECT id FROM sekali_calls WHERE "+isPointer+" AND answer = ?",
+			c.Consumer, callanswer.Pointer{Alias: key}.Encode())
 	return r
 }
 
@@ -113,7 +114,7 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *identity.Keys) 
 		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
 			"AND first_at IS NULL AND requests > 0"
 	)
-	insert := func(q *sqldb.Tx, key string, prints identity.Prints, callKey, answer string, until time.Duration) {
+	insert := func(q *sqldb.Tx, key string, prints identity.Prints, callKey string, answer []byte, until time.Duration) {
 		q.Insert("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, "+
 			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')",
 			c.Consumer, key, append([]byte{}, prints.Fingerprint...), callKey, append([]byte{}, answer...), false, until)
@@ -132,7 +133,7 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *identity.Keys) 
 
 		switch {
 		case !begun.found:
-			insert(q, p.Alias, identity.Prints{Fingerprint: c.Fingerprint, Content: origin.Stamp(c.Content)}, "", "", -time.Hour)
+			insert(q, p.Alias, identity.Prints{Fingerprint: c.Fingerprint, Content: origin.Stamp(c.Content)}, "", nil, -time.Hour)
 		case begun.pointed, begun.isPointer, begun.apart(c, origin):
 			return nil
 		case p.Shared && q.Err == nil:
@@ -144,7 +145,8 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *identity.Keys) 
 
 		// A copy in another form learns the source of the alias from the pointer.
 		source := identity.Origin{Source: p.AliasSource}
-		insert(q, p.Key, identity.Prints{Content: source.Stamp(nil)}, pointerKey, p.Alias, pointerLife)
+		pointer := callanswer.Pointer{Alias: p.Alias}.Encode()
+		insert(q, p.Key, identity.Prints{Content: source.Stamp(nil)}, callanswer.PointerKey, pointer, pointerLife)
 		return nil
 	})
 	return home, err
@@ -162,10 +164,11 @@ func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitte
 	}
 
 	next, r, err := m.takeAs(ctx, c, p.Origin(home), home, admitted)
+	pointer, points := callanswer.ReadPointer(r.answer, r.key)
 	switch {
 	case err != nil:
-	case next == wait && r.key == pointerKey && len(r.answer) > 0:
-		return m.followPointer(ctx, c, p, home, string(r.answer), admitted)
+	case next == wait && points:
+		return m.followPointer(ctx, c, p, home, pointer.Alias, admitted)
 	case next == conflict && home == p.Key:
 		switch other, err := m.peek(ctx, c, home); {
 		case err != nil:
@@ -225,10 +228,12 @@ func (l *Ledger) pointers(ctx context.Context) (pointers, error) {
 	return all, l.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var consumer, key string
-			var home []byte
-			scan(&consumer, &key, &home)
-			all[aliasID{consumer, string(home)}] = key
-		}, "SELECT consumer, message_key, answer FROM sekali_calls WHERE state = 'open' AND call_key = ?"+andUnfinished, pointerKey)
+			var answer []byte
+			scan(&consumer, &key, &answer)
+			pointer, _ := callanswer.ReadPointer(answer, callanswer.PointerKey)
+			all[aliasID{consumer, pointer.Alias}] = key
+		}, "SELECT consumer, message_key, answer FROM sekali_calls WHERE state = 'open' AND call_key = ?"+andUnfinished,
+			callanswer.PointerKey)
 	})
 }
 

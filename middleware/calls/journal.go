@@ -21,7 +21,6 @@ func (r *row) restore(keyUntil time.Time, searchable bool) {
 		j.Unrecorded = j.Unrecorded || j.Requests != r.requests
 	}
 	j.Idle = j.Idle && j.Requests == r.requests
-	j.Unkeyed = j.Unkeyed && !j.Changed // see journalValues
 	r.journal = j
 }
 
@@ -94,11 +93,8 @@ func (m *caller) journalValues(r row) []any {
 	j := r.journal
 	j.Key, j.Requests = r.key, r.requests
 
-	// They would guess the key of a changed request.
-	j.Changed, j.Unkeyed = j.Changed && !j.Unkeyed, j.Unkeyed || j.Changed
-
 	var keyUntil time.Time
-	if j.Keyed && m.keyed(j) && !j.Fenced {
+	if j.Keyed && m.keyed(j) && !j.Changed && !j.Fenced {
 		keyUntil = r.firstAt.Add(j.Remembers)
 	}
 	return []any{j.Encode(), keyUntil, m.findableByKey(r) && r.keyKnown() && m.config.FindAfter == 0}

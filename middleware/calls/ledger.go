@@ -165,7 +165,7 @@ func (l *Ledger) List(ctx context.Context, f Filter) (all []Call, err error) {
 		return nil, fmt.Errorf("list calls: %w", err)
 	}
 
-	where, args := "id > ? AND call_key <> ?", []any{f.After, pointerKey}
+	where, args := "id > ? AND call_key <> ?", []any{f.After, callanswer.PointerKey}
 	if f.ID != 0 {
 		where, args = where+" AND id = ?", append(args, f.ID)
 	}
@@ -216,7 +216,8 @@ var ErrNotUncertain = errors.New("no uncertain call has this id")
 // ResolveMade says that an uncertain call took effect, and gives the answer. When the message is handled
 // again, the answer is published as if the handler had returned it. An empty answer publishes nothing.
 func (l *Ledger) ResolveMade(ctx context.Context, id int64, answer []byte, n inbox.Note) error {
-	return l.resolve(ctx, id, n, fmt.Sprintf("made, with an answer of %d bytes", len(answer)), func(callanswer.Journal) (string, []any) {
+	detail := fmt.Sprintf("made, with an answer of %d bytes", len(answer))
+	return l.resolve(ctx, id, n, detail, func(callanswer.Journal) (string, []any) {
 		return "state = 'made', answer = ?", []any{append([]byte{}, answer...)}
 	})
 }
@@ -240,7 +241,9 @@ func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) err
 
 // resolve changes a call, and adds that to the list of changes in the same transaction. change returns the
 // assignments for a call with this journal.
-func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, detail string, change func(callanswer.Journal) (string, []any)) error {
+func (l *Ledger) resolve(
+	ctx context.Context, id int64, n inbox.Note, detail string, change func(callanswer.Journal) (string, []any),
+) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
 	}

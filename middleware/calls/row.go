@@ -66,7 +66,8 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 		next, r = m.read(q, c, key)
 		if ended := next == conflict || next == settled || next == answered; restores != nil && !ended {
 			restore := restores.RestoreIn(q)
-			if m.inDoubt(in, restore) && r.journal.Restore != restore.At.UnixMicro() && r.key != pointerKey && !r.edited {
+			if m.inDoubt(in, restore) && r.journal.Restore != restore.At.UnixMicro() &&
+				r.key != callanswer.PointerKey && !r.edited {
 				m.doubt(q, c, in, r, restore.At)
 				next, r = m.read(q, c, key)
 			}

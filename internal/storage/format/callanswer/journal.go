@@ -52,9 +52,13 @@ type SentKey struct {
 	Declared bool   `json:"declared,omitempty"` // the request has this key in every attempt
 }
 
+// Equal reports whether two journals have the same fields.
 func (j Journal) Equal(other Journal) bool { return reflect.DeepEqual(j, other) }
 
+// Encode returns the stored form. Changed is stored as both Changed and Unkeyed, because older releases know only
+// Unkeyed, and would guess the key of a changed request. A journal that is Unkeyed itself loses Changed.
 func (j Journal) Encode() []byte {
+	j.Changed, j.Unkeyed = j.Changed && !j.Unkeyed, j.Unkeyed || j.Changed
 	data, _ := json.Marshal(j) //nolint:errchkjson // only strings, numbers and booleans
 	return data
 }
@@ -64,6 +68,7 @@ func ReadJournal(data []byte, key string) (j Journal, ok bool) {
 	if json.Unmarshal(data, &j) != nil || j.Key != key {
 		return Journal{}, false
 	}
+	j.Unkeyed = j.Unkeyed && !j.Changed // see Encode
 	return j, true
 }
 
