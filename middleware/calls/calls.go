@@ -113,8 +113,8 @@ type caller struct {
 	answers string         // topic
 	limiter *rate.Limiter  // nil without Config.Rate
 
-	sawKeyed, sawUnkeyed atomic.Bool // a run of the handler has used a key, or none
-	firstUndecided       func() time.Time
+	sawKeyed, sawUnkeyed atomic.Bool               // a run of the handler has used a key, or none
+	learningSince        atomic.Pointer[time.Time] // the first decision with learning set, or nil
 
 	sawTwins, sawUntracked, sawPartFound atomic.Bool // the log has the warning
 }
@@ -146,7 +146,6 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 	}
 
 	m := &caller{ledger: l, config: c, outbox: outbox, link: recovery.Of(outbox), answers: answers}
-	m.firstUndecided = sync.OnceValue(time.Now)
 	if c.Rate > 0 {
 		m.limiter = rate.NewLimiter(min(rate.Limit(c.Rate), rate.Inf), 1)
 	}

@@ -43,27 +43,6 @@ func (m *caller) usesKeys() bool {
 	return m.config.StableKey || m.sawKeyed.Load() && !m.sawUnkeyed.Load()
 }
 
-// keyed reports whether the requests of a call had keys. A process can die before its handler gets to the key. Then,
-// and for calls of older releases, the other runs of the handler decide.
-func (m *caller) keyed(j callanswer.Journal) bool {
-	if j.Unkeyed || j.Unrecorded && m.sawUnkeyed.Load() && !m.sawKeyed.Load() {
-		return false
-	}
-	return j.Keyed || !j.Doubted && m.sawKeyed.Load() && !m.sawUnkeyed.Load()
-}
-
-// learnTimeouts is how many times Config.Timeout a new process waits for its first run of the handler.
-const learnTimeouts = 3
-
-// undecided returns how long a call should still wait for a run that decides keyed, or at most 0. After a restart,
-// the interrupted calls come first.
-func (m *caller) undecided(j callanswer.Journal) time.Duration {
-	if m.config.MayRepeat || j.Keyed || j.Unkeyed || j.Doubted || m.sawKeyed.Load() || m.sawUnkeyed.Load() {
-		return 0
-	}
-	return learnTimeouts*m.config.Timeout - time.Since(m.firstUndecided())
-}
-
 // findable reports whether the call has had no effect if the search finds nothing.
 func (m *caller) findable(r row) bool {
 	if m.config.FindBy != nil {
@@ -82,7 +61,7 @@ func (m *caller) findableByKey(r row) bool {
 	case len(j.Steps) > 0: // Find gets one key
 		return len(j.Steps) == 1 && !r.keyKnown()
 	}
-	return m.keyed(j) && (r.keyKnown() || m.config.StableKey)
+	return m.policy().keyed(j) && (r.keyKnown() || m.config.StableKey)
 }
 
 // journalColumns are set to the result of journalValues.
@@ -94,7 +73,7 @@ func (m *caller) journalValues(r row) []any {
 	j.Key, j.Requests = r.key, r.requests
 
 	var keyUntil time.Time
-	if j.Keyed && m.keyed(j) && !j.Changed && !j.Fenced {
+	if j.Keyed && m.policy().keyed(j) && !j.Changed && !j.Fenced {
 		keyUntil = r.firstAt.Add(j.Remembers)
 	}
 	return []any{j.Encode(), keyUntil, m.findableByKey(r) && r.keyKnown() && m.config.FindAfter == 0}

@@ -44,7 +44,7 @@ func TestTimeLimitsDecideWhatFollowsAnUnansweredRequest(t *testing.T) {
 				requests: 1, firstAt: sent, until: sent.Add(timeout), at: sent.Add(test.database),
 				journal: callanswer.Journal{Remembers: hour, Keyed: true},
 			}
-			if got := (&caller{config: test.config}).decide(inbox.Claim{}, &r, stored{state: "open"}); got != test.want {
+			if got := (&caller{config: test.config}).applyPolicy(inbox.Claim{}, &r, stored{state: "open"}); got != test.want {
 				t.Errorf("%s: step %d, want %d", name, got, test.want)
 			}
 		}

@@ -16,20 +16,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// step is what to do next for a message.
-type step int
-
-const (
-	request   step = iota // make the request
-	search                // ask Find, because the provider may have forgotten the key
-	wait                  // an earlier request can still take effect
-	answered              // an operator gave the answer
-	settled               // the answer was committed
-	conflict              // the key came with other content
-	lost                  // an operator has to find out whether the call took effect
-	throttled             // the provider is to be asked, but the rate limit comes first
-)
-
 // row is the call of one message.
 type row struct {
 	id       int64
@@ -76,7 +62,7 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 		switch {
 		case q.Err != nil:
 			return q.Err
-		case next == lost && r.journal.Unrecorded && !m.keyed(r.journal): // older releases ignore the state
+		case next == lost && r.journal.Unrecorded && !m.policy().keyed(r.journal): // older releases ignore the state
 			q.Exec("UPDATE sekali_calls SET state = 'uncertain', key_until = NULL WHERE id = ?", r.id)
 		case next == lost:
 			q.Exec("UPDATE sekali_calls SET state = 'uncertain' WHERE id = ?", r.id)
@@ -124,7 +110,7 @@ func (m *caller) read(q *sqldb.Tx, c inbox.Claim, key string) (step, row) {
 	}
 
 	r.restore(s.keyUntil, s.searchable)
-	next := m.decide(c, &r, s)
+	next := m.applyPolicy(c, &r, s)
 	return next, r
 }
 
@@ -137,50 +123,32 @@ type stored struct {
 	ahead      int64
 }
 
-func (m *caller) decide(c inbox.Claim, r *row, s stored) step {
-	// A clock can jump, and a failover changes the clock of the database. So two clocks must agree, but only to the
-	// millisecond: SQLite has no more, and a deadline of "now" must have passed.
-	early, late := r.at, time.Now().Add(time.Millisecond-time.Duration(s.ahead)*time.Microsecond)
-	if late.Before(early) {
-		early, late = late, early
+// applyPolicy collects the facts for policy.decide, and records the decision in r.
+func (m *caller) applyPolicy(c inbox.Claim, r *row, s stored) step {
+	p, now := m.policy(), time.Now()
+	if since := m.learningSince.Load(); since != nil {
+		p.learningFor = now.Sub(*since)
 	}
-	r.quiet = time.Now().Add(r.until.Sub(early))
 
-	neverMade := r.first && s.state == "open" && r.requests > 0 // so its message may have been edited
-	remembered := m.config.Remembers > 0 && late.Add(m.config.Timeout).Before(r.firstAt.Add(r.journal.Remembers))
-	differs := identity.Compare(s.prints, identity.Prints{Fingerprint: c.Fingerprint, Content: c.Content}).Conflict()
-	failed := (s.state == "open" || s.state == "uncertain") && r.requests > 0 && !early.Before(r.until)
-	anew := m.config.MayRepeat && r.journal.Refused
-	switch {
-	case differs && failed && m.config.MayRepeat: // an edited mail must not pass for a copy of the first one
-		r.first, r.edited = true, true
-		return request
-	case differs && !neverMade:
-		return conflict
-	case s.state == "done":
-		return settled
-	case s.state == "made":
-		return answered
-	case early.Before(r.until):
-		return wait
-	case r.first, r.journal.Idle:
-		r.first = true
-		return request
-	case m.config.MayRepeat && (!m.config.searches() || r.journal.Unfound):
-		r.first = anew
-		return request
-	case (remembered || s.state == "open" && r.journal.Searchable) && m.undecided(r.journal) > 0:
-		r.until = early.Add(m.undecided(r.journal))
-		return wait
-	case remembered && !anew && m.keyed(r.journal) && (!r.journal.Changed || s.state == "uncertain"):
-		return request // a redrive may have the fix for a changed request
-	case !m.config.searches():
-		return lost
-	case early.Before(r.until.Add(m.config.FindAfter)):
-		r.until = r.until.Add(m.config.FindAfter)
-		return wait
+	d := p.decide(callFacts{
+		state: s.state, requests: r.requests, firstAt: r.firstAt, deadline: r.until, journal: r.journal,
+		otherContent: identity.Compare(s.prints, identity.PrintsOf(c)).Conflict(),
+	}, clocks{database: r.at, process: now.Add(-time.Duration(s.ahead) * time.Microsecond)})
+
+	if d.learning {
+		m.learningSince.CompareAndSwap(nil, new(now))
 	}
-	return search
+	r.first, r.edited, r.until, r.quiet = d.first, d.edited, d.until, now.Add(d.inFlight)
+	return d.step
+}
+
+func (m *caller) policy() policy {
+	c := &m.config
+	return policy{
+		timeout: c.Timeout, findAfter: c.FindAfter,
+		remembers: c.Remembers > 0, searches: c.searches(), mayRepeat: c.MayRepeat,
+		sawKeyed: m.sawKeyed.Load(), sawUnkeyed: m.sawUnkeyed.Load(),
+	}
 }
 
 // beginAnew gives a row the key and the journal of a call without earlier requests.
