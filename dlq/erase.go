@@ -4,7 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
 // Erase deletes the letters with this key and those that its message caused, in every state, with their history and
@@ -65,7 +66,7 @@ func (l *Letters) Erase(ctx context.Context, key string, n Note) (deleted int64,
 func (q *tx) unquote(ids []int64) error {
 	const sentThem = " WHERE state = ? AND id IN (SELECT run_id FROM sekali_dead_letter_events WHERE letter_id IN ?)"
 	for _, r := range q.runs(sentThem+" ORDER BY id FOR UPDATE", Paused, ids) {
-		r.run.Reason, _, _ = strings.Cut(r.run.Reason, ", the last one with: ")
+		r.run.Reason = errortext.RunReason(r.run.Reason).WithoutQuote()
 		if err := r.save(q); err != nil {
 			return err
 		}

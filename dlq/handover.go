@@ -9,11 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -222,12 +222,7 @@ func (r *Run) cause() error {
 	case Cancelled:
 		return ErrCancelled
 	case Paused:
-		for _, known := range []error{ErrPaused, port.ErrUnconfirmed} {
-			if before, ok := strings.CutSuffix(r.Reason, known.Error()); ok {
-				return fmt.Errorf("%s%w", before, known)
-			}
-		}
-		return errors.New(r.Reason)
+		return errortext.RunReason(r.Reason).Err(ErrPaused, port.ErrUnconfirmed)
 	default:
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 )
@@ -128,7 +129,7 @@ func (r *runner) prove(ctx context.Context) error {
 		tried := len(r.trial) - int(r.run.Held-before.Held)
 		// The first step is small, so all of its results are worth waiting for.
 		if n := int(r.run.Back - before.Back); n*10 > tried && (open == 0 || r.step > rampFirst) {
-			return fmt.Errorf("%d of %d letters came back, the last one with: %s: %w", n, tried, failed, ErrPaused)
+			return errortext.RampFailure(n, tried, failed, ErrPaused)
 		}
 		if open == 0 {
 			break

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -100,7 +101,7 @@ var (
 	// ErrBusy means that another run sends to the same queue.
 	ErrBusy = errors.New("wait for it, or cancel it")
 	// ErrPaused means that the run stopped by itself.
-	ErrPaused = errors.New("the run is paused: find out why its letters come back, then resume it")
+	ErrPaused = errors.New(errortext.RunPaused)
 	// ErrCancelled means that an operator cancelled the run.
 	ErrCancelled = errors.New("the run was cancelled")
 
@@ -283,6 +284,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		return p, err
 	}
 	p = Plan{Queues: map[string]int64{}, Why: map[string]int64{}}
+	anyTime := errorkind.Plain(stamp(time.Time{}), "") // all times have this shape
 	f := c.Filter
 	if len(f.States) == 0 {
 		f.States = []State{Waiting, Sending}
@@ -306,7 +308,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:
-				p.Why[strings.ReplaceAll(errorkind.Plain(s.why, letter.Key), "#T#Z", "...")]++ // that is a time
+				p.Why[strings.ReplaceAll(errorkind.Plain(s.why, letter.Key), anyTime, "...")]++
 			case resolve:
 			}
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -156,7 +157,7 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 // other service. The message becomes a dead letter.
 var ErrUncertain = driver.ErrUncertain
 
-var errWaits = errors.New("an earlier request for this message can still take effect")
+var errWaits = errors.New(errortext.InFlight)
 
 var errThrottled = errors.New("too many calls wait for the rate limit")
 

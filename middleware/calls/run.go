@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -56,16 +56,7 @@ func (r *run) failure(class driver.Class, err error) *inbox.Error {
 // withCause adds the error of an earlier run to that of a run without a request. So it reaches the dead letter, and the
 // ledger need not store a text that can have personal data.
 func (r *run) withCause(err error) error {
-	const mark = "; earlier error: "
-	cause := r.result.LastError
-	if _, after, ok := strings.Cut(cause, mark); ok {
-		cause = after
-	}
-
-	if cause == "" || strings.Contains(cause, errWaits.Error()) {
-		return err
-	}
-	return fmt.Errorf("%w%s%s", err, mark, cause)
+	return errortext.WithCause(err, errortext.Failure(r.result.LastError).Cause())
 }
 
 // advance does what the ledger's row asks for next.

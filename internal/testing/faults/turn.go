@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	header "github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -107,10 +107,10 @@ func (t *turn) deadLetter(msg *message.Message) {
 	reason := msg.Metadata[header.HeaderReason]
 	err := inbox.Permanent(errors.New(reason))
 
-	switch {
-	case strings.Contains(reason, calls.ErrUncertain.Error()):
+	switch failure := errortext.Failure(reason); {
+	case failure.Uncertain():
 		err = fmt.Errorf("%w (%w)", err, calls.ErrUncertain)
-	case strings.Contains(reason, inbox.ErrSplit.Error()):
+	case failure.Split():
 		err = inbox.ErrSplit
 	}
 

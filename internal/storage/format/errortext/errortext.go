@@ -1,0 +1,50 @@
+// Package errortext has the phrases by which Sekali recognises its own errors once only their text is left: in the
+// headers of a retry or a dead letter, and in the reason of a redrive run. Other releases write and read these texts,
+// so the phrases must not change. Code that has the error value uses errors.Is.
+package errortext
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The texts of errors that are recognised in a Failure.
+const (
+	Uncertain = "it is not known whether the call took effect"
+	InFlight  = "an earlier request for this message can still take effect"
+	Split     = "claim was committed without its writes: a handler ended the claim's transaction; " +
+		"find out what it wrote before you redrive"
+)
+
+const earlierMark = "; earlier error: "
+
+// Failure is the stored error of a message: the last error of a retry, or the reason of a dead letter.
+type Failure string
+
+// Uncertain reports whether the error was calls.ErrUncertain.
+func (f Failure) Uncertain() bool { return strings.Contains(string(f), Uncertain) }
+
+// Split reports whether the error was inbox.ErrSplit.
+func (f Failure) Split() bool { return strings.Contains(string(f), Split) }
+
+// Cause returns the error that WithCause has added, or else the whole failure. It is empty if the call only waited for
+// a request in flight.
+func (f Failure) Cause() string {
+	cause := string(f)
+	if _, after, ok := strings.Cut(cause, earlierMark); ok {
+		cause = after
+	}
+
+	if strings.Contains(cause, InFlight) {
+		return ""
+	}
+	return cause
+}
+
+// WithCause adds the error of an earlier attempt to err, unless cause is empty.
+func WithCause(err error, cause string) error {
+	if cause == "" {
+		return err
+	}
+	return fmt.Errorf("%w%s%s", err, earlierMark, cause)
+}
