@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 )
 
 // What a redrive can do with a letter.
@@ -72,5 +74,5 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 
 // ownKey returns the key for a letter that has none. It is the same at each redrive.
 func (l *Letter) ownKey() string {
-	return fmt.Sprintf("sekali-letter:%d.%d", l.ID, l.CollectedAt.UnixMicro())
+	return redriverow.OwnKey(l.ID, l.CollectedAt)
 }

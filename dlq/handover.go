@@ -1,7 +1,6 @@
 package dlq
 
 // A run that is delegated to a service begins like one whose process died: it is Running, and its leases have ended.
-// Their owner names the job, so that an instance takes only the kinds of runs that it knows.
 
 import (
 	"context"
@@ -14,14 +13,13 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
-	// redriveJob begins the owner of each lease of a redrive that was delegated. Alone, it means that no instance has it.
-	redriveJob = "redrive:"
 	// serveEvery is how often an instance looks for runs.
 	serveEvery = time.Second
 	// delegatedLease is short, because no operator is there to resume the run. The instance renews it in the background.
@@ -72,7 +70,7 @@ func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) 
 // offered returns the runs that wait for an instance with one of these queues.
 func (l *Letters) offered(ctx context.Context, check *sqldb.IdleCheck, queues []string) (runs []string, err error) {
 	none, err := check.Confirms(ctx, l.db, "NOT EXISTS (SELECT 1 FROM "+l.db.Schema+"sekali_run_leases "+
-		"WHERE until <= now() AND instr(owner, '"+redriveJob+"') = 1)")
+		"WHERE until <= now() AND "+redriverow.IsDelegated+")")
 	if none || err != nil {
 		return nil, err
 	}
@@ -82,8 +80,8 @@ func (l *Letters) offered(ctx context.Context, check *sqldb.IdleCheck, queues []
 			var id string
 			scan(&id)
 			runs = append(runs, id)
-		}, "SELECT DISTINCT run_id FROM sekali_run_leases WHERE queue IN ? AND until <= now() AND instr(owner, ?) = 1",
-			queues, redriveJob)
+		}, "SELECT DISTINCT run_id FROM sekali_run_leases WHERE queue IN ? AND until <= now() AND "+
+			redriverow.IsDelegated, queues)
 	})
 
 	return runs, err
@@ -106,7 +104,7 @@ func (r *runner) take(ctx context.Context, id string, queues []string) error {
 		if r.run.Broker != port.BrokerOf(pub) || slices.ContainsFunc(r.run.Queues, notOurs) {
 			return errForeign
 		}
-		r.l, r.pub, r.owner = l, pub, redriveJob+rand.Text()
+		r.l, r.pub, r.owner = l, pub, redriverow.Owner{Delegated: true, Process: rand.Text()}
 
 		return r.restart(q)
 	})
@@ -138,7 +136,7 @@ func (r *runner) serve(ctx context.Context) {
 // lease is how long the queues stay reserved after this process was last heard of.
 func (r *runner) lease() time.Duration {
 	switch {
-	case r.owner == redriveJob:
+	case r.owner.Offered():
 		return 0
 	case r.run.Delegated:
 		return min(r.config.Lease, delegatedLease)
@@ -149,7 +147,8 @@ func (r *runner) lease() time.Duration {
 
 // offer leaves the run to the next instance.
 func (r *runner) offer(q *tx) {
-	q.Exec("UPDATE sekali_run_leases SET owner = ?, until = now() WHERE run_id = ?", redriveJob, r.run.ID)
+	q.Exec("UPDATE sekali_run_leases SET owner = ?, until = now() WHERE run_id = ?",
+		redriverow.Owner{Delegated: true}.Encode(), r.run.ID)
 }
 
 // follow reports the progress of a run that was delegated, and returns what its runner would.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -164,10 +165,10 @@ func (l *Letters) Redrive(ctx context.Context, pub middleware.Confirmed, c Redri
 // use makes pub the publisher of the run, and names the owner of its leases.
 func (r *runner) use(pub middleware.Confirmed) {
 	_, toService := pub.(port.Service)
-	r.pub, r.owner = pub, rand.Text()
+	r.pub, r.owner = pub, redriverow.Owner{Process: rand.Text()}
 	r.run.Broker, r.run.Delegated = cmp.Or(port.BrokerOf(pub), r.run.Broker), toService && len(r.run.Queues) > 0
 	if r.run.Delegated {
-		r.owner = redriveJob
+		r.owner = redriverow.Owner{Delegated: true}
 	}
 }
 

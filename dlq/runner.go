@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -29,7 +30,7 @@ type runner struct {
 	l      *Letters
 	pub    middleware.Confirmed
 	config RedriveConfig
-	owner  string // names this process
+	owner  redriverow.Owner // of its leases
 	run    Run
 	last   int64 // the run has looked at its letters up to this one
 	newest int64 // that it has looked at. After a pause, last is 0, and it sends those that came back first
@@ -294,16 +295,13 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 					givenUp = append(givenUp, l.ID)
 				}
 			case send:
-				e.What, e.State, e.Text = "sending", Sending, "verdict: "+string(s.verdict)
 				if s.asNew {
 					s.given += q.newSuffix(l)
 				}
-				if s.given != "" {
-					if s.given == l.ownKey() {
-						s.given = q.firstOwnKey(l)
-					}
-					e.Text += ", under key " + s.given
+				if s.given != "" && s.given == l.ownKey() {
+					s.given = q.firstOwnKey(l)
 				}
+				e.What, e.State, e.Text = "sending", Sending, redriverow.SendingNote(string(s.verdict), s.given)
 				items = append(items, &item{Letter: l, step: s})
 			}
 			ids[e.State] = append(ids[e.State], l.ID)

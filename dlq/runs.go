@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -138,12 +139,13 @@ func (r *runner) reserve(q *tx) error {
 		return fmt.Errorf("run %s of %s sends to queue %q; if its process is gone, the queue is free in %s: %w", run, who, queue, until.Sub(now).Round(time.Second), ErrBusy)
 	}
 	if q.One([]any{&queue, &run}, "SELECT queue, run_id FROM sekali_run_leases WHERE queue IN ? AND run_id <> ? "+
-		"AND instr(owner, ?) = 1 LIMIT 1", r.run.Queues, r.run.ID, redriveJob) {
+		"AND "+redriverow.IsDelegated+" LIMIT 1", r.run.Queues, r.run.ID) {
 		return fmt.Errorf("run %s sends to queue %q as soon as an instance of its service takes it: %w", run, queue, ErrBusy)
 	}
 	q.Exec("DELETE FROM sekali_run_leases WHERE queue IN ?", r.run.Queues)
 	for _, queue := range r.run.Queues {
-		q.Exec("INSERT INTO sekali_run_leases (queue, run_id, owner, until) VALUES (?, ?, ?, ?)", queue, r.run.ID, r.owner, r.lease())
+		q.Exec("INSERT INTO sekali_run_leases (queue, run_id, owner, until) VALUES (?, ?, ?, ?)",
+			queue, r.run.ID, r.owner.Encode(), r.lease())
 	}
 	return nil
 }
@@ -155,11 +157,13 @@ func (r *runner) keep(q *tx) error {
 	q.Each(func(scan func(...any)) {
 		n++
 		scan(new(string))
-	}, "SELECT queue FROM sekali_run_leases WHERE run_id = ? AND owner = ? ORDER BY queue FOR UPDATE", r.run.ID, r.owner)
+	}, "SELECT queue FROM sekali_run_leases WHERE run_id = ? AND owner = ? ORDER BY queue FOR UPDATE",
+		r.run.ID, r.owner.Encode())
 	if n < len(r.run.Queues) {
 		return errLostQueues
 	}
-	q.Exec("UPDATE sekali_run_leases SET until = ? WHERE run_id = ? AND owner = ?", r.lease(), r.run.ID, r.owner)
+	q.Exec("UPDATE sekali_run_leases SET until = ? WHERE run_id = ? AND owner = ?",
+		r.lease(), r.run.ID, r.owner.Encode())
 	return nil
 }
 

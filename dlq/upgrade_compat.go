@@ -3,9 +3,10 @@ package dlq
 // This file has what letters and messages of format 1 need after the tables were converted.
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 )
 
 // redrivenID returns the letter that a redrive header names, or 0. Format 1 wrote "id/n" for the n-th redrive.
@@ -68,12 +69,12 @@ func (q *tx) findHostless(d *death) (id int64) {
 // firstOwnKey returns the own key that a letter was first sent under, or ownKey if it never was. Format 1 made
 // another one, and the consumer recognises a copy only by that.
 func (q *tx) firstOwnKey(l *Letter) string {
-	prefix, note := fmt.Sprintf("sekali-letter:%d.", l.ID), ""
+	prefix, note := redriverow.OwnKeyPrefix(l.ID), ""
 	q.One([]any{&note}, "SELECT note FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
 		"AND instr(note, ?) > 0 AND instr(note, ?) = 0 ORDER BY id LIMIT 1", l.ID, prefix, redriveMark)
 
-	if _, token, ok := strings.Cut(note, prefix); ok {
-		return prefix + token
+	if key, ok := redriverow.ReadOwnKey(note, l.ID); ok {
+		return key
 	}
 	return l.ownKey()
 }
