@@ -81,8 +81,8 @@ func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err 
 		r.warnIfRaised()
 	case err == nil && out != Duplicate && r.committed:
 		result = contention.Committed
-		r.inbox.observe(r.caller, &r.tx, contention.Setting{
-			Consumer: r.claim.Consumer, Handler: r.tx.Handler, Ordered: r.tx.Ordered, Isolated: r.tx.Isolated(),
+		r.inbox.observe(r.caller, r.joined, contention.Setting{
+			Consumer: r.claim.Consumer, Handler: r.tx.Handler, Ordered: r.tx.Ordered, Isolated: r.joined.Isolated(),
 			Overlaps: r.request || f.overlaps.Load(),
 		})
 	}
@@ -102,15 +102,15 @@ func (r *run) unlessConflict(err error) error {
 }
 
 // observe reports the hazards that a committed transaction reveals.
-func (b *Inbox) observe(ctx context.Context, tx *txn.Tx, s contention.Setting) {
+func (b *Inbox) observe(ctx context.Context, joined *txn.Join, s contention.Setting) {
 	if s.Consumer == "" && b.registry.since().IsZero() { // seed data, before any message
 		return
 	}
 
 	if b.traffic.rules.Load() == nil {
-		b.traffic.rules.Store(tx.Rules())
+		b.traffic.rules.Store(joined.Rules())
 	}
-	found, dormant := b.traffic.watch.Observe(contention.Run{Setting: s, Accesses: tx.Accesses()})
+	found, dormant := b.traffic.watch.Observe(contention.Run{Setting: s, Accesses: joined.Accesses()})
 	b.reportHazards(ctx, found)
 	if b.observeStrays(ctx); dormant {
 		go b.lookForInstances(ctx)

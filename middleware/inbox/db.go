@@ -104,7 +104,7 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 	r := &run{caller: ctx, inbox: b, mode: Enforce, began: time.Now()}
 	r.tx.Isolation = level
 	_, err := r.transaction(func(ctx context.Context) error {
-		if _, ours := r.tx.Handle.(txn.Native); !ours && level != sql.LevelDefault {
+		if r.joined == nil && level != sql.LevelDefault {
 			return driver.ConfigErrorf("InTxAt", "this store cannot change its isolation level: use InTx")
 		}
 		returned = fn(ctx)

@@ -37,6 +37,7 @@ type run struct {
 	request   bool    // of an HTTP client, see request.go
 	tx        txn.Tx
 	scope     txn.Scope // has tx
+	joined    *txn.Join // tx.Joined; nil unless the store is one of our SQL stores
 	open      bool      // the transaction is neither committed nor rolled back
 	committed bool
 	raised    atomic.Bool // see Raise
@@ -156,6 +157,15 @@ func (r *run) enter() (err error) {
 	return nil
 }
 
+// setHandle gives the transaction the handle of its session, and the handle's Join if it has one.
+func (r *run) setHandle(handle any) {
+	r.tx.Handle = handle
+	if h, ours := handle.(txn.Native); ours {
+		r.joined = h.Join()
+		r.tx.Joined = r.joined
+	}
+}
+
 var errContradiction = errors.New("the claim inserted nothing, but there is no such row: look for a trigger, a rule or row security on the table")
 
 // transact runs fn in one transaction: begin and claim, handler, commit.
@@ -185,7 +195,8 @@ func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err err
 		unbind()
 		return r.notBegun(err)
 	}
-	r.record, r.tx.Handle = record, session.Handle()
+	r.record = record
+	r.setHandle(session.Handle())
 	r.open = true
 	defer func() {
 		if r.open { // fn, or a method of its error, panicked or called Goexit
@@ -219,7 +230,7 @@ func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err err
 	if err = r.afterHandler(err); errors.Is(err, errAlready) {
 		out, err = Duplicate, nil
 	}
-	if stale := r.tx.Abort(r.tx.CheckSnapshot(err == nil || succeeded(err))); stale != nil {
+	if stale := r.tx.Abort(r.joined.CheckSnapshot(err == nil || succeeded(err))); stale != nil {
 		return r.finish(session, Failed, &Error{
 			Op: "commit", Claim: r.claim, Class: driver.Transient, Claimed: true, ClaimedAt: r.ClaimedAt(), Err: stale,
 		})

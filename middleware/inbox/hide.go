@@ -37,7 +37,7 @@ type use struct {
 
 func (r *run) use(skip int) (u use) {
 	table := &r.inbox.sharing.table
-	for _, a := range r.tx.Accesses()[skip:] {
+	for _, a := range r.joined.Accesses()[skip:] {
 		u.looks = u.looks || slices.Contains(a.Reads, table.Name)
 		for _, c := range a.Changes {
 			claims := c.Table == table.Name && c.Inserts
@@ -73,7 +73,7 @@ func (r *run) beforeHandler() error {
 			r.alwaysHide("Config.Already")
 		}
 	}
-	r.hiding.skipped = len(r.tx.Accesses())
+	r.hiding.skipped = len(r.joined.Accesses())
 
 	switch {
 	case err != nil:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -38,6 +39,14 @@ func (l *levels) raise(consumer string, level sql.IsolationLevel) bool {
 	return true
 }
 
+// rulesOf returns nil unless store is one of our SQL stores.
+func rulesOf(store driver.Store) *txn.Rules {
+	if s, ok := store.(txn.Ruled); ok {
+		return s.Rules()
+	}
+	return nil
+}
+
 // Raise implements txn.Owner.
 func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 	if !r.tx.Repeatable {
@@ -55,7 +64,7 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 
 // warnIfRaised says what a level costs that no one has asked for. Call it after a conflict.
 func (r *run) warnIfRaised() {
-	rules, level := r.tx.Rules(), r.tx.Isolation
+	rules, level := r.joined.Rules(), r.tx.Isolation
 	if rules != nil && r.tx.Repeatable && level > max(rules.Isolation.Declared, rules.Isolation.Pool) {
 		_, readCommitted := rules.Declarations()
 		r.Warn("runs conflict and are repeated, because this consumer was raised to " + level.String() + " for the sake of " +

@@ -26,7 +26,7 @@ func (t *Tx) bound() (_ *Tx, release func()) {
 	b := *t
 	if t.given != nil {
 		b.tx = txn.Of(t.given)
-		if h, ours := t.given.(txn.Native); ours && any(h) == b.tx.Handle {
+		if b.tx.Joined != nil && t.given == b.tx.Handle {
 			b.exec = b.tx
 		}
 	}

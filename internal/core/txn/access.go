@@ -62,14 +62,12 @@ func (j *Join) observe(query string) {
 }
 
 // Accesses returns the statements that the user has sent so far, each once, in their order. It lacks statements
-// sent through inbox.SQLTx or through a third-party store.
-func (tx *Tx) Accesses() []*Access {
-	h, ok := tx.Handle.(Native)
-	if !ok {
+// sent through inbox.SQLTx. A nil Join has none.
+func (j *Join) Accesses() []*Access {
+	if j == nil {
 		return nil
 	}
 
-	j := h.Join()
 	j.accessMu.Lock()
 	defer j.accessMu.Unlock()
 	return j.accesses

@@ -18,13 +18,6 @@ type Executor interface {
 // Row is that of database/sql or of pgx.
 type Row interface{ Scan(dest ...any) error }
 
-// Native is the handle of one of our SQL stores.
-type Native interface {
-	// Executor returns one whose statements do not wait for other goroutines: see Tx.Reserve.
-	Executor() Executor
-	Join() *Join
-}
-
 // Pipeliner is an Executor that can send a statement in one round trip with COMMIT.
 type Pipeliner interface {
 	// WithCommit keeps a write for the commit. If it fails then, nothing is committed.
@@ -75,16 +68,13 @@ func (noRow) Scan(...any) error { return ErrNoSQL }
 
 // HasSQL reports whether Exec and QueryRow work.
 func (tx *Tx) HasSQL() bool {
-	switch tx.Handle.(type) {
-	case Native, driver.DBTX:
-		return true
-	}
-	return false
+	_, ok := tx.Handle.(driver.DBTX)
+	return ok || tx.Joined != nil
 }
 
 func (tx *Tx) executor() Executor {
-	if h, ok := tx.Handle.(Native); ok {
-		return h.Executor()
+	if tx.Joined != nil {
+		return tx.Joined.Executor()
 	}
 	return foreign{tx.Handle}
 }
@@ -122,14 +112,4 @@ func (tx *Tx) WithCommit(ctx context.Context, w Pending) error {
 
 	_, err := e.Exec(ctx, w.SQL, w.Args...)
 	return err
-}
-
-// Reserve waits for the transactions and savepoints of other goroutines, and lets no new one begin until release. So no
-// rollback undoes the statements in between. A transaction that lasts too long may be waiting for the caller, and then
-// fails the run only if it rolls back.
-func (tx *Tx) Reserve(ctx context.Context) (release func()) {
-	if h, ok := tx.Handle.(Native); ok {
-		return h.Join().reserve(ctx)
-	}
-	return func() {}
 }

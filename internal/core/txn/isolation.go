@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -51,23 +52,33 @@ func (r *Rules) LevelFor(ctx context.Context, batch bool) Level {
 	return cmp.Or(levels.Declared, sql.LevelReadCommitted)
 }
 
-// Rules returns the rules of the transaction's store, or nil if the store is not one of our SQL stores.
-func (tx *Tx) Rules() *Rules {
-	if h, ok := tx.Handle.(Native); ok {
-		return h.Join().rules
+// IsolationName names the level that repositories get, for the log. r is nil unless the store is Ruled.
+func (r *Rules) IsolationName() string {
+	name := func(level Level) string { return strings.ToUpper(level.String()) }
+
+	switch {
+	case r == nil:
+		return "the store's own"
+	case r.Words.Dialect == sqldb.SQLite:
+		return name(sql.LevelSerializable)
+	case r.Isolation.Declared != sql.LevelDefault:
+		return name(r.Isolation.Declared)
+	case r.Words.Dialect == sqldb.Postgres, r.Isolation.Pool == sql.LevelSerializable:
+		return name(max(r.Isolation.Pool, sql.LevelReadCommitted)) + " (not declared)"
 	}
-	return nil
+	return name(sql.LevelReadCommitted) + " (not declared)"
 }
 
-// Isolated reports whether the transaction is SERIALIZABLE, or has a level that its user has chosen.
-func (tx *Tx) Isolated() bool {
-	h, ok := tx.Handle.(Native)
-	if !ok {
+// Level implements txn.Joined.
+func (j *Join) Level() Level { return j.level }
+
+// Isolated reports whether the transaction is SERIALIZABLE, or has a level that its user has chosen. j may be nil.
+func (j *Join) Isolated() bool {
+	if j == nil {
 		return false
 	}
 
-	j := h.Join()
-	chosen := j.level == j.rules.Isolation.Declared || !tx.Repeatable && tx.Isolation != sql.LevelDefault
+	chosen := j.level == j.rules.Isolation.Declared || !j.tx.Repeatable && j.tx.Isolation != sql.LevelDefault
 	return chosen || j.level == sql.LevelSerializable
 }
 
@@ -94,6 +105,21 @@ func (j *Join) checkLevel(named Level) error {
 			"(Config.Isolation) or for one InTx (InTxAt)", named, j.level)
 	}
 	return nil
+}
+
+// requireLevel returns nil if the run has a level. Otherwise the run is repeated at a higher one, if BeginTx could
+// get that, too.
+func (j *Join) requireLevel(named Level) error {
+	if named <= j.level {
+		return nil
+	}
+	if j.checkLevel(named) != nil {
+		return fmt.Errorf("InTxAt asks for %s inside a transaction that is %s: set Isolation in the store's Config, "+
+			"or begin the outer transaction with InTxAt", named, j.level)
+	}
+
+	// At REPEATABLE READ, the run's snapshot would be older than the one that the caller expects.
+	return j.tx.Owner.Raise(cmp.Or(j.rules.Isolation.Declared, sql.LevelSerializable), "InTxAt asks for "+named.String())
 }
 
 // checkIsolation raises the level of the run if a statement needs that. t is nil for a statement of the pool.

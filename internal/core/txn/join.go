@@ -29,8 +29,16 @@ type Rules struct {
 	emptied sync.Map // the temporary tables with ON COMMIT DELETE ROWS: their spelling, by their name
 }
 
-// Conn is the session under a Join. Only Locked is called without the lock.
+// Ruled is one of our SQL stores.
+type Ruled interface{ Rules() *Rules }
+
+// Native is the handle of one of our SQL stores.
+type Native interface{ Join() *Join }
+
+// Conn is the session under a Join. Only Executor and Locked are called without the lock.
 type Conn interface {
+	// Executor sends Sekali's own statements, which do not wait for other goroutines.
+	Executor() Executor
 	// Locked calls fn with the lock held, unless it returns an error of its own.
 	Locked(fn func() error) error
 	// Control sends statements without arguments or results.
@@ -47,7 +55,8 @@ type Conn interface {
 }
 
 // Join runs the statements and transactions of repositories in the transaction of one run. The caller of its methods
-// holds the lock that Init got. They release it while they wait for another goroutine.
+// holds the lock that Init got. They release it while they wait for another goroutine. The methods of txn.Joined, and
+// Accesses, CheckSnapshot, Isolated and Rules, are called without the lock.
 type Join struct {
 	tx    *Tx
 	conn  Conn
@@ -63,7 +72,7 @@ type Join struct {
 	setter *Nested // see withSettings
 	failed error   // why the run must not commit; no savepoint undoes it
 
-	reserved int           // see Tx.Reserve
+	reserved int           // see Reserve
 	freed    chan struct{} // closed when reserved is 0 again; nil if no one waits
 	locks    sessionLocks
 	owners   map[state]*Sender
@@ -88,6 +97,20 @@ func (j *Join) Tx() *Tx { return j.tx }
 
 // Conn returns that of Init.
 func (j *Join) Conn() Conn { return j.conn }
+
+// Rules returns the rules of the store. A nil Join has none.
+func (j *Join) Rules() *Rules {
+	if j == nil {
+		return nil
+	}
+	return j.rules
+}
+
+// Executor implements txn.Joined.
+func (j *Join) Executor() Executor { return j.conn.Executor() }
+
+// Failure implements txn.Joined.
+func (j *Join) Failure() error { return j.conn.Locked(j.conn.Failure) }
 
 var (
 	errLeftOpen = errors.New("the handler left a transaction open: call Commit or Rollback before it returns")
@@ -123,7 +146,7 @@ func (j *Join) Verdict() error {
 	if j.failed == nil && len(j.stack) > 0 {
 		return errLeftOpen
 	}
-	return cmp.Or(j.failed, j.tx.unreleased())
+	return cmp.Or(j.failed, j.tx.Unreleased())
 }
 
 // Nests reports whether a repository has an open transaction.
@@ -355,7 +378,7 @@ func (j *Join) guard(send func() error, forgives func(error) bool, setup ...stri
 // their turn, the run fails.
 func (j *Join) Admit(ctx context.Context, queries ...string) {
 	j.Expire()
-	if len(j.stack) > 0 || j.tx.innermost.Load() != nil {
+	if len(j.stack) > 0 || j.tx.InSavepoint() {
 		s := j.rules.Words.readTexts(queries)
 		_ = j.Refuse(j.awaitTurn(ctx, &s))
 	}

@@ -94,7 +94,7 @@ func (j *Join) awaitLocks(ctx context.Context, t *Nested, s *statement) error {
 		return l.lost
 	}
 
-	for l.held > 0 && l.goroutine != goroutineID() {
+	for l.held > 0 && l.goroutine != GoroutineID() {
 		if err := j.awaitHolder(ctx, l.done, t, s); err != nil {
 			return err
 		}

@@ -38,8 +38,8 @@ func (p *Pool) Find(s Scope) *Join {
 
 func (p *Pool) joinIn(innermost *Tx) *Join {
 	for tx := innermost; tx != nil; tx = tx.Outer {
-		if h, ok := tx.Handle.(Native); ok && h.Join().rules.Database == p.Database {
-			return h.Join()
+		if j, ok := tx.Joined.(*Join); ok && j.rules.Database == p.Database {
+			return j
 		}
 	}
 	return nil

@@ -14,9 +14,9 @@ import (
 // unknownGoroutines counts the traces that name no goroutine.
 var unknownGoroutines atomic.Uint64
 
-// goroutineID returns the beginning of a stack trace, such as "goroutine 7". Should Go change that, each call gets
+// GoroutineID returns the beginning of a stack trace, such as "goroutine 7". Should Go change that, each call gets
 // another ID: callers then wait for themselves and fail, instead of overlapping.
-func goroutineID() string {
+func GoroutineID() string {
 	var trace [32]byte
 	id, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), " [")
 	if !strings.HasPrefix(id, "goroutine ") {

@@ -18,7 +18,7 @@ var refusals struct {
 
 // NoteRefusal records that a strict pool refused a statement of the caller.
 func NoteRefusal() {
-	id := goroutineID()
+	id := GoroutineID()
 	refusals.mu.Lock()
 	defer refusals.mu.Unlock()
 
@@ -37,7 +37,7 @@ func RefusedSince(mark uint64) bool {
 		return false
 	}
 
-	id := goroutineID()
+	id := GoroutineID()
 	refusals.mu.Lock()
 	defer refusals.mu.Unlock()
 	return max(refusals.recent[id], refusals.older[id]) > mark
@@ -51,7 +51,7 @@ var requests struct {
 
 // EnterRequest notes that the caller runs the handler of a request in tx, until leave.
 func EnterRequest(tx *Tx) (leave func()) {
-	id := goroutineID()
+	id := GoroutineID()
 	outer, nested := requests.txs.Swap(id, tx)
 	requests.count.Add(1)
 
@@ -71,7 +71,7 @@ func OwnRequest() *Tx {
 		return nil
 	}
 
-	found, _ := requests.txs.Load(goroutineID())
+	found, _ := requests.txs.Load(GoroutineID())
 	tx, _ := found.(*Tx)
 	return tx
 }

@@ -11,7 +11,10 @@ import (
 )
 
 // savepoint is an open Tx.Savepoint.
-type savepoint struct{ holder }
+type savepoint struct {
+	goroutine string
+	done      chan struct{}
+}
 
 var (
 	errSavepointsOverlap = errors.New("another Savepoint or InTx is open, and its rollback would undo this one: " +
@@ -28,14 +31,14 @@ type Part struct {
 	// Waits lets the savepoint wait for one of another goroutine. Otherwise they overlap, which aborts the run.
 	Waits bool
 	// Isolation is the lowest level that fn may run at.
-	Isolation Level
+	Isolation sql.IsolationLevel
 }
 
 // Savepoint calls fn and returns its error, after which the writes of fn are rolled back. Unlike the transaction of a
 // repository, it undoes everything that was sent with the context of fn. A panic of fn aborts the run.
 func (tx *Tx) Savepoint(ctx context.Context, p Part, fn func(ctx context.Context) error) error {
 	scope := ScopeOf(ctx)
-	outer, own := scope.savepoint, &savepoint{newHolder()}
+	outer, own := scope.savepoint, &savepoint{GoroutineID(), make(chan struct{})}
 	if err := tx.enter(ctx, p, outer, own); err != nil {
 		return tx.Abort(err)
 	}
@@ -78,15 +81,6 @@ func (tx *Tx) undoOnError(ctx context.Context, p Part, fn func(ctx context.Conte
 	return cmp.Or(send("RELEASE "+name), refusal)
 }
 
-// Failure returns the error that keeps the transaction from accepting statements, or nil.
-func (tx *Tx) Failure() error {
-	h, ours := tx.Handle.(Native)
-	if !ours {
-		return nil
-	}
-	return h.Join().conn.Locked(h.Join().conn.Failure)
-}
-
 // enter makes own the innermost savepoint, when no other goroutine is in its way.
 func (tx *Tx) enter(ctx context.Context, p Part, outer, own *savepoint) error {
 	swap := func() error {
@@ -96,7 +90,7 @@ func (tx *Tx) enter(ctx context.Context, p Part, outer, own *savepoint) error {
 		return nil
 	}
 
-	h, ours := tx.Handle.(Native)
+	ours := tx.Joined != nil
 	switch {
 	case !tx.HasSQL():
 		return driver.ConfigErrorf("savepoint", "this store has no savepoints, which Savepoint and a nested InTx need: "+
@@ -107,36 +101,24 @@ func (tx *Tx) enter(ctx context.Context, p Part, outer, own *savepoint) error {
 		return swap()
 	}
 
-	j := h.Join()
-	return j.conn.Locked(func() error {
-		if err := j.requireLevel(p.Isolation); err != nil {
-			return err
-		}
-		if err := j.awaitTurn(ctx, nil); err != nil {
-			return err
-		}
-		return swap()
-	})
+	return tx.Joined.AdmitSavepoint(ctx, p.Isolation, swap)
 }
 
-// requireLevel returns nil if the run has a level. Otherwise the run is repeated at a higher one, if BeginTx could
-// get that, too.
-func (j *Join) requireLevel(named Level) error {
-	if named <= j.level {
-		return nil
-	}
-	if j.checkLevel(named) != nil {
-		return fmt.Errorf("InTxAt asks for %s inside a transaction that is %s: set Isolation in the store's Config, "+
-			"or begin the outer transaction with InTxAt", named, j.level)
-	}
+// InSavepoint reports whether a Savepoint is open.
+func (tx *Tx) InSavepoint() bool { return tx.innermost.Load() != nil }
 
-	// At REPEATABLE READ, the run's snapshot would be older than the one that the caller expects.
-	return j.tx.Owner.Raise(cmp.Or(j.rules.Isolation.Declared, sql.LevelSerializable), "InTxAt asks for "+named.String())
+// ForeignSavepoint returns a channel that is closed when the open Savepoint ends. It returns nil if none is open, or
+// if the caller or its context is inside of it.
+func (tx *Tx) ForeignSavepoint(ctx context.Context) (done <-chan struct{}) {
+	if part := tx.innermost.Load(); part != nil && ScopeOf(ctx).savepoint != part && part.goroutine != GoroutineID() {
+		return part.done
+	}
+	return nil
 }
 
-// unreleased returns an error if the handler has returned while a goroutine of it was inside a savepoint.
-func (tx *Tx) unreleased() error {
-	if tx.innermost.Load() != nil {
+// Unreleased returns an error if the handler has returned while a goroutine of it was inside a savepoint.
+func (tx *Tx) Unreleased() error {
+	if tx.InSavepoint() {
 		return errSavepointLeft
 	}
 	return tx.Aborted() // the savepoint may have failed just now, on the closed handle

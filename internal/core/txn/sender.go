@@ -53,7 +53,7 @@ func (j *Join) awaitState(ctx context.Context, by *Sender, s *statement) error {
 
 	for _, wanted := range j.statesOf(s) {
 		for owner := j.owners[wanted]; owner != nil && owner != by; owner = j.owners[wanted] {
-			if owner.goroutine == goroutineID() {
+			if owner.goroutine == GoroutineID() {
 				if wanted.isTable {
 					return errSharedTable
 				}

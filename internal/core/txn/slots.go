@@ -23,10 +23,10 @@ type SlotSharer interface {
 var pools sync.Map // by weak pointer
 
 // SlotsOf returns the same Slots for as long as connections lives.
-func SlotsOf[T any](connections *T) *Slots { return attachedTo[Slots](&pools, connections) }
+func SlotsOf[T any](connections *T) *Slots { return AttachedTo[Slots](&pools, connections) }
 
-// attachedTo returns the value that all has for owner, for as long as owner lives. The value must not refer to owner.
-func attachedTo[V, T any](all *sync.Map, owner *T) *V {
+// AttachedTo returns the value that all has for owner, for as long as owner lives. The value must not refer to owner.
+func AttachedTo[V, T any](all *sync.Map, owner *T) *V {
 	if owner == nil {
 		return new(V)
 	}

@@ -27,13 +27,12 @@ const (
 
 // CheckSnapshot returns an error if the run has used a table that it could not see. Call it after the handler has
 // returned; commits says whether that has succeeded. An error of the check itself fails the transaction.
-func (tx *Tx) CheckSnapshot(commits bool) (stale error) {
-	h, ok := tx.Handle.(Native)
-	if !ok || !h.Join().postgres() || h.Join().level <= sql.LevelReadCommitted {
+// j may be nil.
+func (j *Join) CheckSnapshot(commits bool) (stale error) {
+	if j == nil || !j.postgres() || j.level <= sql.LevelReadCommitted {
 		return nil
 	}
 
-	j := h.Join()
 	_ = j.conn.Locked(func() error {
 		j.Expire()
 		replaced := j.conn.Final(replacedTables, commits)

@@ -18,7 +18,7 @@ type Strays struct {
 var strays sync.Map // by weak pointer
 
 // StraysOf returns the same Strays for as long as a plain pool lives.
-func StraysOf[T any](pool *T) *Strays { return attachedTo[Strays](&strays, pool) }
+func StraysOf[T any](pool *T) *Strays { return AttachedTo[Strays](&strays, pool) }
 
 // Writes returns each kind of write once, the oldest first. Collecting begins with the first call, so that seed data
 // and migrations do not count.

@@ -16,7 +16,7 @@ type holder struct {
 	done      chan struct{}
 }
 
-func newHolder() holder { return holder{goroutineID(), make(chan struct{})} }
+func newHolder() holder { return holder{GoroutineID(), make(chan struct{})} }
 
 var (
 	errNoTurn = errors.New("waited longer than LockWait for the transaction of another goroutine of this handler: " +
@@ -61,8 +61,8 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 		return obstacle{done: j.freed}, nil
 	}
 
-	if part := j.foreignSavepoint(ctx); part != nil && (s == nil || s.effect > reads || len(s.calls) > 0) {
-		return obstacle{done: part.done}, nil
+	if done := j.tx.ForeignSavepoint(ctx); done != nil && (s == nil || s.effect > reads || len(s.calls) > 0) {
+		return obstacle{done: done}, nil
 	}
 
 	t := j.foreign()
@@ -86,16 +86,8 @@ func (j *Join) blocker(ctx context.Context, s *statement) (obstacle, error) {
 
 // foreign returns the oldest open transaction if it is that of another goroutine. Those of one goroutine nest.
 func (j *Join) foreign() *Nested {
-	if i := slices.IndexFunc(j.stack, (*Nested).open); i >= 0 && j.stack[i].goroutine != goroutineID() {
+	if i := slices.IndexFunc(j.stack, (*Nested).open); i >= 0 && j.stack[i].goroutine != GoroutineID() {
 		return j.stack[i]
-	}
-	return nil
-}
-
-// foreignSavepoint returns the open Tx.Savepoint if neither the caller nor its context is inside.
-func (j *Join) foreignSavepoint(ctx context.Context) *savepoint {
-	if part := j.tx.innermost.Load(); part != nil && ScopeOf(ctx).savepoint != part && part.goroutine != goroutineID() {
-		return part
 	}
 	return nil
 }
@@ -144,12 +136,25 @@ func (j *Join) await(ctx context.Context, done <-chan struct{}, limit time.Durat
 	}
 }
 
-// reserve is Tx.Reserve.
-func (j *Join) reserve(ctx context.Context) (release func()) {
+// AdmitSavepoint implements txn.Joined.
+func (j *Join) AdmitSavepoint(ctx context.Context, level Level, enter func() error) error {
+	return j.conn.Locked(func() error {
+		if err := j.requireLevel(level); err != nil {
+			return err
+		}
+		if err := j.awaitTurn(ctx, nil); err != nil {
+			return err
+		}
+		return enter()
+	})
+}
+
+// Reserve implements txn.Joined.
+func (j *Join) Reserve(ctx context.Context) (release func()) {
 	err := j.conn.Locked(func() error {
 		for waits := true; waits; {
-			if part := j.foreignSavepoint(ctx); part != nil {
-				waits = j.Refuse(j.await(ctx, part.done, j.wait)) == nil
+			if done := j.tx.ForeignSavepoint(ctx); done != nil {
+				waits = j.Refuse(j.await(ctx, done, j.wait)) == nil
 			} else {
 				t := j.foreign()
 				waits = t != nil && j.await(ctx, t.done, j.patience()) == nil

@@ -18,6 +18,8 @@ type Tx struct {
 	Outer *Tx
 	// Handle is that of the driver.Session.
 	Handle any
+	// Joined is set together with Handle. It is nil unless the store is one of our SQL stores.
+	Joined Joined
 	// Caller is the context that began the run. For InTx inside a handler, it has that handler's claim.
 	Caller context.Context
 	// Service is that of the inbox, or "".

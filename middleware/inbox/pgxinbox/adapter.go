@@ -69,8 +69,8 @@ func (*session) Streaming() bool { return false }
 // Join implements txn.Native.
 func (h *handle) Join() *txn.Join { return &h.session.join }
 
-// Executor implements txn.Native.
-func (h *handle) Executor() txn.Executor { return executor{&h.session.ours} }
+// Executor implements txn.Conn.
+func (s *session) Executor() txn.Executor { return executor{&s.ours} }
 
 // executor sends the statements of the outbox, of calls and of ordering.
 type executor struct{ handle *handle }

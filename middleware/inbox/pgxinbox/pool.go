@@ -49,8 +49,8 @@ type querier interface {
 // session returns the transaction of ctx on this pool, or nil. It is an error if ctx has only others.
 func (p *Pool) session(ctx context.Context) (*session, error) {
 	scope := txn.ScopeOf(ctx)
-	if join := p.shared.Find(scope); join != nil {
-		s, _ := join.Conn().(*session)
+	if found := p.shared.Find(scope); found != nil {
+		s, _ := found.Conn().(*session)
 		return s, nil
 	}
 	if scope.Tx != nil && !scope.OnPool {

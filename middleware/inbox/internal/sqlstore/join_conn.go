@@ -41,8 +41,8 @@ func (p *joinPool) Driver() driversql.Driver { return p.db.Driver() }
 
 // find returns the transaction of this database in a scope, or nil.
 func (p *joinPool) find(s txn.Scope) *joined {
-	if join := p.Find(s); join != nil {
-		j, _ := join.Conn().(*joined)
+	if found := p.Find(s); found != nil {
+		j, _ := found.Conn().(*joined)
 		return j
 	}
 	return nil

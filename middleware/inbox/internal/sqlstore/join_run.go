@@ -30,8 +30,8 @@ var (
 // Join implements txn.Native.
 func (h *handle) Join() *txn.Join { return &h.joined.join }
 
-// Executor implements txn.Native.
-func (h *handle) Executor() txn.Executor { return &h.joined }
+// Executor implements txn.Conn.
+func (j *joined) Executor() txn.Executor { return j }
 
 // Locked implements txn.Conn.
 func (j *joined) Locked(fn func() error) error {
