@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -20,8 +20,8 @@ import (
 type traffic struct {
 	consumers sync.Map // *flow by name; InTx has the empty name
 	watch     contention.Watch
-	rules     atomic.Pointer[txn.Rules] // of the store; set before watch gets a run
-	strays    atomic.Int64              // how many writes outside of runs watch has got
+	rules     atomic.Pointer[join.Rules] // of the store; set before watch gets a run
+	strays    atomic.Int64               // how many writes outside of runs watch has got
 }
 
 // flow is the traffic of one consumer.
@@ -102,7 +102,7 @@ func (r *run) unlessConflict(err error) error {
 }
 
 // observe reports the hazards that a committed transaction reveals.
-func (b *Inbox) observe(ctx context.Context, joined *txn.Join, s contention.Setting) {
+func (b *Inbox) observe(ctx context.Context, joined *join.Join, s contention.Setting) {
 	if s.Consumer == "" && b.registry.since().IsZero() { // seed data, before any message
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -63,7 +64,7 @@ func OnPool(ctx context.Context) context.Context {
 // work, too.
 func Raw(ctx context.Context, conn *sql.Conn, fn func(driverConn any) error) error {
 	return conn.Raw(func(driverConn any) error {
-		if joining, ok := driverConn.(txn.RawConn); ok {
+		if joining, ok := driverConn.(join.RawConn); ok {
 			return joining.RawContext(ctx, fn)
 		}
 		return fn(driverConn)
@@ -141,9 +142,9 @@ func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
 		}
 	}()
 
-	mark := txn.RefusalMark()
+	mark := join.RefusalMark()
 	err = fn(r)
-	if txn.RefusedSince(mark) && acknowledges(err) {
+	if join.RefusedSince(mark) && acknowledges(err) {
 		_ = r.tx.Abort(errIgnoredRefusal)
 	}
 	return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -36,9 +37,9 @@ type run struct {
 	unclaimed bool    // a blank key is allowed
 	request   bool    // of an HTTP client, see request.go
 	tx        txn.Tx
-	scope     txn.Scope // has tx
-	joined    *txn.Join // tx.Joined; nil unless the store is one of our SQL stores
-	open      bool      // the transaction is neither committed nor rolled back
+	scope     txn.Scope  // has tx
+	joined    *join.Join // tx.Joined; nil unless the store is one of our SQL stores
+	open      bool       // the transaction is neither committed nor rolled back
 	committed bool
 	raised    atomic.Bool // see Raise
 }
@@ -160,7 +161,7 @@ func (r *run) enter() (err error) {
 // setHandle gives the transaction the handle of its session, and the handle's Join if it has one.
 func (r *run) setHandle(handle any) {
 	r.tx.Handle = handle
-	if h, ours := handle.(txn.Native); ours {
+	if h, ours := handle.(join.Native); ours {
 		r.joined = h.Join()
 		r.tx.Joined = r.joined
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -40,8 +40,8 @@ func (l *levels) raise(consumer string, level sql.IsolationLevel) bool {
 }
 
 // rulesOf returns nil unless store is one of our SQL stores.
-func rulesOf(store driver.Store) *txn.Rules {
-	if s, ok := store.(txn.Ruled); ok {
+func rulesOf(store driver.Store) *join.Rules {
+	if s, ok := store.(join.Ruled); ok {
 		return s.Rules()
 	}
 	return nil

@@ -3,7 +3,5 @@
 // [Tx] is that transaction. A context leads to it through one key, see [Scope]. The outbox, calls and ordering send
 // their statements through it.
 //
-// [Join] runs the transactions of a user's repositories inside of it, as savepoints. Both joining pools are adapters
-// around a Join. Its rule is that a repository gets a result that a plain pool could give, or that the run fails and
-// names the cause. docs/reference/databases.md lists the intended exceptions.
+// The statements and transactions of a user's repositories are the job of package join, which a Tx sees as [Joined].
 package txn

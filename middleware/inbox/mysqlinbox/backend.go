@@ -3,7 +3,7 @@ package mysqlinbox
 import (
 	"strconv"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -12,12 +12,12 @@ import (
 // words refuses what ends a transaction, and everything that commits it implicitly.
 // https://dev.mysql.com/doc/refman/8.0/en/implicit-commit.html
 // https://mariadb.com/kb/en/sql-statements-that-cause-an-implicit-commit/
-var words = txn.Words{
+var words = join.Words{
 	Refused: append([]string{
 		"XA", "START", "STOP", "CHANGE", "CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "IMPORT",
 		"ANALYZE TABLE", "ANALYZE LOCAL", "ANALYZE NO_WRITE_TO_BINLOG", "OPTIMIZE", "REPAIR", "CHECK", "CACHE", "LOAD INDEX",
 		"FLUSH", "RESET", "BACKUP", "GRANT", "REVOKE", "SET PASSWORD", "SET DEFAULT ROLE", "INSTALL", "UNINSTALL", "LOCK", "UNLOCK",
-	}, txn.RefusedEverywhere...),
+	}, join.RefusedEverywhere...),
 	Allowed: []string{"CREATE TEMPORARY", "CREATE OR REPLACE TEMPORARY", "DROP TEMPORARY", "DROP PREPARE"},
 	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "REPLACE", "WITH", "VALUES", "SAVEPOINT", "RELEASE", "ROLLBACK"},
 	Dialect: sqldb.MySQL,

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -154,8 +154,8 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 		d.Shortcuts.Eager = m.eager
 	}
 	d.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)
-	pool := txn.ParseLevel(cmp.Or(v["transaction_isolation"], v["tx_isolation"]))
-	return sqlstore.New(db, d, t, txn.Isolation{Declared: c.Isolation, Pool: pool}), nil
+	pool := join.ParseLevel(cmp.Or(v["transaction_isolation"], v["tx_isolation"]))
+	return sqlstore.New(db, d, t, join.Isolation{Declared: c.Isolation, Pool: pool}), nil
 }
 
 //go:embed schema/*.sql

@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -29,7 +29,7 @@ func renewSessions(ctx context.Context, db *sql.DB) error {
 	if db.Stats().MaxOpenConnections == 1 {
 		var server, session string
 		err := db.QueryRowContext(ctx, "SELECT "+fmt.Sprintf(level, "GLOBAL")+", "+fmt.Sprintf(level, "SESSION")).Scan(&server, &session)
-		if err != nil || txn.ParseLevel(server) <= txn.ParseLevel(session) {
+		if err != nil || join.ParseLevel(server) <= join.ParseLevel(session) {
 			return err
 		}
 	}

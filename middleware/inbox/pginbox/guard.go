@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -45,7 +45,7 @@ FROM tables`
 // parameters: a value for a column that has become timestamptz would silently lose its zone. It does refuse a statement
 // whose result has changed, so the guard is one that selects all columns of the same tables. Nor does the server notice
 // a new table that hides one on the search path: then the guard's LIMIT is negative, which is an error.
-func guard(ctx context.Context, conn sqlstore.DriverConn, r txn.Reuse) (g sqlstore.Guard, ok bool, err error) {
+func guard(ctx context.Context, conn sqlstore.DriverConn, r join.Reuse) (g sqlstore.Guard, ok bool, err error) {
 	b := postgres.Literals()
 	array := func(names []string) string {
 		return "ARRAY[" + sqlstore.Join(names, ", ", func(_ int, name string) string { return b.Text(name) }) + "]::text[]"

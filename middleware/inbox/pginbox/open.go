@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -82,7 +82,7 @@ func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.In
 	if backend.Shortcuts != nil {
 		backend.Shortcuts.Eager = eager
 	}
-	store := sqlstore.New(db, backend, t, txn.Isolation{Declared: c.Isolation, Pool: server.Isolation})
+	store := sqlstore.New(db, backend, t, join.Isolation{Declared: c.Isolation, Pool: server.Isolation})
 	store.WatchPool(c.Logger)
 	if err == nil {
 		err = store.Ready(ctx, "pginbox")

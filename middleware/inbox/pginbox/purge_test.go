@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -99,7 +99,7 @@ func TestPurgeOfPagesIsBounded(t *testing.T) {
 	fillClaims(t, db, 5000, "true", "n > 2000")
 
 	dialect := pg.SyncCommit("").Backend()
-	store := sqlstore.New(db, dialect, sqlstore.DefaultNames(sqlstore.QuoteDouble), txn.Isolation{})
+	store := sqlstore.New(db, dialect, sqlstore.DefaultNames(sqlstore.QuoteDouble), join.Isolation{})
 	w := driver.PageWindow{Consumer: "c", Pages: driver.PageRange{Count: 128}, Limit: 500, Cutoff: time.Now().Add(-time.Hour)}
 
 	var looked, deleted, splits int64

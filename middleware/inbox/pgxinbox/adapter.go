@@ -7,16 +7,17 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 )
 
 var (
-	_ txn.Conn      = (*session)(nil)
-	_ txn.Native    = (*handle)(nil)
+	_ join.Conn     = (*session)(nil)
+	_ join.Native   = (*handle)(nil)
 	_ txn.Pipeliner = executor{}
 )
 
-// Control implements txn.Conn. With shortcuts, it takes one round trip.
+// Control implements join.Conn. With shortcuts, it takes one round trip.
 func (s *session) Control(statements ...string) error {
 	saved := s.saved
 	undoes, err := s.admit(statements...)
@@ -33,7 +34,7 @@ func (s *session) Control(statements ...string) error {
 	return s.sent(undoes, err)
 }
 
-// Strings implements txn.Conn.
+// Strings implements join.Conn.
 func (s *session) Strings(query string, args ...any) ([]string, error) {
 	if _, err := s.admit(query); err != nil {
 		return nil, err
@@ -43,7 +44,7 @@ func (s *session) Strings(query string, args ...any) ([]string, error) {
 	return values, s.sent(false, err)
 }
 
-// Final implements txn.Conn.
+// Final implements join.Conn.
 func (s *session) Final(query string, flush bool) []string {
 	if s.close(); s.failed != nil || flush && s.flush() != nil {
 		return nil
@@ -55,7 +56,7 @@ func (s *session) Final(query string, flush bool) []string {
 	return values
 }
 
-// Failure implements txn.Conn.
+// Failure implements join.Conn.
 func (s *session) Failure() error {
 	if !s.closed && !s.conn.Conn().PgConn().IsBusy() {
 		s.look()
@@ -63,13 +64,13 @@ func (s *session) Failure() error {
 	return s.failed
 }
 
-// Streaming implements txn.Conn. The results of a Pool are in memory.
+// Streaming implements join.Conn. The results of a Pool are in memory.
 func (*session) Streaming() bool { return false }
 
-// Join implements txn.Native.
-func (h *handle) Join() *txn.Join { return &h.session.join }
+// Join implements join.Native.
+func (h *handle) Join() *join.Join { return &h.session.join }
 
-// Executor implements txn.Conn.
+// Executor implements join.Conn.
 func (s *session) Executor() txn.Executor { return executor{&s.ours} }
 
 // executor sends the statements of the outbox, of calls and of ordering.

@@ -10,16 +10,16 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
 // innerTx is a transaction that a repository began inside a handler's, or a savepoint in that. The session's mu guards it.
 type innerTx struct {
 	member
 
-	sender    *txn.Sender // of the outermost
-	parent    *innerTx    // nil if the Pool began it
-	savepoint string      // the statement that creates it, if it has a parent
+	sender    *join.Sender // of the outermost
+	parent    *innerTx     // nil if the Pool began it
+	savepoint string       // the statement that creates it, if it has a parent
 	ended     bool
 	lost      error // see member.lose
 }
@@ -33,7 +33,7 @@ var levels = map[pgx.TxIsoLevel]sql.IsolationLevel{
 }
 
 func (m member) begin(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
-	s, t := m.session, &innerTx{member: m, sender: &txn.Sender{Pool: m.pool}}
+	s, t := m.session, &innerTx{member: m, sender: &join.Sender{Pool: m.pool}}
 	t.tx = t
 
 	err := m.enter(ctx, func() (err error) {
@@ -95,13 +95,13 @@ func (t *innerTx) end(verb string, fn func() error) error {
 			return fn()
 		}
 
-		batch := []txn.Statement{{SQL: verb + t.savepoint}}
+		batch := []join.Statement{{SQL: verb + t.savepoint}}
 		return s.join.Send(s.own, t.sender, batch, func() error { return s.Control(batch[0].SQL) })
 	})
 }
 
 func (t *innerTx) Prepare(ctx context.Context, name, sql string) (sd *pgconn.StatementDescription, err error) {
-	err = t.run(ctx, []txn.Statement{{SQL: "SELECT 1"}}, func(conn *pgx.Conn) (err error) { // preparing changes nothing
+	err = t.run(ctx, []join.Statement{{SQL: "SELECT 1"}}, func(conn *pgx.Conn) (err error) { // preparing changes nothing
 		if _, err := t.session.allow(sql); err != nil {
 			return err
 		}

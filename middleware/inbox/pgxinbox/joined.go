@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// joined is what a session knows about the users of a Pool, besides its txn.Join.
+// joined is what a session knows about the users of a Pool, besides its join.Join.
 type joined struct {
 	used atomic.Bool // calls wait for each other, as they may on a pool
 
@@ -27,7 +27,7 @@ func (s *session) await() bool {
 
 var errInSource = errors.New("a statement was sent during CopyFrom: collect the rows first, and let CopyFrom finish")
 
-// Locked implements txn.Conn.
+// Locked implements join.Conn.
 func (s *session) Locked(fn func() error) error {
 	if !s.await() {
 		s.clashed.Store(true)

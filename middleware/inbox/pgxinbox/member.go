@@ -7,14 +7,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
 )
 
 // member sends the statements of a Pool, or of one of its transactions, in a session.
 type member struct {
 	session *session
-	pool    *txn.Pool
+	pool    *join.Pool
 	tx      *innerTx // nil for the Pool itself
 }
 
@@ -34,9 +34,9 @@ func (m member) enter(ctx context.Context, fn func() error) error {
 }
 
 // run admits statements and calls send, which takes their texts from batch and must leave the connection idle.
-func (m member) run(ctx context.Context, batch []txn.Statement, send func(*pgx.Conn) error) error {
+func (m member) run(ctx context.Context, batch []join.Statement, send func(*pgx.Conn) error) error {
 	s := m.session
-	by := &txn.Sender{Pool: m.pool}
+	by := &join.Sender{Pool: m.pool}
 	if m.tx != nil {
 		by = m.tx.sender
 	}
@@ -79,7 +79,7 @@ func (m member) lose(err error) error {
 }
 
 func (m member) Exec(ctx context.Context, sql string, args ...any) (tag pgconn.CommandTag, err error) {
-	batch := []txn.Statement{{SQL: sql, Args: args}}
+	batch := []join.Statement{{SQL: sql, Args: args}}
 	err = m.run(ctx, batch, func(conn *pgx.Conn) (err error) {
 		tag, err = conn.Exec(ctx, batch[0].SQL, args...)
 		return err
@@ -89,7 +89,7 @@ func (m member) Exec(ctx context.Context, sql string, args ...any) (tag pgconn.C
 
 func (m member) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
 	var result *bufferedRows
-	batch := []txn.Statement{{SQL: sql, Args: args}}
+	batch := []join.Statement{{SQL: sql, Args: args}}
 	err := m.run(ctx, batch, func(conn *pgx.Conn) (err error) {
 		room := m.pool.MaxBuffer
 		rows, _ := conn.Query(ctx, batch[0].SQL, args...) // they have the error
@@ -108,9 +108,9 @@ func (m member) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
 }
 
 func (m member) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
-	batch := make([]txn.Statement, len(b.QueuedQueries))
+	batch := make([]join.Statement, len(b.QueuedQueries))
 	for i, q := range b.QueuedQueries {
-		batch[i] = txn.Statement{SQL: q.SQL, Args: q.Arguments}
+		batch[i] = join.Statement{SQL: q.SQL, Args: q.Arguments}
 	}
 
 	all := &bufferedBatch{queries: b.QueuedQueries}
@@ -137,7 +137,7 @@ func (m member) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 }
 
 func (m member) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (n int64, err error) {
-	err = m.run(ctx, []txn.Statement{{SQL: "COPY " + table.Sanitize()}}, func(conn *pgx.Conn) (err error) {
+	err = m.run(ctx, []join.Statement{{SQL: "COPY " + table.Sanitize()}}, func(conn *pgx.Conn) (err error) {
 		n, err = conn.CopyFrom(ctx, table, columns, source{src, &m.session.joined})
 		return err
 	})

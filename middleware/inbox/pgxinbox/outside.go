@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
 var (
@@ -66,11 +66,11 @@ func (t *outsideTx) CopyFrom(ctx context.Context, table pgx.Identifier, columns 
 // watched sends statements that join no transaction, and reports them.
 type watched struct {
 	to      querier
-	outside txn.Outside
+	outside join.Outside
 }
 
 func (p *Pool) watch(ctx context.Context, to querier) querier {
-	if o := p.shared.Outside(ctx); o != (txn.Outside{}) {
+	if o := p.shared.Outside(ctx); o != (join.Outside{}) {
 		return watched{to, o}
 	}
 	return to

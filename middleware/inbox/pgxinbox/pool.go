@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -15,7 +16,7 @@ import (
 // Pool has the query methods of a pgxpool.Pool, and joins the claim. It is safe for concurrent use. See [DB].
 type Pool struct {
 	pool   *pgxpool.Pool
-	shared txn.Pool
+	shared join.Pool
 }
 
 // DB is [inbox.Inbox.DB] for pgx. Pass the pool that [Open] got, and give the result to your repositories.
@@ -32,7 +33,7 @@ func DB(pool *pgxpool.Pool, c inbox.DBConfig) *Pool {
 	if c.MaxBuffer <= 0 {
 		c.MaxBuffer = defaultMaxBuffer
 	}
-	return &Pool{pool: pool, shared: txn.Pool{DBConfig: c, Database: pool, Words: &postgres.Words, Strays: txn.StraysOf(pool)}}
+	return &Pool{pool: pool, shared: join.Pool{DBConfig: c, Database: pool, Words: &postgres.Words, Strays: join.StraysOf(pool)}}
 }
 
 const defaultMaxBuffer = 16 << 20

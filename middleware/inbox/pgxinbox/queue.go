@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -33,7 +34,7 @@ import (
 func Queue(ctx context.Context, sql string, args ...any) error {
 	tx, err := Tx(ctx)
 	if err != nil {
-		txn.NoteRefusal() // a handler that ignores err must not commit without the write
+		join.NoteRefusal() // a handler that ignores err must not commit without the write
 		return err
 	}
 
@@ -59,7 +60,7 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 const maxQueued = 1000
 
 // queueable statements do not change how later ones are prepared, which pgx does before it sends the first.
-var queueable = txn.Words{Dialect: sqldb.Postgres, Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
+var queueable = join.Words{Dialect: sqldb.Postgres, Known: []string{"INSERT", "UPDATE", "DELETE", "MERGE", "WITH"}}
 
 // queue adds a write to the queue, unless its effect could differ if it were sent later.
 func (h *handle) queue(ctx context.Context, w txn.Pending) (queued bool, err error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -31,11 +32,11 @@ type session struct {
 	unbind func() bool
 	handle handle
 	ours   handle // see executor
-	join   txn.Join
+	join   join.Join
 	joined joined
 
 	acquiring acquiring
-	level     txn.Level
+	level     join.Level
 	lockWait  time.Duration
 
 	savepoints atomic.Int64

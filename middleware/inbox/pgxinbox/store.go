@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -34,7 +34,7 @@ type store struct {
 	prepares bool
 	// shortcuts: BEGIN, COMMIT and savepoints travel with other statements.
 	shortcuts bool
-	rules     *txn.Rules
+	rules     *join.Rules
 }
 
 // Indexes of store.texts.
@@ -47,7 +47,7 @@ const (
 
 var _ driver.Store = (*store)(nil)
 
-var begins = map[txn.Level]string{
+var begins = map[join.Level]string{
 	sql.LevelReadCommitted:  "BEGIN ISOLATION LEVEL READ COMMITTED",
 	sql.LevelRepeatableRead: "BEGIN ISOLATION LEVEL REPEATABLE READ",
 	sql.LevelSerializable:   "BEGIN ISOLATION LEVEL SERIALIZABLE",
@@ -60,9 +60,9 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit,
 		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim], shortcuts: !c.NoShortcuts,
 		prepares: config.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
-		rules: &txn.Rules{
-			Database: pool, Strays: txn.StraysOf(pool), Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
-			Isolation: txn.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},
+		rules: &join.Rules{
+			Database: pool, Strays: join.StraysOf(pool), Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
+			Isolation: join.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},
 		},
 	}
 }
@@ -70,11 +70,11 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 // MaxOpen implements driver.Store.
 func (s *store) MaxOpen() int { return s.size }
 
-// Rules implements txn.Ruled.
-func (s *store) Rules() *txn.Rules { return s.rules }
+// Rules implements join.Ruled.
+func (s *store) Rules() *join.Rules { return s.rules }
 
-// Slots implements txn.SlotSharer.
-func (s *store) Slots() *txn.Slots { return txn.SlotsOf(s.pool) }
+// Slots implements sqldb.SlotSharer.
+func (s *store) Slots() *sqldb.Slots { return sqldb.SlotsOf(s.pool) }
 
 // Begin implements driver.Store.
 //
@@ -134,7 +134,7 @@ func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Dur
 }
 
 // begin calls claim with a connection. claim begins a transaction on it.
-func (s *store) begin(ctx context.Context, level txn.Level, wait time.Duration, claim func(*session) error) (driver.Session, error) {
+func (s *store) begin(ctx context.Context, level join.Level, wait time.Duration, claim func(*session) error) (driver.Session, error) {
 	session, err := s.try(ctx, level, wait, claim)
 	if err == nil {
 		return session, nil
@@ -150,7 +150,7 @@ func (s *store) begin(ctx context.Context, level txn.Level, wait time.Duration, 
 	return nil, sqlstore.Because(ctx, postgres.ClaimError(err))
 }
 
-func (s *store) try(ctx context.Context, level txn.Level, wait time.Duration, claim func(*session) error) (*session, error) {
+func (s *store) try(ctx context.Context, level join.Level, wait time.Duration, claim func(*session) error) (*session, error) {
 	session := &session{store: s, ctx: ctx, own: context.WithoutCancel(ctx), level: level, lockWait: wait}
 	session.handle, session.ours = handle{session: session}, handle{session: session, isOurs: true}
 	session.join.Init(ctx, session, &session.mu, s.rules, level, wait)

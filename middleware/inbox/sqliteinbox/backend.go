@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -26,8 +26,8 @@ const renewed = `CASE typeof(processed_at) WHEN 'text' THEN datetime('now', 'sub
 
 func bind() *sqlstore.Binder { return &sqlstore.Binder{Mark: sqlstore.QuestionMarks} }
 
-var words = txn.Words{
-	Refused: txn.RefusedEverywhere,
+var words = join.Words{
+	Refused: join.RefusedEverywhere,
 	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "REPLACE", "WITH", "VALUES", "SAVEPOINT", "RELEASE", "ROLLBACK"},
 	Dialect: sqldb.SQLite,
 }

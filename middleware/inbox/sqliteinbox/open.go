@@ -12,7 +12,7 @@ import (
 
 	"modernc.org/sqlite"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -128,7 +128,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 			return nil, err
 		}
 	}
-	return sqlstore.New(db, backend(queueOf(s.file), s.file == ""), t, txn.Isolation{}), nil
+	return sqlstore.New(db, backend(queueOf(s.file), s.file == ""), t, join.Isolation{}), nil
 }
 
 // table reads the name of the claims table.

@@ -3,7 +3,7 @@ package contention
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
 // pattern is what some runs of a consumer do, without their values.
@@ -16,16 +16,16 @@ type pattern struct {
 
 // read is one table of a statement.
 type read struct {
-	*txn.Access
+	*join.Access
 
 	table string
 }
 
 // change is one write of a statement.
 type change struct {
-	txn.Change
+	join.Change
 
-	by *txn.Access
+	by *join.Access
 	// guarded reports that it compares what the run has read, so it fails if that is out of date.
 	guarded bool
 }
@@ -43,7 +43,7 @@ func newPattern(run Run) *pattern {
 		}
 
 		for _, c := range a.Changes {
-			guarded := slices.ContainsFunc(run.Accesses[:i], func(earlier *txn.Access) bool {
+			guarded := slices.ContainsFunc(run.Accesses[:i], func(earlier *join.Access) bool {
 				return slices.Contains(earlier.Reads, c.Table) && read{earlier, c.Table}.guardedBy(c)
 			})
 			p.changes = append(p.changes, change{c, a, guarded})
@@ -58,15 +58,15 @@ func newPattern(run Run) *pattern {
 	return p
 }
 
-func insertsInto(accesses []*txn.Access, table string) bool {
-	return slices.ContainsFunc(accesses, func(a *txn.Access) bool {
-		return slices.ContainsFunc(a.Changes, func(c txn.Change) bool { return c.Table == table && c.Inserts && !c.Searches })
+func insertsInto(accesses []*join.Access, table string) bool {
+	return slices.ContainsFunc(accesses, func(a *join.Access) bool {
+		return slices.ContainsFunc(a.Changes, func(c join.Change) bool { return c.Table == table && c.Inserts && !c.Searches })
 	})
 }
 
 // exposed reports whether the rest of a run relies on r. A lock on something else is trusted to keep other runs away,
 // as in "lock the account, then sum its entries", unless the run writes back a column of r.
-func (r read) exposed(rest []*txn.Access, underLock bool) bool {
+func (r read) exposed(rest []*join.Access, underLock bool) bool {
 	writesBack := false
 	for _, a := range rest {
 		if a.Locks && slices.Contains(a.Reads, r.table) { // the run reads it again, properly
@@ -88,7 +88,7 @@ func (r read) exposed(rest []*txn.Access, underLock bool) bool {
 }
 
 // guardedBy reports whether c compares a version. A column by which r has found its row is only a key.
-func (r read) guardedBy(c txn.Change) bool {
+func (r read) guardedBy(c join.Change) bool {
 	return slices.ContainsFunc(c.Compared, func(column string) bool { return !slices.Contains(r.Filter, column) })
 }
 
@@ -124,7 +124,7 @@ func (p *pattern) races(other *pattern) (all []Race) {
 
 // dependsOn reports whether the order of p and c matters. contested is the table that the run of c has read.
 func (p *pattern) dependsOn(c change, contested string) bool {
-	return slices.ContainsFunc(p.Accesses, func(a *txn.Access) bool {
+	return slices.ContainsFunc(p.Accesses, func(a *join.Access) bool {
 		return slices.Contains(a.Reads, c.Table) && read{a, c.Table}.sees(c)
 	}) || slices.ContainsFunc(p.changes, func(own change) bool {
 		return own.Table == c.Table && (own.Searches || c.Inserts && c.Table == contested)

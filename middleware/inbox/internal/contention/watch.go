@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
 // Run is a committed transaction, as a Watch sees it.
@@ -13,7 +13,7 @@ type Run struct {
 	Setting
 
 	// Accesses are the user's statements.
-	Accesses []*txn.Access
+	Accesses []*join.Access
 }
 
 // Setting says who has sent the statements of a Run, and what keeps other runs away from it.

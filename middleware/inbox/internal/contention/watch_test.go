@@ -4,12 +4,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 func run(s Setting, statements string) Run {
-	return Run{s, (&txn.Words{Dialect: sqldb.Postgres}).Accesses(statements)}
+	return Run{s, (&join.Words{Dialect: sqldb.Postgres}).Accesses(statements)}
 }
 
 const (

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -118,5 +118,5 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 		o.Logger.WarnContext(ctx, "synchronous_commit is local, so messages are acknowledged before a synchronous standby has "+
 			"their work, and a failover can lose it: set it to on, or set AllowLossOnCrash")
 	}
-	return Server{commit, txn.ParseLevel(isolation)}, nil
+	return Server{commit, join.ParseLevel(isolation)}, nil
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -16,9 +16,9 @@ import (
 
 // Words of PostgreSQL. A statement of Known can call functions, but no function can end the
 // transaction. RESET ALL would remove the mark that Proof looks for.
-var Words = txn.Words{
+var Words = join.Words{
 	Dialect: sqldb.Postgres,
-	Refused: append([]string{"ABORT", "PREPARE TRANSACTION", "RESET ALL"}, txn.RefusedEverywhere...),
+	Refused: append([]string{"ABORT", "PREPARE TRANSACTION", "RESET ALL"}, join.RefusedEverywhere...),
 	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "MERGE", "VALUES", "COPY", "SET", "LOCK", "SAVEPOINT", "RELEASE", "ROLLBACK"},
 }
 

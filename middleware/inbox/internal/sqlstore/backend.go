@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -16,7 +16,7 @@ type Backend struct {
 	*sqldb.Dialect
 
 	// Words says which statements of a handler may end the transaction.
-	Words txn.Words
+	Words join.Words
 	// Bind starts the arguments of one statement.
 	Bind func() *Binder
 
@@ -42,7 +42,7 @@ type Backend struct {
 	WatchesTx bool
 	// Isolation is the level that BEGIN gives without naming one, after Pin. Defaults to unknown.
 	Isolation sql.IsolationLevel
-	// State is that of txn.Rules. Only PostgreSQL has it.
+	// State is that of join.Rules. Only PostgreSQL has it.
 	State func(err error) string
 
 	// Shortcuts saves round trips. Defaults to nil: the driver begins and ends all transactions.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -63,7 +63,7 @@ func (h *handle) close() {
 }
 
 // enter admits one call. If err is nil, the caller must call h.calls.RUnlock.
-func (h *handle) enter(query string) (v txn.Verdict, err error) {
+func (h *handle) enter(query string) (v join.Verdict, err error) {
 	h.calls.RLock()
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -106,7 +106,7 @@ func (h *handle) unread() bool {
 }
 
 // sent notes the result of a statement.
-func (h *handle) sent(v txn.Verdict, err error) error {
+func (h *handle) sent(v join.Verdict, err error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	d := h.session.store.d

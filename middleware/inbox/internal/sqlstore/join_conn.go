@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -19,14 +20,14 @@ var _ driver.Joiner = (*Store)(nil)
 
 // DB implements driver.Joiner.
 func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB {
-	db := sql.OpenDB(&joinPool{txn.Pool{DBConfig: c, Database: s.db, Words: &s.d.Words, Strays: s.rules.Strays, Logger: log}, s.db})
+	db := sql.OpenDB(&joinPool{join.Pool{DBConfig: c, Database: s.db, Words: &s.d.Words, Strays: s.rules.Strays, Logger: log}, s.db})
 	db.SetMaxIdleConns(math.MaxInt) // an idle joinConn holds no connection
 	return db
 }
 
 // joinPool is the connector behind Inbox.DB.
 type joinPool struct {
-	txn.Pool
+	join.Pool
 
 	db *sql.DB
 }
@@ -59,9 +60,9 @@ type joinConn struct {
 	inner    *innerTx // the open transaction, if it is a savepoint
 
 	// These last until package sql gets the connection back. So they matter for a *sql.Conn.
-	run      *joined     // the one that it has joined
-	sender   *txn.Sender // in run
-	hasState bool        // borrowed has session locks or settings
+	run      *joined      // the one that it has joined
+	sender   *join.Sender // in run
+	hasState bool         // borrowed has session locks or settings
 }
 
 // IsValid implements driversql.Validator. Package sql calls it after each use.
@@ -80,10 +81,10 @@ func (c *joinConn) Close() error {
 }
 
 // senderIn makes c a member of a run.
-func (c *joinConn) senderIn(j *joined) *txn.Sender {
+func (c *joinConn) senderIn(j *joined) *join.Sender {
 	if c.run != j {
 		c.leaveRun()
-		c.run, c.sender = j, &txn.Sender{Pool: &c.pool.Pool}
+		c.run, c.sender = j, &join.Sender{Pool: &c.pool.Pool}
 	}
 	return c.sender
 }
@@ -225,7 +226,7 @@ type plainTx struct {
 	onPool  bool // begun with inbox.OnPool
 	refused bool // it got a statement of a handler
 
-	outside txn.Outside
+	outside join.Outside
 }
 
 // Commit implements driversql.Tx.

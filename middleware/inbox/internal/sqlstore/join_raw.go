@@ -3,15 +3,15 @@ package sqlstore
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
 // useInboxRaw is the connection that Conn.Raw shows. A type assertion on it fails with this name in its message.
 type useInboxRaw struct{ *joinConn }
 
-var _ txn.RawConn = useInboxRaw{}
+var _ join.RawConn = useInboxRaw{}
 
-// RawContext implements txn.RawConn.
+// RawContext implements join.RawConn.
 func (c useInboxRaw) RawContext(ctx context.Context, fn func(driverConn any) error) error {
 	j, err := c.route(ctx)
 	switch {
@@ -26,7 +26,7 @@ func (c useInboxRaw) RawContext(ctx context.Context, fn func(driverConn any) err
 		return c.borrow(ctx, func() error { return c.borrowed.Raw(fn) })
 	}
 
-	return j.sendAs(ctx, c.joinConn, txn.Statement{SQL: "raw"}, func(query string) error { // it may write anything
+	return j.sendAs(ctx, c.joinConn, join.Statement{SQL: "raw"}, func(query string) error { // it may write anything
 		v, err := j.handle.enter(query)
 		if err != nil {
 			return err

@@ -7,40 +7,41 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// joined adapts a handle to a txn.Join.
+// joined adapts a handle to a join.Join.
 type joined struct {
 	handle *handle
 
 	mu     sync.Mutex // one statement at a time; taken before the locks of the handle
-	join   txn.Join
+	join   join.Join
 	stream *sql.Rows // the last result, if it did not fit into the buffer
 	sent   bool      // the handler has sent a statement of its own
 }
 
 var (
-	_ txn.Conn     = (*joined)(nil)
+	_ join.Conn    = (*joined)(nil)
 	_ txn.Executor = (*joined)(nil)
-	_ txn.Native   = (*handle)(nil)
+	_ join.Native  = (*handle)(nil)
 )
 
-// Join implements txn.Native.
-func (h *handle) Join() *txn.Join { return &h.joined.join }
+// Join implements join.Native.
+func (h *handle) Join() *join.Join { return &h.joined.join }
 
-// Executor implements txn.Conn.
+// Executor implements join.Conn.
 func (j *joined) Executor() txn.Executor { return j }
 
-// Locked implements txn.Conn.
+// Locked implements join.Conn.
 func (j *joined) Locked(fn func() error) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return fn()
 }
 
-// Control implements txn.Conn. Not every driver takes several statements in one text.
+// Control implements join.Conn. Not every driver takes several statements in one text.
 func (j *joined) Control(statements ...string) error {
 	for _, statement := range statements {
 		if _, err := j.handle.exec(j.handle.session.ctx, nil, statement, nil); err != nil {
@@ -50,7 +51,7 @@ func (j *joined) Control(statements ...string) error {
 	return nil
 }
 
-// Strings implements txn.Conn.
+// Strings implements join.Conn.
 func (j *joined) Strings(query string, args ...any) ([]string, error) {
 	rows, err := j.handle.query(j.handle.session.ctx, nil, query, args)
 	if err != nil {
@@ -59,7 +60,7 @@ func (j *joined) Strings(query string, args ...any) ([]string, error) {
 	return column(rows)
 }
 
-// Final implements txn.Conn.
+// Final implements join.Conn.
 func (j *joined) Final(query string, _ bool) (values []string) {
 	h := j.handle
 	if h.close(); j.Failure() != nil {
@@ -71,7 +72,7 @@ func (j *joined) Final(query string, _ bool) (values []string) {
 		values, err = column(rows)
 	}
 	if !sqldb.IsAborted(err) && !errors.Is(err, sql.ErrTxDone) { // the session finds the cause of these two
-		_ = h.sent(txn.Verdict{}, err)
+		_ = h.sent(join.Verdict{}, err)
 	}
 	return values
 }
@@ -90,7 +91,7 @@ func column(rows *sql.Rows) (values []string, err error) {
 	return values, rows.Err()
 }
 
-// Failure implements txn.Conn.
+// Failure implements join.Conn.
 func (j *joined) Failure() error {
 	j.handle.mu.Lock()
 	defer j.handle.mu.Unlock()
@@ -98,7 +99,7 @@ func (j *joined) Failure() error {
 	return j.handle.failed
 }
 
-// Streaming implements txn.Conn.
+// Streaming implements join.Conn.
 func (j *joined) Streaming() bool {
 	if j.stream == nil {
 		return false
@@ -140,7 +141,7 @@ func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
 
 // send runs a request of c in the transaction.
 func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
-	return j.sendAs(ctx, c, txn.Statement{SQL: r.query, Args: r.args}, func(query string) error {
+	return j.sendAs(ctx, c, join.Statement{SQL: r.query, Args: r.args}, func(query string) error {
 		if query != r.query {
 			r.query, r.prepared = query, nil
 		}
@@ -149,7 +150,7 @@ func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
 }
 
 // sendAs calls send with the text of a statement of c, once that may have the connection.
-func (j *joined) sendAs(ctx context.Context, c *joinConn, s txn.Statement, send func(query string) error) error {
+func (j *joined) sendAs(ctx context.Context, c *joinConn, s join.Statement, send func(query string) error) error {
 	by := c.senderIn(j)
 	if by.Tx = nil; c.inner != nil {
 		by.Tx = c.inner.nested
@@ -158,7 +159,7 @@ func (j *joined) sendAs(ctx context.Context, c *joinConn, s txn.Statement, send 
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.sent = true
-	batch := []txn.Statement{s}
+	batch := []join.Statement{s}
 	return j.join.Send(ctx, by, batch, func() error { return send(batch[0].SQL) })
 }
 
@@ -186,14 +187,14 @@ func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
 	}
 	err = r.rows.readAhead(buffer)
 	j.stream = r.rows.source
-	return h.sent(txn.Verdict{}, err)
+	return h.sent(join.Verdict{}, err)
 }
 
 // innerTx is the transaction of a repository, as package sql wants it.
 type innerTx struct {
 	joined *joined
 	conn   *joinConn
-	nested *txn.Nested
+	nested *join.Nested
 }
 
 func (j *joined) begin(ctx context.Context, c *joinConn, o sql.TxOptions) (*innerTx, error) {

@@ -7,7 +7,7 @@ import (
 	driversql "database/sql/driver"
 	"errors"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -59,7 +59,7 @@ func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversq
 		s.prepared, err = c.plain.tx.PrepareContext(ctx, query)
 	case c.inner != nil:
 		j := c.inner.joined
-		err = j.sendAs(ctx, c, txn.Statement{SQL: "SELECT 1"}, func(string) (err error) { // preparing changes nothing
+		err = j.sendAs(ctx, c, join.Statement{SQL: "SELECT 1"}, func(string) (err error) { // preparing changes nothing
 			s.prepared, err = j.handle.PrepareContext(ctx, j.handle.session.store.rules.Rewrite(query))
 			return err
 		})
@@ -84,7 +84,7 @@ func (s *joinStmt) Close() error {
 	if j.handle.closed || j.Streaming() { // the end of the transaction closes it
 		return nil
 	}
-	return j.handle.sent(txn.Verdict{}, s.prepared.Close())
+	return j.handle.sent(join.Verdict{}, s.prepared.Close())
 }
 
 // NumInput implements driversql.Stmt.

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -128,7 +128,7 @@ func (sc *Shortcut) evict(ctx context.Context, queries ...string) (err error) {
 }
 
 // reuseOf reads a statement that is about to be sent. After one that may change the session, nothing kept is used.
-func (sc *Shortcut) reuseOf(query string) (r txn.Reuse) {
+func (sc *Shortcut) reuseOf(query string) (r join.Reuse) {
 	if sc.keeping {
 		r = sc.session.store.d.Words.Reuse(query)
 		sc.keeping = !r.Unsettles
@@ -142,7 +142,7 @@ func send[R any](
 	text func(context.Context, string, []driversql.NamedValue) (R, error),
 	prepared func(context.Context, preparedStmt, []driversql.NamedValue) (R, error),
 ) (result R, err error) {
-	keep := len(args) > 0 && len(query) <= txn.LongestKept
+	keep := len(args) > 0 && len(query) <= join.LongestKept
 	if sc.shortcuts.Skips {
 		result, err = text(ctx, query, args)
 		keep = keep && errors.Is(err, driversql.ErrSkip)
@@ -221,7 +221,7 @@ func (sc *Shortcut) makeRoom(ctx context.Context) (room bool, err error) {
 }
 
 // prepare returns nil if the statement cannot be kept.
-func (sc *Shortcut) prepare(ctx context.Context, query string, r txn.Reuse) (*keptStmt, error) {
+func (sc *Shortcut) prepare(ctx context.Context, query string, r join.Reuse) (*keptStmt, error) {
 	stmt, err := sc.raw.PrepareContext(ctx, query)
 	if err != nil {
 		if sc.shortcuts.Crowded(err) {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -32,7 +33,7 @@ type Shortcuts struct {
 	Skips bool
 	// Guard protects a statement that has just been prepared. With ok false it is not kept. Defaults to nil: the server
 	// prepares a statement again when its tables change.
-	Guard func(ctx context.Context, conn DriverConn, r txn.Reuse) (g Guard, ok bool, err error)
+	Guard func(ctx context.Context, conn DriverConn, r join.Reuse) (g Guard, ok bool, err error)
 	// Stale reports whether an error of a kept statement may be due to keeping it.
 	Stale func(err error) bool
 	// Crowded reports an error that the prepared statements of others have caused. The connection is then closed.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -18,16 +19,16 @@ type Store struct {
 	*Admin
 
 	db    *sql.DB
-	rules *txn.Rules
+	rules *join.Rules
 	churn churn
 }
 
 var _ driver.Store = (*Store)(nil)
 
 // New returns a store. The tables must have been checked.
-func New(db *sql.DB, d *Backend, t Table, levels txn.Isolation) *Store {
+func New(db *sql.DB, d *Backend, t Table, levels join.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
-	rules := &txn.Rules{Database: db, Strays: txn.StraysOf(db), Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
+	rules := &join.Rules{Database: db, Strays: join.StraysOf(db), Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
 	return &Store{Admin: admin, db: db, rules: rules}
 }
 
@@ -158,8 +159,8 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	return session, nil
 }
 
-// Rules implements txn.Ruled.
-func (s *Store) Rules() *txn.Rules { return s.rules }
+// Rules implements join.Ruled.
+func (s *Store) Rules() *join.Rules { return s.rules }
 
-// Slots implements txn.SlotSharer.
-func (s *Store) Slots() *txn.Slots { return txn.SlotsOf(s.db) }
+// Slots implements sqldb.SlotSharer.
+func (s *Store) Slots() *sqldb.Slots { return sqldb.SlotsOf(s.db) }

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -25,7 +25,7 @@ const (
 )
 
 // Judge checks what words say of statements.
-func Judge(t *testing.T, words txn.Words, want map[string]string) {
+func Judge(t *testing.T, words join.Words, want map[string]string) {
 	t.Helper()
 	for statement, want := range want {
 		v, got := words.Classify(statement), Known

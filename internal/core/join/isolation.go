@@ -1,0 +1,193 @@
+package join
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// A run is READ COMMITTED unless the user declares otherwise. A repository may rely on the stronger default of its
+// plain pool, so the first statement that could notice the difference raises the level of the consumer.
+
+// Level is an isolation level.
+type Level = sql.IsolationLevel
+
+// Isolation has the levels of a store.
+type Isolation struct {
+	// Declared is Config.Isolation. sql.LevelDefault means that it is not set.
+	Declared Level
+	// Pool is the level of BeginTx(ctx, nil) on the plain pool.
+	Pool Level
+}
+
+// ParseLevel reads a level as PostgreSQL or MySQL shows it. Levels below READ COMMITTED count as that.
+func ParseLevel(text string) Level {
+	switch lower(text) {
+	case "serializable":
+		return sql.LevelSerializable
+	case "repeatable read", "repeatable-read":
+		return sql.LevelRepeatableRead
+	}
+	return sql.LevelReadCommitted
+}
+
+// LevelFor returns the level of the transaction that ctx is about to begin.
+func (r *Rules) LevelFor(ctx context.Context, batch bool) Level {
+	tx, levels := txn.From(ctx), r.Isolation
+	switch {
+	case r.Words.Dialect == sqldb.SQLite:
+		return sql.LevelSerializable
+	case tx != nil && tx.Isolation != sql.LevelDefault:
+		return tx.Isolation
+	case batch: // with a higher level, batches that wait for each other fail
+		return sql.LevelReadCommitted
+	case tx != nil && !tx.Repeatable && r.Words.Dialect == sqldb.Postgres: // it cannot be raised later
+		return cmp.Or(levels.Declared, max(levels.Pool, sql.LevelReadCommitted))
+	}
+	return cmp.Or(levels.Declared, sql.LevelReadCommitted)
+}
+
+// IsolationName names the level that repositories get, for the log. r is nil unless the store is Ruled.
+func (r *Rules) IsolationName() string {
+	name := func(level Level) string { return strings.ToUpper(level.String()) }
+
+	switch {
+	case r == nil:
+		return "the store's own"
+	case r.Words.Dialect == sqldb.SQLite:
+		return name(sql.LevelSerializable)
+	case r.Isolation.Declared != sql.LevelDefault:
+		return name(r.Isolation.Declared)
+	case r.Words.Dialect == sqldb.Postgres, r.Isolation.Pool == sql.LevelSerializable:
+		return name(max(r.Isolation.Pool, sql.LevelReadCommitted)) + " (not declared)"
+	}
+	return name(sql.LevelReadCommitted) + " (not declared)"
+}
+
+// Level implements txn.Joined.
+func (j *Join) Level() Level { return j.level }
+
+// Isolated reports whether the transaction is SERIALIZABLE, or has a level that its user has chosen. j may be nil.
+func (j *Join) Isolated() bool {
+	if j == nil {
+		return false
+	}
+
+	chosen := j.level == j.rules.Isolation.Declared || !j.tx.Repeatable && j.tx.Isolation != sql.LevelDefault
+	return chosen || j.level == sql.LevelSerializable
+}
+
+// Declarations returns the code with which a user of this store declares the two usual levels.
+func (r *Rules) Declarations() (serializable, readCommitted string) {
+	prefix, store := "sql.Level", "pginbox"
+	if _, ok := r.Database.(*sql.DB); !ok {
+		prefix, store = "pgx.", "pgxinbox"
+	} else if r.Words.Dialect == sqldb.MySQL {
+		store = "mysqlinbox"
+	}
+	return "Isolation: " + prefix + "Serializable in " + store + ".Config", "Isolation: " + prefix + "ReadCommitted"
+}
+
+// checkLevel refuses a level that a repository names and cannot get. Raising the run for it would be unsafe: its
+// snapshot would date from the claim, and so be older than the locks that other repositories take.
+func (j *Join) checkLevel(named Level) error {
+	available := j.level
+	if j.tx.Repeatable {
+		available = max(available, cmp.Or(j.rules.Isolation.Declared, j.rules.Isolation.Pool))
+	}
+	if named > available {
+		return fmt.Errorf("BeginTx asks for %s inside a transaction that is %s: set Isolation for the inbox "+
+			"(Config.Isolation) or for one InTx (InTxAt)", named, j.level)
+	}
+	return nil
+}
+
+// requireLevel returns nil if the run has a level. Otherwise the run is repeated at a higher one, if BeginTx could
+// get that, too.
+func (j *Join) requireLevel(named Level) error {
+	if named <= j.level {
+		return nil
+	}
+	if j.checkLevel(named) != nil {
+		return fmt.Errorf("InTxAt asks for %s inside a transaction that is %s: set Isolation in the store's Config, "+
+			"or begin the outer transaction with InTxAt", named, j.level)
+	}
+
+	// At REPEATABLE READ, the run's snapshot would be older than the one that the caller expects.
+	return j.tx.Owner.Raise(cmp.Or(j.rules.Isolation.Declared, sql.LevelSerializable), "InTxAt asks for "+named.String())
+}
+
+// checkIsolation raises the level of the run if a statement needs that. t is nil for a statement of the pool.
+func (j *Join) checkIsolation(t *Nested, s *statement) error {
+	levels := j.rules.Isolation
+	if j.level == sql.LevelSerializable || j.tx.Owner == nil || !j.tx.Repeatable && j.tx.Isolation != sql.LevelDefault {
+		return nil
+	}
+
+	expected := cmp.Or(levels.Declared, levels.Pool)
+	if t != nil {
+		expected = cmp.Or(t.options.Isolation, expected)
+	}
+
+	switch {
+	case levels.Declared != sql.LevelDefault:
+		if expected > j.level {
+			return j.tx.Owner.Raise(levels.Declared, "a repository in a batch needs Config.Isolation")
+		}
+	case j.postgres() && j.level == sql.LevelRepeatableRead:
+		if expected < j.level || s.locks&takesLock != 0 {
+			return j.tx.Owner.Raise(sql.LevelSerializable, "a repository needs rows that are newer than its lock")
+		}
+	case expected == sql.LevelSerializable, j.postgres() && expected > j.level:
+		return j.tx.Owner.Raise(levels.Pool, "a repository expects the default level of the pool, "+levels.Pool.String())
+	case expected == sql.LevelRepeatableRead:
+		// MySQL. At REPEATABLE READ, the run's snapshot would be older than the repository's.
+		reason := t.reliesOnRepeatableRead(s)
+		if reason == "" {
+			if locks, err := j.locksInside(s); err != nil {
+				return err
+			} else if locks {
+				reason = "a repository ran a function or trigger with a locking read"
+			}
+		}
+		if reason != "" {
+			return j.tx.Owner.Raise(sql.LevelSerializable, reason+", which is weaker at READ COMMITTED than at the pool's default")
+		}
+	}
+	return nil
+}
+
+// snapshot is what a transaction has done so far that REPEATABLE READ of InnoDB would protect.
+type snapshot struct {
+	read  bool     // it has read a table
+	swept []string // tables of its UPDATE and DELETE statements, which would lock the gaps that they search
+}
+
+// reliesOnRepeatableRead says why a statement needs gap locks or a snapshot, or returns "". t may be nil.
+func (t *Nested) reliesOnRepeatableRead(s *statement) string {
+	switch {
+	case s.locksRows:
+		return "a repository sent a locking read"
+	case s.readsForWrite:
+		return "a repository sent a write with a subquery"
+	case s.tokens.is(0, "call"):
+		return "a repository called a procedure"
+	case t == nil:
+	case s.effect == reads && s.tokens.has("from"):
+		if t.read {
+			return "a repository read twice in one transaction"
+		}
+		t.read = true
+	case s.tokens.is(0, "update"), s.tokens.is(0, "delete"):
+		t.swept = slices.Compact(append(t.swept, s.changed...))
+	case slices.ContainsFunc(s.changed, func(name string) bool { return slices.Contains(t.swept, name) }):
+		return "a repository inserted into a table after an UPDATE or DELETE of it"
+	}
+	return ""
+}

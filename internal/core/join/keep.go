@@ -1,0 +1,67 @@
+package join
+
+import (
+	"regexp"
+	"slices"
+)
+
+// Reuse is what the text of a statement shows about keeping it prepared on a connection.
+type Reuse struct {
+	// Keep: only a change of its tables or of the session can make the prepared statement differ from a new one.
+	Keep bool
+	// Names has each name as it is spelled. It is set only with Keep, as are Tables and Doubtful.
+	Names []string
+	// Tables has the names, with their schemas, that stand where PostgreSQL expects a table.
+	Tables []string
+	// Doubtful has the names of WITH queries and of types. The text does not show whether the statement also depends on
+	// a table with such a name.
+	Doubtful []string
+	// Constants: it has a string literal or a cast, which the server resolves only once. It is set only with Keep.
+	Constants bool
+	// Unsettles: it may change what later statements mean, as SET search_path and USE do, also inside a function.
+	Unsettles bool
+}
+
+// LongestKept is the length in bytes of the longest statement that is kept.
+const LongestKept = 8 << 10
+
+// readOnce matches the literals whose value depends on when they were parsed, or on a setting at that time.
+var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d\D+\d|\d{4}|\\`)
+
+// Reuse reads a statement.
+func (w *Words) Reuse(query string) (r Reuse) {
+	s := w.read(Statement{SQL: query})
+	if len(s.parts) != 1 || len(s.calls) > 0 {
+		return Reuse{Unsettles: true}
+	}
+	switch s.tokens.at(0).text {
+	case "select", "with", "insert", "update", "delete", "replace":
+	default:
+		return Reuse{Unsettles: s.effect != movesSavepoint}
+	}
+	if s.opaque {
+		return Reuse{Unsettles: true}
+	}
+	if len(query) > LongestKept || len(s.tokens) >= manyTokens { // readOnce takes over 100 ms for each megabyte
+		return Reuse{}
+	}
+
+	for i, t := range s.tokens {
+		if t.kind == literal && readOnce.MatchString(t.text) {
+			return Reuse{}
+		}
+		r.Constants = r.Constants || t.kind == literal || s.tokens.is(i, "cast") || t.kind == symbol && t.text[0] == ':'
+		if t.isKeywordOrName() {
+			r.Names = append(r.Names, t.spelling)
+		}
+	}
+	return Reuse{
+		Keep: true, Constants: r.Constants,
+		Names: distinct(r.Names), Tables: distinct(s.tokens.relations()), Doubtful: distinct(s.tokens.doubtful()),
+	}
+}
+
+func distinct(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
+}

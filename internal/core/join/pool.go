@@ -1,0 +1,101 @@
+package join
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Pool is what both joining pools do before a statement reaches a Join.
+type Pool struct {
+	driver.DBConfig
+
+	// Database, Words and Strays are as in Rules.
+	Database any
+	Words    *Words
+	Strays   *Strays
+	// Logger defaults to slog.Default().
+	Logger *slog.Logger
+
+	warned sync.Once
+}
+
+// Find returns the Join of the innermost transaction on this database, or nil.
+func (p *Pool) Find(s txn.Scope) *Join {
+	if s.OnPool {
+		return nil
+	}
+
+	join := p.joinIn(s.Tx)
+	if join != nil {
+		join.tx.MarkUsed()
+	}
+	return join
+}
+
+func (p *Pool) joinIn(innermost *txn.Tx) *Join {
+	for tx := innermost; tx != nil; tx = tx.Outer {
+		if j, ok := tx.Joined.(*Join); ok && j.rules.Database == p.Database {
+			return j
+		}
+	}
+	return nil
+}
+
+// Outside is told of the statements that join no transaction. The zero value needs to know of none.
+type Outside struct {
+	pool     *Pool // nil unless its Strays are wanted
+	bypassed *Join // the run that the statements stay out of, because of Scope.OnPool
+}
+
+// Outside returns the listener for the statements of ctx.
+func (p *Pool) Outside(ctx context.Context) (o Outside) {
+	if p.Strays.wanted.Load() {
+		o.pool = p
+	}
+	if s := txn.ScopeOf(ctx); s.OnPool && s.Tx != nil {
+		o.bypassed = p.joinIn(s.Tx)
+	} else if s.OnPool { // the handler of a request may use a context from outside of the middleware
+		o.bypassed = p.joinIn(txn.OwnRequest())
+	}
+	return o
+}
+
+const writesOnPool = "a write with OnPool(ctx) commits by itself, and again whenever the handler runs again: " +
+	"unless that is meant, use AllowPool(ctx), which joins the transaction if there is one"
+
+// Note records the writes of a text, and warns once of one that a running handler sends past its transaction.
+func (o Outside) Note(query string) {
+	if j := o.bypassed; j != nil && j.tx.Open() && j.rules.Words.Writes(Statement{SQL: query}) {
+		j.tx.Owner.Warn(writesOnPool)
+	} else if o.pool != nil && j == nil {
+		for _, a := range o.pool.Words.Accesses(query) {
+			o.pool.Strays.add(a)
+		}
+	}
+}
+
+// AdmitOutside decides on a statement that joins no transaction. AllowPool counts only outside of runs, so that it
+// hides no wrong pool, and no context that the handler of a request took from outside of the middleware.
+func (p *Pool) AdmitOutside(ctx context.Context) error {
+	if s := txn.ScopeOf(ctx); !p.Strict || s.OnPool || s.AllowPool && s.Tx == nil && p.joinIn(txn.OwnRequest()) == nil {
+		return nil
+	}
+
+	NoteRefusal()
+	p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
+		log := secret.Logger(p.Logger)
+		log.WarnContext(ctx, "a strict pool refused a statement", "err", driver.ErrNoTransaction)
+	})
+	return driver.ErrNoTransaction
+}
+
+// RawConn is the driver's connection of a joining *sql.DB.
+type RawConn interface {
+	// RawContext calls fn with the real connection that a statement with ctx would use.
+	RawContext(ctx context.Context, fn func(driverConn any) error) error
+}

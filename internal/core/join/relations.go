@@ -1,0 +1,90 @@
+package join
+
+import "strings"
+
+// afterFrom has reserved words of PostgreSQL that end a list of tables, or begin a subquery in it.
+var afterFrom = setOf(`select where group having window order limit offset fetch for union intersect except
+	returning do`)
+
+// fromList is the state of one level of parentheses.
+type fromList struct {
+	open   bool // a comma is followed by a table
+	joined bool // USING is followed by columns
+}
+
+// relations returns the names of relationsAt.
+func (ts tokens) relations() (names []string) {
+	for _, i := range ts.relationsAt() {
+		names = append(names, ts.path(i))
+	}
+	return names
+}
+
+// relationsAt returns where the names begin that stand where PostgreSQL expects a table. It misses none, and may add a
+// keyword.
+func (ts tokens) relationsAt() (found []int) {
+	var outer []fromList
+	var list fromList
+	expected := false
+	for i := 0; i < len(ts); i++ {
+		t, here := ts[i], expected
+		expected = false
+		switch {
+		case ts.is(i, "("), ts.is(i, "["):
+			outer, list, expected = append(outer, list), fromList{open: here}, here
+		case (ts.is(i, ")") || ts.is(i, "]")) && len(outer) > 0:
+			outer, list = outer[:len(outer)-1], outer[len(outer)-1]
+		case ts.is(i, ","):
+			expected = list.open
+		case ts.is(i-2, ")", "."), ts.is(i-2, "]", "."): // a field
+		case ts.is(i, "only"), ts.is(i, "lateral"):
+			expected = here
+		case ts.is(i-2, "is", "distinct", "from"), ts.is(i-2, "not", "distinct", "from"):
+		case ts.is(i, "from"):
+			list, expected = fromList{open: true}, true
+		case ts.is(i, "join"):
+			list.joined, expected = true, true
+		case ts.is(i, "using") && !list.joined:
+			list.open, expected = true, true
+		case t.kind == word && afterFrom[t.text], ts.is(i, "with") && here:
+			list = fromList{}
+		case ts.is(i, "into"), ts.is(i, "table"), ts.is(i, "update") && !here:
+			expected = true
+		case t.isKeywordOrName():
+			if here {
+				found = append(found, i)
+			}
+			i = ts.lastOfPath(i) // a column may be named like a keyword
+		}
+	}
+	return found
+}
+
+// doubtful returns the names of WITH queries, which hide a table, and of types, which may be a table's rows. It also
+// returns names with Unicode escapes.
+func (ts tokens) doubtful() (names []string) {
+	casts := ts.has("cast")
+	for i := 0; i < len(ts); i++ {
+		if !ts[i].isKeywordOrName() {
+			continue
+		}
+
+		last := ts.lastOfPath(i)
+		query := ts.is(i+1, "as", "(") || ts.is(i+1, "as", "materialized") || ts.is(i+1, "as", "not")
+		typed := ts.is(i-2, ":", ":") || casts && ts.is(i-1, "as") || ts.at(last+1).kind == literal
+		if query || typed || ts.is(i-2, "u", "&") {
+			names = append(names, ts.path(i))
+		}
+		i = last
+	}
+	return names
+}
+
+// path returns a.b.c, which begins at i, as it is spelled.
+func (ts tokens) path(i int) string {
+	var path strings.Builder
+	for last := ts.lastOfPath(i); i <= last; i++ {
+		path.WriteString(ts.at(i).spelling)
+	}
+	return path.String()
+}

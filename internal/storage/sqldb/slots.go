@@ -1,0 +1,73 @@
+package sqldb
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"sync"
+	"weak"
+)
+
+// Slots keeps claims from taking the last connection of a pool. Handlers that also read through the pool would
+// otherwise wait for each other until their deadline. The zero value is ready.
+type Slots struct {
+	mu    sync.Mutex
+	taken chan struct{}
+}
+
+// SlotSharer is a store whose connections other stores may use, too.
+type SlotSharer interface {
+	Slots() *Slots
+}
+
+var pools sync.Map // by weak pointer
+
+// SlotsOf returns the same Slots for as long as connections lives.
+func SlotsOf[T any](connections *T) *Slots { return AttachedTo[Slots](&pools, connections) }
+
+// AttachedTo returns the value that all has for owner, for as long as owner lives. The value must not refer to owner.
+func AttachedTo[V, T any](all *sync.Map, owner *T) *V {
+	if owner == nil {
+		return new(V)
+	}
+
+	key := weak.Make(owner)
+	found, known := all.LoadOrStore(key, new(V))
+	if !known {
+		runtime.AddCleanup(owner, func(key weak.Pointer[T]) { all.Delete(key) }, key)
+	}
+
+	v, _ := found.(*V)
+	return v
+}
+
+// Slot is the right to one connection. The zero value holds nothing.
+type Slot struct{ taken chan struct{} }
+
+// Take waits for one of size-1 slots. A pool without a limit, or of one connection, has none to keep free.
+func (p *Slots) Take(ctx context.Context, size int) (Slot, error) {
+	if size < 2 {
+		return Slot{}, nil
+	}
+
+	p.mu.Lock()
+	if cap(p.taken) != size-1 { // a *sql.DB can be resized
+		p.taken = make(chan struct{}, size-1)
+	}
+	taken := p.taken
+	p.mu.Unlock()
+
+	select {
+	case taken <- struct{}{}:
+		return Slot{taken}, nil
+	case <-ctx.Done():
+		return Slot{}, fmt.Errorf("wait for a connection (claims may use %d of %d): %w", size-1, size, ctx.Err())
+	}
+}
+
+// Release frees the slot. Call it once.
+func (s Slot) Release() {
+	if s.taken != nil {
+		<-s.taken
+	}
+}
