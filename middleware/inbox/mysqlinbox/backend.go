@@ -67,7 +67,7 @@ func (c *claimer) micros(column string) string {
 	return sqldb.MySQL.Time(column)
 }
 
-func (c *claimer) lookup(_ *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
+func (c *claimer) lookup(_ *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	prints := t.Prints("NULL")
 	at := c.micros("p.processed_at")
 	// MySQL and MariaDB write a list of VALUES differently.
@@ -78,7 +78,7 @@ func (c *claimer) lookup(_ *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim
 		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c"
 }
 
-func register(b *sqlstore.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
+func register(b *sqldb.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
 	return "INSERT INTO " + t.Consumers + " (name, service, queue, key_rule, mode, horizon, former_names) VALUES (" +
 		b.Text(c.Name) + ", " + b.Text(c.Service) + ", " + b.Text(c.Queue) + ", " + b.Text(c.KeyRule) + ", " +
 		b.Text(c.Mode.String()) + ", UTC_TIMESTAMP(6), " + b.Text(former) + ")"

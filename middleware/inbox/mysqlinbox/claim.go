@@ -248,8 +248,8 @@ const (
 )
 
 // bind writes values into the text: a statement with arguments costs a second round trip.
-func bind() *sqlstore.Binder {
-	return &sqlstore.Binder{Literal: func(v any) string {
+func bind() *sqldb.Binder {
+	return &sqldb.Binder{Literal: func(v any) string {
 		switch v := v.(type) {
 		case string:
 			return text(v)

@@ -38,7 +38,7 @@ func (c claimer) backend() *sqlstore.Backend {
 
 // bind: on lib/pq a statement with arguments costs a second round trip. Other drivers
 // prepare a statement once if its text stays the same.
-func (c claimer) bind() *sqlstore.Binder {
+func (c claimer) bind() *sqldb.Binder {
 	if c.pq {
 		return postgres.Literals()
 	}
@@ -69,7 +69,7 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 	return i, err
 }
 
-func (c claimer) statement(b *sqlstore.Binder, t sqlstore.Table, claim driver.Claim) string {
+func (c claimer) statement(b *sqldb.Binder, t sqlstore.Table, claim driver.Claim) string {
 	return c.commit.Claim(b, t, claim) + ", current_setting('default_transaction_read_only')"
 }
 

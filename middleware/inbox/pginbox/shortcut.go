@@ -20,7 +20,7 @@ func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *s
 	}
 
 	b := postgres.Parameters()
-	b.String = func(b *sqlstore.Binder, s string) string { return b.Value(s) + "::text" }
+	b.String = func(b *sqldb.Binder, s string) string { return b.Value(s) + "::text" }
 	c.prepared = c.statement(b, t, driver.Claim{})
 	shortcuts := &sqlstore.Shortcuts{
 		Claim: c.claimWithBegin, Commit: commitByTag, Rollback: rollback,

@@ -24,7 +24,7 @@ func processedAt(column string) string {
 // renewed keeps the type of processed_at.
 const renewed = `CASE typeof(processed_at) WHEN 'text' THEN datetime('now', 'subsec') ELSE ` + now + ` / 1000 END`
 
-func bind() *sqlstore.Binder { return &sqlstore.Binder{Mark: sqlstore.QuestionMarks} }
+func bind() *sqldb.Binder { return &sqldb.Binder{Mark: sqldb.QuestionMarks} }
 
 var words = join.Words{
 	Refused: join.RefusedEverywhere,
@@ -119,7 +119,7 @@ func prove(ctx context.Context, tx *sql.Tx, _ sqlstore.Inserted) error {
 	return fmt.Errorf("%w: %w", driver.ErrEnded, err)
 }
 
-func lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
+func lookup(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	prints := t.Prints("NULL")
 	at := processedAt("p.processed_at")
 	return "WITH v(n, c, k) AS (VALUES " + sqlstore.Join(cs, ", ", func(n int, c driver.Claim) string {
@@ -129,7 +129,7 @@ func lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
 		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c"
 }
 
-func register(b *sqlstore.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
+func register(b *sqldb.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
 	return "INSERT INTO " + t.Consumers + " (name, service, queue, key_rule, mode, former_names) VALUES (" +
 		b.Text(c.Name) + ", " + b.Text(c.Service) + ", " + b.Text(c.Queue) + ", " + b.Text(c.KeyRule) + ", " +
 		b.Text(c.Mode.String()) + ", " + b.Text(former) + ") ON CONFLICT (name) DO NOTHING"

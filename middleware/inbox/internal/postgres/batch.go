@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
@@ -31,7 +32,7 @@ func (c SyncCommit) StartBatch(t sqlstore.Table, consumer string, wait time.Dura
 
 // ClaimAll makes the claims of one consumer that do not exist yet. It returns the key of each, and
 // processed_at in microseconds.
-func ClaimAll(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
+func ClaimAll(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	keys := make([]string, len(cs))
 	var prints, contents []byte // digits and commas need no quoting, which would double their length
 	for i, c := range cs {

@@ -46,7 +46,7 @@ func (heap) Count(ctx context.Context, tx *sql.Tx, t sqlstore.Table, consumer st
 }
 
 // Within implements sqlstore.PageReader.
-func (heap) Within(b *sqlstore.Binder, consumer string, pages driver.PageRange) string {
+func (heap) Within(b *sqldb.Binder, consumer string, pages driver.PageRange) string {
 	start := func(page int64) string { return b.Value(fmt.Sprintf("(%d,0)", page)) + "::text::tid" }
 
 	return "ctid >= " + start(pages.First) + " AND ctid < " + start(pages.First+pages.Count) +
@@ -54,11 +54,11 @@ func (heap) Within(b *sqlstore.Binder, consumer string, pages driver.PageRange) 
 }
 
 // Old implements sqlstore.PageReader.
-func (heap) Old(b *sqlstore.Binder, cutoff time.Time) string {
+func (heap) Old(b *sqldb.Binder, cutoff time.Time) string {
 	return "(processed_at < (SELECT " + sqldb.Postgres.TimeOf(b.Int(cutoff.UnixMicro())) + ")) IS TRUE"
 }
 
 // Among implements sqlstore.PageReader. The server makes a hash table of the keys.
-func (heap) Among(b *sqlstore.Binder, keys []string) string {
+func (heap) Among(b *sqldb.Binder, keys []string) string {
 	return "(message_key IN (" + selectKeys(b, keys) + ")) IS TRUE"
 }

@@ -27,18 +27,18 @@ var Words = join.Words{
 func utf8(bytes string) string { return "convert_from(" + bytes + ", 'UTF8')" }
 
 // Parameters binds values as $1, $2.
-func Parameters() *sqlstore.Binder {
-	return &sqlstore.Binder{
+func Parameters() *sqldb.Binder {
+	return &sqldb.Binder{
 		Mark:   func(n int) string { return "$" + strconv.Itoa(n) },
-		String: func(b *sqlstore.Binder, s string) string { return utf8(b.Value([]byte(s)) + "::bytea") },
+		String: func(b *sqldb.Binder, s string) string { return utf8(b.Value([]byte(s)) + "::bytea") },
 	}
 }
 
 // Literals writes values into the text. They mean the same with every client_encoding and every setting of
 // standard_conforming_strings.
-func Literals() *sqlstore.Binder {
+func Literals() *sqldb.Binder {
 	bytes := func(p []byte) string { return `E'\\x` + hex.EncodeToString(p) + "'::bytea" }
-	return &sqlstore.Binder{
+	return &sqldb.Binder{
 		Literal: func(v any) string {
 			if p, ok := v.([]byte); ok && p != nil {
 				return bytes(p)
@@ -47,7 +47,7 @@ func Literals() *sqlstore.Binder {
 			}
 			return fmt.Sprint(v)
 		},
-		String: func(_ *sqlstore.Binder, s string) string {
+		String: func(_ *sqldb.Binder, s string) string {
 			if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '\'' || r == '\\' }) {
 				return utf8(bytes([]byte(s)))
 			}
@@ -86,7 +86,7 @@ func (c SyncCommit) Unclaimed() string { return "SELECT " + c.settings() }
 // Claim makes the claim. It returns no row if the key exists. Otherwise it returns processed_at in
 // microseconds, the number of the transaction, and the commit of the session. Settings of its own would
 // cost more than these.
-func (c SyncCommit) Claim(b *sqlstore.Binder, t sqlstore.Table, claim driver.Claim) string {
+func (c SyncCommit) Claim(b *sqldb.Binder, t sqlstore.Table, claim driver.Claim) string {
 	return insert(b, t, claim) + " RETURNING " + Micros("processed_at") + ", txid_current(), current_setting('synchronous_commit')"
 }
 
@@ -98,7 +98,7 @@ func (c SyncCommit) Missing(session string) string {
 	return "SET LOCAL synchronous_commit = " + string(c)
 }
 
-func insert(b *sqlstore.Binder, t sqlstore.Table, c driver.Claim) string {
+func insert(b *sqldb.Binder, t sqlstore.Table, c driver.Claim) string {
 	columns := "consumer_name, message_key"
 	if t.Fingerprint {
 		columns += ", fingerprint"
@@ -110,7 +110,7 @@ func insert(b *sqlstore.Binder, t sqlstore.Table, c driver.Claim) string {
 }
 
 // Values are those that Claim binds.
-func Values(b *sqlstore.Binder, t sqlstore.Table, c driver.Claim) string {
+func Values(b *sqldb.Binder, t sqlstore.Table, c driver.Claim) string {
 	values := b.Text(c.Consumer) + ", " + b.Text(c.Key)
 	if t.Fingerprint {
 		values += ", " + b.Bytes(c.Fingerprint)
@@ -145,7 +145,7 @@ const fewClaims = 5
 
 // Lookup is sqlstore.Backend's. It also makes the settings, because a handler can run although
 // the claim exists.
-func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Claim) string {
+func (c SyncCommit) Lookup(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	const own = " p.consumer_name = v.c AND p.message_key = v.k"
 	claims := t.Claims + " p ON" + own
 	if len(cs) > fewClaims { // or the planner reads a table of some 100,000 claims whole, for each page
@@ -161,7 +161,7 @@ func (c SyncCommit) Lookup(b *sqlstore.Binder, t sqlstore.Table, cs []driver.Cla
 		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c WHERE concat(" + c.settings() + ") <> '' AND " + replicate
 }
 
-func register(b *sqlstore.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
+func register(b *sqldb.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
 	return "INSERT INTO " + t.Consumers + " (name, service, queue, key_rule, mode, former_names) VALUES (" +
 		b.Text(c.Name) + ", " + b.Text(c.Service) + ", " + b.Text(c.Queue) + ", " + b.Text(c.KeyRule) + ", " +
 		b.Text(c.Mode.String()) + ", " + b.Text(former) + ") ON CONFLICT (name) DO NOTHING"
@@ -189,12 +189,12 @@ func (c SyncCommit) Backend() *sqlstore.Backend {
 
 // among makes one text for any number of keys, so that a driver prepares it once. The array
 // is made first, then each key is looked up.
-func among(b *sqlstore.Binder, column string, keys []string) string {
+func among(b *sqldb.Binder, column string, keys []string) string {
 	return column + " = ANY(ARRAY(" + selectKeys(b, keys) + "))"
 }
 
 // selectKeys makes a query with one row for each key.
-func selectKeys(b *sqlstore.Binder, keys []string) string {
+func selectKeys(b *sqldb.Binder, keys []string) string {
 	list, err := json.Marshal(keys)
 	if err != nil {
 		panic(err) // they are strings

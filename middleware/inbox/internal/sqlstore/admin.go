@@ -98,7 +98,7 @@ func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duratio
 
 // exec runs one statement and returns how many rows it changed. text must bind in the
 // order of the text.
-func (a *Admin) exec(ctx context.Context, tx *sql.Tx, text func(b *Binder) string) (int64, error) {
+func (a *Admin) exec(ctx context.Context, tx *sql.Tx, text func(b *sqldb.Binder) string) (int64, error) {
 	b := a.d.Bind()
 	statement := text(b)
 	res, err := tx.ExecContext(ctx, statement, b.Args...)
@@ -174,7 +174,7 @@ func (a *Admin) Split(ctx context.Context, r driver.Record) (marked bool, err er
 		if err := a.await(ctx, tx, r.Claim); err != nil {
 			return err
 		}
-		n, err := a.exec(ctx, tx, func(b *Binder) string {
+		n, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "fingerprint = " + b.Bytes(driver.SplitMark()) + " WHERE " + claimIs(b, r.Claim) +
 				" AND " + a.d.ProcessedAt("processed_at") + " = " + b.Int(r.ProcessedAt.UnixMicro())
 		})
@@ -233,7 +233,7 @@ func (a *Admin) register(ctx context.Context, c driver.Consumer) (row driver.Con
 		if err != nil {
 			return err
 		}
-		_, err = a.exec(ctx, tx, func(b *Binder) string { return a.d.Register(b, a.t, c, former) })
+		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string { return a.d.Register(b, a.t, c, former) })
 		return err
 	})
 	if err != nil && (a.d.Duplicate == nil || !a.d.Duplicate(err)) {

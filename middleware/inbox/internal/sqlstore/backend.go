@@ -18,7 +18,7 @@ type Backend struct {
 	// Words says which statements of a handler may end the transaction.
 	Words join.Words
 	// Bind starts the arguments of one statement.
-	Bind func() *Binder
+	Bind func() *sqldb.Binder
 
 	// Claim inserts a claim as the first write of tx. A claim without a key inserts nothing.
 	Claim func(ctx context.Context, tx *sql.Tx, t Table, c driver.Claim, wait time.Duration) (Inserted, error)
@@ -59,10 +59,10 @@ type Backend struct {
 	// Lookup makes a statement that returns a row for each claim: its index in cs, 1 if it
 	// exists, Table.Prints, processed_at, its age, and the consumer's horizon. Times and
 	// ages are microseconds.
-	Lookup func(b *Binder, t Table, cs []driver.Claim) string
+	Lookup func(b *sqldb.Binder, t Table, cs []driver.Claim) string
 	// Register makes an INSERT of the consumer. It does nothing if the name exists, or fails
 	// with an error for which Duplicate is true.
-	Register func(b *Binder, t Table, c driver.Consumer, formerNames string) string
+	Register func(b *sqldb.Binder, t Table, c driver.Consumer, formerNames string) string
 	// Duplicate defaults to nil: Register does not fail.
 	Duplicate func(err error) bool
 
@@ -74,13 +74,13 @@ type Backend struct {
 	// table does not know it exactly. Defaults to ProcessedAt.
 	Latest func(column string) string
 	// Among is the condition that a column is one of keys, at most keyStep of them.
-	Among func(b *Binder, column string, keys []string) string
+	Among func(b *sqldb.Binder, column string, keys []string) string
 	// Pages lets a purge read the table in the order of its storage. Defaults to nil: it follows the key.
 	Pages PageReader
 
 	// Await makes an INSERT of a claim that waits, within the limit that AwaitLimit sets, for an open
 	// transaction that has inserted it. It is undone. Defaults to nil: an UPDATE waits for that, too.
-	Await      func(b *Binder, t Table, c driver.Claim) string
+	Await      func(b *sqldb.Binder, t Table, c driver.Claim) string
 	AwaitLimit string
 	// Touch makes the first statement of a write. It takes the database's write lock, or sets limits.
 	// Defaults to nil: none is needed.

@@ -16,7 +16,7 @@ import (
 // record adds an action to the list of changes.
 func (a *Admin) record(ctx context.Context, tx *sql.Tx, actions ...driver.Action) error {
 	for _, act := range actions {
-		_, err := a.exec(ctx, tx, func(b *Binder) string {
+		_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "INSERT INTO " + a.t.Actions + " (at, who, why, action, consumer, message_key, detail) VALUES (" + a.d.TimeOf(a.d.Now()) + ", " +
 				b.Text(act.Who) + ", " + b.Text(act.Why) + ", " + b.Text(act.Action) + ", " + b.Text(act.Consumer) + ", " + b.Text(act.Key) + ", " + b.Text(act.Detail) + ")"
 		})
@@ -34,7 +34,7 @@ func (a *Admin) Forget(ctx context.Context, c driver.Claim, act driver.Action) (
 		if err != nil {
 			return err
 		}
-		n, err := a.exec(ctx, tx, func(b *Binder) string { return "DELETE FROM " + a.t.Claims + " WHERE " + claimIs(b, c) })
+		n, err := a.exec(ctx, tx, func(b *sqldb.Binder) string { return "DELETE FROM " + a.t.Claims + " WHERE " + claimIs(b, c) })
 		if err != nil || n == 0 {
 			return err
 		}
@@ -66,7 +66,7 @@ func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsume
 		if err != nil {
 			return err
 		}
-		moved, err = a.exec(ctx, tx, func(b *Binder) string {
+		moved, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "consumer_name = " + b.Text(row.Name) + " WHERE consumer_name = " + b.Text(name)
 		})
 		if err == nil && row.KeyRule == identity.RequestRule {
@@ -101,7 +101,7 @@ func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.E
 	if err != nil {
 		return row, err
 	}
-	_, err = a.exec(ctx, tx, func(b *Binder) string {
+	_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 		statement := "UPDATE " + a.t.Consumers + " SET name = " + b.Text(row.Name) + ", queue = " + b.Text(row.Queue) + ", key_rule = " + b.Text(row.KeyRule) +
 			", mode = " + b.Text(row.Mode.String()) + ", former_names = " + b.Text(former)
 		if row.Paused() {
@@ -152,7 +152,7 @@ func exists(ctx context.Context, tx *sql.Tx, statement string, args []any) (ok b
 
 // moveHorizon moves the horizon forward, never back.
 func (a *Admin) moveHorizon(ctx context.Context, tx *sql.Tx, row driver.Consumer, to time.Time) (time.Time, error) {
-	_, err := a.exec(ctx, tx, func(b *Binder) string {
+	_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 		return "UPDATE " + a.t.Consumers + " SET horizon = " + a.d.TimeOf(b.Int(to.UnixMicro())) + " WHERE name = " + b.Text(row.Name) +
 			" AND " + a.d.Time("horizon") + " < " + b.Int(to.UnixMicro())
 	})

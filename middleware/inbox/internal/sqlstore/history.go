@@ -71,7 +71,7 @@ func (a *Admin) UpdateHistory(ctx context.Context, consumers []string, edit func
 		if err := a.putHistory(ctx, tx, rows, "buckets", "errors", "seen"); err != nil {
 			return err
 		}
-		_, err = a.exec(ctx, tx, func(b *Binder) string {
+		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			values := fmt.Sprintf("(%s, %s, %s, %t, %s, %s)", b.Text(in.ID), b.Text(in.Service), b.Text(in.Process), in.Ended,
 				b.Text(string(in.Stalls)), a.d.TimeOf(a.d.Now()))
 			return a.upsert(a.t.Instances, "id", "service, process, ended, stalls, seen", values, "ended", "stalls", "seen")
@@ -96,7 +96,7 @@ func (a *Admin) putNotices(ctx context.Context, tx *sql.Tx, in history.InstanceR
 		return err
 	}
 
-	_, err := a.exec(ctx, tx, func(b *Binder) string {
+	_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 		return "UPDATE " + a.t.Instances + " SET " + noticesColumn + " = " + b.Text(string(in.Notices)) + " WHERE id = " + b.Text(in.ID)
 	})
 	return err
@@ -137,7 +137,7 @@ func (a *Admin) lockHistory(ctx context.Context, tx *sql.Tx, consumers []string)
 func (a *Admin) putHistory(ctx context.Context, tx *sql.Tx, rows []history.Row, updated ...string) error {
 	now := a.d.TimeOf(a.d.Now())
 	for part := range slices.Chunk(rows, historyStep) {
-		_, err := a.exec(ctx, tx, func(b *Binder) string {
+		_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			values := Join(part, ", ", func(_ int, r history.Row) string {
 				return "(" + b.Text(r.Consumer) + ", " + b.Bytes(r.Buckets) + ", " + b.Text(string(r.Errors)) + ", " + now + ")"
 			})
@@ -164,14 +164,14 @@ func (a *Admin) historyRows(ctx context.Context, tx *sql.Tx, where string, args 
 // SweepHistory implements history.Store.
 func (a *Admin) SweepHistory(ctx context.Context, service string) error {
 	return a.write(ctx, "delete old history", a.withHistory(writerPrivileges, func(ctx context.Context, tx *sql.Tx) error {
-		_, err := a.exec(ctx, tx, func(b *Binder) string {
+		_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "DELETE FROM " + a.t.History + " WHERE " + a.silentFor(b, time.Duration(history.Day))
 		})
 		if err != nil {
 			return err
 		}
 
-		_, err = a.exec(ctx, tx, func(b *Binder) string {
+		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "DELETE FROM " + a.t.Instances + " WHERE " + a.silentFor(b, processAge) +
 				" OR service = " + b.Text(service) + " AND " + a.silentFor(b, history.SilentAfter)
 		})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -31,7 +32,7 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
 	return a.write(ctx, "renew an alias", func(ctx context.Context, tx *sql.Tx) error {
 		for _, c := range cs {
-			_, err := a.exec(ctx, tx, func(b *Binder) string {
+			_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 				return "UPDATE " + a.t.Claims + " SET processed_at = " + a.d.Renewed + " WHERE " + claimIs(b, c)
 			})
 			if err != nil {

@@ -28,12 +28,12 @@ func (a *Admin) ReportAll(ctx context.Context, p driver.Process, consumers []str
 	if p.Ended {
 		p.Stopped = wasEnded
 	}
-	own := func(b *Binder) string {
+	own := func(b *sqldb.Binder) string {
 		return " WHERE process = " + b.Text(p.Name) + " AND " + IsIn(b, "consumer", consumers)
 	}
 
 	return a.write(ctx, "write the state of this process", func(ctx context.Context, tx *sql.Tx) error {
-		n, err := a.exec(ctx, tx, func(b *Binder) string {
+		n, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Processes + " SET since = CASE WHEN stopped = " + b.Text(p.Stopped) + " THEN since ELSE " + now +
 				" END, stopped = " + b.Text(p.Stopped) + ", seen = " + now + own(b)
 		})
@@ -41,12 +41,12 @@ func (a *Admin) ReportAll(ctx context.Context, p driver.Process, consumers []str
 			return err
 		}
 
-		if _, err := a.exec(ctx, tx, func(b *Binder) string {
+		if _, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "DELETE FROM " + a.t.Processes + " WHERE " + IsIn(b, "consumer", consumers) + " AND " + a.silentFor(b, processAge)
 		}); err != nil {
 			return err
 		}
-		_, err = a.exec(ctx, tx, func(b *Binder) string {
+		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			values := Join(consumers, ", ", func(_ int, consumer string) string {
 				return "(" + b.Text(consumer) + ", " + b.Text(p.Name) + ", " + b.Text(p.Stopped) + ", " + now + ", " + now + ")"
 			})
@@ -57,7 +57,7 @@ func (a *Admin) ReportAll(ctx context.Context, p driver.Process, consumers []str
 }
 
 // silentFor is the condition that a row was last written longer ago than age.
-func (a *Admin) silentFor(b *Binder, age time.Duration) string {
+func (a *Admin) silentFor(b *sqldb.Binder, age time.Duration) string {
 	return "(" + a.d.Time("seen") + " < " + a.d.Now() + " - " + b.Int(age.Microseconds()) + ")"
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -42,7 +43,7 @@ func (a *Admin) fingerprintOrNull() string {
 }
 
 // old is the condition that a claim is older than the cut-off.
-func (a *Admin) old(b *Binder, cutoff int64) string {
+func (a *Admin) old(b *sqldb.Binder, cutoff int64) string {
 	latest := a.d.Latest
 	if latest == nil {
 		latest = a.d.ProcessedAt
@@ -91,7 +92,7 @@ func (a *Admin) lease(ctx context.Context, tx *sql.Tx, s driver.PurgeStep) (busy
 	if err != nil || busy {
 		return busy, err
 	}
-	_, err = a.exec(ctx, tx, func(b *Binder) string {
+	_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 		set := "purger = NULL, purger_until = NULL"
 		if !s.Last {
 			set = "purger = " + b.Text(s.Purger) + ", purger_until = " + a.d.TimeOf(a.d.Now()+" + "+b.Int(s.Lease.Microseconds()))
@@ -102,7 +103,7 @@ func (a *Admin) lease(ctx context.Context, tx *sql.Tx, s driver.PurgeStep) (busy
 }
 
 // stillOld is the condition that a claim has one of the keys, and was not made again since it was read.
-func (a *Admin) stillOld(b *Binder, s driver.PurgeStep, keys []string) string {
+func (a *Admin) stillOld(b *sqldb.Binder, s driver.PurgeStep, keys []string) string {
 	if d := a.d.Pages; s.Pages.Count > 0 {
 		return d.Old(b, s.Cutoff) + " AND " + d.Within(b, s.Consumer, s.Pages) + " AND " + d.Among(b, keys)
 	}
@@ -123,7 +124,7 @@ func (a *Admin) deleteOld(ctx context.Context, tx *sql.Tx, s driver.PurgeStep, r
 		split bool
 	}{{s.Keys, false}, {s.Splits, true}} {
 		for keys := range slices.Chunk(part.keys, perStatement) {
-			n, err := a.exec(ctx, tx, func(b *Binder) string {
+			n, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 				statement := "DELETE FROM " + a.t.Claims + " WHERE " + a.stillOld(b, s, keys)
 				switch mark := driver.SplitMark(); {
 				case !a.t.Fingerprint:

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -15,11 +16,11 @@ type PageReader interface {
 	// Count is driver.PageStore's ClaimPages.
 	Count(ctx context.Context, tx *sql.Tx, t Table, consumer string) (int64, error)
 	// Within is the condition that a claim is the consumer's and is in these pages.
-	Within(b *Binder, consumer string, pages driver.PageRange) string
+	Within(b *sqldb.Binder, consumer string, pages driver.PageRange) string
 	// Old is the condition that a claim is older than the cut-off.
-	Old(b *Binder, cutoff time.Time) string
+	Old(b *sqldb.Binder, cutoff time.Time) string
 	// Among is the condition that a claim has one of any number of keys.
-	Among(b *Binder, keys []string) string
+	Among(b *sqldb.Binder, keys []string) string
 }
 
 // ClaimPages implements driver.PageStore.

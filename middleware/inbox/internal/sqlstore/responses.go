@@ -16,7 +16,7 @@ const responseStep = 200
 
 // PurgeResponses implements sqldb.ResponsePurger.
 func (a *Admin) PurgeResponses(ctx context.Context, consumer string, cutoff time.Time) (more bool, err error) {
-	old := func(b *Binder) string {
+	old := func(b *sqldb.Binder) string {
 		return sqldb.ResponsesTable + " WHERE consumer = " + b.Text(consumer) +
 			" AND stored_at < " + a.d.TimeOf(b.Int(cutoff.UnixMicro()))
 	}
@@ -37,7 +37,7 @@ func (a *Admin) PurgeResponses(ctx context.Context, consumer string, cutoff time
 			return err
 		}
 
-		_, err = a.exec(ctx, tx, func(b *Binder) string {
+		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "DELETE FROM " + old(b) +
 				" AND message_key IN (" + Join(keys, ", ", func(_ int, key string) string { return b.Text(key) }) + ")"
 		})
@@ -52,7 +52,7 @@ func (a *Admin) renameResponses(ctx context.Context, tx *sql.Tx, from, to string
 		return err
 	}
 
-	_, err := a.exec(ctx, tx, func(b *Binder) string {
+	_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 		return "UPDATE " + sqldb.ResponsesTable + " SET consumer = " + b.Text(to) + " WHERE consumer = " + b.Text(from)
 	})
 	return err

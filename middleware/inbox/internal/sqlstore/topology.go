@@ -64,7 +64,7 @@ func (a *Admin) SetTopology(ctx context.Context, consumer string, t driver.Topol
 			return cmp.Or(err, errNoTopology)
 		}
 
-		_, err := a.exec(ctx, tx, func(b *Binder) string {
+		_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Consumers + " SET " + topologyColumn + " = " + b.Text(string(text)) +
 				" WHERE name = " + b.Text(consumer)
 		})

@@ -1,6 +1,4 @@
-package sqlstore
-
-import "strings"
+package sqldb
 
 // Binder takes the values of one statement, and returns what its text has in their place.
 type Binder struct {
@@ -49,15 +47,3 @@ func (b *Binder) Value(v any) string {
 
 // QuestionMarks is a Mark.
 func QuestionMarks(int) string { return "?" }
-
-// Join writes one piece for every element, separated by sep.
-func Join[T any](vs []T, sep string, piece func(i int, v T) string) string {
-	var sb strings.Builder
-	for i, v := range vs {
-		if i > 0 {
-			sb.WriteString(sep)
-		}
-		sb.WriteString(piece(i, v))
-	}
-	return sb.String()
-}
