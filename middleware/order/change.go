@@ -131,7 +131,7 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 
 	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
-		if erased = affected(q, "DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
+		if erased = q.Affected("DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
 			q.Action(registry, n.Who, n.Why, "order-erase", "", forms[0], fmt.Sprintf("held messages: %d", erased))
 		}
 		return nil

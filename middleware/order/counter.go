@@ -42,19 +42,19 @@ func (t *turn) bind(q *inboxTx, was counter) {
 	switch {
 	case t.counter == unnamed:
 	case was == unnamed:
-		q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(t.counter))
+		q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(t.counter))
 	case was == moved:
-		q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done = ?", int64(t.counter), name, key, int64(moved))
+		q.Exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done = ?", int64(t.counter), name, key, int64(moved))
 	}
 }
 
 // stop stops the group, unless an operator has moved it and no counter has taken over since.
 func (t *turn) stop(q *inboxTx) {
 	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(counterKey(t.key))
-	q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(stopped))
-	q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done <> ?", int64(stopped), name, key, int64(moved))
+	q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(stopped))
+	q.Exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done <> ?", int64(stopped), name, key, int64(moved))
 	if t.was > 0 {
-		q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, sqldb.UTF8(formerKey(t.key)), int64(t.was))
+		q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, sqldb.UTF8(formerKey(t.key)), int64(t.was))
 	}
 }
 
@@ -83,8 +83,8 @@ func (t *turn) awaitZero(ctx context.Context, refused error) error {
 	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
 	var done int64
 	err := t.alone(ctx, func(q *inboxTx) {
-		q.exec(t.insertNew(groupsTable, "?, ?, -1, now()"), name, key)
-		q.one([]any{&done, (*int64)(&t.was)}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
+		q.Exec(t.insertNew(groupsTable, "?, ?, -1, now()"), name, key)
+		q.One([]any{&done, (*int64)(&t.was)}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
 			name, key, name, sqldb.UTF8(counterKey(t.key)))
 		if done > 0 {
 			t.stop(q)

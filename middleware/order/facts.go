@@ -133,7 +133,7 @@ func (t *turn) noteCounter(ctx context.Context) {
 
 	err := t.alone(ctx, func(q *inboxTx) {
 		for _, key := range pieces(nameKey(t.counter), url.QueryEscape(t.header(CounterHeader))) {
-			q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), sqldb.UTF8(t.Consumer), sqldb.UTF8(key), int64(t.counter))
+			q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), sqldb.UTF8(t.Consumer), sqldb.UTF8(key), int64(t.counter))
 		}
 	})
 	if err != nil { // the next message tries again

@@ -61,15 +61,15 @@ func (c *consumer) checkDatabase(ctx context.Context) error {
 	mark := rand.Text()
 	err := c.Inbox.InTx(ctx, func(ctx context.Context) error {
 		q := c.inside(ctx)
-		q.exec(c.insertNew(groupsTable, "'', ?, 0, now()"), mark)
-		return q.err
+		q.Exec(c.insertNew(groupsTable, "'', ?, 0, now()"), mark)
+		return q.Err
 	})
 	if err != nil {
 		return err
 	}
 
 	return c.db.Write(ctx, func(q *sqldb.Tx) error {
-		if affected(q, "DELETE FROM "+c.groups+whereGroup, "", mark) == 0 {
+		if q.Affected("DELETE FROM "+c.groups+whereGroup, "", mark) == 0 {
 			return errors.New("they are different databases")
 		}
 		return nil

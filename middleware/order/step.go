@@ -52,7 +52,7 @@ func (t *turn) readAhead(ctx context.Context) {
 func (t *turn) advance(q *inboxTx) {
 	t.was = t.step(q)
 	switch was := t.was; {
-	case q.err != nil: // nothing was read, so it must not stop the group
+	case q.Err != nil: // nothing was read, so it must not stop the group
 		t.timing = unchecked
 	case was == stopped:
 		t.timing = halted
@@ -78,13 +78,13 @@ func (t *turn) step(q *inboxTx) (was counter) {
 		t.timing, t.checked = next, time.Now()
 		text, args := t.move(t.n != t.first)
 		facts, factArgs := t.facts()
-		if q.one([]any{&t.follow, (*int64)(&was)}, text+" RETURNING "+facts, append(args, factArgs...)...) {
+		if q.One([]any{&t.follow, (*int64)(&was)}, text+" RETURNING "+facts, append(args, factArgs...)...) {
 			return was
 		}
 	}
 
 	for range 2 { // another transaction can move the position between the two statements
-		p := t.read(q.one)
+		p := t.read(q.One)
 		if was = p.counter; t.stepFrom(q, p) {
 			return was
 		}
@@ -116,7 +116,7 @@ func (t *turn) stepFrom(q *inboxTx, p place) (valid bool) {
 		return t.moveUnread(q)
 	}
 	text, args := t.move(p.done.Valid)
-	return q.exec(text, args...)
+	return q.Affected(text, args...) > 0
 }
 
 // move returns the statement that moves the position from the previous number to the message's.
@@ -133,7 +133,7 @@ func (t *turn) move(begun bool) (text string, args []any) {
 // meanwhile, it inserts the position of a new group.
 func (t *turn) moveUnread(q *inboxTx) (moved bool) {
 	var done int64
-	return q.one([]any{&done}, "INSERT INTO "+t.groups+" AS g ("+groupsTable.Inserted+") VALUES (?, ?, ?, ?) "+
+	return q.One([]any{&done}, "INSERT INTO "+t.groups+" AS g ("+groupsTable.Inserted+") VALUES (?, ?, ?, ?) "+
 		"ON CONFLICT (consumer, group_key) DO UPDATE SET done = ?, sweep_at = excluded.sweep_at WHERE g.done = ? RETURNING done",
 		sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key), t.first-1, followGrace, t.n, t.n-1) && done == t.n
 }

@@ -136,8 +136,8 @@ func (t *turn) try(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 			return inbox.Skip
 		}
 		switch t.advance(q); {
-		case q.err != nil:
-			return fmt.Errorf("advance group %q: %w", t.key, q.err)
+		case q.Err != nil:
+			return fmt.Errorf("advance group %q: %w", t.key, q.Err)
 		case t.timing == early:
 			return inbox.Skip
 		case t.timing != next:
@@ -158,8 +158,8 @@ var errRollBack = errors.New("roll back")
 func (t *turn) useUp(ctx context.Context) error {
 	t.ahead = nil
 	err := t.alone(ctx, func(q *inboxTx) {
-		if t.advance(q); q.err == nil && (t.timing == foreign || t.timing == halted) {
-			q.err = errRollBack
+		if t.advance(q); q.Err == nil && (t.timing == foreign || t.timing == halted) {
+			q.Err = errRollBack
 		}
 	})
 	if errors.Is(err, errRollBack) {
@@ -176,8 +176,8 @@ func (t *turn) noteFailure(ctx context.Context) {
 
 	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(failedKey(t.key))
 	err := t.alone(ctx, func(q *inboxTx) {
-		if !q.exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, t.n) {
-			q.exec("UPDATE "+t.groups+" SET done = ?"+whereGroup, t.n, name, key)
+		if q.Affected(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, t.n) == 0 {
+			q.Exec("UPDATE "+t.groups+" SET done = ?"+whereGroup, t.n, name, key)
 		}
 	})
 	if t.noted = err == nil; !t.noted {
@@ -194,8 +194,8 @@ func (t *turn) alone(ctx context.Context, fn func(q *inboxTx)) error {
 
 	return t.Inbox.InTxAt(ctx, level, func(ctx context.Context) error {
 		q := t.inside(ctx)
-		if fn(q); q.err != nil {
-			return &inbox.Error{Op: "order", Class: t.Inbox.Class(q.err), Claimed: true, Err: q.err}
+		if fn(q); q.Err != nil {
+			return &inbox.Error{Op: "order", Class: t.Inbox.Class(q.Err), Claimed: true, Err: q.Err}
 		}
 		return nil
 	})
@@ -219,9 +219,9 @@ func (t *turn) hold(ctx context.Context, claim inbox.Claim, duplicate bool) erro
 	digest := sha256.Sum256(fmt.Appendf(nil, "%x %x %x", claim.Key, claim.Fingerprint, claim.Content))
 	done := int64(-1)
 	err = t.alone(ctx, func(q *inboxTx) {
-		q.exec(t.insertNew(heldTable, "?, ?, ?, ?, ?, ?, now()"),
+		q.Exec(t.insertNew(heldTable, "?, ?, ?, ?, ?, ?, now()"),
 			name, key, t.n, digest[:], sqldb.UTF8(inbox.StoredKey(claim.Key)), raw)
-		q.one([]any{&done}, "SELECT done FROM "+t.groups+whereGroup, name, key)
+		q.One([]any{&done}, "SELECT done FROM "+t.groups+whereGroup, name, key)
 	})
 	if err != nil {
 		t.count.Add(-1)

@@ -5,18 +5,15 @@ import (
 	"database/sql"
 	"errors"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Executor sends statements of our own in a transaction.
-type Executor interface {
-	Exec(ctx context.Context, query string, args ...any) (sql.Result, error)
-	// QueryRow reads one row. Without one, the error of Scan wraps sql.ErrNoRows.
-	QueryRow(ctx context.Context, query string, args ...any) Row
-}
+type Executor = sqldb.Executor
 
-// Row is that of database/sql or of pgx.
-type Row interface{ Scan(dest ...any) error }
+// Row is the result of Executor.QueryRow.
+type Row = sqldb.Row
 
 // Pipeliner is an Executor that can send a statement in one round trip with COMMIT.
 type Pipeliner interface {

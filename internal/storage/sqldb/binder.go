@@ -1,15 +1,18 @@
 package sqldb
 
-// Binder takes the values of one statement, and returns what its text has in their place.
+import "strconv"
+
+// Binder takes the values of one statement, and returns what its text has in their place. Dialect.Compose
+// uses it for a text with question marks.
 type Binder struct {
 	// Args for the statement.
 	Args []any
-	// Mark returns the placeholder of the n-th argument, counted from 1.
-	Mark func(n int) string
+	// Dialect decides the form of placeholders. It may be nil if Literal is set.
+	Dialect *Dialect
 	// Literal writes a value into the text instead, if that saves a round trip. v is a
 	// string, an int64 or a []byte (nil means NULL). Defaults to nil: values are bound.
 	Literal func(v any) string
-	// String writes a string in the database's own way. Defaults to nil: as other values.
+	// String replaces the way in which Text writes a string. Defaults to nil.
 	String func(b *Binder, s string) string
 }
 
@@ -19,7 +22,15 @@ func (b *Binder) Text(s string) string {
 	if b.String != nil {
 		return b.String(b, s)
 	}
+	if b.Dialect == Postgres {
+		return b.postgresText(s)
+	}
 	return b.Value(s)
+}
+
+// postgresText binds a string as bytes, so that the client_encoding of the connection does not matter.
+func (b *Binder) postgresText(s string) string {
+	return "convert_from(" + b.Value([]byte(s)) + "::bytea, 'UTF8')"
 }
 
 // Int binds a number.
@@ -42,8 +53,8 @@ func (b *Binder) Value(v any) string {
 		return b.Literal(v)
 	}
 	b.Args = append(b.Args, v)
-	return b.Mark(len(b.Args))
+	if b.Dialect == Postgres {
+		return "$" + strconv.Itoa(len(b.Args))
+	}
+	return "?"
 }
-
-// QuestionMarks is a Mark.
-func QuestionMarks(int) string { return "?" }

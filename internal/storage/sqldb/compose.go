@@ -3,7 +3,6 @@ package sqldb
 import (
 	"database/sql"
 	"reflect"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -24,67 +23,53 @@ func (m Micros) Scan(src any) error {
 // UTF8 is an argument for a text column in the transaction of someone else, which can have any client_encoding.
 type UTF8 string
 
-// statement is a text with its arguments.
-type statement struct {
-	d    *Dialect
-	text strings.Builder
-	args []any
-}
-
 // Compose returns a statement as the database wants it. In text, each ? stands for an argument. A
 // slice becomes a list, a time becomes the value of a column, and a duration becomes the time so
 // long from now.
 func (d *Dialect) Compose(text string, args ...any) (string, []any) {
-	s := &statement{d: d, args: make([]any, 0, len(args))}
-	s.text.Grow(2 * len(text))
+	b := Binder{Dialect: d, Args: make([]any, 0, len(args))}
+	var composed strings.Builder
+	composed.Grow(2 * len(text))
 	for i, part := range strings.Split(d.words.Replace(text), "?") {
 		if i > 0 {
-			s.text.WriteString(s.argument(args[i-1]))
+			composed.WriteString(b.argument(args[i-1]))
 		}
-		s.text.WriteString(part)
+		composed.WriteString(part)
 	}
-	return s.text.String(), s.args
+	return composed.String(), b.Args
 }
 
-func (s *statement) argument(v any) string {
+func (b *Binder) argument(v any) string {
 	switch v := v.(type) {
 	case nil, []byte:
-		return s.bind(v)
+		return b.Value(v)
 	case UTF8:
-		if s.d == Postgres {
-			return "convert_from(" + s.bind([]byte(v)) + "::bytea, 'UTF8')"
+		if b.Dialect == Postgres {
+			return b.postgresText(string(v))
 		}
 	case time.Time:
 		if v.IsZero() {
 			return "NULL"
 		}
-		return s.d.TimeOf(s.bind(v.UnixMicro()))
+		return b.Dialect.TimeOf(b.Value(v.UnixMicro()))
 	case time.Duration:
-		if s.d == Postgres { // without the detour through a numeric epoch
-			return "(clock_timestamp() + " + s.bind(v.Microseconds()) + "::bigint * INTERVAL '1 microsecond')"
+		if b.Dialect == Postgres { // without the detour through a numeric epoch
+			return "(clock_timestamp() + " + b.Value(v.Microseconds()) + "::bigint * INTERVAL '1 microsecond')"
 		}
-		return s.d.TimeOf(s.d.Now() + " + " + s.bind(v.Microseconds()))
+		return b.Dialect.TimeOf(b.Dialect.Now() + " + " + b.Value(v.Microseconds()))
 	}
 	switch r := reflect.ValueOf(v); r.Kind() { //nolint:exhaustive // all others are bound as they are
 	case reflect.Slice:
 		list := make([]string, r.Len())
 		for i := range list {
-			list[i] = s.argument(r.Index(i).Interface())
+			list[i] = b.argument(r.Index(i).Interface())
 		}
 		return "(" + strings.Join(list, ", ") + ")"
 	case reflect.String:
-		if s.d == MySQL { // its text columns are binary
-			return s.bind([]byte(r.String()))
+		if b.Dialect == MySQL { // its text columns are binary
+			return b.Value([]byte(r.String()))
 		}
-		return s.bind(r.String())
+		return b.Value(r.String())
 	}
-	return s.bind(v)
-}
-
-func (s *statement) bind(v any) string {
-	s.args = append(s.args, v)
-	if s.d == Postgres {
-		return "$" + strconv.Itoa(len(s.args))
-	}
-	return "?"
+	return b.Value(v)
 }

@@ -29,8 +29,9 @@ type Tx struct {
 	// Err is the first error.
 	Err error
 
-	ctx context.Context //nolint:containedctx // of the transaction
-	sql openTx
+	ctx      context.Context //nolint:containedctx // of the transaction
+	sql      openTx
+	executor Executor // in place of sql, see Dialect.On
 }
 
 // Write runs fn in a transaction. If a statement fails, it runs fn again: the database rolled back the
@@ -112,15 +113,32 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 
 // Exec runs a statement that returns no rows.
 func (q *Tx) Exec(text string, args ...any) (res sql.Result) {
-	if q.Err == nil {
-		text, args = q.Compose(text, args...)
+	if q.Err != nil {
+		return nil
+	}
+
+	text, args = q.Compose(text, args...)
+	if q.executor != nil {
+		res, q.Err = q.executor.Exec(q.ctx, text, args...)
+	} else {
 		res, q.Err = q.sql.ExecContext(q.ctx, text, args...)
 	}
 	return res
 }
 
+// Affected is Exec, and returns the number of affected rows.
+func (q *Tx) Affected(text string, args ...any) (n int64) {
+	if res := q.Exec(text, args...); q.Err == nil {
+		n, q.Err = res.RowsAffected()
+	}
+	return n
+}
+
 // Each calls row for each row of a result.
 func (q *Tx) Each(row func(scan func(into ...any)), text string, args ...any) {
+	if q.Err == nil && q.executor != nil {
+		q.Err = errSingleRows
+	}
 	if q.Err != nil {
 		return
 	}
@@ -140,6 +158,10 @@ func (q *Tx) Each(row func(scan func(into ...any)), text string, args ...any) {
 
 // One reads a result of at most one row.
 func (q *Tx) One(into []any, text string, args ...any) (found bool) {
+	if q.executor != nil {
+		return q.queryRow(into, text, args...)
+	}
+
 	q.Each(func(scan func(...any)) {
 		found = true
 		scan(into...)

@@ -24,7 +24,7 @@ func processedAt(column string) string {
 // renewed keeps the type of processed_at.
 const renewed = `CASE typeof(processed_at) WHEN 'text' THEN datetime('now', 'subsec') ELSE ` + now + ` / 1000 END`
 
-func bind() *sqldb.Binder { return &sqldb.Binder{Mark: sqldb.QuestionMarks} }
+func bind() *sqldb.Binder { return &sqldb.Binder{Dialect: sqldb.SQLite} }
 
 var words = join.Words{
 	Refused: join.RefusedEverywhere,

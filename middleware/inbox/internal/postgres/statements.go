@@ -27,12 +27,7 @@ var Words = join.Words{
 func utf8(bytes string) string { return "convert_from(" + bytes + ", 'UTF8')" }
 
 // Parameters binds values as $1, $2.
-func Parameters() *sqldb.Binder {
-	return &sqldb.Binder{
-		Mark:   func(n int) string { return "$" + strconv.Itoa(n) },
-		String: func(b *sqldb.Binder, s string) string { return utf8(b.Value([]byte(s)) + "::bytea") },
-	}
-}
+func Parameters() *sqldb.Binder { return &sqldb.Binder{Dialect: sqldb.Postgres} }
 
 // Literals writes values into the text. They mean the same with every client_encoding and every setting of
 // standard_conforming_strings.
