@@ -145,7 +145,7 @@ func (b *Inbox) lookForInstances(ctx context.Context) {
 
 	// A predecessor that was killed looks alive for a while, but has sent no heartbeat since this process began.
 	within := min(silentAfter, time.Since(b.registry.since()))
-	other, err := history.Of(b).OtherInstance(ctx, within)
+	other, err := b.recorder.OtherInstance(ctx, within)
 	if err != nil { // the history is optional
 		other = b.otherProcess(ctx, within)
 	}
@@ -182,7 +182,7 @@ func (b *Inbox) reportHazards(ctx context.Context, all []contention.Hazard) {
 		}
 		log.WarnContext(ctx, "updates can be lost: "+cause, "read", read, "write", write, "fix", fix)
 
-		history.Of(b).Notify(history.Notice{
+		b.recorder.Notify(history.Notice{
 			Consumer: h.Reader.Consumer,
 			Text:     fmt.Sprintf("updates can be lost: %s. To fix it, %s. Read: %s. Write: %s", cause, fix, read, write),
 		})

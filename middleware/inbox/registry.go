@@ -10,7 +10,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -103,7 +102,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	b.registry.set(row, origin, q.Derives)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
-	history.Of(b).Watch(b, b.stalled)
+	b.recorder.Watch(b, b.stalled)
 	if row.Paused() {
 		b.config.Logger.WarnContext(ctx, "an operator paused the consumer: its messages wait until it is resumed", "consumer", c.Name, "by", row.PausedBy, "why", row.PausedWhy)
 	}

@@ -13,7 +13,7 @@ func (r *run) count(out Outcome, err error) {
 		return
 	}
 
-	switch t := history.Of(r.inbox).Tally(r.claim.Consumer); {
+	switch t := r.inbox.recorder.Tally(r.claim.Consumer); {
 	case out == Processed:
 		t.Count(history.Counts{Processed: 1})
 	case out == Duplicate:
