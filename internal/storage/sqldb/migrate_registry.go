@@ -2,8 +2,11 @@ package sqldb
 
 import "fmt"
 
-// MigrationSource returns a component's migrations. table is the inbox's Config.Table.
-type MigrationSource func(table string) (Migrations, error)
+// MigrationSource has a component's embedded migration files.
+type MigrationSource interface {
+	// Migrations returns the migrations for a dialect. table is the inbox's Config.Table.
+	Migrations(d *Dialect, table string) (Migrations, error)
+}
 
 type sourceName struct{ component, dialect string }
 
@@ -21,5 +24,5 @@ func FindMigrations(component, dialect, table string) (Migrations, error) {
 	if !ok {
 		return Migrations{}, fmt.Errorf("there is no component %q for %s", component, dialect)
 	}
-	return source(table)
+	return source.Migrations(dialects[dialect], table)
 }

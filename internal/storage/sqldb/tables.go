@@ -30,10 +30,13 @@ type Upgrade func(d *Dialect) []Step
 func NewTables(component string, schema embed.FS, upgrade Upgrade) Tables {
 	t := Tables{component: component, schema: schema, upgrade: upgrade}
 	for _, d := range dialects {
-		RegisterMigrations(component, d, func(string) (Migrations, error) { return t.files(d), nil })
+		RegisterMigrations(component, d, t)
 	}
 	return t
 }
+
+// Migrations implements MigrationSource. The names of the tables are fixed.
+func (t Tables) Migrations(d *Dialect, _ string) (Migrations, error) { return t.files(d), nil }
 
 func (t Tables) files(d *Dialect) Migrations {
 	files, err := fs.Sub(t.schema, "schema/"+d.Name)

@@ -114,7 +114,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 		if database.String == "" {
 			return nil, errors.New("the data source name has no database: add it after the slash, or set Table to \"database.table\"")
 		}
-		t = t.In(database.String, quote) // a USE that is left on a connection cannot lead to another table
+		t = t.In(database.String, sqlstore.QuoteBacktick) // a USE that is left on a connection cannot lead to another table
 	}
 	in := t
 	if v["lower_case_table_names"] != "0" {
@@ -161,14 +161,14 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 //go:embed schema/*.sql
 var schema embed.FS
 
-func init() { sqlstore.RegisterMigrations(sqldb.MySQL, schema, quote) }
+func init() { sqlstore.RegisterMigrations(sqldb.MySQL, schema) }
 
-func migrations(t sqlstore.Table) sqldb.Migrations { return t.Migrations(sqldb.MySQL, schema, quote) }
+func migrations(t sqlstore.Table) sqldb.Migrations { return t.Migrations(sqldb.MySQL, schema) }
 
 // Schema returns the statements that create the tables under their default names. Paste
 // them into any migration tool.
 func Schema() string {
-	return migrations(sqlstore.DefaultNames(quote)).Text()
+	return migrations(sqlstore.DefaultNames(sqlstore.QuoteBacktick)).Text()
 }
 
 // Migrate creates or upgrades the tables that Open needs. After an error, the next call
@@ -187,10 +187,8 @@ func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 }
 
 func (c Config) table() (sqlstore.Table, error) {
-	return sqlstore.ParseTable(c.Table, quote)
+	return sqlstore.ParseTable(c.Table, sqlstore.QuoteBacktick)
 }
-
-func quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // seconds rounds up, because the server knows no shorter waits.
 func seconds(d time.Duration) int { return int((max(d, 0) + time.Second - 1) / time.Second) }

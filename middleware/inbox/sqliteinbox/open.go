@@ -43,10 +43,10 @@ func DSN(path string) string {
 //go:embed schema/*.sql
 var schema embed.FS
 
-func init() { sqlstore.RegisterMigrations(sqldb.SQLite, schema, sqlstore.QuoteDouble) }
+func init() { sqlstore.RegisterMigrations(sqldb.SQLite, schema) }
 
 func migrations(t sqlstore.Table) sqldb.Migrations {
-	return t.Migrations(sqldb.SQLite, schema, sqlstore.QuoteDouble)
+	return t.Migrations(sqldb.SQLite, schema)
 }
 
 // Schema returns the statements that create the tables under their default names. Paste

@@ -12,7 +12,7 @@ var schema embed.FS
 
 // Migrations make the tables.
 func Migrations(t sqlstore.Table) sqldb.Migrations {
-	return t.Migrations(sqldb.Postgres, schema, sqlstore.QuoteDouble)
+	return t.Migrations(sqldb.Postgres, schema)
 }
 
-func init() { sqlstore.RegisterMigrations(sqldb.Postgres, schema, sqlstore.QuoteDouble) }
+func init() { sqlstore.RegisterMigrations(sqldb.Postgres, schema) }

@@ -11,9 +11,8 @@ import (
 // names of tables in the files of a store.
 var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
-// Migrations are a store's files, in its folder schema, for the names of t; quote
-// is that of ParseTable.
-func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS, quote func(string) string) sqldb.Migrations {
+// Migrations are a store's files, in its folder schema, for the names of t.
+func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
 	files, err := fs.Sub(schema, "schema")
 	if err != nil {
 		panic(err) // the folder is embedded
@@ -23,6 +22,7 @@ func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS, quote func(string) 
 	if t.Name == DefaultTable && t.Schema == "" {
 		return s
 	}
+	quote := quoteOf(d)
 	s.Rename = func(text string) string {
 		return names.ReplaceAllStringFunc(text, func(name string) string {
 			switch {
@@ -38,9 +38,14 @@ func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS, quote func(string) 
 }
 
 // RegisterMigrations lets the CLI find a store's migrations.
-func RegisterMigrations(d *sqldb.Dialect, schema embed.FS, quote func(string) string) {
-	sqldb.RegisterMigrations("inbox", d, func(table string) (sqldb.Migrations, error) {
-		t, err := ParseTable(table, quote)
-		return t.Migrations(d, schema, quote), err
-	})
+func RegisterMigrations(d *sqldb.Dialect, schema embed.FS) {
+	sqldb.RegisterMigrations("inbox", d, migrationFiles{schema})
+}
+
+// migrationFiles is the sqldb.MigrationSource of a store.
+type migrationFiles struct{ schema embed.FS }
+
+func (f migrationFiles) Migrations(d *sqldb.Dialect, table string) (sqldb.Migrations, error) {
+	t, err := ParseTable(table, quoteOf(d))
+	return t.Migrations(d, f.schema), err
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Default names.
@@ -81,3 +83,13 @@ func (t Table) In(schema string, quote func(string) string) Table {
 
 // QuoteDouble quotes an identifier as standard SQL does.
 func QuoteDouble(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// QuoteBacktick quotes an identifier as MySQL does.
+func QuoteBacktick(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+
+func quoteOf(d *sqldb.Dialect) func(string) string {
+	if d.MySQL() {
+		return QuoteBacktick
+	}
+	return QuoteDouble
+}
