@@ -76,10 +76,20 @@ func (f *firstOf) String() string {
 
 // absent is the error of a source that has no key for a message. It wraps
 // ErrNoKey and never shows a value: reasons go to logs and letters.
-type absent struct{ why string }
+type absent struct {
+	source string // stands before why; empty if why names the source itself
+	why    string
+}
 
-func (a *absent) Error() string { return a.why + ": " + ErrNoKey.Error() }
+func (a *absent) Error() string { return a.reason() + ": " + ErrNoKey.Error() }
 func (a *absent) Unwrap() error { return ErrNoKey }
+
+func (a *absent) reason() string {
+	if a.source == "" {
+		return a.why
+	}
+	return a.source + ": " + a.why
+}
 
 func absentf(format string, args ...any) error {
 	return &absent{why: fmt.Sprintf(format, args...)}
@@ -87,5 +97,10 @@ func absentf(format string, args ...any) error {
 
 // whyAbsent gives the reason without the text of ErrNoKey, which is said once.
 func whyAbsent(err error) string {
+	if a, ok := err.(*absent); ok { //nolint:errorlint // the text of a wrapper belongs to the reason
+		return a.reason()
+	}
+
+	// A user's Key or KeyFunc has wrapped ErrNoKey, so its reason exists only as text.
 	return strings.TrimSuffix(err.Error(), ": "+ErrNoKey.Error())
 }

@@ -158,7 +158,11 @@ func (r *keyReader) first(keys []Key) (key string, source int, err error) {
 func (r *keyReader) join(parts []Key) (_ string, err error) {
 	values := make([]string, len(parts))
 	for i, part := range parts {
-		if values[i], err = r.read(part); err != nil {
+		values[i], err = r.read(part)
+		if missing, ok := errors.AsType[*absent](err); ok {
+			return "", &absent{source: "join", why: missing.reason()}
+		}
+		if err != nil {
 			return "", fmt.Errorf("join: %w", err)
 		}
 	}
@@ -168,7 +172,7 @@ func (r *keyReader) join(parts []Key) (_ string, err error) {
 // passOver is the error of a source that has something, but no key.
 func (r *keyReader) passOver(k Key, why string) error {
 	r.warning = cmp.Or(r.warning, k.String()+": "+why)
-	return absentf("%s: %s", k, why)
+	return &absent{source: k.String(), why: why}
 }
 
 func (r *keyReader) header(k headerKey) (string, error) {
@@ -233,7 +237,7 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 	case jsonObject, jsonArray, jsonBoolean, jsonNotFinite:
 		return "", r.passOver(k, why)
 	default:
-		return "", absentf("%s: %s", k, why)
+		return "", &absent{source: k.String(), why: why}
 	}
 	if isString {
 		return text, nil
@@ -277,12 +281,14 @@ func (r *keyReader) event(k cloudEventsKey) (string, error) {
 
 	var pair [2]string
 	for i, name := range [...]string{"source", "id"} {
-		var err error
-		if pair[i], err = r.value(k, []string{name}); errors.Is(err, ErrUnreadable) {
-			return "", err
-		} else if err != nil {
-			return "", r.passOver(k, name+" in the body: "+strings.TrimPrefix(whyAbsent(err), "cloudevents: "))
+		value, err := r.value(k, []string{name})
+		if missing, ok := errors.AsType[*absent](err); ok {
+			return "", r.passOver(k, name+" in the body: "+missing.why)
 		}
+		if err != nil {
+			return "", err
+		}
+		pair[i] = value
 	}
 	return FrameKey(pair[0], pair[1]), nil
 }
