@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // announce says what runs, once every handler has its subscription. Package service has more to say in the same line.
@@ -35,7 +34,7 @@ func (r *Router) announce() {
 	r.others.mu.Unlock()
 
 	queues := strings.Join(consumers, ", ")
-	if started := startup.PlanOf(r).Started; started != nil {
+	if started := r.plan.Started; started != nil {
 		started(queues)
 		return
 	}

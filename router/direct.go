@@ -20,7 +20,7 @@ type linkedPermit = direct.Permit //nolint:unused // package direct calls its me
 // router then only starts and stops the subscription.
 func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) message.Subscriber {
 	sub, ok := h.sub.(*rabbit.Subscriber) // a wrapper expects the messages in the channel
-	if !ok || !direct.Allowed(r) || h.publish != nil {
+	if !ok || !r.direct || h.publish != nil {
 		return h.sub
 	}
 	if h.batch != nil {

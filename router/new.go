@@ -9,6 +9,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -71,6 +73,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
+	r.history, r.leftovers, r.link = history.Of(r.inbox), history.LeftoversOf(on), recovery.Of(c.Outbox)
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))

@@ -8,10 +8,13 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -31,6 +34,14 @@ type Router struct {
 	ran      atomic.Bool
 	closing  atomic.Bool     // Watermill's IsClosed would wait for running handlers
 	lifetime context.Context // ends when Run returns
+
+	history   *history.Recorder  // of the inbox
+	leftovers *history.Leftovers // of the broker
+	link      *recovery.Link     // of the outbox, or nil
+
+	// Package service sets linkedPlan and linkedPermit after New, so Run reads them into these fields.
+	plan   startup.Plan
+	direct bool
 
 	subscribers []message.Subscriber // all of them
 	sub         message.Subscriber   // of Handle

@@ -13,8 +13,9 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/internal/direct"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -33,7 +34,7 @@ func (r *Router) Run(ctx context.Context) error {
 	}
 	lifetime, end := context.WithCancel(ctx)
 	defer end()
-	r.lifetime = lifetime
+	r.lifetime, r.plan, r.direct = lifetime, *startup.PlanOf(r), direct.Allowed(r)
 	closeRouter := sync.OnceValue(func() error { r.closing.Store(true); return r.router.Close() })
 	r.others.end = closeRouter
 	err := r.start(ctx)
@@ -44,7 +45,7 @@ func (r *Router) Run(ctx context.Context) error {
 	switch {
 	case err == nil:
 		stopRelay = r.relay(ctx, closeRouter)
-		history.Of(r.inbox).Watch(r, r.stalls)
+		r.history.Watch(r, r.stalls)
 		// Watermill's router must not wait for the subscriber before it waits for handlers.
 		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()
 		if err = cmp.Or(r.router.Run(context.WithValue(ctx, bindingKey{}, binding{router: r})), r.others.err()); err == nil && ctx.Err() == nil {
@@ -132,7 +133,7 @@ func (r *Router) stalls() []history.Stall {
 		return all
 	}
 	for _, c := range r.running {
-		err := cmp.Or(c.ended(), history.Leftover(r.broker, c.queue))
+		err := cmp.Or(c.ended(), history.Leftover(r.leftovers, c.queue))
 		all = append(all, history.Stalled(history.Subscription, cmp.Or(r.stackConfig(c.queue).Consumer, c.queue), err)...)
 	}
 	return all
@@ -153,8 +154,8 @@ func (r *Router) inboxes() []*inbox.Inbox {
 func (r *Router) ended() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	history.Of(r.inbox).Unwatch(r)
-	recovery.Of(r.config.Outbox).Flush(ctx)
+	r.history.Unwatch(r)
+	r.link.Flush(ctx)
 	consumers := append(slices.Collect(maps.Keys(r.others.stacks)), r.config.Stack.Consumer)
 	for _, h := range r.handlers {
 		consumers = append(consumers, r.broker.Queue(h.topic))

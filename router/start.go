@@ -12,8 +12,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -34,11 +32,11 @@ func (r *Router) start(ctx context.Context) error {
 		r.router.AddMiddleware(r.others.middleware) // the last one is the innermost
 	}
 
-	return startup.PlanOf(r).Patience.Do(ctx, startup.Step{
+	return r.plan.Patience.Do(ctx, startup.Step{
 		Broker: r.broker, Limit: r.config.StartTimeout,
 		Try: func() error { return r.prepareAll(ctx) },
 		BeforeWait: func() error {
-			history.Of(r.inbox).Watch(r, r.stalls) // operators see why the service waits
+			r.history.Watch(r, r.stalls) // operators see why the service waits
 			return r.checkWithoutBroker(ctx)
 		},
 	})
@@ -115,7 +113,7 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 // declareTopic records the subscription before the first message, which a lost broker may never deliver.
 func (r *Router) declareTopic(ctx context.Context, topic, queue string) error {
 	consumer := cmp.Or(r.config.Stack.Consumer, queue)
-	return recovery.Of(r.config.Outbox).Subscribe(ctx, consumer, r.broker.Name(), topic, r.config.Stack.Queue == "")
+	return r.link.Subscribe(ctx, consumer, r.broker.Name(), topic, r.config.Stack.Queue == "")
 }
 
 // failFast is the subscriber of a handler. If it cannot subscribe, Run ends at once.
@@ -135,7 +133,7 @@ func (s failFast) patiently(ctx context.Context, topic string) (msgs <-chan *mes
 		msgs, err = s.Subscriber.Subscribe(ctx, topic)
 		return err
 	}
-	err = startup.PlanOf(r).Patience.Do(ctx, startup.Step{Broker: r.broker, Limit: r.config.StartTimeout, Try: try})
+	err = r.plan.Patience.Do(ctx, startup.Step{Broker: r.broker, Limit: r.config.StartTimeout, Try: try})
 
 	return msgs, err
 }

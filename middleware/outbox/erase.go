@@ -68,7 +68,7 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 
 // eraseSent deletes kept messages and receipts, if their tables exist. record runs in each transaction.
 func (o *Outbox) eraseSent(ctx context.Context, key string, correlated bool, record func(*sqldb.Tx, int64)) (deleted int64, err error) {
-	store, err := recovery.Of(o).Store(ctx)
+	store, err := o.link.Store(ctx)
 	if errors.Is(err, recovery.ErrNoTable) {
 		return 0, nil
 	}

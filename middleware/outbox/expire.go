@@ -55,7 +55,7 @@ func (o *Outbox) expire(ctx context.Context) {
 	for limit := expireRows; ; {
 		began := time.Now()
 		step, cancel := context.WithTimeout(ctx, stepTimeout)
-		store, err := recovery.Of(o).Store(step)
+		store, err := o.link.Store(step)
 		if err == nil {
 			e, err = store.Expire(step, e.From, limit)
 		}

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -24,7 +23,7 @@ var sentTable = sqldb.TableSpec{Name: "sekali_sent", Inserted: columns + ", brok
 
 // checkKeeps refuses KeepSent if the relay could not keep messages.
 func (o *Outbox) checkKeeps(ctx context.Context) error {
-	store, err := recovery.Of(o).Store(ctx)
+	store, err := o.link.Store(ctx)
 	if err != nil || o.config.AllowReadOnly {
 		return err
 	}
@@ -85,7 +84,7 @@ func (r *relay) remove(ctx context.Context, rows []*row) error {
 		return err
 	}
 
-	store, err := recovery.Of(r.outbox).Store(ctx)
+	store, err := r.outbox.link.Store(ctx)
 	if err != nil {
 		return fmt.Errorf("their writer has KeepSent: %w", err)
 	}

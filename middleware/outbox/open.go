@@ -86,6 +86,7 @@ type Outbox struct {
 	relayLink
 
 	db     *sqldb.DB
+	link   *recovery.Link // other packages get it from recoveryLink
 	config Config
 	woken  chan struct{} // has a place for one signal to the relay
 	sent   atomic.Int64
@@ -170,10 +171,10 @@ func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) error {
 		return driver.ConfigErrorf("open outbox", "KeepSent is %s: set it to more than the age of your oldest backup", c.KeepSent)
 	}
 
-	link := &recovery.Link{
+	o.link = &recovery.Link{
 		Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, Outbox: o.db, MySQL: o.db.MySQL(), Logger: c.Logger,
 	}
-	if o.recoveryLink = recovery.LinkedTo(link); link.On() {
+	if o.recoveryLink = recovery.LinkedTo(o.link); o.link.On() {
 		return o.checkKeeps(ctx)
 	}
 	return nil

@@ -6,14 +6,13 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/stall"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 // Ready returns an error if the database or the broker has held up the relay of this process, or one of its topics,
 // for 12 s. Backpressure from a full queue is no error. Ready does not ask the database.
 // It also fails while the recovery from a restore holds the service, but not during its replay.
 func (o *Outbox) Ready() error {
-	if known, _ := recovery.Of(o).Known(); !known.Phase.Admits(true) {
+	if known, _ := o.link.Known(); !known.Phase.Admits(true) {
 		return known.Phase.Err()
 	}
 

@@ -34,7 +34,7 @@ func mayFire(p recovery.Phase) string {
 
 // phase is that of the database. A relay without KeepSent obeys it, too, because it may send another service's timers.
 func (r *relay) phase(ctx context.Context) (recovery.Phase, error) {
-	link := recovery.Of(r.outbox)
+	link := r.outbox.link
 	if link.On() || !r.expiry.needed {
 		restore, err := link.Restore(ctx)
 		return restore.Phase, err
@@ -56,12 +56,12 @@ func (r *relay) phase(ctx context.Context) (recovery.Phase, error) {
 func (r *relay) flushReceipts(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 	defer cancel()
-	recovery.Of(r.outbox).Flush(ctx)
+	r.outbox.link.Flush(ctx)
 }
 
 // checkPhase refuses a number that was given out before a restore, or that would overtake replayed work.
 func (p publication) checkPhase(rows []*row, msgs []*message.Message) error {
-	link := recovery.Of(p.outbox)
+	link := p.outbox.link
 	if !link.On() {
 		return nil
 	}

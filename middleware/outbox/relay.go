@@ -13,7 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -148,7 +147,7 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	// What was begun is finished when ctx ends, because a message whose result is not known is sent again.
 	begun, cancel := lasting(ctx)
 	defer cancel()
-	if _, err := recovery.Of(r.outbox).Restore(begun); err != nil { // so that a process without messages learns of a recovery, too
+	if _, err := r.outbox.link.Restore(begun); err != nil { // so that a process without messages learns of a recovery, too
 		return 0, err
 	}
 	leads, err := r.renew(begun)

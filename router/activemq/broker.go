@@ -29,7 +29,7 @@ var (
 // one for each subscription. Each reconnects by itself.
 type Broker struct {
 	location
-	leftovers //nolint:unused // package history reads it
+	leftovers
 
 	config         Config
 	closing        context.Context

@@ -14,13 +14,13 @@ import (
 // leftoverEvery is how often a session looks whether the messages that it passes over are still there.
 const leftoverEvery = 10 * time.Second
 
-type leftovers = history.Leftovers //nolint:unused // package history reads it
+type leftovers = history.Leftovers
 
 // watchLeftovers tells operators about the messages with these IDs, until they or the session are gone.
 func (n *session) watchLeftovers(ids []string) {
 	tell := func(count int64) {
-		history.SetLeftover(n.broker, n.name, fmt.Errorf("ActiveMQ queue %q has messages that STOMP cannot carry (%d): "+
-			"take them out with a JMS client, the log has their IDs", n.queue, count))
+		history.SetLeftover(&n.broker.leftovers, n.name, fmt.Errorf("ActiveMQ queue %q has messages that STOMP "+
+			"cannot carry (%d): take them out with a JMS client, the log has their IDs", n.queue, count))
 	}
 	tell(int64(len(ids)))
 
@@ -40,7 +40,7 @@ func (n *session) watchLeftovers(ids []string) {
 		case left.Load() > 0:
 			tell(left.Load())
 		default:
-			history.SetLeftover(n.broker, n.name, nil)
+			history.SetLeftover(&n.broker.leftovers, n.name, nil)
 			return
 		}
 	}

@@ -73,7 +73,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if len(passedOver) > 0 && s.topic != "" {
 		go n.watchLeftovers(passedOver)
 	} else {
-		history.SetLeftover(s.broker, s.name, nil)
+		history.SetLeftover(&s.broker.leftovers, s.name, nil)
 	}
 	return n, nil
 }

@@ -211,11 +211,12 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	}
 	c.Letters.wire.conn.publish.upkeep.add(l.needs())
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused
-	history.Of(b).Watch(l, func() []history.Stall {
+	recorder := history.Of(b)
+	recorder.Watch(l, func() []history.Stall {
 		return history.Stalled(history.Broker, c.Consumer, c.Letters.wire.conn.Ready())
 	})
 	context.AfterFunc(ctx, func() {
-		history.Of(b).Unwatch(l)
+		recorder.Unwatch(l)
 		b.Ended(context.WithoutCancel(ctx), c.Consumer)
 	})
 	return l, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -30,6 +31,7 @@ type App struct {
 	db        *sql.DB
 	pool      *sql.DB // of our own tables
 	outbox    *outbox.Outbox
+	link      *recovery.Link // of the outbox
 	letters   *dlq.Letters
 	ledger    *calls.Ledger
 	ledgerErr error // why there is no ledger

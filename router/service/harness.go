@@ -23,9 +23,8 @@ const testAttempts = 100
 // onHarness is inProcess with a test in the place of the relay.
 func (a *App) onHarness(b harness.Broker) error {
 	routes := a.withoutRabbitMQ(func(err error) error { return err })
-	link := recovery.Of(a.outbox)
-	link.InTest = true
-	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox, recovery.LinkedTo(link)}
+	a.link.InTest = true
+	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox, recovery.LinkedTo(a.link)}
 
 	newRouter := a.newRouter
 	a.newRouter = func() (*router.Router, error) {

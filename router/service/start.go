@@ -56,11 +56,10 @@ func (a *App) readRegistry(ctx context.Context) (known registry, err error) {
 		return known, err
 	}
 
-	link := recovery.Of(a.outbox)
-	if !link.On() {
+	if !a.link.On() {
 		return known, nil
 	}
-	store, err := link.Store(ctx)
+	store, err := a.link.Store(ctx)
 	if err == nil {
 		known.subscriptions, err = store.Subscriptions(ctx)
 	}

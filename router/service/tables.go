@@ -47,6 +47,7 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	if a.outbox, err = outbox.Open(ctx, db.Pool, a.config.Outbox); err != nil {
 		return err
 	}
+	a.link = recovery.Of(a.outbox)
 
 	a.ledger, a.ledgerErr = calls.Open(ctx, db.Pool)
 	if a.ledgerErr != nil && !errors.Is(a.ledgerErr, calls.ErrNoTable) {

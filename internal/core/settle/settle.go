@@ -60,7 +60,7 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, hand
 	d := &Delivery{
 		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
 		claim: inbox.Claim{Consumer: consumer}, facts: wire.Before(m), started: time.Now(),
-		tally: history.Of(s.config.Inbox).Tally(consumer),
+		tally: s.history.Tally(consumer),
 	}
 	d.tally.Settled.Store(true)
 	if d.facts.Attempts+d.facts.Waits > 0 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -59,8 +60,9 @@ type Message interface {
 
 // Settler settles the deliveries of one process. It is safe for concurrent use.
 type Settler struct {
-	config Config
-	hooks  inbox.Hooks
+	config  Config
+	hooks   inbox.Hooks
+	history *history.Recorder
 
 	// Tests replace these two.
 	stopped func(consumer string, why error)                                                                // Inbox.Stopped
@@ -77,7 +79,10 @@ type Settler struct {
 
 // New returns a Settler.
 func New(c Config) *Settler {
-	s := &Settler{config: c, hooks: c.Inbox.Hooks(), stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker)}
+	s := &Settler{
+		config: c, hooks: c.Inbox.Hooks(), history: history.Of(c.Inbox),
+		stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker),
+	}
 	s.once = s.Once
 	if c.Recovery.On() {
 		_, err := inbox.ParseKey(c.Key.String())

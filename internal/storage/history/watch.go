@@ -120,16 +120,20 @@ func (l *Leftovers) leftovers() *Leftovers { return l }
 
 type leftBehind interface{ leftovers() *Leftovers }
 
-// SetLeftover says why messages stay in a queue, or with nil that none does.
-func SetLeftover(broker leftBehind, queue string, why error) {
-	broker.leftovers().queues.Store(queue, why)
+// LeftoversOf returns the Leftovers that a broker embeds. For other brokers, it returns an empty one.
+func LeftoversOf(broker any) *Leftovers {
+	if b, ok := broker.(leftBehind); ok {
+		return b.leftovers()
+	}
+	return new(Leftovers)
 }
 
-// Leftover returns what SetLeftover has said. It is nil for other brokers.
-func Leftover(broker any, queue string) (why error) {
-	if b, ok := broker.(leftBehind); ok {
-		found, _ := b.leftovers().queues.Load(queue)
-		why, _ = found.(error)
-	}
+// SetLeftover says why messages stay in a queue, or with nil that none does. As a method, it would be public API.
+func SetLeftover(l *Leftovers, queue string, why error) { l.queues.Store(queue, why) }
+
+// Leftover returns what SetLeftover has said.
+func Leftover(l *Leftovers, queue string) (why error) {
+	found, _ := l.queues.Load(queue)
+	why, _ = found.(error)
 	return why
 }
