@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -48,6 +49,7 @@ type delivery struct {
 type handler struct {
 	fn      message.HandlerFunc
 	inbox   *inbox.Inbox
+	gate    recovery.Gate
 	prepare func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error
 	ready   atomic.Bool
 	guard   *watermillcheck.Guard
@@ -128,7 +130,7 @@ func (d *delivery) Received() inbound.Received {
 // Fingerprint implements settle.Message.
 func (d *delivery) Fingerprint() []byte {
 	if d.config.Fingerprint != nil {
-		return d.config.Fingerprint(withoutRoute(d.msg, d.config.recovery().On()))
+		return d.config.Fingerprint(withoutRoute(d.msg, d.handler.gate.On()))
 	}
 	return inbox.Fingerprint(d.msg.Payload)
 }

@@ -115,7 +115,8 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
 	settler := settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Recovery: c.recovery(), Logger: secret.Logger(nil),
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
+		Recovery: recovery.Of(c.Outbox), Logger: secret.Logger(nil),
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler}, nil
 }
@@ -139,9 +140,9 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		if err := i.settler.Register(ctx, row, inbox.QueueInfo{}); err != nil {
 			return err
 		}
-		return i.config.subscribe(ctx, b, consumer, handler, on.Broker)
+		return i.config.subscribe(ctx, b, i.settler, consumer, handler, on.Broker)
 	}}
-	h.guard = watermillcheck.New(secret.Logger(nil))
+	h.gate, h.guard = i.settler.Gate(), watermillcheck.New(secret.Logger(nil))
 	return func(msg *message.Message) ([]*message.Message, error) {
 		h.arrive(msg)
 		consumer, err := i.config.consumer(msg.Context())

@@ -37,8 +37,8 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 			released, metadata := h.Release(ctx, queue)
 			msgs[i] = message.NewMessageWithContext(released, h.UUID, h.Payload)
 			maps.Copy(msgs[i].Metadata, metadata)
-			s.config.markHeld(msgs[i])
-			s.config.noteReleased(consumer, h)
+			markHeld(s.settler.Gate(), msgs[i])
+			noteReleased(s.settler.Gate(), consumer, h)
 			copyid.Renew(msgs[i])
 		}
 		return s.letters.PublishEach(letter.ToQueue(ctx, queue), queue, msgs...)
@@ -86,7 +86,7 @@ func (h holdable) Held() letter.Held {
 
 // Revive implements settle.Holdable.
 func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
-	if known, _ := h.config.recovery().Known(); !known.Phase.Admits(true) {
+	if known, _ := h.handler.gate.Known(); !known.Phase.Admits(true) {
 		return nil, known.Phase.Err()
 	}
 
@@ -103,7 +103,7 @@ func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
 
 	msg := message.NewMessageWithContext(ctx, held.UUID, held.Payload)
 	msg.Metadata = held.Metadata
-	h.config.markHeld(msg)
+	markHeld(h.handler.gate, msg)
 	if on, ok := broker.DeliveryOf(ctx); ok && !typed { // its headers and its route are the carrier's
 		broker.SetDelivery(msg, broker.Delivery{Broker: on.Broker, Queue: on.Queue, Stopping: on.Stopping})
 	}

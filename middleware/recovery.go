@@ -13,30 +13,29 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// recovery returns nil without an outbox of ours.
-func (c Config) recovery() *recovery.Link { return recovery.Of(c.Outbox) }
-
 // subscribe accepts a handler of a registered consumer, and records its topic. That is known from its first message.
-func (c Config) subscribe(ctx context.Context, b *inbox.Inbox, consumer, handler, broker string) error {
+func (c Config) subscribe(
+	ctx context.Context, b *inbox.Inbox, s *settle.Settler, consumer, handler, broker string,
+) error {
 	if err := c.checkOwner(b, consumer, handler); err != nil {
 		return err
 	}
 
-	return c.recovery().Subscribe(ctx, consumer, broker, message.SubscribeTopicFromCtx(ctx), c.Queue == "")
+	return s.Subscribe(ctx, consumer, broker, message.SubscribeTopicFromCtx(ctx), c.Queue == "")
 }
 
 // markHeld lets a held message whose turn has come take part in a replay. Nothing sends it again, and replayed ones
 // may wait behind it.
-func (c Config) markHeld(msg *message.Message) {
-	if known, _ := c.recovery().Known(); known.Phase == recovery.Replay {
+func markHeld(gate recovery.Gate, msg *message.Message) {
+	if known, _ := gate.Known(); known.Phase == recovery.Replay {
 		msg.Metadata.Set(wire.HeaderReplay, "1")
 	}
 }
 
 // noteReleased leaves a receipt for a held message that goes back to its queue, where it waits behind later ones.
-func (c Config) noteReleased(consumer string, h letter.Held) {
-	if id := h.Header("event_id"); id != "" && c.recovery().On() {
-		c.recovery().Note(consumer, inbox.StoredKey(id), recovery.Receipt{RetryAt: time.Now()})
+func noteReleased(gate recovery.Gate, consumer string, h letter.Held) {
+	if id := h.Header("event_id"); id != "" && gate.On() {
+		gate.Note(consumer, inbox.StoredKey(id), recovery.Receipt{RetryAt: time.Now()})
 	}
 }
 
@@ -44,11 +43,5 @@ var _ settle.Deferrable = (*delivery)(nil)
 
 // Defer implements settle.Deferrable.
 func (d *delivery) Defer(ctx context.Context, f wire.Facts) error {
-	link := d.config.recovery()
-	store, err := link.Store(ctx)
-	if err != nil {
-		return err
-	}
-
-	return store.ToQueue(link.Owner).Defer(ctx, d.with(ctx, f), queueOf(d.msg.Context()) != "")
+	return d.handler.gate.Defer(ctx, d.with(ctx, f), queueOf(d.msg.Context()) != "")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -120,7 +121,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
-		PublishTimeout: c.PublishTimeout, Recovery: c.recovery(), Logger: c.Logger,
+		PublishTimeout: c.PublishTimeout, Recovery: recovery.Of(c.Outbox), Logger: c.Logger,
 	})
 	if c.Delayer == nil && c.Delays == nil {
 		c.Logger.Warn("delayed retry is off: a message that still fails after InPlace becomes a dead letter; set a Delayer to try it again later", "in_place", c.InPlace)
@@ -135,7 +136,9 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
-	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, guard: watermillcheck.New(s.config.Logger)}
+	h := &handler{
+		fn: fn, prepare: s.prepare, inbox: s.inbox, gate: s.settler.Gate(), guard: watermillcheck.New(s.config.Logger),
+	}
 	return func(msg *message.Message) ([]*message.Message, error) {
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()
@@ -190,7 +193,7 @@ func (s *Stack) Register(ctx context.Context, queue string) error {
 func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
 	s.warnHiddenHost(ctx)
 	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see the runbook
-		return s.config.subscribe(ctx, b, consumer, handler, s.virtualHost(ctx))
+		return s.config.subscribe(ctx, b, s.settler, consumer, handler, s.virtualHost(ctx))
 	}
 	topic := s.config.DeadLetterTopic(queue)
 	if finder, ok := PublisherAs[TopicFinder](s.letters); ok {
@@ -219,5 +222,5 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if err := s.settler.Register(ctx, inbox.Consumer{Name: consumer, Queue: queue, Mode: s.config.Mode}, described); err != nil {
 		return err
 	}
-	return s.config.subscribe(ctx, b, consumer, handler, s.virtualHost(ctx))
+	return s.config.subscribe(ctx, b, s.settler, consumer, handler, s.virtualHost(ctx))
 }

@@ -157,11 +157,11 @@ func (b *Batcher[M]) run(first *sync.WaitGroup) {
 
 // admitted returns the members that a recovery lets run. The others wait alone.
 func (b *Batcher[M]) admitted(batch []*member[M]) []*member[M] {
-	if !b.settler.config.Recovery.On() {
+	if !b.settler.gate.On() {
 		return batch
 	}
 
-	restore, err := b.settler.config.Recovery.Restore(batch[0].ctx)
+	restore, err := b.settler.gate.Restore(batch[0].ctx)
 	return slices.DeleteFunc(batch, func(w *member[M]) bool {
 		waits := err != nil || !restore.Phase.Admits(isReplayed(w.message))
 		if waits {

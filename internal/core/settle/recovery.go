@@ -27,6 +27,9 @@ func headerText(m inbox.Message, name string) string {
 
 func isReplayed(m inbox.Message) bool { return headerText(m, wire.HeaderReplay) != "" }
 
+// Gate returns the phase and the receipts of Config.Recovery. It is never nil.
+func (s *Settler) Gate() recovery.Gate { return s.gate }
+
 // followPhase reads the phase before the first message, and shows operators when it holds the consumer.
 func (s *Settler) followPhase(ctx context.Context, consumer string) error {
 	link := s.config.Recovery
@@ -50,7 +53,7 @@ var errNotAdmitted = &driver.Error{Op: "claim", Class: driver.Down, Err: recover
 
 // checkPhase refuses a run that a recovery forbids, or may forbid.
 func (s *Settler) checkPhase(ctx context.Context, m Message) error {
-	restore, err := s.config.Recovery.Restore(ctx)
+	restore, err := s.gate.Restore(ctx)
 	if err == nil && restore.Phase != recovery.Done && !restore.Phase.Admits(isReplayed(m)) {
 		return errNotAdmitted
 	}
@@ -68,17 +71,16 @@ func (d *Delivery) interrupted(err error) bool {
 //
 // It returns false if the phase is not known: the run then fails as in any outage.
 func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (deferred bool) {
-	link := s.config.Recovery
-	if !link.On() {
+	if !s.gate.On() {
 		return false
 	}
 
-	restore, err := link.Restore(ctx)
+	restore, err := s.gate.Restore(ctx)
 	for began := time.Now(); err == nil && restore.Phase != recovery.Done && !restore.Phase.Admits(isReplayed(m)); {
 		_ = m.Register(ctx) // so that operators see the consumer; the run meets an error again
 		if restore.Phase == recovery.Replay || time.Since(began) > maxPause {
 			// The relay may know already that the recovery has ended, and the message may be one that it has sent back.
-			if restore, err = link.RestoreSince(ctx, time.Now()); err != nil || restore.Phase.Admits(isReplayed(m)) {
+			if restore, err = s.gate.RestoreSince(ctx, time.Now()); err != nil || restore.Phase.Admits(isReplayed(m)) {
 				return false
 			}
 			if s.store(ctx, m, counts) {
@@ -87,7 +89,7 @@ func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (defe
 		}
 
 		if err = backoff.Sleep(ctx, recovery.PollEvery/2); err == nil {
-			restore, err = link.Restore(ctx)
+			restore, err = s.gate.Restore(ctx)
 		}
 	}
 	return false
@@ -125,11 +127,11 @@ func (s *Settler) Note(c inbox.Claim, m inbox.Message, r recovery.Receipt) {
 	if s.opaqueKey && c.Key != "" {
 		r.Key = inbox.StoredKey(c.Key)
 	}
-	if r == (recovery.Receipt{}) || !s.config.Recovery.On() {
+	if r == (recovery.Receipt{}) || !s.gate.On() {
 		return
 	}
 
 	if id := headerText(m, "event_id"); id != "" {
-		s.config.Recovery.Note(c.Consumer, inbox.StoredKey(id), r)
+		s.gate.Note(c.Consumer, inbox.StoredKey(id), r)
 	}
 }

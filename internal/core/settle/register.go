@@ -25,6 +25,11 @@ func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inbox.QueueI
 	return s.config.Inbox.RegisterOrder(ctx, c.Name, "")
 }
 
+// Subscribe records the topic of a registered consumer for a recovery. With only, its other topics are stale.
+func (s *Settler) Subscribe(ctx context.Context, consumer, broker, topic string, only bool) error {
+	return s.config.Recovery.Subscribe(ctx, consumer, broker, topic, only)
+}
+
 // registerKeyRule lets a consumer on the default rule keep the default that it was registered with: under another one,
 // copies would get new keys.
 func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer, q inbox.QueueInfo) error {

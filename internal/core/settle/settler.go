@@ -33,7 +33,8 @@ type Config struct {
 	FixedDelays bool
 	// PublishTimeout limits one publish of a retry or dead letter.
 	PublishTimeout time.Duration
-	// Recovery has the phase of a restore, and takes receipts. Defaults to nil, as without KeepSent.
+	// Recovery records consumers when they start. Messages see only its recovery.Gate. Defaults to nil, as without
+	// KeepSent.
 	Recovery *recovery.Link
 	// Logger for operators.
 	Logger *slog.Logger
@@ -63,6 +64,7 @@ type Settler struct {
 	config  Config
 	hooks   inbox.Hooks
 	history *history.Recorder
+	gate    recovery.Gate
 
 	// Tests replace these two.
 	stopped func(consumer string, why error)                                                                // Inbox.Stopped
@@ -80,7 +82,7 @@ type Settler struct {
 // New returns a Settler.
 func New(c Config) *Settler {
 	s := &Settler{
-		config: c, hooks: c.Inbox.Hooks(), history: history.Of(c.Inbox),
+		config: c, hooks: c.Inbox.Hooks(), history: history.Of(c.Inbox), gate: recovery.NewGate(c.Recovery),
 		stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker),
 	}
 	s.once = s.Once
