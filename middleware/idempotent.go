@@ -114,9 +114,10 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	if err != nil {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
+	log := secret.Logger(nil)
 	settler := settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
-		Recovery: recovery.Of(c.Outbox), Logger: secret.Logger(nil),
+		Recovery: recovery.OfConfigured(c.Outbox, log), Logger: log,
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler}, nil
 }

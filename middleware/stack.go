@@ -121,7 +121,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
-		PublishTimeout: c.PublishTimeout, Recovery: recovery.Of(c.Outbox), Logger: c.Logger,
+		PublishTimeout: c.PublishTimeout, Recovery: recovery.OfConfigured(c.Outbox, c.Logger), Logger: c.Logger,
 	})
 	if c.Delayer == nil && c.Delays == nil {
 		c.Logger.Warn("delayed retry is off: a message that still fails after InPlace becomes a dead letter; set a Delayer to try it again later", "in_place", c.InPlace)

@@ -73,7 +73,11 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
-	r.history, r.leftovers, r.link = history.Of(r.inbox), history.LeftoversOf(on), recovery.Of(c.Outbox)
+	r.history, r.leftovers = history.Of(r.inbox), history.LeftoversOf(on)
+	if c.Outbox != nil {
+		r.link = recovery.OfConfigured(c.Outbox, c.Logger)
+		r.config.Stack.Outbox = checkedOutbox{c.Outbox, recovery.LinkedTo(r.link)}
+	}
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))
@@ -85,6 +89,13 @@ func (r *Router) init(on broker.Broker) (err error) {
 	r.sub, err = r.subscriber(c.Concurrency, c.Prefetch, c.OrderBy)
 
 	return err
+}
+
+// checkedOutbox passes the router's link, even a nil one, to the stack of each queue, so that no stack repeats the
+// warning of recovery.OfConfigured.
+type checkedOutbox struct {
+	middleware.Outbox
+	recovery.Linked
 }
 
 // subscriber returns a new subscriber. Run closes it.

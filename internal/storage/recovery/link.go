@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -80,4 +81,15 @@ func Of(outbox any) *Link {
 	}
 
 	return nil
+}
+
+// OfConfigured is Of for the Outbox in a user's configuration, which may be nil. It warns about an outbox that embeds
+// no Linked. That is no error, because users may implement an outbox themselves.
+func OfConfigured(outbox any, log *slog.Logger) *Link {
+	if _, ok := outbox.(linked); !ok && outbox != nil {
+		log.Warn("the Outbox is not an *outbox.Outbox, so even with KeepSent its consumers ignore sekali recover and "+
+			"leave no receipts: if it is a wrapper, embed *outbox.Outbox in it", "type", fmt.Sprintf("%T", outbox))
+	}
+
+	return Of(outbox)
 }
