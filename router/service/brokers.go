@@ -73,7 +73,7 @@ func (a *App) onActiveMQ(url string) error {
 }
 
 func (a *App) onBroker(b broker.Broker) error {
-	if h, ok := b.(harness.Broker); ok {
+	if h, ok := b.(*harness.Connection); ok {
 		return a.onHarness(h)
 	}
 

@@ -21,7 +21,10 @@ import (
 const testAttempts = 100
 
 // onHarness is inProcess with a test in the place of the relay.
-func (a *App) onHarness(b harness.Broker) error {
+func (a *App) onHarness(conn *harness.Connection) error {
+	b := conn.Broker
+	conn.Decode = decodeAs
+
 	routes := a.withoutRabbitMQ(func(err error) error { return err })
 	a.link.InTest = true
 	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox, recovery.LinkedTo(a.link)}
@@ -148,9 +151,8 @@ func (t Topic[T]) decodeOwn(msg *message.Message) (v any, ok bool, err error) {
 	return v, true, err
 }
 
-func init() {
-	harness.Decode = func(topic any, msg *message.Message) (any, bool, error) {
-		t, _ := topic.(anyTopic)
-		return t.decodeOwn(msg)
-	}
+// decodeAs is a harness.Decoder.
+func decodeAs(topic any, msg *message.Message) (v any, ok bool, err error) {
+	t, _ := topic.(anyTopic)
+	return t.decodeOwn(msg)
 }

@@ -103,7 +103,7 @@ func TestInProcessWarnsOfWhatRabbitMQRefusesAndTheHarnessRefusesIt(t *testing.T)
 		testkit.Must(t, app.Run(ended))
 		log.Line(t, "level=WARN", "would not start", want)
 
-		tested, err := service.OpenOn(t.Context(), db, idleHarness{inprocess.New()}, config)
+		tested, err := service.OpenOn(t.Context(), db, &harness.Connection{Broker: idleHarness{inprocess.New()}}, config)
 		testkit.Must(t, err)
 		addHandlers(tested)
 		mentions(t, errors.Join(tested.Run(ended), tested.Close()), want)

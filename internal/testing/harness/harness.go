@@ -18,6 +18,17 @@ type Broker interface {
 	Consumes(c Consumer)
 }
 
+// Connection is what a test passes to service.OpenOn as the broker. The service runs on Broker, and sets Decode.
+type Connection struct {
+	Broker
+
+	Decode Decoder
+}
+
+// Decoder reads a message as a handler of topic would. ok is false for a message of another type. topic is a
+// service.Topic[T] and v is a T: a func value cannot have a type parameter.
+type Decoder func(topic any, msg *message.Message) (v any, ok bool, err error)
+
 // Consumer describes the queue of one topic.
 type Consumer struct {
 	// Topic can be a pattern.
@@ -62,7 +73,3 @@ func From(ctx context.Context) Witness {
 	w, _ := ctx.Value(witnessKey{}).(Witness)
 	return w
 }
-
-// Decode reads a message as a handler of topic, which is a service.Topic, would. ok is false for a message of another
-// type. Package service sets it.
-var Decode func(topic any, msg *message.Message) (v any, ok bool, err error)

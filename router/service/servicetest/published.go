@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/faults"
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -45,7 +44,7 @@ func decoded[T any](s *Service, topic service.Topic[T], events []faults.Event) (
 			continue
 		}
 
-		v, ok, err := harness.Decode(topic, e.Message.Copy())
+		v, ok, err := s.decode(topic, e.Message.Copy())
 		if must(s.t, err); ok {
 			value, _ := v.(T)
 			msgs = append(msgs, Message[T]{Value: value, Headers: maps.Clone(e.Message.Metadata), Name: e.Name, At: e.At})

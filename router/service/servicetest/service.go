@@ -20,8 +20,9 @@ import (
 
 // Service is a service under test, with a database of its own. It is not safe for concurrent use.
 type Service struct {
-	t   testing.TB
-	app *faults.App
+	t      testing.TB
+	app    *faults.App
+	decode harness.Decoder
 }
 
 // New starts a service that uses database/sql. It ends with t.
@@ -87,12 +88,18 @@ func start[DB, C any](
 
 		return app.Close()
 	}
+
+	s := &Service{t: t}
 	open := func(ctx context.Context, b harness.Broker) (faults.Service, error) {
-		app, err := service.OpenOn(ctx, db, b, c)
+		conn := &harness.Connection{Broker: b}
+		app, err := service.OpenOn(ctx, db, conn, c)
 		if err != nil {
 			return nil, err
 		}
-		c.Migrate = false // the first setUp has created the tables that are optional
+		c.Migrate = false    // the first setUp has created the tables that are optional
+		if s.decode == nil { // a restart must not race with Published
+			s.decode = conn.Decode
+		}
 
 		return instance{app, setUp(app, pool)}, nil
 	}
@@ -102,7 +109,6 @@ func start[DB, C any](
 		counters[i] = (*faults.Counter)(e)
 	}
 
-	s := &Service{t: t}
 	s.app, err = p.Start(faults.AppConfig{Migrate: migrate, Seed: seed, Open: open, Effects: counters})
 	must(t, err)
 	t.Cleanup(func() {
