@@ -116,7 +116,7 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 
 	var routes inprocess.Routes
 	if refused == nil {
-		routes = inprocess.Routes{Topics: production.Topics, Undeclared: a.config.NoDeclare}
+		routes = inprocess.Routes{Topics: inprocess.Topics(production.Topics), Undeclared: a.config.NoDeclare}
 	}
 
 	c := &a.config.Router

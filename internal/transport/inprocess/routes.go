@@ -8,20 +8,29 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
+
+// Topics maps topics to RabbitMQ's names. It has the fields of rabbit.Topics, which converts to it.
+type Topics struct {
+	Exchange     func(topic string) string
+	ExchangeKind string
+	RoutingKey   func(topic string) string
+	Queue        func(topic string) string
+	BindingKey   func(topic string) string
+}
 
 // Routes says which subscriptions RabbitMQ would give a message to. The zero value has a queue for each topic.
 type Routes struct {
 	// Topics is zero or complete.
-	Topics rabbit.Topics
+	Topics Topics
 	// Undeclared says that operators make the bindings. They are assumed to bring each topic to its own handler.
 	Undeclared bool
 }
 
-func (r Routes) topics() rabbit.Topics {
+func (r Routes) topics() Topics {
 	if r.Topics.Queue == nil {
-		return rabbit.Queues()
+		none, same := func(string) string { return "" }, func(topic string) string { return topic }
+		return Topics{Exchange: none, RoutingKey: same, Queue: same, BindingKey: none}
 	}
 
 	return r.Topics
