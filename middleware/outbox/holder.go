@@ -4,24 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/url"
-	"strings"
 
 	"github.com/google/uuid"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/middleware"
-)
-
-// The holder of a lease is a query string with these names. They cannot be in its target, which earlier releases
-// compare with their own.
-const (
-	knowsOwners   = "owners"
-	knowsKeeping  = "keeps"
-	sampleRoute   = "route"
-	serviceName   = "service"
-	unroutedTopic = "unrouted" // see Outbox.Unrouted
-	failedTopic   = "failed"   // see causes
-	failedCause   = "cause"
 )
 
 // routed is a target that maps topics to exchanges, as *rabbit.Publisher.
@@ -32,50 +19,38 @@ type routed interface {
 var errOtherRouting = errors.New("another relay of this outbox has other Topics")
 
 func (o *Outbox) newLease(service string, target middleware.Confirmed) lease {
-	holder := url.Values{"id": {uuid.NewString()}, knowsKeeping: {"1"}}
-	holder.Set(serviceName, cmp.Or(o.config.Service, o.owner.name, service))
-	if o.owner.column {
-		holder.Set(knowsOwners, "1")
+	holder := relaylease.Holder{
+		ID: uuid.NewString(), Service: cmp.Or(o.config.Service, o.owner.name, service),
+		KnowsOwners: o.owner.column, KnowsKeeping: true,
 	}
 	if t, ok := middleware.PublisherAs[routed](target); ok {
-		exchange, key := t.Route("topic")
-		holder.Set(sampleRoute, fmt.Sprintf("exchange %q with routing key %q", exchange, key))
+		holder.Route = relaylease.SampleRoute(t.Route)
 	}
 
-	l := lease{db: o.db, log: o.config.Logger, id: o.owner.leaseID(), holder: holder.Encode(), target: nameOf(target)}
-	l.checkLeader, l.causes = o.checkLeader, make(causes)
-	if o.owner.name != "" {
-		l.target += ", for " + o.owner.name
+	return lease{
+		db: o.db, log: o.config.Logger, id: o.owner.leaseID(), holder: holder, target: nameOf(target).For(o.owner.name),
+		checkLeader: o.checkLeader, causes: make(causes),
 	}
-	return l
 }
 
-func parseHolder(holder string) url.Values {
-	values, _ := url.ParseQuery(holder) // that of an earlier release is a UUID
-	return values
-}
-
-// holderNow returns the holder with the topics that wait, and why.
+// holderNow returns the encoded holder with the topics that wait, and why.
 func (l *lease) holderNow() string {
-	parts := append([]string{l.holder}, l.causes.query()...)
-	for _, topic := range l.unrouted() {
-		parts = append(parts, unroutedTopic+"="+url.QueryEscape(fmt.Sprintf("%.255s", topic)))
-	}
-	return strings.Join(parts, "&")
+	holder := l.holder
+	holder.Failures, holder.Unrouted = l.causes.failures(), l.unrouted()
+	return holder.Encode()
 }
 
-func (l *lease) sameService(leader string) bool {
-	service := parseHolder(leader).Get(serviceName)
-	return service != "" && service == parseHolder(l.holder).Get(serviceName)
+func (l *lease) sameService(leader relaylease.Holder) bool {
+	return leader.Service != "" && leader.Service == l.holder.Service
 }
 
 // checkRouting refuses to share rows with a leader of another service that sends them elsewhere.
-func (l *lease) checkRouting(leader string) error {
+func (l *lease) checkRouting(leader relaylease.Holder) error {
 	if l.sameService(leader) {
 		return nil
 	}
 
-	theirs, ours := parseHolder(leader).Get(sampleRoute), parseHolder(l.holder).Get(sampleRoute)
+	theirs, ours := leader.Route, l.holder.Route
 	if theirs == "" || ours == "" || theirs == ours {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
@@ -39,17 +40,16 @@ func (o *Outbox) checkKeeps(ctx context.Context) error {
 	return o.db.Read(ctx, func(q *sqldb.Tx) {
 		var holder string
 		if q.One([]any{&holder}, "SELECT holder FROM sekali_outbox_relay WHERE id = ? AND until > now()", o.owner.leaseID()) {
-			o.checkLeader(ctx, holder)
+			o.checkLeader(ctx, relaylease.ParseHolder(holder))
 		}
 	})
 }
 
 // checkLeader warns if the relay that holds the lease would not keep the messages of this outbox.
-func (o *Outbox) checkLeader(ctx context.Context, holder string) {
-	leader := parseHolder(holder)
-	if o.config.KeepSent > 0 && !leader.Has(knowsKeeping) {
-		o.warnOnce(ctx, leader.Get("id"), "outbox: a relay of an older release sends the messages without keeping them, "+
-			"so they cannot be replayed: upgrade every program that relays this outbox", "its_service", leader.Get(serviceName))
+func (o *Outbox) checkLeader(ctx context.Context, leader relaylease.Holder) {
+	if o.config.KeepSent > 0 && !leader.KnowsKeeping {
+		o.warnOnce(ctx, leader.ID, "outbox: a relay of an older release sends the messages without keeping them, "+
+			"so they cannot be replayed: upgrade every program that relays this outbox", "its_service", leader.Service)
 	}
 }
 

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
@@ -24,12 +24,13 @@ const (
 // lease chooses one relay. If two of them send for a moment, they send the same messages twice, with the
 // same ids.
 type lease struct {
-	db             *sqldb.DB
-	log            *slog.Logger
-	id             int64
-	holder, target string
-	renewed        time.Time
-	wrapped        bool // the target has no method VirtualHost of its own
+	db      *sqldb.DB
+	log     *slog.Logger
+	id      int64
+	holder  relaylease.Holder
+	target  relaylease.Target
+	renewed time.Time
+	wrapped bool // the target has no method VirtualHost of its own
 
 	unrouted func() []string // topics, for the holder
 	causes   causes          // likewise
@@ -37,7 +38,7 @@ type lease struct {
 	leader   string          // the holder that this relay followed at its last look, if any
 	check    sqldb.IdleCheck
 
-	checkLeader func(ctx context.Context, holder string) // when another relay leads
+	checkLeader func(ctx context.Context, leader relaylease.Holder) // when another relay leads
 
 	standsBy  bool      // the last leader was of this service, and had another target
 	freeSince time.Time // while it stands by; zero if the lease is taken
@@ -72,30 +73,34 @@ func (l *lease) renew(ctx context.Context) (leads bool, err error) {
 	}
 
 	err = l.db.Write(ctx, func(q *sqldb.Tx) error {
-		var holder, target string
+		var holder string
+		var target relaylease.Target
 		var free bool
-		found := q.One([]any{&holder, &target, &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = ? FOR UPDATE", 2*leaseTime, l.id) // the clock may have been wrong
+		found := q.One([]any{&holder, (*string)(&target), &free}, "SELECT holder, target, until NOT BETWEEN now() AND ? FROM sekali_outbox_relay WHERE id = ? FOR UPDATE", 2*leaseTime, l.id) // the clock may have been wrong
 		free = free || !found
-		if l.wrapped && target == unnamedTarget && !free { // older releases name it so, and accept no other name
+		if l.wrapped && target == relaylease.Unnamed && !free { // older releases name it so, and accept no other name
 			l.target = target
 		}
 		if q.Err != nil {
 			return q.Err
 		}
 
-		leads = strings.HasPrefix(holder, l.holder) || l.mayTake(free)
+		leader := relaylease.ParseHolder(holder)
+		leads = leader.ID == l.holder.ID || l.mayTake(free)
 		switch {
 		case !leads && free:
 		case !leads:
-			l.checkLeader(ctx, holder)
+			l.checkLeader(ctx, leader)
 			if encoded(holder) {
 				l.leader = holder
 			}
-			return l.follow(holder, target)
+			return l.follow(leader, target)
 		case !found:
-			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)", l.id, stored, l.target, leaseTime)
+			q.Exec("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (?, ?, ?, ?)",
+				l.id, stored, string(l.target), leaseTime)
 		default:
-			q.Exec("UPDATE sekali_outbox_relay SET holder = ?, target = ?, until = ? WHERE id = ?", stored, l.target, leaseTime, l.id)
+			q.Exec("UPDATE sekali_outbox_relay SET holder = ?, target = ?, until = ? WHERE id = ?",
+				stored, string(l.target), leaseTime, l.id)
 		}
 		return nil
 	})
@@ -128,12 +133,12 @@ func (l *lease) mayTake(free bool) bool {
 
 // follow checks that another relay may send the messages of this one. It may have another target only if both are one
 // service that moves between two known brokers.
-func (l *lease) follow(holder, target string) error {
+func (l *lease) follow(leader relaylease.Holder, target relaylease.Target) error {
 	if target == l.target {
 		l.standsBy = false
-		return l.checkRouting(holder)
+		return l.checkRouting(leader)
 	}
-	if !l.sameService(holder) || strings.HasPrefix(target, unnamedTarget) || strings.HasPrefix(l.target, unnamedTarget) {
+	if !l.sameService(leader) || !target.Named() || !l.target.Named() {
 		return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target, or each service its own "+
 			"Owner in outbox.Config; to move a service to another broker, stop its old instances first",
 			errOtherTarget, target, l.target)
@@ -141,7 +146,7 @@ func (l *lease) follow(holder, target string) error {
 
 	if !l.standsBy {
 		l.log.Warn("outbox: this relay stands by, because another one of the service sends its messages to another broker: "+
-			"stop those instances to finish the move", "other", target, "this", l.target)
+			"stop those instances to finish the move", "other", string(target), "this", string(l.target))
 	}
 	l.standsBy = true
 	return nil
@@ -170,15 +175,13 @@ func (o *Outbox) Target(ctx context.Context) (target string, err error) {
 	return target, err
 }
 
-const unnamedTarget = "another publisher"
-
 // nameOf tells brokers apart, as far as their publisher does.
-func nameOf(target middleware.Confirmed) string {
+func nameOf(target middleware.Confirmed) relaylease.Target {
 	if t, ok := middleware.PublisherAs[port.Named](target); ok {
-		return fmt.Sprintf("broker %q", t.Name)
+		return relaylease.Broker(t.Name)
 	}
 	if t, ok := middleware.PublisherAs[middleware.VirtualHoster](target); ok {
-		return fmt.Sprintf("RabbitMQ, virtual host %q", t.VirtualHost())
+		return relaylease.RabbitMQ(t.VirtualHost())
 	}
-	return unnamedTarget
+	return relaylease.Unnamed
 }

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"regexp"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -104,7 +105,7 @@ func (o *Outbox) openOwner(ctx context.Context, op string) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", op, err)
-	case runs && !parseHolder(holder).Has(knowsOwners):
+	case runs && !relaylease.ParseHolder(holder).KnowsOwners:
 		return driver.ConfigErrorf(op, "a running relay would send the messages of every owner: "+
 			"upgrade and restart all services of this database before you set Owner")
 	case unowned:

@@ -3,10 +3,10 @@ package outbox
 import (
 	"context"
 	"maps"
-	"net/url"
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -42,22 +42,22 @@ func (c causes) clear(topic string, began time.Time) {
 	}
 }
 
-// query returns the causes for the holder of a lease.
-func (c causes) query() (parts []string) {
+// failures returns the causes for the holder of a lease.
+func (c causes) failures() (all []relaylease.Failure) {
 	maps.DeleteFunc(c, func(_ string, c cause) bool { return time.Since(c.at) > causeLasts })
 	for _, topic := range slices.Sorted(maps.Keys(c)) {
-		parts = append(parts, url.Values{failedTopic: {topic[:min(len(topic), 255)]}, failedCause: {history.Text(c[topic].err)}}.Encode())
+		all = append(all, relaylease.Failure{Topic: topic, Cause: history.Text(c[topic].err)})
 	}
-	return parts
+	return all
 }
 
-// holders returns those of the relays that run.
-func (o *Outbox) holders(ctx context.Context) (all []url.Values, err error) {
+// holders describes the relays that run.
+func (o *Outbox) holders(ctx context.Context) (all []relaylease.Holder, err error) {
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var holder string
 			scan(&holder)
-			all = append(all, parseHolder(holder))
+			all = append(all, relaylease.ParseHolder(holder))
 		}, "SELECT holder FROM sekali_outbox_relay WHERE "+o.owner.leases()+" AND until > ? ORDER BY id", -time.Minute)
 	})
 	return all, err
@@ -67,8 +67,8 @@ func (o *Outbox) holders(ctx context.Context) (all []url.Values, err error) {
 func (o *Outbox) setbacks(ctx context.Context) (all []history.Setback, err error) {
 	holders, err := o.holders(ctx)
 	for _, h := range holders {
-		for i := range min(len(h[failedTopic]), len(h[failedCause])) {
-			all = append(all, history.Setback{Topic: h[failedTopic][i], Text: h[failedCause][i]})
+		for _, f := range h.Failures {
+			all = append(all, history.Setback{Topic: f.Topic, Text: f.Cause})
 		}
 	}
 	return all, err

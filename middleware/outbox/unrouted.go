@@ -31,7 +31,7 @@ const (
 func (o *Outbox) Unrouted(ctx context.Context) (topics []string, err error) {
 	holders, err := o.holders(ctx)
 	for _, h := range holders {
-		topics = append(topics, h[unroutedTopic]...)
+		topics = append(topics, h.Unrouted...)
 	}
 	slices.Sort(topics)
 

@@ -31,7 +31,7 @@ type sender struct {
 }
 
 func (o *Outbox) newSender(service string, target middleware.Confirmed) *sender {
-	s := &sender{service: cmp.Or(o.config.Service, service), target: nameOf(target)}
+	s := &sender{service: cmp.Or(o.config.Service, service), target: string(nameOf(target))}
 	s.router, _ = middleware.PublisherAs[routed](target)
 	if d, ok := middleware.PublisherAs[dropper](target); ok {
 		s.drops = d.AllowsUnroutable()
