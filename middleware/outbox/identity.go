@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
@@ -16,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -68,7 +67,7 @@ func (p publication) row(msg *message.Message, later *timer) (*row, error) {
 	}
 	if later = cmp.Or(later, delay); p.outbox.config.KeepSent > 0 {
 		metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(p.firstTime(cause, later)))
-		metadata.Set(wire.MetadataKeep, strconv.FormatInt(int64(p.outbox.config.KeepSent/time.Second), 10))
+		outboxrow.SetKeep(metadata, p.outbox.config.KeepSent)
 	}
 
 	r := newRow(p.topic, event, hooked, metadata)

@@ -8,17 +8,12 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-// longestKeep is the longest time.Duration, in seconds. It keeps a marker that was written by hand in range.
-const longestKeep = int64(1<<63-1) / int64(time.Second)
 
 var sentTable = sqldb.TableSpec{Name: "sekali_sent", Inserted: columns + ", broker, sent_at, keep_until", Defaulted: "id"}
 
@@ -51,17 +46,6 @@ func (o *Outbox) checkLeader(ctx context.Context, leader relaylease.Holder) {
 		o.warnOnce(ctx, leader.ID, "outbox: a relay of an older release sends the messages without keeping them, "+
 			"so they cannot be replayed: upgrade every program that relays this outbox", "its_service", leader.Service)
 	}
-}
-
-// keepOf returns for how many seconds a row is kept after it is sent. Retries, replayed messages and replies go to one
-// queue, not to the consumers of a topic, so they are never kept.
-func keepOf(stored url.Values) int64 {
-	if !stored.Has(wire.MetadataKeep) || stored.Has(wire.HeaderQueue) || stored.Has(wire.HeaderReplay) || stored.Has(wire.HeaderReply) {
-		return 0
-	}
-	seconds, _ := strconv.ParseInt(stored.Get(wire.MetadataKeep), 10, 64)
-
-	return min(max(seconds, 0), longestKeep)
 }
 
 // remove takes rows that were sent out of the outbox. The marker of each row decides whether it moves to sekali_sent, not

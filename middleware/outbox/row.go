@@ -22,8 +22,8 @@ type row struct {
 	eventID, topic, uuid, metadata string
 	payload                        []byte
 	size                           int64
-	writer                         writer // set by message
-	keep                           int64  // seconds, likewise
+	writer                         outboxrow.Signature // set by message
+	keep                           int64               // seconds, likewise
 
 	// Only while it is written:
 	timer   *timer
@@ -60,8 +60,7 @@ func newRow(topic, event string, msg *message.Message, metadata url.Values) *row
 // message returns the message of a row, and its topic.
 func (r *row) message() (topic string, msg *message.Message) {
 	msg, stored := outboxrow.Message(r.eventID, r.uuid, r.metadata, r.payload)
-	r.writer = writer{service: stored.Get(outboxrow.Service), route: stored.Get(outboxrow.Route), drops: stored.Get(outboxrow.Drops)}
-	r.keep = keepOf(stored)
+	r.writer, r.keep = outboxrow.ReadSignature(stored), outboxrow.ReadKeep(stored)
 	outboxrow.Address(msg, stored)
 	return decode(r.topic), msg
 }

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -72,72 +71,60 @@ func (o *Outbox) service(tx *txn.Tx) string {
 
 // signature continues the encoded metadata of the rows of a publication. Services without an Owner share one relay, so
 // a row says who wrote it, and with which settings.
-func (p publication) signature() (text string) {
+func (p publication) signature() string {
 	o := p.outbox
 	if o.owner.name != "" {
 		return ""
 	}
 
-	s := o.sender.Load()
+	s, signature := o.sender.Load(), outboxrow.Signature{Service: o.service(p.tx)}
 	switch {
 	case o.config.AllowUnroutable, s != nil && s.drops:
-		text = "&" + outboxrow.Drops + "=drop"
+		signature.Unroutable = outboxrow.DropUnroutable
 	case s != nil && s.router != nil:
-		text = "&" + outboxrow.Drops + "=keep"
+		signature.Unroutable = outboxrow.KeepUnroutable
+	}
+	if signature.Service != "" && s != nil && s.router != nil {
+		signature.Route = s.route(p.topic)
 	}
 
-	service := o.service(p.tx)
-	if service == "" {
-		return text
-	}
-	if s != nil && s.router != nil {
-		text += "&" + outboxrow.Route + "=" + s.route(p.topic)
-	}
-	return text + signedBy(service)
-}
-
-// signedBy is in the encoded metadata of a row exactly if that service wrote it.
-func signedBy(service string) string {
-	return "&" + outboxrow.Service + "=" + url.QueryEscape(service) + "&"
+	return signature.Encode()
 }
 
 // writtenBy returns a condition: the rows of a service, of those that it shares with, and of unknown writers.
 func (o *Outbox) writtenBy(service string) (condition string, args []any) {
-	args = []any{"&" + outboxrow.Service + "=", signedBy(service)}
+	args = []any{outboxrow.Signed, outboxrow.SignedBy(service)}
 	for _, other := range o.config.SharesWith {
-		args = append(args, signedBy(other))
+		args = append(args, outboxrow.SignedBy(other))
 	}
 	return "(instr(metadata, ?) = 0" + strings.Repeat(" OR instr(metadata, ?) > 0", len(args)-1) + ")", args
 }
 
 // respect keeps the settings of this relay from dropping or rerouting the message of another service. If it returns an
 // error, the message must not be sent.
-func (r *relay) respect(ctx context.Context, w writer, topic string, msg *message.Message) error {
+func (r *relay) respect(ctx context.Context, w outboxrow.Signature, topic string, msg *message.Message) error {
 	o, s := r.outbox, r.sender
 	if s.drops && r.wrapped && letter.ResendOf(msg.Context()).Direct { // a wrapper may replace the context that says so
 		msg.Metadata.Set(wire.HeaderMandatory, "1")
 	}
-	if o.owner.name != "" || w.service != "" && (w.service == s.service || slices.Contains(o.config.SharesWith, w.service)) {
+	if o.owner.name != "" || w.Service != "" && (w.Service == s.service || slices.Contains(o.config.SharesWith, w.Service)) {
 		return nil
 	}
 
-	other := w.service != "" && s.service != ""
-	if s.drops && (w.drops == "keep" || w.drops == "" && other) {
+	other := w.Service != "" && s.service != ""
+	if s.drops && (w.Unroutable == outboxrow.KeepUnroutable || w.Unroutable == "" && other) {
 		msg.Metadata.Set(wire.HeaderMandatory, "1")
 	}
 	if !other {
 		return nil
 	}
 
-	o.warnOnce(ctx, w.service, "outbox: this relay sends messages of another service, with its own hooks, marshaler and "+
-		"credentials: give each service an Owner in outbox.Config, or list the other one in SharesWith", "other", w.service)
-	if w.route == "" || s.router == nil || w.route == s.route(topic) {
+	o.warnOnce(ctx, w.Service, "outbox: this relay sends messages of another service, with its own hooks, marshaler and "+
+		"credentials: give each service an Owner in outbox.Config, or list the other one in SharesWith", "other", w.Service)
+	if w.Route == "" || s.router == nil || w.Route == s.route(topic) {
 		return nil
 	}
 	return fmt.Errorf("service %q wrote it for another destination than that of the relay of %q (%s): "+
 		"give each service an Owner in outbox.Config and call Adopt, or list %[1]q in SharesWith if this one is right; then retry it",
-		w.service, s.service, s.destination(topic))
+		w.Service, s.service, s.destination(topic))
 }
-
-// writer is what signature has recorded. Rows of older releases have none of it.
-type writer struct{ service, route, drops string }
