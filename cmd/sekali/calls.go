@@ -35,7 +35,7 @@ type foundCall = stored[*calls.Ledger, calls.Call]
 // calls opens the ledgers of all given databases.
 func (a *app) calls(ctx context.Context) (stores[*calls.Ledger], error) {
 	open := func(ctx context.Context, o openInbox) (*calls.Ledger, error) { return o.ledger(ctx) }
-	s, err := openStores(ctx, a, storeKind[*calls.Ledger]{"call ledger", "sekali_calls", calls.ErrNoTable, open})
+	s, err := openStores(ctx, a, storeKind[*calls.Ledger]{ops.PartCalls, "sekali_calls", calls.ErrNoTable, open})
 	if errors.Is(err, calls.ErrNoTable) {
 		return s, failf(`%w in %s: name the database of a service that makes calls, or run "sekali calls migrate"`, calls.ErrNoTable, s.place)
 	}

@@ -71,7 +71,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	config := console.Config{Logger: a.logger()}
 	if b != nil {
 		if err := b.connect(ctx); err != nil { // its port keeps trying
-			a.warnUnknown([]ops.Unknown{{What: ops.TheBroker, Err: err}})
+			a.warnUnknown([]ops.Unknown{{Kind: ops.TheBroker, Err: err}})
 		}
 		sub, err := b.letters()
 		if err != nil {

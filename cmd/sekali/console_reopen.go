@@ -33,7 +33,7 @@ func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
 		if l == nil {
 			l = new(openLetters)
 		}
-		l.Unknown = append(slices.Clone(a.unreachable), ops.Unknown{What: ops.LettersTable, Err: err})
+		l.Unknown = append(slices.Clone(a.unreachable), ops.Unknown{Kind: ops.LettersTable, Err: err})
 		if l, err = a.noLetters(ctx, l); err != nil {
 			return nil, err
 		}

@@ -88,7 +88,7 @@ func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *ops.System, note 
 
 	s = a.system(ctx, l)
 	if err := a.addBroker(ctx, s); err != nil {
-		s.Unknown = append(s.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
+		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.TheBroker, Err: err})
 	}
 
 	return s, note, nil

@@ -42,7 +42,7 @@ type openOutbox = store[*outbox.Outbox]
 func (a *app) outboxKind(c outbox.Config) storeKind[*outbox.Outbox] {
 	c.AllowLossOnCrash, c.AllowReadOnly, c.Logger = true, true, a.logger()
 
-	return storeKind[*outbox.Outbox]{"outbox", "sekali_outbox", outbox.ErrNoTable, func(ctx context.Context, o openInbox) (*outbox.Outbox, error) {
+	return storeKind[*outbox.Outbox]{ops.PartOutbox, "sekali_outbox", outbox.ErrNoTable, func(ctx context.Context, o openInbox) (*outbox.Outbox, error) {
 		box, err := outbox.Open(ctx, o.db, c)
 		return box, o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox")
 	}}

@@ -147,7 +147,7 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 		return s, nil, nil
 	}
 	if err := b.connect(ctx); err != nil {
-		s.Unknown = append(s.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
+		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.TheBroker, Err: err})
 		return s, nil, nil
 	}
 	s.Broker, s.Transport, s.Host = port.DepthsOf(b.port), b.port, b.name()
@@ -160,8 +160,8 @@ func (a *app) addProducers(ctx context.Context, s *ops.System) {
 	all, _ := a.sources()
 	seen := make(map[string]string)
 	for _, o := range all {
-		if what := "inbox " + o.name; s.Lacks(what) && a.onlyProduces(ctx, &o) {
-			s.Unknown = slices.DeleteFunc(s.Unknown, func(u ops.Unknown) bool { return u.What == what })
+		if s.Lacks(ops.PartInbox, o.name) && a.onlyProduces(ctx, &o) {
+			s.Unknown = slices.DeleteFunc(s.Unknown, func(u ops.Unknown) bool { return u.About(ops.PartInbox, o.name) })
 			if !a.repeats(ctx, o, seen) {
 				a.addDatabase(ctx, s, o)
 			}

@@ -83,7 +83,7 @@ func (a *app) search(
 			return found, "", unread, usagef("--after must be the id of a letter, or what the last page has printed: %s", err)
 		}
 		for _, u := range p.Unread {
-			if !slices.ContainsFunc(unread, func(old ops.Unknown) bool { return old.What == u.What }) {
+			if !slices.ContainsFunc(unread, u.SamePart) {
 				unread = append(unread, u)
 			}
 		}

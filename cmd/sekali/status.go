@@ -100,7 +100,7 @@ func (a *app) statusSystem(ctx context.Context, memory *ops.Memory) (*ops.System
 		if _, usage := errors.AsType[*exitError](err); usage {
 			return nil, err
 		}
-		system.Unknown = append(system.Unknown, ops.Unknown{What: ops.TheBroker, Err: err})
+		system.Unknown = append(system.Unknown, ops.Unknown{Kind: ops.TheBroker, Err: err})
 	}
 
 	return system, nil
@@ -114,7 +114,7 @@ func (a *app) status(system *ops.System, h ops.Health) {
 	} else if n := unasked.OnRabbitMQ(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
-	if !h.Lacks(ops.TheBroker) {
+	if !h.Lacks(ops.TheBroker, "") {
 		for _, b := range h.Unasked().Others() {
 			a.out.Wrap("Not counted: ", report.Printable(b.String())+".")
 		}

@@ -61,8 +61,8 @@ func cellsOf(h ops.Health, q ops.Queue) []any {
 	if q.Retries.Known || q.Retries.Count > 0 {
 		retrying = atLeastCount(q.Retries.Count, !q.Retries.Known)
 	}
-	if !h.Lacks(ops.LettersTable) {
-		dead = atLeastCount(q.Dead(), q.MayHaveMore() || h.Lacks(ops.OwnLetters(q.Inbox)))
+	if !h.Lacks(ops.LettersTable, "") {
+		dead = atLeastCount(q.Dead(), q.MayHaveMore() || h.Lacks(ops.OwnLetters, q.Inbox))
 	}
 
 	rate := func(n float64) string {

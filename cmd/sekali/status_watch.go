@@ -50,7 +50,7 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 		if err == nil {
 			h = system.Reachable(ctx).Health(ctx)
 		} else {
-			h.Unknown = []ops.Unknown{{What: "the system", Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
+			h.Unknown = []ops.Unknown{{Kind: ops.TheSystem, Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
 		}
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // an interrupt is how a watch ends

@@ -32,9 +32,10 @@ type stores[T any] struct {
 
 // storeKind says how to open them.
 type storeKind[T any] struct {
-	what, table string
-	noTable     error
-	open        func(context.Context, openInbox) (T, error)
+	part    ops.Part
+	table   string
+	noTable error
+	open    func(context.Context, openInbox) (T, error)
 }
 
 // storeSources returns the databases that can have an outbox or calls: those of the inboxes, because handlers write to
@@ -105,7 +106,7 @@ func openStores[T any](ctx context.Context, a *app, k storeKind[T]) (s stores[T]
 		case len(sources) == 1:
 			return s, o.source.Explain(err)
 		default:
-			s.unread = append(s.unread, ops.Unknown{What: k.what + " " + o.name, Err: o.source.Explain(err)})
+			s.unread = append(s.unread, ops.Unknown{Kind: k.part, Name: o.name, Err: o.source.Explain(err)})
 		}
 	}
 
@@ -154,7 +155,7 @@ func locate[T, R any](s stores[T], r ref, get func(*store[T]) (R, bool, error)) 
 		}
 	}
 
-	at := slices.IndexFunc(s.unread, func(u ops.Unknown) bool { return name == "" || strings.HasSuffix(u.What, " "+name) })
+	at := slices.IndexFunc(s.unread, func(u ops.Unknown) bool { return name == "" || u.Name == name })
 	switch {
 	case len(refs) > 1:
 		return nil, row, usagef("several databases have the id %d: say which is meant, as in %s", r.id, strings.Join(refs, " or "))
@@ -184,7 +185,7 @@ func merged[T, R any](s *stores[T], rows func(*store[T]) iter.Seq2[R, error], at
 		advance := func(h head) {
 			row, err, ok := h.next()
 			if h.row = row; err != nil {
-				s.unread = append(s.unread, ops.Unknown{What: "database " + h.in.name, Err: h.in.source.Explain(err)})
+				s.unread = append(s.unread, ops.Unknown{Kind: ops.PartDatabase, Name: h.in.name, Err: h.in.source.Explain(err)})
 			} else if ok {
 				heads = append(heads, h)
 			}

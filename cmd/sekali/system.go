@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/ops"
@@ -55,18 +54,18 @@ func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
 	if err = o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err == nil {
 		d.Outbox = box
 	} else if !errors.Is(err, outbox.ErrNoTable) {
-		s.Unknown = append(s.Unknown, ops.Unknown{What: "outbox " + o.name, Err: d.Explain(err)})
+		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartOutbox, Name: o.name, Err: d.Explain(err)})
 	}
 
 	ledger, err := o.ledger(ctx)
 	if err == nil {
 		d.Calls = ledger
 	} else if !errors.Is(err, calls.ErrNoTable) {
-		s.Unknown = append(s.Unknown, ops.Unknown{What: "call ledger " + o.name, Err: d.Explain(err)})
+		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartCalls, Name: o.name, Err: d.Explain(err)})
 	}
 
 	if d.Order, err = o.ordering(ctx); err != nil {
-		s.Unknown = append(s.Unknown, ops.Unknown{What: "ordering " + o.name, Err: err})
+		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartOrdering, Name: o.name, Err: err})
 	}
 
 	s.Databases = append(s.Databases, d)
@@ -84,7 +83,7 @@ var errIncomplete = failf("the answer is incomplete, see above")
 // incomplete prints what an answer lacks, and fails. An outbox is only worth the warning.
 func (a *app) incomplete(all []ops.Unknown) error {
 	a.warnUnknown(all)
-	if slices.ContainsFunc(all, func(u ops.Unknown) bool { return !strings.HasPrefix(u.What, "outbox ") }) {
+	if slices.ContainsFunc(all, func(u ops.Unknown) bool { return u.Kind != ops.PartOutbox }) {
 		return errIncomplete
 	}
 

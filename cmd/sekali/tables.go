@@ -129,7 +129,7 @@ func (a *app) firstTable(ctx context.Context, l *openLetters, given int, allowLo
 		}
 		l.Name = a.sharedName
 		if err = a.connect(ctx, &o, false); err != nil && a.tolerant && len(l.inboxes) > 0 {
-			a.unreachable = append(a.unreachable, ops.Unknown{What: ops.LettersTable, Err: err})
+			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.LettersTable, Err: err})
 			return o, nil
 		}
 	case len(l.inboxes)+len(a.unreachable) == 1:
@@ -178,7 +178,7 @@ func (a *app) ownTables(ctx context.Context, l *openLetters, first openInbox, al
 		case err == nil:
 			l.Own, l.homes[o.name] = append(l.Own, ops.Table{Letters: own, Name: o.name}), o.source
 		case !errors.Is(err, dlq.ErrNoTable):
-			a.unreachable = append(a.unreachable, ops.Unknown{What: ops.OwnLetters(o.name), Err: o.source.Explain(err)})
+			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.OwnLetters, Name: o.name, Err: o.source.Explain(err)})
 		}
 	}
 }

@@ -24,8 +24,7 @@ func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 
 	seen := make(map[string]string)
 	for _, o := range all {
-		what := "inbox " + o.name
-		if slices.ContainsFunc(a.unreachable, func(u ops.Unknown) bool { return u.What == what }) {
+		if slices.ContainsFunc(a.unreachable, func(u ops.Unknown) bool { return u.About(ops.PartInbox, o.name) }) {
 			continue
 		}
 
@@ -38,7 +37,7 @@ func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 		case !a.tolerant:
 			return nil, fmt.Errorf("%w; to work with another inbox, choose it with --in NAME", err)
 		default:
-			a.unreachable = append(a.unreachable, ops.Unknown{What: what, Err: err})
+			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.PartInbox, Name: o.name, Err: err})
 		}
 	}
 	if len(opened) == 0 {

@@ -254,7 +254,7 @@ func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v vi
 	v.several = !h.system.Embedded && (len(h.system.Databases) > 1 || h.system.Several())
 	if status == http.StatusOK {
 		for _, u := range h.system.Unknown {
-			if !slices.ContainsFunc(v.Unreachable, func(said ops.Unknown) bool { return said.What == u.What }) {
+			if !slices.ContainsFunc(v.Unreachable, u.SamePart) {
 				v.Unreachable = append(v.Unreachable, u)
 			}
 		}

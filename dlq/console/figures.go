@@ -2,7 +2,6 @@ package console
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/operate/ops"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -42,7 +41,9 @@ type figures struct {
 }
 
 func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
-	lettersRead := !slices.ContainsFunc(s.Unknown, func(u ops.Unknown) bool { return strings.HasPrefix(u.What, ops.LettersTable) })
+	lettersRead := !slices.ContainsFunc(s.Unknown, func(u ops.Unknown) bool {
+		return u.Kind == ops.LettersTable || u.Kind == ops.OwnLetters
+	})
 	f.Dead.N = float64(ops.Health{Queues: queues}.Dead())
 
 	var histories [][]history.Bucket
@@ -91,8 +92,11 @@ func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
 
 // mayHideQueues is true of every part that is not known to have none.
 func mayHideQueues(u ops.Unknown) bool {
-	others := []string{ops.TheBroker, "outbox", "call ledger", "ordering", "the comparison"}
-	return !slices.ContainsFunc(others, func(part string) bool { return strings.HasPrefix(u.What, part) })
+	others := []ops.Part{
+		ops.TheBroker, ops.PartOutbox, ops.PartCalls, ops.PartOrdering, ops.TheComparison,
+	}
+
+	return !slices.Contains(others, u.Kind)
 }
 
 // incomplete marks all sums: whole queues may be missing from them.

@@ -62,7 +62,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	p.Trace = everywhere.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
 	if l.State != dlq.Resolved {
 		if p.Gap, err = h.system.GapOf(ctx, l); err != nil {
-			p.Unknown, err = append(p.Unknown, ops.Unknown{What: "ordering", Err: err}), nil
+			p.Unknown, err = append(p.Unknown, ops.Unknown{Kind: ops.PartOrdering, Err: err}), nil
 		}
 	}
 	p.Offer, p.Option = ops.Offer(p.Judged)

@@ -146,13 +146,15 @@ func TestALargeSystemShowsWhatNeedsAnOperatorFirst(t *testing.T) {
 
 func TestWhatWasNotReadIsNeitherZeroNorGreen(t *testing.T) {
 	for want, change := range map[string]func(s *snapshot){
-		`"Processed">?<`:    func(s *snapshot) { s.Queues[0].History = nil },
-		`"Failed">?<`:       func(s *snapshot) { s.Queues[0].Instances[0].Unrecorded = true },
-		`"Backlog">?<`:      func(s *snapshot) { s.Queues[0].Broker = nil },
-		`"Retrying">?<`:     func(s *snapshot) { s.Queues[0].Retries.Known = false },
-		`"Dead letters">?<`: func(s *snapshot) { s.Unknown = []ops.Unknown{{What: ops.OwnLetters("db"), Err: errors.New("down")}} },
+		`"Processed">?<`: func(s *snapshot) { s.Queues[0].History = nil },
+		`"Failed">?<`:    func(s *snapshot) { s.Queues[0].Instances[0].Unrecorded = true },
+		`"Backlog">?<`:   func(s *snapshot) { s.Queues[0].Broker = nil },
+		`"Retrying">?<`:  func(s *snapshot) { s.Queues[0].Retries.Known = false },
+		`"Dead letters">?<`: func(s *snapshot) {
+			s.Unknown = []ops.Unknown{{Kind: ops.OwnLetters, Name: "db", Err: errors.New("down")}}
+		},
 		"Dead letters</dt><dd>0&#43;?<": func(s *snapshot) {
-			s.Unknown = []ops.Unknown{{What: "inbox other", Err: errors.New("down")}}
+			s.Unknown = []ops.Unknown{{Kind: ops.PartInbox, Name: "other", Err: errors.New("down")}}
 		},
 	} {
 		s := busy(history.Hour, 1, 1)

@@ -59,7 +59,7 @@ func (c *snapshots) read(ctx context.Context, system *ops.System, span history.S
 	s := &snapshot{Health: system.HealthOver(ctx, span)}
 	s.Running, s.RunsUnread = system.Runs(ctx, shownRuns)
 	s.Running = slices.DeleteFunc(s.Running, func(r ops.Run) bool { return r.State != dlq.Running })
-	s.RunsUnread = slices.DeleteFunc(s.RunsUnread, func(u ops.Unknown) bool { return s.Lacks(u.What) })
+	s.RunsUnread = slices.DeleteFunc(s.RunsUnread, func(u ops.Unknown) bool { return s.Lacks(u.Kind, u.Name) })
 	s.expires = time.Now().Add(min(max(minSnapshotAge, 4*time.Since(begun)), maxSnapshotAge))
 
 	c.mu.Lock()

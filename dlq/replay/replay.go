@@ -253,7 +253,7 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 			err = c.addLetters(ctx, system, s, services)
 		}
 		if err != nil {
-			system.Unknown = append(system.Unknown, ops.Unknown{What: "database " + s.Name, Err: err})
+			system.Unknown = append(system.Unknown, ops.Unknown{Kind: ops.PartDatabase, Name: s.Name, Err: err})
 		} else {
 			system.Databases = append(system.Databases, d)
 		}

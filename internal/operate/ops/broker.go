@@ -47,7 +47,7 @@ func unreachable(err error) error {
 		return err
 	}
 
-	return Unknown{TheBroker, err}
+	return Unknown{Kind: TheBroker, Err: err}
 }
 
 func (s *System) broker() dlq.Broker {

@@ -240,7 +240,7 @@ func (s *System) undecided(ctx context.Context, f dlq.Filter) (warnings []string
 		}
 		for call, err := range EachCall(ctx, d.Calls, "uncertain") {
 			if err != nil {
-				warnings = append(warnings, d.unknown("call ledger", err).Error())
+				warnings = append(warnings, d.unknown(PartCalls, err).Error())
 				break
 			}
 			uncertain[[2]string{call.Consumer, call.Key}] = true

@@ -129,7 +129,7 @@ func (a *advance) run(ctx context.Context) error {
 	var consumers []*reader
 	for _, d := range a.Databases {
 		all, err := a.orderedIn(ctx, d)
-		a.lacks(d.unknown, "ordering", err)
+		a.lacks(d, PartOrdering, err)
 		for _, o := range all {
 			if numbering.Counted(o.Number) {
 				consumers = append(consumers, &reader{ordered: o, seen: map[int64]bool{}})
@@ -143,7 +143,7 @@ func (a *advance) run(ctx context.Context) error {
 	}
 
 	for _, d := range a.Databases {
-		a.lacks(d.unknown, "outbox", d.eachUnsent(ctx, false, func(u numbering.Unsent) error {
+		a.lacks(d, PartOutbox, d.eachUnsent(ctx, false, func(u numbering.Unsent) error {
 			a.message(ctx, u.Message.Metadata.Get)
 			return a.failed
 		}))
@@ -155,15 +155,15 @@ func (a *advance) run(ctx context.Context) error {
 		return err
 	}
 	if err := a.letters(ctx, consumers); err != nil {
-		a.report.Unknown = append(a.report.Unknown, Unknown{LettersTable, err})
+		a.report.Unknown = append(a.report.Unknown, Unknown{Kind: LettersTable, Err: err})
 	}
 
 	for _, r := range consumers {
-		a.lacks(r.db.unknown, "ordering", a.meet(ctx, r))
+		a.lacks(r.db, PartOrdering, a.meet(ctx, r))
 	}
 	a.findNames(ctx, consumers)
 	for _, r := range consumers {
-		a.lacks(r.db.unknown, "ordering", a.positions(ctx, r))
+		a.lacks(r.db, PartOrdering, a.positions(ctx, r))
 		if a.reads(r) {
 			a.report.Readers = append(a.report.Readers, readerOf(r.ordered, queues))
 		}
@@ -172,9 +172,9 @@ func (a *advance) run(ctx context.Context) error {
 	return nil
 }
 
-func (a *advance) lacks(unknown func(part string, err error) Unknown, part string, err error) {
+func (a *advance) lacks(d Database, part Part, err error) {
 	if err != nil && a.failed == nil {
-		a.report.Unknown = addUnknown(a.report.Unknown, unknown(part, err))
+		a.report.Unknown = addUnknown(a.report.Unknown, d.unknown(part, err))
 	}
 }
 

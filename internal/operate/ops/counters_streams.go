@@ -70,7 +70,7 @@ func (a *advance) findNames(ctx context.Context, consumers []*reader) {
 		if !lacking() {
 			return
 		}
-		a.lacks(d.unknown, "sent messages", d.eachSentPage(ctx, recovery.SentFilter{}, func(page []recovery.Sent) (bool, error) {
+		a.lacks(d, PartSent, d.eachSentPage(ctx, recovery.SentFilter{}, func(page []recovery.Sent) (bool, error) {
 			for _, sent := range page {
 				a.learn(numbering.NameOf(sent.Message.Metadata.Get))
 			}

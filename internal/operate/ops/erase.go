@@ -83,7 +83,7 @@ func (s *System) PlanErase(ctx context.Context, key string) (Erased, error) {
 			plan.sentIn[i], err = plan.countSent(ctx, d)
 		}
 		if err != nil {
-			plan.Unknown = append(plan.Unknown, d.unknown("database", err))
+			plan.Unknown = append(plan.Unknown, d.unknown(PartDatabase, err))
 		}
 	}
 	slices.Sort(plan.Caused)
@@ -166,7 +166,7 @@ func (s *System) Erase(ctx context.Context, plan Erased, note inbox.Note) (done 
 	done.Unsent, done.Sent, done.Held, done.Responses = 0, 0, 0, 0
 	for i, d := range s.Databases {
 		if err := errors.Join(done.erase(ctx, d, plan.sentIn[i], note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note)); err != nil {
-			done.Unknown = addUnknown(done.Unknown, d.unknown("database", err))
+			done.Unknown = addUnknown(done.Unknown, d.unknown(PartDatabase, err))
 		}
 	}
 
@@ -234,10 +234,3 @@ func (e *Erased) eraseResponses(ctx context.Context, d Database, note inbox.Note
 }
 
 // addUnknown names each part once.
-func addUnknown(all []Unknown, u Unknown) []Unknown {
-	if slices.ContainsFunc(all, func(old Unknown) bool { return old.What == u.What }) {
-		return all
-	}
-
-	return append(all, u)
-}

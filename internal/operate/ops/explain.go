@@ -99,14 +99,14 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		if d.Inbox != nil {
 			if err := e.readInbox(limited, d, key); err != nil {
-				e.Unknown = addUnknown(e.Unknown, d.unknown("inbox", err))
+				e.Unknown = addUnknown(e.Unknown, d.unknown(PartInbox, err))
 			}
 		}
 		if d.Calls != nil {
 			e.readLedger(limited, d)
 		}
 		if err := e.readOrder(limited, d, key); err != nil {
-			e.Unknown = addUnknown(e.Unknown, d.unknown("ordering", err))
+			e.Unknown = addUnknown(e.Unknown, d.unknown(PartOrdering, err))
 		}
 		cancel()
 	}
@@ -115,7 +115,7 @@ func (s *System) Explain(ctx context.Context, key string, maxLetters int) Explan
 	if err := s.FindMissing(ctx, e.Gaps); err != nil {
 		u, ok := errors.AsType[Unknown](err)
 		if !ok {
-			u = Unknown{LettersTable, err}
+			u = Unknown{Kind: LettersTable, Err: err}
 		}
 		e.Unknown = addUnknown(e.Unknown, u)
 	}
@@ -127,7 +127,7 @@ func (e *Explanation) readLedger(ctx context.Context, d Database) {
 	for _, key := range e.Journey.keys() {
 		found, err := d.Calls.List(ctx, calls.Filter{Key: key})
 		if err != nil {
-			e.Unknown = append(e.Unknown, d.unknown("call ledger", err))
+			e.Unknown = append(e.Unknown, d.unknown(PartCalls, err))
 			return
 		}
 		for _, call := range found {
@@ -223,7 +223,7 @@ func (t *Trace) readCalls(ctx context.Context, d Database, key string) {
 	for _, form := range wire.StoredForms(key) {
 		found, err := d.Calls.List(ctx, calls.Filter{Key: form})
 		if err != nil {
-			t.Unknown = append(t.Unknown, d.unknown("call ledger", err))
+			t.Unknown = append(t.Unknown, d.unknown(PartCalls, err))
 			return
 		}
 		for _, call := range found {
@@ -235,7 +235,7 @@ func (t *Trace) readCalls(ctx context.Context, d Database, key string) {
 func (t *Trace) readOutbox(ctx context.Context, d Database, chain string) {
 	found, err := d.Outbox.Unsent(ctx, chain)
 	if err != nil {
-		t.Unknown = append(t.Unknown, d.unknown("outbox", err))
+		t.Unknown = append(t.Unknown, d.unknown(PartOutbox, err))
 	}
 	for _, u := range found {
 		t.Unsent = append(t.Unsent, Unsent{u, d.Name})

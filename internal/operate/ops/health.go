@@ -174,23 +174,23 @@ func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 	for _, d := range s.Databases {
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		if err := h.readOutbox(limited, d); err != nil {
-			h.Unknown = append(h.Unknown, d.unknown("outbox", err))
+			h.Unknown = append(h.Unknown, d.unknown(PartOutbox, err))
 		}
 		if err := h.readCalls(limited, d); err != nil {
-			h.Unknown = append(h.Unknown, d.unknown("call ledger", err))
+			h.Unknown = append(h.Unknown, d.unknown(PartCalls, err))
 		}
 		if err := h.readOrder(limited, d); err != nil {
-			h.Unknown = append(h.Unknown, d.unknown("ordering", err))
+			h.Unknown = append(h.Unknown, d.unknown(PartOrdering, err))
 		}
 		if err := h.readRestore(limited, d); err != nil {
-			h.Unknown = append(h.Unknown, d.unknown("the record of restores in", err))
+			h.Unknown = append(h.Unknown, d.unknown(PartRestores, err))
 		}
 		cancel()
 	}
 	for _, d := range s.Databases { // after all outboxes, which have the retries
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		if err := h.readConsumers(limited, d); err != nil {
-			h.Unknown = append(h.Unknown, d.unknown("the history in", err))
+			h.Unknown = append(h.Unknown, d.unknown(PartHistory, err))
 		}
 		cancel()
 	}
@@ -203,7 +203,7 @@ func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 }
 
 func (h *Health) readQueues(ctx context.Context, s *System, b dlq.Broker) {
-	if !s.Lacks(LettersTable) {
+	if !s.Lacks(LettersTable, "") {
 		all, err := s.Letters.Status(ctx, b)
 		if unknown, ok := errors.AsType[Unknown](err); ok {
 			h.Unknown = append(h.Unknown, unknown)
@@ -213,18 +213,18 @@ func (h *Health) readQueues(ctx context.Context, s *System, b dlq.Broker) {
 			h.Queues = s.named(all)
 			return
 		}
-		h.Unknown = append(h.Unknown, Unknown{LettersTable, err})
+		h.Unknown = append(h.Unknown, Unknown{Kind: LettersTable, Err: err})
 	}
 
 	all, err := s.Letters.Queues(ctx, nil) // which reads only the inboxes
 	if err != nil {
-		h.Unknown = append(h.Unknown, Unknown{"the registry of consumers", err})
+		h.Unknown = append(h.Unknown, Unknown{Kind: TheRegistry, Err: err})
 	}
 	h.Queues = s.named(all)
 }
 
 func (h *Health) readOwn(ctx context.Context, s *System, b dlq.Broker) {
-	if h.Lacks(TheBroker) {
+	if h.Lacks(TheBroker, "") {
 		b = nil
 	}
 
@@ -233,7 +233,9 @@ func (h *Health) readOwn(ctx context.Context, s *System, b dlq.Broker) {
 }
 
 // Lacks reports whether a part is among the Unknown.
-func (h Health) Lacks(what string) bool { return (&System{Unknown: h.Unknown}).Lacks(what) }
+func (h Health) Lacks(kind Part, name string) bool {
+	return slices.ContainsFunc(h.Unknown, func(u Unknown) bool { return u.About(kind, name) })
+}
 
 func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 	if d.Outbox == nil {

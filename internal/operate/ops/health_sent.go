@@ -93,7 +93,7 @@ func (s *System) compare(ctx context.Context, limit time.Duration) sample {
 	result := sample{at: time.Now()}
 	found, err := s.Reconcile(ctx, Selection{Newest: HealthSample}, nil)
 	if err != nil {
-		result.unknown = []Unknown{{"the comparison with sent messages", err}}
+		result.unknown = []Unknown{{Kind: TheComparison, Err: err}}
 	}
 	result.unknown, result.late = append(result.unknown, found.Unknown...), ctx.Err() != nil
 

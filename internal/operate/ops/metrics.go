@@ -46,7 +46,7 @@ func (h Health) Gauges() []gauges.Sample {
 
 // Unanswered is the Health of a system whose reading has not ended.
 func (s *System) Unanswered(err error) Health {
-	return Health{At: time.Now(), Unknown: []Unknown{{"the health of the system", err}}, embedded: s.Embedded}
+	return Health{At: time.Now(), Unknown: []Unknown{{Kind: TheHealth, Err: err}}, embedded: s.Embedded}
 }
 
 type metrics struct {

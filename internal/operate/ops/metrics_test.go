@@ -73,10 +73,10 @@ func TestWhatWasNotReadHasNoSeries(t *testing.T) {
 	q.Broker, q.History, q.Retries = nil, nil, Retries{}
 	down := errors.New("dial 10.1.2.3: refused")
 
-	for _, table := range []string{LettersTable, OwnLetters("main")} {
-		text := Health{Queues: []Queue{q}, Unknown: []Unknown{{TheBroker, down}, {table, down}}}.Metrics()
+	for _, table := range []Unknown{{Kind: LettersTable, Err: down}, {Kind: OwnLetters, Name: "main", Err: down}} {
+		text := Health{Queues: []Queue{q}, Unknown: []Unknown{{Kind: TheBroker, Err: down}, table}}.Metrics()
 
-		testkit.Says(t, text, `{kind="unreachable",part="the broker"} 1`, `part="`+table+`"} 1`, `{scope="system"} 0`)
+		testkit.Says(t, text, `{kind="unreachable",part="the broker"} 1`, `part="`+table.What()+`"} 1`, `{scope="system"} 0`)
 		for _, unknown := range []string{"waiting", "retrying", "dead_letter", "per_second", "service_instances", "refused"} {
 			if strings.Contains(text, unknown) {
 				t.Errorf("the metrics have %q:\n%s", unknown, text)
@@ -179,7 +179,7 @@ func TestEachKindOfProblemHasOneAlertThatNamesItsCause(t *testing.T) {
 	var set gauges.Set
 	set.Add(gauges.Healthy, 0, "system")
 	for _, kind := range kinds(t) {
-		set.Add(gauges.Problems, 1, "main", "shop", "stock", "orders", string(kind), TheBroker)
+		set.Add(gauges.Problems, 1, "main", "shop", "stock", "orders", string(kind), string(TheBroker))
 	}
 	firing := alerts.Firing(t, gauges.Text(set.Samples), Health{Queues: []Queue{runningQueue("stock")}}.Metrics())
 

@@ -129,7 +129,7 @@ func (e *Explanation) addHeld(ctx context.Context, s *System, key string) {
 		caused, err := d.Order.Caused(limited, key)
 		cancel()
 		if err != nil {
-			e.Unknown = addUnknown(e.Unknown, d.unknown("ordering", err))
+			e.Unknown = addUnknown(e.Unknown, d.unknown(PartOrdering, err))
 		}
 
 		for _, held := range slices.Sorted(maps.Keys(caused))[:min(len(caused), journeyLimit)] {

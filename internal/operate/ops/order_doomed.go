@@ -22,7 +22,7 @@ func (s *System) doomed(ctx context.Context, f dlq.Filter) (map[string][]int64, 
 	for _, d := range s.Databases {
 		all, err := s.orderedIn(ctx, d)
 		if consumers = append(consumers, all...); err != nil {
-			return nil, d.unknown("ordering", err)
+			return nil, d.unknown(PartOrdering, err)
 		}
 	}
 	if len(consumers) == 0 {
@@ -54,7 +54,7 @@ func (s *System) doomed(ctx context.Context, f dlq.Filter) (map[string][]int64, 
 
 		positions, err := o.groups.Positions(ctx, o.Name, groups)
 		if err != nil {
-			return nil, o.db.unknown("ordering", err)
+			return nil, o.db.unknown(PartOrdering, err)
 		}
 		for n, p := range positions {
 			if why := o.refusal(p, numbers[n]); why != "" {

@@ -82,7 +82,7 @@ func (q Queue) problem(area Area, kind ProblemKind) Problem {
 func (h Health) Problems() []Problem {
 	var p problems
 	for _, u := range h.Unknown {
-		p.addf(Problem{Area: Unreachable, Kind: KindUnreachable, Part: u.What}, "%s", u)
+		p.addf(Problem{Area: Unreachable, Kind: KindUnreachable, Part: u.What()}, "%s", u)
 	}
 	for _, q := range h.Queues {
 		p.addQueue(q)

@@ -31,7 +31,7 @@ func (s *System) Leftovers(ctx context.Context, database string, c inbox.Consume
 	old := s.statusOf(ctx, database, c.Name, &left)
 	left.addBroker(c.Queue, old)
 	for _, u := range s.Unknown {
-		if strings.HasPrefix(u.What, "outbox ") || strings.HasPrefix(u.What, "inbox ") {
+		if u.Kind == PartOutbox || u.Kind == PartInbox {
 			left.unchecked(u)
 		}
 	}
@@ -46,7 +46,7 @@ func (s *System) Leftovers(ctx context.Context, database string, c inbox.Consume
 		}
 		pending, err := PendingIn(ctx, d.Outbox)
 		if err != nil {
-			left.unchecked(d.unknown("outbox", err))
+			left.unchecked(d.unknown(PartOutbox, err))
 		}
 
 		for _, topic := range slices.Sorted(maps.Keys(pending)) {
@@ -132,7 +132,7 @@ func (s *System) readers(ctx context.Context, database string, c inbox.Consumer,
 
 		consumers, err := d.Inbox.Consumers(ctx)
 		if err != nil {
-			left.unchecked(d.unknown("inbox", err))
+			left.unchecked(d.unknown(PartInbox, err))
 			continue
 		}
 		for _, other := range consumers {
@@ -148,7 +148,7 @@ func (s *System) readers(ctx context.Context, database string, c inbox.Consumer,
 			err = readErr
 		}
 		if err != nil {
-			left.unchecked(d.unknown("the subscriptions in", err))
+			left.unchecked(d.unknown(PartSubscriptions, err))
 		}
 	}
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -32,31 +31,31 @@ func (s *System) Reachable(ctx context.Context) *System {
 		if errs[i] == nil {
 			rest.Databases = append(rest.Databases, d)
 		} else {
-			rest.Unknown = append(rest.Unknown, d.unknown("inbox", errs[i]))
+			rest.Unknown = append(rest.Unknown, d.unknown(PartInbox, errs[i]))
 			rest.Letters = rest.Letters.WithoutInbox(d.Name)
 			rest.Own = slices.DeleteFunc(slices.Clone(rest.Own), func(t Table) bool { return t.Inbox(d.Name) != nil })
 		}
 	}
 	if err != nil {
-		rest.Unknown = append(rest.Unknown, Unknown{LettersTable, err})
+		rest.Unknown = append(rest.Unknown, Unknown{Kind: LettersTable, Err: err})
 	}
 
 	return &rest
 }
 
 // Lacks reports whether a part is among the Unknown.
-func (s *System) Lacks(what string) bool {
-	return slices.ContainsFunc(s.Unknown, func(u Unknown) bool { return u.What == what })
+func (s *System) Lacks(kind Part, name string) bool {
+	return slices.ContainsFunc(s.Unknown, func(u Unknown) bool { return u.About(kind, name) })
 }
 
 // Partial returns why no letter may be collected, edited or sent now, or nil. Without an inbox, a letter could be
 // judged by a consumer of the same name in another one, or be stored without its key.
 func (s *System) Partial() error {
 	for _, u := range s.Unknown {
-		if u.What == LettersTable {
+		if u.Kind == LettersTable {
 			return u
 		}
-		if strings.HasPrefix(u.What, "inbox ") {
+		if u.Kind == PartInbox {
 			return fmt.Errorf("%w; wait for it, or choose another inbox with sekali --in NAME", u)
 		}
 	}

@@ -229,7 +229,8 @@ func (l *lookup) readLetters(ctx context.Context) error {
 	}
 	system := l.system.Of(l.site.Name)
 	if unread := system.Unread(); len(unread) > 0 {
-		return Unknown{unread[0].What, errors.New("the consumer's dead letters may be there")}
+		unread[0].Err = errors.New("the consumer's dead letters may be there")
+		return unread[0]
 	}
 
 	l.letters = make(map[uint64]account)

@@ -148,7 +148,7 @@ func (q *queueState) peek(ctx context.Context) error {
 
 	head, err := port.Peek(ctx, q.system.Transport, q.queue, n)
 	if err != nil {
-		return Unknown{TheBroker, fmt.Errorf("peek at %q: %w", q.queue, err)}
+		return Unknown{Kind: TheBroker, Err: fmt.Errorf("peek at %q: %w", q.queue, err)}
 	}
 
 	q.head = make(map[string]bool, len(head))
@@ -167,7 +167,7 @@ func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err er
 	for _, p := range q.producers {
 		page, err := p.site.store.SentPage(ctx, recovery.SentFilter{Topics: q.Topics, After: after[p]})
 		if err != nil {
-			return n, p.site.unknown("database", err)
+			return n, p.site.unknown(PartDatabase, err)
 		}
 		for _, m := range page {
 			if after[p] = m.ID; q.reaches(m.Broker) {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -65,7 +64,7 @@ func (s *System) scope(ctx context.Context, sel Selection) (*scope, error) {
 	for _, d := range s.Databases {
 		consumers, err := sc.add(ctx, d)
 		if err != nil {
-			sc.unknown = addUnknown(sc.unknown, d.unknown("database", err))
+			sc.unknown = addUnknown(sc.unknown, d.unknown(PartDatabase, err))
 		}
 		known = append(known, consumers...)
 	}
@@ -115,15 +114,14 @@ func (sc *scope) needs(u Unknown) bool {
 	}
 	named := len(sc.sel.From) > 0 && sc.sel.Database+sc.sel.Consumer != ""
 
-	return u.What != TheBroker && (!named || u.What == LettersTable ||
-		slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(u.What, " "+name) }))
+	return u.Kind != TheBroker && (!named || u.Kind == LettersTable || u.Name != "" && slices.Contains(names, u.Name))
 }
 
 // failed records that a consumer's numbers mean nothing.
 func (sc *scope) failed(c *comparison, err error) {
 	u, ok := errors.AsType[Unknown](err)
 	if !ok {
-		u = c.site.unknown("database", err)
+		u = c.site.unknown(PartDatabase, err)
 	}
 	sc.unknown = addUnknown(sc.unknown, u)
 	c.Compared = Compared{Database: c.Database, Consumer: c.Consumer, Topics: c.Topics, NotCompared: u.Error()}
@@ -257,7 +255,7 @@ func (sc *scope) producerReports(ctx context.Context) (all []Producer) {
 		if sc.sel.Database == "" && sc.sel.Consumer == "" && sc.sel.Newest == 0 {
 			topics, err := p.site.store.Topics(ctx, sc.sel.Since)
 			if err != nil {
-				sc.unknown = addUnknown(sc.unknown, p.site.unknown("database", err))
+				sc.unknown = addUnknown(sc.unknown, p.site.unknown(PartDatabase, err))
 			}
 			for _, t := range topics {
 				if !slices.ContainsFunc(sc.comparisons, func(c *comparison) bool { return c.reads(t) }) {

@@ -27,7 +27,7 @@ type producer struct {
 
 func (p *producer) refresh(ctx context.Context) (err error) {
 	if p.Bounds, err = p.site.store.Bounds(ctx); err != nil {
-		return p.site.unknown("database", err)
+		return p.site.unknown(PartDatabase, err)
 	}
 
 	return nil
@@ -110,7 +110,7 @@ func (f *feed) head() time.Time { return f.page[0].At.Add(f.behind) }
 func (f *feed) fill(ctx context.Context) (err error) {
 	if f.filter.After < f.Last {
 		if f.page, err = f.site.store.SentPage(ctx, f.filter); err != nil {
-			return f.site.unknown("database", err)
+			return f.site.unknown(PartDatabase, err)
 		}
 	}
 	if len(f.page) > 0 {

@@ -65,7 +65,7 @@ func (r *recoverer) dateRules(ctx context.Context, record bool) error {
 			continue
 		}
 		if err := all[i].site.audit.Record(ctx, r.Note.Who, r.Note.Why, actionKeyRuleTimes, name, formatTimes(times)); err != nil {
-			return all[i].site.unknown("database", err)
+			return all[i].site.unknown(PartDatabase, err)
 		}
 	}
 
@@ -92,7 +92,7 @@ func (sc *scope) topicsUntil(ctx context.Context, until time.Time) (all []keptTo
 	for _, p := range sc.producers {
 		topics, err := p.site.store.Topics(ctx, time.Time{})
 		if err != nil {
-			return nil, p.site.unknown("database", err)
+			return nil, p.site.unknown(PartDatabase, err)
 		}
 		for _, t := range topics {
 			if t.Newest.After(until) {
@@ -131,7 +131,7 @@ func (r *recoverer) moves(ctx context.Context) error {
 
 	for _, d := range r.sites { // the new version may read other topics than the backup's
 		if err := d.readTopics(ctx); err != nil {
-			return d.unknown("database", err)
+			return d.unknown(PartDatabase, err)
 		}
 	}
 	before := r.problems
@@ -250,7 +250,7 @@ func (r *recoverer) verifyRules(ctx context.Context) error {
 			}
 			keys, err := c.claimedTwice(ctx, f)
 			if err != nil {
-				return c.site.unknown("database", err)
+				return c.site.unknown(PartDatabase, err)
 			}
 			if len(keys) > 0 {
 				r.reportf(Left, "%s: %s ran under both key rules, because %s is too late for the change, such as %s. Repair what was doubled.",

@@ -94,7 +94,7 @@ func (r *recoverer) checkOthers(ctx context.Context) error {
 	for _, d := range r.Databases {
 		store, err := d.keeps(ctx)
 		if err != nil {
-			return d.unknown("database", err)
+			return d.unknown(PartDatabase, err)
 		}
 		if slices.Contains(r.Restored, d.Name) {
 			continue
@@ -106,7 +106,7 @@ func (r *recoverer) checkOthers(ctx context.Context) error {
 
 		switch restore, err := store.Restore(ctx); {
 		case err != nil:
-			return d.unknown("database", err)
+			return d.unknown(PartDatabase, err)
 		case restore.Phase != recovery.Done:
 			names := append(r.operands(), shell.Word(d.Name))
 			return fmt.Errorf("the recovery of %s is not finished: %s", d.Name, shell.Command("sekali recover", "--why ...", names...))
@@ -137,7 +137,7 @@ func (r *recoverer) open(ctx context.Context) (all []*restored, err error) {
 			err = d.read(ctx)
 		}
 		if err != nil {
-			return nil, d.unknown("database", err)
+			return nil, d.unknown(PartDatabase, err)
 		}
 		all = append(all, d)
 	}
@@ -190,7 +190,7 @@ func (d *restored) byHand(why string) error {
 func (r *recoverer) examine(ctx context.Context, d *restored) error {
 	bounds, err := d.store.Bounds(ctx)
 	if err != nil {
-		return d.unknown("database", err)
+		return d.unknown(PartDatabase, err)
 	}
 	if len(d.topics) == 0 && bounds.Last == 0 && !r.Force {
 		return d.byHand("shows no sign of KeepSent, neither a subscription nor a sent message")
@@ -287,7 +287,7 @@ func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) 
 		first, err := store.SentPage(ctx, recovery.SentFilter{Topics: d.topics, Limit: 1})
 		period, periodErr := store.Period(ctx)
 		if err := errors.Join(err, periodErr); err != nil {
-			return producer.unknown("database", err)
+			return producer.unknown(PartDatabase, err)
 		}
 		if some = some || len(first) > 0; period > 0 {
 			shortest = min(period, cmp.Or(shortest, period))

@@ -35,7 +35,7 @@ func (r *recoverer) copies(ctx context.Context) error {
 
 		for _, one := range plan.replays {
 			if err := one.sendCopies(ctx); err != nil {
-				return one.site.unknown("database", err)
+				return one.site.unknown(PartDatabase, err)
 			}
 			if one.replayed > 0 {
 				r.reportf(Warning, "%s got %s again, because several contents have one key. Each conflict becomes a dead letter: "+

@@ -96,7 +96,7 @@ func (o *orphans) findLosses(ctx context.Context, sites []*restored) error {
 		from, lastErr := d.store.LastSent(ctx, d.restore.At)
 		period, periodErr := d.store.Period(ctx)
 		if err := errors.Join(err, lastErr, periodErr); err != nil {
-			return d.unknown("database", err)
+			return d.unknown(PartDatabase, err)
 		}
 		if len(read) == 0 {
 			continue

@@ -40,7 +40,7 @@ func (r *recoverer) start(ctx context.Context) error {
 		for _, d := range all {
 			relaying, err := d.store.Relaying(ctx)
 			if err != nil {
-				return "", d.unknown("database", err)
+				return "", d.unknown(PartDatabase, err)
 			}
 			if !relaying {
 				down = append(down, d)
@@ -147,7 +147,7 @@ func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool
 
 		held, err := d.Order.Held(ctx, order.Filter{})
 		if err != nil {
-			return result, d.unknown("ordering", err)
+			return result, d.unknown(PartOrdering, err)
 		}
 		for _, h := range held {
 			lacking[maphash.Comparable(seed, wire.Cause{Consumer: h.Consumer, Key: h.Key})] = true
@@ -182,7 +182,7 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 	for _, d := range all {
 		bounds, err := d.store.Bounds(ctx)
 		if err != nil {
-			return false, d.unknown("database", err)
+			return false, d.unknown(PartDatabase, err)
 		}
 		err = r.await(ctx, "timers that they cancel may fire", func(ctx context.Context) (string, error) {
 			n, err := d.store.Unsent(ctx, topics, bounds.Now)
@@ -208,7 +208,7 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 			return true, nil
 		})
 		if err != nil {
-			return false, d.unknown("database", err)
+			return false, d.unknown(PartDatabase, err)
 		}
 	}
 

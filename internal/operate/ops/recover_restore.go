@@ -25,7 +25,7 @@ const (
 func (r *recoverer) enter(ctx context.Context, d *restored, phase recovery.Phase, action string) error {
 	actions, err := d.store.DB.Beside(ctx, "sekali_actions")
 	if err != nil && !errors.Is(err, sqldb.ErrNoTable) { // a producer needs no inbox
-		return d.unknown("database", err)
+		return d.unknown(PartDatabase, err)
 	}
 
 	var now recovery.Restore
@@ -71,7 +71,7 @@ func (r *recoverer) hold(ctx context.Context) error {
 	for _, d := range held {
 		relaying, err := d.store.Relaying(ctx) // it may have started while the operator read the question
 		if d.running = d.running || relaying; err != nil {
-			return d.unknown("database", err)
+			return d.unknown(PartDatabase, err)
 		}
 
 		// An instance that runs obeys only after a while, and then its handlers must end.

@@ -26,7 +26,7 @@ func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay,
 			}
 			n, retries, err := one.outstanding(ctx, over)
 			if err != nil {
-				return "", one.site.unknown("database", err)
+				return "", one.site.unknown(PartDatabase, err)
 			}
 			if n > 0 {
 				pending = append(pending, one.lags(ctx, n, retries))
@@ -114,7 +114,7 @@ func (r *recoverer) gaps(ctx context.Context) error {
 	for _, d := range r.Databases {
 		consumers, err := r.stuckIn(ctx, d)
 		if err != nil {
-			return d.unknown("ordering", err)
+			return d.unknown(PartOrdering, err)
 		}
 		for _, name := range consumers {
 			stuck = append(stuck, GroupSelection{Database: d.Name, Consumer: name, MinAge: gapAge})
@@ -236,7 +236,7 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 	var h Health
 	for _, d := range r.Databases {
 		if err := h.readCalls(ctx, d); err != nil {
-			return d.unknown("call ledger", err)
+			return d.unknown(PartCalls, err)
 		}
 	}
 	for _, u := range h.Uncertain {
@@ -250,11 +250,12 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 func (r *recoverer) verifyLetters(ctx context.Context) error {
 	for _, t := range r.Tables() {
 		var age time.Duration
-		where, sekali := LettersTable, "sekali"
+		table, sekali := Unknown{Kind: LettersTable}, "sekali"
 		if slices.ContainsFunc(r.Databases, func(d Database) bool { return d.Name == t.Name }) {
-			where, sekali = t.Name, "sekali --in "+shell.Word(t.Name)
+			table, sekali = Unknown{Name: t.Name}, "sekali --in "+shell.Word(t.Name)
 		}
-		if where != LettersTable && !r.LostBroker && !slices.Contains(r.Restored, t.Name) &&
+		where := table.What()
+		if table.Kind != LettersTable && !r.LostBroker && !slices.Contains(r.Restored, t.Name) &&
 			!slices.ContainsFunc(r.readers, func(o Reader) bool { return o.Database == t.Name }) {
 			for _, d := range r.sites {
 				age = max(age, time.Since(d.restore.At)+time.Second)
@@ -263,8 +264,8 @@ func (r *recoverer) verifyLetters(ctx context.Context) error {
 
 		open, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}, MaxAge: age})
 		lost, lostErr := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Sent}, Verdicts: []dlq.Verdict{dlq.New}, MaxAge: age})
-		if err := errors.Join(err, lostErr); err != nil {
-			return Unknown{where, err}
+		if table.Err = errors.Join(err, lostErr); table.Err != nil {
+			return table
 		}
 
 		if open > 0 {

@@ -140,7 +140,7 @@ func (r *release) readOutboxes(ctx context.Context) error {
 			return nil
 		})
 		if err != nil {
-			r.unknown = append(r.unknown, d.unknown("outbox", err))
+			r.unknown = append(r.unknown, d.unknown(PartOutbox, err))
 		}
 	}
 
@@ -212,7 +212,7 @@ func (r *release) readSent(ctx context.Context) error {
 	if unknown, ok := errors.AsType[Unknown](err); ok {
 		r.unknown = append(r.unknown, unknown)
 	} else if err != nil && !errors.Is(err, ErrNotKept) {
-		r.unknown = append(r.unknown, r.db.unknown("database", err))
+		r.unknown = append(r.unknown, r.db.unknown(PartDatabase, err))
 	}
 
 	return nil

@@ -63,7 +63,7 @@ func (s *sender) uncontested(ctx context.Context, n int) (int, error) {
 
 	err := s.config.between(ctx, func(ctx context.Context) (string, error) {
 		if err := (&lookup{comparison: s.comparison}).resolve(ctx, []*sent{earlier}); err != nil {
-			return "", s.site.unknown("database", err)
+			return "", s.site.unknown(PartDatabase, err)
 		}
 		if s.taken(earlier) {
 			return "", nil

@@ -149,7 +149,7 @@ func untaken(ctx context.Context, all []*sender) (pending string, err error) {
 		for ; len(s.ahead) > 0; s.ahead = s.ahead[1:] {
 			b := &s.ahead[0]
 			if err := look.resolve(ctx, b.msgs); err != nil {
-				return "", s.site.unknown("database", err)
+				return "", s.site.unknown(PartDatabase, err)
 			}
 			if rest := slices.DeleteFunc(slices.Clone(b.msgs), s.taken); len(rest) > 0 {
 				b.msgs = rest

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -53,7 +52,7 @@ func (e *Explanation) readSent(ctx context.Context, s *System, key string) {
 		}
 		cancel()
 		if err != nil {
-			e.Unknown = addUnknown(e.Unknown, d.unknown("outbox", err))
+			e.Unknown = addUnknown(e.Unknown, d.unknown(PartOutbox, err))
 		}
 
 		if len(found) > journeyLimit {
@@ -73,7 +72,7 @@ func (e *Explanation) markUnclaimed() {
 		return !slices.Contains([]string{"sent", "unsent", "timer", "refused"}, f.What)
 	}
 
-	if slices.ContainsFunc(e.Unknown, func(u Unknown) bool { return !strings.HasPrefix(u.What, "outbox") }) {
+	if slices.ContainsFunc(e.Unknown, func(u Unknown) bool { return u.Kind != PartOutbox }) {
 		return // the claim may be there
 	}
 

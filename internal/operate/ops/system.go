@@ -5,12 +5,10 @@ import (
 	"database/sql"
 	"iter"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -97,27 +95,6 @@ type OutboxRoutes interface {
 // OutboxEraser deletes unsent and kept messages.
 type OutboxEraser interface {
 	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
-}
-
-// Unknown is a part of the system that could not be read.
-type Unknown struct { //nolint:errname // it is mostly listed as data
-	// What names it, such as "inbox shop".
-	What string
-	Err  error
-}
-
-// Values of Unknown.What.
-const (
-	TheBroker    = "the broker"
-	LettersTable = "the table of dead letters"
-)
-
-func (u Unknown) Error() string { return u.What + " is unreachable: " + secret.Mask(u.Err.Error()) }
-func (u Unknown) Unwrap() error { return u.Err }
-
-// unknown says that a part of the database could not be read.
-func (d Database) unknown(part string, err error) Unknown {
-	return Unknown{What: strings.TrimSpace(part + " " + d.Name), Err: d.explain(err)}
 }
 
 func (d Database) explain(err error) error {

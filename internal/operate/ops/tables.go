@@ -25,9 +25,6 @@ type Table struct {
 	own bool
 }
 
-// OwnLetters is the Unknown.What of a database's table of dead letters.
-func OwnLetters(database string) string { return LettersTable + " of " + database }
-
 // Share is what one table has of a queue's dead letters.
 type Share struct {
 	dlq.Status `json:"-"`
@@ -62,16 +59,12 @@ func (s *System) Tables() (all []Table) {
 // Several reports that letters can be in more than one table, so that an id needs the name of its table.
 func (s *System) Several() bool {
 	return s.whole != nil || len(s.Own) > 0 || s.StandIn && len(s.Letters.Inboxes()) > 1 ||
-		slices.ContainsFunc(s.Unread(), func(u Unknown) bool { return u.What != LettersTable })
+		slices.ContainsFunc(s.Unread(), func(u Unknown) bool { return u.Kind != LettersTable })
 }
 
 // Unread returns the Unknown that may hide dead letters.
 func (s *System) Unread() []Unknown {
 	return slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool { return !u.hidesLetters() })
-}
-
-func (u Unknown) hidesLetters() bool {
-	return strings.HasPrefix(u.What, LettersTable) || strings.HasPrefix(u.What, "inbox ")
 }
 
 // Ref is how an operator names a letter of a table: "mail:7", or "7" if there is only one table. An empty name
@@ -100,10 +93,10 @@ func (s *System) Label(name string) string {
 
 func (t Table) unknown(err error) Unknown {
 	if !t.own {
-		return Unknown{LettersTable, err}
+		return Unknown{Kind: LettersTable, Err: err}
 	}
 
-	return Unknown{OwnLetters(t.Name), err}
+	return Unknown{Kind: OwnLetters, Name: t.Name, Err: err}
 }
 
 // ErrNoTable means that no table has a name.
@@ -122,7 +115,7 @@ func (s *System) In(name string) (*System, error) {
 		names = append(names, t.Name)
 	}
 	for _, u := range s.Unknown {
-		if u.What == "inbox "+name || u.What == OwnLetters(name) || u.What == LettersTable && (name == "" || name == s.Name) {
+		if u.About(PartInbox, name) || u.About(OwnLetters, name) || u.Kind == LettersTable && (name == "" || name == s.Name) {
 			return nil, u
 		}
 	}
@@ -153,9 +146,9 @@ func (s *System) only(t Table) *System {
 	one.Letters, one.Name, one.StandIn, one.Own, one.whole = t.Letters, t.Name, false, nil, s.ifSeveral()
 	one.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
 		if !t.own {
-			return strings.HasPrefix(u.What, OwnLetters(""))
+			return u.Kind == OwnLetters
 		}
-		return u.What != TheBroker && !strings.HasSuffix(u.What, " "+t.Name)
+		return u.Kind != TheBroker && u.Name != t.Name
 	})
 	if t.own {
 		one.Databases = slices.DeleteFunc(slices.Clone(s.Databases), func(d Database) bool { return t.Inbox(d.Name) == nil })
@@ -171,7 +164,7 @@ func (s *System) Of(database string) *System {
 	of.whole = s.ifSeveral()
 	of.Own = slices.DeleteFunc(slices.Clone(s.Own), func(t Table) bool { return t.Name != table })
 	of.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
-		return u.hidesLetters() && !slices.Contains([]string{LettersTable, OwnLetters(table), "inbox " + database}, u.What)
+		return u.Kind == OwnLetters && u.Name != table || u.Kind == PartInbox && u.Name != database
 	})
 
 	return &of
@@ -216,7 +209,7 @@ func (s *System) addOwn(ctx context.Context, queues []Queue, b dlq.Broker) (_ []
 			all, err = t.Status(ctx, nil)
 		}
 		if err != nil {
-			unknown = append(unknown, Unknown{OwnLetters(t.Name), err})
+			unknown = append(unknown, Unknown{Kind: OwnLetters, Name: t.Name, Err: err})
 			continue
 		}
 

@@ -99,7 +99,7 @@ func (c Choice) CheckAsNew(ctx context.Context) error {
 	if c.whole == nil {
 		return nil
 	}
-	if !c.whole.StandIn || c.whole.Lacks(LettersTable) { // otherwise a consumer's letters have only one place
+	if !c.whole.StandIn || c.whole.Lacks(LettersTable, "") { // otherwise a consumer's letters have only one place
 		unread := c.whole.Unread()
 		if c.Name != c.whole.Name {
 			unread = c.whole.Of(c.Name).Unread()

@@ -27,7 +27,7 @@ func (s *System) Collecting(ctx context.Context, queue, diedIn string) (*System,
 	for name, box := range s.Letters.Inboxes() {
 		topologies, err := box.Topologies(ctx)
 		if err != nil {
-			return nil, Unknown{"inbox " + name, err}
+			return nil, Unknown{Kind: PartInbox, Name: name, Err: err}
 		}
 		if slices.ContainsFunc(consumers, func(c dlq.Status) bool {
 			_, own := wire.SplitQueueName(c.Queue)

@@ -116,7 +116,7 @@ func (s *System) Actions(ctx context.Context, limit int) (all []Action, unread [
 	inboxes := s.Letters.Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
 		if err := add(name, inboxes[name].Actions); err != nil {
-			unread = addUnknown(unread, Unknown{"inbox " + name, err})
+			unread = addUnknown(unread, Unknown{Kind: PartInbox, Name: name, Err: err})
 		}
 	}
 	slices.SortStableFunc(all, func(x, y Action) int { return y.At.Compare(x.At) })
