@@ -232,5 +232,3 @@ func (e *Erased) eraseResponses(ctx context.Context, d Database, note inbox.Note
 
 	return err
 }
-
-// addUnknown names each part once.

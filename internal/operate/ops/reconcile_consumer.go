@@ -16,14 +16,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Actions of the audit log that a comparison reads.
+// The inbox's actions in the audit log that a comparison reads.
 const (
-	actionKeyRule      = "key-rule"
-	actionKeyRuleTimes = "key-rule-times"
-	actionQueue        = "queue"
-	actionResume       = "resume"
-	actionReplay       = "replay"
-	actionReplayEnd    = "replay-end"
+	actionKeyRule = "key-rule"
+	actionQueue   = "queue"
+	actionResume  = "resume"
 )
 
 // comparison is one consumer with the messages that were sent to it.

@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -88,7 +89,7 @@ func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 }
 
 func (c *comparison) replayed() time.Time {
-	return later(c.actions[actionReplay], c.actions[actionReplayEnd])
+	return later(c.actions[audit.ActionReplay], c.actions[audit.ActionReplayEnd])
 }
 
 func (c *comparison) readClocks(ctx context.Context) (err error) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -27,7 +28,7 @@ func (c *comparison) readChanges(ctx context.Context) error {
 	if c.actions[actionKeyRule].IsZero() && c.actions[actionQueue].IsZero() {
 		return nil
 	}
-	history, err := c.site.audit.History(ctx, c.names, actionKeyRule, actionKeyRuleTimes, actionQueue)
+	history, err := c.site.audit.History(ctx, c.names, actionKeyRule, audit.ActionKeyRuleTimes, actionQueue)
 
 	for _, a := range history {
 		switch before, _, _ := strings.Cut(a.Detail, " -> "); a.Action {
@@ -36,8 +37,8 @@ func (c *comparison) readChanges(ctx context.Context) error {
 		case actionKeyRule:
 			rule, _ := inbox.ParseKey(before)
 			c.formerRules = append(c.formerRules, formerRule{text: before, rule: rule, accepted: a.At, until: a.At})
-		case actionKeyRuleTimes:
-			c.dateRules(parseTimes(a.Detail))
+		case audit.ActionKeyRuleTimes:
+			c.dateRules(audit.ParseKeyRuleTimes(a.Detail))
 		}
 	}
 	c.dateRules(c.sel.declared.KeyRuleChanges[c.Consumer])
@@ -57,25 +58,6 @@ func (c *comparison) dateRules(times []time.Time) {
 }
 
 func exactly(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
-
-func formatTimes(times []time.Time) string {
-	texts := make([]string, len(times))
-	for i, t := range times {
-		texts[i] = exactly(t)
-	}
-
-	return strings.Join(texts, " ")
-}
-
-func parseTimes(text string) (times []time.Time) {
-	for word := range strings.FieldsSeq(text) {
-		if t, err := time.Parse(time.RFC3339Nano, word); err == nil {
-			times = append(times, t)
-		}
-	}
-
-	return times
-}
 
 // ruleAt returns the index of the former rule under which a message was sent, or -1 for the present rule.
 func (c *comparison) ruleAt(m *sent) int {

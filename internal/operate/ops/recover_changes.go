@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -64,7 +65,9 @@ func (r *recoverer) dateRules(ctx context.Context, record bool) error {
 		if !record {
 			continue
 		}
-		if err := all[i].site.audit.Record(ctx, r.Note.Who, r.Note.Why, actionKeyRuleTimes, name, formatTimes(times)); err != nil {
+		detail := audit.KeyRuleTimes(times).Detail()
+		err = all[i].site.audit.Record(ctx, r.Note.Who, r.Note.Why, audit.ActionKeyRuleTimes, name, detail)
+		if err != nil {
 			return all[i].site.unknown(PartDatabase, err)
 		}
 	}

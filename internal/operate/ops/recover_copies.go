@@ -8,10 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-const actionCopies = "replay-copies"
 
 // copies sends the messages again that share a key, but not their content. A replay takes one claim or letter for all of
 // them, although the others were lost conflicts, or corrections. Only the consumer knows its fingerprint, so it decides.
@@ -49,7 +48,7 @@ func (r *recoverer) copies(ctx context.Context) error {
 
 // sendCopies does so once after a restore, or it would bring back what an operator has discarded since.
 func (r *replay) sendCopies(ctx context.Context) error {
-	repeated := !r.config.Intact && r.actions[actionCopies].After(r.site.restore.At)
+	repeated := !r.config.Intact && r.actions[audit.ActionReplayCopies].After(r.site.restore.At)
 	if repeated || r.sub == nil || r.NotCompared != "" || r.consumer.Mode == inbox.Observe {
 		return nil
 	}
@@ -75,7 +74,7 @@ func (r *replay) sendCopies(ctx context.Context) error {
 		return err
 	}
 
-	return r.record(ctx, actionCopies, Plural(r.replayed, "message"))
+	return r.record(ctx, audit.ActionReplayCopies, Plural(r.replayed, "message"))
 }
 
 // contestedKeys returns those of which it finds two contents.

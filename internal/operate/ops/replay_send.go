@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -73,7 +74,7 @@ func (r *replay) begin(ctx context.Context) (err error) {
 		return r.site.explain(err)
 	}
 
-	return r.record(ctx, actionReplay, r.describe())
+	return r.record(ctx, audit.ActionReplay, r.describe())
 }
 
 // end records the result, and returns the error that ended the replay.
@@ -85,7 +86,7 @@ func (r *replay) end(ctx context.Context, err error) error {
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
 	defer cancel()
 
-	return errors.Join(cmp.Or(context.Cause(ctx), err), r.record(last, actionReplayEnd, detail))
+	return errors.Join(cmp.Or(context.Cause(ctx), err), r.record(last, audit.ActionReplayEnd, detail))
 }
 
 func (r *replay) record(ctx context.Context, action, detail string) error {
