@@ -90,8 +90,8 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	}
 	defer func() { _ = page.Close() }()
 
-	var current atomic.Pointer[ops.System]
-	current.Store(system)
+	var current atomic.Pointer[servedSystem]
+	current.Store(&servedSystem{system: system})
 	var reopening sync.WaitGroup
 	defer reopening.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -99,7 +99,8 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	reopening.Go(func() { a.reopen(ctx, &current) })
 
 	return a.serve(ctx, f.listen, login, func(v ops.Visit) http.Handler {
-		v.System = current.Load()
+		served := current.Load()
+		v.System, v.Memory = served.system, &served.memory
 		return ops.Console(page, v)
 	})
 }

@@ -42,10 +42,16 @@ func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
 	return a.system(ctx, l), nil
 }
 
+// servedSystem is the console's system, with the memory of its health.
+type servedSystem struct {
+	system *ops.System
+	memory ops.Memory
+}
+
 // reopen replaces the console's system whenever more of it answers, until ctx ends.
-func (a *app) reopen(ctx context.Context, current *atomic.Pointer[ops.System]) {
+func (a *app) reopen(ctx context.Context, current *atomic.Pointer[servedSystem]) {
 	for {
-		before, wait := current.Load(), rescanEvery
+		before, wait := current.Load().system, rescanEvery
 		if len(before.Unknown) > 0 {
 			wait = reopenEvery
 		}
@@ -58,7 +64,7 @@ func (a *app) reopen(ctx context.Context, current *atomic.Pointer[ops.System]) {
 		try.stderr = report.NewStderr(io.Discard, strings.Clone) // or each try would repeat the warnings
 		if s, err := try.consoleSystem(ctx); err == nil && hasMore(s, before) {
 			s.Broker = before.Broker
-			current.Store(s)
+			current.Store(&servedSystem{system: s})
 			a.opened = append(a.opened, try.opened...) // redrives may still use the old pools
 			continue
 		}

@@ -64,16 +64,17 @@ each round ends with an object that has "headline" and "problems".`,
 }
 
 func (a *app) statusOnce(ctx context.Context) error {
-	system, err := a.statusSystem(ctx, &ops.Memory{Patient: true})
+	system, err := a.statusSystem(ctx)
 	if err != nil {
 		return err
 	}
 
-	h := system.Reachable(ctx).Health(ctx)
+	memory := &ops.Memory{Patient: true}
+	h := system.Reachable(ctx).Health(ctx, memory)
 	if h.Undecided && len(h.Problems()) == 0 { // the exit status depends on it
 		a.stderr.Linef("sekali: messages wait for a consumer that has been idle: looking again in %s", ops.UntouchedAfter)
 		if backoff.Sleep(ctx, ops.UntouchedAfter) == nil {
-			h = system.Reachable(ctx).Health(ctx)
+			h = system.Reachable(ctx).Health(ctx, memory)
 		}
 	}
 
@@ -88,14 +89,13 @@ func (a *app) statusOnce(ctx context.Context) error {
 }
 
 // statusSystem opens all that answers, and lists the rest in Unknown.
-func (a *app) statusSystem(ctx context.Context, memory *ops.Memory) (*ops.System, error) {
+func (a *app) statusSystem(ctx context.Context) (*ops.System, error) {
 	l, err := a.lettersIfAny(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	system := a.system(ctx, l)
-	system.Memory = memory
 	if system.Broker, err = a.queues(ctx); err != nil {
 		if _, usage := errors.AsType[*exitError](err); usage {
 			return nil, err

@@ -55,18 +55,21 @@ func BenchmarkHealth(b *testing.B) {
 		return testkit.Count(b, db, "SELECT count(*) FROM sekali_dead_letters") == consumers/2
 	})
 
+	memories := make(map[*ops.System]*ops.Memory)
 	open := func(dsn, broker string) *ops.System {
 		a := newApp(strings.NewReader(""), io.Discard, io.Discard, []string{"SEKALI_INBOX=shop=" + dsn, "SEKALI_AMQP_URL=" + broker})
 		a.out, a.flags.timeout = report.New(io.Discard, false), patience
 		memory := new(ops.Memory)
-		system, err := a.statusSystem(ctx, memory)
+		system, err := a.statusSystem(ctx)
 		testkit.Must(b, err)
 		b.Cleanup(func() { a.closeOpened(context.Background(), memory) })
+		memories[system] = memory
 
 		return system
 	}
 	read := func(b *testing.B, system *ops.System) {
-		if h := system.Reachable(ctx).Health(ctx); len(h.Unknown) > 0 || len(h.Queues) != consumers || h.Dead() != consumers/2 {
+		h := system.Reachable(ctx).Health(ctx, memories[system])
+		if len(h.Unknown) > 0 || len(h.Queues) != consumers || h.Dead() != consumers/2 {
 			b.Fatal(h.Headline(), h.Unknown)
 		}
 	}
@@ -79,11 +82,11 @@ func BenchmarkHealth(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			var first time.Duration
 			for _, system := range []*ops.System{counted, direct} {
-				system.Memory.Patient = name == "status"
+				memories[system].Patient = name == "status"
 				began := time.Now()
 				read(b, system)
 				first = time.Since(began)
-				system.Memory.Wait(ctx)
+				memories[system].Wait(ctx)
 				if system == counted {
 					toDB.sends.Store(0)
 					toBroker.sends.Store(0)

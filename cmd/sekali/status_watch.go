@@ -39,7 +39,7 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 		var err error
 		if time.Since(opened) > watchReopens {
 			a.closeOpened(ctx, &memory)
-			system, err = a.statusSystem(ctx, &memory)
+			system, err = a.statusSystem(ctx)
 			opened = time.Now()
 		}
 		if e, ok := errors.AsType[*exitError](err); ok && first && e.code == exitUsage {
@@ -48,7 +48,7 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 
 		h := ops.Health{At: time.Now()}
 		if err == nil {
-			h = system.Reachable(ctx).Health(ctx)
+			h = system.Reachable(ctx).Health(ctx, &memory)
 		} else {
 			h.Unknown = []ops.Unknown{{Kind: ops.TheSystem, Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
 		}

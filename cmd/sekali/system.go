@@ -32,7 +32,7 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 // lettersSystem is enough for commands about dead letters. The broker can be nil.
 func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
 	s := new(l.System)
-	s.Timeout, s.Memory, s.Unknown = a.flags.timeout, new(ops.Memory), slices.Clone(l.Unknown)
+	s.Timeout, s.Unknown = a.flags.timeout, slices.Clone(l.Unknown)
 	if b != nil {
 		s.Broker = port.DepthsOf(b.port)
 	}

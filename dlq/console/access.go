@@ -14,22 +14,23 @@ import (
 // service. That user may read every page, and change nothing.
 var ErrViewer = errors.New("you are a viewer: ask an operator")
 
-func init() {
-	ops.Console = func(console http.Handler, v ops.Visit) http.Handler {
-		h, _ := console.(*Handler)
-		own := *h
-		own.system, own.base = cmp.Or(v.System, h.system), v.Base
-		if v.User != "" {
-			own.config.Authorize = func(*http.Request) (string, error) {
-				if v.Viewer {
-					return v.User, ErrViewer
-				}
-				return v.User, nil
-			}
-		}
+// entry is embedded under a name that is not exported.
+type entry = ops.Entry
 
-		return &own
+// forVisit returns a copy of the handler for one request.
+func (h *Handler) forVisit(v ops.Visit) http.Handler {
+	own := *h
+	own.system, own.memory, own.base = cmp.Or(v.System, h.system), cmp.Or(v.Memory, h.memory), v.Base
+	if v.User != "" {
+		own.config.Authorize = func(*http.Request) (string, error) {
+			if v.Viewer {
+				return v.User, ErrViewer
+			}
+			return v.User, nil
+		}
 	}
+
+	return &own
 }
 
 // mayRead reports whether the request gets any answer.

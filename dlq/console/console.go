@@ -86,9 +86,12 @@ const (
 
 // Handler serves the page.
 type Handler struct { // each request works on a copy, see forRequest
+	entry
+
 	letters *dlq.Letters // and its name, if there are several: see in
 	table   string
 	system  *ops.System
+	memory  *ops.Memory
 	config  Config
 	base    string // see ops.Visit
 	readers chan struct{}
@@ -108,6 +111,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	}
 	c.Logger = secret.Logger(c.Logger)
 	h := &Handler{system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
+	h.entry, h.memory = h.forVisit, new(ops.Memory)
 	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h, nil

@@ -68,7 +68,7 @@ func (h *Handler) refresh() <-chan struct{} {
 
 		system := *h.system
 		system.Timeout = brokerPatience
-		health := system.Reachable(ctx).Health(ctx)
+		health := system.Reachable(ctx).Health(ctx, h.memory)
 		done := reading{samples: health.Gauges(), at: time.Now(), reuse: reuse(&system, health)}
 
 		h.mu.Lock()

@@ -55,8 +55,10 @@ func (c *snapshots) current() *snapshot {
 }
 
 // read also stores the snapshot, so that no refresh shows an older one than the page that it follows.
-func (c *snapshots) read(ctx context.Context, system *ops.System, span history.Span, begun time.Time) *snapshot {
-	s := &snapshot{Health: system.HealthOver(ctx, span)}
+func (c *snapshots) read(
+	ctx context.Context, system *ops.System, memory *ops.Memory, span history.Span, begun time.Time,
+) *snapshot {
+	s := &snapshot{Health: system.HealthOver(ctx, memory, span)}
 	s.Running, s.RunsUnread = system.Runs(ctx, shownRuns)
 	s.Running = slices.DeleteFunc(s.Running, func(r ops.Run) bool { return r.State != dlq.Running })
 	s.RunsUnread = slices.DeleteFunc(s.RunsUnread, func(u ops.Unknown) bool { return s.Lacks(u.Kind, u.Name) })
@@ -99,7 +101,7 @@ func (h *Handler) recent(r *http.Request) (s *snapshot, err error) {
 	// Other tabs wait for the result, so it is read to the end even if this one is closed.
 	err = h.read(r.WithContext(context.WithoutCancel(r.Context())), func(ctx context.Context) error {
 		begun := time.Now()
-		s = cache.read(ctx, h.system.Reachable(ctx), span, begun)
+		s = cache.read(ctx, h.system.Reachable(ctx), h.memory, span, begun)
 		return nil
 	})
 

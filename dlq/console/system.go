@@ -19,7 +19,7 @@ import (
 // newSystem returns what the console can reach. Config does not say in which database an outbox or a ledger is, so
 // they are numbered unless there is only one of each.
 func newSystem(l *dlq.Letters, c Config) *ops.System {
-	s := &ops.System{Letters: l, Broker: c.Broker, Timeout: brokerPatience, Embedded: true, Memory: new(ops.Memory)}
+	s := &ops.System{Letters: l, Broker: c.Broker, Timeout: brokerPatience, Embedded: true}
 	inboxes := l.Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
 		s.Databases = append(s.Databases, ops.Database{Name: name, Inbox: inboxes[name]})

@@ -66,12 +66,12 @@ type countedOnce struct {
 	depths, counts sync.Map // by name: functions that return the answer
 }
 
-func (s *System) countOnce() dlq.Broker {
+func (s *System) countOnce(memory *Memory) dlq.Broker {
 	if s.Broker == nil {
 		return nil
 	}
 
-	return &countedOnce{Broker: s.broker(), memory: s.Memory}
+	return &countedOnce{Broker: s.broker(), memory: memory}
 }
 
 func once[T any](answers *sync.Map, name string, ask func() (T, error)) (T, error) {

@@ -27,14 +27,14 @@ func TestOnlyALargeSystemRemembersThatAnOptionalQueueIsAbsent(t *testing.T) {
 		asked  int32
 	}{{smallSystem, "q.dlq.unstorable", 2}, {smallSystem + 1, "q.dlq.unstorable", 1}, {smallSystem + 1, "q.dlq", 2}} {
 		b := new(emptyBroker)
-		s := System{Broker: b, Memory: new(Memory)}
+		s, memory := &System{Broker: b}, new(Memory)
 		for range 2 { // looks
-			one := s.countOnce()
+			one := s.countOnce(memory)
 			for range 3 { // tables that name the queue
 				_, err := port.Count(t.Context(), one, c.name)
 				testkit.Must(t, err)
 			}
-			(&Health{Queues: make([]Queue, c.queues)}).watchBacklogs(s.Memory)
+			(&Health{Queues: make([]Queue, c.queues)}).watchBacklogs(memory)
 		}
 
 		if got := b.asked.Load(); got != c.asked {

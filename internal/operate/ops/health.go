@@ -160,13 +160,15 @@ type UncertainCalls struct {
 
 var errOutboxWrapped = errors.New("it has only some methods of an outbox: pass the *outbox.Outbox itself, or embed it")
 
-// Health reads as much of the state as it can, with the history of an hour.
-func (s *System) Health(ctx context.Context) Health { return s.HealthOver(ctx, history.Hour) }
+// Health reads as much of the state as it can, with the history of an hour. The memory can be nil.
+func (s *System) Health(ctx context.Context, memory *Memory) Health {
+	return s.HealthOver(ctx, memory, history.Hour)
+}
 
 // HealthOver is Health with the history of a span. The Problems do not depend on it.
-func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
+func (s *System) HealthOver(ctx context.Context, memory *Memory, span history.Span) Health {
 	h := Health{At: time.Now(), Span: span, Unknown: slices.Clone(s.Unknown), embedded: s.Embedded}
-	b := s.countOnce()
+	b := s.countOnce(memory)
 	h.readQueues(ctx, s, b)
 	h.readOwn(ctx, s, b)
 	h.countRetryQueues()
@@ -176,7 +178,8 @@ func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 		if err := h.readOutbox(limited, d); err != nil {
 			h.Unknown = append(h.Unknown, d.unknown(PartOutbox, err))
 		}
-		if err := h.readCalls(limited, d); err != nil {
+		uncertain, err := d.Uncertain(limited)
+		if h.Uncertain = append(h.Uncertain, uncertain...); err != nil {
 			h.Unknown = append(h.Unknown, d.unknown(PartCalls, err))
 		}
 		if err := h.readOrder(limited, d); err != nil {
@@ -196,8 +199,8 @@ func (s *System) HealthOver(ctx context.Context, span history.Span) Health {
 	}
 	h.explainOutboxes()
 	h.noteUncounted()
-	h.watchBacklogs(s.Memory)
-	h.readMissing(ctx, s)
+	h.watchBacklogs(memory)
+	h.readMissing(ctx, s, memory)
 
 	return h
 }
@@ -271,22 +274,23 @@ func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 	return h.readRetries(ctx, d)
 }
 
-func (h *Health) readCalls(ctx context.Context, d Database) error {
+// Uncertain counts the uncertain calls of a database by consumer. With an error, it returns the counts so far.
+func (d Database) Uncertain(ctx context.Context) (all []UncertainCalls, err error) {
 	if d.Calls == nil {
-		return nil
+		return nil, nil
 	}
 
 	index := make(map[string]int) // by consumer
 	for call, err := range EachCall(ctx, d.Calls, "uncertain") {
 		if err != nil {
-			return err
+			return all, err
 		}
 		if _, ok := index[call.Consumer]; !ok {
-			index[call.Consumer] = len(h.Uncertain)
-			h.Uncertain = append(h.Uncertain, UncertainCalls{Database: d.Name, Consumer: call.Consumer, Since: call.First})
+			index[call.Consumer] = len(all)
+			all = append(all, UncertainCalls{Database: d.Name, Consumer: call.Consumer, Since: call.First})
 		}
-		h.Uncertain[index[call.Consumer]].Count++
+		all[index[call.Consumer]].Count++
 	}
 
-	return nil
+	return all, nil
 }

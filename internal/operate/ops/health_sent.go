@@ -68,18 +68,18 @@ type sample struct {
 }
 
 // readMissing needs all parts: without the dead letters or the broker's counts, healthy messages could look missing.
-func (h *Health) readMissing(ctx context.Context, s *System) {
+func (h *Health) readMissing(ctx context.Context, s *System, memory *Memory) {
 	if !h.keepsSent || len(h.Unknown) > 0 {
 		return
 	}
 
 	var found sample
-	patient := s.Memory == nil || s.Memory.Patient
+	patient := memory == nil || memory.Patient
 	if patient || len(h.Queues) <= smallSystem {
 		found = s.compare(ctx, s.Timeout*time.Duration(1+len(h.Queues)/smallSystem))
 	}
 	if !patient && (found.at.IsZero() || found.late) { // a slow comparison is no outage: it goes on in the background
-		if found = s.Memory.latest(ctx, s); found.at.IsZero() {
+		if found = memory.latest(ctx, s); found.at.IsZero() {
 			h.caveatf("", "whether sent messages are missing: they are being compared")
 		}
 	}

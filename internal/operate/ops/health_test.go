@@ -13,10 +13,10 @@ func TestAnUnreadableCallLedgerIsAProblem(t *testing.T) {
 	ledger, err := calls.Open(t.Context(), s.inboxDB)
 	must(t, err)
 	s.Databases[0].Calls = ledger
-	if h := s.Health(t.Context()); len(h.Unknown) > 0 {
+	if h := s.Health(t.Context(), nil); len(h.Unknown) > 0 {
 		t.Fatal(h.Unknown)
 	}
 
 	testkit.Exec(t, s.inboxDB, "DROP TABLE sekali_calls")
-	has(t, s.Health(t.Context()).Problems(), "call ledger shop")
+	has(t, s.Health(t.Context(), nil).Problems(), "call ledger shop")
 }

@@ -233,13 +233,14 @@ func (r *recoverer) verifyHistory(c Compared) {
 }
 
 func (r *recoverer) verifyCalls(ctx context.Context) error {
-	var h Health
+	var uncertain []UncertainCalls
 	for _, d := range r.Databases {
-		if err := h.readCalls(ctx, d); err != nil {
+		found, err := d.Uncertain(ctx)
+		if uncertain = append(uncertain, found...); err != nil {
 			return d.unknown(PartCalls, err)
 		}
 	}
-	for _, u := range h.Uncertain {
+	for _, u := range uncertain {
 		r.reportf(Left, "%s has %s: sekali --in %s calls list", u.Consumer, Plural(u.Count, "uncertain call"), shell.Word(u.Database))
 	}
 

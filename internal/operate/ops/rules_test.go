@@ -120,7 +120,7 @@ func TestAnUnreachableInboxIsAProblemAndRefusesARedrive(t *testing.T) {
 
 	must(t, s.inboxDB.Close())
 	rest := s.Reachable(t.Context())
-	problems := rest.Health(t.Context()).Problems()
+	problems := rest.Health(t.Context(), nil).Problems()
 	has(t, problems, "inbox shop is unreachable")
 	has(t, problems, "stock: 1 dead letter")
 

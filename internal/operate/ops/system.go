@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"iter"
-	"net/http"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -45,20 +44,7 @@ type System struct {
 	whole *System
 	// Embedded says that these are only the parts of the program that serves the console.
 	Embedded bool
-	// Memory lets Health use what it has seen before. Copies of a System share it. It can be nil.
-	Memory *Memory
 }
-
-// Visit is what the program around the console knows of one request. An empty field leaves it to the console's Config.
-type Visit struct {
-	System *System
-	User   string // has logged in already
-	Viewer bool   // the user may change nothing
-	Base   string // the console's path in the browser, with its last slash
-}
-
-// Console returns a *console.Handler for one request. Package console sets it, to keep Visit out of its API.
-var Console func(console http.Handler, v Visit) http.Handler
 
 // Database of a service. Each part can be nil.
 type Database struct {

@@ -136,7 +136,7 @@ func newFleet(t *testing.T, services map[string][]string) *fleet {
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
 	f.must(err)
 
-	system := &ops.System{Name: "shop", Broker: conn, Memory: new(ops.Memory)}
+	system := &ops.System{Name: "shop", Broker: conn}
 	for name, queues := range services {
 		db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 		app, err := service.Open(t.Context(), pginbox.Database(db, pginbox.Config{}), f.broker,
