@@ -108,7 +108,7 @@ func (a *app) systemWithBroker(ctx context.Context) (*ops.System, error) {
 		s.Unknown = append(s.Unknown, boxes.unread...)
 		if boxes.ofDB && !slices.Contains(slices.Collect(maps.Values(boxes.aliases)), boxes.all[0].name) {
 			o := boxes.all[0]
-			s.Databases = append(s.Databases, ops.Database{Name: o.name, Outbox: o.table, Explain: o.source.Explain})
+			s.AddDatabase(ops.Stores{Name: o.name, Outbox: o.table, Explain: o.source.Explain})
 		}
 	}
 

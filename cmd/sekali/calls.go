@@ -258,12 +258,12 @@ func (a *app) redriveSystem(ctx context.Context, l *openLetters, b *broker) *ops
 
 	s := a.lettersSystem(l, b)
 	for _, o := range l.inboxes {
-		d := ops.Database{Name: o.name, Explain: o.source.Explain}
+		d := ops.Stores{Name: o.name, Explain: o.source.Explain}
 		if ledger, err := calls.Open(ctx, o.db); err == nil {
 			d.Calls = ledger
 		}
 		d.Order, _ = o.ordering(ctx)
-		s.Databases = append(s.Databases, d)
+		s.AddDatabase(d)
 	}
 	return s
 }

@@ -118,7 +118,7 @@ func (a *app) addResponses(ctx context.Context, s *ops.System, l *openLetters) {
 			err = o.unlessHidden(ctx, err, endpoint.ErrNoTable, "endpoint", sqldb.ResponsesTable)
 		}
 		if err != nil && !errors.Is(err, endpoint.ErrNoTable) {
-			s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartResponses, Name: o.name, Err: o.source.Explain(err)})
+			s.AddUnknown(ops.PartResponses, o.name, o.source.Explain(err))
 		}
 	}
 }

@@ -67,7 +67,7 @@ func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err erro
 		if err != nil {
 			return nil, err
 		}
-		found, err := ops.Database{Name: o.name, Order: store}.Gaps(ctx, f)
+		found, err := ops.NewDatabase(ops.Stores{Name: o.name, Order: store}).Gaps(ctx, f)
 		if err != nil {
 			return nil, o.source.Explain(err)
 		}
@@ -106,7 +106,7 @@ func (a *app) orderSystem(ctx context.Context, l *openLetters) (*ops.System, err
 		if err != nil {
 			return s, err
 		}
-		s.Databases = append(s.Databases, ops.Database{Name: o.name, Order: store, Explain: o.source.Explain})
+		s.AddDatabase(ops.Stores{Name: o.name, Order: store, Explain: o.source.Explain})
 	}
 
 	return s, nil
@@ -284,7 +284,7 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (
 		return "", err
 	}
 	s := a.lettersSystem(l, nil)
-	s.Databases = []ops.Database{{Name: g.Database, Order: store}}
+	s.Databases = []ops.Database{ops.NewDatabase(ops.Stores{Name: g.Database, Order: store})}
 	brokerErr := a.addBroker(ctx, s)
 
 	doubt, err = s.CheckRelease(ctx, store, g)

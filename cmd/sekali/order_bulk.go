@@ -88,7 +88,7 @@ func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *ops.System, note 
 
 	s = a.system(ctx, l)
 	if err := a.addBroker(ctx, s); err != nil {
-		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.TheBroker, Err: err})
+		s.AddUnknown(ops.TheBroker, "", err)
 	}
 
 	return s, note, nil

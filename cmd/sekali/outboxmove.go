@@ -44,7 +44,8 @@ It never sends anything itself: the relay does.`,
 
 		var n int64
 		for _, o := range all {
-			moved, err := ops.MoveTopic(ctx, o.table, from, to, note)
+			d := ops.NewDatabase(ops.Stores{Outbox: o.table})
+			moved, err := ops.MoveTopic(ctx, d.Link, from, to, note)
 			if err != nil {
 				return o.source.Explain(err)
 			}

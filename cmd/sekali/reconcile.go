@@ -15,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/ops"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 const reconcileLong = `Compares the messages that services with KeepSent have sent with what each consumer has:
@@ -147,10 +146,10 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 		return s, nil, nil
 	}
 	if err := b.connect(ctx); err != nil {
-		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.TheBroker, Err: err})
+		s.AddUnknown(ops.TheBroker, "", err)
 		return s, nil, nil
 	}
-	s.Broker, s.Transport, s.Host = port.DepthsOf(b.port), b.port, b.name()
+	s.SetTransport(b.port)
 
 	return s, b, nil
 }

@@ -100,7 +100,7 @@ func (a *app) statusSystem(ctx context.Context) (*ops.System, error) {
 		if _, usage := errors.AsType[*exitError](err); usage {
 			return nil, err
 		}
-		system.Unknown = append(system.Unknown, ops.Unknown{Kind: ops.TheBroker, Err: err})
+		system.AddUnknown(ops.TheBroker, "", err)
 	}
 
 	return system, nil

@@ -48,27 +48,27 @@ func (o openInbox) ledger(ctx context.Context) (*calls.Ledger, error) {
 func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	d := ops.Database{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
+	d := ops.Stores{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
 
 	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 	if err = o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err == nil {
 		d.Outbox = box
 	} else if !errors.Is(err, outbox.ErrNoTable) {
-		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartOutbox, Name: o.name, Err: d.Explain(err)})
+		s.AddUnknown(ops.PartOutbox, o.name, d.Explain(err))
 	}
 
 	ledger, err := o.ledger(ctx)
 	if err == nil {
 		d.Calls = ledger
 	} else if !errors.Is(err, calls.ErrNoTable) {
-		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartCalls, Name: o.name, Err: d.Explain(err)})
+		s.AddUnknown(ops.PartCalls, o.name, d.Explain(err))
 	}
 
 	if d.Order, err = o.ordering(ctx); err != nil {
-		s.Unknown = append(s.Unknown, ops.Unknown{Kind: ops.PartOrdering, Name: o.name, Err: err})
+		s.AddUnknown(ops.PartOrdering, o.name, err)
 	}
 
-	s.Databases = append(s.Databases, d)
+	s.AddDatabase(d)
 }
 
 // warnUnknown says what an answer lacks.

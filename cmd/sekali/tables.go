@@ -92,7 +92,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 	if err != nil {
 		return nil, err
 	}
-	l = &openLetters{homes: make(map[string]source.Source), shared: a.hasDB()}
+	l = &openLetters{System: *ops.New(nil, a.flags.timeout), homes: make(map[string]source.Source), shared: a.hasDB()}
 	if len(given) > 0 {
 		if l.inboxes, err = a.inboxes(ctx); err != nil {
 			return nil, err
@@ -112,7 +112,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 		a.ownTables(ctx, l, first, allowLoss)
 	}
 
-	l.Timeout, l.Unknown = a.flags.timeout, slices.Clone(a.unreachable)
+	l.Unknown = slices.Clone(a.unreachable)
 	if err == nil && len(l.Tables())+len(l.Unread()) == 0 {
 		err = l.explain(dlq.ErrNoTable)
 	}
@@ -139,7 +139,9 @@ func (a *app) firstTable(ctx context.Context, l *openLetters, given int, allowLo
 	}
 
 	if l.homes[l.Name] = o.source; err == nil {
-		l.Letters, err = a.openTable(ctx, o, l.inboxes, allowLoss)
+		var table *dlq.Letters
+		table, err = a.openTable(ctx, o, l.inboxes, allowLoss)
+		l.SetLetters(table)
 		err = l.explain(err)
 	}
 
@@ -176,7 +178,8 @@ func (a *app) ownTables(ctx context.Context, l *openLetters, first openInbox, al
 		o := judges[0]
 		switch own, err := a.openTable(ctx, o, judges, allowLoss); {
 		case err == nil:
-			l.Own, l.homes[o.name] = append(l.Own, ops.Table{Letters: own, Name: o.name}), o.source
+			l.AddTable(o.name, own)
+			l.homes[o.name] = o.source
 		case !errors.Is(err, dlq.ErrNoTable):
 			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.OwnLetters, Name: o.name, Err: o.source.Explain(err)})
 		}
@@ -209,8 +212,8 @@ func (a *app) noLetters(ctx context.Context, l *openLetters) (*openLetters, erro
 		return nil, err
 	}
 
-	l.StandIn = true
-	if l.Letters, err = a.openTable(ctx, openInbox{db: memory}, l.inboxes, true); err == nil {
+	empty, err := a.openTable(ctx, openInbox{db: memory}, l.inboxes, true)
+	if l.SetStandIn(empty); err == nil {
 		_, err = memory.ExecContext(ctx, "PRAGMA query_only = ON")
 	}
 

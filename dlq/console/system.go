@@ -19,13 +19,13 @@ import (
 // newSystem returns what the console can reach. Config does not say in which database an outbox or a ledger is, so
 // they are numbered unless there is only one of each.
 func newSystem(l *dlq.Letters, c Config) *ops.System {
-	s := &ops.System{Letters: l, Broker: c.Broker, Timeout: brokerPatience, Embedded: true}
+	var stores []ops.Stores
 	inboxes := l.Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
-		s.Databases = append(s.Databases, ops.Database{Name: name, Inbox: inboxes[name]})
+		stores = append(stores, ops.Stores{Name: name, Inbox: inboxes[name]})
 	}
 
-	others := make([]ops.Database, max(len(c.Outboxes), len(c.Calls), len(c.Order)))
+	others := make([]ops.Stores, max(len(c.Outboxes), len(c.Calls), len(c.Order)))
 	for i := range others {
 		others[i].Name = fmt.Sprint("#", i+1)
 	}
@@ -39,11 +39,17 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 		others[i].Order = store
 	}
 
-	if len(s.Databases) == 1 && len(others) == 1 {
-		s.Databases[0].Outbox, s.Databases[0].Calls = others[0].Outbox, others[0].Calls
-		s.Databases[0].Order = others[0].Order
+	if len(stores) == 1 && len(others) == 1 {
+		stores[0].Outbox, stores[0].Calls = others[0].Outbox, others[0].Calls
+		stores[0].Order = others[0].Order
 	} else {
-		s.Databases = append(s.Databases, others...)
+		stores = append(stores, others...)
+	}
+
+	s := ops.New(l, brokerPatience)
+	s.Broker, s.Embedded = c.Broker, true
+	for _, one := range stores {
+		s.AddDatabase(one)
 	}
 
 	return s

@@ -65,13 +65,13 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 		return Result{}, errors.New("erase a message: pass the letters, a key, and a note with Who and Why")
 	}
 
-	system := ops.System{Letters: letters}
+	system := ops.New(letters, 0)
 	for _, s := range services {
-		d := ops.Database{Name: s.Name, Calls: s.Calls, Order: s.Order, Responses: s.Responses}
+		d := ops.Stores{Name: s.Name, Calls: s.Calls, Order: s.Order, Responses: s.Responses}
 		if s.Outbox != nil {
 			d.Outbox = s.Outbox
 		}
-		system.Databases = append(system.Databases, d)
+		system.AddDatabase(d)
 	}
 
 	plan, err := system.PlanErase(ctx, key)

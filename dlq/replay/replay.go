@@ -33,7 +33,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/ops"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -236,9 +235,9 @@ func (c Config) warnUnread(ctx context.Context, producers []ops.Producer) {
 
 // open finds the tables that each database has, so that none can be forgotten.
 func (c Config) open(ctx context.Context, services []Service) (*ops.System, error) {
-	system := &ops.System{Letters: c.Letters, Timeout: startTimeout}
+	system := ops.New(c.Letters, startTimeout)
 	if c.Broker != nil {
-		system.Broker, system.Transport, system.Host = port.DepthsOf(c.Broker), c.Broker, c.Broker.Name()
+		system.SetTransport(c.Broker)
 	}
 
 	names := make(map[string]bool)
@@ -253,9 +252,9 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 			err = c.addLetters(ctx, system, s, services)
 		}
 		if err != nil {
-			system.Unknown = append(system.Unknown, ops.Unknown{Kind: ops.PartDatabase, Name: s.Name, Err: err})
+			system.AddUnknown(ops.PartDatabase, s.Name, err)
 		} else {
-			system.Databases = append(system.Databases, d)
+			system.AddDatabase(d)
 		}
 	}
 
@@ -276,15 +275,15 @@ func (c Config) addLetters(ctx context.Context, system *ops.System, s Service, a
 	}
 
 	if system.Letters == nil {
-		system.Letters, system.StandIn = letters, true
+		system.SetStandIn(letters)
 	}
-	system.Own = append(system.Own, ops.Table{Letters: letters, Name: s.Name})
+	system.AddTable(s.Name, letters)
 
 	return nil
 }
 
-func (c Config) database(ctx context.Context, s Service) (d ops.Database, err error) {
-	d = ops.Database{Name: s.Name, Inbox: s.Inbox, Pool: s.DB}
+func (c Config) database(ctx context.Context, s Service) (d ops.Stores, err error) {
+	d = ops.Stores{Name: s.Name, Inbox: s.Inbox, Pool: s.DB}
 
 	box, err := outbox.Open(ctx, s.DB, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)})
 	if err == nil {

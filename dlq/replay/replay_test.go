@@ -175,9 +175,9 @@ func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
 	r.lose(lost...)
 	r.stock.stop()
 
-	var system ops.System
+	system := ops.New(nil, 0)
 	for _, n := range []*node{r.orders, r.stock} {
-		system.Databases = append(system.Databases, ops.Database{Name: n.name, Inbox: n.Inbox(), Outbox: n.Outbox()})
+		system.AddDatabase(ops.Stores{Name: n.name, Inbox: n.Inbox(), Outbox: n.Outbox()})
 	}
 	done, err := system.Replay(t.Context(), ops.Selection{Database: "stock"}, ops.ReplayConfig{Note: note})
 	testkit.Must(t, err)

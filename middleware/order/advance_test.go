@@ -31,7 +31,7 @@ func (w world) advanced(t *testing.T) {
 	fast, slow := w.consumer(t, "fast.orders", order.Config{}), w.consumer(t, "slow.orders", order.Config{})
 	other := newShop(t, "sqlite").producer(t)
 	fast.deliver(other.publish(t, "orders", "theirs", 1, 2)...)
-	w.system.Databases = append(w.system.Databases, ops.Database{Name: "other", Outbox: other.out})
+	w.system.AddDatabase(ops.Stores{Name: "other", Outbox: other.out})
 	defer func() { w.system.Databases = w.system.Databases[:2] }()
 
 	fast.deliver(p.send(t, "orders", "applied", 1), p.send(t, "orders", long+"old", 1))

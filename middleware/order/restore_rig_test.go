@@ -49,9 +49,9 @@ func newWorld(t *testing.T, database string, keep time.Duration) world {
 	})
 	testkit.Must(t, err)
 
-	w.system = &ops.System{Letters: w.letters, Timeout: time.Minute, Databases: []ops.Database{
-		{Name: "shop", Inbox: source.box, Outbox: w.from.out}, {Name: "stock", Inbox: w.box, Order: w.store},
-	}}
+	w.system = ops.New(w.letters, time.Minute)
+	w.system.AddDatabase(ops.Stores{Name: "shop", Inbox: source.box, Outbox: w.from.out})
+	w.system.AddDatabase(ops.Stores{Name: "stock", Inbox: w.box, Order: w.store})
 	return w
 }
 

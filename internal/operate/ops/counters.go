@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -101,7 +100,7 @@ func (s *System) AdvanceCounters(
 		return a.report, dlq.ErrNoNote
 	}
 
-	at := slices.IndexFunc(s.Databases, func(d Database) bool { return d.Name == producer && recovery.Of(d.Outbox) != nil })
+	at := slices.IndexFunc(s.Databases, func(d Database) bool { return d.Name == producer && d.Link != nil })
 	if at < 0 {
 		var names []string
 		for _, d := range s.Databases {
@@ -109,7 +108,7 @@ func (s *System) AdvanceCounters(
 		}
 		return a.report, fmt.Errorf("database %q is unreachable, or has no outbox: check its name among %q", producer, names)
 	}
-	d, link := s.Databases[at], recovery.Of(s.Databases[at].Outbox)
+	d, link := s.Databases[at], s.Databases[at].Link
 	if a.box, a.failed = numbering.OpenOutbox(ctx, link.Pool); a.failed != nil {
 		return a.report, d.explain(a.failed)
 	}

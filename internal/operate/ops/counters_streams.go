@@ -21,7 +21,7 @@ type reader struct {
 
 // meet raises the counters of a consumer's held messages, and notes which counters it has.
 func (a *advance) meet(ctx context.Context, r *reader) error {
-	err := r.groups.EachHeld(ctx, r.Name, func(h numbering.Held) error {
+	err := r.db.Groups.EachHeld(ctx, r.Name, func(h numbering.Held) error {
 		if hash := a.message(ctx, h.Header); hash != 0 {
 			r.seen[hash] = true
 		}
@@ -31,7 +31,7 @@ func (a *advance) meet(ctx context.Context, r *reader) error {
 		return err
 	}
 
-	counters, err := r.groups.Counters(ctx, r.Name)
+	counters, err := r.db.Groups.Counters(ctx, r.Name)
 	for hash, name := range counters {
 		r.seen[hash] = true
 		a.learn(name)
@@ -54,7 +54,7 @@ func (a *advance) findNames(ctx context.Context, consumers []*reader) {
 		}
 	}
 	for _, d := range a.Databases {
-		if link := recovery.Of(d.Outbox); link != nil {
+		if link := d.Link; link != nil {
 			for _, stream := range candidates {
 				a.learn(numbering.Name(stream, link.Database))
 			}

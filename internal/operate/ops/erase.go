@@ -198,8 +198,8 @@ func (e *Erased) erase(ctx context.Context, d Database, sent int64, note inbox.N
 		return nil
 	}
 
-	box, ok := d.Outbox.(OutboxEraser)
-	if !ok {
+	box := d.Eraser
+	if box == nil {
 		return errOutboxWrapped
 	}
 	n, err := box.EraseCaused(ctx, e.Key, note)

@@ -244,8 +244,8 @@ func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 	if d.Outbox == nil {
 		return nil
 	}
-	box, ok := d.Outbox.(OutboxMonitor)
-	if !ok {
+	box := d.Monitor
+	if box == nil {
 		return errOutboxWrapped
 	}
 
@@ -259,13 +259,13 @@ func (h *Health) readOutbox(ctx context.Context, d Database) (err error) {
 	if o.Relay, err = box.Target(ctx); err != nil {
 		return err
 	}
-	if routes, ok := d.Outbox.(OutboxRoutes); ok && o.Waiting > 0 {
-		if o.Unrouted, err = routes.Unrouted(ctx); err != nil {
+	if d.Routes != nil && o.Waiting > 0 {
+		if o.Unrouted, err = d.Routes.Unrouted(ctx); err != nil {
 			return err
 		}
 	}
 	if o.Waiting > 0 {
-		if o.Setbacks, err = history.Setbacks(ctx, d.Outbox); err != nil {
+		if o.Setbacks, err = d.Setbacks(ctx); err != nil {
 			return err
 		}
 	}

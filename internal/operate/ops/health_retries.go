@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -31,7 +30,7 @@ func (h *Health) countRetryQueues() {
 
 // readRetries adds the retries that wait in an outbox, as those of all other brokers do.
 func (h *Health) readRetries(ctx context.Context, d Database) error {
-	link := recovery.Of(d.Outbox)
+	link := d.Link
 	if link == nil || link.Outbox == nil {
 		return nil
 	}

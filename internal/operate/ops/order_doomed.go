@@ -52,7 +52,7 @@ func (s *System) doomed(ctx context.Context, f dlq.Filter) (map[string][]int64, 
 			return nil, err
 		}
 
-		positions, err := o.groups.Positions(ctx, o.Name, groups)
+		positions, err := o.db.Groups.Positions(ctx, o.Name, groups)
 		if err != nil {
 			return nil, o.db.unknown(PartOrdering, err)
 		}

@@ -15,8 +15,7 @@ import (
 type ordered struct {
 	numbering.Consumer
 
-	db     Database
-	groups numbering.Groups
+	db Database
 	// row has only the name if the inbox is not given. After a rename, it is ahead of Consumer.Name.
 	row inbox.Consumer
 	// topics are those of its subscriptions, if it has any.
@@ -31,8 +30,7 @@ func (s *System) orderedIn(ctx context.Context, d Database) (all []ordered, err 
 		return nil, nil
 	}
 
-	groups := numbering.Of(d.Order)
-	consumers, err := groups.Consumers(ctx)
+	consumers, err := d.Groups.Consumers(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +54,7 @@ func (s *System) orderedIn(ctx context.Context, d Database) (all []ordered, err 
 	}
 
 	for _, c := range consumers {
-		o := ordered{Consumer: c, db: d, groups: groups, tables: tables, row: inbox.Consumer{Name: c.Name}}
+		o := ordered{Consumer: c, db: d, tables: tables, row: inbox.Consumer{Name: c.Name}}
 		for _, row := range rows {
 			if row.Name == c.Name || slices.Contains(row.FormerNames, c.Name) && o.row.Horizon.IsZero() {
 				o.row = row
@@ -75,7 +73,7 @@ func (s *System) orderedIn(ctx context.Context, d Database) (all []ordered, err 
 
 // keeps returns nil if the database does not have the tables of KeepSent.
 func (d Database) keeps(ctx context.Context) (*recovery.Store, error) {
-	store, err := recovery.Of(d.Outbox).Store(ctx)
+	store, err := d.Link.Store(ctx)
 	if errors.Is(err, recovery.ErrNoTable) {
 		err = nil
 	}
@@ -88,11 +86,11 @@ func (o ordered) names() []string { return append([]string{o.row.Name}, o.row.Fo
 // eachPage visits the positions of all groups that have begun.
 func (o ordered) eachPage(ctx context.Context, visit func([]numbering.Position) error) error {
 	for after := ""; ; {
-		names, err := o.groups.Names(ctx, o.Name, after)
+		names, err := o.db.Groups.Names(ctx, o.Name, after)
 		if len(names) == 0 || err != nil {
 			return err
 		}
-		page, err := o.groups.Positions(ctx, o.Name, names)
+		page, err := o.db.Groups.Positions(ctx, o.Name, names)
 		if err == nil {
 			err = visit(page)
 		}
@@ -137,7 +135,7 @@ func (o ordered) eachPlaced(ctx context.Context, states []dlq.State, visit func(
 
 // eachUnsent visits the rows of a database's outbox, see numbering.Outbox.EachUnsent.
 func (d Database) eachUnsent(ctx context.Context, whole bool, visit func(numbering.Unsent) error) error {
-	link := recovery.Of(d.Outbox)
+	link := d.Link
 	switch {
 	case d.Outbox == nil:
 		return nil

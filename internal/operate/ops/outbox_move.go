@@ -35,8 +35,7 @@ func (p Pending) String() string {
 }
 
 // PendingIn counts the messages of an outbox by topic.
-func PendingIn(ctx context.Context, box Outbox) (map[string]Pending, error) {
-	link := recovery.Of(box)
+func PendingIn(ctx context.Context, link *recovery.Link) (map[string]Pending, error) {
 	if link == nil {
 		return nil, errOutboxWrapped
 	}
@@ -59,23 +58,22 @@ func PendingIn(ctx context.Context, box Outbox) (map[string]Pending, error) {
 }
 
 // MoveTopic gives the unsent messages of a topic another one. They keep their IDs, times and names.
-func MoveTopic(ctx context.Context, box Outbox, from, to string, n inbox.Note) (moved int64, err error) {
+func MoveTopic(ctx context.Context, link *recovery.Link, from, to string, n inbox.Note) (moved int64, err error) {
 	// The writer's hash of the old destination would make a shared relay refuse the row. The first value counts.
 	const route = "&" + outboxrow.Route + "="
 
-	return readdress(ctx, box, toATopic, from, to, [2]string{route, route + route}, n)
+	return readdress(ctx, link, toATopic, from, to, [2]string{route, route + route}, n)
 }
 
 // moveQueue is MoveTopic for the messages that are addressed to a queue.
-func moveQueue(ctx context.Context, box Outbox, from, to string, n inbox.Note) (moved int64, err error) {
+func moveQueue(ctx context.Context, link *recovery.Link, from, to string, n inbox.Note) (moved int64, err error) {
 	const header = wire.HeaderQueue + "="
 
-	return readdress(ctx, box, toAQueue, from, to, [2]string{header + url.QueryEscape(from), header + url.QueryEscape(to)}, n)
+	return readdress(ctx, link, toAQueue, from, to, [2]string{header + url.QueryEscape(from), header + url.QueryEscape(to)}, n)
 }
 
 // readdress changes the topic of some rows, and replaces a text in their metadata. It adds that to the audit log.
-func readdress(ctx context.Context, box Outbox, which, from, to string, replace [2]string, n inbox.Note) (moved int64, err error) {
-	link := recovery.Of(box)
+func readdress(ctx context.Context, link *recovery.Link, which, from, to string, replace [2]string, n inbox.Note) (moved int64, err error) {
 	if link == nil {
 		return 0, errOutboxWrapped
 	}

@@ -44,7 +44,7 @@ func (s *System) Leftovers(ctx context.Context, database string, c inbox.Consume
 		if d.Outbox == nil {
 			continue
 		}
-		pending, err := PendingIn(ctx, d.Outbox)
+		pending, err := PendingIn(ctx, d.Link)
 		if err != nil {
 			left.unchecked(d.unknown(PartOutbox, err))
 		}
@@ -204,7 +204,7 @@ func (s *System) MoveRetries(ctx context.Context, database string, c inbox.Consu
 	if err != nil || slices.ContainsFunc(consumers, func(o inbox.Consumer) bool { return o.Name != c.Name && bare(o.Queue) == from }) {
 		return 0, d.explain(err) // the rows may be those of the other consumer
 	}
-	moved, err := moveQueue(ctx, d.Outbox, from, to, n)
+	moved, err := moveQueue(ctx, d.Link, from, to, n)
 
 	return moved, d.explain(err)
 }

@@ -241,7 +241,7 @@ func (l *lookup) readLetters(ctx context.Context) error {
 		}
 	}
 	for _, table := range system.Tables() {
-		err := letter.AccountsOf(table.Letters)(ctx, l.consumer, func(a letter.Account) {
+		err := table.Accounts(ctx, l.consumer, func(a letter.Account) {
 			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil || len(l.formerRules) > 0 {
 				add('i', a.EventID, a)
 			}

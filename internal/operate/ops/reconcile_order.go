@@ -62,7 +62,7 @@ func (l *lookup) positions(ctx context.Context, page []*sent) (all []numbered, e
 	slices.Sort(groups)
 	groups = slices.Compact(groups)
 
-	positions, err := numbering.Of(l.site.Order).Positions(ctx, l.Consumer, groups)
+	positions, err := l.site.Groups.Positions(ctx, l.Consumer, groups)
 	if err != nil {
 		return nil, err
 	}

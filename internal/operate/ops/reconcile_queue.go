@@ -182,8 +182,8 @@ func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err er
 
 // sending reports whether its relay may have published a message that is not kept yet.
 func (p *producer) sending(ctx context.Context) bool {
-	box, ok := p.site.Outbox.(OutboxMonitor)
-	if !ok {
+	box := p.site.Monitor
+	if box == nil {
 		return true
 	}
 	if n, _, err := box.Waiting(ctx); err != nil || n == 0 {

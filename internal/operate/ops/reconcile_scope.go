@@ -168,7 +168,7 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 	}
 	var ordered []numbering.Consumer
 	if at.Order != nil {
-		if ordered, err = numbering.Of(at.Order).Consumers(ctx); err != nil {
+		if ordered, err = at.Groups.Consumers(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -229,9 +229,6 @@ func UnlessAbsent(ctx context.Context, pool *sql.DB, err, noTable error, compone
 
 // open finds the consumers' tables.
 func (at *site) open(ctx context.Context) (all []recovery.Subscription, err error) {
-	if link := recovery.Of(at.Outbox); at.Pool == nil && link != nil {
-		at.Pool = link.Pool
-	}
 	if at.Pool != nil {
 		if at.audit, err = recovery.OpenAudit(ctx, at.Pool); err != nil {
 			return nil, err

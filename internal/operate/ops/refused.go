@@ -4,15 +4,7 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-// OutboxAdmin handles the messages that the broker refused.
-type OutboxAdmin interface {
-	Refused(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
-	Retry(ctx context.Context, n inbox.Note, ids ...int64) error
-	Discard(ctx context.Context, n inbox.Note, ids ...int64) error
-}
 
 // OutboxPage is the state of an outbox, and some of its refused messages.
 type OutboxPage struct {
@@ -26,8 +18,8 @@ type OutboxPage struct {
 // OutboxPage returns up to limit refused messages after an id.
 func (d Database) OutboxPage(ctx context.Context, after int64, limit int) (OutboxPage, error) {
 	p := OutboxPage{OutboxHealth: OutboxHealth{Database: d.Name}}
-	box, ok := d.Outbox.(OutboxAdmin)
-	if !ok {
+	box := d.Admin
+	if box == nil {
 		return p, errOutboxWrapped
 	}
 

@@ -188,7 +188,7 @@ func (r *release) leaveRest(ctx context.Context) error {
 	}
 	slices.Sort(names)
 
-	positions, err := r.groups.Positions(ctx, r.Consumer.Name, names)
+	positions, err := r.db.Groups.Positions(ctx, r.Consumer.Name, names)
 	for _, p := range positions {
 		if g := r.waiting[p.Group]; p.Stopped || p.Next <= g.then.number || g.lacksFrom(p.Next) {
 			r.leave(g, g.then)
@@ -203,7 +203,7 @@ func (r *release) move(ctx context.Context, moves []numbering.Move) ([]numbering
 		return moves, nil
 	}
 
-	return r.groups.Move(ctx, r.Consumer.Name, moves, r.note)
+	return r.db.Groups.Move(ctx, r.Consumer.Name, moves, r.note)
 }
 
 // pass moves each group over its planned gaps, as the consumer reaches them. Gaps that open meanwhile are normal, and stay.
@@ -257,7 +257,7 @@ func (r *release) watch(ctx context.Context, open []*waitingGroup) (progressed b
 	for i, g := range open {
 		names[i] = g.Group
 	}
-	positions, err := r.groups.Positions(ctx, r.Consumer.Name, names)
+	positions, err := r.db.Groups.Positions(ctx, r.Consumer.Name, names)
 	for i, p := range positions {
 		g := open[i]
 		progressed, g.Position = progressed || p.Next != g.Next, p

@@ -21,11 +21,11 @@ import (
 // survey finds the waiting groups, and looks for their missing messages in the order in which those travel.
 func (r *release) survey(ctx context.Context) error {
 	r.waiting = make(map[string]*waitingGroup)
-	err := r.groups.EachHeld(ctx, r.Consumer.Name, func(h numbering.Held) error {
+	err := r.db.Groups.EachHeld(ctx, r.Consumer.Name, func(h numbering.Held) error {
 		held := heldNumber{number: h.Number, digest: h.Digest, age: h.Age}
 		if name := numbering.NameOf(h.Header); name != "" && numbering.Counted(r.Number) {
 			held.counter, held.elsewhere = numbering.Hash(name), !slices.ContainsFunc(r.Databases, func(d Database) bool {
-				link := recovery.Of(d.Outbox)
+				link := d.Link
 				return link != nil && strings.HasSuffix(name, numbering.Name("", link.Database))
 			})
 		}
@@ -68,7 +68,7 @@ func (r *release) readPositions(ctx context.Context) error {
 		return err
 	}
 
-	positions, err := r.groups.Positions(ctx, r.Consumer.Name, slices.Sorted(maps.Keys(r.waiting)))
+	positions, err := r.db.Groups.Positions(ctx, r.Consumer.Name, slices.Sorted(maps.Keys(r.waiting)))
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (r *release) readPositions(ctx context.Context) error {
 		}
 	}
 
-	if stopped, err := r.groups.HasStopped(ctx, r.Consumer.Name); !stopped || err != nil {
+	if stopped, err := r.db.Groups.HasStopped(ctx, r.Consumer.Name); !stopped || err != nil {
 		return err
 	}
 	return r.eachPage(ctx, func(page []numbering.Position) error { // the table cannot name them

@@ -51,7 +51,8 @@ func newShop(t *testing.T) *shop {
 	})
 	must(t, err)
 
-	system := &System{Letters: letters, Databases: []Database{{Name: "shop", Inbox: box}}, Timeout: time.Minute}
+	system := New(letters, time.Minute)
+	system.AddDatabase(Stores{Name: "shop", Inbox: box})
 	return &shop{System: system, t: t, box: box, inboxDB: db}
 }
 

@@ -21,7 +21,7 @@ type SentMessage struct {
 
 // eachSent calls fn for the sent messages that are related to a key, until it returns false.
 func (d Database) eachSent(ctx context.Context, key string, fn func(recovery.Relative) bool) error {
-	store, err := recovery.Of(d.Outbox).Store(ctx)
+	store, err := d.Link.Store(ctx)
 	if errors.Is(err, recovery.ErrNoTable) {
 		return nil
 	}

@@ -2,20 +2,17 @@ package ops
 
 import (
 	"context"
-	"database/sql"
 	"iter"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/endpoint"
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
-// System is everything that an operator can reach.
+// System is everything that an operator can reach. Build it with New and the methods that set and add its parts.
 type System struct {
 	// Letters is the table of dead letters. Only Explain works without it.
 	Letters *dlq.Letters
@@ -44,51 +41,44 @@ type System struct {
 	whole *System
 	// Embedded says that these are only the parts of the program that serves the console.
 	Embedded bool
+
+	accounts letter.Accounts // of Letters
 }
 
-// Database of a service. Each part can be nil.
-type Database struct {
-	Name   string
-	Inbox  *inbox.Inbox
-	Outbox Outbox
-	Calls  *calls.Ledger
-	Order  *order.Store
-	// Pool finds the dead letters and the audit log for a replay. It defaults to that of the Outbox.
-	Pool *sql.DB
-	// Responses is needed only to erase.
-	Responses *endpoint.Store
-	// Explain adds the server's name and the likely fix to an error of its driver.
-	Explain func(error) error
+// New returns a system with the table of dead letters that all inboxes judge, which can be nil.
+func New(letters *dlq.Letters, timeout time.Duration) *System {
+	s := &System{Timeout: timeout}
+	s.SetLetters(letters)
+
+	return s
 }
 
-// Outbox is all that users of the console must implement. An outbox.Outbox also has the interfaces below.
-type Outbox interface {
-	Unsent(ctx context.Context, key string) ([]letter.Unsent, error)
-}
-
-// OutboxMonitor says whether an outbox is stuck.
-type OutboxMonitor interface {
-	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
-	CountAside(ctx context.Context) (int64, error)
-	Target(ctx context.Context) (string, error)
-}
-
-// OutboxRoutes names the topics that wait for a queue.
-type OutboxRoutes interface {
-	Unrouted(ctx context.Context) ([]string, error)
-}
-
-// OutboxEraser deletes unsent and kept messages.
-type OutboxEraser interface {
-	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
-}
-
-func (d Database) explain(err error) error {
-	if d.Explain == nil {
-		return err
+// SetLetters replaces the table that New was given.
+func (s *System) SetLetters(letters *dlq.Letters) {
+	if s.Letters = letters; letters != nil {
+		s.accounts = letter.AccountsOf(letters)
 	}
+}
 
-	return d.Explain(err)
+// SetStandIn gives a system without a shared table the Letters that list the consumers of all inboxes.
+func (s *System) SetStandIn(letters *dlq.Letters) { s.Letters, s.StandIn = letters, true }
+
+// SetTransport gives the system a broker whose messages it can count and read.
+func (s *System) SetTransport(b broker.Broker) {
+	s.Broker, s.Transport, s.Host = port.DepthsOf(b), b, b.Name()
+}
+
+// AddTable adds the table of dead letters in the database of a service.
+func (s *System) AddTable(name string, letters *dlq.Letters) {
+	s.Own = append(s.Own, Table{Letters: letters, Name: name, Accounts: letter.AccountsOf(letters), own: true})
+}
+
+// AddDatabase adds the database of a service.
+func (s *System) AddDatabase(stores Stores) { s.Databases = append(s.Databases, NewDatabase(stores)) }
+
+// AddUnknown records that a part could not be opened.
+func (s *System) AddUnknown(kind Part, name string, err error) {
+	s.Unknown = append(s.Unknown, Unknown{Kind: kind, Name: name, Err: err})
 }
 
 // EachCall returns the calls in a state, or all if it is empty.

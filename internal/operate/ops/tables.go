@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // SharedTable is the default of System.Name.
@@ -21,6 +22,8 @@ type Table struct {
 
 	// Name is that of the first inbox in its database, or System.Name.
 	Name string
+	// Accounts reads a consumer's letters for a comparison with sent messages.
+	Accounts letter.Accounts
 
 	own bool
 }
@@ -47,13 +50,10 @@ func (q Queue) Shares() []Share {
 // Tables returns every table that is open, once: Letters, unless it is a stand-in, and then Own.
 func (s *System) Tables() (all []Table) {
 	if s.Letters != nil && !s.StandIn {
-		all = append(all, Table{Letters: s.Letters, Name: cmp.Or(s.Name, SharedTable)})
-	}
-	for _, t := range s.Own {
-		all = append(all, Table{t.Letters, t.Name, true})
+		all = append(all, Table{Letters: s.Letters, Name: cmp.Or(s.Name, SharedTable), Accounts: s.accounts})
 	}
 
-	return all
+	return append(all, s.Own...)
 }
 
 // Several reports that letters can be in more than one table, so that an id needs the name of its table.
@@ -144,6 +144,7 @@ func (s *System) ifSeveral() *System {
 func (s *System) only(t Table) *System {
 	one := *s
 	one.Letters, one.Name, one.StandIn, one.Own, one.whole = t.Letters, t.Name, false, nil, s.ifSeveral()
+	one.accounts = t.Accounts
 	one.Unknown = slices.DeleteFunc(slices.Clone(s.Unknown), func(u Unknown) bool {
 		if !t.own {
 			return u.Kind == OwnLetters

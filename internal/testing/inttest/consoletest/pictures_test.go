@@ -136,7 +136,8 @@ func newFleet(t *testing.T, services map[string][]string) *fleet {
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
 	f.must(err)
 
-	system := &ops.System{Name: "shop", Broker: conn}
+	system := ops.New(nil, 0)
+	system.Name, system.Broker = "shop", conn
 	for name, queues := range services {
 		db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 		app, err := service.Open(t.Context(), pginbox.Database(db, pginbox.Config{}), f.broker,
@@ -146,12 +147,13 @@ func newFleet(t *testing.T, services map[string][]string) *fleet {
 		f.apps[name] = app
 		f.run(app, queues)
 
-		system.Databases = append(system.Databases,
-			ops.Database{Name: name, Inbox: app.Inbox(), Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order()})
+		system.AddDatabase(
+			ops.Stores{Name: name, Inbox: app.Inbox(), Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order()})
 		if name == "shop" {
-			f.db, f.letters, f.outbox, system.Letters = db, app.Letters(), app.Outbox(), app.Letters()
+			f.db, f.letters, f.outbox = db, app.Letters(), app.Outbox()
+			system.SetLetters(app.Letters())
 		} else {
-			system.Own = append(system.Own, ops.Table{Letters: app.Letters(), Name: name})
+			system.AddTable(name, app.Letters())
 		}
 	}
 

@@ -1,0 +1,105 @@
+package ops
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+)
+
+// Stores are what a program has opened in the database of a service. Each can be nil.
+type Stores struct {
+	Name   string
+	Inbox  *inbox.Inbox
+	Outbox Outbox
+	Calls  *calls.Ledger
+	Order  *order.Store
+	// Pool finds the dead letters and the audit log for a replay. It defaults to that of the Outbox.
+	Pool *sql.DB
+	// Responses is needed only to erase.
+	Responses *endpoint.Store
+	// Explain adds the server's name and the likely fix to an error of its driver.
+	Explain func(error) error
+}
+
+// Database is the Stores of a service, with what NewDatabase has found behind them.
+type Database struct {
+	Stores
+
+	// These views of Outbox are nil if there is no outbox, or if a wrapper hides their methods.
+	Monitor OutboxMonitor
+	Routes  OutboxRoutes
+	Admin   OutboxAdmin
+	Eraser  OutboxEraser
+	Link    *recovery.Link
+	// Setbacks returns what holds up the relays of Outbox.
+	Setbacks func(context.Context) ([]history.Setback, error)
+	// Groups is set if Order is.
+	Groups numbering.Groups
+}
+
+// NewDatabase looks up what the rules need of the stores. Users of the console may pass any Outbox, so a wrapper is
+// accepted here, and fails in the operations that need a hidden method.
+func NewDatabase(stores Stores) Database {
+	box := stores.Outbox
+	d := Database{Stores: stores}
+	d.Monitor, _ = box.(OutboxMonitor)
+	d.Routes, _ = box.(OutboxRoutes)
+	d.Admin, _ = box.(OutboxAdmin)
+	d.Eraser, _ = box.(OutboxEraser)
+	d.Setbacks = func(ctx context.Context) ([]history.Setback, error) { return history.Setbacks(ctx, box) }
+
+	if d.Link = recovery.Of(box); d.Pool == nil && d.Link != nil {
+		d.Pool = d.Link.Pool
+	}
+	if d.Order != nil {
+		d.Groups = numbering.Of(d.Order)
+	}
+
+	return d
+}
+
+// Outbox is all that users of the console must implement. An outbox.Outbox also has the interfaces below.
+type Outbox interface {
+	Unsent(ctx context.Context, key string) ([]letter.Unsent, error)
+}
+
+// OutboxMonitor says whether an outbox is stuck.
+type OutboxMonitor interface {
+	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
+	CountAside(ctx context.Context) (int64, error)
+	Target(ctx context.Context) (string, error)
+}
+
+// OutboxRoutes names the topics that wait for a queue.
+type OutboxRoutes interface {
+	Unrouted(ctx context.Context) ([]string, error)
+}
+
+// OutboxAdmin handles the messages that the broker refused.
+type OutboxAdmin interface {
+	Refused(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
+	Retry(ctx context.Context, n inbox.Note, ids ...int64) error
+	Discard(ctx context.Context, n inbox.Note, ids ...int64) error
+}
+
+// OutboxEraser deletes unsent and kept messages.
+type OutboxEraser interface {
+	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
+}
+
+func (d Database) explain(err error) error {
+	if d.Explain == nil {
+		return err
+	}
+
+	return d.Explain(err)
+}
