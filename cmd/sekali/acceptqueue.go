@@ -11,7 +11,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -54,14 +55,14 @@ changes claims, and moves no messages on the broker.`,
 		if err != nil {
 			return err
 		}
-		if err := a.checkLeftovers(s.Leftovers(ctx, o.name, before, queue), leave); err != nil {
+		if err := a.checkLeftovers(queues.FindLeftovers(ctx, s, o.name, before, queue), leave); err != nil {
 			return err
 		}
 		if err := a.ask(ctx, fmt.Sprintf("%s will take messages from queue %q instead of %q", before.Name, queue, before.Queue)); err != nil {
 			return err
 		}
 
-		moved, err := s.MoveRetries(ctx, o.name, before, queue, note) // first, so that a failed command can run again
+		moved, err := queues.MoveRetries(ctx, s, o.name, before, queue, note) // first, so that a failed command can run again
 		if err != nil {
 			return err
 		}
@@ -83,7 +84,7 @@ changes claims, and moves no messages on the broker.`,
 }
 
 // systemWithBroker needs neither a table of dead letters nor a broker, and leaves out a broker that does not answer.
-func (a *app) systemWithBroker(ctx context.Context) (*ops.System, error) {
+func (a *app) systemWithBroker(ctx context.Context) (*system.System, error) {
 	l, err := a.letters(ctx)
 	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
 		return nil, err
@@ -108,14 +109,14 @@ func (a *app) systemWithBroker(ctx context.Context) (*ops.System, error) {
 		s.Unknown = append(s.Unknown, boxes.unread...)
 		if boxes.ofDB && !slices.Contains(slices.Collect(maps.Values(boxes.aliases)), boxes.all[0].name) {
 			o := boxes.all[0]
-			s.AddDatabase(ops.Stores{Name: o.name, Outbox: o.table, Explain: o.source.Explain})
+			s.AddDatabase(system.Stores{Name: o.name, Outbox: o.table, Explain: o.source.Explain})
 		}
 	}
 
 	return s, nil
 }
 
-func (a *app) checkLeftovers(left ops.Leftovers, leave bool) error {
+func (a *app) checkLeftovers(left queues.Leftovers, leave bool) error {
 	for _, text := range slices.Concat(left.Warnings, left.Stranded) {
 		a.stderr.Linef("sekali: warning: %s", text)
 	}

@@ -16,8 +16,9 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -45,7 +46,7 @@ type app struct {
 	showSecrets   bool // in the headers of a message
 	virtualTopics bool // of ActiveMQ, for outbox relay
 	tolerant      bool // see tolerantCommands
-	unreachable   []ops.Unknown
+	unreachable   []system.Unknown
 	aliases       map[string]string // of inboxes, see repeats
 	sharedName    string            // see givenInboxes
 }
@@ -275,4 +276,4 @@ func atLeast(names ...string) cobra.PositionalArgs {
 	}
 }
 
-func plural[N int | int64](n N, noun string) string { return ops.Plural(n, noun) }
+func plural[N int | int64](n N, noun string) string { return advice.Plural(n, noun) }

@@ -10,7 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -136,13 +136,13 @@ func (b *broker) look(ctx context.Context, all []target) error {
 func (b *broker) concurrency() int { return cmp.Or(b.workers, 8) }
 
 // lacksAMQP reports that no URL was given, and that RabbitMQ's may be the missing one.
-func (a *app) lacksAMQP(u ops.Unasked) bool {
+func (a *app) lacksAMQP(u queues.Unasked) bool {
 	url, _ := a.brokerURL()
 	return url == "" && (u.OnRabbitMQ() > 0 || len(u) == 0)
 }
 
 // warnUnasked says what a command lacks, because brokers were not asked. amqpFix follows it for RabbitMQ.
-func (a *app) warnUnasked(u ops.Unasked, lack, amqpFix string) {
+func (a *app) warnUnasked(u queues.Unasked, lack, amqpFix string) {
 	if url, _ := a.brokerURL(); a.lacksAMQP(u) {
 		a.stderr.Linef("sekali: %s%s", lack, amqpFix)
 	} else if n := u.OnRabbitMQ(); n > 0 && isSTOMP(url) {

@@ -10,7 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
@@ -35,7 +36,7 @@ type foundCall = stored[*calls.Ledger, calls.Call]
 // calls opens the ledgers of all given databases.
 func (a *app) calls(ctx context.Context) (stores[*calls.Ledger], error) {
 	open := func(ctx context.Context, o openInbox) (*calls.Ledger, error) { return o.ledger(ctx) }
-	s, err := openStores(ctx, a, storeKind[*calls.Ledger]{ops.PartCalls, "sekali_calls", calls.ErrNoTable, open})
+	s, err := openStores(ctx, a, storeKind[*calls.Ledger]{system.PartCalls, "sekali_calls", calls.ErrNoTable, open})
 	if errors.Is(err, calls.ErrNoTable) {
 		return s, failf(`%w in %s: name the database of a service that makes calls, or run "sekali calls migrate"`, calls.ErrNoTable, s.place)
 	}
@@ -64,16 +65,16 @@ func findCall(ctx context.Context, s stores[*calls.Ledger], text string) (found 
 
 // callOut is a call in JSON. In and Ref are set if there are several ledgers.
 type callOut struct {
-	ops.DescribedCall
+	ledgers.DescribedCall
 
 	In  string `json:"in,omitempty"`
 	Ref string `json:"ref,omitempty"`
 }
 
 func newCallOut(c foundCall) callOut {
-	out := callOut{DescribedCall: ops.DescribedCall{Call: c.row}, In: c.in.label}
+	out := callOut{DescribedCall: ledgers.DescribedCall{Call: c.row}, In: c.in.label}
 	if out.In != "" {
-		out.Ref = ops.Ref(out.In, out.ID)
+		out.Ref = system.Ref(out.In, out.ID)
 	}
 	return out
 }
@@ -88,7 +89,7 @@ func callRow(t *report.Table, object any, c calls.Call, in string) {
 	if !c.First.IsZero() {
 		first = report.Time(c.First)
 	}
-	t.Row(object, ops.Ref(in, c.ID), c.State, c.Consumer, first, number(int64(c.Requests)))
+	t.Row(object, system.Ref(in, c.ID), c.State, c.Consumer, first, number(int64(c.Requests)))
 	t.Notef("%s", c.Key)
 }
 
@@ -128,7 +129,7 @@ It never changes anything.`,
 		}
 		var uncertain []foundCall // others are many, and are printed as they come
 		table, rows, more := a.callsTable(), 0, false
-		each := func(o *openCalls) iter.Seq2[calls.Call, error] { return ops.EachCall(c.Context(), o.table, wanted) }
+		each := func(o *openCalls) iter.Seq2[calls.Call, error] { return ledgers.EachCall(c.Context(), o.table, wanted) }
 		for call := range merged(&s, each, func(c calls.Call) time.Time { return c.First }) {
 			if more = limit > 0 && rows == limit; more {
 				break
@@ -175,7 +176,7 @@ It never changes anything.`,
 			if err != nil {
 				return err
 			}
-			call, id := found.row, ops.Ref(found.in.label, found.row.ID)
+			call, id := found.row, system.Ref(found.in.label, found.row.ID)
 			until := "Could act until"
 			if call.State == "done" {
 				until = "Answered at"
@@ -188,7 +189,7 @@ It never changes anything.`,
 					a.out.Fields("Keys in requests", call.SentKeys)
 				}
 				if described.Letter != 0 {
-					a.out.Fields("Its dead letter", ops.Ref(described.LetterIn, described.Letter), "Correlation id", described.CorrelationID,
+					a.out.Fields("Its dead letter", system.Ref(described.LetterIn, described.Letter), "Correlation id", described.CorrelationID,
 						"Error", described.Error, "Body", string(described.Excerpt))
 				} else if call.State == "uncertain" {
 					a.out.Fields("Its dead letter", "not in the table: collect it to see the body and the error")
@@ -231,19 +232,19 @@ func (a *app) describeCalls(ctx context.Context, all ...foundCall) (out []callOu
 	l, err := a.callsLetters(ctx)
 	for o, own := range places {
 		var rows []calls.Call
-		var described []ops.DescribedCall
+		var described []ledgers.DescribedCall
 		for _, i := range own {
 			rows = append(rows, all[i].row)
 		}
 		if err == nil {
-			described, err = l.Of(o.name).DescribeCalls(ctx, rows)
+			described, err = ledgers.DescribeCalls(ctx, l.Of(o.name), rows)
 		}
 		for n, d := range described {
 			out[own[n]].DescribedCall = d
 		}
 	}
 	if err == nil {
-		err = ops.Incomplete(l.Unread())
+		err = system.Incomplete(l.Unread())
 	}
 	if err != nil {
 		a.stderr.Linef("sekali: dead letters are not shown: %s", err)
@@ -252,13 +253,13 @@ func (a *app) describeCalls(ctx context.Context, all ...foundCall) (out []callOu
 }
 
 // redriveSystem is lettersSystem with the call ledgers and ordering. A redrive also works without permission to read them.
-func (a *app) redriveSystem(ctx context.Context, l *openLetters, b *broker) *ops.System {
+func (a *app) redriveSystem(ctx context.Context, l *openLetters, b *broker) *system.System {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
 
 	s := a.lettersSystem(l, b)
 	for _, o := range l.inboxes {
-		d := ops.Stores{Name: o.name, Explain: o.source.Explain}
+		d := system.Stores{Name: o.name, Explain: o.source.Explain}
 		if ledger, err := calls.Open(ctx, o.db); err == nil {
 			d.Calls = ledger
 		}

@@ -10,7 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -95,13 +98,13 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 	}
 	a.flags.yes = true // the answer also holds for their letters
 
-	resolved, err := ops.ResolveCalls(ctx, o.table, all, note)
+	resolved, err := ledgers.ResolveCalls(ctx, o.table, all, note)
 	for _, r := range resolved {
 		out := map[string]any{"call": r.Call.ID, "resolved": r.String()}
 		if o.label != "" {
 			out["in"] = o.label
 		}
-		a.out.Object(out, func() { a.out.Linef("Resolved call %s: %s.", ops.Ref(o.label, r.Call.ID), r) })
+		a.out.Object(out, func() { a.out.Linef("Resolved call %s: %s.", system.Ref(o.label, r.Call.ID), r) })
 	}
 	switch {
 	case len(resolved) == 0:
@@ -128,7 +131,7 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 		if o != nil && o.name != c.in.name {
 			return usagef("these are calls of %s and of %s: resolve them separately, with --in NAME", o.name, c.in.name)
 		}
-		if o = c.in; len(all) <= ops.MaxCalls && !slices.ContainsFunc(all, func(old calls.Call) bool { return old.ID == c.row.ID }) {
+		if o = c.in; len(all) <= ledgers.MaxCalls && !slices.ContainsFunc(all, func(old calls.Call) bool { return old.ID == c.row.ID }) {
 			all = append(all, c.row)
 		}
 		return nil
@@ -147,9 +150,9 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 		return o, all, nil
 	}
 
-	ledgers, err := s.toChange(a)
-	for _, in := range ledgers {
-		for call, err := range ops.EachCall(ctx, in.table, "uncertain") {
+	opened, err := s.toChange(a)
+	for _, in := range opened {
+		for call, err := range ledgers.EachCall(ctx, in.table, "uncertain") {
 			if err == nil && call.Consumer == consumer {
 				err = add(foundCall{&in, call})
 			}
@@ -165,15 +168,15 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 }
 
 // resolutions reads and checks all answers, before any call changes.
-func (a *app) resolutions(f resolveFlags, chosen []calls.Call) ([]ops.Resolution, error) {
+func (a *app) resolutions(f resolveFlags, chosen []calls.Call) ([]ledgers.Resolution, error) {
 	metadata, err := headerPairs("--set-header", f.headers)
 	if err != nil {
 		return nil, err
 	}
 
-	all, size := make([]ops.Resolution, len(chosen)), 0
+	all, size := make([]ledgers.Resolution, len(chosen)), 0
 	for i, call := range chosen {
-		all[i] = ops.Resolution{Call: call, Made: f.made != "", Metadata: metadata}
+		all[i] = ledgers.Resolution{Call: call, Made: f.made != "", Metadata: metadata}
 		if f.notMade {
 			continue
 		}
@@ -184,22 +187,22 @@ func (a *app) resolutions(f resolveFlags, chosen []calls.Call) ([]ops.Resolution
 		}
 		switch size += len(all[i].Answer); {
 		case size > 0 && len(chosen) > 1 && name == f.made:
-			return nil, usagef("%s: give each its own file, as in --made 'answers/%s.json'", ops.ErrSharedAnswer, idMark)
-		case size > ops.MaxFile:
+			return nil, usagef("%s: give each its own file, as in --made 'answers/%s.json'", ledgers.ErrSharedAnswer, idMark)
+		case size > input.MaxFile:
 			return nil, failf("together, the answers are larger than 16 MiB: resolve fewer calls at once")
 		}
 	}
 
-	return all, ops.CheckResolutions(all)
+	return all, ledgers.CheckResolutions(all)
 }
 
 func (a *app) answer(file string, raw bool) ([]byte, error) {
-	saved, err := ops.ReadFile(file, a.stdin)
+	saved, err := input.ReadFile(file, a.stdin)
 	if err != nil || raw {
 		return saved, err
 	}
 
-	body, err := ops.ParseBody(saved)
+	body, err := input.ParseBody(saved)
 	if err != nil {
 		return nil, fmt.Errorf("%w; correct the file, or give --raw to publish it as it is", err)
 	}
@@ -207,18 +210,18 @@ func (a *app) answer(file string, raw bool) ([]byte, error) {
 }
 
 // sendBack redrives the dead letters of resolved calls.
-func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ops.Resolution, note inbox.Note) error {
+func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ledgers.Resolution, note inbox.Note) error {
 	l, err := a.callsLetters(ctx)
 	if err != nil {
 		return err
 	}
 	own := l.Of(o.name)
-	found, missing, err := own.RedrivesOfCalls(ctx, resolved, note)
+	found, missing, err := ledgers.RedrivesOfCalls(ctx, own, resolved, note)
 	if url, _ := a.brokerURL(); err == nil && len(missing) > 0 && url != "" && len(own.Tables()) > 0 {
 		if err := a.collectOfCalls(ctx, l, missing); err != nil {
 			return err
 		}
-		found, missing, err = own.RedrivesOfCalls(ctx, resolved, note)
+		found, missing, err = ledgers.RedrivesOfCalls(ctx, own, resolved, note)
 	}
 	if err != nil {
 		return l.explain(err)
@@ -236,7 +239,7 @@ func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ops.Resolut
 	}
 	for _, call := range missing {
 		a.stderr.Linef("sekali: call %s: its dead letter is not in the table: collect its dead letter queue "+
-			"(sekali dlq collect), or let its service do that, then: %s", ops.Ref(o.label, call.ID), ops.SuggestRedrive(call.Key))
+			"(sekali dlq collect), or let its service do that, then: %s", system.Ref(o.label, call.ID), advice.SuggestRedrive(call.Key))
 	}
 	if err == nil && len(missing) > 0 {
 		return leftf("%s not sent, see above", plural(len(missing), "letter"))

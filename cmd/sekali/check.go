@@ -13,7 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -124,7 +124,7 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	for _, c := range consumers {
 		queues[c.Queue] = topologies[c.Name]
 		if c.Mode == driver.Observe {
-			k.found("remark", "inbox", o.name, c.Name+" only observes, so duplicates take effect again: "+ops.SuggestEnforce(c.Name))
+			k.found("remark", "inbox", o.name, c.Name+" only observes, so duplicates take effect again: "+advice.SuggestEnforce(c.Name))
 		}
 	}
 	k.found("ok", "inbox", o.name, fmt.Sprintf("%s, %s", o.source, plural(len(consumers), "consumer")))
@@ -179,7 +179,7 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 			return b.explain(err)
 		}
 		if depth.Waiting > 0 {
-			k.found("remark", "queue", dead, fmt.Sprintf("%s not collected: %s", plural(depth.Waiting, "dead letter"), ops.SuggestCollect("", dead)))
+			k.found("remark", "queue", dead, fmt.Sprintf("%s not collected: %s", plural(depth.Waiting, "dead letter"), advice.SuggestCollect("", dead)))
 		}
 		for _, f := range findings {
 			k.found(f.Severity.String(), "queue", f.Queue, f.Text)

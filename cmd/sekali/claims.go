@@ -12,8 +12,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -96,7 +96,7 @@ the handler wrote, and sends nothing.`,
 			}
 			a.out.Object(newClaimOut(o.name, records[0]), func() {
 				a.out.Linef("Forgotten: %s of %s (it was %s).", report.Printable(claim.Key), consumer.Name, describe(records[0]))
-				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", ops.SuggestRedrive(claim.Key))
+				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", advice.SuggestRedrive(claim.Key))
 			})
 			return nil
 		},

@@ -14,7 +14,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/collect"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -120,7 +121,7 @@ It never sends a letter back, and never runs a handler.`,
 func (a *app) collecting(ctx context.Context, l *openLetters, b *broker, queues []string, diedIn string) (tables []*dlq.Letters, err error) {
 	into := make(map[string][]string)
 	for _, queue := range queues {
-		part, err := a.lettersSystem(l, b).Collecting(ctx, queue, diedIn)
+		part, err := collect.Table(ctx, a.lettersSystem(l, b), queue, diedIn)
 		if err != nil {
 			return nil, l.explain(err)
 		}
@@ -270,7 +271,7 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 	case ctx.Err() != nil && all[0].untilEmpty:
 		return leftf("interrupted: the rest is still in the queues; the same command continues")
 	case stuck > 0 && all[0].untilEmpty && b.rabbit == nil:
-		return leftf("%s did not come within %s (--timeout): %s", plural(stuck, "message"), b.timeout, ops.Undelivered)
+		return leftf("%s did not come within %s (--timeout): %s", plural(stuck, "message"), b.timeout, queues.Undelivered)
 	}
 	return nil
 }

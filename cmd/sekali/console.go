@@ -14,7 +14,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/visit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -62,16 +63,16 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	if err != nil {
 		return err
 	}
-	system, err := a.consoleSystem(ctx)
+	sys, err := a.consoleSystem(ctx)
 	if err != nil {
 		return err
 	}
-	a.warnUnknown(system.Unknown)
+	a.warnUnknown(sys.Unknown)
 
 	config := console.Config{Logger: a.logger()}
 	if b != nil {
 		if err := b.connect(ctx); err != nil { // its port keeps trying
-			a.warnUnknown([]ops.Unknown{{Kind: ops.TheBroker, Err: err}})
+			a.warnUnknown([]system.Unknown{{Kind: system.TheBroker, Err: err}})
 		}
 		sub, err := b.letters()
 		if err != nil {
@@ -79,36 +80,36 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 		}
 		defer func() { _ = sub.Close() }()
 		config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
-	} else if queues, _ := system.Letters.Queues(ctx, nil); len(system.Unknown) > 0 || slices.ContainsFunc(queues, onOtherBroker) {
+	} else if queues, _ := sys.Letters.Queues(ctx, nil); len(sys.Unknown) > 0 || slices.ContainsFunc(queues, onOtherBroker) {
 		config.Publisher = port.Service{} // the console finds out which one
 	}
-	system.Broker = config.Broker
+	sys.Broker = config.Broker
 
-	page, err := console.New(system.Letters, config)
+	page, err := console.New(sys.Letters, config)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = page.Close() }()
 
 	var current atomic.Pointer[servedSystem]
-	current.Store(&servedSystem{system: system})
+	current.Store(&servedSystem{system: sys})
 	var reopening sync.WaitGroup
 	defer reopening.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	reopening.Go(func() { a.reopen(ctx, &current) })
 
-	return a.serve(ctx, f.listen, login, func(v ops.Visit) http.Handler {
+	return a.serve(ctx, f.listen, login, func(v visit.Visit) http.Handler {
 		served := current.Load()
 		v.System, v.Memory = served.system, &served.memory
-		return ops.Console(page, v)
+		return visit.Console(page, v)
 	})
 }
 
 func onOtherBroker(s dlq.Status) bool { return s.BrokerName != "" }
 
 // serve the console to those who log in, until ctx ends.
-func (a *app) serve(ctx context.Context, address string, l login, console func(ops.Visit) http.Handler) error {
+func (a *app) serve(ctx context.Context, address string, l login, console func(visit.Visit) http.Handler) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return failf("--listen: %w", err)

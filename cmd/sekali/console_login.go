@@ -14,7 +14,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
 
 // login decides who a request to the console is from: by a proxy's header, or by the secret of the link. Loopback
@@ -54,7 +55,7 @@ func (a *app) newLogin(f consoleFlags) (l login, err error) {
 func (a *app) consoleSecret(file string) (string, error) {
 	text, from := a.env["SEKALI_CONSOLE_SECRET"], "$SEKALI_CONSOLE_SECRET"
 	if file != "" {
-		saved, err := ops.ReadFile(file, a.stdin)
+		saved, err := input.ReadFile(file, a.stdin)
 		if err == nil {
 			saved, err = identity.UTF8(saved)
 		}
@@ -114,7 +115,7 @@ func (l login) base() string {
 }
 
 // guard passes the requests of those who have logged in to the handler that console returns for them.
-func (l login) guard(console func(ops.Visit) http.Handler) http.Handler {
+func (l login) guard(console func(visit.Visit) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// A + in a pasted link arrives as a blank.
 		if l.proxy.userHeader == "" && same(strings.ReplaceAll(r.URL.Query().Get("secret"), " ", "+"), l.secret) {
@@ -136,14 +137,14 @@ func (l login) guard(console func(ops.Visit) http.Handler) http.Handler {
 	})
 }
 
-func (l login) visit(r *http.Request) (ops.Visit, error) {
+func (l login) visit(r *http.Request) (visit.Visit, error) {
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	metrics := strings.HasSuffix(r.URL.Path, "/metrics")
 	if metrics && strings.EqualFold(scheme, "Bearer") && same(token, l.secret) {
-		return ops.Visit{}, nil
+		return visit.Visit{}, nil
 	}
 
-	v, err := ops.Visit{User: l.who}, error(nil)
+	v, err := visit.Visit{User: l.who}, error(nil)
 	if l.proxy.userHeader != "" {
 		v, err = l.proxy.visit(r, l.public)
 	} else if !slices.ContainsFunc(r.CookiesNamed(l.cookie), func(c *http.Cookie) bool { return same(c.Value, l.session()) }) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
 
 // proxyLogin believes the headers of an authenticating proxy.
@@ -73,7 +73,7 @@ func (p *proxyLogin) checked(readOnly bool) (proxyLogin, error) {
 }
 
 // visit returns the user that the proxy names. public can be nil.
-func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v ops.Visit, err error) {
+func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v visit.Visit, err error) {
 	from, _ := netip.ParseAddrPort(r.RemoteAddr)
 	peer := from.Addr().Unmap().WithZone("")
 	if !slices.ContainsFunc(p.peers, func(trusted netip.Prefix) bool { return trusted.Contains(peer) }) {
@@ -99,7 +99,7 @@ func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v ops.Visit, err e
 			"address", p.userHeader)
 	}
 
-	v = ops.Visit{User: users[0], Viewer: !slices.Contains(p.operators, users[0])}
+	v = visit.Visit{User: users[0], Viewer: !slices.Contains(p.operators, users[0])}
 	for group := range strings.SplitSeq(strings.Join(groups, ""), ",") {
 		v.Viewer = v.Viewer && !slices.Contains(p.groups, strings.TrimSpace(group))
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 const (
@@ -24,7 +25,7 @@ const (
 )
 
 // consoleSystem opens what answers, even if that is nothing. It fails only for wrong flags.
-func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
+func (a *app) consoleSystem(ctx context.Context) (*system.System, error) {
 	l, err := a.lettersIfAny(ctx)
 	if e, ok := errors.AsType[*exitError](err); ok && e.code == exitUsage {
 		return nil, err
@@ -33,7 +34,7 @@ func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
 		if l == nil {
 			l = new(openLetters)
 		}
-		l.Unknown = append(slices.Clone(a.unreachable), ops.Unknown{Kind: ops.LettersTable, Err: err})
+		l.Unknown = append(slices.Clone(a.unreachable), system.Unknown{Kind: system.LettersTable, Err: err})
 		if l, err = a.noLetters(ctx, l); err != nil {
 			return nil, err
 		}
@@ -44,8 +45,8 @@ func (a *app) consoleSystem(ctx context.Context) (*ops.System, error) {
 
 // servedSystem is the console's system, with the memory of its health.
 type servedSystem struct {
-	system *ops.System
-	memory ops.Memory
+	system *system.System
+	memory health.Memory
 }
 
 // reopen replaces the console's system whenever more of it answers, until ctx ends.
@@ -76,11 +77,11 @@ func (a *app) reopen(ctx context.Context, current *atomic.Pointer[servedSystem])
 }
 
 // hasMore reports whether s has more databases and tables than before, or as many with fewer failures.
-func hasMore(s, before *ops.System) bool {
+func hasMore(s, before *system.System) bool {
 	return cmp.Or(parts(s)-parts(before), len(before.Unknown)-len(s.Unknown)) > 0
 }
 
-func parts(s *ops.System) int {
+func parts(s *system.System) int {
 	n := len(s.Tables())
 	for _, d := range s.Databases {
 		for _, open := range []bool{d.Inbox != nil, d.Outbox != nil, d.Calls != nil, d.Order != nil} {

@@ -12,9 +12,10 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -253,11 +254,11 @@ message takes effect twice.`,
 				if strings.HasPrefix(after.Name, identity.OncePrefix) {
 					effect = "Its calls of Once return an error"
 				}
-				return []string{"Paused " + after.Name + ". " + effect + " within 10 s. To continue: " + ops.SuggestResume(after.Name)}
+				return []string{"Paused " + after.Name + ". " + effect + " within 10 s. To continue: " + advice.SuggestResume(after.Name)}
 			}
 			return []string{
 				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",
-				"Next: messages wait in queue " + report.Printable(queueName(after)) + ". To continue: " + ops.SuggestResume(after.Name),
+				"Next: messages wait in queue " + report.Printable(queueName(after)) + ". To continue: " + advice.SuggestResume(after.Name),
 			}
 		},
 	})
@@ -344,7 +345,7 @@ horizon never moves back. Running services are not affected.`,
 			if strings.EqualFold(strings.TrimSpace(arg), "now") { // by the clock of the database
 				return inbox.Change{Horizon: new(time.Time)}, nil
 			}
-			at, err := ops.ParseTime(arg, time.Now(), nil)
+			at, err := input.ParseTime(arg, time.Now(), nil)
 			return inbox.Change{Horizon: &at}, err
 		},
 		check: func(before inbox.Consumer, ch inbox.Change) (string, error) {
@@ -415,7 +416,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 			a.out.Linef("Next: deploy the version with this name. A process with the old one is refused.")
 			a.out.Linef("If its queue changes, too, the first start prints the command that accepts it.")
 			if before.Paused() {
-				a.out.Linef("The consumer is still paused. To continue: %s", ops.SuggestResume(args[1]))
+				a.out.Linef("The consumer is still paused. To continue: %s", advice.SuggestResume(args[1]))
 			}
 		})
 		return nil

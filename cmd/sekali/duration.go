@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 )
 
 // duration is the value of a flag. It also has days and weeks, which time.ParseDuration does not know.
@@ -12,7 +12,7 @@ type duration time.Duration
 
 // Set implements pflag.Value.
 func (d *duration) Set(text string) error {
-	parsed, err := ops.ParseDuration(text)
+	parsed, err := input.ParseDuration(text)
 	if err != nil {
 		return err
 	}

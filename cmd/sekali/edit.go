@@ -10,7 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -65,7 +66,7 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
 			return err
 		}
 		if body != "" {
-			if e.Body, err = ops.ReadFile(body, a.stdin); err != nil {
+			if e.Body, err = input.ReadFile(body, a.stdin); err != nil {
 				return failf("--body: %w", err)
 			}
 		}
@@ -103,7 +104,7 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 		return err
 	}
 	_, end := a.stderr.Progress("editing " + plural(n, "letter"))
-	n, err = l.changeEach(all, func(one ops.Choice) (int64, error) { return one.Letters.Edit(c.Context(), one.Filter, e, note) })
+	n, err = l.changeEach(all, func(one letters.Choice) (int64, error) { return one.Letters.Edit(c.Context(), one.Filter, e, note) })
 	end()
 	if err != nil {
 		return err
@@ -139,7 +140,7 @@ func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved [
 		return nil, l.explain(err)
 	}
 
-	body, doubt := ops.ParseBody(saved)
+	body, doubt := input.ParseBody(saved)
 	if doubt != nil {
 		body = saved
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -56,14 +57,14 @@ collect dead letters first. Your own tables are yours.`,
 func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.Note) error {
 	system := a.system(ctx, l)
 	a.addResponses(ctx, system, l)
-	would, err := system.PlanErase(ctx, key)
+	would, err := trace.PlanErase(ctx, system, key)
 	if err != nil {
 		return l.explain(err)
 	}
 	if err := a.final(ctx, would.Letters+would.Unsent+would.Sent+would.Held+would.Responses, false, "This deletes "+would.String()); err != nil {
 		return err
 	}
-	done, err := system.Erase(ctx, would, note)
+	done, err := trace.Erase(ctx, system, would, note)
 	if err != nil {
 		return l.explain(err)
 	}
@@ -107,7 +108,7 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 }
 
 // addResponses opens the responses of each inbox that has an HTTP endpoint. The others need no privilege on that table.
-func (a *app) addResponses(ctx context.Context, s *ops.System, l *openLetters) {
+func (a *app) addResponses(ctx context.Context, s *system.System, l *openLetters) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout*time.Duration(len(l.inboxes)))
 	defer cancel()
 
@@ -118,7 +119,7 @@ func (a *app) addResponses(ctx context.Context, s *ops.System, l *openLetters) {
 			err = o.unlessHidden(ctx, err, endpoint.ErrNoTable, "endpoint", sqldb.ResponsesTable)
 		}
 		if err != nil && !errors.Is(err, endpoint.ErrNoTable) {
-			s.AddUnknown(ops.PartResponses, o.name, o.source.Explain(err))
+			s.AddUnknown(system.PartResponses, o.name, o.source.Explain(err))
 		}
 	}
 }

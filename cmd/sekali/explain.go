@@ -10,7 +10,10 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -45,7 +48,7 @@ nothing from the broker.`,
 				a.out.Linef("stored as %s", form)
 			}
 
-			e := system.Explain(c.Context(), key, 0)
+			e := trace.Explain(c.Context(), system, key, 0)
 			if e.Journey.Beyond(key) {
 				a.explainJourney(e.Journey)
 			}
@@ -70,21 +73,21 @@ nothing from the broker.`,
 
 // explained is one line in JSON. Its kind says which other field it has.
 type explained struct {
-	Kind   string           `json:"kind"`
-	Claim  *claimOut        `json:"claim,omitempty"`
-	Call   *calls.Call      `json:"call,omitempty"`
-	Unsent *outbox.Unsent   `json:"unsent,omitempty"`
-	Sent   *ops.SentMessage `json:"sent,omitempty"`
-	Action *inbox.Action    `json:"action,omitempty"`
-	Letter *letterOut       `json:"letter,omitempty"`
-	Event  *dlq.Event       `json:"event,omitempty"`
-	Step   *ops.Step        `json:"step,omitempty"`
-	Gap    *ops.Gap         `json:"gap,omitempty"`
+	Kind   string             `json:"kind"`
+	Claim  *claimOut          `json:"claim,omitempty"`
+	Call   *calls.Call        `json:"call,omitempty"`
+	Unsent *outbox.Unsent     `json:"unsent,omitempty"`
+	Sent   *trace.SentMessage `json:"sent,omitempty"`
+	Action *inbox.Action      `json:"action,omitempty"`
+	Letter *letterOut         `json:"letter,omitempty"`
+	Event  *dlq.Event         `json:"event,omitempty"`
+	Step   *trace.Step        `json:"step,omitempty"`
+	Gap    *groups.Gap        `json:"gap,omitempty"`
 	// In names the inbox in whose own table a letter or an event is.
 	In string `json:"in,omitempty"`
 }
 
-func (a *app) explainJourney(j ops.Journey) {
+func (a *app) explainJourney(j trace.Journey) {
 	a.out.Linef("\nJourney")
 	for _, root := range j.Roots {
 		a.explainStep(root, "", "")
@@ -97,7 +100,7 @@ func (a *app) explainJourney(j ops.Journey) {
 }
 
 // explainStep prints a step behind branch, and what belongs to it behind indent.
-func (a *app) explainStep(s *ops.Step, branch, indent string) {
+func (a *app) explainStep(s *trace.Step, branch, indent string) {
 	left := len(s.Facts) + len(s.Next)
 	fork := func() (string, string) {
 		if left--; left == 0 {
@@ -131,7 +134,7 @@ func (a *app) explainStep(s *ops.Step, branch, indent string) {
 	}
 }
 
-func (a *app) explainClaims(claims []ops.Claim) {
+func (a *app) explainClaims(claims []trace.Claim) {
 	table, found := a.out.Table("CONSUMER", "CLAIM"), false
 	var without []string
 	for _, c := range claims {
@@ -159,7 +162,7 @@ func (a *app) explainClaims(claims []ops.Claim) {
 	}
 }
 
-func (a *app) explainCalls(all []ops.Call) {
+func (a *app) explainCalls(all []trace.Call) {
 	var table *report.Table
 	for i, c := range all {
 		if i == 0 || c.Database != all[i-1].Database {
@@ -176,7 +179,7 @@ func (a *app) explainCalls(all []ops.Call) {
 	}
 }
 
-func (a *app) explainOutbox(all []ops.Unsent) {
+func (a *app) explainOutbox(all []trace.Unsent) {
 	var table *report.Table
 	for i, u := range all {
 		if i == 0 || u.Database != all[i-1].Database {
@@ -197,7 +200,7 @@ func (a *app) explainOutbox(all []ops.Unsent) {
 	}
 }
 
-func (a *app) explainSent(all []ops.SentMessage) {
+func (a *app) explainSent(all []trace.SentMessage) {
 	var table *report.Table
 	for i, m := range all {
 		if i == 0 || m.Database != all[i-1].Database {
@@ -228,13 +231,13 @@ func (a *app) explainActions(all []inbox.Action) {
 	table.End("")
 }
 
-func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.Letter) {
+func (a *app) explainLetters(ctx context.Context, sys *system.System, all []trace.Letter) {
 	for i, l := range all {
 		if i == 0 || l.In != all[i-1].In {
 			a.out.Linef("\nDead letters%s", inTable(l.In))
 		}
 		a.out.Object(explained{Kind: "letter", Letter: new(a.letterOut(l.Judged, l.In)), In: l.In}, func() {
-			a.out.Wrap(ops.Ref(l.In, l.ID)+"  ", report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
+			a.out.Wrap(system.Ref(l.In, l.ID)+"  ", report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
 			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != "" {
 				a.out.Wrap("   ", report.Printable(text))
 			}
@@ -248,8 +251,8 @@ func (a *app) explainLetters(ctx context.Context, system *ops.System, all []ops.
 				a.out.Wrap("   "+report.Time(e.At)+"  ", report.Printable(e.What+" "+e.Text+by))
 			})
 		}
-		if part, err := system.In(l.In); err == nil {
-			a.out.Linef("   Next: %s", report.Printable(part.Next(ctx, l.Letter, l.Judgement)))
+		if part, err := sys.In(l.In); err == nil {
+			a.out.Linef("   Next: %s", report.Printable(letters.Next(ctx, part, l.Letter, l.Judgement)))
 		}
 	}
 }

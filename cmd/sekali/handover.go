@@ -5,7 +5,8 @@ import (
 	"errors"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -23,7 +24,7 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 		return sender{}, err
 	}
 
-	name, err := a.lettersSystem(l, nil).HandOver(ctx, f, b.name())
+	name, err := letters.HandOver(ctx, a.lettersSystem(l, nil), f, b.name())
 	if err != nil {
 		return sender{}, l.explain(err)
 	}
@@ -64,7 +65,7 @@ func (s sender) publisher() middleware.Confirmed {
 }
 
 // of lets a system find the queues of the sender.
-func (s sender) of(system *ops.System) *ops.System {
+func (s sender) of(system *system.System) *system.System {
 	system.Host = s.host()
 	return system
 }

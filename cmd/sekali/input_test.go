@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 )
 
 func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
@@ -64,7 +64,7 @@ func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
 		run("calls purge --keep 1ms --yes").wants(exitDone)
 		run("actions").wants(exitDone, "calls purge")
 
-		run("dlq edit 5 --body", save("large", strings.Repeat("x", ops.MaxFile+1))).wants(exitFailed, "16 MiB")
+		run("dlq edit 5 --body", save("large", strings.Repeat("x", input.MaxFile+1))).wants(exitFailed, "16 MiB")
 		for flag, want := range map[string]string{"": "[3]", "--raw": "\ufeff[3]"} {
 			run("dlq edit 5 "+flag+" --body", save("body", "\ufeff[3]")).wants(exitDone)
 			if got := run("dlq show 5 --body").out; got != want {

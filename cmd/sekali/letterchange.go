@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
 )
 
 // letterChange is a command that changes letters.
@@ -41,7 +41,7 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		}
 		var skips []string
 		_, end := a.stderr.Progress(plural(n, "letter"))
-		n, err = l.changeEach(all, func(one ops.Choice) (int64, error) {
+		n, err = l.changeEach(all, func(one letters.Choice) (int64, error) {
 			if change.done == string(dlq.Discarded) {
 				more, err := a.skipsFor(c.Context(), l.part(one.System), one.Within(change.from...))
 				if skips = append(skips, more...); err != nil {
@@ -151,7 +151,7 @@ It never deletes letters that are waiting, sending, sent or parked.`,
 			}
 		}
 		_, end := a.stderr.Progress("deleting letters")
-		n, err = l.changeEach(all, func(one ops.Choice) (int64, error) { return one.Letters.Purge(c.Context(), keep, note) })
+		n, err = l.changeEach(all, func(one letters.Choice) (int64, error) { return one.Letters.Purge(c.Context(), keep, note) })
 		end()
 		if err != nil {
 			return err

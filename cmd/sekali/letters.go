@@ -12,7 +12,9 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 func (a *app) dlqCommand() *cobra.Command {
@@ -68,7 +70,7 @@ func idCell(label string, id int64) any {
 	if label == "" {
 		return id
 	}
-	return ops.Ref(label, id)
+	return system.Ref(label, id)
 }
 
 // cause of a death: the reason in one word, and the error if there is one.
@@ -95,13 +97,13 @@ func (a *app) left(ctx context.Context, l *openLetters, f dlq.Filter) error {
 	return err
 }
 
-func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlog ops.Backlog, err error) {
+func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlog queues.Backlog, err error) {
 	system := a.lettersSystem(l, nil)
 	if system.Broker, err = a.queues(ctx); err != nil {
 		return backlog, err
 	}
 
-	backlog, err = system.Backlog(ctx, f)
+	backlog, err = queues.ReadBacklog(ctx, system, f)
 	a.warnUnasked(backlog.Unasked, "dead letters that are not collected yet are not shown", ": set SEKALI_AMQP_URL")
 	for _, s := range backlog.Uncollected {
 		a.uncollected(a.stderr.Linef, s)
@@ -126,7 +128,7 @@ It never changes a letter.`,
 		kinds, unread := l.Kinds(ctx, f)
 		table := a.out.Table("KIND", "LETTERS", "QUEUE", "SINCE", "NEWEST")
 		for _, k := range kinds {
-			table.Row(k, k.ID, k.Count, ops.Label(k.Queue, k.Broker), k.Since, idCell(k.In, k.Example))
+			table.Row(k, k.ID, k.Count, queues.Label(k.Queue, k.Broker), k.Since, idCell(k.In, k.Example))
 			table.Notef("%s", cause(k.Reason, k.Shape))
 		}
 		if len(kinds) > 0 {
@@ -173,7 +175,7 @@ It never changes a letter.`,
 		if n == 0 {
 			err = l.known(ctx, f)
 		}
-		var backlog ops.Backlog
+		var backlog queues.Backlog
 		if err == nil && !inTable && mayBeUncollected(f) {
 			backlog, err = a.backlog(ctx, l, f)
 		}
@@ -213,10 +215,10 @@ type letterOut struct {
 	PassOn any `json:"id"`
 }
 
-func (a *app) letterOut(j ops.Judged, in string) letterOut {
+func (a *app) letterOut(j letters.Judged, in string) letterOut {
 	out := letterOut{Letter: j.Letter, Judgement: j.Judgement, In: in, PassOn: j.ID}
 	if in != "" {
-		out.Ref = ops.Ref(in, j.ID)
+		out.Ref = system.Ref(in, j.ID)
 	}
 	if in != "" && in != a.sharedName {
 		out.PassOn = out.Ref
@@ -267,7 +269,7 @@ It never changes a letter, and takes nothing from the broker.`,
 			order = dlq.OldestFirst
 		}
 		table := a.out.Table("ID", "STATE", "VERDICT", "QUEUE", "KEY", "DIED")
-		rows, next, unread, err := a.search(ctx, l, search, f, order, func(found ops.Listed) error {
+		rows, next, unread, err := a.search(ctx, l, search, f, order, func(found letters.Listed) error {
 			return a.listRow(ctx, table, l, found, bodies)
 		})
 		if rows > 0 {
@@ -303,7 +305,7 @@ It never changes a letter, and takes nothing from the broker.`,
 	return c
 }
 
-func (a *app) listRow(ctx context.Context, table *report.Table, l *openLetters, letter ops.Listed, body bool) error {
+func (a *app) listRow(ctx context.Context, table *report.Table, l *openLetters, letter letters.Listed, body bool) error {
 	out := listOut{letterOut: a.letterOut(letter.Judged, letter.In)}
 	if body {
 		part, err := l.In(letter.In)

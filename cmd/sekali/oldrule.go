@@ -5,7 +5,8 @@ import (
 	"errors"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -21,14 +22,14 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 	}
 	if running > 0 { // Inbox.Change warns, too, but only after the change
 		a.stderr.Linef("sekali: warning: %s running with the old rule, so a message can run under both rules: "+
-			"stop the old version before the new one starts", ops.Plural(running, "process"))
+			"stop the old version before the new one starts", advice.Plural(running, "process"))
 	}
 
 	l, lettersErr := a.letters(ctx)
 	waiting := int64(0)
 	if lettersErr == nil {
 		n, unread := l.Of(o.name).Count(ctx, dlq.Filter{Consumer: c.Name, States: open})
-		waiting, lettersErr = n, ops.Incomplete(unread)
+		waiting, lettersErr = n, system.Incomplete(unread)
 	}
 	if waiting > 0 {
 		a.stderr.Linef("sekali: warning: %s with keys of the old rule: redrive or discard them first", plural(waiting, "dead letter"))

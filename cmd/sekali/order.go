@@ -11,7 +11,10 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -45,7 +48,7 @@ group that holds a message, use sekali explain. It never changes anything.`,
 		}
 		gaps, err := a.gaps(c.Context(), f)
 		if err == nil {
-			a.printGaps(gaps, func(g ops.Gap) any { return g })
+			a.printGaps(gaps, func(g groups.Gap) any { return g })
 		}
 		return err
 	}
@@ -53,7 +56,7 @@ group that holds a message, use sekali explain. It never changes anything.`,
 	return c
 }
 
-func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err error) {
+func (a *app) gaps(ctx context.Context, f order.Filter) (all []groups.Gap, err error) {
 	if _, err := a.sources(); err != nil {
 		return nil, err
 	}
@@ -67,7 +70,7 @@ func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err erro
 		if err != nil {
 			return nil, err
 		}
-		found, err := ops.NewDatabase(ops.Stores{Name: o.name, Order: store}).Gaps(ctx, f)
+		found, err := groups.Gaps(ctx, system.NewDatabase(system.Stores{Name: o.name, Order: store}), f)
 		if err != nil {
 			return nil, o.source.Explain(err)
 		}
@@ -76,7 +79,7 @@ func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err erro
 		}
 		all = append(all, found...)
 	}
-	slices.SortStableFunc(all, func(x, y ops.Gap) int { return x.Since.Compare(y.Since) })
+	slices.SortStableFunc(all, func(x, y groups.Gap) int { return x.Since.Compare(y.Since) })
 
 	if len(all) == 0 && f.Consumer != "" { // a typing mistake must not look like health
 		_, _, err = a.consumer(ctx, f.Consumer)
@@ -95,25 +98,25 @@ func (a *app) gaps(ctx context.Context, f order.Filter) (all []ops.Gap, err erro
 		a.stderr.Linef("sekali: warning: retries and uncollected dead letters are not shown: %s", err)
 	}
 
-	return all, l.explain(s.FindMissing(ctx, all))
+	return all, l.explain(groups.FindMissing(ctx, s, all))
 }
 
 // orderSystem has the letters, and the ordering of each inbox.
-func (a *app) orderSystem(ctx context.Context, l *openLetters) (*ops.System, error) {
+func (a *app) orderSystem(ctx context.Context, l *openLetters) (*system.System, error) {
 	s := a.lettersSystem(l, nil)
 	for _, o := range l.inboxes {
 		store, err := o.ordering(ctx)
 		if err != nil {
 			return s, err
 		}
-		s.AddDatabase(ops.Stores{Name: o.name, Order: store, Explain: o.source.Explain})
+		s.AddDatabase(system.Stores{Name: o.name, Order: store, Explain: o.source.Explain})
 	}
 
 	return s, nil
 }
 
 // addBroker gives s the broker, if one is named.
-func (a *app) addBroker(ctx context.Context, s *ops.System) (err error) {
+func (a *app) addBroker(ctx context.Context, s *system.System) (err error) {
 	s.Broker, err = a.queues(ctx)
 	return err
 }
@@ -139,7 +142,7 @@ func (o openInbox) followRename(ctx context.Context, name string) error {
 }
 
 // printGaps prints a table, or the JSON of object for each gap.
-func (a *app) printGaps(gaps []ops.Gap, object func(ops.Gap) any) {
+func (a *app) printGaps(gaps []groups.Gap, object func(groups.Gap) any) {
 	table := a.out.Table("CONSUMER", "GROUP", "WAITS FOR", "HELD", "SINCE")
 	for _, g := range gaps {
 		table.Row(object(g), g.Consumer, g.Group, g.Missing(), g.Held, g.Since)
@@ -159,14 +162,14 @@ func (a *app) printGaps(gaps []ops.Gap, object func(ops.Gap) any) {
 	}
 }
 
-func (a *app) explainGaps(gaps []ops.Gap) {
+func (a *app) explainGaps(gaps []groups.Gap) {
 	if len(gaps) > 0 {
 		a.out.Linef("\nHeld for ordering")
-		a.printGaps(gaps, func(g ops.Gap) any { return explained{Kind: "gap", Gap: &g} })
+		a.printGaps(gaps, func(g groups.Gap) any { return explained{Kind: "gap", Gap: &g} })
 	}
 }
 
-func (a *app) orderStatus(w ops.WaitingGroups) {
+func (a *app) orderStatus(w health.WaitingGroups) {
 	a.out.Object(w, func() {
 		a.out.Linef("Ordering %s: %s: sekali order list", w.Database, report.Printable(w.String()))
 		for _, g := range w.Oldest {
@@ -231,7 +234,7 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 			return failf("inbox %s has no tables for ordering: sekali migrate order --apply", o.name)
 		}
 
-		gap := ops.Gap{Database: o.name, Consumer: consumer.Name, Group: name, FirstHeld: number}
+		gap := groups.Gap{Database: o.name, Consumer: consumer.Name, Group: name, FirstHeld: number}
 		if where == "after" {
 			gap.FirstHeld++
 		}
@@ -266,7 +269,7 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 	return c
 }
 
-func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (doubt string, err error) {
+func (a *app) checkRelease(ctx context.Context, store *order.Store, g groups.Gap) (doubt string, err error) {
 	waiting, err := store.Waiting(ctx, order.Filter{Consumer: g.Consumer, Group: g.Group})
 	if err != nil {
 		return "", err
@@ -284,17 +287,17 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (
 		return "", err
 	}
 	s := a.lettersSystem(l, nil)
-	s.Databases = []ops.Database{ops.NewDatabase(ops.Stores{Name: g.Database, Order: store})}
+	s.Databases = []system.Database{system.NewDatabase(system.Stores{Name: g.Database, Order: store})}
 	brokerErr := a.addBroker(ctx, s)
 
-	doubt, err = s.CheckRelease(ctx, store, g)
+	doubt, err = groups.CheckRelease(ctx, s, store, g)
 	switch {
 	case err != nil || doubt != "":
 	case brokerErr != nil:
 		doubt = "it may wait for a retry or be an uncollected dead letter: " + secret.Mask(brokerErr.Error())
 	default:
-		var backlog ops.Backlog
-		backlog, err = s.Backlog(ctx, dlq.Filter{Consumer: g.Consumer})
+		var backlog queues.Backlog
+		backlog, err = queues.ReadBacklog(ctx, s, dlq.Filter{Consumer: g.Consumer})
 		a.warnUnasked(backlog.Unasked, "warning: uncollected dead letters were not looked at", " (name the broker with --amqp)")
 	}
 
@@ -304,9 +307,9 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g ops.Gap) (
 // skipsFor returns the commands that release the groups of letters that are about to be discarded.
 func (a *app) skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (commands []string, err error) {
 	s, err := a.orderSystem(ctx, l)
-	var gaps []ops.Gap
+	var gaps []groups.Gap
 	if err == nil {
-		gaps, err = s.GapsOf(ctx, f)
+		gaps, err = groups.GapsOf(ctx, s, f)
 	}
 	if err != nil && ctx.Err() == nil { // this user need not have access to the tables of ordering
 		a.stderr.Linef("sekali: warning: an ordered group may wait for these letters, see sekali order list: %s", err)

@@ -8,13 +8,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func (a *app) orderRelease() *cobra.Command {
 	var dryRun bool
-	sel := ops.GroupSelection{MinAge: ops.DefaultGapAge}
+	sel := restore.GroupSelection{MinAge: restore.DefaultGapAge}
 	c := &cobra.Command{
 		Use:   "release CONSUMER --why TEXT",
 		Short: "Give up the missing numbers of all groups of a consumer",
@@ -52,12 +55,12 @@ It exits with status 0 if no group is left waiting, and otherwise with 3.`,
 		}
 		sel.Database, sel.Consumer = o.name, consumer.Name
 
-		done, err := s.ReleaseGroups(ctx, sel, true, note)
+		done, err := restore.ReleaseGroups(ctx, s, sel, true, note)
 		if n, _ := done.Total(); err == nil && !dryRun {
 			if err := a.final(ctx, n, false, "This moves "+plural(n, "group")+" of "+sel.Consumer); err != nil {
 				return err
 			}
-			done, err = s.ReleaseGroups(ctx, sel, false, note)
+			done, err = restore.ReleaseGroups(ctx, s, sel, false, note)
 		}
 		if err == nil || len(done.Consumers) > 0 {
 			a.printReleased(done, sel)
@@ -72,7 +75,7 @@ It exits with status 0 if no group is left waiting, and otherwise with 3.`,
 }
 
 // bulkSystem has all databases, and the broker if one is named.
-func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *ops.System, note inbox.Note, err error) {
+func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *system.System, note inbox.Note, err error) {
 	if !dryRun {
 		if note, err = a.note(); err != nil {
 			return nil, note, err
@@ -88,7 +91,7 @@ func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *ops.System, note 
 
 	s = a.system(ctx, l)
 	if err := a.addBroker(ctx, s); err != nil {
-		s.AddUnknown(ops.TheBroker, "", err)
+		s.AddUnknown(system.TheBroker, "", err)
 	}
 
 	return s, note, nil
@@ -96,8 +99,8 @@ func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *ops.System, note 
 
 const brokerUnasked = "sekali: warning: the queues of %s were not looked at: name the broker with --broker"
 
-func (a *app) printReleased(done ops.Released, sel ops.GroupSelection) {
-	c := ops.ReleasedGroups{Database: sel.Database, Consumer: sel.Consumer}
+func (a *app) printReleased(done restore.Released, sel restore.GroupSelection) {
+	c := restore.ReleasedGroups{Database: sel.Database, Consumer: sel.Consumer}
 	if len(done.Consumers) > 0 {
 		if c = done.Consumers[0]; !c.Asked {
 			a.stderr.Linef(brokerUnasked, report.Printable(c.Consumer))
@@ -105,7 +108,7 @@ func (a *app) printReleased(done ops.Released, sel ops.GroupSelection) {
 	}
 
 	a.out.Object(struct {
-		ops.ReleasedGroups
+		restore.ReleasedGroups
 		DryRun bool `json:"dry_run"`
 	}{c, done.DryRun}, func() {
 		released, resumed := "Released", "Resumed"
@@ -115,7 +118,7 @@ func (a *app) printReleased(done ops.Released, sel ops.GroupSelection) {
 		}
 		a.out.Linef("%s %s of %s, giving up %s.", released, plural(c.Groups, "group"), report.Printable(c.Consumer), plural(c.Numbers, "number"))
 		if c.Resumed > 0 {
-			a.out.Linef("%s %s. Next: %s", resumed, plural(c.Resumed, "stopped group"), report.Printable(ops.SuggestRedriveAll(c.Consumer)))
+			a.out.Linef("%s %s. Next: %s", resumed, plural(c.Resumed, "stopped group"), report.Printable(advice.SuggestRedriveAll(c.Consumer)))
 		}
 
 		for _, left := range c.Left {
@@ -158,19 +161,19 @@ if their queues still have messages, and with 1 if a database is unreachable.`,
 		if len(consumers) > 0 && len(streams) != 1 {
 			return usagef("--consumer needs exactly one --stream")
 		}
-		var declared []ops.Stream
+		var declared []groups.Stream
 		for _, name := range streams {
-			declared = append(declared, ops.Stream{Name: name})
+			declared = append(declared, groups.Stream{Name: name})
 		}
 		for _, name := range consumers {
-			declared = append(declared, ops.Stream{Name: streams[0], Consumer: name})
+			declared = append(declared, groups.Stream{Name: streams[0], Consumer: name})
 		}
 
 		s, note, err := a.bulkSystem(c.Context(), dryRun)
 		if err != nil {
 			return err
 		}
-		done, err := s.AdvanceCounters(c.Context(), a.firstNames(args[0])[0], dryRun, note, declared...)
+		done, err := groups.AdvanceCounters(c.Context(), s, a.firstNames(args[0])[0], dryRun, note, declared...)
 		if err != nil {
 			return err
 		}
@@ -181,7 +184,7 @@ if their queues still have messages, and with 1 if a database is unreachable.`,
 	return c
 }
 
-func (a *app) printAdvanced(done ops.Advanced) error {
+func (a *app) printAdvanced(done groups.Advanced) error {
 	var left []string
 	for _, u := range done.Unmapped {
 		left = append(left, u.String())

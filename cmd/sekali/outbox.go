@@ -16,7 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -42,7 +43,7 @@ type openOutbox = store[*outbox.Outbox]
 func (a *app) outboxKind(c outbox.Config) storeKind[*outbox.Outbox] {
 	c.AllowLossOnCrash, c.AllowReadOnly, c.Logger = true, true, a.logger()
 
-	return storeKind[*outbox.Outbox]{ops.PartOutbox, "sekali_outbox", outbox.ErrNoTable, func(ctx context.Context, o openInbox) (*outbox.Outbox, error) {
+	return storeKind[*outbox.Outbox]{system.PartOutbox, "sekali_outbox", outbox.ErrNoTable, func(ctx context.Context, o openInbox) (*outbox.Outbox, error) {
 		box, err := outbox.Open(ctx, o.db, c)
 		return box, o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox")
 	}}
@@ -138,7 +139,7 @@ func newAsideOut(m outbox.Aside, in string) asideOut {
 	reason := strings.TrimPrefix(m.Reason, fmt.Sprintf("publish message %q to %q: ", m.Message.UUID, m.Topic))
 	out := asideOut{In: in, ID: m.ID, Topic: m.Topic, EventID: m.Message.Metadata.Get("event_id"), UUID: m.Message.UUID, WrittenAt: m.WrittenAt, RefusedAt: m.RefusedAt, Reason: reason}
 	if in != "" {
-		out.Ref = ops.Ref(in, m.ID)
+		out.Ref = system.Ref(in, m.ID)
 	}
 	return out
 }
@@ -187,7 +188,7 @@ It never changes or sends a message.`,
 				if rows == 0 {
 					a.out.Linef("ID      SINCE                 EVENT ID")
 				}
-				a.out.Linef("%-6s  %s  %s", ops.Ref(out.In, out.ID), report.Time(out.RefusedAt), report.Short(report.Printable(out.EventID), 50))
+				a.out.Linef("%-6s  %s  %s", system.Ref(out.In, out.ID), report.Time(out.RefusedAt), report.Short(report.Printable(out.EventID), 50))
 				a.out.Linef("        %s", report.Short(out.cause(), 72))
 			})
 			rows++
@@ -243,7 +244,7 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 		case n == 0:
 			a.out.Linef("A relay runs. It sends to %s.", report.Printable(target))
 		case len(unrouted) > 0:
-			a.out.Linef("A relay runs. It sends to %s.\nBut %s.", report.Printable(target), ops.UnroutedText(unrouted))
+			a.out.Linef("A relay runs. It sends to %s.\nBut %s.", report.Printable(target), health.UnroutedText(unrouted))
 		default:
 			a.out.Linef("A relay runs. It sends to %s.\nIf the messages stay, its log says why.", report.Printable(target))
 		}
@@ -282,7 +283,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		if bodyOnly {
 			return a.body(payload)
 		}
-		out, id := newAsideOut(m, o.label), ops.Ref(o.label, m.ID)
+		out, id := newAsideOut(m, o.label), system.Ref(o.label, m.ID)
 		if out.Metadata = m.Message.Metadata; !a.showSecrets {
 			out.Metadata = secret.Metadata(out.Metadata)
 		}

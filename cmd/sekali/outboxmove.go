@@ -6,7 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 func (a *app) outboxMove() *cobra.Command {
@@ -44,8 +45,8 @@ It never sends anything itself: the relay does.`,
 
 		var n int64
 		for _, o := range all {
-			d := ops.NewDatabase(ops.Stores{Outbox: o.table})
-			moved, err := ops.MoveTopic(ctx, d.Link, from, to, note)
+			d := system.NewDatabase(system.Stores{Outbox: o.table})
+			moved, err := queues.MoveTopic(ctx, d.Link, from, to, note)
 			if err != nil {
 				return o.source.Explain(err)
 			}

@@ -12,8 +12,10 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 )
 
 // retryWindow is how long a message is retried by default.
@@ -39,7 +41,7 @@ func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string)
 	if err := a.addBroker(ctx, system); err != nil {
 		return err
 	}
-	backlog, err := system.Backlog(ctx, dlq.Filter{Consumer: consumer})
+	backlog, err := queues.ReadBacklog(ctx, system, dlq.Filter{Consumer: consumer})
 	if err != nil {
 		return l.explain(err)
 	}
@@ -57,7 +59,7 @@ func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string)
 		return nil
 	}
 	return leftf("nothing was deleted, because %s may need old claims: first %s",
-		plural(n, "uncollected dead letter"), ops.SuggestCollect("--until-empty", queues...))
+		plural(n, "uncollected dead letter"), advice.SuggestCollect("--until-empty", queues...))
 }
 
 func (a *app) callsPurge() *cobra.Command {
@@ -113,7 +115,7 @@ func (a *app) confirmCallsKeep(ctx context.Context, all []openCalls, keep time.D
 	}
 
 	for _, o := range all {
-		for call, err := range ops.EachCall(ctx, o.table, "done") {
+		for call, err := range ledgers.EachCall(ctx, o.table, "done") {
 			if err != nil {
 				return o.source.Explain(err)
 			}

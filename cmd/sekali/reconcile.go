@@ -13,7 +13,9 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -39,7 +41,7 @@ something is unreachable or the named consumer cannot be compared.`
 
 // selection is the flags that choose consumers and sent messages.
 type selection struct {
-	ops.Selection
+	restore.Selection
 
 	since, until string
 }
@@ -50,7 +52,7 @@ func (s *selection) register(c *cobra.Command) {
 	fs.StringArrayVar(&s.From, "from", nil, "take only what the inbox with this `name` has sent, to any broker; can be repeated")
 	fs.StringVar(&s.since, "since", "", "only messages sent since this `time`, such as \"2h ago\"")
 	fs.StringVar(&s.until, "until", "", "only messages sent before this `time`, such as \"2h ago\"")
-	s.Grace = ops.DefaultGrace
+	s.Grace = restore.DefaultGrace
 	fs.Var((*duration)(&s.Grace), "grace", "how long a running consumer may hold a message without a trace")
 }
 
@@ -59,7 +61,7 @@ func (s *selection) read(a *app, args []string) (err error) {
 		s.Consumer = args[0]
 	}
 	read := func(flag, text string) time.Time {
-		at, wrong := ops.ParseTime(text, time.Now(), time.UTC)
+		at, wrong := input.ParseTime(text, time.Now(), time.UTC)
 		if text != "" && wrong != nil {
 			err = usagef("%s: %s", flag, wrong)
 		}
@@ -120,7 +122,7 @@ func (a *app) reconcileCommand() *cobra.Command {
 
 // wholeSystem opens all inboxes, also with --in, because the others are producers. It goes on without those that do not
 // answer. The broker is nil if none is named.
-func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
+func (a *app) wholeSystem(ctx context.Context) (*system.System, *broker, error) {
 	if _, err := a.givenInboxes(); err != nil { // checks --in
 		return nil, nil, err
 	}
@@ -146,7 +148,7 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 		return s, nil, nil
 	}
 	if err := b.connect(ctx); err != nil {
-		s.AddUnknown(ops.TheBroker, "", err)
+		s.AddUnknown(system.TheBroker, "", err)
 		return s, nil, nil
 	}
 	s.SetTransport(b.port)
@@ -155,12 +157,12 @@ func (a *app) wholeSystem(ctx context.Context) (*ops.System, *broker, error) {
 }
 
 // addProducers adds the databases that could not be opened only because they have an outbox, and no inbox.
-func (a *app) addProducers(ctx context.Context, s *ops.System) {
+func (a *app) addProducers(ctx context.Context, s *system.System) {
 	all, _ := a.sources()
 	seen := make(map[string]string)
 	for _, o := range all {
-		if s.Lacks(ops.PartInbox, o.name) && a.onlyProduces(ctx, &o) {
-			s.Unknown = slices.DeleteFunc(s.Unknown, func(u ops.Unknown) bool { return u.About(ops.PartInbox, o.name) })
+		if s.Lacks(system.PartInbox, o.name) && a.onlyProduces(ctx, &o) {
+			s.Unknown = slices.DeleteFunc(s.Unknown, func(u system.Unknown) bool { return u.About(system.PartInbox, o.name) })
 			if !a.repeats(ctx, o, seen) {
 				a.addDatabase(ctx, s, o)
 			}
@@ -178,10 +180,10 @@ func (a *app) onlyProduces(ctx context.Context, o *openInbox) bool {
 	_, noOutbox := sqldb.Open(ctx, o.db, "sekali_outbox")
 	_, noInbox := sqldb.Open(ctx, o.db, "sekali_actions")
 
-	return noOutbox == nil && noInbox != nil && ops.UnlessAbsent(ctx, o.db, noInbox, sqldb.ErrNoTable, "inbox", "sekali_actions") == nil
+	return noOutbox == nil && noInbox != nil && system.UnlessAbsent(ctx, o.db, noInbox, sqldb.ErrNoTable, "inbox", "sekali_actions") == nil
 }
 
-func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) error {
+func (a *app) reconcile(ctx context.Context, sel restore.Selection, limit int64) error {
 	system, _, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
@@ -190,8 +192,8 @@ func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) err
 	sel.Database, sel.From = a.firstNames(sel.Database)[0], a.firstNames(sel.From...)
 
 	var listed int64
-	var last ops.Missing
-	r, err := system.Reconcile(ctx, sel, func(m ops.Missing) error {
+	var last restore.Missing
+	r, err := restore.Reconcile(ctx, system, sel, func(m restore.Missing) error {
 		if limit == 0 || listed < limit {
 			a.out.Object(m, func() { a.printMissing(m, last) })
 			listed, last = listed+1, m
@@ -214,7 +216,7 @@ func (a *app) reconcile(ctx context.Context, sel ops.Selection, limit int64) err
 }
 
 // printMissing prints no table, because that would cut the IDs.
-func (a *app) printMissing(m, before ops.Missing) {
+func (a *app) printMissing(m, before restore.Missing) {
 	if m.Consumer != before.Consumer || m.Database != before.Database {
 		a.out.Linef("Missing at %s:", report.Printable(m.Consumer))
 	}
@@ -227,7 +229,7 @@ func (a *app) printMissing(m, before ops.Missing) {
 }
 
 // reconciled returns the exit status.
-func (a *app) reconciled(r ops.Reconciliation, sel ops.Selection) error {
+func (a *app) reconciled(r restore.Reconciliation, sel restore.Selection) error {
 	a.warnUnknown(r.Unknown)
 
 	var problems []string
@@ -258,7 +260,7 @@ func (a *app) reconciled(r ops.Reconciliation, sel ops.Selection) error {
 }
 
 // tallyText names the numbers that are not 0, and always the missing ones.
-func tallyText(c ops.Compared) string {
+func tallyText(c restore.Compared) string {
 	parts := []string{fmt.Sprintf("%d sent since %s", c.Sent, report.Time(c.Since))}
 	for _, part := range []struct {
 		n    int64
@@ -275,7 +277,7 @@ func tallyText(c ops.Compared) string {
 	return fmt.Sprintf("%s, %d missing", strings.Join(parts, ", "), c.Missing)
 }
 
-func (a *app) printCompared(c ops.Compared, summary string, fix bool) {
+func (a *app) printCompared(c restore.Compared, summary string, fix bool) {
 	name := report.Printable(c.Consumer) + " (" + report.Printable(c.Database) + ")"
 	if c.NotCompared != "" {
 		a.out.Linef("%s: not compared: %s", name, report.Printable(c.NotCompared))
@@ -293,7 +295,7 @@ func (a *app) printCompared(c ops.Compared, summary string, fix bool) {
 	}
 }
 
-func (a *app) printProducers(all []ops.Producer) {
+func (a *app) printProducers(all []restore.Producer) {
 	for _, p := range all {
 		a.out.Object(p, func() {
 			if name := report.Printable(p.Database); p.Oldest.IsZero() {

@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/restore"
 )
 
 const recoverLong = `Takes services with KeepSent through a disaster, and says when to do what. Give the
@@ -50,7 +51,7 @@ hour. For a later restore, give a later --at.
 It exits with status 3 if a wait has timed out, or something is left for you.`
 
 func (a *app) recoverCommand() *cobra.Command {
-	config, at, backupAt := ops.RecoverConfig{Wait: ops.DefaultRecoverWait}, "", ""
+	config, at, backupAt := restore.RecoverConfig{Wait: restore.DefaultRecoverWait}, "", ""
 	var ruleChanges []string
 	c := &cobra.Command{
 		Use:   "recover [INBOX...] --why TEXT",
@@ -104,9 +105,9 @@ func (a *app) recoverCommand() *cobra.Command {
 	return c
 }
 
-func declared(backupAt string, ruleChanges []string) (d ops.Declared, err error) {
+func declared(backupAt string, ruleChanges []string) (d restore.Declared, err error) {
 	if backupAt != "" {
-		if d.BackupAt, err = ops.ParseTime(backupAt, time.Now(), nil); err != nil {
+		if d.BackupAt, err = input.ParseTime(backupAt, time.Now(), nil); err != nil {
 			return d, usagef("--backup-at: %s", err)
 		}
 	}
@@ -117,7 +118,7 @@ func declared(backupAt string, ruleChanges []string) (d ops.Declared, err error)
 		if i <= 0 {
 			return d, usagef("--key-rule-changed %q: write it as CONSUMER=TIME", change)
 		}
-		at, err := ops.ParseTime(change[i+1:], time.Now(), nil)
+		at, err := input.ParseTime(change[i+1:], time.Now(), nil)
 		if err != nil {
 			return d, usagef("--key-rule-changed: %s", err)
 		}
@@ -130,18 +131,18 @@ func declared(backupAt string, ruleChanges []string) (d ops.Declared, err error)
 // fixedTime refuses a time that would mean another restore each time the command is run.
 func fixedTime(text string) (time.Time, error) {
 	now := time.Now()
-	at, err := ops.ParseTime(text, now, nil)
+	at, err := input.ParseTime(text, now, nil)
 	if err != nil {
 		return at, usagef("--at: %s", err)
 	}
-	if later, _ := ops.ParseTime(text, now.Add(time.Hour), nil); !later.Equal(at) {
+	if later, _ := input.ParseTime(text, now.Add(time.Hour), nil); !later.Equal(at) {
 		return at, usagef("--at %q would be another restore in each run: write it as %s", text, at.UTC().Add(time.Second).Format(time.RFC3339))
 	}
 
 	return at, nil
 }
 
-func (a *app) guide(ctx context.Context, c ops.RecoverConfig) error {
+func (a *app) guide(ctx context.Context, c restore.RecoverConfig) error {
 	system, _, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
@@ -151,8 +152,8 @@ func (a *app) guide(ctx context.Context, c ops.RecoverConfig) error {
 	c.Confirm = func(question string) error { return a.confirm(ctx, question) }
 	c.Release = func(question string) bool { return a.confirm(ctx, question) == nil }
 
-	switch err := system.Recover(ctx, c); {
-	case errors.Is(err, ops.ErrUnfinished):
+	switch err := restore.Recover(ctx, system, c); {
+	case errors.Is(err, restore.ErrUnfinished):
 		return leftf("%w", err)
 	case err == nil && c.DryRun:
 		a.out.Linef("This was a dry run: nothing was changed.")
@@ -162,11 +163,11 @@ func (a *app) guide(ctx context.Context, c ops.RecoverConfig) error {
 	}
 }
 
-func (a *app) printStep(s ops.RecoverStep) {
+func (a *app) printStep(s restore.RecoverStep) {
 	s.Text = a.secrets.Hide(s.Text)
 	a.out.Object(s, func() {
 		text := report.Printable(s.Text)
-		if s.Kind != ops.Result {
+		if s.Kind != restore.Result {
 			text = string(s.Kind) + ": " + text
 		}
 		a.out.Wrap(s.Name+strings.Repeat(" ", 10-len(s.Name)), text)

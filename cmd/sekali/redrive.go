@@ -11,6 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/collect"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -125,12 +128,12 @@ func (f *redriveFlags) readConfig(a *app) (err error) {
 
 // collectFirst stores dead letters that are in their queues and that f can choose, so that a ramp sends them, too.
 func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq.Filter) error {
-	all, err := a.lettersSystem(l, b).Uncollected(ctx, f)
+	all, err := queues.Uncollected(ctx, a.lettersSystem(l, b), f)
 	if err != nil {
 		return l.explain(err)
 	}
 	for _, s := range all {
-		table, err := a.lettersSystem(l, b).Collecting(ctx, s.Broker.DeadLetterQueue, "")
+		table, err := collect.Table(ctx, a.lettersSystem(l, b), s.Broker.DeadLetterQueue, "")
 		if err != nil {
 			return l.explain(err)
 		}
@@ -202,7 +205,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 		return err
 	}
 	system := via.of(a.lettersSystem(l, via.broker))
-	warnings, err := system.Waits(ctx, run)
+	warnings, err := letters.Waits(ctx, system, run)
 	if err != nil {
 		return l.explain(err)
 	}

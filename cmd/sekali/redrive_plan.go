@@ -6,15 +6,16 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // planned is the redrive of one table, before it begins.
 type planned struct {
-	ops.Preflight
+	letters.Preflight
 
 	letters *openLetters
-	system  *ops.System
+	system  *system.System
 	via     sender
 	config  dlq.RedriveConfig
 }
@@ -75,7 +76,7 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 		}
 	}
 
-	found, n, err := ops.Bound(ctx, all, dlq.Waiting, dlq.Sending)
+	found, n, err := letters.Bound(ctx, all, dlq.Waiting, dlq.Sending)
 	for _, c := range found {
 		if err == nil && f.config.AsNew {
 			err = c.CheckAsNew(ctx)
@@ -85,7 +86,7 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 		return nil, l.explain(err)
 	}
 	for i, c := range all { // in a dry run, letters are still in their queues
-		if collects && f.dryRun && !slices.ContainsFunc(found, func(o ops.Choice) bool { return o.Name == c.Name }) &&
+		if collects && f.dryRun && !slices.ContainsFunc(found, func(o letters.Choice) bool { return o.Name == c.Name }) &&
 			(l.StandIn || i == 0) && (f.Limit == 0 || n < int64(f.Limit)) {
 			found = append(found, c)
 		}
@@ -135,15 +136,15 @@ func (a *app) collectForRamp(ctx context.Context, l *openLetters, f dlq.Filter) 
 func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error) {
 	p.config.Filter.VirtualHost = p.via.host() // the publisher reaches no other queues
 	p.system = p.via.of(a.redriveSystem(ctx, p.letters, p.via.broker))
-	preflight := p.system.Preflight
+	preflight := letters.Check
 	if collecting {
-		preflight = p.system.PreflightCollecting
+		preflight = letters.CheckCollecting
 	}
 
 	show, end := a.stderr.Progress("looking up what was processed")
 	defer end()
 	p.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
-	if p.Preflight, err = preflight(ctx, p.config); p.via.host() == "" && p.Plan.Sent > 0 {
+	if p.Preflight, err = preflight(ctx, p.system, p.config); p.via.host() == "" && p.Plan.Sent > 0 {
 		p.Warnings = append(p.Warnings, "no broker was named, so this counts the letters of all virtual hosts: "+
 			"a redrive sends only those of its own")
 	}
@@ -152,7 +153,7 @@ func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error)
 }
 
 // ifNothingPlanned looks for a typing mistake, and for letters that are not collected yet.
-func (a *app) ifNothingPlanned(ctx context.Context, l *openLetters, f dlq.Filter, found []ops.Choice, plans []planned) error {
+func (a *app) ifNothingPlanned(ctx context.Context, l *openLetters, f dlq.Filter, found []letters.Choice, plans []planned) error {
 	if slices.ContainsFunc(plans, func(p planned) bool { return p.Plan.Looked > 0 }) {
 		return nil
 	}
@@ -168,13 +169,13 @@ func (a *app) ifNothingPlanned(ctx context.Context, l *openLetters, f dlq.Filter
 // approve refuses all plans if one has a fault, and asks one question for their sum.
 func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
 	var sum dlq.Counts
-	var tables []ops.Choice
+	var tables []letters.Choice
 	for _, p := range plans {
 		if err := p.Refusal(); err != nil {
 			return err
 		}
 		sum.Sent, sum.Resolved, sum.Parked = sum.Sent+p.Plan.Sent, sum.Resolved+p.Plan.Resolved, sum.Parked+p.Plan.Parked
-		tables = append(tables, ops.Choice{System: p.system, Found: p.Plan.Sent})
+		tables = append(tables, letters.Choice{System: p.system, Found: p.Plan.Sent})
 	}
 	for _, p := range plans {
 		for _, warning := range p.Warnings {

@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/collect"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // ref is an id as an operator gives it: 7, or mail:7 with the name of its table or database.
@@ -18,12 +20,12 @@ type ref struct {
 	id int64
 }
 
-func (r ref) String() string { return ops.Ref(r.in, r.id) }
+func (r ref) String() string { return system.Ref(r.in, r.id) }
 
 // parseRefs reads ids of a noun, which the command list prints.
 func parseRefs(noun, list string, texts ...string) (all []ref, err error) {
 	for _, text := range texts {
-		in, id, ok := ops.ParseRef(text)
+		in, id, ok := letters.ParseRef(text)
 		if !ok || id == 0 {
 			return nil, usagef("%q is not the id of a %s: ids are the numbers in the first column of sekali %s list", text, noun, list)
 		}
@@ -53,7 +55,7 @@ func (a *app) letter(ctx context.Context, text string) (*openLetters, int64, err
 }
 
 // find returns the part of the system that has a letter. A plain id means the letter of --db, if that has one.
-func (a *app) find(ctx context.Context, l *openLetters, r ref) (*ops.System, error) {
+func (a *app) find(ctx context.Context, l *openLetters, r ref) (*system.System, error) {
 	part, err := l.FindLetter(ctx, r.in, r.id)
 	if err == nil || r.in != "" || !l.shared || l.StandIn {
 		return part, err
@@ -63,7 +65,7 @@ func (a *app) find(ctx context.Context, l *openLetters, r ref) (*ops.System, err
 	switch {
 	case sharedErr != nil || n == 0 && !errors.Is(err, dlq.ErrNoLetter):
 		return nil, cmp.Or(sharedErr, err)
-	case errors.Is(err, ops.ErrAmbiguous):
+	case errors.Is(err, system.ErrAmbiguous):
 		a.stderr.Linef("sekali: warning: %d is taken for %s, the letter of --db; %s", r.id, l.Ref("", r.id), err)
 	}
 
@@ -78,7 +80,7 @@ func (a *app) findRun(ctx context.Context, id string) (*openLetters, error) {
 	}
 
 	part, err := l.FindRun(ctx, id)
-	if errors.Is(err, ops.ErrAmbiguous) && l.shared {
+	if errors.Is(err, system.ErrAmbiguous) && l.shared {
 		if _, inShared := l.Letters.Run(ctx, id); inShared == nil {
 			part, err = l.In("")
 		}
@@ -91,9 +93,9 @@ func (a *app) findRun(ctx context.Context, id string) (*openLetters, error) {
 }
 
 // choose returns what a filter takes of each table. With ids, these are only the tables that have them.
-func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []ops.Choice, err error) {
+func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []letters.Choice, err error) {
 	if f.All = !f.chooses(); len(f.refs) == 0 {
-		if all, err = l.Choose(f.Filter); err != nil {
+		if all, err = letters.Choose(&l.System, f.Filter); err != nil {
 			return nil, failf("nothing was done: %w; to work with another table, choose it with --in NAME", err)
 		}
 		return all, nil
@@ -108,9 +110,9 @@ func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []ops.C
 			return nil, l.explain(err)
 		}
 
-		i := slices.IndexFunc(all, func(c ops.Choice) bool { return c.Name == part.Name })
+		i := slices.IndexFunc(all, func(c letters.Choice) bool { return c.Name == part.Name })
 		if i < 0 {
-			i, all = len(all), append(all, ops.Choice{System: part, Filter: f.Filter})
+			i, all = len(all), append(all, letters.Choice{System: part, Filter: f.Filter})
 		}
 		all[i].Filter.IDs = append(all[i].Filter.IDs, r.id)
 	}
@@ -122,14 +124,14 @@ func noLetter(ref string) error {
 	return failf("there is no letter %s: see sekali dlq list --state all", ref)
 }
 
-// bound is choose and ops.Bound. A name or an id that does not exist is an error.
-func (a *app) bound(ctx context.Context, l *openLetters, f filter, states ...dlq.State) ([]ops.Choice, int64, error) {
+// bound is choose and letters.Bound. A name or an id that does not exist is an error.
+func (a *app) bound(ctx context.Context, l *openLetters, f filter, states ...dlq.State) ([]letters.Choice, int64, error) {
 	all, err := a.choose(ctx, l, f)
 	if err != nil {
 		return nil, 0, err
 	}
 
-	found, n, err := ops.Bound(ctx, all, states...)
+	found, n, err := letters.Bound(ctx, all, states...)
 	if err == nil && n == 0 {
 		err = l.known(ctx, f.Filter, found...)
 	}
@@ -138,7 +140,7 @@ func (a *app) bound(ctx context.Context, l *openLetters, f filter, states ...dlq
 }
 
 // shares says how many letters each table has, for a question. It is empty if there is only one table.
-func shares(all []ops.Choice) string {
+func shares(all []letters.Choice) string {
 	if !all[0].Several() {
 		return ""
 	}
@@ -152,7 +154,7 @@ func shares(all []ops.Choice) string {
 }
 
 // changeEach changes one table after the other, and returns the sum. An error says what was done before it.
-func (l *openLetters) changeEach(all []ops.Choice, change func(ops.Choice) (int64, error)) (sum int64, err error) {
+func (l *openLetters) changeEach(all []letters.Choice, change func(letters.Choice) (int64, error)) (sum int64, err error) {
 	for _, c := range all {
 		n, err := change(c)
 		if sum += n; err != nil && !l.Several() {
@@ -167,10 +169,10 @@ func (l *openLetters) changeEach(all []ops.Choice, change func(ops.Choice) (int6
 }
 
 // known returns an error if a name in a filter, or an id of a choice, is in no table. It lists the names that are.
-func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...ops.Choice) error {
+func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters.Choice) error {
 	kinds, unread := l.Kinds(ctx, dlq.Filter{States: dlq.States()})
 	if len(unread) > 0 && len(chosen) == 0 {
-		return ops.Incomplete(unread)
+		return system.Incomplete(unread)
 	}
 	registered, err := l.Letters.Queues(ctx, nil)
 	if err != nil {
@@ -197,14 +199,14 @@ func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...ops.Cho
 			continue
 		}
 		if n, unread := l.Count(ctx, name.filter); len(unread) > 0 || n > 0 {
-			return ops.Incomplete(unread)
+			return system.Incomplete(unread)
 		}
 		slices.Sort(name.there)
 		return failf("%s %q: there is no such name; there are: %s", name.flag, name.given, cmp.Or(strings.Join(slices.Compact(name.there), ", "), "none"))
 	}
 
 	if f.Run != "" {
-		if _, err := l.FindRun(ctx, f.Run); err != nil && !errors.Is(err, ops.ErrAmbiguous) {
+		if _, err := l.FindRun(ctx, f.Run); err != nil && !errors.Is(err, system.ErrAmbiguous) {
 			return l.explain(err)
 		}
 	}
@@ -232,7 +234,7 @@ func (l *openLetters) explain(err error) error {
 		return failf("there is no letter with this id: see sekali dlq list")
 	case errors.Is(err, dlq.ErrNoRun):
 		return failf("there is no run with this id: see sekali dlq runs")
-	case errors.Is(err, ops.ErrAmbiguous), errors.Is(err, ops.ErrNoTable), errors.Is(err, ops.ErrNoHome):
+	case errors.Is(err, system.ErrAmbiguous), errors.Is(err, system.ErrNoTable), errors.Is(err, collect.ErrNoHome):
 		return usagef("%s", err)
 	case errors.Is(err, dlq.ErrBusy):
 		for inner := errors.Unwrap(err); inner != nil && errors.Unwrap(inner) != nil; inner = errors.Unwrap(inner) {
@@ -247,7 +249,7 @@ func (l *openLetters) explain(err error) error {
 }
 
 // lacking ends a command that has read what it could. With one table, the error is that of its database.
-func (a *app) lacking(l *openLetters, unread []ops.Unknown) error {
+func (a *app) lacking(l *openLetters, unread []system.Unknown) error {
 	if len(unread) == 1 && !l.Several() && !l.StandIn && len(l.Unknown) == 0 {
 		return l.explain(unread[0].Err)
 	}

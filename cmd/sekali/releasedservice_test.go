@@ -12,7 +12,13 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -164,19 +170,19 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 
 	facts := pinned.Facts{}
 	for name, value := range map[string]any{
-		"calls list": ops.DescribedCall{}, "erase": ops.Erased{}, "migrate": schemaReport{}, "order list": ops.Gap{},
-		"explain": explained{}, "explain .step": ops.Step{}, "explain .step.facts[]": ops.Fact{},
-		"status, calls": ops.UncertainCalls{}, "status, order": ops.WaitingGroups{}, "status, outbox": ops.OutboxHealth{},
-		"status, queue": queueOut{}, "status, problem": ops.Problem{}, "status, recovery": ops.Recovering{},
-		"status, instance": ops.Instance{}, "status .per_minute": ops.Rate{}, "status .retries": ops.Retries{},
-		"status .failing": ops.Failing{}, "status .last_error": history.Failure{}, "status .stalls[]": history.Stall{},
-		"status .setbacks[]": history.Setback{}, "status .tables[]": ops.Share{},
-		"status --watch": roundOut{}, "status --watch .caveats[]": ops.Caveat{}, "explain .sent": ops.SentMessage{},
-		"reconcile": ops.Compared{}, "reconcile, missing": ops.Missing{}, "reconcile, producer": ops.Producer{},
-		"replay": ops.ReplayedTo{}, "recover": ops.RecoverStep{},
-		"order advance": ops.Advanced{}, "order advance .readers[]": ops.Reader{},
-		"order advance .unmapped[]": ops.Unmapped{},
-		"order release":             ops.ReleasedGroups{}, "order release .left[]": ops.LeftGroups{},
+		"calls list": ledgers.DescribedCall{}, "erase": trace.Erased{}, "migrate": schemaReport{}, "order list": groups.Gap{},
+		"explain": explained{}, "explain .step": trace.Step{}, "explain .step.facts[]": trace.Fact{},
+		"status, calls": ledgers.UncertainCalls{}, "status, order": health.WaitingGroups{}, "status, outbox": health.OutboxHealth{},
+		"status, queue": queueOut{}, "status, problem": problem.Problem{}, "status, recovery": health.Recovering{},
+		"status, instance": queues.Instance{}, "status .per_minute": queues.Rate{}, "status .retries": queues.Retries{},
+		"status .failing": queues.Failing{}, "status .last_error": history.Failure{}, "status .stalls[]": history.Stall{},
+		"status .setbacks[]": history.Setback{}, "status .tables[]": queues.Share{},
+		"status --watch": roundOut{}, "status --watch .caveats[]": health.Caveat{}, "explain .sent": trace.SentMessage{},
+		"reconcile": restore.Compared{}, "reconcile, missing": restore.Missing{}, "reconcile, producer": restore.Producer{},
+		"replay": restore.ReplayedTo{}, "recover": restore.RecoverStep{},
+		"order advance": groups.Advanced{}, "order advance .readers[]": groups.Reader{},
+		"order advance .unmapped[]": groups.Unmapped{},
+		"order release":             restore.ReleasedGroups{}, "order release .left[]": restore.LeftGroups{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" && tag != "-" {
@@ -185,10 +191,10 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		}
 	}
 
-	for _, kind := range []ops.ProblemKind{ // alerts select them as the label "kind"
-		ops.KindFailing, ops.KindStalled, ops.KindBacklog, ops.KindDeadLetters, ops.KindUnstorable, ops.KindUncounted,
-		ops.KindOutboxStuck, ops.KindOutboxRefused, ops.KindUncertain, ops.KindOrderGap, ops.KindRecovering,
-		ops.KindMissing, ops.KindUnreachable,
+	for _, kind := range []problem.Kind{ // alerts select them as the label "kind"
+		problem.KindFailing, problem.KindStalled, problem.KindBacklog, problem.KindDeadLetters, problem.KindUnstorable, problem.KindUncounted,
+		problem.KindOutboxStuck, problem.KindOutboxRefused, problem.KindUncertain, problem.KindOrderGap, problem.KindRecovering,
+		problem.KindMissing, problem.KindUnreachable,
 	} {
 		facts.Addf("status, kinds of problems", "%s", kind)
 	}

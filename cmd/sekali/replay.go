@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/restore"
 )
 
 const replayLong = `Sends a consumer the kept messages that it has not accounted for: to its queue only, and
@@ -31,7 +31,7 @@ Interrupt it at any time. To resume it, run it again.`
 
 func (a *app) replayCommand() *cobra.Command {
 	var sel selection
-	var config ops.ReplayConfig
+	var config restore.ReplayConfig
 	var rate int
 	c := &cobra.Command{
 		Use:   "replay [CONSUMER] --why TEXT",
@@ -68,7 +68,7 @@ func (a *app) replayCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) replay(ctx context.Context, sel ops.Selection, config ops.ReplayConfig) error {
+func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.ReplayConfig) error {
 	system, b, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func (a *app) replay(ctx context.Context, sel ops.Selection, config ops.ReplayCo
 	}
 
 	show, end := func(int64, int64) {}, func() {}
-	config.Confirm = func(plan ops.Replayed) error {
+	config.Confirm = func(plan restore.Replayed) error {
 		planned, _ := plan.Total()
 		if err := a.sure(ctx, planned, sel.Consumer == "" && sel.Database == "", "This replays "+plural(planned, "message")); err != nil {
 			return err
@@ -88,17 +88,17 @@ func (a *app) replay(ctx context.Context, sel ops.Selection, config ops.ReplayCo
 		return nil
 	}
 	var said string
-	config.Progress = func(p ops.ReplayProgress) {
+	config.Progress = func(p restore.ReplayProgress) {
 		if show(p.Sent, p.Total); p.Waiting != "" && p.Waiting != said {
 			a.stderr.Linef("sekali: waiting: %s", p.Waiting)
 		}
 		said = p.Waiting
 	}
 
-	r, err := system.Replay(ctx, sel, config)
+	r, err := restore.Replay(ctx, system, sel, config)
 	end()
 	planned, replayed := r.Total()
-	if _, exits := errors.AsType[*exitError](err); exits || errors.Is(err, ops.ErrRefused) {
+	if _, exits := errors.AsType[*exitError](err); exits || errors.Is(err, restore.ErrRefused) {
 		return err
 	}
 	a.printReplayed(r, config.DryRun)
@@ -115,7 +115,7 @@ func (a *app) replay(ctx context.Context, sel ops.Selection, config ops.ReplayCo
 	return a.replayed(r, config)
 }
 
-func (a *app) printReplayed(r ops.Replayed, dryRun bool) {
+func (a *app) printReplayed(r restore.Replayed, dryRun bool) {
 	for _, c := range r.Consumers {
 		summary := fmt.Sprintf("replayed %s, %d of them missing", plural(c.Replayed, "message"), min(c.Missing, c.Replayed))
 		switch {
@@ -139,7 +139,7 @@ func (a *app) printReplayed(r ops.Replayed, dryRun bool) {
 }
 
 // replayed returns the exit status of a replay that has ended by itself.
-func (a *app) replayed(r ops.Replayed, config ops.ReplayConfig) error {
+func (a *app) replayed(r restore.Replayed, config restore.ReplayConfig) error {
 	compared := false
 	for _, c := range r.Consumers {
 		if compared = compared || c.NotCompared == ""; config.OnlyMissing && c.Unnamed > 0 {

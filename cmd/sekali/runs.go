@@ -13,7 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // total is one line of a summary.
@@ -59,7 +60,7 @@ func (a *app) totals(all []total) {
 }
 
 // dryRun prints what would be done.
-func (a *app) dryRun(p ops.Preflight, in string) error {
+func (a *app) dryRun(p letters.Preflight, in string) error {
 	plan, targets, faults, warnings := p.Plan, p.Targets, p.Faults, p.Warnings
 	a.out.Object(struct {
 		dlq.Plan
@@ -198,7 +199,9 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	return nil
 }
 
-func (l *openLetters) runOut(run dlq.Run) ops.Run { return ops.Run{Run: run, In: l.Label(l.Name)} }
+func (l *openLetters) runOut(run dlq.Run) system.Run {
+	return system.Run{Run: run, In: l.Label(l.Name)}
+}
 
 // state of a run, with the reason.
 func state(r dlq.Run) string {
@@ -220,7 +223,7 @@ func state(r dlq.Run) string {
 }
 
 // sayWhyItWaits looks at the consumers when a run makes no progress, and prints each reason once.
-func (a *app) sayWhyItWaits(ctx context.Context, system *ops.System, show func(dlq.Run)) func(dlq.Run) {
+func (a *app) sayWhyItWaits(ctx context.Context, system *system.System, show func(dlq.Run)) func(dlq.Run) {
 	const stalledAfter = 3 * time.Second
 	said, progress, since := make(map[string]bool), int64(-1), time.Now()
 
@@ -233,7 +236,7 @@ func (a *app) sayWhyItWaits(ctx context.Context, system *ops.System, show func(d
 			return
 		}
 
-		reasons, err := system.Waits(ctx, r)
+		reasons, err := letters.Waits(ctx, system, r)
 		if err == nil && len(reasons) == 0 {
 			reasons = []string{"the letters are behind other messages, or are being retried: see sekali status"}
 			if r.Delegated {

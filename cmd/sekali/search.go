@@ -11,7 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // search is the flags that only a list has.
@@ -20,7 +22,7 @@ type search struct {
 	after              position
 }
 
-// position is an id, or ops.Page.Next. The flag was released as a number.
+// position is an id, or letters.Page.Next. The flag was released as a number.
 type position string
 
 func (p *position) String() string { return cmp.Or(string(*p), "0") }
@@ -46,7 +48,7 @@ func (s *search) given() bool { return s.text+s.since+s.until != "" || s.after !
 func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
 	var errs []error
 	read := func(flag, text string) time.Time {
-		at, err := ops.ParseTime(text, time.Now(), time.UTC)
+		at, err := input.ParseTime(text, time.Now(), time.UTC)
 		if text != "" && err != nil {
 			errs = append(errs, usagef("%s: %s", flag, err))
 		}
@@ -64,8 +66,8 @@ func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
 
 // search visits up to f.Limit letters of all tables, and reports its progress on standard error. next is for --after.
 func (a *app) search(
-	ctx context.Context, l *openLetters, s search, f dlq.Filter, o dlq.Order, visit func(ops.Listed) error,
-) (found int, next string, unread []ops.Unknown, err error) {
+	ctx context.Context, l *openLetters, s search, f dlq.Filter, o dlq.Order, visit func(letters.Listed) error,
+) (found int, next string, unread []system.Unknown, err error) {
 	q, err := s.query(f, o)
 	if err != nil {
 		return 0, "", nil, err
@@ -78,7 +80,7 @@ func (a *app) search(
 		if q.Filter.Limit = 1000; f.Limit > 0 {
 			q.Filter.Limit = min(q.Filter.Limit, f.Limit-found)
 		}
-		p, err := l.Search(ctx, q, next)
+		p, err := letters.Search(ctx, &l.System, q, next)
 		if err != nil {
 			return found, "", unread, usagef("--after must be the id of a letter, or what the last page has printed: %s", err)
 		}

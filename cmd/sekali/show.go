@@ -16,7 +16,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -61,7 +62,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 			return l.explain(err)
 		}
 		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
-		a.show(a.letterOut(ops.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events, s.Next(c.Context(), letter, judged[0]))
+		a.show(a.letterOut(letters.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events, letters.Next(c.Context(), s, letter, judged[0]))
 		return nil
 	}
 	return c
@@ -149,7 +150,7 @@ func (a *app) show(letter letterOut, events []dlq.Event, next string) {
 		if id == 0 {
 			return ""
 		}
-		return ops.Ref(letter.In, id)
+		return system.Ref(letter.In, id)
 	}
 	out := showOut{letter, a.newMessageOut(l.Message), events, next}
 	a.out.Object(out, func() {
@@ -282,7 +283,7 @@ func body(b []byte) string {
 
 // verdict returns the verdict and more text. It says what a redrive would do, so a letter that needs none has no verdict.
 func verdict(l *dlq.Letter, j dlq.Judgement, more string) string {
-	if !(ops.Judged{Letter: l, Judgement: j}).Proves() {
+	if !(letters.Judged{Letter: l, Judgement: j}).Proves() {
 		return ""
 	}
 	return string(j.Verdict) + more

@@ -12,7 +12,11 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -69,12 +73,12 @@ func (a *app) statusOnce(ctx context.Context) error {
 		return err
 	}
 
-	memory := &ops.Memory{Patient: true}
-	h := system.Reachable(ctx).Health(ctx, memory)
+	memory := &health.Memory{Patient: true}
+	h := health.Read(ctx, system.Reachable(ctx), memory)
 	if h.Undecided && len(h.Problems()) == 0 { // the exit status depends on it
-		a.stderr.Linef("sekali: messages wait for a consumer that has been idle: looking again in %s", ops.UntouchedAfter)
-		if backoff.Sleep(ctx, ops.UntouchedAfter) == nil {
-			h = system.Reachable(ctx).Health(ctx, memory)
+		a.stderr.Linef("sekali: messages wait for a consumer that has been idle: looking again in %s", health.UntouchedAfter)
+		if backoff.Sleep(ctx, health.UntouchedAfter) == nil {
+			h = health.Read(ctx, system.Reachable(ctx), memory)
 		}
 	}
 
@@ -89,32 +93,32 @@ func (a *app) statusOnce(ctx context.Context) error {
 }
 
 // statusSystem opens all that answers, and lists the rest in Unknown.
-func (a *app) statusSystem(ctx context.Context) (*ops.System, error) {
+func (a *app) statusSystem(ctx context.Context) (*system.System, error) {
 	l, err := a.lettersIfAny(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	system := a.system(ctx, l)
-	if system.Broker, err = a.queues(ctx); err != nil {
+	sys := a.system(ctx, l)
+	if sys.Broker, err = a.queues(ctx); err != nil {
 		if _, usage := errors.AsType[*exitError](err); usage {
 			return nil, err
 		}
-		system.AddUnknown(ops.TheBroker, "", err)
+		sys.AddUnknown(system.TheBroker, "", err)
 	}
 
-	return system, nil
+	return sys, nil
 }
 
 // status prints the health of a system.
-func (a *app) status(system *ops.System, h ops.Health) {
+func (a *app) status(sys *system.System, h health.Health) {
 	a.queueTable(h)
 	if unasked := h.Unasked(); a.lacksAMQP(unasked) {
 		a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
 	} else if n := unasked.OnRabbitMQ(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
-	if !h.Lacks(ops.TheBroker, "") {
+	if !h.Lacks(system.TheBroker, "") {
 		for _, b := range h.Unasked().Others() {
 			a.out.Wrap("Not counted: ", report.Printable(b.String())+".")
 		}
@@ -127,7 +131,7 @@ func (a *app) status(system *ops.System, h ops.Health) {
 		a.outboxStatus(o)
 	}
 	for _, u := range h.Uncertain {
-		a.callsStatus(u, len(system.Databases)+len(system.Unknown) > 1)
+		a.callsStatus(u, len(sys.Databases)+len(sys.Unknown) > 1)
 	}
 	for _, w := range h.Order {
 		a.orderStatus(w)
@@ -136,7 +140,7 @@ func (a *app) status(system *ops.System, h ops.Health) {
 		a.out.Object(r, func() { a.out.Wrap("Recovery of ", report.Printable(r.String())) })
 	}
 	for _, c := range h.Missing {
-		a.out.Object(map[string]ops.Compared{"missing_at": c}, func() {
+		a.out.Object(map[string]restore.Compared{"missing_at": c}, func() {
 			a.out.Wrap("Missing at "+report.Printable(c.Consumer)+": ", "at least "+plural(c.Missing, "sent message")+": sekali reconcile")
 		})
 	}
@@ -157,13 +161,13 @@ func (a *app) status(system *ops.System, h ops.Health) {
 	a.headline(h)
 }
 
-func (a *app) headline(h ops.Health) {
+func (a *app) headline(h health.Health) {
 	a.out.Wrap("Status: ", h.Headline())
 	a.problems(h.Problems())
 }
 
 // problems go to standard error, so that they are also seen with --json.
-func (a *app) problems(all []ops.Problem) {
+func (a *app) problems(all []problem.Problem) {
 	for _, p := range all {
 		a.stderr.Linef("sekali: problem: %s", p.Text)
 	}
@@ -182,7 +186,7 @@ func (a *app) queues(ctx context.Context) (dlq.Broker, error) {
 }
 
 // outboxStatus prints what a service did not send.
-func (a *app) outboxStatus(out ops.OutboxHealth) {
+func (a *app) outboxStatus(out health.OutboxHealth) {
 	a.out.Object(out, func() {
 		text := fmt.Sprintf("%s to be sent", plural(out.Waiting, "message"))
 		if out.Waiting > 0 {
@@ -202,7 +206,7 @@ func (a *app) outboxStatus(out ops.OutboxHealth) {
 }
 
 // callsStatus prints how many calls of a consumer are uncertain.
-func (a *app) callsStatus(u ops.UncertainCalls, severalInboxes bool) {
+func (a *app) callsStatus(u ledgers.UncertainCalls, severalInboxes bool) {
 	next := "sekali calls list"
 	if severalInboxes {
 		next += " --in " + shell.Word(u.Database)

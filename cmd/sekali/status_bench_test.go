@@ -14,7 +14,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -55,11 +56,11 @@ func BenchmarkHealth(b *testing.B) {
 		return testkit.Count(b, db, "SELECT count(*) FROM sekali_dead_letters") == consumers/2
 	})
 
-	memories := make(map[*ops.System]*ops.Memory)
-	open := func(dsn, broker string) *ops.System {
+	memories := make(map[*system.System]*health.Memory)
+	open := func(dsn, broker string) *system.System {
 		a := newApp(strings.NewReader(""), io.Discard, io.Discard, []string{"SEKALI_INBOX=shop=" + dsn, "SEKALI_AMQP_URL=" + broker})
 		a.out, a.flags.timeout = report.New(io.Discard, false), patience
-		memory := new(ops.Memory)
+		memory := new(health.Memory)
 		system, err := a.statusSystem(ctx)
 		testkit.Must(b, err)
 		b.Cleanup(func() { a.closeOpened(context.Background(), memory) })
@@ -67,8 +68,8 @@ func BenchmarkHealth(b *testing.B) {
 
 		return system
 	}
-	read := func(b *testing.B, system *ops.System) {
-		h := system.Reachable(ctx).Health(ctx, memories[system])
+	read := func(b *testing.B, system *system.System) {
+		h := health.Read(ctx, system.Reachable(ctx), memories[system])
 		if len(h.Unknown) > 0 || len(h.Queues) != consumers || h.Dead() != consumers/2 {
 			b.Fatal(h.Headline(), h.Unknown)
 		}
@@ -81,7 +82,7 @@ func BenchmarkHealth(b *testing.B) {
 	for _, name := range []string{"console", "status"} {
 		b.Run(name, func(b *testing.B) {
 			var first time.Duration
-			for _, system := range []*ops.System{counted, direct} {
+			for _, system := range []*system.System{counted, direct} {
 				memories[system].Patient = name == "status"
 				began := time.Now()
 				read(b, system)

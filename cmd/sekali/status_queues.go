@@ -9,8 +9,11 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -18,13 +21,13 @@ import (
 const shownErrors = 3
 
 // queueTable prints the queues by service. JSON has them in the order of their names.
-func (a *app) queueTable(h ops.Health) {
+func (a *app) queueTable(h health.Health) {
 	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD", "OK/m", "DUP/m", "FAIL/m")
 	table.WholeNames = true
 
 	services := h.Services()
 	if a.flags.json {
-		services = []ops.Service{{Queues: h.Queues}}
+		services = []health.Service{{Queues: h.Queues}}
 	}
 	for _, s := range services {
 		table.Headingf("%s", serviceHeading(s))
@@ -36,7 +39,7 @@ func (a *app) queueTable(h ops.Health) {
 	table.End("No consumer is registered yet: a service registers its own when it starts.")
 }
 
-func serviceHeading(s ops.Service) string {
+func serviceHeading(s health.Service) string {
 	if s.Name == "" {
 		return "Without a registered consumer"
 	}
@@ -53,7 +56,7 @@ func serviceHeading(s ops.Service) string {
 	return text
 }
 
-func cellsOf(h ops.Health, q ops.Queue) []any {
+func cellsOf(h health.Health, q queues.Queue) []any {
 	waiting, retrying, dead := "?", "?", "?"
 	if q.Broker != nil {
 		waiting = strconv.Itoa(q.Broker.Waiting)
@@ -61,8 +64,8 @@ func cellsOf(h ops.Health, q ops.Queue) []any {
 	if q.Retries.Known || q.Retries.Count > 0 {
 		retrying = atLeastCount(q.Retries.Count, !q.Retries.Known)
 	}
-	if !h.Lacks(ops.LettersTable, "") {
-		dead = atLeastCount(q.Dead(), q.MayHaveMore() || h.Lacks(ops.OwnLetters, q.Inbox))
+	if !h.Lacks(system.LettersTable, "") {
+		dead = atLeastCount(q.Dead(), q.MayHaveMore() || h.Lacks(system.OwnLetters, q.Inbox))
 	}
 
 	rate := func(n float64) string {
@@ -93,18 +96,18 @@ func atLeastCount(n int64, more bool) string {
 type queueOut struct {
 	dlq.Status
 
-	Tables    []ops.Share      `json:"tables,omitempty"`
-	Service   string           `json:"service,omitempty"`
-	Instances []ops.Instance   `json:"instances,omitempty"`
-	Rate      *ops.Rate        `json:"per_minute,omitempty"` // nil if it is not known
-	LastError *history.Failure `json:"last_error,omitempty"`
-	Retries   ops.Retries      `json:"retries"`
-	Failing   *ops.Failing     `json:"failing,omitempty"`
-	Untouched bool             `json:"untouched,omitempty"`
-	Observes  bool             `json:"observes,omitempty"`
+	Tables    []queues.Share    `json:"tables,omitempty"`
+	Service   string            `json:"service,omitempty"`
+	Instances []queues.Instance `json:"instances,omitempty"`
+	Rate      *queues.Rate      `json:"per_minute,omitempty"` // nil if it is not known
+	LastError *history.Failure  `json:"last_error,omitempty"`
+	Retries   queues.Retries    `json:"retries"`
+	Failing   *queues.Failing   `json:"failing,omitempty"`
+	Untouched bool              `json:"untouched,omitempty"`
+	Observes  bool              `json:"observes,omitempty"`
 }
 
-func newQueueOut(q ops.Queue) queueOut {
+func newQueueOut(q queues.Queue) queueOut {
 	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes}
 	if q.History != nil {
 		out.Rate = &q.Rate
@@ -114,14 +117,14 @@ func newQueueOut(q ops.Queue) queueOut {
 }
 
 // notes say what is wrong with a queue, and what to do.
-func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
+func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	since := ""
 	if !s.Since.IsZero() {
 		since = " since " + report.Time(s.Since)
 	}
 	switch s.KnownState() {
 	case dlq.Runs, "":
-		if s.Name == ops.Nameless {
+		if s.Name == queues.Nameless {
 			table.Notef("These letters do not say where they died. Before a redrive: sekali dlq edit ID --to QUEUE --why ...")
 		} else if s.Why != "" {
 			table.Notef("Its letters get no verdict: %s", s.Why)
@@ -131,7 +134,7 @@ func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
 		if s.Retired() {
 			table.Notef("Its queue does not exist, so nothing waits.")
 		} else {
-			table.Notef("To continue: %s", ops.SuggestResume(s.Consumer))
+			table.Notef("To continue: %s", advice.SuggestResume(s.Consumer))
 		}
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
@@ -151,7 +154,7 @@ func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
 	}
 	if s.Observes && !s.Retired() {
 		table.Notef("It only observes, so duplicates take effect again. To skip them:")
-		table.Notef("%s", ops.SuggestEnforce(s.Consumer))
+		table.Notef("%s", advice.SuggestEnforce(s.Consumer))
 	}
 	for _, share := range s.Shares() {
 		a.letterNotes(table, share)
@@ -161,7 +164,7 @@ func (a *app) notes(table *report.Table, h ops.Health, s ops.Queue) {
 }
 
 // failureNotes print the stalls, retries and errors of a queue.
-func (a *app) failureNotes(table *report.Table, q ops.Queue) {
+func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	for _, in := range q.Instances {
 		for _, stall := range in.Stalls {
 			table.Notef("Stalled on %s since %s: %s", in.Process, report.Time(stall.Since), stall.Text)
@@ -198,12 +201,12 @@ func (a *app) failureNotes(table *report.Table, q ops.Queue) {
 
 	if q.Broker != nil && q.Broker.Retrying > 0 {
 		table.Notef("To inspect them and send them yourself, end their automatic retries:")
-		table.Notef("%s", ops.SuggestCollect("--until-empty", q.Broker.RetryQueues...))
+		table.Notef("%s", advice.SuggestCollect("--until-empty", q.Broker.RetryQueues...))
 	}
 }
 
 // letterNotes say what one table has of a queue.
-func (a *app) letterNotes(table *report.Table, s ops.Share) {
+func (a *app) letterNotes(table *report.Table, s queues.Share) {
 	if s.In != "" {
 		table.Notef("In the table of %s: %s", s.In, plural(s.Letters, "dead letter"))
 	}
@@ -212,7 +215,7 @@ func (a *app) letterNotes(table *report.Table, s ops.Share) {
 		last = "the last collected one"
 	}
 	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
-	table.Notef("Next: sekali dlq show %s", ops.Ref(s.In, s.Top.Example))
+	table.Notef("Next: sekali dlq show %s", system.Ref(s.In, s.Top.Example))
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
 		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", shell.Word(s.Top.Queue))
@@ -226,9 +229,9 @@ func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) 
 	}
 	for _, queue := range sorted(s.Broker.DeadIn) {
 		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
-		notef("Next: %s", ops.SuggestCollect("--until-empty", queue))
+		notef("Next: %s", advice.SuggestCollect("--until-empty", queue))
 	}
-	if caution := ops.Uncollectable(s); caution != "" {
+	if caution := queues.Uncollectable(s); caution != "" {
 		notef("%s", caution)
 	}
 }

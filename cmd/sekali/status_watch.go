@@ -9,7 +9,9 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 const (
@@ -21,36 +23,36 @@ const (
 
 // roundOut ends a round of --watch in JSON.
 type roundOut struct {
-	At       time.Time     `json:"at"`
-	Headline string        `json:"headline"`
-	Healthy  bool          `json:"healthy"`
-	Problems []ops.Problem `json:"problems"`
-	Caveats  []ops.Caveat  `json:"caveats,omitempty"`
+	At       time.Time         `json:"at"`
+	Headline string            `json:"headline"`
+	Healthy  bool              `json:"healthy"`
+	Problems []problem.Problem `json:"problems"`
+	Caveats  []health.Caveat   `json:"caveats,omitempty"`
 }
 
 // watchStatus prints the status until ctx ends, or no one reads it.
 func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 	var (
-		memory ops.Memory
-		system *ops.System
+		memory health.Memory
+		sys    *system.System
 		opened time.Time // zero: open it again
 	)
 	for first := true; ; first = false {
 		var err error
 		if time.Since(opened) > watchReopens {
 			a.closeOpened(ctx, &memory)
-			system, err = a.statusSystem(ctx)
+			sys, err = a.statusSystem(ctx)
 			opened = time.Now()
 		}
 		if e, ok := errors.AsType[*exitError](err); ok && first && e.code == exitUsage {
 			return err
 		}
 
-		h := ops.Health{At: time.Now()}
+		h := health.Health{At: time.Now()}
 		if err == nil {
-			h = system.Reachable(ctx).Health(ctx, &memory)
+			h = health.Read(ctx, sys.Reachable(ctx), &memory)
 		} else {
-			h.Unknown = []ops.Unknown{{Kind: ops.TheSystem, Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
+			h.Unknown = []system.Unknown{{Kind: system.TheSystem, Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
 		}
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // an interrupt is how a watch ends
@@ -59,7 +61,7 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 			opened = time.Time{}
 		}
 
-		a.round(system, h, first)
+		a.round(sys, h, first)
 		if a.out.Err() != nil || backoff.Sleep(ctx, interval) != nil {
 			return a.out.Err()
 		}
@@ -67,7 +69,7 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 }
 
 // round prints one Health. system is nil if nothing could be opened.
-func (a *app) round(system *ops.System, h ops.Health, first bool) {
+func (a *app) round(system *system.System, h health.Health, first bool) {
 	if a.onTerminal() && !a.flags.json {
 		_, _ = io.WriteString(a.stdout, clearScreen)
 		a.systemLine()
@@ -81,7 +83,7 @@ func (a *app) round(system *ops.System, h ops.Health, first bool) {
 		a.headline(h)
 	}
 
-	out := roundOut{h.At.UTC(), h.Headline(), h.Healthy(), append([]ops.Problem{}, h.Problems()...), h.Caveats}
+	out := roundOut{h.At.UTC(), h.Headline(), h.Healthy(), append([]problem.Problem{}, h.Problems()...), h.Caveats}
 	for i, p := range out.Problems {
 		out.Problems[i].Text = a.secrets.Hide(p.Text)
 	}
@@ -89,7 +91,7 @@ func (a *app) round(system *ops.System, h ops.Health, first bool) {
 }
 
 // closeOpened lets a comparison in the background finish first.
-func (a *app) closeOpened(ctx context.Context, memory *ops.Memory) {
+func (a *app) closeOpened(ctx context.Context, memory *health.Memory) {
 	memory.Wait(ctx)
 	for _, c := range a.opened {
 		_ = c.Close()

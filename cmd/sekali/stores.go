@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // store is an outbox or a call ledger in its database.
@@ -25,14 +25,14 @@ type store[T any] struct {
 type stores[T any] struct {
 	all     []store[T]
 	aliases map[string]string
-	unread  []ops.Unknown
+	unread  []system.Unknown
 	ofDB    bool   // the first is that of the flag --db
 	place   string // where they were looked for
 }
 
 // storeKind says how to open them.
 type storeKind[T any] struct {
-	part    ops.Part
+	part    system.Part
 	table   string
 	noTable error
 	open    func(context.Context, openInbox) (T, error)
@@ -106,7 +106,7 @@ func openStores[T any](ctx context.Context, a *app, k storeKind[T]) (s stores[T]
 		case len(sources) == 1:
 			return s, o.source.Explain(err)
 		default:
-			s.unread = append(s.unread, ops.Unknown{Kind: k.part, Name: o.name, Err: o.source.Explain(err)})
+			s.unread = append(s.unread, system.Unknown{Kind: k.part, Name: o.name, Err: o.source.Explain(err)})
 		}
 	}
 
@@ -151,11 +151,11 @@ func locate[T, R any](s stores[T], r ref, get func(*store[T]) (R, bool, error)) 
 			return o, found, o.source.Explain(err)
 		}
 		if ok {
-			in, row, refs = o, found, append(refs, ops.Ref(o.name, r.id))
+			in, row, refs = o, found, append(refs, system.Ref(o.name, r.id))
 		}
 	}
 
-	at := slices.IndexFunc(s.unread, func(u ops.Unknown) bool { return name == "" || u.Name == name })
+	at := slices.IndexFunc(s.unread, func(u system.Unknown) bool { return name == "" || u.Name == name })
 	switch {
 	case len(refs) > 1:
 		return nil, row, usagef("several databases have the id %d: say which is meant, as in %s", r.id, strings.Join(refs, " or "))
@@ -185,7 +185,7 @@ func merged[T, R any](s *stores[T], rows func(*store[T]) iter.Seq2[R, error], at
 		advance := func(h head) {
 			row, err, ok := h.next()
 			if h.row = row; err != nil {
-				s.unread = append(s.unread, ops.Unknown{Kind: ops.PartDatabase, Name: h.in.name, Err: h.in.source.Explain(err)})
+				s.unread = append(s.unread, system.Unknown{Kind: system.PartDatabase, Name: h.in.name, Err: h.in.source.Explain(err)})
 			} else if ok {
 				heads = append(heads, h)
 			}
@@ -222,5 +222,5 @@ func (a *app) storeRef(database string, id int64) string {
 		database = ""
 	}
 
-	return ops.Ref(database, id)
+	return system.Ref(database, id)
 }

@@ -6,21 +6,21 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 var (
-	_ ops.OutboxAdmin   = (*outbox.Outbox)(nil)
-	_ ops.OutboxMonitor = (*outbox.Outbox)(nil)
-	_ ops.OutboxEraser  = (*outbox.Outbox)(nil)
+	_ system.OutboxAdmin   = (*outbox.Outbox)(nil)
+	_ system.OutboxMonitor = (*outbox.Outbox)(nil)
+	_ system.OutboxEraser  = (*outbox.Outbox)(nil)
 )
 
 // system returns the letters and inboxes, with the outbox and the call ledger of each service that has them. It has
 // no broker.
-func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
+func (a *app) system(ctx context.Context, l *openLetters) *system.System {
 	s := a.lettersSystem(l, nil)
 	for _, o := range l.inboxes {
 		a.addDatabase(ctx, s, o)
@@ -30,7 +30,7 @@ func (a *app) system(ctx context.Context, l *openLetters) *ops.System {
 }
 
 // lettersSystem is enough for commands about dead letters. The broker can be nil.
-func (a *app) lettersSystem(l *openLetters, b *broker) *ops.System {
+func (a *app) lettersSystem(l *openLetters, b *broker) *system.System {
 	s := new(l.System)
 	s.Timeout, s.Unknown = a.flags.timeout, slices.Clone(l.Unknown)
 	if b != nil {
@@ -45,34 +45,34 @@ func (o openInbox) ledger(ctx context.Context) (*calls.Ledger, error) {
 	return ledger, o.unlessHidden(ctx, err, calls.ErrNoTable, "calls", "sekali_calls")
 }
 
-func (a *app) addDatabase(ctx context.Context, s *ops.System, o openInbox) {
+func (a *app) addDatabase(ctx context.Context, s *system.System, o openInbox) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	d := ops.Stores{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
+	d := system.Stores{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
 
 	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
 	if err = o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err == nil {
 		d.Outbox = box
 	} else if !errors.Is(err, outbox.ErrNoTable) {
-		s.AddUnknown(ops.PartOutbox, o.name, d.Explain(err))
+		s.AddUnknown(system.PartOutbox, o.name, d.Explain(err))
 	}
 
 	ledger, err := o.ledger(ctx)
 	if err == nil {
 		d.Calls = ledger
 	} else if !errors.Is(err, calls.ErrNoTable) {
-		s.AddUnknown(ops.PartCalls, o.name, d.Explain(err))
+		s.AddUnknown(system.PartCalls, o.name, d.Explain(err))
 	}
 
 	if d.Order, err = o.ordering(ctx); err != nil {
-		s.AddUnknown(ops.PartOrdering, o.name, err)
+		s.AddUnknown(system.PartOrdering, o.name, err)
 	}
 
 	s.AddDatabase(d)
 }
 
 // warnUnknown says what an answer lacks.
-func (a *app) warnUnknown(all []ops.Unknown) {
+func (a *app) warnUnknown(all []system.Unknown) {
 	for _, u := range all {
 		a.stderr.Linef("sekali: %s", u)
 	}
@@ -81,9 +81,9 @@ func (a *app) warnUnknown(all []ops.Unknown) {
 var errIncomplete = failf("the answer is incomplete, see above")
 
 // incomplete prints what an answer lacks, and fails. An outbox is only worth the warning.
-func (a *app) incomplete(all []ops.Unknown) error {
+func (a *app) incomplete(all []system.Unknown) error {
 	a.warnUnknown(all)
-	if slices.ContainsFunc(all, func(u ops.Unknown) bool { return u.Kind != ops.PartOutbox }) {
+	if slices.ContainsFunc(all, func(u system.Unknown) bool { return u.Kind != system.PartOutbox }) {
 		return errIncomplete
 	}
 
@@ -91,7 +91,7 @@ func (a *app) incomplete(all []ops.Unknown) error {
 }
 
 // explainSystem needs no table of dead letters: the claims are an answer already.
-func (a *app) explainSystem(ctx context.Context) (*ops.System, error) {
+func (a *app) explainSystem(ctx context.Context) (*system.System, error) {
 	if _, err := a.sources(); err != nil {
 		return nil, err
 	}

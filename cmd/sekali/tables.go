@@ -10,7 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -19,15 +19,15 @@ const lettersTable = "sekali_dead_letters"
 
 // openLetters is the tables of dead letters, or one of them, with the inboxes that judge them.
 type openLetters struct {
-	ops.System // without Databases and Broker
+	system.System // without Databases and Broker
 
 	inboxes []openInbox
 	homes   map[string]source.Source // of the tables, by name
 	shared  bool                     // Letters is the table of --db
 }
 
-// part returns l with only the table of s, see ops.System.In.
-func (l *openLetters) part(s *ops.System) *openLetters {
+// part returns l with only the table of s, see system.System.In.
+func (l *openLetters) part(s *system.System) *openLetters {
 	one := *l
 	one.System = *s
 	one.inboxes = slices.DeleteFunc(slices.Clone(l.inboxes), func(o openInbox) bool { return s.Letters.Inbox(o.name) == nil })
@@ -45,7 +45,7 @@ func (a *app) hasDB() bool {
 
 // sharedName names the table of --db, for --in and in ids. It gives way to the names of inboxes.
 func sharedName(inboxes map[string]bool) string {
-	name := ops.SharedTable
+	name := system.SharedTable
 	for inboxes[name] {
 		name += "-db"
 	}
@@ -92,7 +92,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 	if err != nil {
 		return nil, err
 	}
-	l = &openLetters{System: *ops.New(nil, a.flags.timeout), homes: make(map[string]source.Source), shared: a.hasDB()}
+	l = &openLetters{System: *system.New(nil, a.flags.timeout), homes: make(map[string]source.Source), shared: a.hasDB()}
 	if len(given) > 0 {
 		if l.inboxes, err = a.inboxes(ctx); err != nil {
 			return nil, err
@@ -129,7 +129,7 @@ func (a *app) firstTable(ctx context.Context, l *openLetters, given int, allowLo
 		}
 		l.Name = a.sharedName
 		if err = a.connect(ctx, &o, false); err != nil && a.tolerant && len(l.inboxes) > 0 {
-			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.LettersTable, Err: err})
+			a.unreachable = append(a.unreachable, system.Unknown{Kind: system.LettersTable, Err: err})
 			return o, nil
 		}
 	case len(l.inboxes)+len(a.unreachable) == 1:
@@ -181,7 +181,7 @@ func (a *app) ownTables(ctx context.Context, l *openLetters, first openInbox, al
 			l.AddTable(o.name, own)
 			l.homes[o.name] = o.source
 		case !errors.Is(err, dlq.ErrNoTable):
-			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.OwnLetters, Name: o.name, Err: o.source.Explain(err)})
+			a.unreachable = append(a.unreachable, system.Unknown{Kind: system.OwnLetters, Name: o.name, Err: o.source.Explain(err)})
 		}
 	}
 }
@@ -200,7 +200,7 @@ func (a *app) openTable(ctx context.Context, o openInbox, judges []openInbox, al
 	return table, o.unlessHidden(ctx, err, dlq.ErrNoTable, "dlq", lettersTable)
 }
 
-// noLetters gives l an empty table in memory that accepts no letter, see ops.System.StandIn.
+// noLetters gives l an empty table in memory that accepts no letter, see system.System.StandIn.
 func (a *app) noLetters(ctx context.Context, l *openLetters) (*openLetters, error) {
 	memory, err := sql.Open("sqlite", ":memory:")
 	if err != nil {

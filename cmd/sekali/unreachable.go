@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // tolerantCommands go on without a database that does not answer, and say so.
@@ -24,7 +24,7 @@ func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 
 	seen := make(map[string]string)
 	for _, o := range all {
-		if slices.ContainsFunc(a.unreachable, func(u ops.Unknown) bool { return u.About(ops.PartInbox, o.name) }) {
+		if slices.ContainsFunc(a.unreachable, func(u system.Unknown) bool { return u.About(system.PartInbox, o.name) }) {
 			continue
 		}
 
@@ -37,7 +37,7 @@ func (a *app) inboxes(ctx context.Context) (opened []openInbox, err error) {
 		case !a.tolerant:
 			return nil, fmt.Errorf("%w; to work with another inbox, choose it with --in NAME", err)
 		default:
-			a.unreachable = append(a.unreachable, ops.Unknown{Kind: ops.PartInbox, Name: o.name, Err: err})
+			a.unreachable = append(a.unreachable, system.Unknown{Kind: system.PartInbox, Name: o.name, Err: err})
 		}
 	}
 	if len(opened) == 0 {

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/alerts"
 )
@@ -23,11 +23,11 @@ type views struct {
 }
 
 // wordsOfKinds are what the text of a problem has, if its alert has this kind.
-var wordsOfKinds = map[ops.ProblemKind]string{
-	ops.KindAbsent: "is absent", ops.KindSilent: "is silent", ops.KindPaused: "is paused", ops.KindStopped: "is stopped",
-	ops.KindFailing: "messages failed", ops.KindStalled: "stalled|not ready", ops.KindBacklog: "a backlog",
-	ops.KindDeadLetters: `: \d+ dead`, ops.KindUnstorable: "the database refused", ops.KindUncounted: "are not counted",
-	ops.KindOutboxStuck: "unsent", ops.KindOutboxRefused: "the broker refused", ops.KindUncertain: "uncertain call",
+var wordsOfKinds = map[problem.Kind]string{
+	problem.KindAbsent: "is absent", problem.KindSilent: "is silent", problem.KindPaused: "is paused", problem.KindStopped: "is stopped",
+	problem.KindFailing: "messages failed", problem.KindStalled: "stalled|not ready", problem.KindBacklog: "a backlog",
+	problem.KindDeadLetters: `: \d+ dead`, problem.KindUnstorable: "the database refused", problem.KindUncounted: "are not counted",
+	problem.KindOutboxStuck: "unsent", problem.KindOutboxRefused: "the broker refused", problem.KindUncertain: "uncertain call",
 }
 
 // add checks status and the console. want has the beginnings of the problems, separated by |, in which * is any text.
@@ -71,7 +71,7 @@ func (v *views) checkAlerts(t *testing.T) {
 	for i, firing := range alerts.Firing(t, v.metrics...) {
 		rest := slices.Clone(v.wanted[i])
 		for _, alert := range firing {
-			words, known := wordsOfKinds[ops.ProblemKind(alert.Labels["kind"])]
+			words, known := wordsOfKinds[problem.Kind(alert.Labels["kind"])]
 			if at := slices.IndexFunc(rest, regexp.MustCompile(words).MatchString); known && at >= 0 {
 				rest = slices.Delete(rest, at, at+1)
 			} else {

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
 
 // ErrViewer is returned with a user's name by [Config].Authorize, or by the function given to Handler in package
@@ -15,10 +15,10 @@ import (
 var ErrViewer = errors.New("you are a viewer: ask an operator")
 
 // entry is embedded under a name that is not exported.
-type entry = ops.Entry
+type entry = visit.Entry
 
 // forVisit returns a copy of the handler for one request.
-func (h *Handler) forVisit(v ops.Visit) http.Handler {
+func (h *Handler) forVisit(v visit.Visit) http.Handler {
 	own := *h
 	own.system, own.memory, own.base = cmp.Or(v.System, h.system), cmp.Or(v.Memory, h.memory), v.Base
 	if v.User != "" {

@@ -10,14 +10,16 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
 type callsSection struct {
 	Database string
 	Count    int64
-	Calls    []ops.DescribedCall
+	Calls    []ledgers.DescribedCall
 	Next     int64
 	Err      error
 	// LettersErr says why the calls have no descriptions.
@@ -40,7 +42,7 @@ func (h *Handler) calls(ctx context.Context, r *http.Request) (view, error) {
 	return view{Name: "calls", Title: "Uncertain calls", Data: sections}, err
 }
 
-func (h *Handler) uncertain(ctx context.Context, d ops.Database, after int64) (s callsSection, err error) {
+func (h *Handler) uncertain(ctx context.Context, d system.Database, after int64) (s callsSection, err error) {
 	if s.Count, err = d.Calls.CountUncertain(ctx); err != nil {
 		return s, err
 	}
@@ -55,9 +57,9 @@ func (h *Handler) uncertain(ctx context.Context, d ops.Database, after int64) (s
 
 	ctx, cancel := context.WithTimeout(ctx, patience/3) // the page is useful without the letters
 	defer cancel()
-	if s.Calls, s.LettersErr = h.system.Of(d.Name).DescribeCalls(ctx, found); s.LettersErr != nil {
+	if s.Calls, s.LettersErr = ledgers.DescribeCalls(ctx, h.system.Of(d.Name), found); s.LettersErr != nil {
 		for _, call := range found {
-			s.Calls = append(s.Calls, ops.DescribedCall{Call: call})
+			s.Calls = append(s.Calls, ledgers.DescribedCall{Call: call})
 		}
 	}
 
@@ -76,17 +78,17 @@ func (h *Handler) resolve(r *http.Request, note dlq.Note) (string, error) {
 		return "", dlq.ErrNoNote
 	}
 
-	system := h.system.Of(d.Name)
+	sys := h.system.Of(d.Name)
 	all, err := readResolutions(r, d.Calls)
-	if err := cmp.Or(system.Partial(), ops.Incomplete(system.Unread()), err); err != nil {
+	if err := cmp.Or(sys.Partial(), system.Incomplete(sys.Unread()), err); err != nil {
 		return "", unchanged(err)
 	}
-	resolved, failure := ops.ResolveCalls(r.Context(), d.Calls, all, note)
+	resolved, failure := ledgers.ResolveCalls(r.Context(), d.Calls, all, note)
 	if len(resolved) == 0 {
 		return "", failure
 	}
 
-	next, err := h.sendResolved(r, system, resolved, note)
+	next, err := h.sendResolved(r, sys, resolved, note)
 	if err := errors.Join(failure, err); err != nil {
 		return "", fmt.Errorf("resolved %d of %s, but %w", len(resolved), plural(len(all), "call"), err)
 	}
@@ -94,8 +96,8 @@ func (h *Handler) resolve(r *http.Request, note dlq.Note) (string, error) {
 	return next, nil
 }
 
-func (h *Handler) sendResolved(r *http.Request, s *ops.System, resolved []ops.Resolution, n dlq.Note) (next string, err error) {
-	all, missing, err := s.RedrivesOfCalls(r.Context(), resolved, n)
+func (h *Handler) sendResolved(r *http.Request, s *system.System, resolved []ledgers.Resolution, n dlq.Note) (next string, err error) {
+	all, missing, err := ledgers.RedrivesOfCalls(r.Context(), s, resolved, n)
 	var runs []plannedRedrive
 	for _, c := range all {
 		one := h.in(c.System)
@@ -117,7 +119,7 @@ func (h *Handler) sendResolved(r *http.Request, s *ops.System, resolved []ops.Re
 	return next, nil
 }
 
-func readResolutions(r *http.Request, ledger *calls.Ledger) (all []ops.Resolution, err error) {
+func readResolutions(r *http.Request, ledger *calls.Ledger) (all []ledgers.Resolution, err error) {
 	ids, err := selected(r.PostForm)
 	if err != nil {
 		return nil, err
@@ -127,7 +129,7 @@ func readResolutions(r *http.Request, ledger *calls.Ledger) (all []ops.Resolutio
 		return nil, err
 	}
 	if len(ids) > 1 && len(decision.Answer) > 0 {
-		return nil, fmt.Errorf("%w: select one call", ops.ErrSharedAnswer)
+		return nil, fmt.Errorf("%w: select one call", ledgers.ErrSharedAnswer)
 	}
 
 	for _, id := range ids {
@@ -148,7 +150,7 @@ func readResolutions(r *http.Request, ledger *calls.Ledger) (all []ops.Resolutio
 
 func callVersion(c calls.Call) string { return fmt.Sprint(c.Requests, "-", c.Until.UnixMicro()) }
 
-func readDecision(form url.Values) (d ops.Resolution, err error) {
+func readDecision(form url.Values) (d ledgers.Resolution, err error) {
 	outcome, answer := form.Get("outcome"), strings.ReplaceAll(form.Get("answer"), "\r\n", "\n")
 	hasAnswer := strings.TrimSpace(answer) != ""
 	switch {
@@ -159,7 +161,7 @@ func readDecision(form url.Values) (d ops.Resolution, err error) {
 	case outcome != "answered" && hasAnswer:
 		return d, errors.New("the answer would be ignored: remove it, or choose to publish it")
 	case hasAnswer:
-		if d.Answer, err = ops.ParseBody([]byte(answer)); err != nil {
+		if d.Answer, err = input.ParseBody([]byte(answer)); err != nil {
 			return d, fmt.Errorf("the answer: %w", err)
 		}
 	}

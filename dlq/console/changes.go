@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -35,7 +35,7 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 		return
 	}
 	next, err := change(h, r, dlq.Note{Who: who, Why: strings.TrimSpace(r.PostFormValue("why"))})
-	if _, down := errors.AsType[ops.Unknown](err); down && errors.Is(err, errUnchanged) {
+	if _, down := errors.AsType[system.Unknown](err); down && errors.Is(err, errUnchanged) {
 		h.fail(w, r, http.StatusServiceUnavailable, err)
 		return
 	}

@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/collect"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 )
 
@@ -19,14 +20,14 @@ const collectFor = 8 * time.Second
 // collect moves dead letters of a queue into the table that it belongs to.
 func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 	f := dlq.Filter{Queue: r.PostFormValue("queue")}
-	all, err := h.system.Uncollected(r.Context(), f)
+	all, err := queues.Uncollected(r.Context(), h.system, f)
 	if err != nil {
 		return "", unchanged(err)
 	}
 	if len(all) == 0 || f.Queue == "" || h.config.DeadLetters == nil {
 		return "", cmp.Or(unchanged(h.system.Partial()), errors.New("there is nothing to collect"))
 	}
-	part, err := h.system.Collecting(r.Context(), all[0].Broker.DeadLetterQueue, "")
+	part, err := collect.Table(r.Context(), h.system, all[0].Broker.DeadLetterQueue, "")
 	if err == nil {
 		err = part.Partial()
 	}
@@ -50,7 +51,7 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 		}
 		if c.Patience > 0 {
 			if empty, err := c.Empty(ctx); err == nil && !empty {
-				stuck = fmt.Errorf("some messages stay in %s: %s", queue, ops.Undelivered)
+				stuck = fmt.Errorf("some messages stay in %s: %s", queue, queues.Undelivered)
 			}
 		}
 	}

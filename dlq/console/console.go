@@ -18,7 +18,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -90,10 +91,10 @@ type Handler struct { // each request works on a copy, see forRequest
 
 	letters *dlq.Letters // and its name, if there are several: see in
 	table   string
-	system  *ops.System
-	memory  *ops.Memory
+	system  *system.System
+	memory  *health.Memory
 	config  Config
-	base    string // see ops.Visit
+	base    string // see visit.Visit
 	readers chan struct{}
 	live    *live
 	reading *reading
@@ -111,7 +112,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 	}
 	c.Logger = secret.Logger(c.Logger)
 	h := &Handler{system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
-	h.entry, h.memory = h.forVisit, new(ops.Memory)
+	h.entry, h.memory = h.forVisit, new(health.Memory)
 	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h, nil
@@ -195,7 +196,7 @@ type view struct {
 	CanSend, CanCollect bool
 	Refresh             bool // without a script, the page is loaded again and again
 	Data                any
-	Unreachable         []ops.Unknown
+	Unreachable         []system.Unknown
 
 	several bool // databases
 }
@@ -206,7 +207,7 @@ func (v view) Ref(database string, id int64) string {
 		database = ""
 	}
 
-	return ops.Ref(database, id)
+	return system.Ref(database, id)
 }
 
 func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handler, context.Context, *http.Request) (view, error)) {
@@ -218,7 +219,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handle
 	switch tables, ambiguous := errors.AsType[severalTablesError](err); {
 	case ambiguous:
 		h.write(w, r, http.StatusOK, tables.ask(r))
-	case errors.Is(err, dlq.ErrNoLetter), errors.Is(err, dlq.ErrNoRun), errors.Is(err, ops.ErrNoTable):
+	case errors.Is(err, dlq.ErrNoLetter), errors.Is(err, dlq.ErrNoRun), errors.Is(err, system.ErrNoTable):
 		h.fail(w, r, http.StatusNotFound, err)
 	case err != nil:
 		h.config.Logger.ErrorContext(r.Context(), "the operators' page cannot be shown", "path", r.URL.Path, "err", err)
@@ -279,5 +280,5 @@ var files embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"text": letter.Printable, "when": when, "exactly": exactly, "ago": ago, "count": count, "plural": plural, "cause": cause, "body": body, "header": header,
-	"cut": cut, "rate": rate, "callVersion": callVersion, "version": version, "ref": ops.Ref,
+	"cut": cut, "rate": rate, "callVersion": callVersion, "version": version, "ref": system.Ref,
 }).ParseFS(files, "files/*.html"))

@@ -3,7 +3,9 @@ package console
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -40,18 +42,18 @@ type figures struct {
 	Failing bool
 }
 
-func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
-	lettersRead := !slices.ContainsFunc(s.Unknown, func(u ops.Unknown) bool {
-		return u.Kind == ops.LettersTable || u.Kind == ops.OwnLetters
+func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
+	lettersRead := !slices.ContainsFunc(s.Unknown, func(u system.Unknown) bool {
+		return u.Kind == system.LettersTable || u.Kind == system.OwnLetters
 	})
-	f.Dead.N = float64(ops.Health{Queues: queues}.Dead())
+	f.Dead.N = float64(health.Health{Queues: statuses}.Dead())
 
 	var histories [][]history.Bucket
 	complete := false
 	instances, asked := make(map[[3]string]bool), make(map[string]bool)
-	for _, q := range queues {
-		recorded := q.History != nil && !slices.ContainsFunc(q.Instances, func(in ops.Instance) bool { return in.Unrecorded })
-		if q.Consumer != "" || len(queues) == 1 {
+	for _, q := range statuses {
+		recorded := q.History != nil && !slices.ContainsFunc(q.Instances, func(in queues.Instance) bool { return in.Unrecorded })
+		if q.Consumer != "" || len(statuses) == 1 {
 			f.Processed.add(q.Rate.Processed, recorded)
 			f.Duplicate.add(q.Rate.Duplicate, recorded)
 			f.Failed.add(q.Rate.Failed, recorded)
@@ -69,8 +71,8 @@ func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
 		}
 
 		f.Dead.add(0, lettersRead)
-		f.Dead.add(0, lettersRead && (q.Broker != nil || q.Name == ops.Nameless))
-		if q.Queue != "" && asked[q.Queue] || q.Name == ops.Nameless && len(queues) > 1 { // consumers can share a queue
+		f.Dead.add(0, lettersRead && (q.Broker != nil || q.Name == queues.Nameless))
+		if q.Queue != "" && asked[q.Queue] || q.Name == queues.Nameless && len(statuses) > 1 { // consumers can share a queue
 			continue
 		}
 		asked[q.Queue] = true
@@ -91,9 +93,9 @@ func (s *snapshot) figures(queues ...ops.Queue) (f figures) {
 }
 
 // mayHideQueues is true of every part that is not known to have none.
-func mayHideQueues(u ops.Unknown) bool {
-	others := []ops.Part{
-		ops.TheBroker, ops.PartOutbox, ops.PartCalls, ops.PartOrdering, ops.TheComparison,
+func mayHideQueues(u system.Unknown) bool {
+	others := []system.Part{
+		system.TheBroker, system.PartOutbox, system.PartCalls, system.PartOrdering, system.TheComparison,
 	}
 
 	return !slices.Contains(others, u.Kind)

@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 )
 
 // keyPage is what is known about one message.
 type keyPage struct {
-	ops.Explanation
+	trace.Explanation
 
 	Key string
 }
@@ -21,6 +21,6 @@ func (h *Handler) key(ctx context.Context, r *http.Request) (view, error) {
 	if p.Key == "" {
 		return view{Name: "error", Title: "Which message?", Data: "Type the key of a message, such as its event_id, or a correlation id."}, nil
 	}
-	p.Explanation = h.system.Explain(ctx, p.Key, shownLetters)
+	p.Explanation = trace.Explain(ctx, h.system, p.Key, shownLetters)
 	return view{Name: "key", Title: p.Key, Data: p}, nil
 }

@@ -11,23 +11,26 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 type letterPage struct {
-	ops.Judged
-	ops.Trace
+	letters.Judged
+	trace.Trace
 
 	History []dlq.Event
 	Headers map[string]any
 	Masked  bool // Headers has a mask in place of a secret
 	Edited  bool
-	Edit    *editForm // nil if it cannot be edited now
-	Offer   string    // what a redrive does with it
-	Option  string    // the exception that it needs
-	Gap     *ops.Gap  // that it leaves in an ordered group
+	Edit    *editForm   // nil if it cannot be edited now
+	Offer   string      // what a redrive does with it
+	Option  string      // the exception that it needs
+	Gap     *groups.Gap // that it leaves in an ordered group
 }
 
 // letter shows one dead letter: what is proven about it, what came of it, and its message.
@@ -46,7 +49,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	p := letterPage{Judged: ops.Judged{Letter: l, Judgement: js[0]}}
+	p := letterPage{Judged: letters.Judged{Letter: l, Judgement: js[0]}}
 	if p.History, err = h.letters.History(ctx, id); err != nil {
 		return view{}, err
 	}
@@ -59,15 +62,15 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	p.Edited = slices.ContainsFunc(p.History, func(e dlq.Event) bool { return e.What == "edited" })
 	chain, _ := letter.Text(l.Message.Headers[wire.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
-	p.Trace = everywhere.Trace(ctx, l.Key, cmp.Or(chain, own, l.Key))
+	p.Trace = trace.Read(ctx, everywhere, l.Key, cmp.Or(chain, own, l.Key))
 	if l.State != dlq.Resolved {
-		if p.Gap, err = h.system.GapOf(ctx, l); err != nil {
-			p.Unknown, err = append(p.Unknown, ops.Unknown{Kind: ops.PartOrdering, Err: err}), nil
+		if p.Gap, err = groups.GapOf(ctx, h.system, l); err != nil {
+			p.Unknown, err = append(p.Unknown, system.Unknown{Kind: system.PartOrdering, Err: err}), nil
 		}
 	}
-	p.Offer, p.Option = ops.Offer(p.Judged)
+	p.Offer, p.Option = letters.Offer(p.Judged)
 	if slices.Contains(edits, l.State) && l.MergedInto == 0 {
 		p.Edit, err = h.editForm(ctx, l)
 	}
-	return view{Name: "letter", In: h.table, Title: "Dead letter " + ops.Ref(h.table, id), Data: p}, err
+	return view{Name: "letter", In: h.table, Title: "Dead letter " + system.Ref(h.table, id), Data: p}, err
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/gauges"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 const (
@@ -45,7 +46,7 @@ func (h *Handler) Gauges(ctx context.Context) []gauges.Sample {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if time.Since(h.reading.at) > maxStale || h.ctx.Err() != nil {
-		return h.system.Unanswered(context.DeadlineExceeded).Gauges()
+		return health.Unanswered(h.system, context.DeadlineExceeded).Gauges()
 	}
 
 	return h.reading.samples
@@ -68,7 +69,7 @@ func (h *Handler) refresh() <-chan struct{} {
 
 		system := *h.system
 		system.Timeout = brokerPatience
-		health := system.Reachable(ctx).Health(ctx, h.memory)
+		health := health.Read(ctx, system.Reachable(ctx), h.memory)
 		done := reading{samples: health.Gauges(), at: time.Now(), reuse: reuse(&system, health)}
 
 		h.mu.Lock()
@@ -81,7 +82,7 @@ func (h *Handler) refresh() <-chan struct{} {
 }
 
 // reuse grows with the instances of a service, because each of them is scraped.
-func reuse(s *ops.System, health ops.Health) time.Duration {
+func reuse(s *system.System, health health.Health) time.Duration {
 	if !s.Embedded {
 		return minReuse
 	}

@@ -10,7 +10,9 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/gauges"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -109,11 +111,11 @@ func TestASlowReadOutlivesItsScrapeAndIsNeverTakenForHealth(t *testing.T) {
 
 func TestMoreInstancesReadLessOften(t *testing.T) {
 	for instances, want := range map[int]time.Duration{0: 5 * time.Second, 10: 20 * time.Second, 500: time.Minute} {
-		health := ops.Health{Instances: make([]ops.Instance, instances)}
-		if got := reuse(&ops.System{Embedded: true}, health); got != want {
+		health := health.Health{Instances: make([]queues.Instance, instances)}
+		if got := reuse(&system.System{Embedded: true}, health); got != want {
 			t.Errorf("each of %d instances reads every %v, want %v", instances, got, want)
 		}
-		if got := reuse(&ops.System{}, health); got != minReuse {
+		if got := reuse(&system.System{}, health); got != minReuse {
 			t.Errorf("the only exporter of %d instances reads every %v", instances, got)
 		}
 	}

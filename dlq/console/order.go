@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 )
 
 // releaseGroup gives up the numbers before the held message that the operator saw.
@@ -26,14 +28,14 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 	}
 
 	name := r.PostFormValue("database")
-	at := slices.IndexFunc(h.system.Databases, func(d ops.Database) bool { return d.Name == name && d.Order != nil })
+	at := slices.IndexFunc(h.system.Databases, func(d system.Database) bool { return d.Name == name && d.Order != nil })
 	if at < 0 {
 		return "", fmt.Errorf("database %q is unreachable, or has no ordered consumer", name)
 	}
 
 	store := h.system.Databases[at].Order
-	gap := ops.Gap{Database: name, Consumer: r.PostFormValue("consumer"), Group: group, FirstHeld: number}
-	doubt, err := h.system.CheckRelease(r.Context(), store, gap)
+	gap := groups.Gap{Database: name, Consumer: r.PostFormValue("consumer"), Group: group, FirstHeld: number}
+	doubt, err := groups.CheckRelease(r.Context(), h.system, store, gap)
 	if err != nil {
 		return "", err
 	}
@@ -49,8 +51,8 @@ const releasePatience = 3 * time.Second
 
 // releaseGroups releases the waiting groups of a consumer. If some stay, its error says why.
 func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, err error) {
-	sel := ops.GroupSelection{
-		Database: r.PostFormValue("database"), Consumer: r.PostFormValue("consumer"), MinAge: ops.DefaultGapAge,
+	sel := restore.GroupSelection{
+		Database: r.PostFormValue("database"), Consumer: r.PostFormValue("consumer"), MinAge: restore.DefaultGapAge,
 		Anyway: r.PostFormValue("anyway") != "", Stopped: r.PostFormValue("stopped") != "", Patience: releasePatience,
 	}
 	if sel.Consumer == "" {
@@ -61,7 +63,7 @@ func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, er
 		return "", unchanged(err)
 	}
 
-	done, err := h.system.ReleaseGroups(r.Context(), sel, false, note)
+	done, err := restore.ReleaseGroups(r.Context(), h.system, sel, false, note)
 	moved, left := done.Total()
 	if err != nil || left == 0 {
 		return "./", err

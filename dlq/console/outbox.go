@@ -8,31 +8,32 @@ import (
 	"strconv"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // database returns the one that a form names.
-func (h *Handler) database(r *http.Request) (ops.Database, error) {
-	i := slices.IndexFunc(h.system.Databases, func(d ops.Database) bool { return d.Name == r.FormValue("database") })
+func (h *Handler) database(r *http.Request) (system.Database, error) {
+	i := slices.IndexFunc(h.system.Databases, func(d system.Database) bool { return d.Name == r.FormValue("database") })
 	if i < 0 {
-		return ops.Database{}, errors.New("this database is unknown or unreachable: load the page again")
+		return system.Database{}, errors.New("this database is unknown or unreachable: load the page again")
 	}
 
 	return h.system.Databases[i], nil
 }
 
 // paged returns all databases, or for a later page the one that it continues, and after which id.
-func (h *Handler) paged(r *http.Request) (_ []ops.Database, after int64, err error) {
+func (h *Handler) paged(r *http.Request) (_ []system.Database, after int64, err error) {
 	if after, _ = strconv.ParseInt(r.FormValue("after"), 10, 64); after == 0 {
 		return h.system.Databases, 0, nil
 	}
 	d, err := h.database(r)
 
-	return []ops.Database{d}, after, err
+	return []system.Database{d}, after, err
 }
 
 type outboxSection struct {
-	ops.OutboxPage
+	health.OutboxPage
 
 	Err error
 }
@@ -44,7 +45,7 @@ func (h *Handler) outbox(ctx context.Context, r *http.Request) (view, error) {
 	var sections []outboxSection
 	for _, d := range databases {
 		if d.Outbox != nil {
-			page, err := d.OutboxPage(ctx, after, pageSize)
+			page, err := health.ReadOutboxPage(ctx, d, after, pageSize)
 			sections = append(sections, outboxSection{page, err})
 		}
 	}
@@ -63,7 +64,7 @@ func (h *Handler) changeRefused(r *http.Request, note dlq.Note) (string, error) 
 		return "", err
 	}
 
-	box, ok := d.Outbox.(ops.OutboxAdmin)
+	box, ok := d.Outbox.(system.OutboxAdmin)
 	switch do := r.PostFormValue("do"); {
 	case !ok:
 		return "", errors.New("this console cannot change that outbox: use sekali outbox")

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -87,21 +89,21 @@ func TestEveryLineFitsItsScale(t *testing.T) {
 }
 
 // busy returns a healthy system with a full history.
-func busy(span history.Span, services, queues int) *snapshot {
-	s, random := &snapshot{Health: ops.Health{At: noon, Span: span}}, rand.New(rand.NewPCG(3, 4))
+func busy(span history.Span, services, statuses int) *snapshot {
+	s, random := &snapshot{Health: health.Health{At: noon, Span: span}}, rand.New(rand.NewPCG(3, 4))
 	for i := range services {
-		in := ops.Instance{Database: "db", Service: fmt.Sprint("service-", i), Process: "host/1", Seen: noon}
+		in := queues.Instance{Database: "db", Service: fmt.Sprint("service-", i), Process: "host/1", Seen: noon}
 		s.Instances = append(s.Instances, in)
-		for j := range queues {
+		for j := range statuses {
 			name := fmt.Sprintf("queue-%d-%d", i, j)
 			buckets := processed(span, slices.Repeat([]int64{1}, int(time.Duration(span)/span.Step()))...)
 			for k := range buckets {
 				buckets[k].Counts = history.Counts{Processed: random.Int64N(999), Duplicate: random.Int64N(99), Failed: random.Int64N(9)}
 			}
-			s.Queues = append(s.Queues, ops.Queue{
+			s.Queues = append(s.Queues, queues.Queue{
 				Status: dlq.Status{Queue: name, Inbox: "db", Consumer: name, State: dlq.Runs, Broker: &dlq.Depth{Consumers: 1}},
-				Name:   name, Service: in.Service, Instances: []ops.Instance{in},
-				History: &history.Consumer{Buckets: buckets}, Retries: ops.Retries{Known: true},
+				Name:   name, Service: in.Service, Instances: []queues.Instance{in},
+				History: &history.Consumer{Buckets: buckets}, Retries: queues.Retries{Known: true},
 			})
 		}
 	}
@@ -125,7 +127,7 @@ func TestALargeSystemShowsWhatNeedsAnOperatorFirst(t *testing.T) {
 	s := busy(history.Hour, 10, 20)
 	s.Queues[45].Retries.Count = 2
 	s.Queues[66].State = dlq.PausedByOperator
-	s.Queues[150].Failing = &ops.Failing{Failed: 3, Of: 9}
+	s.Queues[150].Failing = &queues.Failing{Failed: 3, Of: 9}
 	s.Queues[199].State = dlq.Absent
 
 	page := render(t, s, "")
@@ -151,10 +153,10 @@ func TestWhatWasNotReadIsNeitherZeroNorGreen(t *testing.T) {
 		`"Backlog">?<`:   func(s *snapshot) { s.Queues[0].Broker = nil },
 		`"Retrying">?<`:  func(s *snapshot) { s.Queues[0].Retries.Known = false },
 		`"Dead letters">?<`: func(s *snapshot) {
-			s.Unknown = []ops.Unknown{{Kind: ops.OwnLetters, Name: "db", Err: errors.New("down")}}
+			s.Unknown = []system.Unknown{{Kind: system.OwnLetters, Name: "db", Err: errors.New("down")}}
 		},
 		"Dead letters</dt><dd>0&#43;?<": func(s *snapshot) {
-			s.Unknown = []ops.Unknown{{Kind: ops.PartInbox, Name: "other", Err: errors.New("down")}}
+			s.Unknown = []system.Unknown{{Kind: system.PartInbox, Name: "other", Err: errors.New("down")}}
 		},
 	} {
 		s := busy(history.Hour, 1, 1)
@@ -171,9 +173,9 @@ func TestNamesAndErrorsStayText(t *testing.T) {
 	failure := history.Failure{Text: hostile, Count: 1, First: noon, Last: noon}
 	q := &s.Queues[0]
 	q.Name, q.Consumer, q.Service, q.Inbox, q.Why, q.LastError = hostile, hostile, hostile, hostile, hostile, &failure
-	q.Instances = []ops.Instance{{Process: hostile, Stalls: []history.Stall{{Text: hostile}}}}
+	q.Instances = []queues.Instance{{Process: hostile, Stalls: []history.Stall{{Text: hostile}}}}
 	q.History.Errors = []history.Failure{failure}
-	q.Retries = ops.Retries{Known: true, Count: 7, Since: noon, Errors: q.History.Errors}
+	q.Retries = queues.Retries{Known: true, Count: 7, Since: noon, Errors: q.History.Errors}
 
 	for _, address := range []string{"", scope{}.ToQueue(*q), scope{}.ToService(hostile, hostile)} {
 		if page := render(t, s, address); strings.Contains(page, "<x-evil") || !strings.Contains(page, "retrying since") {

@@ -6,7 +6,8 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // pages by the last part of their path.
@@ -31,16 +32,16 @@ var open = []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}
 
 type kindPage struct {
 	dlq.Kind
-	ops.Preflight
+	letters.Preflight
 
-	Letters []ops.Judged
+	Letters []letters.Judged
 	Partly  bool // the plan is for the first letters only
 
 	table string
 }
 
 // Listed is what its curve needs.
-func (p kindPage) Listed() ops.Kind { return ops.Kind{Kind: p.Kind, In: p.table} }
+func (p kindPage) Listed() system.Kind { return system.Kind{Kind: p.Kind, In: p.table} }
 
 // kind answers: what happens if I send them back?
 func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
@@ -59,7 +60,7 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	}
 	p.Kind, p.table = kinds[0], h.table
 	f.Limit = shownLetters
-	if p.Letters, err = h.system.List(ctx, f); err != nil {
+	if p.Letters, err = letters.List(ctx, h.system, f); err != nil {
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
@@ -68,7 +69,7 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 }
 
 type queuePage struct {
-	ops.Preflight
+	letters.Preflight
 
 	Queue  string
 	Count  int64

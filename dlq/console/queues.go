@@ -9,7 +9,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 const (
@@ -33,13 +36,13 @@ const (
 	calm
 )
 
-func urgencyOf(p ops.Problem) urgency {
+func urgencyOf(p problem.Problem) urgency {
 	switch {
-	case p.Area != ops.InConsumer:
+	case p.Area != problem.InConsumer:
 		return otherProblem
-	case p.Kind == ops.KindPaused:
+	case p.Kind == problem.KindPaused:
 		return paused
-	case p.Kind == ops.KindAbsent, p.Kind == ops.KindSilent, p.Kind == ops.KindStopped:
+	case p.Kind == problem.KindAbsent, p.Kind == problem.KindSilent, p.Kind == problem.KindStopped:
 		return down
 	default:
 		return unwell
@@ -52,14 +55,14 @@ type overviewPage struct {
 
 	Sum              figures
 	Scope            scope
-	Problems, Folded []ops.Problem
+	Problems, Folded []problem.Problem
 	Services         []serviceRows
-	Kinds            []ops.Kind
+	Kinds            []system.Kind
 	MoreKinds        int
 }
 
 type serviceRows struct {
-	ops.Service
+	health.Service
 
 	Rows []queueRow
 	// Rest sums up the Folded queues, which have no row.
@@ -70,7 +73,7 @@ type serviceRows struct {
 }
 
 type queueRow struct {
-	ops.Queue
+	queues.Queue
 
 	Sum figures
 	// Badge is its state or its worst problem, and Tone the class of its colour.
@@ -101,16 +104,16 @@ func (h *Handler) queues(ctx context.Context, r *http.Request) (view, error) {
 
 func overview(s *snapshot, query url.Values) view {
 	p := overviewPage{snapshot: s, Scope: scopeOf(query)}
-	problems := slices.DeleteFunc(s.Problems(), func(about ops.Problem) bool { return !p.Scope.concerns(about) })
+	problems := slices.DeleteFunc(s.Problems(), func(about problem.Problem) bool { return !p.Scope.concerns(about) })
 	shown := min(len(problems), shownProblems)
 	p.Problems, p.Folded = problems[:shown], problems[shown:]
 
-	var queues []ops.Queue
+	var statuses []queues.Queue
 	for _, service := range s.Services() {
-		service.Queues = slices.DeleteFunc(service.Queues, func(q ops.Queue) bool { return !p.Scope.hasQueue(q) })
+		service.Queues = slices.DeleteFunc(service.Queues, func(q queues.Queue) bool { return !p.Scope.hasQueue(q) })
 		if len(service.Queues) > 0 || p.Scope.Queue == "" && p.Scope.hasService(service.Name, service.Database) {
 			p.Services = append(p.Services, s.rows(service, problems, p.Scope.All() && len(s.Queues) > shownQueues))
-			queues = append(queues, service.Queues...)
+			statuses = append(statuses, service.Queues...)
 		}
 	}
 	slices.SortStableFunc(p.Services, func(x, y serviceRows) int { return cmp.Compare(x.urgency, y.urgency) })
@@ -119,7 +122,7 @@ func overview(s *snapshot, query url.Values) view {
 		p.limitGraphs()
 	}
 
-	p.Sum = s.figures(queues...)
+	p.Sum = s.figures(statuses...)
 	if p.Scope.Queue == "" { // also those that only publish
 		p.Sum.Instances.N = 0
 		for _, service := range p.Services {
@@ -129,7 +132,7 @@ func overview(s *snapshot, query url.Values) view {
 	if p.Scope.All() && slices.ContainsFunc(s.Unknown, mayHideQueues) {
 		p.Sum.incomplete()
 	}
-	p.addKinds(queues)
+	p.addKinds(statuses)
 
 	title := cmp.Or(p.Scope.Queue, p.Scope.Service, s.Headline()+" – Overview")
 
@@ -147,22 +150,22 @@ func (p *overviewPage) limitGraphs() {
 	}
 }
 
-func (p *overviewPage) addKinds(queues []ops.Queue) {
+func (p *overviewPage) addKinds(queues []queues.Queue) {
 	for _, q := range queues {
 		for _, share := range q.Shares() {
 			for _, kind := range share.Kinds {
-				p.Kinds = append(p.Kinds, ops.Kind{Kind: kind, In: share.In})
+				p.Kinds = append(p.Kinds, system.Kind{Kind: kind, In: share.In})
 			}
 		}
 	}
 
-	slices.SortStableFunc(p.Kinds, func(x, y ops.Kind) int { return cmp.Compare(y.Count, x.Count) })
+	slices.SortStableFunc(p.Kinds, func(x, y system.Kind) int { return cmp.Compare(y.Count, x.Count) })
 	p.MoreKinds = max(0, len(p.Kinds)-shownKinds)
 	p.Kinds = p.Kinds[:len(p.Kinds)-p.MoreKinds]
 }
 
 // rows puts the queues first that need an operator.
-func (s *snapshot) rows(service ops.Service, problems []ops.Problem, fold bool) serviceRows {
+func (s *snapshot) rows(service health.Service, problems []problem.Problem, fold bool) serviceRows {
 	all := serviceRows{Service: service, urgency: calm}
 	for _, p := range problems {
 		if p.Service == service.Name && p.Database == service.Database {
@@ -170,7 +173,7 @@ func (s *snapshot) rows(service ops.Service, problems []ops.Problem, fold bool) 
 		}
 	}
 
-	var rest []ops.Queue
+	var rest []queues.Queue
 	for _, q := range service.Queues {
 		row := newRow(q, problems)
 		if fold && row.urgency == calm && service.Name != "" && len(service.Queues) > 1 {
@@ -188,7 +191,7 @@ func (s *snapshot) rows(service ops.Service, problems []ops.Problem, fold bool) 
 	return all
 }
 
-func newRow(q ops.Queue, problems []ops.Problem) queueRow {
+func newRow(q queues.Queue, problems []problem.Problem) queueRow {
 	row := queueRow{Queue: q, Badge: string(q.KnownState()), Tone: "plain", urgency: calm}
 	if q.Retries.Count > 0 {
 		row.urgency = retrying
@@ -205,7 +208,7 @@ func newRow(q ops.Queue, problems []ops.Problem) queueRow {
 		if p.Queue == "" && p.Consumer == "" { // of the whole database
 			continue
 		}
-		if row.urgency = urgencyOf(p); p.Area == ops.InConsumer {
+		if row.urgency = urgencyOf(p); p.Area == problem.InConsumer {
 			row.Badge, row.Tone = string(p.Kind), string(p.Kind)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -87,7 +87,7 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		c.Ramp = js[0].Inbox != "" && l.Consumer != ""
 	}
 	if c.AsNew {
-		if err := (ops.Choice{System: h.system, Filter: f}).CheckAsNew(r.Context()); err != nil {
+		if err := (letters.Choice{System: h.system, Filter: f}).CheckAsNew(r.Context()); err != nil {
 			return c, err
 		}
 	}

@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -21,10 +22,10 @@ const (
 
 // snapshot is what an overview shows. Requests share it, so it is never changed.
 type snapshot struct {
-	ops.Health
+	health.Health
 
-	Running    []ops.Run
-	RunsUnread []ops.Unknown
+	Running    []system.Run
+	RunsUnread []system.Unknown
 
 	expires time.Time
 }
@@ -56,12 +57,12 @@ func (c *snapshots) current() *snapshot {
 
 // read also stores the snapshot, so that no refresh shows an older one than the page that it follows.
 func (c *snapshots) read(
-	ctx context.Context, system *ops.System, memory *ops.Memory, span history.Span, begun time.Time,
+	ctx context.Context, sys *system.System, memory *health.Memory, span history.Span, begun time.Time,
 ) *snapshot {
-	s := &snapshot{Health: system.HealthOver(ctx, memory, span)}
-	s.Running, s.RunsUnread = system.Runs(ctx, shownRuns)
-	s.Running = slices.DeleteFunc(s.Running, func(r ops.Run) bool { return r.State != dlq.Running })
-	s.RunsUnread = slices.DeleteFunc(s.RunsUnread, func(u ops.Unknown) bool { return s.Lacks(u.Kind, u.Name) })
+	s := &snapshot{Health: health.ReadOver(ctx, sys, memory, span)}
+	s.Running, s.RunsUnread = sys.Runs(ctx, shownRuns)
+	s.Running = slices.DeleteFunc(s.Running, func(r system.Run) bool { return r.State != dlq.Running })
+	s.RunsUnread = slices.DeleteFunc(s.RunsUnread, func(u system.Unknown) bool { return s.Lacks(u.Kind, u.Name) })
 	s.expires = time.Now().Add(min(max(minSnapshotAge, 4*time.Since(begun)), maxSnapshotAge))
 
 	c.mu.Lock()

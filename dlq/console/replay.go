@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -22,9 +24,9 @@ const (
 )
 
 type replayPage struct {
-	ops.Reconciliation
+	restore.Reconciliation
 
-	Missing    []ops.Missing
+	Missing    []restore.Missing
 	Since      string // as it was typed
 	Began      string // the consumer of a replay that was just begun
 	Reconciled int
@@ -32,9 +34,9 @@ type replayPage struct {
 }
 
 // periodOf returns the selection with the beginning that a form names.
-func periodOf(r *http.Request) (sel ops.Selection, err error) {
+func periodOf(r *http.Request) (sel restore.Selection, err error) {
 	if text := strings.TrimSpace(r.FormValue("since")); text != "" {
-		if sel.Since, err = ops.ParseTime(text, time.Now(), time.UTC); err != nil {
+		if sel.Since, err = input.ParseTime(text, time.Now(), time.UTC); err != nil {
 			return sel, fmt.Errorf("read the beginning of the period: %w", err)
 		}
 	}
@@ -52,14 +54,14 @@ func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) 
 
 	p := replayPage{Since: r.FormValue("since"), Began: r.FormValue("began"), Reconciled: reconciled}
 	if err = h.checkPaired(); err == nil {
-		p.Reconciliation, err = h.system.Reconcile(ctx, sel, func(m ops.Missing) error {
+		p.Reconciliation, err = restore.Reconcile(ctx, h.system, sel, func(m restore.Missing) error {
 			if len(p.Missing) < shownMissing {
 				p.Missing = append(p.Missing, m)
 			}
 			return nil
 		})
 	}
-	if errors.Is(err, ops.ErrNotKept) || errors.Is(err, errUnpaired) {
+	if errors.Is(err, restore.ErrNotKept) || errors.Is(err, errUnpaired) {
 		p.Unusable, err = secret.Mask(err.Error()), nil
 	}
 
@@ -69,7 +71,7 @@ func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) 
 var errUnpaired = errors.New("this console does not know which outbox belongs to which inbox: use sekali console")
 
 func (h *Handler) checkPaired() error {
-	if slices.ContainsFunc(h.system.Databases, func(d ops.Database) bool { return d.Outbox != nil && d.Inbox == nil }) {
+	if slices.ContainsFunc(h.system.Databases, func(d system.Database) bool { return d.Outbox != nil && d.Inbox == nil }) {
 		return errUnpaired
 	}
 
@@ -92,15 +94,15 @@ func (h *Handler) replay(r *http.Request, note dlq.Note) (string, error) {
 	}
 
 	checked := make(chan error, 2)
-	c := ops.ReplayConfig{Note: note, Intact: r.PostFormValue("intact") != ""}
-	c.Confirm = func(ops.Replayed) error {
+	c := restore.ReplayConfig{Note: note, Intact: r.PostFormValue("intact") != ""}
+	c.Confirm = func(restore.Replayed) error {
 		checked <- nil
 		return nil
 	}
 
 	err = h.start(func() {
-		_, err := h.system.Replay(h.ctx, sel, c)
-		if checked <- err; err != nil && !errors.Is(err, ops.ErrRefused) {
+		_, err := restore.Replay(h.ctx, h.system, sel, c)
+		if checked <- err; err != nil && !errors.Is(err, restore.ErrRefused) {
 			h.config.Logger.Warn("a replay of the web console has stopped: start it again", "consumer", sel.Consumer, "err", err)
 		}
 	})

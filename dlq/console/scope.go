@@ -3,7 +3,8 @@ package console
 import (
 	"net/url"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -35,7 +36,7 @@ func (s scope) hasService(name, inbox string) bool {
 	return s.All() || s.Service == name && s.Inbox == inbox
 }
 
-func (s scope) hasQueue(q ops.Queue) bool {
+func (s scope) hasQueue(q queues.Queue) bool {
 	if s.Queue == "" {
 		return s.hasService(q.Service, q.Inbox)
 	}
@@ -44,7 +45,7 @@ func (s scope) hasQueue(q ops.Queue) bool {
 }
 
 // concerns keeps what is not known to be about another service or consumer.
-func (s scope) concerns(p ops.Problem) bool {
+func (s scope) concerns(p problem.Problem) bool {
 	differs := func(x, y string) bool { return x != "" && y != "" && x != y }
 
 	return s.All() || !differs(s.Inbox, p.Database) && !differs(s.Service, p.Service) &&
@@ -79,7 +80,7 @@ func (s scope) Over(day bool) string {
 }
 
 // ToQueue returns the link to a closer look.
-func (s scope) ToQueue(q ops.Queue) string {
+func (s scope) ToQueue(q queues.Queue) string {
 	return "./" + scope{Span: s.Span, Inbox: q.Inbox, Queue: q.Label(), Consumer: q.Consumer}.Query()
 }
 
@@ -89,13 +90,13 @@ func (s scope) ToService(name, inbox string) string {
 }
 
 // ToProblem returns the link to where it is solved, or "".
-func (s scope) ToProblem(p ops.Problem) string {
+func (s scope) ToProblem(p problem.Problem) string {
 	switch {
-	case p.Area == ops.Unreachable:
+	case p.Area == problem.Unreachable:
 		return ""
-	case p.Area == ops.InOrder:
+	case p.Area == problem.InOrder:
 		return "./#order"
-	case p.Area != ops.InConsumer && (p.Area != ops.InLetters || p.Consumer == "" || s.Queue != ""):
+	case p.Area != problem.InConsumer && (p.Area != problem.InLetters || p.Consumer == "" || s.Queue != ""):
 		return string(p.Area)
 	case s.Queue != "":
 		return ""

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -20,7 +22,7 @@ import (
 const pageSize = 50
 
 type searchPage struct {
-	ops.Page
+	letters.Page
 
 	Form    url.Values
 	Mistake string   // in the form
@@ -63,7 +65,7 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 			p.Tables = append(p.Tables, t.Name)
 		}
 	}
-	if _, down := errors.AsType[ops.Unknown](mistake); down {
+	if _, down := errors.AsType[system.Unknown](mistake); down {
 		return view{}, mistake
 	}
 	if mistake != nil {
@@ -75,7 +77,7 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 }
 
 // find searches all tables, the one that the form names, or the letters that were just changed.
-func (h *Handler) find(ctx context.Context, q dlq.Query, form url.Values) (p ops.Page, err error) {
+func (h *Handler) find(ctx context.Context, q dlq.Query, form url.Values) (p letters.Page, err error) {
 	if !form.Has("pick") {
 		system := h.system
 		if table := form.Get("in"); table != "" {
@@ -83,7 +85,7 @@ func (h *Handler) find(ctx context.Context, q dlq.Query, form url.Values) (p ops
 				return p, err
 			}
 		}
-		if p, err = system.Search(ctx, q, form.Get("after")); err != nil {
+		if p, err = letters.Search(ctx, system, q, form.Get("after")); err != nil {
 			err = errors.New(`"after" is not the id of a letter: search again`)
 		}
 		return p, err
@@ -92,7 +94,7 @@ func (h *Handler) find(ctx context.Context, q dlq.Query, form url.Values) (p ops
 	all, err := h.picked(ctx, form)
 	for _, c := range all {
 		q.Filter.IDs = c.filter.IDs
-		found, _ := c.system.Search(ctx, q, "") // it fails only for a position
+		found, _ := letters.Search(ctx, c.system, q, "") // it fails only for a position
 		p.Letters, p.Unread = append(p.Letters, found.Letters...), append(p.Unread, found.Unread...)
 	}
 
@@ -118,7 +120,7 @@ func readQuery(form url.Values) (q dlq.Query, err error) {
 
 	for name, at := range map[string]*time.Time{"since": &q.Since, "until": &q.Until} {
 		if text := strings.TrimSpace(form.Get(name)); text != "" {
-			if *at, err = ops.ParseTime(text, time.Now(), time.UTC); err != nil {
+			if *at, err = input.ParseTime(text, time.Now(), time.UTC); err != nil {
 				return q, err
 			}
 		}

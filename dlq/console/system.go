@@ -11,21 +11,22 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
 // newSystem returns what the console can reach. Config does not say in which database an outbox or a ledger is, so
 // they are numbered unless there is only one of each.
-func newSystem(l *dlq.Letters, c Config) *ops.System {
-	var stores []ops.Stores
+func newSystem(l *dlq.Letters, c Config) *system.System {
+	var stores []system.Stores
 	inboxes := l.Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
-		stores = append(stores, ops.Stores{Name: name, Inbox: inboxes[name]})
+		stores = append(stores, system.Stores{Name: name, Inbox: inboxes[name]})
 	}
 
-	others := make([]ops.Stores, max(len(c.Outboxes), len(c.Calls), len(c.Order)))
+	others := make([]system.Stores, max(len(c.Outboxes), len(c.Calls), len(c.Order)))
 	for i := range others {
 		others[i].Name = fmt.Sprint("#", i+1)
 	}
@@ -46,7 +47,7 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 		stores = append(stores, others...)
 	}
 
-	s := ops.New(l, brokerPatience)
+	s := system.New(l, brokerPatience)
 	s.Broker, s.Embedded = c.Broker, true
 	for _, one := range stores {
 		s.AddDatabase(one)
@@ -56,14 +57,14 @@ func newSystem(l *dlq.Letters, c Config) *ops.System {
 }
 
 // preflight checks a redrive by its first letters, because a person waits.
-func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Preflight, error) {
+func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (letters.Preflight, error) {
 	c.Filter.Limit = cmp.Or(c.Filter.Limit, planned)
 	pub, err := h.publisher(ctx, c.Filter)
-	if errors.Is(err, ops.ErrNotSent) {
-		return ops.Preflight{Faults: []string{strings.TrimPrefix(err.Error(), ops.ErrNotSent.Error()+": ")}}, nil
+	if errors.Is(err, letters.ErrNotSent) {
+		return letters.Preflight{Faults: []string{strings.TrimPrefix(err.Error(), letters.ErrNotSent.Error()+": ")}}, nil
 	}
 	if err != nil {
-		return ops.Preflight{}, err
+		return letters.Preflight{}, err
 	}
 
 	system := *h.system
@@ -72,7 +73,7 @@ func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (ops.Prefl
 		system.Broker = nil
 	}
 
-	return system.Preflight(ctx, c)
+	return letters.Check(ctx, &system, c)
 }
 
 func virtualHost(pub middleware.Confirmed) string {
@@ -91,7 +92,7 @@ func (h *Handler) publisher(ctx context.Context, f dlq.Filter) (middleware.Confi
 		return h.config.Publisher, nil
 	}
 
-	broker, err := h.system.HandOver(ctx, f, own)
+	broker, err := letters.HandOver(ctx, h.system, f, own)
 
 	return h.publisherOn(broker), err
 }

@@ -12,12 +12,13 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // in returns a copy of the handler for one table of dead letters. Only such a copy has letters. In a system with
 // several tables, links and forms name theirs in the parameter "in".
-func (h *Handler) in(part *ops.System) *Handler {
+func (h *Handler) in(part *system.System) *Handler {
 	one := *h
 	one.system, one.letters, one.table = part, part.Letters, part.Label(part.Name)
 
@@ -37,7 +38,7 @@ func (h *Handler) link(page, name, value string) string {
 // ofLetter returns the handler of the table that has a letter. The name of the table can be empty.
 func (h *Handler) ofLetter(ctx context.Context, table string, id int64) (*Handler, error) {
 	part, err := h.system.FindLetter(ctx, table, id)
-	if errors.Is(err, ops.ErrAmbiguous) {
+	if errors.Is(err, system.ErrAmbiguous) {
 		return h.holding(ctx, "", dlq.Filter{IDs: []int64{id}})
 	}
 	if err != nil {
@@ -72,7 +73,7 @@ func (h *Handler) holding(ctx context.Context, table string, f dlq.Filter) (*Han
 	}
 
 	parts, unread := h.system.Parts(), h.system.Unread()
-	var found []*ops.System
+	var found []*system.System
 	var names severalTablesError
 	for _, part := range parts {
 		n, failed := part.Count(ctx, f)
@@ -130,7 +131,7 @@ func (h *Handler) picked(ctx context.Context, form url.Values) (all []choice, er
 	}
 
 	for _, ref := range form["pick"] {
-		table, id, ok := ops.ParseRef(ref)
+		table, id, ok := letters.ParseRef(ref)
 		if !ok || id == 0 {
 			return nil, errNoID
 		}
@@ -198,10 +199,10 @@ func unchanged(err error) error {
 }
 
 // partly returns a page that says which tables it lacks. If there is only one, it has nothing to show.
-func (h *Handler) partly(v view, unread []ops.Unknown) (view, error) {
+func (h *Handler) partly(v view, unread []system.Unknown) (view, error) {
 	if v.Unreachable = unread; h.system.Several() {
 		return v, nil
 	}
 
-	return v, ops.Incomplete(unread)
+	return v, system.Incomplete(unread)
 }

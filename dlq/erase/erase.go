@@ -24,7 +24,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -65,20 +66,20 @@ func Message(ctx context.Context, letters *dlq.Letters, key string, n dlq.Note, 
 		return Result{}, errors.New("erase a message: pass the letters, a key, and a note with Who and Why")
 	}
 
-	system := ops.New(letters, 0)
+	sys := system.New(letters, 0)
 	for _, s := range services {
-		d := ops.Stores{Name: s.Name, Calls: s.Calls, Order: s.Order, Responses: s.Responses}
+		d := system.Stores{Name: s.Name, Calls: s.Calls, Order: s.Order, Responses: s.Responses}
 		if s.Outbox != nil {
 			d.Outbox = s.Outbox
 		}
-		system.AddDatabase(d)
+		sys.AddDatabase(d)
 	}
 
-	plan, err := system.PlanErase(ctx, key)
+	plan, err := trace.PlanErase(ctx, sys, key)
 	if err != nil {
 		return Result{}, fmt.Errorf("erase %q: %w", key, err)
 	}
-	done, err := system.Erase(ctx, plan, n)
+	done, err := trace.Erase(ctx, sys, plan, n)
 
 	return Result{done.Letters, done.Unsent, done.Answers, done.Kept, done.Held, done.Responses, done.Sent}, errors.Join(err, done.Unreached())
 }

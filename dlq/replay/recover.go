@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -51,13 +51,13 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 
 	system, err := c.open(ctx, services)
 	if err == nil {
-		levels := map[ops.StepKind]slog.Level{ops.Warning: slog.LevelWarn, ops.Left: slog.LevelError}
-		err = system.Recover(ctx, ops.RecoverConfig{
+		levels := map[restore.StepKind]slog.Level{restore.Warning: slog.LevelWarn, restore.Left: slog.LevelError}
+		err = restore.Recover(ctx, system, restore.RecoverConfig{
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
-			Declared: ops.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
+			Declared: restore.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
-			Report: func(s ops.RecoverStep) {
+			Report: func(s restore.RecoverStep) {
 				secret.Logger(c.Logger).Log(ctx, levels[s.Kind], "recover: "+s.Text, "step", s.Name)
 			},
 		})

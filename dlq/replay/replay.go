@@ -30,7 +30,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -43,7 +44,7 @@ import (
 
 // ErrRefused means that a replay has sent nothing, because it could double an effect. The error names the fix as a flag
 // of the CLI: Options and Config have a field for each.
-var ErrRefused = ops.ErrRefused
+var ErrRefused = restore.ErrRefused
 
 // startTimeout limits the wait for a broker or a database at the start.
 const startTimeout = 30 * time.Second
@@ -154,7 +155,7 @@ func Reconcile(ctx context.Context, c Config, each func(Missing) error, services
 		return nil, fmt.Errorf("reconcile: %w", err)
 	}
 
-	r, err := system.Reconcile(ctx, c.selection(), func(m ops.Missing) error {
+	r, err := restore.Reconcile(ctx, system, c.selection(), func(m restore.Missing) error {
 		if each == nil {
 			return nil
 		}
@@ -185,19 +186,19 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 		return nil, fmt.Errorf("replay: %w", err)
 	}
 
-	config := ops.ReplayConfig{Note: n, DryRun: o.DryRun, OnlyMissing: o.OnlyMissing, Rate: o.Rate, Intact: o.Intact, Force: o.Force}
+	config := restore.ReplayConfig{Note: n, DryRun: o.DryRun, OnlyMissing: o.OnlyMissing, Rate: o.Rate, Intact: o.Intact, Force: o.Force}
 	if c.Broker != nil {
 		config.Queues = c.Broker.ToQueues()
 	}
 	var said string
-	config.Progress = func(p ops.ReplayProgress) {
+	config.Progress = func(p restore.ReplayProgress) {
 		if p.Waiting != "" && p.Waiting != said {
 			secret.Logger(c.Logger).WarnContext(ctx, "replay waits: "+p.Waiting)
 		}
 		said = p.Waiting
 	}
 
-	r, err := system.Replay(ctx, c.selection(), config)
+	r, err := restore.Replay(ctx, system, c.selection(), config)
 	c.warnUnread(ctx, r.Producers)
 
 	var all []Result
@@ -211,21 +212,21 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 	return all, err
 }
 
-func resultOf(c ops.Compared, replayed int64) Result {
+func resultOf(c restore.Compared, replayed int64) Result {
 	return Result{
 		Service: c.Database, Consumer: c.Consumer, Sent: c.Sent, Missing: c.Missing + c.Unnamed, Split: c.Split,
 		Undecided: c.Queued - c.Unnamed + c.Retrying + c.Purged, Replayed: replayed, Notes: c.Remarks(),
 	}
 }
 
-func (c Config) selection() ops.Selection {
-	return ops.Selection{
+func (c Config) selection() restore.Selection {
+	return restore.Selection{
 		Database: c.Service, Consumer: c.Consumer, Topics: c.Topics, From: c.From, Since: c.Since, Until: c.Until,
 		Grace: c.Grace, Peek: c.Peek,
 	}
 }
 
-func (c Config) warnUnread(ctx context.Context, producers []ops.Producer) {
+func (c Config) warnUnread(ctx context.Context, producers []restore.Producer) {
 	for _, p := range producers {
 		if len(p.Unread) > 0 {
 			secret.Logger(c.Logger).WarnContext(ctx, "no consumer of the given services reads these topics", "service", p.Database, "topics", p.Unread)
@@ -234,10 +235,10 @@ func (c Config) warnUnread(ctx context.Context, producers []ops.Producer) {
 }
 
 // open finds the tables that each database has, so that none can be forgotten.
-func (c Config) open(ctx context.Context, services []Service) (*ops.System, error) {
-	system := ops.New(c.Letters, startTimeout)
+func (c Config) open(ctx context.Context, services []Service) (*system.System, error) {
+	sys := system.New(c.Letters, startTimeout)
 	if c.Broker != nil {
-		system.SetTransport(c.Broker)
+		sys.SetTransport(c.Broker)
 	}
 
 	names := make(map[string]bool)
@@ -249,20 +250,20 @@ func (c Config) open(ctx context.Context, services []Service) (*ops.System, erro
 
 		d, err := c.database(ctx, s)
 		if err == nil {
-			err = c.addLetters(ctx, system, s, services)
+			err = c.addLetters(ctx, sys, s, services)
 		}
 		if err != nil {
-			system.AddUnknown(ops.PartDatabase, s.Name, err)
+			sys.AddUnknown(system.PartDatabase, s.Name, err)
 		} else {
-			system.AddDatabase(d)
+			sys.AddDatabase(d)
 		}
 	}
 
-	return system, nil
+	return sys, nil
 }
 
 // addLetters opens the table of a service. It knows all inboxes, so that the first can replace Config.Letters.
-func (c Config) addLetters(ctx context.Context, system *ops.System, s Service, all []Service) error {
+func (c Config) addLetters(ctx context.Context, sys *system.System, s Service, all []Service) error {
 	config := dlq.Config{Inboxes: map[string]*inbox.Inbox{}, AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)}
 	for _, other := range all {
 		if other.Inbox != nil {
@@ -271,31 +272,31 @@ func (c Config) addLetters(ctx context.Context, system *ops.System, s Service, a
 	}
 	letters, err := dlq.Open(ctx, s.DB, config)
 	if err != nil {
-		return ops.UnlessAbsent(ctx, s.DB, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters")
+		return system.UnlessAbsent(ctx, s.DB, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters")
 	}
 
-	if system.Letters == nil {
-		system.SetStandIn(letters)
+	if sys.Letters == nil {
+		sys.SetStandIn(letters)
 	}
-	system.AddTable(s.Name, letters)
+	sys.AddTable(s.Name, letters)
 
 	return nil
 }
 
-func (c Config) database(ctx context.Context, s Service) (d ops.Stores, err error) {
-	d = ops.Stores{Name: s.Name, Inbox: s.Inbox, Pool: s.DB}
+func (c Config) database(ctx context.Context, s Service) (d system.Stores, err error) {
+	d = system.Stores{Name: s.Name, Inbox: s.Inbox, Pool: s.DB}
 
 	box, err := outbox.Open(ctx, s.DB, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)})
 	if err == nil {
 		d.Outbox = box
-	} else if err = ops.UnlessAbsent(ctx, s.DB, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err != nil {
+	} else if err = system.UnlessAbsent(ctx, s.DB, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err != nil {
 		return d, err
 	}
 	d.Calls, err = calls.Open(ctx, s.DB)
-	if err = ops.UnlessAbsent(ctx, s.DB, err, calls.ErrNoTable, "calls", "sekali_calls"); err != nil {
+	if err = system.UnlessAbsent(ctx, s.DB, err, calls.ErrNoTable, "calls", "sekali_calls"); err != nil {
 		return d, err
 	}
 	d.Order, err = order.Open(ctx, s.DB)
 
-	return d, ops.UnlessAbsent(ctx, s.DB, err, order.ErrNoTable, "order", "sekali_order_held")
+	return d, system.UnlessAbsent(ctx, s.DB, err, order.ErrNoTable, "order", "sekali_order_held")
 }

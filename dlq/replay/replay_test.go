@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -175,11 +176,11 @@ func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
 	r.lose(lost...)
 	r.stock.stop()
 
-	system := ops.New(nil, 0)
+	sys := system.New(nil, 0)
 	for _, n := range []*node{r.orders, r.stock} {
-		system.AddDatabase(ops.Stores{Name: n.name, Inbox: n.Inbox(), Outbox: n.Outbox()})
+		sys.AddDatabase(system.Stores{Name: n.name, Inbox: n.Inbox(), Outbox: n.Outbox()})
 	}
-	done, err := system.Replay(t.Context(), ops.Selection{Database: "stock"}, ops.ReplayConfig{Note: note})
+	done, err := restore.Replay(t.Context(), sys, restore.Selection{Database: "stock"}, restore.ReplayConfig{Note: note})
 	testkit.Must(t, err)
 	if done.Consumers[0].Stopped == "" {
 		t.Errorf("it does not say that the consumer is stopped: %+v", done)
@@ -192,8 +193,8 @@ func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
 	r.stock.start()
 	r.stock.await("SELECT count(*) FROM sekali_receipts", 1)
 	r.awaitClaims(3)
-	newest, err := system.Reconcile(t.Context(), ops.Selection{Newest: 3}, nil)
-	if want := (ops.Tally{Sent: 3, Processed: 2, Retrying: 1}); err != nil || newest.Total() != want {
+	newest, err := restore.Reconcile(t.Context(), sys, restore.Selection{Newest: 3}, nil)
+	if want := (restore.Tally{Sent: 3, Processed: 2, Retrying: 1}); err != nil || newest.Total() != want {
 		t.Errorf("the newest are %+v, want %+v: %v", newest.Total(), want, err)
 	}
 }

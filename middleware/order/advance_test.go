@@ -8,7 +8,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -31,7 +34,7 @@ func (w world) advanced(t *testing.T) {
 	fast, slow := w.consumer(t, "fast.orders", order.Config{}), w.consumer(t, "slow.orders", order.Config{})
 	other := newShop(t, "sqlite").producer(t)
 	fast.deliver(other.publish(t, "orders", "theirs", 1, 2)...)
-	w.system.AddDatabase(ops.Stores{Name: "other", Outbox: other.out})
+	w.system.AddDatabase(system.Stores{Name: "other", Outbox: other.out})
 	defer func() { w.system.Databases = w.system.Databases[:2] }()
 
 	fast.deliver(p.send(t, "orders", "applied", 1), p.send(t, "orders", long+"old", 1))
@@ -50,7 +53,7 @@ func (w world) advanced(t *testing.T) {
 	receive(t, fast.dead) // as if it were in a retry queue
 	restore()
 
-	planned, err := w.system.AdvanceCounters(t.Context(), "shop", true, inbox.Note{})
+	planned, err := groups.AdvanceCounters(t.Context(), w.system, "shop", true, inbox.Note{})
 	testkit.Must(t, err)
 	done := w.advance(t)
 	equal(t, fmt.Sprint(planned.Raised, done.Raised, w.advance(t).Raised, done.Streams, done.Unmapped), "7 7 0 [orders] []")
@@ -73,13 +76,13 @@ func (w world) advanced(t *testing.T) {
 func (w world) reruns(t *testing.T) {
 	p, r := w.from, w.consumer(t, "reruns", order.Config{}, "again", "other", "first held", "first dead", "conflict")
 	resent := p.send(t, "reruns", "again", 1)
-	restore := p.backup(t)
+	record := p.backup(t)
 
 	r.deliver(resent.Copy(), p.send(t, "reruns", "again", 2), p.send(t, "reruns", "other", 1), p.send(t, "reruns", "conflict", 1))
 	delayed := p.send(t, "reruns", "first held", 1)
 	r.deliver(p.send(t, "reruns", "first held", 2), p.send(t, "reruns", "first dead", 1, "do", "die"))
 	w.collect(r, 1)
-	restore()
+	record()
 	w.advance(t)
 
 	r.deliver(resent) // its row is back in the outbox
@@ -104,7 +107,7 @@ func (w world) reruns(t *testing.T) {
 	r.deliver(p.send(t, "reruns", "conflict", 1, "body", `{"at": "later"}`))
 	says(t, w.collect(r, 1), `(number 2 of group "conflict")`)
 	w.discard(r)
-	equal(t, counts(w.release(r, ops.GroupSelection{}, false)), "1 groups, 1 gaps, 1 numbers, 0 resumed, left []")
+	equal(t, counts(w.release(r, restore.GroupSelection{}, false)), "1 groups, 1 gaps, 1 numbers, 0 resumed, left []")
 	r.deliver(p.send(t, "reruns", "conflict", 2))
 	r.has("conflict", 12)
 	equal(t, len(r.dead), 0)
@@ -113,26 +116,26 @@ func (w world) reruns(t *testing.T) {
 func (w world) notAdvanced(t *testing.T) {
 	p, r := w.from, w.consumer(t, "hasty", order.Config{}, "twice", "once", "untouched")
 	r.deliver(p.send(t, "hasty", "twice", 1))
-	restore := p.backup(t)
+	record := p.backup(t)
 	r.deliver(p.publish(t, "hasty", "twice", 2, 3)...)
 	r.deliver(p.publish(t, "hasty", "once", 1, 2, 3)...)
 	r.deliver(p.send(t, "hasty", "untouched", 1))
-	restore()
+	record()
 
 	r.deliver(append(p.publish(t, "hasty", "twice", 4, 5, 6), p.send(t, "hasty", "once", 4))...)
 	r.has("twice", 123)
 	says(t, w.collect(r, 4)[0], "restored: run sekali order release hasty --stopped, redrive the letters, and run sekali order advance")
 
 	redrive := dlq.RedriveConfig{Filter: dlq.Filter{Consumer: r.name}}
-	checked, err := w.system.Preflight(t.Context(), redrive)
+	checked, err := letters.Check(t.Context(), w.system, redrive)
 	testkit.Must(t, err)
 	equal(t, checked.Helps(), 0)
 	says(t, checked.Warnings, "4 letters would fail again, because the ordered group is stopped: first")
 	says(t, w.advance(t).Unmapped, `2 groups of hasty, such as "once": they are stopped`)
-	says(t, counts(w.release(r, ops.GroupSelection{}, false)), "0 resumed, left [2 groups")
+	says(t, counts(w.release(r, restore.GroupSelection{}, false)), "0 resumed, left [2 groups")
 
-	says(t, counts(w.release(r, ops.GroupSelection{Stopped: true}, false)), "2 resumed, left []")
-	checked, err = w.system.Preflight(t.Context(), redrive)
+	says(t, counts(w.release(r, restore.GroupSelection{Stopped: true}, false)), "2 resumed, left []")
+	checked, err = letters.Check(t.Context(), w.system, redrive)
 	testkit.Must(t, err)
 	equal(t, checked.Helps(), 4)
 	w.redrive(r)
@@ -174,7 +177,7 @@ func (w world) lateMessages(t *testing.T) {
 	for _, reason := range w.collect(r, 4) {
 		says(t, reason, "If the producer's database was restored, run sekali order advance")
 	}
-	checked, err := w.system.Preflight(t.Context(), dlq.RedriveConfig{Filter: dlq.Filter{Consumer: r.name}})
+	checked, err := letters.Check(t.Context(), w.system, dlq.RedriveConfig{Filter: dlq.Filter{Consumer: r.name}})
 	testkit.Must(t, err)
 	says(t, checked.Warnings, "4 letters would fail again, because the ordered group has used or skipped the number")
 }
@@ -194,7 +197,7 @@ func (w world) unmapped(t *testing.T) {
 	says(t, left, "the rule header:name gives other groups")
 	equal(t, strings.Contains(fmt.Sprint(left), "versions"), false)
 
-	left = w.advance(t, ops.Stream{Name: "no one knows"}, ops.Stream{Name: "older", Consumer: "nameless"}).Unmapped
+	left = w.advance(t, groups.Stream{Name: "no one knows"}, groups.Stream{Name: "older", Consumer: "nameless"}).Unmapped
 	equal(t, strings.Contains(fmt.Sprint(left), "hidden") || strings.Contains(fmt.Sprint(left), "nameless"), false)
 	equal(t, p.next(t, "no one knows", "a")+p.next(t, "older", "b"), "23")
 }
@@ -222,15 +225,15 @@ func TestAdvanceSaysWhatItCouldNotRead(t *testing.T) {
 	w := newWorld(t, "sqlite", 0)
 	w.consumer(t, "gone", order.Config{}).deliver(w.from.send(t, "gone", "a", 1))
 
-	_, typo := w.system.AdvanceCounters(t.Context(), "shpo", false, note)
-	_, stranger := w.system.AdvanceCounters(t.Context(), "shop", false, note, ops.Stream{Name: "gone", Consumer: "goen"})
-	_, silent := w.system.AdvanceCounters(t.Context(), "shop", false, inbox.Note{})
+	_, typo := groups.AdvanceCounters(t.Context(), w.system, "shpo", false, note)
+	_, stranger := groups.AdvanceCounters(t.Context(), w.system, "shop", false, note, groups.Stream{Name: "gone", Consumer: "goen"})
+	_, silent := groups.AdvanceCounters(t.Context(), w.system, "shop", false, inbox.Note{})
 	says(t, typo, "check its name")
 	says(t, stranger, `no consumer "goen"`)
 	equal(t, errors.Is(silent, dlq.ErrNoNote), true)
 
 	testkit.Exec(t, w.db, "DROP TABLE sekali_order_held")
-	done, err := w.system.AdvanceCounters(t.Context(), "shop", false, note)
+	done, err := groups.AdvanceCounters(t.Context(), w.system, "shop", false, note)
 	testkit.Must(t, err)
 	says(t, done.Unknown, "ordering stock is unreachable")
 }

@@ -10,7 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -28,10 +29,10 @@ func TestManyGroups(t *testing.T) {
 }
 
 func (w world) manyAdvanced(t *testing.T) {
-	const groups = 200_000
+	const names = 200_000
 	counter := numbering.Hash(numbering.Name("many", recovery.Of(w.from.out).Database))
 	w.consumer(t, "many", order.Config{})
-	for page := 0; page < groups; page += 2000 {
+	for page := 0; page < names; page += 2000 {
 		var rows []string
 		for i := page; i < page+2000; i++ {
 			sum := sha256.Sum256(fmt.Append(nil, "g", i))
@@ -55,13 +56,13 @@ func (w world) manyAdvanced(t *testing.T) {
 		}
 	}()
 	began := time.Now()
-	done, err := w.system.AdvanceCounters(t.Context(), "shop", false, note)
+	done, err := groups.AdvanceCounters(t.Context(), w.system, "shop", false, note)
 	close(stop)
 	heap := <-peak >> 20
 
 	t.Logf("%d counters in %s, with %d MB", done.Raised, time.Since(began), heap)
 	testkit.Must(t, err)
-	equal(t, fmt.Sprint(done.Raised, done.Unknown, heap < 100, w.from.next(t, "many", "g199999")), fmt.Sprint(groups, " [] true8"))
+	equal(t, fmt.Sprint(done.Raised, done.Unknown, heap < 100, w.from.next(t, "many", "g199999")), fmt.Sprint(names, " [] true8"))
 }
 
 func (w world) manyReleased(t *testing.T) {
@@ -76,7 +77,7 @@ func (w world) manyReleased(t *testing.T) {
 	}
 
 	began := time.Now()
-	done := w.release(&rig{t: t, name: "holes"}, ops.GroupSelection{}, false)
+	done := w.release(&rig{t: t, name: "holes"}, restore.GroupSelection{}, false)
 	t.Logf("%s in %s", counts(done), time.Since(began))
 	equal(t, done.Groups, groups)
 }

@@ -8,7 +8,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,7 +24,7 @@ type world struct {
 
 	from    producer
 	letters *dlq.Letters
-	system  *ops.System
+	system  *system.System
 }
 
 // onEach runs a test on each database, with one driver for PostgreSQL.
@@ -49,9 +51,9 @@ func newWorld(t *testing.T, database string, keep time.Duration) world {
 	})
 	testkit.Must(t, err)
 
-	w.system = ops.New(w.letters, time.Minute)
-	w.system.AddDatabase(ops.Stores{Name: "shop", Inbox: source.box, Outbox: w.from.out})
-	w.system.AddDatabase(ops.Stores{Name: "stock", Inbox: w.box, Order: w.store})
+	w.system = system.New(w.letters, time.Minute)
+	w.system.AddDatabase(system.Stores{Name: "shop", Inbox: source.box, Outbox: w.from.out})
+	w.system.AddDatabase(system.Stores{Name: "stock", Inbox: w.box, Order: w.store})
 	return w
 }
 
@@ -120,9 +122,9 @@ func (w world) redrive(r *rig) {
 	testkit.Must(r.t, err)
 }
 
-func (w world) advance(t *testing.T, declared ...ops.Stream) ops.Advanced {
+func (w world) advance(t *testing.T, declared ...groups.Stream) groups.Advanced {
 	t.Helper()
-	done, err := w.system.AdvanceCounters(t.Context(), "shop", false, note, declared...)
+	done, err := groups.AdvanceCounters(t.Context(), w.system, "shop", false, note, declared...)
 	if testkit.Must(t, err); len(done.Unknown) > 0 {
 		t.Fatal(done.Unknown)
 	}
@@ -130,12 +132,12 @@ func (w world) advance(t *testing.T, declared ...ops.Stream) ops.Advanced {
 }
 
 // release returns the report of one consumer. Meanwhile, it delivers what the sweep sends back.
-func (w world) release(r *rig, sel ops.GroupSelection, dryRun bool) (report ops.ReleasedGroups) {
+func (w world) release(r *rig, sel restore.GroupSelection, dryRun bool) (report restore.ReleasedGroups) {
 	r.t.Helper()
 	sel.Consumer = r.name
 	ended := make(chan error, 1)
 	go func() {
-		done, err := w.system.ReleaseGroups(r.t.Context(), sel, dryRun, note)
+		done, err := restore.ReleaseGroups(r.t.Context(), w.system, sel, dryRun, note)
 		if len(done.Consumers) > 0 {
 			report = done.Consumers[0]
 		}
@@ -153,7 +155,7 @@ func (w world) release(r *rig, sel ops.GroupSelection, dryRun bool) (report ops.
 	}
 }
 
-func counts(r ops.ReleasedGroups) string {
+func counts(r restore.ReleasedGroups) string {
 	return fmt.Sprintf("%d groups, %d gaps, %d numbers, %d resumed, left %v", r.Groups, r.Gaps, r.Numbers, r.Resumed, r.Left)
 }
 

@@ -7,7 +7,7 @@ import (
 	"path"
 
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/visit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
@@ -35,7 +35,7 @@ func (a *App) Handler(authorize func(r *http.Request) (operator string, err erro
 			return
 		}
 
-		ops.Console(a.console, ops.Visit{User: user, Viewer: viewer}).ServeHTTP(w, r)
+		visit.Console(a.console, visit.Visit{User: user, Viewer: viewer}).ServeHTTP(w, r)
 	})
 }
 

@@ -19,7 +19,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/operate/ops"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/visit"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -136,8 +137,8 @@ func newFleet(t *testing.T, services map[string][]string) *fleet {
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
 	f.must(err)
 
-	system := ops.New(nil, 0)
-	system.Name, system.Broker = "shop", conn
+	sys := system.New(nil, 0)
+	sys.Name, sys.Broker = "shop", conn
 	for name, queues := range services {
 		db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 		app, err := service.Open(t.Context(), pginbox.Database(db, pginbox.Config{}), f.broker,
@@ -147,20 +148,20 @@ func newFleet(t *testing.T, services map[string][]string) *fleet {
 		f.apps[name] = app
 		f.run(app, queues)
 
-		system.AddDatabase(
-			ops.Stores{Name: name, Inbox: app.Inbox(), Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order()})
+		sys.AddDatabase(
+			system.Stores{Name: name, Inbox: app.Inbox(), Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order()})
 		if name == "shop" {
 			f.db, f.letters, f.outbox = db, app.Letters(), app.Outbox()
-			system.SetLetters(app.Letters())
+			sys.SetLetters(app.Letters())
 		} else {
-			system.AddTable(name, app.Letters())
+			sys.AddTable(name, app.Letters())
 		}
 	}
 
 	handler, err := console.New(f.letters, console.Config{Publisher: pub.ToQueues(), Logger: silent})
 	f.must(err)
 	t.Cleanup(func() { handler.Close() })
-	f.server = httptest.NewServer(ops.Console(handler, ops.Visit{System: system, User: "ada"}))
+	f.server = httptest.NewServer(visit.Console(handler, visit.Visit{System: sys, User: "ada"}))
 	t.Cleanup(f.server.Close)
 	f.url = f.server.URL + prefix
 

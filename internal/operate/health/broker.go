@@ -1,0 +1,56 @@
+package health
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// countedOnce asks about each queue once, although several tables and consumers can name it. It serves one Health.
+type countedOnce struct {
+	dlq.Broker
+
+	memory         *Memory  // can be nil
+	depths, counts sync.Map // by name: functions that return the answer
+}
+
+func countOnce(s *system.System, memory *Memory) dlq.Broker {
+	if s.Broker == nil {
+		return nil
+	}
+
+	return &countedOnce{Broker: s.TimedBroker(), memory: memory}
+}
+
+func once[T any](answers *sync.Map, name string, ask func() (T, error)) (T, error) {
+	answer, _ := answers.LoadOrStore(name, sync.OnceValues(ask))
+	return answer.(func() (T, error))() //nolint:forcetypeassert // each map has one type
+}
+
+func (b *countedOnce) Depth(ctx context.Context, queue string) (dlq.Depth, error) {
+	d, err := once(&b.depths, queue, func() (dlq.Depth, error) { return b.Broker.Depth(ctx, queue) })
+	d.RetryQueues = slices.Clip(d.RetryQueues) // callers append
+
+	return d, err
+}
+
+func (b *countedOnce) Count(ctx context.Context, queue string) (broker.Count, error) {
+	return once(&b.counts, queue, func() (broker.Count, error) {
+		if b.memory.lacks(queue) {
+			return broker.Count{Missing: true}, nil
+		}
+
+		n, err := port.Count(ctx, b.Broker, queue)
+		if err == nil && n.Missing && strings.HasSuffix(queue, wire.Unstorable) {
+			b.memory.noteAbsent(queue)
+		}
+		return n, err
+	})
+}

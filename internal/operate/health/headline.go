@@ -1,0 +1,115 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+)
+
+// Caveat is a fact that is not known, with the fix. It is no Problem, but a system that has one is not called healthy.
+type Caveat struct {
+	Database string `json:"inbox,omitempty"`
+	Text     string `json:"not_known"`
+}
+
+func (h *Health) caveatf(database, format string, args ...any) {
+	h.Caveats = append(h.Caveats, Caveat{database, fmt.Sprintf(format, args...)})
+}
+
+// Notice is a risk that an instance has found in its service, with the fix.
+type Notice struct {
+	Database string `json:"inbox,omitempty"`
+	Service  string `json:"service"`
+	Consumer string `json:"consumer,omitempty"`
+	Text     string `json:"notice"`
+}
+
+func (n Notice) String() string { return cmp.Or(n.Consumer, n.Service) + ": " + n.Text }
+
+// addNotices leaves out a notice that another instance has reported in the same words.
+func (h *Health) addNotices(database string, in history.Instance) {
+	for _, found := range in.Notices {
+		if n := (Notice{database, in.Service, found.Consumer, found.Text}); !slices.Contains(h.Notices, n) {
+			h.Notices = append(h.Notices, n)
+		}
+	}
+}
+
+// Healthy reports that there are no Problems, and that everything was read.
+func (h Health) Healthy() bool {
+	return len(h.Problems())+len(h.Caveats)+len(h.Unasked()) == 0
+}
+
+// empty reports that no consumer is known and no relay runs, so that there is nothing to call healthy.
+func (h Health) empty() bool {
+	return len(h.Queues) == 0 && !slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" })
+}
+
+// Headline sums up in a few words. It claims nothing about what was not read.
+func (h Health) Headline() string {
+	var observing int
+	for _, q := range h.Queues {
+		if q.Observes && !q.Retired() {
+			observing++
+		}
+	}
+
+	text := h.verdict()
+	if observing > 0 {
+		text += fmt.Sprintf("; duplicates run in %s (observe mode)", advice.Plural(observing, "consumer"))
+	}
+	if len(h.Notices) > 0 {
+		text += "; " + advice.Plural(len(h.Notices), "notice")
+	}
+
+	return text
+}
+
+func (h Health) verdict() string {
+	all := h.Problems()
+	switch {
+	case len(all) > 0:
+		return h.summary(all)
+	case !h.Healthy():
+		return "No known problems"
+	case h.empty():
+		return "No consumers yet"
+	case h.embedded:
+		return "This service is healthy"
+	}
+
+	return "Healthy"
+}
+
+func (h Health) summary(all []problem.Problem) string {
+	take := func(kinds ...problem.Kind) (n int) {
+		n = len(all)
+		all = slices.DeleteFunc(all, func(p problem.Problem) bool { return slices.Contains(kinds, p.Kind) })
+		return n - len(all)
+	}
+
+	var parts []string
+	if n := take(problem.KindAbsent, problem.KindSilent, problem.KindPaused, problem.KindStopped); n > 0 {
+		parts = append(parts, advice.Plural(n, "consumer")+" not running")
+	}
+	if n := take(problem.KindFailing); n > 0 {
+		parts = append(parts, advice.Plural(n, "consumer")+" failing")
+	}
+	if take(problem.KindDeadLetters, problem.KindUnstorable) > 0 {
+		parts = append(parts, advice.Plural(h.Dead(), "dead letter"))
+	}
+
+	switch {
+	case len(parts) == 0:
+		return advice.Plural(len(all), "problem")
+	case len(all) > 0:
+		parts = append(parts, advice.Plural(len(all), "other problem"))
+	}
+
+	return strings.Join(parts, ", ")
+}

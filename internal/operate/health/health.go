@@ -1,0 +1,197 @@
+package health
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+)
+
+// Health is the state of the whole system. See Problems and Headline.
+type Health struct {
+	// At is when it was read, and Span how far the History of its queues looks back.
+	At   time.Time
+	Span history.Span
+
+	Queues    []queues.Queue
+	Outboxes  []OutboxHealth
+	Uncertain []ledgers.UncertainCalls
+	Order     []WaitingGroups
+	// Missing has the consumers that lack some of the latest sent messages, see Sample.
+	Missing []restore.Compared
+	// ComparedAt is when Missing was found. It is before At in a large system, and zero if nothing was compared.
+	ComparedAt time.Time
+	Recovering []Recovering
+	// Instances run now. Each is listed once, also one that only publishes.
+	Instances []queues.Instance
+	Unknown   []system.Unknown
+	// Caveats say what is not known although its server answers. Unasked adds to them.
+	Caveats []Caveat
+	// Notices are risks that running instances have found. They are no Problems: nothing may have gone wrong yet.
+	Notices []Notice
+	// Undecided says that a look after UntouchedAfter, with the same Memory, will know more.
+	Undecided bool
+
+	embedded, keepsSent bool
+}
+
+// Dead counts all open dead letters.
+func (h Health) Dead() int64 {
+	n := queues.BacklogOf(h.Queues).Count()
+	for _, q := range h.Queues {
+		n += q.Letters
+	}
+
+	return n
+}
+
+// Unasked returns the queues of which nothing was counted.
+func (h Health) Unasked() queues.Unasked { return queues.BacklogOf(h.Queues).Unasked }
+
+// OutboxHealth says what a service did not send.
+type OutboxHealth struct {
+	Database string    `json:"outbox"`
+	Waiting  int64     `json:"waiting"`
+	Oldest   time.Time `json:"oldest,omitzero"`
+	Aside    int64     `json:"aside"`
+	Relay    string    `json:"relay"`
+	Unrouted []string  `json:"unrouted,omitempty"` // topics that no queue takes yet
+	// Setbacks say why its relay cannot send.
+	Setbacks []history.Setback `json:"setbacks,omitempty"`
+}
+
+// UnroutedText says which topics wait for a queue, or is empty.
+func UnroutedText(topics []string) string {
+	if len(topics) == 0 {
+		return ""
+	}
+
+	quoted := make([]string, len(topics))
+	for i, topic := range topics {
+		quoted[i] = strconv.Quote(topic)
+	}
+	return "no queue takes " + strings.Join(quoted, ", ") + " yet: start the consumer, or bind a queue"
+}
+
+// Read reads as much of the state as it can, with the history of an hour. The memory can be nil.
+func Read(ctx context.Context, s *system.System, memory *Memory) Health {
+	return ReadOver(ctx, s, memory, history.Hour)
+}
+
+// ReadOver is Read with the history of a span. The Problems do not depend on it.
+func ReadOver(ctx context.Context, s *system.System, memory *Memory, span history.Span) Health {
+	h := Health{At: time.Now(), Span: span, Unknown: slices.Clone(s.Unknown), embedded: s.Embedded}
+	b := countOnce(s, memory)
+	h.readQueues(ctx, s, b)
+	h.readOwn(ctx, s, b)
+	h.countRetryQueues()
+
+	for _, d := range s.Databases {
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if err := h.readOutbox(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartOutbox, err))
+		}
+		uncertain, err := ledgers.Uncertain(limited, d)
+		if h.Uncertain = append(h.Uncertain, uncertain...); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartCalls, err))
+		}
+		if err := h.readOrder(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartOrdering, err))
+		}
+		if err := h.readRestore(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartRestores, err))
+		}
+		cancel()
+	}
+	for _, d := range s.Databases { // after all outboxes, which have the retries
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if err := h.readConsumers(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
+		}
+		cancel()
+	}
+	h.explainOutboxes()
+	h.noteUncounted()
+	h.watchBacklogs(memory)
+	h.readMissing(ctx, s, memory)
+
+	return h
+}
+
+func (h *Health) readQueues(ctx context.Context, s *system.System, b dlq.Broker) {
+	if !s.Lacks(system.LettersTable, "") {
+		all, err := s.Letters.Status(ctx, b)
+		if unknown, ok := errors.AsType[system.Unknown](err); ok {
+			h.Unknown = append(h.Unknown, unknown)
+			all, err = s.Letters.Status(ctx, nil)
+		}
+		if err == nil {
+			h.Queues = queues.Named(s, all)
+			return
+		}
+		h.Unknown = append(h.Unknown, system.Unknown{Kind: system.LettersTable, Err: err})
+	}
+
+	all, err := s.Letters.Queues(ctx, nil) // which reads only the inboxes
+	if err != nil {
+		h.Unknown = append(h.Unknown, system.Unknown{Kind: system.TheRegistry, Err: err})
+	}
+	h.Queues = queues.Named(s, all)
+}
+
+func (h *Health) readOwn(ctx context.Context, s *system.System, b dlq.Broker) {
+	if h.Lacks(system.TheBroker, "") {
+		b = nil
+	}
+
+	queues, unknown := queues.AddOwn(ctx, s, h.Queues, b)
+	h.Queues, h.Unknown = queues, append(h.Unknown, unknown...)
+}
+
+// Lacks reports whether a part is among the Unknown.
+func (h Health) Lacks(kind system.Part, name string) bool {
+	return slices.ContainsFunc(h.Unknown, func(u system.Unknown) bool { return u.About(kind, name) })
+}
+
+func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) {
+	if d.Outbox == nil {
+		return nil
+	}
+	box := d.Monitor
+	if box == nil {
+		return system.ErrOutboxWrapped
+	}
+
+	o := OutboxHealth{Database: d.Name}
+	if o.Waiting, o.Oldest, err = box.Waiting(ctx); err != nil {
+		return err
+	}
+	if o.Aside, err = box.CountAside(ctx); err != nil {
+		return err
+	}
+	if o.Relay, err = box.Target(ctx); err != nil {
+		return err
+	}
+	if d.Routes != nil && o.Waiting > 0 {
+		if o.Unrouted, err = d.Routes.Unrouted(ctx); err != nil {
+			return err
+		}
+	}
+	if o.Waiting > 0 {
+		if o.Setbacks, err = d.Setbacks(ctx); err != nil {
+			return err
+		}
+	}
+	h.Outboxes = append(h.Outboxes, o)
+
+	return h.readRetries(ctx, d)
+}

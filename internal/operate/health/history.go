@@ -1,0 +1,196 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// readConsumers completes the queues of one inbox with their services, instances and history, and judges them.
+func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
+	if d.Inbox == nil {
+		return nil
+	}
+
+	consumers, err := d.Inbox.Consumers(ctx)
+	if err != nil {
+		return err
+	}
+	processes, err := d.Inbox.Processes(ctx)
+	if err != nil {
+		return err
+	}
+
+	hour, err := history.Read(ctx, d.Inbox, history.Hour)
+	known := err == nil
+	if errors.Is(err, history.ErrNoTable) {
+		h.caveatf(d.Name, "the rates, errors and stalls in inbox %s: %s", d.Name, err)
+		err = nil
+	}
+	day := sync.OnceValue(func() (r history.Report) {
+		r, err = history.Read(ctx, d.Inbox, history.Day)
+		return r
+	})
+
+	services, observes := make(map[string]string, len(consumers)), make(map[string]bool)
+	for _, c := range consumers {
+		services[c.Name], observes[c.Name] = c.Service, c.Mode == inbox.Observe
+	}
+	running := h.addInstances(d.Name, services, processes, hour, known)
+
+	for i := range h.Queues {
+		q := &h.Queues[i]
+		if q.Inbox != d.Name || q.Consumer == "" {
+			continue
+		}
+
+		q.Service, q.Instances, q.Observes = services[q.Consumer], running[q.Consumer], observes[q.Consumer]
+		if !known || len(q.Instances) > 0 && !slices.ContainsFunc(q.Instances, recorded) {
+			q.Failing = failing(nil, q.Retries)
+			continue
+		}
+
+		p := past{hour.Now, hour.Consumers[q.Consumer], func() history.Consumer { return day().Consumers[q.Consumer] }}
+		if judge(q, p, h.Span); q.Failing != nil && q.Retries.Count == 0 {
+			q.Former = formerQueue(ctx, d.Inbox, q.Consumer, hour.Now)
+		}
+	}
+
+	return err
+}
+
+func recorded(in queues.Instance) bool { return !in.Unrecorded }
+
+// addInstances adds the running processes of an inbox, and returns those of each consumer.
+func (h *Health) addInstances(
+	database string, services map[string]string, processes []inbox.Process, r history.Report, known bool,
+) map[string][]queues.Instance {
+	var all []queues.Instance
+	for _, in := range r.Instances {
+		if in.Running {
+			all = append(all, queues.Instance{Database: database, Service: in.Service, Process: in.Process, Seen: in.Seen, Stalls: in.Stalls})
+			h.addNotices(database, in)
+		}
+	}
+
+	of := make(map[string][]queues.Instance)
+	var unrecorded []string
+	for _, p := range processes {
+		if !inbox.Running(p) {
+			continue
+		}
+
+		name := strings.TrimSuffix(p.Name, identity.DerivesMark)
+		in := queues.Instance{Database: database, Service: services[p.Consumer], Process: name, Seen: p.Seen}
+		if in.Unrecorded = !known || slices.Contains(r.Unrecorded[p.Consumer], name); in.Unrecorded && known {
+			unrecorded = append(unrecorded, name)
+		}
+		if !slices.ContainsFunc(all, func(o queues.Instance) bool { return o.Process == name && o.Service == in.Service }) {
+			all = append(all, in)
+		}
+
+		for _, whole := range all {
+			for _, stall := range whole.Stalls {
+				if whole.Process == name && stall.Consumer == p.Consumer {
+					in.Stalls = append(in.Stalls, stall)
+				}
+			}
+		}
+		of[p.Consumer] = append(of[p.Consumer], in)
+	}
+
+	if slices.Sort(unrecorded); len(unrecorded) > 0 {
+		h.caveatf(database, "the rates, errors and stalls of %s in inbox %s: upgrade and restart them, "+
+			"and let them write the tables of the history", instances(slices.Compact(unrecorded)), database)
+	}
+	h.Instances = append(h.Instances, all...)
+
+	return of
+}
+
+func (h Health) outbox(database string) *OutboxHealth {
+	if i := slices.IndexFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Database == database }); i >= 0 {
+		return &h.Outboxes[i]
+	}
+
+	return nil
+}
+
+// explainOutboxes gives the stall of a relay to an outbox that knows no cause, as when a publish never returns.
+func (h *Health) explainOutboxes() {
+	for _, in := range h.Instances {
+		for _, stall := range in.Stalls {
+			if o := h.outbox(in.Database); stall.Part == history.Relay && o != nil && len(o.Setbacks) == 0 {
+				o.Setbacks = []history.Setback{{Text: stall.Text}}
+			}
+		}
+	}
+}
+
+func instances(names []string) string {
+	more := ""
+	if len(names) > 1 {
+		more = ", ..."
+	}
+
+	return fmt.Sprintf("%s (%s%s)", advice.Plural(len(names), "instance"), names[0], more)
+}
+
+// judge sets what the history says of the queue.
+func judge(q *queues.Queue, p past, span history.Span) {
+	if q.History, q.Rate = &p.hour, p.rate(); span == history.Day {
+		q.History = new(p.day())
+	}
+	if len(q.History.Errors) > 0 {
+		q.LastError = &q.History.Errors[0]
+	}
+
+	if r := &q.Retries; r.Count > 0 && len(r.Errors) == 0 {
+		estimate(r, p)
+	}
+	q.Failing = failing(&p, q.Retries)
+
+	stall, stalls := oldestStall(*q)
+	if stalls > 0 && q.State == dlq.Absent && (q.Broker == nil || !q.Broker.Missing) { // its service runs already
+		q.Why = stall.Text
+	}
+	q.Idle = q.State == dlq.Runs && q.Broker != nil && q.Broker.Waiting > 0 && stalls == 0 &&
+		len(p.since(RecentWindow)) == 0 && !slices.ContainsFunc(q.Instances, func(in queues.Instance) bool { return in.Unrecorded })
+}
+
+// estimate takes the errors and the beginning from the history, because a retry queue cannot be read.
+func estimate(r *queues.Retries, p past) {
+	_, r.Since = p.origin(r.Count)
+
+	all := p.hour.Errors
+	if p.now.Sub(r.Since) >= history.Hour.Step()*59 {
+		all = p.day().Errors
+	}
+	r.Errors = slices.DeleteFunc(slices.Clone(all), func(f history.Failure) bool { return f.Last.Before(r.Since) })
+	slices.SortStableFunc(r.Errors, mostFrequent)
+
+	// A bucket may begin long before its first error.
+	if len(r.Errors) > 0 && !r.Since.IsZero() {
+		first := slices.MinFunc(r.Errors, func(x, y history.Failure) int { return x.First.Compare(y.First) }).First
+		if first.Sub(r.Since) < history.Day.Step() {
+			r.Since = later(r.Since, first)
+		}
+	}
+}
+
+func mostFrequent(x, y history.Failure) int { return cmp.Compare(y.Count, x.Count) }
+
+func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }

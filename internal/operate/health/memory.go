@@ -1,0 +1,124 @@
+package health
+
+import (
+	"context"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	// UntouchedAfter is how long a backlog must be watched. The heartbeat that reports its first message is due by then.
+	UntouchedAfter = inbox.ReportEvery + 5*time.Second
+	// smallSystem is the most queues of which a page reads everything anew.
+	smallSystem = 10
+	// slowEvery is how often the costly facts of a larger one are read.
+	slowEvery = 30 * time.Second
+	// compareLimit is how long a comparison with sent messages may take in the background.
+	compareLimit = 2 * time.Minute
+)
+
+// Memory is what a program that reads Health again and again remembers. The zero value is ready.
+type Memory struct {
+	// Patient makes Health wait for each comparison with sent messages, also in a large system.
+	Patient bool
+
+	mu        sync.Mutex
+	idle      map[[2]string]time.Time // since when, by inbox and consumer
+	looked    time.Time
+	queues    int      // at the last look
+	absent    sync.Map // until when a queue is taken not to exist, by name
+	compared  sample
+	due       time.Time     // of the next comparison
+	comparing chan struct{} // closed at its end; nil if none runs
+}
+
+// Wait returns when no comparison uses the databases in the background, or ctx ends.
+func (m *Memory) Wait(ctx context.Context) {
+	m.mu.Lock()
+	done := m.comparing
+	m.mu.Unlock()
+
+	if done != nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// noteAbsent remembers that an optional queue does not exist. To say so costs RabbitMQ ten times as much as a count,
+// and a line in its log. The times differ, so that no look asks for all of them again.
+func (m *Memory) noteAbsent(queue string) {
+	if m != nil {
+		m.absent.Store(queue, time.Now().Add(slowEvery/2+rand.N(slowEvery/2)))
+	}
+}
+
+// lacks reports whether a large system had no such queue a moment ago.
+func (m *Memory) lacks(queue string) bool {
+	if m == nil {
+		return false
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	found, _ := m.absent.Load(queue)
+	until, _ := found.(time.Time)
+
+	return m.queues > smallSystem && time.Now().Before(until)
+}
+
+// watchBacklogs sets Untouched. One look cannot tell a backlog that no one takes from one that has just come.
+func (h *Health) watchBacklogs(m *Memory) {
+	if m == nil {
+		m = new(Memory)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	idle := make(map[[2]string]time.Time)
+	for i, q := range h.Queues {
+		if !q.Idle {
+			continue
+		}
+
+		key := [2]string{q.Inbox, q.Consumer}
+		since, seen := m.idle[key]
+		if !seen || h.At.Sub(m.looked) > RecentWindow { // or it may be another backlog
+			since = h.At
+		}
+		idle[key], h.Queues[i].Untouched = since, h.At.Sub(since) >= UntouchedAfter
+		if !h.Queues[i].Untouched {
+			h.Undecided = true
+			h.caveatf(q.Inbox, "whether the consumer of %s takes its messages: its next heartbeat will tell", q.Label())
+		}
+	}
+	m.idle, m.looked, m.queues = idle, h.At, len(h.Queues)
+}
+
+// latest returns the last comparison, unless it is long past. If it is due, the next one starts in the background.
+func (m *Memory) latest(ctx context.Context, s *system.System) sample {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if m.comparing == nil && time.Now().After(m.due) {
+		m.comparing = make(chan struct{})
+		go func() {
+			found := compare(context.WithoutCancel(ctx), s, compareLimit)
+
+			m.mu.Lock()
+			defer m.mu.Unlock()
+			defer close(m.comparing)
+			m.compared, m.comparing, m.due = found, nil, time.Now().Add(slowEvery) // a slow one pauses, too
+		}()
+	}
+	if time.Since(m.compared.at) > RecentWindow {
+		return sample{}
+	}
+
+	return m.compared
+}

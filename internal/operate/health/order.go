@@ -1,0 +1,56 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/middleware/order"
+)
+
+// shownGaps is how many groups of each consumer a status names.
+const shownGaps = 5
+
+// WaitingGroups of one consumer.
+type WaitingGroups struct {
+	Database string       `json:"order"`
+	Consumer string       `json:"consumer"`
+	Groups   int64        `json:"groups"`
+	Held     int64        `json:"held"`
+	Since    time.Time    `json:"since"`
+	Oldest   []groups.Gap `json:"oldest"`
+}
+
+func (w WaitingGroups) String() string {
+	return fmt.Sprintf("%s holds %s in %s", w.Consumer, advice.Plural(w.Held, "message"), advice.Plural(w.Groups, "group"))
+}
+
+func (h *Health) readOrder(ctx context.Context, d system.Database) error {
+	if d.Order == nil {
+		return nil
+	}
+
+	all, err := d.Order.Stats(ctx)
+	for _, s := range all {
+		oldest, err := groups.Gaps(ctx, d, order.Filter{Consumer: s.Consumer, Limit: shownGaps})
+		if err != nil {
+			return err
+		}
+		if len(oldest) > 0 {
+			h.Order = append(h.Order, WaitingGroups{d.Name, s.Consumer, s.Groups, s.Held, s.Since, oldest})
+		}
+	}
+
+	return err
+}
+
+func addOrder(p *problem.List, w WaitingGroups) {
+	if time.Since(w.Since) > groups.MaxGapAge {
+		p.Addf(problem.Problem{Area: problem.InOrder, Kind: problem.KindOrderGap, Database: w.Database, Consumer: w.Consumer},
+			"%s, the oldest since %s", w, w.Since.UTC().Format(time.DateTime+"Z"))
+	}
+}

@@ -1,0 +1,147 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+)
+
+// Problems is the one rule for the exit status of the CLI, the headline of the console and the alerts.
+func (h Health) Problems() []problem.Problem {
+	var p problem.List
+	for _, u := range h.Unknown {
+		p.Addf(problem.Problem{Area: problem.Unreachable, Kind: problem.KindUnreachable, Part: u.What()}, "%s", u)
+	}
+	for _, q := range h.Queues {
+		addQueue(&p, q)
+	}
+	for _, in := range h.Instances {
+		addInstance(&p, h, in)
+	}
+	p = append(p, queues.BacklogOf(h.Queues).Problems()...)
+	for _, o := range h.Outboxes {
+		addOutbox(&p, o)
+	}
+	for _, u := range h.Uncertain {
+		p.Addf(problem.Problem{Area: problem.InCalls, Kind: problem.KindUncertain, Database: u.Database, Consumer: u.Consumer},
+			"%s: %s", u.Consumer, advice.Plural(u.Count, "uncertain call"))
+	}
+	for _, w := range h.Order {
+		addOrder(&p, w)
+	}
+	for _, r := range h.Recovering {
+		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindRecovering, Database: r.Database}, "%s", r)
+	}
+	for _, c := range h.Missing {
+		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindMissing, Database: c.Database, Consumer: c.Consumer},
+			"%s lacks at least %s", c.Consumer, advice.Plural(c.Missing, "sent message"))
+	}
+
+	return p
+}
+
+func addQueue(p *problem.List, q queues.Queue) {
+	if q.Down() {
+		cause := ""
+		if _, stalls := oldestStall(q); stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself {
+			cause = ": " + q.Why
+		}
+		p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s", q.Label(), q.State, cause)
+	}
+	if stall, n := oldestStall(q); n > 0 && !q.Down() {
+		p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: stalled in %d of %s since %s: %s",
+			q.Label(), n, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), stall.Text)
+	}
+	if q.Untouched {
+		p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
+			"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Broker.Waiting, "message"))
+	}
+	if q.Failing != nil {
+		p.Addf(q.Problem(problem.InConsumer, problem.KindFailing), "%s: %s: %s", q.Label(), q.Failing, causeOf(q))
+	}
+	if n := q.Dead(); n > 0 {
+		p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s", q.Label(), advice.Plural(n, "dead letter"))
+	}
+}
+
+// oldestStall returns the oldest stall of the consumer, and how many instances have one.
+func oldestStall(q queues.Queue) (oldest history.Stall, instances int) {
+	for _, in := range q.Instances {
+		if len(in.Stalls) > 0 {
+			if instances++; instances == 1 || in.Stalls[0].Since.Before(oldest.Since) {
+				oldest = in.Stalls[0]
+			}
+		}
+	}
+
+	return oldest, instances
+}
+
+func causeOf(q queues.Queue) string {
+	switch {
+	case len(q.Retries.Errors) > 0:
+		return q.Retries.Errors[0].Text
+	case q.LastError != nil:
+		return q.LastError.Text
+	}
+
+	return "the log of its service has the error"
+}
+
+// addInstance adds the stalls that no queue and no outbox shows.
+func addInstance(p *problem.List, h Health, in queues.Instance) {
+	for _, stall := range in.Stalls {
+		shown := slices.ContainsFunc(h.Queues, func(q queues.Queue) bool {
+			return q.Inbox == in.Database && q.Consumer == stall.Consumer &&
+				slices.ContainsFunc(q.Instances, func(o queues.Instance) bool { return o.Process == in.Process })
+		}) || stall.Part == history.Relay && h.outbox(in.Database) != nil
+		if !shown {
+			p.Addf(problem.Problem{Area: problem.InConsumer, Kind: problem.KindStalled, Database: in.Database, Service: in.Service},
+				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since), strings.ReplaceAll(stall.Text, "\n", "; "))
+		}
+	}
+}
+
+func addOutbox(p *problem.List, o OutboxHealth) {
+	name, waiting := strings.TrimSpace("outbox "+o.Database), advice.Plural(o.Waiting, "unsent message")
+	if o.Aside > 0 {
+		p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxRefused, Database: o.Database},
+			"%s: the broker refused %s", name, advice.Plural(o.Aside, "message"))
+	}
+
+	stuck := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: o.Database}
+	switch age := time.Since(o.Oldest); {
+	case o.Waiting == 0:
+	case o.Relay == "":
+		p.Addf(stuck, "%s: %s, and no relay runs", name, waiting)
+	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":
+		p.Addf(stuck, "%s: %s since %s, %s", name, waiting, utc(o.Oldest), cmp.Or(o.Cause(), "see the relay's log"))
+	}
+}
+
+// Cause says which topics the relay cannot send, and why. It is empty if the relay reports nothing.
+func (o OutboxHealth) Cause() string {
+	var causes []string
+	if len(o.Unrouted) > 0 {
+		causes = append(causes, UnroutedText(o.Unrouted))
+	}
+	for _, s := range o.Setbacks {
+		if s.Topic == "" {
+			causes = append(causes, s.Text)
+		} else if !slices.Contains(o.Unrouted, s.Topic) {
+			causes = append(causes, fmt.Sprintf("topic %q: %s", s.Topic, s.Text))
+		}
+	}
+
+	return strings.Join(causes, "; ")
+}
+
+func utc(t time.Time) string { return t.UTC().Format(time.DateTime + "Z") }

@@ -1,0 +1,124 @@
+package health
+
+import (
+	"context"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// retrySample is how many of a queue's retries are read for their errors. Those that are due last are the oldest.
+const retrySample = 200
+
+// countRetryQueues takes over what RabbitMQ has counted.
+func (h *Health) countRetryQueues() {
+	for i, q := range h.Queues {
+		if q.Broker != nil && !q.Broker.RetriesUnknown {
+			h.Queues[i].Retries = queues.Retries{Known: true, Count: int64(q.Broker.Retrying)}
+		}
+	}
+}
+
+// readRetries adds the retries that wait in an outbox, as those of all other brokers do.
+func (h *Health) readRetries(ctx context.Context, d system.Database) error {
+	link := d.Link
+	if link == nil || link.Outbox == nil {
+		return nil
+	}
+
+	const retries = " FROM sekali_outbox_later WHERE name = ? AND instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
+	counts, found := make(map[string]int64), make(map[string]queues.Retries)
+	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+		q.Each(func(scan func(...any)) {
+			var topic string
+			var n int64
+			scan(&topic, &n)
+			counts[topic] = n
+		}, "SELECT topic, count(*)"+retries+" GROUP BY topic", outboxrow.RetryName)
+
+		for topic, n := range counts {
+			r := queues.Retries{Count: n}
+			q.Each(func(scan func(...any)) {
+				var metadata string
+				var failed time.Time
+				scan(&metadata, sqldb.Micros{Into: &failed})
+				addRetry(&r, metadata, failed)
+			}, "SELECT metadata, "+q.Time("created_at")+retries+" AND topic = ? ORDER BY send_at DESC LIMIT ?",
+				outboxrow.RetryName, topic, retrySample)
+			slices.SortStableFunc(r.Errors, mostFrequent)
+			found[outboxrow.Decode(topic)] = r
+		}
+	})
+	if err != nil {
+		return err
+	}
+
+	for i := range h.Queues {
+		q := &h.Queues[i]
+		if q.Consumer == "" || d.Inbox != nil && q.Inbox != d.Name { // without an inbox, it can be anyone's outbox
+			continue
+		}
+		if r, ok := found[q.Name]; ok {
+			q.Retries = queues.Retries{Known: q.Retries.Known, Count: q.Retries.Count + r.Count, Since: r.Since, Errors: r.Errors}
+		}
+		q.Retries.Known = q.Retries.Known || q.BrokerName != ""
+	}
+
+	return nil
+}
+
+// formerQueue returns the queue that a consumer has left within a day, as far as the latest changes tell.
+func formerQueue(ctx context.Context, box *inbox.Inbox, consumer string, now time.Time) string {
+	actions, _ := box.Actions(ctx, 0) // a service's role need not read them
+	for _, a := range actions {
+		if a.Action == "queue" && a.Consumer == consumer && now.Sub(a.At) < 24*time.Hour {
+			former, _, _ := strings.Cut(a.Detail, " -> ")
+			return former
+		}
+	}
+
+	return ""
+}
+
+// noteUncounted adds a caveat for the retries that neither a broker nor an outbox has told.
+func (h *Health) noteUncounted() {
+	for _, q := range h.Queues {
+		if q.Consumer != "" && q.Broker != nil && !q.Retries.Known && len(h.Unknown) == 0 {
+			h.caveatf(q.Inbox, "the retries of %s: they wait in the outbox of its service, which was not given", q.Label())
+		}
+	}
+}
+
+// addRetry notes the error and the first failure of one row.
+func addRetry(r *queues.Retries, metadata string, failed time.Time) {
+	stored, _ := url.ParseQuery(metadata)
+	first, err := time.Parse(time.RFC3339Nano, stored.Get(wire.HeaderFirstFailure))
+	if err != nil {
+		first = failed
+	}
+	if r.Since.IsZero() || first.Before(r.Since) {
+		r.Since = first
+	}
+
+	text := errorkind.Error(secret.Mask(stored.Get(wire.HeaderLastError)), stored.Get(outboxrow.RetryKey))
+	i := slices.IndexFunc(r.Errors, func(f history.Failure) bool { return f.Text == text })
+	if i < 0 {
+		i, r.Errors = len(r.Errors), append(r.Errors, history.Failure{Text: text, First: first})
+	}
+
+	f := &r.Errors[i]
+	if f.Count, f.Last = f.Count+1, later(f.Last, failed); first.Before(f.First) {
+		f.First = first
+	}
+}

@@ -1,0 +1,110 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+)
+
+// Sample is how many of each producer's latest messages Health reconciles, so that it stays quick.
+const Sample = 5000
+
+// Recovering is a restored database whose recovery has not ended.
+type Recovering struct {
+	Database string `json:"recovering"`
+	Phase    string `json:"phase"`
+}
+
+func (r Recovering) String() string {
+	return fmt.Sprintf("%s: its recovery is in the phase %s, so live messages and timers wait. To continue: %s",
+		r.Database, r.Phase, shell.Command("sekali recover", "--why ...", shell.Word(r.Database)))
+}
+
+func (h *Health) readRestore(ctx context.Context, d system.Database) error {
+	store, err := d.SentStore(ctx)
+	if store == nil {
+		return err
+	}
+
+	h.keepsSent = true
+	restore, err := store.Restore(ctx)
+	if err == nil && restore.Phase != recovery.Done {
+		h.Recovering = append(h.Recovering, Recovering{d.Name, string(restore.Phase)})
+	}
+
+	return err
+}
+
+// Caution says what to rule out before the service of a consumer that is down is started, or is empty.
+func (h Health) Caution(q queues.Queue) string {
+	lacks := func(c restore.Compared) bool { return c.Database == q.Inbox }
+	switch {
+	case q.Consumer == "" || q.State != dlq.Absent && q.State != dlq.Silent:
+		return ""
+	case q.Broker != nil && q.Broker.Missing && h.keepsSent:
+		return "If the broker has lost its queues: start the service, which declares them, and then send the lost " +
+			"messages again: sekali recover --lost-broker --why ..."
+	case q.Broker != nil && q.Broker.Missing:
+		return ""
+	case slices.ContainsFunc(h.Missing, lacks):
+		return "But sent messages are missing. If its database was restored from a backup, keep the service stopped " +
+			"until this tells you to start it: " + shell.Command("sekali recover", "--why ...", shell.Word(q.Inbox))
+	}
+
+	return ""
+}
+
+// sample is the result of comparing the latest sent messages.
+type sample struct {
+	at      time.Time
+	missing []restore.Compared
+	unknown []system.Unknown
+	late    bool // its time ran out
+}
+
+// readMissing needs all parts: without the dead letters or the broker's counts, healthy messages could look missing.
+func (h *Health) readMissing(ctx context.Context, s *system.System, memory *Memory) {
+	if !h.keepsSent || len(h.Unknown) > 0 {
+		return
+	}
+
+	var found sample
+	patient := memory == nil || memory.Patient
+	if patient || len(h.Queues) <= smallSystem {
+		found = compare(ctx, s, s.Timeout*time.Duration(1+len(h.Queues)/smallSystem))
+	}
+	if !patient && (found.at.IsZero() || found.late) { // a slow comparison is no outage: it goes on in the background
+		if found = memory.latest(ctx, s); found.at.IsZero() {
+			h.caveatf("", "whether sent messages are missing: they are being compared")
+		}
+	}
+	h.ComparedAt, h.Missing, h.Unknown = found.at, found.missing, append(h.Unknown, found.unknown...)
+}
+
+func compare(ctx context.Context, s *system.System, limit time.Duration) sample {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+
+	result := sample{at: time.Now()}
+	found, err := restore.Reconcile(ctx, s, restore.Selection{Newest: Sample}, nil)
+	if err != nil {
+		result.unknown = []system.Unknown{{Kind: system.TheComparison, Err: err}}
+	}
+	result.unknown, result.late = append(result.unknown, found.Unknown...), ctx.Err() != nil
+
+	for _, c := range found.Consumers {
+		if c.Missing, c.Unnamed = c.Missing+c.Unnamed, 0; c.Missing > 0 {
+			result.missing = append(result.missing, c)
+		}
+	}
+
+	return result
+}

@@ -1,0 +1,55 @@
+package input
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// timestamp has the date, the time, its seconds, a name of UTC, and the hours and minutes of an offset. Go prints the
+// name of the zone after the offset.
+var timestamp = regexp.MustCompile(`^(\d{4}[-/]\d\d?[-/]\d\d?)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?)?` +
+	` ?(Z|UTC|GMT)?(?:([+-]\d\d)(?::?(\d\d))?(?: [A-Z]{3,5}| [+-]\d+)?)?$`)
+
+// ParseTime reads "now", "2h ago", and a time that begins with its year: RFC 3339, and what Sekali, Go, databases and
+// browsers print. A time without an offset is in zone. If zone is nil, it is refused.
+func ParseTime(text string, now time.Time, zone *time.Location) (time.Time, error) {
+	unreadable := fmt.Errorf(`%.100q is not a time: write it as 2026-12-24T03:00:00Z, "2h ago", or now`, text)
+	if len(text) > maxInput {
+		return time.Time{}, unreadable
+	}
+
+	text = tidy(text)
+	if strings.EqualFold(text, "now") {
+		return now, nil
+	}
+	if before, ok := strings.CutSuffix(text, " ago"); ok && !strings.HasPrefix(before, "-") {
+		d, err := ParseDuration(before)
+		if err != nil {
+			return time.Time{}, fmt.Errorf("%q is not a time: %w", text, err)
+		}
+		return now.Add(-d), nil
+	}
+
+	m := timestamp.FindStringSubmatch(strings.ToUpper(text))
+	if m == nil || m[2] == "" && m[5] != "" { // in 2026-12-24-03:00, the end may be the time
+		return time.Time{}, unreadable
+	}
+
+	layout := "2006-1-2 15:04:05"
+	value := strings.ReplaceAll(m[1], "/", "-") + " " + cmp.Or(m[2], "00:00") + cmp.Or(m[3], ":00")
+	switch {
+	case m[4] != "" || m[5] != "":
+		layout, value, zone = layout+"-0700", value+cmp.Or(m[5], "+00")+cmp.Or(m[6], "00"), time.UTC
+	case zone == nil:
+		return time.Time{}, fmt.Errorf("%q has no time zone: add Z for UTC, or an offset such as +07:00", text)
+	}
+
+	at, err := time.ParseInLocation(layout, value, zone)
+	if err != nil || at.IsZero() { // callers take the zero time for none
+		return time.Time{}, unreadable
+	}
+	return at.UTC(), nil
+}

@@ -1,0 +1,266 @@
+package letters
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+)
+
+// Preflight says what a redrive would do, and what is in its way.
+type Preflight struct {
+	Plan    dlq.Plan
+	Targets []Target
+	// Faults refuse the redrive. Warnings do not.
+	Faults, Warnings []string
+	// Incomplete reports that it cannot take some chosen letters. A warning says why.
+	Incomplete bool
+	// Uncollected letters that are collected first. They are not in the Plan, because they have no verdict yet.
+	Uncollected int64
+	// FailAgain counts those of Plan.Sent that an ordered consumer would refuse. A warning says why.
+	FailAgain int64
+}
+
+// Target is a queue that letters are sent to.
+type Target struct {
+	Queue   string
+	Letters int64
+	// Depth is nil if the broker was not asked, or does not say.
+	Depth *dlq.Depth
+
+	itself bool       // it is a dead letter queue from which letters were collected
+	status dlq.Status // of its consumer; zero if none is registered
+}
+
+// Refusal returns the faults as an error, or nil.
+func (p Preflight) Refusal() error {
+	if len(p.Faults) == 0 {
+		return nil
+	}
+
+	return fmt.Errorf("%w: %s", ErrNotSent, strings.Join(p.Faults, "; "))
+}
+
+// Check plans a redrive and checks its queues. It changes nothing.
+func Check(ctx context.Context, s *system.System, c dlq.RedriveConfig) (Preflight, error) {
+	return preflight(ctx, s, c, nil)
+}
+
+// CheckCollecting is Check for a redrive that first collects the dead letters of its queues.
+func CheckCollecting(ctx context.Context, s *system.System, c dlq.RedriveConfig) (Preflight, error) {
+	first, err := queues.Uncollected(ctx, s, c.Filter)
+	if err != nil {
+		return Preflight{}, err
+	}
+
+	return preflight(ctx, s, c, queues.Named(s, first))
+}
+
+func preflight(ctx context.Context, s *system.System, c dlq.RedriveConfig, collected []queues.Queue) (Preflight, error) {
+	if err := s.Partial(); err != nil {
+		return Preflight{Faults: []string{secret.Mask(err.Error())}}, nil
+	}
+	c.Filter.VirtualHost = cmp.Or(s.VirtualHost(), c.Filter.VirtualHost) // the publisher reaches no other queues
+	plan, err := s.Letters.Plan(ctx, c)
+	if err != nil {
+		return Preflight{}, err
+	}
+
+	p, names := Preflight{Plan: plan}, slices.Collect(maps.Keys(plan.Queues))
+	for _, q := range collected {
+		p.Uncollected += int64(q.Uncollected())
+		if q.Name != queues.Nameless {
+			names = append(names, q.Name)
+		}
+	}
+	if err := checkQueues(ctx, s, &p, names, c.Ramp); err != nil {
+		return p, err
+	}
+	p.warnUncollected(c.Ramp)
+	if err := warnDoomed(ctx, s, &p, c); err != nil {
+		return p, err
+	}
+
+	if !c.AsNew { // a new key makes a new call
+		undecided, err := ledgers.Undecided(ctx, s, c.Filter)
+		if err != nil {
+			return p, err
+		}
+		p.Warnings = append(p.Warnings, undecided...)
+	}
+
+	if plan.Looked < int64(c.Filter.Limit) { // the limit is not why letters stay
+		c.Filter.Limit = 0
+	}
+	stay, err := cannotGo(ctx, s, c.Filter)
+	p.Warnings, p.Incomplete = append(p.Warnings, stay...), len(stay) > 0
+
+	return p, err
+}
+
+// Waits says why the letters of a run may get no result.
+func Waits(ctx context.Context, s *system.System, run dlq.Run) ([]string, error) {
+	var p Preflight
+	err := checkQueues(ctx, s, &p, run.Queues, false)
+
+	return append(p.Faults, p.Warnings...), err
+}
+
+func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []string, ramp bool) error {
+	broker := s.TimedBroker()
+	states, err := s.Letters.Queues(ctx, broker)
+	if unknown, ok := errors.AsType[system.Unknown](err); ok {
+		p.Warnings, broker = []string{"the queues were not checked: " + unknown.Error()}, nil
+		states, err = s.Letters.Queues(ctx, nil)
+	}
+	if err != nil {
+		return err
+	}
+
+	for _, queue := range slices.Compact(slices.Sorted(slices.Values(queues))) {
+		t := Target{Queue: queue, Letters: p.Plan.Queues[queue]}
+		for one, err := range s.Letters.Each(ctx, dlq.Filter{Queue: queue, Limit: 1}, dlq.NewestFirst) {
+			if err != nil {
+				return err
+			}
+			t.itself = one.Source == queue
+		}
+
+		if i := slices.IndexFunc(states, func(q dlq.Status) bool { return q.Queue == s.RegistryName(queue) }); i >= 0 {
+			t.status, t.Depth = states[i], states[i].Broker
+		} else if broker != nil {
+			if n, err := port.Count(ctx, broker, queue); err == nil { // publishing needs no permission on the queue
+				t.Depth = &dlq.Depth{Waiting: n.Waiting, Consumers: n.Consumers, Missing: n.Missing}
+			}
+		}
+
+		p.Targets = append(p.Targets, t)
+		p.check(t, ramp)
+	}
+
+	return nil
+}
+
+// check adds what is wrong with one queue. A ramp needs the results of its consumer.
+func (p *Preflight) check(t Target, ramp bool) {
+	faultf := func(format string, args ...any) { p.Faults = append(p.Faults, fmt.Sprintf(format, args...)) }
+	warnf := func(format string, args ...any) { p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...)) }
+	letters, c := advice.Plural(t.Letters, "letter"), t.status
+	unattended := t.Depth != nil && t.Depth.Consumers == 0
+
+	switch {
+	case t.Depth != nil && t.Depth.Missing:
+		faultf("queue %q does not exist: create it, or leave its %s out with --queue", t.Queue, letters)
+	case t.itself:
+		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: "+
+			"say where they belong with sekali dlq edit --to QUEUE", t.Queue, letters)
+	case ramp && c.State == dlq.PausedByOperator:
+		faultf("consumer %q is paused, so a ramp gets no results: first %s", c.Consumer, advice.SuggestResume(c.Consumer))
+	case ramp && unattended && c.State != dlq.StoppedItself:
+		faultf("queue %q has no consumer, so a ramp gets no results: start its service first", t.Queue)
+	case unattended && c.State != dlq.PausedByOperator && c.State != dlq.StoppedItself:
+		warnf("queue %q has no consumer: letters will wait there until its service is started", t.Queue)
+	case c.Consumer != "" && c.State != dlq.Runs:
+		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, c.Why)
+	}
+}
+
+func (p *Preflight) warnUncollected(ramp bool) {
+	then := "not sent"
+	if p.Uncollected > 0 {
+		then = "not counted here, but --ramp collects and sends them, too"
+	} else if ramp {
+		then = "not counted here"
+	}
+
+	var statuses []queues.Queue
+	for _, t := range p.Targets {
+		statuses = append(statuses, queues.Queue{Status: t.status})
+	}
+	for _, s := range queues.BacklogOf(statuses).Uncollected {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s in %s: not collected yet, so %s",
+			advice.Plural(s.Uncollected(), "dead letter"), s.Broker.DeadLetterQueue, then))
+	}
+}
+
+// cannotGo says which chosen letters this redrive cannot take: those of other virtual hosts, and those that were given
+// by their ids, but are set aside.
+func cannotGo(ctx context.Context, s *system.System, f dlq.Filter) (warnings []string, err error) {
+	aside := int64(0)
+	if len(f.IDs) > 0 {
+		if aside, err = s.Letters.Count(ctx, dlq.Filter{IDs: f.IDs, States: []dlq.State{dlq.Parked, dlq.Discarded}}); err != nil {
+			return nil, err
+		}
+	}
+	if aside > 0 {
+		warnings = append(warnings, advice.Plural(aside, "letter")+" of these: parked or discarded, so not sent: first sekali dlq reopen ID --why ...")
+	}
+	if f.VirtualHost == "" || f.Limit > 0 {
+		return warnings, nil
+	}
+	if len(f.States) == 0 {
+		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
+	}
+	here, err := s.Letters.Count(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	host := f.VirtualHost
+	f.VirtualHost = ""
+	all, err := s.Letters.Count(ctx, f)
+	if err != nil || all <= here {
+		return warnings, err
+	}
+
+	kinds, err := chosenKinds(ctx, s, f)
+	rest := " of other virtual hosts than " + host + ": not sent: name their broker with --amqp"
+	if slices.ContainsFunc(kinds, func(k dlq.Kind) bool { return k.Broker != "" }) {
+		rest = " of other brokers than " + host + ": not sent: redrive them separately, by --queue or --kind"
+	}
+	return append(warnings, advice.Plural(all-here, "letter")+rest), err
+}
+
+// warnDoomed sets FailAgain. An operator who cannot read the tables of ordering may still redrive.
+func warnDoomed(ctx context.Context, s *system.System, p *Preflight, c dlq.RedriveConfig) error {
+	if p.Plan.Sent == 0 {
+		return nil
+	}
+
+	doomed, err := groups.Doomed(ctx, s, c.Filter)
+	if err != nil {
+		p.Warnings = append(p.Warnings, "ordered consumers may refuse some letters again: "+secret.Mask(err.Error()))
+	}
+
+	c.Progress = nil
+	for _, why := range slices.Sorted(maps.Keys(doomed)) {
+		var n int64
+		for ids := range slices.Chunk(doomed[why], numbering.Page) { // some stay, or are only resolved
+			c.Filter = dlq.Filter{IDs: ids, States: c.Filter.States}
+			plan, err := s.Letters.Plan(ctx, c)
+			if n += plan.Sent; err != nil {
+				return err
+			}
+		}
+		if p.FailAgain += n; n > 0 {
+			p.Warnings = append(p.Warnings, advice.Plural(n, "letter")+" would fail again, because "+why)
+		}
+	}
+
+	return ctx.Err()
+}
+
+// Helps counts the letters that would be sent, and are not known to fail again.
+func (p Preflight) Helps() int64 { return max(0, p.Plan.Sent-p.FailAgain) }

@@ -1,0 +1,98 @@
+package letters
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+)
+
+// ErrNotSent begins the refusal of a redrive.
+var ErrNotSent = errors.New("nothing was sent")
+
+// HandOver returns the broker whose service must send the letters that f chooses. It returns "" if this process needs a
+// connection of its own. own names the virtual host or broker that it can connect to, if any.
+func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (broker string, err error) {
+	kinds, err := chosenKinds(ctx, s, f)
+	if err != nil {
+		return "", err
+	}
+	statuses, err := s.Letters.Queues(ctx, nil)
+	if err != nil {
+		return "", err
+	}
+
+	if len(kinds) == 0 && own == "" { // there is nothing to send, and no URL to ask for
+		for _, q := range queues.Named(s, statuses) {
+			if q.BrokerName != "" && q.Matches(f) {
+				return q.BrokerName, nil
+			}
+		}
+	}
+
+	services := make(map[string][]string) // their queues
+	var unregistered error
+	for _, k := range kinds {
+		name := k.Queue
+		if k.Broker != "" {
+			name = wire.QueueName(k.Broker, k.Queue)
+		}
+		at := slices.IndexFunc(statuses, func(q dlq.Status) bool { return q.Queue == name })
+
+		switch broker = k.Broker; {
+		case broker == "" && own == "" && at >= 0 && statuses[at].BrokerName == port.Unnamed:
+			broker = port.Unnamed
+		case broker == "", broker == own:
+			return "", nil
+		case at < 0:
+			unregistered = fmt.Errorf("%w: only its service can send to queue %q of broker %q, and no given inbox has its "+
+				"consumer: give that to sekali dlq redrive with --inbox, or choose other letters", ErrNotSent, k.Queue, broker)
+			continue
+		}
+
+		c, _, err := s.Letters.Inbox(statuses[at].Inbox).Consumer(ctx, statuses[at].Consumer)
+		if err != nil {
+			return "", err
+		}
+		service := fmt.Sprintf("service %q on broker %q", c.Service, broker)
+		services[service] = append(services[service], "--queue "+shell.Word(k.Queue))
+	}
+
+	if len(services) > 1 {
+		return "", severalServices(services)
+	}
+
+	return broker, unregistered
+}
+
+// chosenKinds returns the kinds of letters whose queues a run would reserve.
+func chosenKinds(ctx context.Context, s *system.System, f dlq.Filter) ([]dlq.Kind, error) {
+	f.Headers, f.Verdicts, f.Limit = nil, nil, 0
+	if len(f.States) == 0 {
+		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
+	}
+
+	kinds, err := s.Letters.Kinds(ctx, f)
+
+	return slices.DeleteFunc(kinds, func(k dlq.Kind) bool { return k.Queue == "" }), err
+}
+
+func severalServices(services map[string][]string) error {
+	var choices []string
+	for _, service := range slices.Sorted(maps.Keys(services)) {
+		flags := slices.Compact(slices.Sorted(slices.Values(services[service])))
+		choices = append(choices, strings.Join(flags, " or ")+" ("+service+")")
+	}
+
+	return fmt.Errorf("%w: each service sends its own letters, so redrive them separately, by --kind or by %s",
+		ErrNotSent, strings.Join(choices, "; "))
+}

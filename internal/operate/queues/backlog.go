@@ -1,0 +1,127 @@
+package queues
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+// Backlog is the dead letters that are still in the broker. A queue that consumers share counts once.
+type Backlog struct {
+	// Uncollected has one entry for each dead letter queue with messages: Broker names and counts only that one.
+	Uncollected []dlq.Status
+	// Unstorable letters, by queue.
+	Unstorable map[string]int
+	// Blind lists the consumers whose dead letter queue was not found.
+	Blind []Queue
+	// Unasked are the queues of which nothing was counted.
+	Unasked Unasked
+}
+
+// Count returns the number of letters.
+func (b Backlog) Count() (n int64) {
+	for _, s := range b.Uncollected {
+		n += int64(s.Uncollected())
+	}
+	for _, letters := range b.Unstorable {
+		n += int64(letters)
+	}
+
+	return n
+}
+
+// BacklogOf sums up the dead letters that the broker has counted for queues.
+func BacklogOf(queues []Queue) Backlog {
+	b, seen := Backlog{Unstorable: make(map[string]int)}, make(map[string]bool)
+	for _, q := range queues {
+		if q.Broker == nil {
+			if q.Queue != "" && q.Name != Nameless {
+				b.Unasked = append(b.Unasked, q)
+			}
+			continue
+		}
+		if q.Blind() {
+			b.Blind = append(b.Blind, q)
+		}
+		maps.Copy(b.Unstorable, q.Broker.UnstorableIn)
+
+		for _, name := range slices.Sorted(maps.Keys(q.Broker.DeadIn)) {
+			if !seen[name] {
+				one, n := q.Status, q.Broker.DeadIn[name]
+				one.Broker = &dlq.Depth{Dead: n, DeadLetterQueue: name, DeadIn: map[string]int{name: n}}
+				b.Uncollected, seen[name] = append(b.Uncollected, one), true
+			}
+		}
+	}
+
+	return b
+}
+
+// ReadBacklog asks the broker. Only the queue, the consumer and the kind of f count.
+func ReadBacklog(ctx context.Context, s *system.System, f dlq.Filter) (Backlog, error) {
+	if f.Queue == "" && f.Kind != "" {
+		kinds, unread := s.Kinds(ctx, dlq.Filter{Kind: f.Kind})
+		if len(kinds) == 0 {
+			return Backlog{}, system.Incomplete(unread)
+		}
+		f.Queue = kinds[0].Queue
+	}
+
+	queues, err := Read(ctx, s)
+
+	return BacklogOf(slices.DeleteFunc(queues, func(q Queue) bool { return !q.Matches(f) })), err
+}
+
+// Matches looks only at the queue and the consumer of f.
+func (q Queue) Matches(f dlq.Filter) bool {
+	return (f.Consumer == "" || q.Consumer == f.Consumer) && (f.Queue == "" || q.Queue == f.Queue || q.Name == f.Queue)
+}
+
+// Uncollected is that part of Backlog.
+func Uncollected(ctx context.Context, s *system.System, f dlq.Filter) ([]dlq.Status, error) {
+	b, err := ReadBacklog(ctx, s, f)
+	return b.Uncollected, err
+}
+
+// Nameless is the Name of the row for letters that do not say where they died.
+const Nameless = "(unknown queue)"
+
+// Named returns a Queue for each status, with the name that operators know.
+func Named(s *system.System, all []dlq.Status) (queues []Queue) {
+	for _, status := range all {
+		name := strings.TrimPrefix(status.Queue, s.RegistryName(""))
+		if status.BrokerName != "" {
+			name = strings.TrimPrefix(status.Queue, wire.QueueName(status.BrokerName, ""))
+		}
+		if status.Top != nil && status.Top.Queue == "" {
+			name = ""
+		}
+		queues = append(queues, Queue{Status: status, Name: cmp.Or(name, status.Consumer, Nameless)})
+	}
+
+	return queues
+}
+
+// Problems are those that collecting does not solve.
+func (b Backlog) Problems() []problem.Problem {
+	var p problem.List
+	for _, queue := range slices.Sorted(maps.Keys(b.Unstorable)) {
+		p.Addf(problem.Problem{Area: problem.InLetters, Kind: problem.KindUnstorable, Queue: queue},
+			"%s: the database refused %s, see the collector's log", queue, advice.Plural(b.Unstorable[queue], "dead letter"))
+	}
+	for _, q := range b.Blind {
+		p.Addf(q.Problem(problem.InLetters, problem.KindUncounted), "%s: dead letters are not counted, because there is no queue %s: "+
+			"create it; if it has another name, migrate and restart the service, or collect from it once",
+			q.Name, q.Broker.DeadLetterQueue)
+	}
+
+	return p
+}

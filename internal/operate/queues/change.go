@@ -1,0 +1,212 @@
+package queues
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Leftovers are the messages that a consumer would not get after a change of its queue. Each text has its fix.
+type Leftovers struct {
+	// Stranded would never be handled.
+	Stranded []string
+	// Warnings are about what its old instances still handle, and what could not be checked.
+	Warnings []string
+}
+
+// FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox, and queue is its new one.
+func FindLeftovers(ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string) (left Leftovers) {
+	if c.Queue == "" {
+		return left
+	}
+
+	old := statusOf(ctx, s, database, c.Name, &left)
+	left.addBroker(c.Queue, old)
+	for _, u := range s.Unknown {
+		if u.Kind == system.PartOutbox || u.Kind == system.PartInbox {
+			left.unchecked(u)
+		}
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	own, others := readers(ctx, s, database, c, &left)
+	next := topicsOf(queue, c.Service)
+	for _, d := range s.Databases {
+		if d.Outbox == nil {
+			continue
+		}
+		pending, err := PendingIn(ctx, d.Link)
+		if err != nil {
+			left.unchecked(d.Unreachable(system.PartOutbox, err))
+		}
+
+		for _, topic := range slices.Sorted(maps.Keys(pending)) {
+			p := pending[topic]
+			arrives := old.State == dlq.Runs && p.Waiting == p.Total() // in a moment, at the old instances
+			if !own.has(topic) || next.has(topic) || arrives {
+				continue
+			}
+
+			to := "NEW_TOPIC"
+			if topic == bare(c.Queue) && len(next) == 1 {
+				to = shell.Word(next[0])
+			}
+			fix := "move them with " + shell.Command("sekali outbox move", "--why ...", shell.Word(topic), to)
+			if others.has(topic) {
+				fix = "another consumer reads that topic, too, so keep the old queue until they are sent"
+			}
+			left.Stranded = append(left.Stranded, fmt.Sprintf("outbox %s has %s to topic %q of the old queue: %s", d.Name, p, topic, fix))
+		}
+	}
+
+	return left
+}
+
+func (l *Leftovers) unchecked(err error) {
+	l.Warnings = append(l.Warnings, "cannot check what is left for the old queue: "+err.Error())
+}
+
+// statusOf returns the status of a consumer, with the counts of the broker if that has its queue.
+func statusOf(ctx context.Context, s *system.System, database, consumer string, left *Leftovers) dlq.Status {
+	all, err := s.Letters.Queues(ctx, s.TimedBroker())
+	if err != nil {
+		left.unchecked(err)
+	}
+	if i := slices.IndexFunc(all, func(q dlq.Status) bool { return q.Inbox == database && q.Consumer == consumer }); i >= 0 {
+		return all[i]
+	}
+
+	return dlq.Status{}
+}
+
+func (l *Leftovers) addBroker(queue string, old dlq.Status) {
+	d := old.Broker
+	if d == nil {
+		where := "it and its retry queues (" + bare(queue) + ".retry.*) are"
+		if old.BrokerName != "" { // its retries wait in the outbox
+			where = "it is"
+		}
+		l.Warnings = append(l.Warnings, fmt.Sprintf("the old queue %q was not counted (%s): check on its broker that %s empty, "+
+			"because the new version does not read what is left", queue, cmp.Or(old.Uncounted, "that needs its broker's URL"), where))
+		return
+	}
+	if d.Waiting+d.Retrying == 0 {
+		return
+	}
+
+	text := fmt.Sprintf("the old queue %q has %s", queue, advice.Plural(d.Waiting, "message"))
+	if d.Retrying > 0 {
+		text += fmt.Sprintf(", and %d in its retry queues (%s)", d.Retrying, strings.Join(d.RetryQueues, ", "))
+	}
+	if old.State == dlq.Runs {
+		l.Warnings = append(l.Warnings, text+": keep the old version running until they are handled")
+		return
+	}
+	l.Stranded = append(l.Stranded, text+": let the old version handle them first (rename the consumer back if you "+
+		"have renamed it), or move them on the broker")
+}
+
+// readers returns the topics of a consumer's present queue, and those of all other consumers.
+func readers(ctx context.Context, s *system.System, database string, c inbox.Consumer, left *Leftovers) (own, others topics) {
+	own = topicsOf(c.Queue, c.Service)
+	for _, d := range s.Databases {
+		if d.Inbox == nil {
+			continue
+		}
+		add := func(consumer string, more ...string) {
+			if d.Name == database && (consumer == c.Name || slices.Contains(c.FormerNames, consumer)) {
+				own = append(own, more...)
+			} else {
+				others = append(others, more...)
+			}
+		}
+
+		consumers, err := d.Inbox.Consumers(ctx)
+		if err != nil {
+			left.unchecked(d.Unreachable(system.PartInbox, err))
+			continue
+		}
+		for _, other := range consumers {
+			add(other.Name, topicsOf(other.Queue, other.Service)...)
+		}
+
+		store, err := d.SentStore(ctx)
+		if store != nil {
+			subscriptions, readErr := store.Subscriptions(ctx)
+			for _, sub := range subscriptions {
+				add(sub.Consumer, sub.Topic)
+			}
+			err = readErr
+		}
+		if err != nil {
+			left.unchecked(d.Unreachable(system.PartSubscriptions, err))
+		}
+	}
+
+	return own, others
+}
+
+// topics are names or patterns.
+type topics []string
+
+func (t topics) has(topic string) bool {
+	return slices.ContainsFunc(t, func(pattern string) bool { return wire.Matches(pattern, topic) })
+}
+
+// topicsOf returns the topics for which a transport gives a service a queue of this name. Only KeepSent records the
+// real one.
+func topicsOf(registered, service string) topics {
+	queue := bare(registered)
+	found := topics{queue}
+	for _, suffix := range []string{"_" + strings.ReplaceAll(service, "_", "~"), "." + service} { // PubSub, package pubsub
+		if topic, ok := strings.CutSuffix(queue, suffix); ok {
+			found = append(found, topic)
+		}
+	}
+
+	_, rest, _ := strings.Cut(queue, ".")
+	if at := strings.LastIndex(rest, "@"); at > 0 { // TopicExchange
+		found = append(found, rest[:at])
+	}
+	if _, topic, ok := strings.Cut(queue, ".VirtualTopic."); ok {
+		found = append(found, topic, "VirtualTopic."+topic)
+	}
+
+	return found
+}
+
+// bare returns the name that a registered queue has on its broker.
+func bare(registered string) string {
+	_, queue := wire.SplitQueueName(registered)
+	return queue
+}
+
+// MoveRetries addresses what waits for a consumer's queue in its own outbox to its new queue: retries, and replayed
+// or deferred messages.
+func MoveRetries(ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string, n inbox.Note) (int64, error) {
+	from, to := bare(c.Queue), bare(queue)
+	at := slices.IndexFunc(s.Databases, func(d system.Database) bool { return d.Name == database && d.Outbox != nil })
+	if at < 0 || from == to {
+		return 0, nil
+	}
+
+	d := s.Databases[at]
+	consumers, err := d.Inbox.Consumers(ctx)
+	if err != nil || slices.ContainsFunc(consumers, func(o inbox.Consumer) bool { return o.Name != c.Name && bare(o.Queue) == from }) {
+		return 0, d.Explained(err) // the rows may be those of the other consumer
+	}
+	moved, err := moveQueue(ctx, d.Link, from, to, n)
+
+	return moved, d.Explained(err)
+}

@@ -1,0 +1,110 @@
+package queues
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Conditions for the rows of an outbox. The "topic" of a retry, a replayed or a deferred message is a queue.
+const (
+	toATopic = "instr(metadata, '" + wire.HeaderQueue + "=') = 0"
+	toAQueue = "instr(metadata, '" + wire.HeaderQueue + "=') > 0"
+)
+
+// unsentTables are in the order in which the relay moves rows, so a row that moves meanwhile is not missed.
+var unsentTables = []string{"sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside"}
+
+// Pending counts the messages that one outbox has for a topic.
+type Pending struct {
+	Scheduled, Waiting, Aside int64
+}
+
+// Total is their sum.
+func (p Pending) Total() int64 { return p.Scheduled + p.Waiting + p.Aside }
+
+func (p Pending) String() string {
+	return fmt.Sprintf("%s (%d scheduled, %d waiting, %d set aside)", advice.Plural(p.Total(), "unsent message"), p.Scheduled, p.Waiting, p.Aside)
+}
+
+// PendingIn counts the messages of an outbox by topic.
+func PendingIn(ctx context.Context, link *recovery.Link) (map[string]Pending, error) {
+	if link == nil {
+		return nil, system.ErrOutboxWrapped
+	}
+
+	all := make(map[string]Pending)
+	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+		for i, table := range unsentTables {
+			q.Each(func(scan func(...any)) {
+				var topic string
+				var n int64
+				scan(&topic, &n)
+				p := all[outboxrow.Decode(topic)]
+				*[]*int64{&p.Scheduled, &p.Waiting, &p.Aside}[i] = n
+				all[outboxrow.Decode(topic)] = p
+			}, "SELECT topic, count(*) FROM "+table+" WHERE "+toATopic+" GROUP BY topic")
+		}
+	})
+
+	return all, err
+}
+
+// MoveTopic gives the unsent messages of a topic another one. They keep their IDs, times and names.
+func MoveTopic(ctx context.Context, link *recovery.Link, from, to string, n inbox.Note) (moved int64, err error) {
+	// The writer's hash of the old destination would make a shared relay refuse the row. The first value counts.
+	const route = "&" + outboxrow.Route + "="
+
+	return readdress(ctx, link, toATopic, from, to, [2]string{route, route + route}, n)
+}
+
+// moveQueue is MoveTopic for the messages that are addressed to a queue.
+func moveQueue(ctx context.Context, link *recovery.Link, from, to string, n inbox.Note) (moved int64, err error) {
+	const header = wire.HeaderQueue + "="
+
+	return readdress(ctx, link, toAQueue, from, to, [2]string{header + url.QueryEscape(from), header + url.QueryEscape(to)}, n)
+}
+
+// readdress changes the topic of some rows, and replaces a text in their metadata. It adds that to the audit log.
+func readdress(ctx context.Context, link *recovery.Link, which, from, to string, replace [2]string, n inbox.Note) (moved int64, err error) {
+	if link == nil {
+		return 0, system.ErrOutboxWrapped
+	}
+	log, err := link.Outbox.Beside(ctx, "sekali_actions")
+	hasLog := err == nil
+	if !hasLog && !errors.Is(err, sqldb.ErrNoTable) {
+		return 0, err
+	}
+
+	err = link.Outbox.Write(ctx, func(q *sqldb.Tx) error {
+		moved = 0
+		for _, table := range unsentTables {
+			result := q.Exec("UPDATE "+table+" SET topic = ?, metadata = replace(metadata, ?, ?) WHERE topic = ? AND "+which,
+				url.QueryEscape(to), replace[0], replace[1], url.QueryEscape(from))
+			if q.Err != nil {
+				return nil //nolint:nilerr // Write reports it, or tries again
+			}
+			rows, err := result.RowsAffected()
+			if err != nil {
+				return err
+			}
+			moved += rows
+		}
+
+		if hasLog && moved > 0 {
+			q.Action(log.Schema, n.Who, n.Why, "outbox move", "", "", fmt.Sprintf("%s -> %s: %s", from, to, advice.Plural(moved, "message")))
+		}
+		return nil
+	})
+
+	return moved, err
+}

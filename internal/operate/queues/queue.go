@@ -1,0 +1,132 @@
+package queues
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+)
+
+// Queue with its consumer and dead letters.
+type Queue struct {
+	dlq.Status
+
+	// Name as the broker knows it, if it is in the broker's virtual host.
+	Name string
+	// Tables is set if an OwnTable has some of its letters. Status then has their sum.
+	Tables []Share
+
+	// Service of its consumer. Empty if it has none.
+	Service string
+	// Instances run its consumer now. Their Stalls are those of this consumer.
+	Instances []Instance
+	// History over the Span. Nil if it is not known: Rate and LastError say nothing then.
+	History *history.Consumer
+	// Rate is that of the last minutes.
+	Rate Rate
+	// LastError in the Span, or nil.
+	LastError *history.Failure
+	Retries   Retries
+	// Failing is nil unless too many of its messages fail.
+	Failing *Failing
+	// Former is the queue that a Failing consumer has left lately, if any. Retries does not count its retry queues.
+	Former string
+	// Untouched says that messages wait, and its running consumer takes none.
+	Untouched bool
+	// Observes says that its consumer is in mode observe, and so runs duplicates. That is no Problem: it may be meant.
+	Observes bool
+
+	Idle bool // it looks Untouched at this moment
+}
+
+// Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
+// have nowhere to go then, so they need the operator.
+func (q Queue) Retired() bool {
+	return q.State == dlq.PausedByOperator && q.Broker != nil && q.Broker.Missing && q.Broker.Retrying == 0
+}
+
+// Down reports whether the consumer should run, and does not.
+func (q Queue) Down() bool { return q.KnownState() != "" && q.State != dlq.Runs && !q.Retired() }
+
+// KnownState is State, or "" if no inbox has the consumer and the broker cannot tell.
+func (q Queue) KnownState() dlq.ConsumerState {
+	if q.Consumer == "" && (q.Broker == nil || q.Name == Nameless) {
+		return ""
+	}
+
+	return q.State
+}
+
+// Label is Name, with its broker unless that is RabbitMQ.
+func (q Queue) Label() string { return Label(q.Name, q.BrokerName) }
+
+// Label names a queue for operators.
+func Label(queue, broker string) string {
+	if broker == "" || broker == port.Unnamed {
+		return queue
+	}
+
+	return queue + " (" + broker + ")"
+}
+
+// MayHaveMore reports that dead letters may be in a broker other than RabbitMQ, which has not counted them.
+func (q Queue) MayHaveMore() bool { return q.Broker == nil && q.BrokerName != "" }
+
+// Blind reports that the consumer's dead letter queue was not found. Other brokers than RabbitMQ declare its name, and
+// may create it on first use.
+func (q Queue) Blind() bool {
+	return q.Consumer != "" && q.BrokerName == "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
+}
+
+// Failing says that Failed messages Of so many have failed. Of is 0 if it is not known.
+type Failing struct {
+	Failed int64 `json:"failed"`
+	Of     int64 `json:"of,omitempty"`
+}
+
+// Rate is messages per minute. Failed counts attempts.
+type Rate struct {
+	Processed float64 `json:"processed"`
+	Duplicate float64 `json:"duplicate"`
+	Failed    float64 `json:"failed"`
+}
+
+// Retries are the messages that have failed, and wait for their next attempt.
+type Retries struct {
+	// Known is false if they were not counted.
+	Known bool  `json:"known"`
+	Count int64 `json:"count"`
+	// Since is when the oldest of them first failed. For RabbitMQ, it is estimated from the history. It can be zero.
+	Since time.Time `json:"since,omitzero"`
+	// Errors that they have met, the most frequent first. For RabbitMQ, these are the consumer's errors since then.
+	Errors []history.Failure `json:"errors,omitempty"`
+}
+
+// Instance is a running process of a service.
+type Instance struct {
+	Database string `json:"inbox"`
+	Service  string `json:"service"`
+	// Process is the host and the process ID.
+	Process string          `json:"process"`
+	Seen    time.Time       `json:"seen"`
+	Stalls  []history.Stall `json:"stalls,omitempty"`
+	// Unrecorded says that it writes no history, so its counts and stalls are not known.
+	Unrecorded bool `json:"unrecorded,omitempty"`
+}
+
+// Problem returns a problem that concerns the queue, without a Text.
+func (q Queue) Problem(area problem.Area, kind problem.Kind) problem.Problem {
+	return problem.Problem{Area: area, Kind: kind, Database: q.Inbox, Service: q.Service, Consumer: q.Consumer, Queue: q.Label()}
+}
+
+func (f Failing) String() string {
+	if f.Of == 0 {
+		return advice.Plural(f.Failed, "message") + " failed"
+	}
+
+	return fmt.Sprintf("%d of %s failed", f.Failed, advice.Plural(f.Of, "message"))
+}

@@ -1,0 +1,79 @@
+package queues
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+)
+
+// Undelivered says what to do about messages that a dead letter queue counts, but does not deliver.
+const Undelivered = "another collector holds them, or they cannot be read whole, which the log says; " +
+	"look at them with the broker's own tools"
+
+// Uncollectable says which of a queue's uncollected letters a collector may leave behind, or is empty. ActiveMQ counts
+// them with the others.
+func Uncollectable(s dlq.Status) string {
+	if s.Uncollected() == 0 || s.BrokerName != "activemq" && !strings.HasPrefix(s.BrokerName, "activemq:") {
+		return ""
+	}
+
+	return "An ObjectMessage, StreamMessage or BlobMessage among them cannot be collected, because STOMP does not " +
+		"carry it: take it out with a JMS client."
+}
+
+// Unasked are queues of which no broker has said what they hold.
+type Unasked []Queue
+
+// OnRabbitMQ counts those that are not known to be on another broker.
+func (u Unasked) OnRabbitMQ() (n int) {
+	for _, q := range u {
+		if q.BrokerName == "" {
+			n++
+		}
+	}
+
+	return n
+}
+
+// UnaskedBroker is another one than RabbitMQ.
+type UnaskedBroker struct {
+	Name   string
+	Queues int
+	// Why it cannot count. Empty if it was not asked.
+	Why string
+}
+
+// Others returns the brokers of the rest.
+func (u Unasked) Others() (all []UnaskedBroker) {
+	for _, q := range u {
+		if q.BrokerName == "" {
+			continue
+		}
+
+		i := slices.IndexFunc(all, func(b UnaskedBroker) bool { return b.Name == q.BrokerName })
+		if i < 0 {
+			i, all = len(all), append(all, UnaskedBroker{Name: q.BrokerName, Why: q.Uncounted})
+		}
+		all[i].Queues++
+	}
+
+	return all
+}
+
+// String says what a user of the CLI can do.
+func (b UnaskedBroker) String() string {
+	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
+	switch path, named := strings.CutPrefix(b.Name, "activemq:"); {
+	case b.Why != "":
+		return what + ": " + b.Why
+	case named:
+		return what + ": set SEKALI_BROKER_URL to its stomp:// URL, with the path /" + path
+	case b.Name == "activemq":
+		return what + ": set SEKALI_BROKER_URL to its stomp:// URL"
+	}
+
+	return what + ", which the CLI cannot ask; a running service collects their dead letters"
+}

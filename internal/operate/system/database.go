@@ -1,0 +1,170 @@
+package system
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+)
+
+// Stores are what a program has opened in the database of a service. Each can be nil.
+type Stores struct {
+	Name   string
+	Inbox  *inbox.Inbox
+	Outbox Outbox
+	Calls  *calls.Ledger
+	Order  *order.Store
+	// Pool finds the dead letters and the audit log for a replay. It defaults to that of the Outbox.
+	Pool *sql.DB
+	// Responses is needed only to erase.
+	Responses *endpoint.Store
+	// Explain adds the server's name and the likely fix to an error of its driver.
+	Explain func(error) error
+}
+
+// Database is the Stores of a service, with what NewDatabase has found behind them.
+type Database struct {
+	Stores
+
+	// These views of Outbox are nil if there is no outbox, or if a wrapper hides their methods.
+	Monitor OutboxMonitor
+	Routes  OutboxRoutes
+	Admin   OutboxAdmin
+	Eraser  OutboxEraser
+	Link    *recovery.Link
+	// Setbacks returns what holds up the relays of Outbox.
+	Setbacks func(context.Context) ([]history.Setback, error)
+	// Groups is set if Order is.
+	Groups numbering.Groups
+}
+
+// NewDatabase looks up what the rules need of the stores. Users of the console may pass any Outbox, so a wrapper is
+// accepted here, and fails in the operations that need a hidden method.
+func NewDatabase(stores Stores) Database {
+	box := stores.Outbox
+	d := Database{Stores: stores}
+	d.Monitor, _ = box.(OutboxMonitor)
+	d.Routes, _ = box.(OutboxRoutes)
+	d.Admin, _ = box.(OutboxAdmin)
+	d.Eraser, _ = box.(OutboxEraser)
+	d.Setbacks = func(ctx context.Context) ([]history.Setback, error) { return history.Setbacks(ctx, box) }
+
+	if d.Link = recovery.Of(box); d.Pool == nil && d.Link != nil {
+		d.Pool = d.Link.Pool
+	}
+	if d.Order != nil {
+		d.Groups = numbering.Of(d.Order)
+	}
+
+	return d
+}
+
+// Outbox is all that users of the console must implement. An outbox.Outbox also has the interfaces below.
+type Outbox interface {
+	Unsent(ctx context.Context, key string) ([]letter.Unsent, error)
+}
+
+// OutboxMonitor says whether an outbox is stuck.
+type OutboxMonitor interface {
+	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
+	CountAside(ctx context.Context) (int64, error)
+	Target(ctx context.Context) (string, error)
+}
+
+// OutboxRoutes names the topics that wait for a queue.
+type OutboxRoutes interface {
+	Unrouted(ctx context.Context) ([]string, error)
+}
+
+// OutboxAdmin handles the messages that the broker refused.
+type OutboxAdmin interface {
+	Refused(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
+	Retry(ctx context.Context, n inbox.Note, ids ...int64) error
+	Discard(ctx context.Context, n inbox.Note, ids ...int64) error
+}
+
+// OutboxEraser deletes unsent and kept messages.
+type OutboxEraser interface {
+	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
+}
+
+// Explained applies Explain to an error, if it is set.
+func (d Database) Explained(err error) error {
+	if d.Explain == nil {
+		return err
+	}
+
+	return d.Explain(err)
+}
+
+// ErrOutboxWrapped means that an Outbox hides a method that an operation needs.
+var ErrOutboxWrapped = errors.New("it has only some methods of an outbox: pass the *outbox.Outbox itself, or embed it")
+
+// SentStore returns nil if the database does not have the tables of KeepSent.
+func (d Database) SentStore(ctx context.Context) (*recovery.Store, error) {
+	store, err := d.Link.Store(ctx)
+	if errors.Is(err, recovery.ErrNoTable) {
+		err = nil
+	}
+
+	return store, err
+}
+
+// EachUnsent visits the rows of a database's outbox, see numbering.Outbox.EachUnsent.
+func (d Database) EachUnsent(ctx context.Context, whole bool, visit func(numbering.Unsent) error) error {
+	link := d.Link
+	switch {
+	case d.Outbox == nil:
+		return nil
+	case link == nil:
+		return ErrOutboxWrapped
+	}
+
+	box, err := numbering.OpenOutbox(ctx, link.Pool)
+	if err != nil {
+		return err
+	}
+
+	return box.EachUnsent(ctx, whole, visit)
+}
+
+// EachSentPage visits the kept messages of a database, a page at a time, until visit returns false.
+func (d Database) EachSentPage(ctx context.Context, f recovery.SentFilter, visit func([]recovery.Sent) (more bool, err error)) error {
+	store, err := d.SentStore(ctx)
+	if store == nil {
+		return err
+	}
+
+	for {
+		page, err := store.SentPage(ctx, f)
+		if len(page) == 0 || err != nil {
+			return err
+		}
+		if more, err := visit(page); !more || err != nil {
+			return err
+		}
+		f.After = page[len(page)-1].ID
+	}
+}
+
+// UnlessAbsent returns nil for the error noTable, unless MySQL only hides that table from this user.
+func UnlessAbsent(ctx context.Context, pool *sql.DB, err, noTable error, component, table string) error {
+	if !errors.Is(err, noTable) {
+		return err
+	}
+	if dialect, _ := sqldb.Survey(ctx, pool, ""); dialect != sqldb.MySQL.Name {
+		return nil
+	}
+
+	return sqldb.CheckHidden(ctx, pool, component, table)
+}

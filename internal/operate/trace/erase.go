@@ -1,0 +1,236 @@
+package trace
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// namedKept is how many of the messages that stay are named.
+const namedKept = 10
+
+// Erased is what was deleted, or would be.
+type Erased struct {
+	Key       string   `json:"key"`
+	Letters   int64    `json:"letters"`
+	Unsent    int64    `json:"unsent"`
+	Answers   int64    `json:"answers"`
+	Processed []string `json:"processed"` // by these consumers: their claims stay
+	// Held counts messages that waited for their turn. Their groups then wait for a skip.
+	Held int64 `json:"held,omitempty"`
+	// Responses counts the stored responses of HTTP endpoints.
+	Responses int64 `json:"responses,omitempty"`
+	// Sent counts the messages that KeepSent has kept.
+	Sent int64 `json:"sent,omitempty"`
+	// Caused are the keys of the messages that it led to.
+	Caused []string `json:"caused,omitempty"`
+	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
+	Kept int64 `json:"kept,omitempty"`
+	// Advice has commands for the first of them.
+	Advice []string `json:"-"`
+	// Unknown lists what could not be reached.
+	Unknown []system.Unknown `json:"-"`
+
+	sentIn map[int]int64 // of a plan, by the index of the database
+}
+
+func (e Erased) String() string {
+	text := advice.Plural(e.Letters, "dead letter") + ", " + advice.Plural(e.Unsent, "unsent message")
+	if e.Sent > 0 {
+		text += ", " + advice.Plural(e.Sent, "sent message")
+	}
+	if e.Held > 0 {
+		text += ", " + advice.Plural(e.Held, "held message")
+	}
+	if e.Responses > 0 {
+		text += ", " + advice.Plural(e.Responses, "HTTP response")
+	}
+
+	return text
+}
+
+// Unreached says where data may be left, or is nil.
+func (e Erased) Unreached() error {
+	if len(e.Unknown) == 0 {
+		return nil
+	}
+
+	// The letters that led to these keys are gone.
+	keys := append([]string{e.Key}, e.Caused...)
+	return fmt.Errorf("%w; data may be left there: when it is back, erase each of %q", system.Incomplete(e.Unknown), keys)
+}
+
+// PlanErase returns what Erase would delete. Of the tables of letters, only s.Letters can make it fail.
+func PlanErase(ctx context.Context, s *system.System, key string) (Erased, error) {
+	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), sentIn: make(map[int]int64)}
+	for _, t := range s.Tables() {
+		if err := plan.countLetters(ctx, s, t); err != nil && !t.Own {
+			return plan, err
+		} else if err != nil {
+			plan.Unknown = append(plan.Unknown, t.Unreachable(err))
+		}
+	}
+
+	for i, d := range s.Databases {
+		err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d), plan.countResponses(ctx, d))
+		if err == nil {
+			plan.sentIn[i], err = plan.countSent(ctx, d)
+		}
+		if err != nil {
+			plan.Unknown = append(plan.Unknown, d.Unreachable(system.PartDatabase, err))
+		}
+	}
+	slices.Sort(plan.Caused)
+	plan.Caused = slices.Compact(plan.Caused)
+
+	return plan, nil
+}
+
+func (e *Erased) countLetters(ctx context.Context, s *system.System, t system.Table) error {
+	for r, err := range t.Related(ctx, e.Key) {
+		switch {
+		case err != nil:
+			return err
+		case r.Own || r.Caused:
+			e.Letters++
+			e.follow(r.Causes, r.Letter.Key)
+		default:
+			e.keep(r.Letter.Key, "sekali dlq show "+s.Ref(t.Name, r.Letter.ID))
+		}
+	}
+
+	return nil
+}
+
+// follow notes the keys from the erased message to one that it caused.
+func (e *Erased) follow(causes, key string) {
+	for _, c := range append(wire.ParseLineage(causes).From(e.Key), wire.Cause{Key: key}) {
+		if c.Key != "" && !slices.Contains(wire.StoredForms(e.Key), c.Key) {
+			e.Caused = append(e.Caused, c.Key)
+		}
+	}
+}
+
+// keep notes a message that stays. Without a key, command shows it.
+func (e *Erased) keep(key, command string) {
+	if key != "" {
+		command = shell.Command("sekali erase", "--why ...", shell.Quote(key))
+	}
+	if e.Kept++; e.Kept <= namedKept {
+		e.Advice = append(e.Advice, command)
+	}
+}
+
+func (e *Erased) count(ctx context.Context, d system.Database) error {
+	if d.Outbox != nil {
+		found, err := d.Outbox.Unsent(ctx, e.Key)
+		if err != nil {
+			return err
+		}
+		for _, u := range found {
+			if key := cmp.Or(u.Key, u.EventID); u.Correlated {
+				e.keep(key, "sekali outbox list")
+			} else {
+				e.Unsent++
+				e.follow(u.Causes, wire.StoredForms(key)[0])
+			}
+		}
+	}
+	if d.Inbox == nil {
+		return nil
+	}
+
+	for _, form := range wire.StoredForms(e.Key) {
+		claims, err := d.Inbox.Claims(ctx, form)
+		if err != nil {
+			return err
+		}
+		for _, claim := range claims {
+			e.Processed = append(e.Processed, claim.Claim.Consumer)
+		}
+	}
+
+	return nil
+}
+
+// Erase deletes what is stored of the message of a plan, and of those that it caused. Claims stay. A database that
+// fails does not stop the others: see Erased.Unreached.
+func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) (done Erased, err error) {
+	done = plan
+	done.Unsent, done.Sent, done.Held, done.Responses = 0, 0, 0, 0
+	for i, d := range s.Databases {
+		if err := errors.Join(done.erase(ctx, d, plan.sentIn[i], note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note)); err != nil {
+			done.Unknown = system.AppendUnknown(done.Unknown, d.Unreachable(system.PartDatabase, err))
+		}
+	}
+
+	// The letters go last: after a crash, they lead to the rest again.
+	done.Letters = 0
+	for _, t := range s.Tables() {
+		n, err := t.Erase(ctx, plan.Key, note)
+		if done.Letters += n; err != nil && !t.Own {
+			return done, err
+		} else if err != nil {
+			done.Unknown = system.AppendUnknown(done.Unknown, t.Unreachable(err))
+		}
+	}
+
+	return done, nil
+}
+
+// erase takes the number of sent messages from the plan, because an outbox returns one sum.
+func (e *Erased) erase(ctx context.Context, d system.Database, sent int64, note inbox.Note) error {
+	if d.Calls != nil {
+		for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
+			n, err := d.Calls.Erase(ctx, key, note)
+			if e.Answers += n; err != nil {
+				return err
+			}
+		}
+	}
+	if d.Outbox == nil {
+		return nil
+	}
+
+	box := d.Eraser
+	if box == nil {
+		return system.ErrOutboxWrapped
+	}
+	n, err := box.EraseCaused(ctx, e.Key, note)
+	if sent = min(sent, n); err != nil {
+		sent = 0 // they are deleted last
+	}
+	e.Unsent, e.Sent = e.Unsent+n-sent, e.Sent+sent
+
+	return err
+}
+
+func (e *Erased) countResponses(ctx context.Context, d system.Database) error {
+	if d.Responses == nil {
+		return nil
+	}
+
+	n, err := d.Responses.Count(ctx, e.Key)
+	e.Responses += n
+
+	return err
+}
+
+func (e *Erased) eraseResponses(ctx context.Context, d system.Database, note inbox.Note) error {
+	if d.Responses == nil {
+		return nil
+	}
+
+	n, err := d.Responses.Erase(ctx, e.Key, note)
+	e.Responses += n
+
+	return err
+}

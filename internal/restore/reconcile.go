@@ -1,0 +1,206 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+// ErrNotKept means that no database has the tables of KeepSent.
+var ErrNotKept = errors.New("no given database keeps sent messages")
+
+// maxRemembered limits the memory in which copies of one event are recognised.
+const maxRemembered = 500_000
+
+// Reconcile compares what was sent with what the chosen consumers have. each gets the missing messages, and may be nil.
+func Reconcile(ctx context.Context, s *system.System, sel Selection, each func(Missing) error) (Reconciliation, error) {
+	sc, err := newScope(ctx, s, sel)
+	if err != nil {
+		return Reconciliation{}, err
+	}
+
+	var r Reconciliation
+	var stopped error // by each
+	for _, c := range sc.comparisons {
+		err := c.run(ctx, func(m *sent) error {
+			if each != nil && m.fate == missing && !m.repeated {
+				stopped = each(Missing{c.Database, c.Consumer, m.from.name, m.Topic, m.eventID(), m.key, m.At})
+			}
+			return stopped
+		})
+		if stopped != nil || ctx.Err() != nil {
+			return r, errors.Join(stopped, context.Cause(ctx))
+		}
+		if err != nil {
+			sc.failed(c, err)
+		}
+		r.Consumers = append(r.Consumers, c.Compared)
+	}
+	r.Producers = sc.producerReports(ctx)
+	r.Unknown = sc.allUnknown()
+
+	return r, nil
+}
+
+// run compares in two passes. The first finds out how far the consumer has come. The second begins at the first message
+// that was not accounted for, looks again, and gives each such message to visit.
+func (c *comparison) run(ctx context.Context, visit func(*sent) error) error {
+	if c.NotCompared != "" {
+		return nil
+	}
+
+	q, err := c.readQueue(ctx)
+	if err != nil {
+		return err
+	}
+	c.state = q
+	latest, err := c.survey(ctx, q)
+	if err != nil {
+		return err
+	}
+	c.noteTopics()
+	if c.rest == nil {
+		return nil
+	}
+
+	if err := q.decide(ctx); err != nil {
+		return err
+	}
+	err = c.walk(ctx, c.rest, c.needsBodies(), func(page []*sent) error {
+		for _, m := range page {
+			if !m.fate.accounted() {
+				last, known := latest[c.hash(m)]
+				m.repeated = known && last != m.row()
+				q.judge(m, !m.repeated)
+				if err := visit(m); err != nil {
+					return err
+				}
+			}
+			c.count(m)
+		}
+		return nil
+	})
+	c.conclude(q)
+
+	return err
+}
+
+// survey is the first pass. It counts the messages before c.rest, and returns the last copy of each of the others.
+func (c *comparison) survey(ctx context.Context, q *queueState) (latest map[uint64]row, err error) {
+	latest, at := make(map[uint64]row), c.start()
+	err = c.walk(ctx, at.clone(), c.needsBodies(), func(page []*sent) error {
+		for _, m := range page {
+			c.seen[m.Topic] = true
+			if c.predates(m) {
+				at[m.from] = m.ID
+				continue
+			}
+
+			q.observe(m)
+			switch hash := c.hash(m); {
+			case m.fate.accounted() && c.rest == nil:
+				at[m.from] = m.ID
+				c.count(m)
+			case !m.fate.accounted():
+				if c.rest = at; len(latest) < maxRemembered || latest[hash] != (row{}) {
+					latest[hash] = m.row()
+				}
+			}
+		}
+		return nil
+	})
+
+	return latest, err
+}
+
+// predates reports whether a message lies before the default period of a consumer that has purged nothing. That begins
+// with its first registration, or earlier if it found messages in its queue then.
+func (c *comparison) predates(m *sent) bool {
+	switch {
+	case c.begun:
+	case !m.at.Before(c.registered):
+		c.begun = true
+	case m.fate == processed && m.claimed.Before(c.registered.Add(DefaultGrace)):
+		c.begun, c.Since = true, m.at
+	case !m.fate.accounted():
+		c.earlier++
+	}
+
+	return !c.begun
+}
+
+func (c *comparison) hash(m *sent) uint64 {
+	return maphash.Comparable(c.seed, [2]string{m.Topic, m.eventID()})
+}
+
+func (c *comparison) count(m *sent) {
+	if m.repeated {
+		return
+	}
+
+	t := &c.Tally
+	t.Sent++
+	counters := [...]*int64{
+		processed: &t.Processed, dead: &t.Dead, held: &t.Held, skipped: &t.Skipped, expired: &t.Expired, split: &t.Split,
+		purged: &t.Purged, retrying: &t.Retrying, queued: &t.Queued, missing: &t.Missing,
+	}
+	*counters[m.fate]++
+
+	if m.fate == missing {
+		if c.LastMissing = m.At; c.FirstMissing.IsZero() {
+			c.FirstMissing = m.At
+		}
+	}
+}
+
+// conclude explains the numbers.
+func (c *comparison) conclude(q *queueState) {
+	if c.Unnamed = q.unnamed(); c.Queued > 0 {
+		c.WhyQueued = q.reason()
+	}
+	if c.Missing+c.Unnamed > 0 {
+		c.Fix = c.command(c.sel.Since, "--why ...")
+	}
+	switch {
+	case c.Missing == 0 || !q.unattended() || q.unseen() == 0:
+	case q.peeked == 0:
+		c.notef("the count is exact, but after a crash the list may not be: check with %s",
+			shell.Command("sekali reconcile", "--peek 1000", shell.Word(c.Consumer)))
+	default:
+		c.notef("%d of %s were read: the list is exact unless more were prefetched", q.peeked, advice.Plural(q.depth.Waiting, "queued message"))
+	}
+	if c.Purged > 0 {
+		c.notef("%s may have been processed, because %s", advice.Plural(c.Purged, "message"), c.whyCutoff())
+	}
+}
+
+// noteTopics says what the first pass has not found, or has left out.
+func (c *comparison) noteTopics() {
+	for _, topic := range c.Topics {
+		switch elsewhere := c.elsewhere[topic]; {
+		case elsewhere != nil:
+			c.notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, see %s",
+				elsewhere.name, topic, c.broker, shell.Command("sekali reconcile", "--from="+shell.Word(elsewhere.name), shell.Word(c.Consumer)))
+		case !c.seen[topic] && c.sel.Newest == 0:
+			c.notef("no given database has sent %q in this period: if it had messages, give its producer's database, "+
+				"and set KeepSent there; for a pattern, name the topics with --topic", topic)
+		}
+	}
+
+	if c.earlier > 0 {
+		oldest := slices.MinFunc(c.producers, func(a, b *producer) int { return a.oldest().Compare(b.oldest()) })
+		c.notef("%s sent before its first registration, and left out: if it needs them, %s",
+			advice.Plural(c.earlier, "message"), c.command(oldest.Oldest.Truncate(time.Second), "--why ..."))
+	}
+}
+
+func (c *comparison) notef(format string, args ...any) {
+	c.Notes = append(c.Notes, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,320 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"hash/maphash"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// fate is what became of a sent message at a consumer. Tally explains the values.
+type fate uint8
+
+const (
+	queued fate = iota // until something else is known
+	missing
+	retrying
+	purged
+	processed
+	split
+	dead
+	held
+	skipped
+	expired
+)
+
+func (f fate) accounted() bool { return f >= processed }
+
+// lookup finds the fates of one pass.
+type lookup struct {
+	*comparison
+
+	// These are read when a message first lacks a claim.
+	letters map[uint64]account   // by key, and by event ID
+	calls   map[string]time.Time // until when each open call can take effect, by key
+}
+
+// account is the little that is kept of a dead letter.
+type account struct {
+	claim   string
+	changed int64
+	kept    bool
+}
+
+// resolve sets the fates of a page. A message can move from a dead letter to the held ones, and from both to a claim. So
+// the claims are read again at the end.
+func (l *lookup) resolve(ctx context.Context, page []*sent) error {
+	for _, m := range page {
+		m.due = m.at
+		l.readKey(ctx, l.rule, m)
+	}
+
+	steps := []func(context.Context, []*sent) error{l.claims, l.receipts, l.formerClaims, l.deadLetters, l.ordering, l.remainder}
+	if l.rule == nil {
+		steps[0], steps[1] = steps[1], steps[0]
+	}
+	for _, step := range steps {
+		rest := unaccounted(page)
+		if len(rest) == 0 {
+			break
+		}
+		if err := step(ctx, rest); err != nil {
+			return err
+		}
+	}
+
+	return l.awaitedNumbers(ctx, page)
+}
+
+func unaccounted(page []*sent) []*sent {
+	return slices.DeleteFunc(slices.Clone(page), func(m *sent) bool { return m.fate.accounted() })
+}
+
+// needsBodies is true if the rule for keys may read them, or that for ordering.
+func (c *comparison) needsBodies() bool {
+	reads := func(rule string) bool {
+		return strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents")
+	}
+
+	return c.ordered != nil && !c.ordered.ByHeaders() || reads(c.consumer.KeyRule) ||
+		slices.ContainsFunc(c.formerRules, func(f formerRule) bool { return reads(f.text) })
+}
+
+// readKey also returns the key that it has read, in original form.
+func (l *lookup) readKey(ctx context.Context, rule inbox.Key, m *sent) string {
+	if rule == nil || m.key != "" {
+		return ""
+	}
+
+	found, err := inbox.ReadKey(rule, l.view(m))
+	switch {
+	case err == nil:
+		m.key = inbox.StoredKey(found.Key)
+		m.keys = identity.KeysOf(found.Context(ctx), m.key)
+		return found.Key
+	case errors.Is(err, inbox.Skip):
+		m.fate = skipped
+	}
+
+	return ""
+}
+
+// claims looks up the keys, and the other rows of those that have an alias, or may be one.
+func (l *lookup) claims(ctx context.Context, page []*sent) error {
+	page = slices.DeleteFunc(slices.Clone(page), func(m *sent) bool { return m.key == "" })
+	rows := make([]inbox.Claim, len(page))
+	for i, m := range page {
+		rows[i] = inbox.Claim{Consumer: l.Consumer, Key: m.key}
+	}
+	records, err := l.site.Inbox.Lookup(ctx, rows...)
+	if err != nil {
+		return err
+	}
+
+	var paired []*sent
+	var more []inbox.Claim
+	for i, m := range page {
+		r := records[i]
+		if r.Horizon.After(l.consumer.Horizon) { // a purge runs
+			l.cutoff = later(l.cutoff, r.Horizon)
+		}
+		if p := m.keys; p != nil && (p.Alias != "" || r.Found && p.Yields(r.Content, true, false)) {
+			paired, more = append(paired, m), append(more, p.Rows(l.Consumer)...)
+		} else {
+			m.setClaim(r)
+		}
+	}
+	if records, err = l.site.Inbox.Lookup(ctx, more...); err != nil {
+		return err
+	}
+
+	next := func(_ context.Context, cs ...inbox.Claim) (own []inbox.Record, _ error) {
+		own, records = records[:len(cs)], records[len(cs):]
+		return own, nil
+	}
+	for _, m := range paired {
+		state, _ := m.keys.Lookup(ctx, next, inbox.Claim{Consumer: l.Consumer})
+		if r, ambiguous := m.keys.Deciding(state); !ambiguous {
+			m.setClaim(r)
+		}
+	}
+
+	return nil
+}
+
+func (m *sent) setClaim(r inbox.Record) {
+	switch {
+	case r.Split():
+		m.fate = split
+	case r.Found:
+		m.fate, m.claimed, m.print = processed, r.ProcessedAt, r.Fingerprint
+	}
+}
+
+func (l *lookup) receipts(ctx context.Context, page []*sent) error {
+	if l.site.store == nil {
+		return nil
+	}
+
+	ids := make([]string, len(page))
+	for i, m := range page {
+		ids[i] = inbox.StoredKey(m.eventID())
+	}
+	found, err := l.site.store.Receipts(ctx, l.names, ids)
+	for i, m := range page {
+		m.setReceipt(found[ids[i]])
+	}
+
+	return err
+}
+
+func (m *sent) setReceipt(r recovery.Receipt) {
+	m.key, m.due, m.failed = cmp.Or(m.key, r.Key), later(m.due, r.RetryAt), !r.RetryAt.IsZero()
+	if r.Skipped {
+		m.fate = skipped
+	}
+}
+
+// deadLetters also finds the claims of letters that were sent back under another key.
+func (l *lookup) deadLetters(ctx context.Context, page []*sent) error {
+	if err := l.readLetters(ctx); err != nil {
+		return err
+	}
+
+	var rekeyed []*sent
+	var rows []inbox.Claim
+	for _, m := range page {
+		a, ok := l.letters[l.letterHash('i', inbox.StoredKey(m.eventID()))]
+		if !ok {
+			a, ok = l.letters[l.letterHash('k', m.key)]
+		}
+		switch {
+		case !ok:
+		case a.kept:
+			m.fate = dead
+		default:
+			if m.due = later(m.due, time.UnixMicro(a.changed)); a.claim != "" {
+				rekeyed, rows = append(rekeyed, m), append(rows, inbox.Claim{Consumer: l.Consumer, Key: a.claim})
+			}
+		}
+	}
+
+	records, err := l.site.Inbox.Lookup(ctx, rows...)
+	for i, r := range records {
+		if rekeyed[i].setClaim(r); r.Found {
+			rekeyed[i].key, rekeyed[i].rekeyed = r.Claim.Key, true
+		}
+	}
+
+	return err
+}
+
+func (l *lookup) letterHash(kind byte, text string) uint64 {
+	return maphash.String(l.seed, text) + uint64(kind)
+}
+
+func (l *lookup) readLetters(ctx context.Context) error {
+	if l.letters != nil {
+		return nil
+	}
+	system := l.system.Of(l.site.Name)
+	if unread := system.Unread(); len(unread) > 0 {
+		unread[0].Err = errors.New("the consumer's dead letters may be there")
+		return unread[0]
+	}
+
+	l.letters = make(map[uint64]account)
+	add := func(kind byte, text string, a letter.Account) {
+		hash, changed := l.letterHash(kind, text), a.Changed.UnixMicro()
+		if old := l.letters[hash]; text != "" && !old.kept && (a.Kept || changed >= old.changed) {
+			l.letters[hash] = account{a.Claim, changed, a.Kept}
+		}
+	}
+	for _, table := range system.Tables() {
+		err := table.Accounts(ctx, l.consumer, func(a letter.Account) {
+			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil || len(l.formerRules) > 0 {
+				add('i', a.EventID, a)
+			}
+		})
+		if err != nil {
+			return table.Unreachable(err)
+		}
+	}
+
+	return nil
+}
+
+// remainder sorts the messages of which the consumer has nothing.
+func (l *lookup) remainder(ctx context.Context, page []*sent) error {
+	if l.calls == nil && l.site.Calls != nil && makesCalls(l.consumer) {
+		l.calls = make(map[string]time.Time)
+		for call, err := range ledgers.EachCall(ctx, l.site.Calls, "open") {
+			if err != nil {
+				return err
+			}
+			if slices.Contains(l.names, call.Consumer) {
+				l.calls[call.Key] = call.Until
+			}
+		}
+	}
+
+	for _, m := range page {
+		m.due = later(m.due, l.calls[m.key])
+		ms, err := strconv.ParseInt(m.Message.Metadata[wire.HeaderSendExpiration], 10, 64)
+
+		switch {
+		case err == nil && l.now.Sub(m.at).Milliseconds() > ms:
+			m.fate = expired
+		case m.first().Before(l.cutoff):
+			m.fate = purged
+		case m.due.After(m.at) && m.due.After(l.now):
+			m.fate = retrying
+		}
+	}
+
+	return nil
+}
+
+func makesCalls(c inbox.Consumer) bool { return strings.HasPrefix(c.KeyRule, "call ") }
+
+// sentView shows a kept message to a key rule, as the consumer gets it.
+type sentView struct {
+	*sent
+
+	amqp bool
+}
+
+func (c *comparison) view(m *sent) sentView { return sentView{m, c.topology.Broker == ""} }
+
+func (v sentView) Header(name string) (any, bool) {
+	if text, ok := v.Message.Metadata[name]; ok || !v.amqp || name != wire.MetadataRoutingKey {
+		return text, ok
+	}
+
+	return v.Topic, true
+}
+
+func (v sentView) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(v.Message.Metadata, want, match)
+}
+
+func (v sentView) MessageID() string {
+	if v.amqp {
+		return cmp.Or(v.Message.Metadata["amqp-message-id"], v.Message.UUID)
+	}
+
+	return v.Message.UUID
+}
+
+func (v sentView) Body() []byte { return v.Message.Payload }

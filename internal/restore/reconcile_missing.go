@@ -1,0 +1,204 @@
+package restore
+
+import (
+	"cmp"
+	"container/heap"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+)
+
+// A message that is not accounted for is missing if it lies before a limit. There are two ways to find one:
+//
+//   - If no consumer is connected, nothing is unacknowledged. The broker's count says how many are queued, and these are
+//     the newest, except for those that a crash has returned to its head.
+//   - If the consumer runs, the limit is the oldest message that it has handled within the grace period. That holds with
+//     prefetch, lanes and partitions. If it has handled none and its queue is empty, the limit is the grace period itself.
+//
+// Dead letter queues and retry queues can hold messages of any age. While they have some that no receipt explains, the
+// missing ones can be counted, but not named. A message that waits for a retry is missing if all of its queues are empty.
+
+// place is the position of a message in the queue.
+type place struct {
+	micros int64
+	row
+}
+
+func (m *sent) place() place { return place{m.due.UnixMicro(), m.row()} }
+
+func (p place) compare(o place) int {
+	return cmp.Or(cmp.Compare(p.micros, o.micros), cmp.Compare(p.producer, o.producer), cmp.Compare(p.id, o.id))
+}
+
+// places is a heap with the earliest at the top.
+type places []place
+
+func (h *places) Len() int           { return len(*h) }
+func (h *places) Less(i, j int) bool { return (*h)[i].compare((*h)[j]) < 0 }
+func (h *places) Swap(i, j int)      { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }
+func (h *places) Push(p any)         { *h = append(*h, p.(place)) } //nolint:forcetypeassert // only observe pushes
+func (h *places) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
+
+// observe takes note of a message in the first pass.
+func (q *queueState) observe(m *sent) {
+	switch {
+	case m.fate == retrying:
+		if q.retrying++; m.failed && m.due.After(q.now.Add(q.sel.Grace)) && len(q.postponed) < maxRemembered {
+			q.postponed[m.place()] = true
+		}
+	case m.fate == queued && q.head[m.eventID()]:
+	case m.fate == queued && q.unattended():
+		if heap.Push(&q.newest, m.place()); len(q.newest) > q.unseen()+1 {
+			heap.Pop(&q.newest)
+		}
+	case m.fate != processed || m.claimed.Before(m.at.Add(-maxSkew)): // an earlier copy has made the claim
+	case m.claimed.Before(q.now.Add(-q.sel.Grace)):
+		q.newestHandled = later(q.newestHandled, m.at)
+	case q.oldestRecent.IsZero() || m.at.Before(q.oldestRecent):
+		q.oldestRecent = m.at
+	}
+}
+
+// decide sets the limit, after the first pass.
+func (q *queueState) decide(ctx context.Context) error {
+	if lost, err := q.retriesLost(ctx); err != nil {
+		return err
+	} else if !lost {
+		clear(q.postponed)
+	}
+
+	var d dlq.Depth
+	if q.depth != nil {
+		d = *q.depth
+	}
+	delayed := max(0, int64(d.Retrying)+q.outbox.Waiting()+q.outbox.Aside-q.retrying)
+	q.spare = int64(d.Dead)
+
+	switch {
+	case q.sub == nil && (q.depth == nil || d.RetriesUnknown):
+		q.doubt = "its retries cannot be counted, and it records them only with KeepSent"
+	case q.unattended():
+		q.spare += delayed
+		q.doubt = "its queue has " + advice.Plural(d.Waiting, "message")
+		if len(q.newest) > q.unseen() {
+			q.limit = q.newest[0]
+			q.nameless = q.unseen() > 0 && q.replayed().UnixMicro() > q.limit.micros // copies of old ones are among them
+		}
+	case q.stopped != "":
+		q.doubt = q.stopped + ", and it may hold messages that no broker counts"
+	case q.site.restore.Phase != recovery.Done:
+		q.doubt = "its database is being recovered, and it may hold messages that no broker counts"
+	default:
+		switch {
+		case q.sub == nil: // its retries leave no receipt, and come back at the end of the queue
+			q.spare += delayed + int64(d.Waiting)
+		case !q.replayed().IsZero() || q.site.restore.ID != 0:
+			q.spare += q.outbox.Replayed + q.outbox.Aside + max(0, q.outbox.Others-q.retrying)
+		default:
+			q.spare += q.outbox.Aside
+		}
+
+		return q.decideRunning(ctx)
+	}
+
+	return nil
+}
+
+// retriesLost reports that no queue has the postponed messages. It counts again, because they may have failed since the
+// first count, and several times, because a long delay passes through the consumer between two retry queues.
+func (q *queueState) retriesLost(ctx context.Context) (lost bool, err error) {
+	const counts, apart = 4, 300 * time.Millisecond
+
+	if len(q.postponed) == 0 || q.stopped != "" && !q.unattended() || q.requeued.After(q.now.Add(-q.sel.Grace)) {
+		return false, nil
+	}
+
+	again := &queueState{comparison: q.comparison}
+	for range counts {
+		again.count(ctx)
+		if d := again.depth; d == nil || d.RetriesUnknown || d.Waiting+d.Retrying+d.Dead > 0 {
+			return false, nil
+		}
+		if n, err := q.site.store.Queued(ctx, q.queue); err != nil || n.Waiting()+n.Aside > 0 {
+			return false, err
+		}
+		if err := backoff.Sleep(ctx, apart); err != nil {
+			return false, err
+		}
+	}
+
+	return true, nil
+}
+
+func (q *queueState) decideRunning(ctx context.Context) error {
+	slack, idle := q.sel.Grace/10, q.now.Add(-q.sel.Grace) // slack: a relay notes the time after it has published
+	limit := q.newestHandled.Add(-slack)
+	q.doubt = fmt.Sprintf("it has not been past them for %s", q.sel.Grace)
+
+	switch {
+	case !q.oldestRecent.IsZero():
+		limit = q.oldestRecent.Add(-slack)
+	case q.depth == nil:
+		q.doubt += ", and " + q.why
+	case q.depth.Waiting == 0 && idle.After(q.requeued):
+		stats, err := q.site.Inbox.Stats(ctx, q.Consumer) // it may be busy with messages that are not compared
+		if err != nil {
+			return err
+		}
+		if stats.Newest.Before(idle) {
+			limit = idle
+		}
+	}
+	if q.depth != nil && q.depth.Waiting == 0 {
+		q.doubt += "; its queue is empty, so they are prefetched or lost: look again then"
+	}
+	if limit.After(idle) {
+		limit = idle
+	}
+
+	if limit.After(q.requeued) {
+		q.limit = place{micros: limit.UnixMicro()}
+	}
+
+	return nil
+}
+
+// judge tells missing messages from queued ones, in the second pass.
+func (q *queueState) judge(m *sent, counts bool) {
+	switch {
+	case m.fate == retrying && q.postponed[m.place()]:
+		m.fate = missing
+	case m.fate != queued || q.head[m.eventID()] || m.place().compare(q.limit) > 0:
+	case m.failed && q.depth == nil:
+		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why
+	case q.rule == nil && !q.derivedFor(m):
+		q.doubt = "a func makes its keys, which it has recorded only since it has KeepSent"
+	case q.spare == 0 && !q.nameless:
+		m.fate = missing
+	case counts:
+		q.suspects++
+	}
+}
+
+// unnamed is how many of the queued ones are missing at least.
+func (q *queueState) unnamed() int64 { return max(0, q.suspects-q.spare) }
+
+// reason says why messages count as queued.
+func (q *queueState) reason() string {
+	switch {
+	case q.suspects == 0:
+		return q.doubt
+	case q.depth != nil && q.depth.Dead > 0:
+		return "it has " + advice.Plural(q.depth.Dead, "uncollected dead letter") + ": " +
+			advice.SuggestCollect("--until-empty", q.depth.DeadLetterQueue)
+	case q.spare == 0:
+		return "its queue may have replayed messages"
+	}
+
+	return "retries or replayed messages are on their way, and it is not known which"
+}

@@ -1,0 +1,186 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+)
+
+// lookupRows is how many messages are looked up at once.
+const lookupRows = 1000
+
+// producer is a database that keeps sent messages.
+type producer struct {
+	recovery.Bounds
+
+	name  string
+	index int
+	site  *site
+	// behind is how much earlier its clock is than that of the consumer.
+	behind time.Duration
+}
+
+func (p *producer) refresh(ctx context.Context) (err error) {
+	if p.Bounds, err = p.site.store.Bounds(ctx); err != nil {
+		return p.site.Unreachable(system.PartDatabase, err)
+	}
+
+	return nil
+}
+
+// oldest is in the future if it keeps nothing.
+func (p *producer) oldest() time.Time { return cmp.Or(p.Oldest, p.Now.Add(time.Hour)) }
+
+// sent is a kept message, and what one consumer knows of it.
+type sent struct {
+	recovery.Sent
+
+	from *producer
+	at   time.Time // At, by the consumer's clock
+	fate fate
+
+	key     string         // in stored form; "" if it is not known
+	keys    *identity.Keys // if its rule has several sources
+	claimed time.Time
+	print   []byte // the fingerprint of that claim
+	rekeyed bool   // key is not the one that its consumer would read today
+	// formerKey is its key in original form, if it was sent under a former rule whose end is declared.
+	formerKey string
+	// due is when it last entered the queue, or will. failed says that this was after a failure.
+	due    time.Time
+	failed bool
+	// repeated: the event was kept again later, and that copy stands for both.
+	repeated bool
+	// inTurn: it is ordered, and waits for no earlier number.
+	inTurn bool
+}
+
+// row identifies a kept message.
+type row struct {
+	producer int
+	id       int64
+}
+
+func (m *sent) row() row        { return row{m.from.index, m.ID} }
+func (m *sent) eventID() string { return m.Message.Metadata["event_id"] }
+
+// first returns a time before which no copy of the message was delivered.
+func (m *sent) first() time.Time {
+	if t, ok := wire.ParseFirstTime(m.Message.Metadata[wire.HeaderFirstTime]); ok && t.Before(m.at) {
+		return t
+	}
+
+	return m.at
+}
+
+// cursor has the last id that was read of each producer.
+type cursor map[*producer]int64
+
+func (c cursor) clone() cursor { return maps.Clone(c) }
+
+// start is the beginning of the comparison.
+func (c *comparison) start() cursor {
+	at := make(cursor)
+	for _, p := range c.producers {
+		if at[p] = 0; c.sel.Newest > 0 {
+			at[p] = max(0, p.Last-int64(c.sel.Newest))
+		}
+	}
+
+	return at
+}
+
+// feed is the unread rest of one producer's page.
+type feed struct {
+	*producer
+
+	filter recovery.SentFilter
+	page   []recovery.Sent
+	ended  bool
+}
+
+func (f *feed) head() time.Time { return f.page[0].At.Add(f.behind) }
+
+// fill reads the next page. It stops at the producer's Last, so that traffic does not keep a walk going.
+func (f *feed) fill(ctx context.Context) (err error) {
+	if f.filter.After < f.Last {
+		if f.page, err = f.site.store.SentPage(ctx, f.filter); err != nil {
+			return f.site.Unreachable(system.PartDatabase, err)
+		}
+	}
+	if len(f.page) > 0 {
+		f.filter.After = f.page[len(f.page)-1].ID
+	}
+	for len(f.page) > 0 && f.page[len(f.page)-1].ID > f.Last {
+		f.page = f.page[:len(f.page)-1]
+	}
+	f.ended = len(f.page) == 0
+
+	return nil
+}
+
+// walk merges the producers' messages after a cursor by their time, and visits them in pages, each with its fate. It
+// holds one page of each producer.
+func (c *comparison) walk(ctx context.Context, after cursor, bodies bool, visit func([]*sent) error) error {
+	var feeds []*feed
+	for _, p := range c.producers {
+		f := recovery.SentFilter{Topics: c.Topics, Since: c.sel.Since, Until: c.sel.Until, After: after[p], Bodies: bodies}
+		if f.Since.IsZero() && !c.cutoff.IsZero() && !c.Since.IsZero() {
+			f.Since = c.Since.Add(-p.behind)
+		}
+		feeds = append(feeds, &feed{producer: p, filter: f})
+	}
+
+	look := &lookup{comparison: c}
+	for {
+		more := false
+		for _, f := range feeds {
+			if len(f.page) == 0 && !f.ended {
+				if err := f.fill(ctx); err != nil {
+					return err
+				}
+			}
+			more = more || !f.ended
+		}
+		if !more {
+			return nil
+		}
+
+		page := c.merge(feeds)
+		if err := look.resolve(ctx, page); err != nil {
+			return err
+		}
+		if err := visit(page); err != nil {
+			return err
+		}
+	}
+}
+
+// merge takes the earliest messages, until a feed needs its next page.
+func (c *comparison) merge(feeds []*feed) (page []*sent) {
+	for len(page) < lookupRows {
+		var next *feed
+		for _, f := range feeds {
+			if !f.ended && (next == nil || f.head().Before(next.head())) {
+				next = f
+			}
+		}
+
+		if m := next.page[0]; c.reaches(m.Broker) {
+			page = append(page, &sent{Sent: m, from: next.producer, at: next.head()})
+		} else {
+			c.elsewhere[m.Topic] = next.producer
+		}
+		if next.page = next.page[1:]; len(next.page) == 0 {
+			break
+		}
+	}
+
+	return page
+}

@@ -1,0 +1,290 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// DefaultRecoverWait is the default of RecoverConfig.Wait.
+const DefaultRecoverWait = 10 * time.Minute
+
+// The steps of a recovery, in their order. After the loss of a broker, it has only check, start, replay and verify.
+const (
+	stepCheck    = "check"
+	stepHold     = "hold"
+	stepDrain    = "drain"
+	stepCounters = "counters"
+	stepStart    = "start"
+	stepMoves    = "moves"
+	stepReplay   = "replay"
+	stepResume   = "resume"
+	stepCatchUp  = "catch-up"
+	stepGaps     = "gaps"
+	stepCopies   = "copies"
+	stepUnread   = "unread"
+	stepVerify   = "verify"
+)
+
+// skippable are the steps that wait, and those that ask about topics.
+var skippable = []string{stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCatchUp, stepUnread}
+
+func waits(step string) bool { return step != stepMoves && step != stepUnread }
+
+// ErrUnfinished is in the error of a recovery that needs an operator: a wait has timed out, or problems are left.
+var ErrUnfinished = errors.New("the recovery needs an operator")
+
+// RecoverConfig says what has happened, and how to recover.
+type RecoverConfig struct {
+	Declared
+
+	// Restored names the databases that were restored from backups. It is empty with LostBroker.
+	Restored []string
+	// LostBroker says that the databases are intact, and that the broker has lost messages.
+	LostBroker bool
+	// At is when the lost database stopped, or later. It tells one restore from the next, see Recover.
+	At time.Time
+	// Abandon only lets the restored databases work again.
+	Abandon bool
+	// Note is required, except for a dry run.
+	Note inbox.Note
+	// DryRun checks and counts, and changes nothing.
+	DryRun bool
+	// Force is that of ReplayConfig. It also accepts that kept messages have expired.
+	Force bool
+	// Wait limits each wait. Defaults to DefaultRecoverWait.
+	Wait time.Duration
+	// Skip names the steps that neither wait nor ask.
+	Skip []string
+	// Confirm is asked before the first change, and its error ends the recovery. It may be nil.
+	Confirm func(question string) error
+	// Release is asked before ordered groups give up their missing numbers. If it is nil, they keep waiting.
+	Release func(question string) bool
+	// Start is called when the services that need a replay may start. It may be nil.
+	Start func(context.Context) error
+	// Report gets the result of each step, and what a step waits for. It may be nil.
+	Report func(RecoverStep)
+}
+
+// RecoverStep is one line of a recovery's progress.
+type RecoverStep struct {
+	Name string   `json:"step"`
+	Kind StepKind `json:"kind"`
+	Text string   `json:"text"`
+}
+
+// StepKind says what the text of a RecoverStep is.
+type StepKind string
+
+// The kinds.
+const (
+	Result  StepKind = "result"
+	Waiting StepKind = "waiting"
+	Warning StepKind = "warning"
+	// Left needs an operator.
+	Left StepKind = "problem"
+)
+
+// recoverer is one call of Recover.
+type recoverer struct {
+	*system.System
+	RecoverConfig
+
+	step     string
+	sites    []*restored
+	readers  []groups.Reader // of the restored producers, in other databases
+	planned  Replayed        // after the loss of a broker
+	missing  bool            // messages are, after the recovery
+	problems int
+}
+
+// Recover takes restored databases, or a broker that has lost its messages, back to ordinary operation. Its only state is
+// the phase in sekali_restores: to resume it, call it again.
+//
+// A restore is known by its time. If At is later than that of the latest recorded restore, it is a new one; otherwise that
+// one is continued. Without At, a database that has none gets one, and a recovery of the last hour is continued. An older
+// record may have come back with the backup, so then At is required.
+func Recover(ctx context.Context, s *system.System, c RecoverConfig) error {
+	if err := c.Check(); err != nil {
+		return err
+	}
+
+	r := &recoverer{System: new(*s), RecoverConfig: c}
+	for _, step := range r.steps() {
+		r.step = step.name
+		if err := step.run(ctx); err != nil {
+			return r.stopped(ctx, err)
+		}
+	}
+	if r.problems > 0 {
+		return fmt.Errorf("%w: see the %s above", ErrUnfinished, advice.Plural(r.problems, "problem"))
+	}
+
+	return nil
+}
+
+type step struct {
+	name string
+	run  func(context.Context) error
+}
+
+func (r *recoverer) steps() []step {
+	switch {
+	case r.Abandon:
+		return []step{{stepResume, r.abandon}}
+	case r.LostBroker && r.DryRun:
+		return []step{{stepCheck, r.checkIntact}}
+	case r.LostBroker:
+		return []step{
+			{stepCheck, r.checkIntact}, {stepStart, r.awaitQueues}, {stepReplay, r.refill}, {stepCopies, r.copies}, {stepVerify, r.verify},
+		}
+	case r.DryRun:
+		return []step{{stepCheck, r.check}}
+	}
+
+	return []step{
+		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
+		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp}, {stepGaps, r.gaps},
+		{stepCopies, r.copies}, {stepUnread, r.unread}, {stepVerify, r.verify},
+	}
+}
+
+// Check refuses a config that cannot be right in any system.
+func (c RecoverConfig) Check() error {
+	for _, name := range c.Skip {
+		if !slices.Contains(skippable, name) {
+			return fmt.Errorf("step %q cannot be skipped: skip one of %s", name, strings.Join(skippable, ", "))
+		}
+	}
+
+	switch {
+	case c.LostBroker && len(c.Restored) > 0:
+		return errors.New("one thing at a time: recover the restored databases first, and then the lost broker")
+	case !c.LostBroker && len(c.Restored) == 0:
+		return errors.New("name the restored databases, or say that the broker was lost")
+	case c.LostBroker && (c.Abandon || !c.At.IsZero() || !c.BackupAt.IsZero() || len(c.KeyRuleChanges) > 0):
+		return errors.New("a lost broker has no recorded restore, so there is no time to give, and nothing to abandon")
+	case c.Wait < 0:
+		return errors.New("the time to wait must not be negative")
+	case !c.DryRun && (strings.TrimSpace(c.Note.Who) == "" || strings.TrimSpace(c.Note.Why) == ""):
+		return dlq.ErrNoNote
+	}
+
+	return nil
+}
+
+// stopped adds the step to an error, and how to go on if services are held.
+func (r *recoverer) stopped(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		err = fmt.Errorf("interrupted: %w", context.Cause(ctx))
+	}
+	held := r.unfinished()
+	if len(held) == 0 {
+		return fmt.Errorf("%s: %w", r.step, err)
+	}
+
+	end := "."
+	if strings.HasSuffix(err.Error(), ".") { // as a command does
+		end = ""
+	}
+
+	return fmt.Errorf("%s: %w%s The services of %s stay held. To continue: %s or to give up: %s",
+		r.step, err, end, namesOf(held), r.command(""), shell.Command("sekali recover", "--abandon --why ...", r.operands()...))
+}
+
+// command returns the one that continues this recovery, at any later time.
+func (r *recoverer) command(flags string) string {
+	if r.LostBroker {
+		return "sekali recover --lost-broker " + flags + "--why ..."
+	}
+	earliest := slices.MinFunc(r.sites, func(a, b *restored) int { return a.restore.At.Compare(b.restore.At) })
+
+	for _, step := range r.Skip {
+		if !waits(step) {
+			flags = "--skip " + step + " " + flags
+		}
+	}
+
+	return r.commandAt(earliest.restore.At, r.flags()+flags)
+}
+
+func (r *recoverer) commandAt(at time.Time, flags string) string {
+	return shell.Command("sekali recover", "--at "+stamp(at)+" "+flags+"--why ...", r.operands()...)
+}
+
+func (r *recoverer) operands() (words []string) {
+	for _, name := range r.Restored {
+		words = append(words, shell.Word(name))
+	}
+
+	return words
+}
+
+func (r *recoverer) reportf(kind StepKind, format string, args ...any) {
+	if kind == Left {
+		r.problems++
+	}
+	if r.Report != nil {
+		r.Report(RecoverStep{r.step, kind, fmt.Sprintf(format, args...)})
+	}
+}
+
+func (r *recoverer) confirm(question string) error {
+	if r.Confirm == nil || r.DryRun {
+		return nil
+	}
+
+	return r.Confirm(question)
+}
+
+const (
+	// A wait looks so often, and less often if a look is costly.
+	lookFirst              = 5 * time.Millisecond
+	lookEvery, lookAtLeast = 200 * time.Millisecond, 10 * time.Second
+	// A wait says what it waits for after sayFirst, when a new process has sent a heartbeat, and then every sayEvery.
+	sayFirst, sayEvery = 3 * time.Second, 10 * time.Second
+)
+
+// await looks until nothing is pending. risk says what may happen if the step is skipped.
+func (r *recoverer) await(ctx context.Context, risk string, look func(context.Context) (pending string, err error)) error {
+	next := time.Now().Add(sayFirst)
+	if r.step == stepStart { // that is for the operator to do
+		next = time.Time{}
+	}
+
+	for end, pause := time.Now().Add(cmp.Or(r.Wait, DefaultRecoverWait)), lookFirst; ; pause = min(2*pause, lookEvery) {
+		began := time.Now()
+		pending, err := look(ctx)
+
+		switch {
+		case err != nil || pending == "":
+			return err
+		case slices.Contains(r.Skip, r.step):
+			r.reportf(Warning, "Skipped, so %s. %s", risk, pending)
+			return nil
+		case began.After(end):
+			r.reportf(Left, "%s", pending)
+			r.reportf(Warning, "If you go on without that, %s: %s", risk, r.command("--skip "+r.step+" "))
+			return fmt.Errorf("%w: the wait has timed out", ErrUnfinished)
+		case time.Now().After(next):
+			r.reportf(Waiting, "%s", pending)
+			next = time.Now().Add(sayEvery)
+		}
+
+		if err := backoff.Sleep(ctx, min(pause+2*time.Since(began), lookAtLeast)); err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,96 @@
+package restore
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+)
+
+// checkIntact is the check after the loss of a broker.
+func (r *recoverer) checkIntact(ctx context.Context) (err error) {
+	if err := r.checkOthers(ctx); err != nil {
+		return err
+	}
+	if r.planned, err = r.plan(ctx, nil); err != nil {
+		return err
+	}
+
+	n, _ := r.planned.Total()
+	r.reportf(Result, "The consumers lack %s, of which some may be on their way.", advice.Plural(n, "message"))
+	r.reportf(Warning, "Only messages that the given databases keep can be replayed. Those of other producers are lost, "+
+		"with their retries and uncollected dead letters: have them sent again, with the same IDs.")
+
+	return r.confirm("Replay " + advice.Plural(n, "message") + " to consumers whose databases were not restored")
+}
+
+// awaitQueues comes before the replay, because a topic's messages pass a queue by until it exists again.
+func (r *recoverer) awaitQueues(ctx context.Context) error {
+	began := time.Now()
+
+	err := r.await(ctx, "what is sent until their queues exist needs another replay", func(ctx context.Context) (string, error) {
+		var down []string
+		for _, one := range r.planned.replays {
+			if one.NotCompared != "" || one.consumer.Paused() {
+				continue
+			}
+			if up, err := r.hasQueue(ctx, one.comparison, began); err != nil {
+				return "", err
+			} else if !up {
+				down = append(down, one.Consumer)
+			}
+		}
+		if len(down) == 0 {
+			return "", nil
+		}
+
+		return fmt.Sprintf("Start the services of %s now, or restart them: they declare their queues.", strings.Join(down, ", ")), nil
+	})
+	if err == nil {
+		r.reportf(Result, "The consumers run.")
+	}
+
+	return err
+}
+
+// hasQueue asks the broker. If that cannot tell, a heartbeat since a time must do.
+func (r *recoverer) hasQueue(ctx context.Context, c *comparison, since time.Time) (bool, error) {
+	if b := r.TimedBroker(); b != nil && b.VirtualHost() == c.broker {
+		if n, err := port.Count(ctx, b, c.queue); err == nil {
+			return !n.Missing && n.Consumers > 0, nil
+		}
+	}
+	why, err := r.notRunning(ctx, c.Database, c.Consumer, since)
+
+	return why == "", err
+}
+
+// refill replays to all consumers.
+func (r *recoverer) refill(ctx context.Context) error {
+	replayed, err := r.send(ctx, Selection{}, nil)
+	if err != nil {
+		return err
+	}
+
+	var running []*replay
+	for i, one := range replayed.replays {
+		if n := replayed.Consumers[i].Replayed; !one.consumer.Paused() {
+			running = append(running, one)
+		} else if n > 0 {
+			r.reportf(Warning, "%s is paused, and gets %s after: %s", one.Consumer, advice.Plural(n, "message"), advice.SuggestResume(one.Consumer))
+		}
+	}
+	if err := r.handled(ctx, "they may not have arrived", (*replay).taken, running...); err != nil {
+		return err
+	}
+
+	_, n := replayed.Total()
+	if r.reportf(Result, "%s replayed.", advice.Plural(n, "message")); n > 0 {
+		r.reportf(Warning, "Consumers without ordering got them after newer ones, and timers did not wait for them.")
+	}
+
+	return nil
+}

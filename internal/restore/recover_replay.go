@@ -1,0 +1,240 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/order"
+)
+
+// maxRounds ends the replay to handlers that keep each other busy forever.
+const maxRounds = 100
+
+// consuming are the databases that need a replay.
+func (r *recoverer) consuming() []*restored {
+	return slices.DeleteFunc(r.in(recovery.Replay), func(d *restored) bool { return len(d.topics) == 0 })
+}
+
+// start waits for the relays, which send the replay.
+func (r *recoverer) start(ctx context.Context) error {
+	all := r.consuming()
+	if len(all) == 0 {
+		return nil
+	}
+
+	if r.Start != nil {
+		if err := r.Start(ctx); err != nil {
+			return err
+		}
+	}
+
+	err := r.await(ctx, "the replay waits in the outbox", func(ctx context.Context) (string, error) {
+		var down []*restored
+		for _, d := range all {
+			relaying, err := d.store.Relaying(ctx)
+			if err != nil {
+				return "", d.Unreachable(system.PartDatabase, err)
+			}
+			if !relaying {
+				down = append(down, d)
+			}
+		}
+		if len(down) == 0 {
+			return "", nil
+		}
+		return "Start the service of " + namesOf(down) + " now, in its latest version. It gets its replay first, and defers other messages.", nil
+	})
+	if err == nil {
+		r.reportf(Result, "The service of %s runs.", namesOf(all))
+	}
+
+	return err
+}
+
+// replay goes in rounds, for two reasons. Another service's answer to lost work must wait until that work is done again, or
+// it would cancel a timer before it is set. And what the repeated work sends to a restored consumer is deferred like any
+// other message, but may be the one that cancels a timer of the backup.
+func (r *recoverer) replay(ctx context.Context) error {
+	all := r.consuming()
+	if len(all) == 0 {
+		return nil
+	}
+
+	var total int64
+	var before, last round
+	seen := make(map[*restored]int64) // the last row of sekali_sent
+	for n := 0; ; n++ {
+		more, err := r.repeatedWork(ctx, all, seen)
+		if err != nil {
+			return err
+		}
+		skips := slices.Contains(r.Skip, r.step)
+		if n > 0 && len(last.heldBack) == 0 && (!more || skips) {
+			break
+		}
+		if n > maxRounds {
+			r.reportf(Warning, "After %d rounds, old messages still cause new ones. These follow with the timers.", maxRounds)
+			break
+		}
+
+		causesFirst := !skips && !last.stuckSince(before) && n < maxRounds
+		before = last
+		if last, err = r.round(ctx, all, causesFirst); err != nil {
+			return err
+		}
+		total += last.sent
+	}
+	r.reportf(Result, "%s replayed to %s.", advice.Plural(total, "message"), namesOf(all))
+
+	return nil
+}
+
+// round is the result of one.
+type round struct {
+	sent     int64
+	heldBack map[row]bool
+}
+
+// stuckSince reports that all messages that were held back still are, as behind a gap.
+func (r round) stuckSince(before round) bool {
+	for m := range before.heldBack {
+		if !r.heldBack[m] {
+			return false
+		}
+	}
+
+	return len(before.heldBack) > 0
+}
+
+// round replays, and waits until that is handled. With causesFirst, it holds back each message that another one of them,
+// or a held one, has caused.
+func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool) (result round, err error) {
+	seed, lacking := maphash.MakeSeed(), make(map[uint64]bool)
+	result.heldBack = make(map[row]bool)
+	note := func(one *replay, m *sent) bool {
+		for _, name := range one.names {
+			lacking[maphash.Comparable(seed, wire.Cause{Consumer: name, Key: m.key})] = m.key != "" && one.riskOf(m) == safe
+		}
+		return true
+	}
+	ready := func(one *replay, m *sent) bool {
+		waits := slices.ContainsFunc(wire.LineageOf(m.Message.Metadata.Get), func(c wire.Cause) bool {
+			return lacking[maphash.Comparable(seed, c)] && (c.Key != m.key || !slices.Contains(one.names, c.Consumer))
+		})
+		if waits {
+			result.heldBack[m.row()] = true
+		}
+		return !waits
+	}
+
+	for _, d := range all {
+		if !causesFirst {
+			break
+		}
+		if plan, err := Replay(ctx, r.System, r.lostBy(d), ReplayConfig{DryRun: true, Force: r.Force, only: note}); err != nil {
+			return result, plan.unfinished(err)
+		}
+		if d.Order == nil {
+			continue
+		}
+
+		held, err := d.Order.Held(ctx, order.Filter{})
+		if err != nil {
+			return result, d.Unreachable(system.PartOrdering, err)
+		}
+		for _, h := range held {
+			lacking[maphash.Comparable(seed, wire.Cause{Consumer: h.Consumer, Key: h.Key})] = true
+		}
+	}
+
+	var replays []*replay
+	for _, d := range all {
+		replayed, err := r.send(ctx, r.lostBy(d), ready)
+		if err != nil {
+			return result, err
+		}
+		_, n := replayed.Total()
+		replays, result.sent = append(replays, replayed.replays...), result.sent+n
+	}
+
+	const risk = "timers that they cancel may fire, and newer messages overtake them"
+	err = r.handled(ctx, risk, func(_ *replay, m *sent) bool { return m.fate.accounted() }, replays...)
+
+	return result, err
+}
+
+// repeatedWork reports whether the restored databases have sent each other more messages of chains that began before the
+// restore. It advances seen.
+func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[*restored]int64) (more bool, err error) {
+	var topics []string
+	var at time.Time
+	for _, d := range all {
+		topics, at = append(topics, d.topics...), later(at, d.restore.At)
+	}
+
+	for _, d := range all {
+		bounds, err := d.store.Bounds(ctx)
+		if err != nil {
+			return false, d.Unreachable(system.PartDatabase, err)
+		}
+		err = r.await(ctx, "timers that they cancel may fire", func(ctx context.Context) (string, error) {
+			n, err := d.store.Unsent(ctx, topics, bounds.Now)
+			if n == 0 {
+				return "", err
+			}
+			return fmt.Sprintf("The outbox of %s has %s to send: see sekali status", d.Name, advice.Plural(n, "message")), err
+		})
+		if err != nil {
+			return false, err
+		}
+
+		after, known := seen[d]
+		if !known {
+			after = bounds.Last
+		}
+		seen[d] = after
+		err = d.EachSentPage(ctx, recovery.SentFilter{Topics: topics, After: after}, func(page []recovery.Sent) (bool, error) {
+			for _, m := range page {
+				first, _ := wire.ParseFirstTime(m.Message.Metadata[wire.HeaderFirstTime])
+				seen[d], more = m.ID, more || !first.After(at)
+			}
+			return true, nil
+		})
+		if err != nil {
+			return false, d.Unreachable(system.PartDatabase, err)
+		}
+	}
+
+	return more, nil
+}
+
+func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, *sent) bool) (Replayed, error) {
+	said := time.Now()
+	c := ReplayConfig{
+		Note: r.Note, Force: r.Force, Intact: r.LostBroker, only: only,
+		Progress: func(p ReplayProgress) {
+			if time.Since(said) > sayEvery {
+				r.reportf(Waiting, "%s", strings.TrimSpace(fmt.Sprintf("%d of %s are sent. %s", p.Sent, advice.Plural(p.Total, "message"), p.Waiting)))
+				said = time.Now()
+			}
+		},
+	}
+	if !r.LostBroker && !slices.Contains(r.Skip, r.step) { // after a lost broker, each wait would be one for live traffic
+		c.between = func(ctx context.Context, pending func(context.Context) (string, error)) error {
+			return r.await(ctx, "messages of one queue may overtake older ones of another, or of the same key", pending)
+		}
+	}
+
+	replayed, err := Replay(ctx, r.System, sel, c)
+
+	return replayed, cmp.Or(replayed.unfinished(err), replayed.unread())
+}

@@ -1,0 +1,290 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+// gapAge is how long a group may wait after its consumer has caught up, as for a retry.
+const gapAge = 10 * time.Second
+
+// handled waits until the messages of replays, or of their plans, are over.
+func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay, *sent) bool, all ...*replay) error {
+	return r.await(ctx, risk, func(ctx context.Context) (string, error) {
+		var pending []string
+		for _, one := range all {
+			if one.planned == 0 {
+				continue
+			}
+			n, retries, err := one.outstanding(ctx, over)
+			if err != nil {
+				return "", one.site.Unreachable(system.PartDatabase, err)
+			}
+			if n > 0 {
+				pending = append(pending, one.lags(ctx, n, retries))
+			}
+		}
+
+		return strings.Join(pending, "; "), nil
+	})
+}
+
+// catchUp waits for the deferred messages, and for the repeated work to reach the ordered consumers.
+func (r *recoverer) catchUp(ctx context.Context) error {
+	const risk = "groups that would go on by themselves may be reported"
+
+	var selections []Selection
+	for _, d := range r.sites {
+		if len(d.topics) == 0 {
+			continue
+		}
+		selections = append(selections, Selection{Database: d.Name})
+
+		err := r.await(ctx, risk, func(ctx context.Context) (string, error) {
+			n, err := d.store.Deferred(ctx)
+			if n == 0 {
+				return "", err
+			}
+			return fmt.Sprintf("The relay of %s has yet to send %s.", d.Name, advice.Plural(n, "deferred message")), err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	for _, reader := range r.readers {
+		selections = append(selections, Selection{Database: reader.Database, Consumer: reader.Consumer})
+	}
+
+	for _, sel := range selections {
+		plan, err := Replay(ctx, r.System, sel, ReplayConfig{DryRun: true, Intact: true, Force: true})
+		if err != nil && !errors.Is(err, ErrRefused) {
+			return err
+		}
+		if r.missing = slices.ContainsFunc(plan.Consumers, func(c ReplayedTo) bool { return c.Missing+c.Unnamed > 0 }); r.missing {
+			return nil // they will not come, as verify says
+		}
+
+		over := func(_ *replay, m *sent) bool { return m.fate.accounted() || m.fate == retrying }
+		if err := r.handled(ctx, risk, over, plan.replays...); err != nil {
+			return err
+		}
+	}
+	if err := r.reachOthers(ctx); err != nil {
+		return err
+	}
+	if len(selections) > 0 {
+		r.reportf(Result, "The consumers have caught up.")
+	}
+
+	return nil
+}
+
+// reachOthers waits until the running consumers of other databases have what the restored ones sent, so that verify sees
+// their conflicts.
+func (r *recoverer) reachOthers(ctx context.Context) error {
+	only := func(one *replay, m *sent) bool {
+		return slices.Contains(r.Restored, m.from.name) && !slices.Contains(r.Restored, one.Database) &&
+			one.state.stopped == "" && m.fate != missing && !m.At.Before(m.from.site.restore.At)
+	}
+	plan, err := Replay(ctx, r.System, Selection{}, ReplayConfig{DryRun: true, Intact: true, Force: true, only: only})
+	if err != nil && !errors.Is(err, ErrRefused) {
+		return err
+	}
+
+	over := func(_ *replay, m *sent) bool { return m.fate.accounted() || m.fate == retrying }
+
+	return r.handled(ctx, "conflicts of the repeated events may go unreported", over, plan.replays...)
+}
+
+// gaps releases the groups of the restored consumers and their readers whose missing messages exist nowhere.
+func (r *recoverer) gaps(ctx context.Context) error {
+	if r.missing {
+		return nil
+	}
+
+	var stuck []GroupSelection
+	for _, d := range r.Databases {
+		consumers, err := r.stuckIn(ctx, d)
+		if err != nil {
+			return d.Unreachable(system.PartOrdering, err)
+		}
+		for _, name := range consumers {
+			stuck = append(stuck, GroupSelection{Database: d.Name, Consumer: name, MinAge: gapAge})
+		}
+	}
+	if len(stuck) == 0 {
+		r.reportf(Result, "No ordered group waits.")
+	}
+
+	for _, sel := range stuck {
+		if err := r.release(ctx, sel); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// stuckIn returns the affected consumers with a group that waits now, and still does after gapAge.
+func (r *recoverer) stuckIn(ctx context.Context, d system.Database) (names []string, err error) {
+	if d.Order == nil || d.Inbox == nil {
+		return nil, nil
+	}
+	now, err := d.Inbox.Clock(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for end := time.Now().Add(gapAge); ; names = nil {
+		all, err := d.Order.Stats(ctx)
+		for _, s := range all {
+			reads := slices.ContainsFunc(r.readers, func(o groups.Reader) bool { return o.Database == d.Name && o.Consumer == s.Consumer })
+			if s.Since.Before(now) && (reads || slices.Contains(r.Restored, d.Name)) {
+				names = append(names, s.Consumer)
+			}
+		}
+		if err != nil || len(names) == 0 || time.Now().After(end) {
+			return names, err
+		}
+		if err := backoff.Sleep(ctx, lookEvery); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (r *recoverer) release(ctx context.Context, sel GroupSelection) error {
+	released, err := ReleaseGroups(ctx, r.System, sel, true, r.Note)
+	if err != nil {
+		return err
+	}
+
+	if n, _ := released.Total(); n > 0 {
+		what := fmt.Sprintf("%s of %s continue without messages that no database has", advice.Plural(n, "group"), sel.Consumer)
+		if r.Release == nil || !r.Release("Let "+what+", which cannot be undone") {
+			r.reportf(Left, "To let %s: %s", what, shell.Command("sekali order release", "--why ...", shell.Word(sel.Consumer)))
+		} else if released, err = ReleaseGroups(ctx, r.System, sel, false, r.Note); err != nil {
+			return err
+		} else {
+			n, _ = released.Total()
+			r.reportf(Result, "%s: %s released, without the missing messages.", sel.Consumer, advice.Plural(n, "group"))
+		}
+	}
+
+	for _, c := range released.Consumers {
+		for _, left := range c.Left {
+			r.reportf(Left, "%s has %s", c.Consumer, left)
+		}
+	}
+
+	return nil
+}
+
+// verify reports all that is left for an operator.
+func (r *recoverer) verify(ctx context.Context) error {
+	result, err := Reconcile(ctx, r.System, Selection{}, nil)
+	if err != nil {
+		return err
+	}
+	for _, p := range result.Problems() {
+		r.reportf(Left, "%s", p.Text)
+	}
+	for _, u := range result.Unknown {
+		r.reportf(Left, "%s", u)
+	}
+	for _, c := range result.Consumers {
+		r.verifyHistory(c)
+		for _, note := range c.Notes {
+			if r.LostBroker || slices.Contains(r.Restored, c.Database) {
+				r.reportf(Warning, "%s: %s", c.Consumer, note)
+			}
+		}
+	}
+	if r.missing {
+		r.reportf(Left, "Messages are missing, so no group was released. If the broker has lost them: "+
+			"sekali recover --lost-broker --why ... If a database was restored again: %s", r.commandAt(wholeSecond(time.Now()), ""))
+	}
+
+	if err := errors.Join(r.verifyMoves(ctx), r.verifyOrphans(ctx), r.verifyRules(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
+		return err
+	}
+	if total := result.Total(); r.problems == 0 {
+		r.reportf(Result, "Recovered: none of %s is missing, and %d are on their way.", advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying)
+	}
+
+	return nil
+}
+
+// verifyHistory reports a consumer that the backup does not know. Only an operator knows since when it had been running.
+func (r *recoverer) verifyHistory(c Compared) {
+	for _, d := range r.sites {
+		if d.Name == c.Database && c.earlier > 0 && c.registered.After(d.restore.At.Add(-time.Second)) {
+			r.reportf(Left, "%s is newer than the backup, so what it had handled was not replayed. Give the time of its "+
+				"first deployment: %s", c.Consumer, shell.Command("sekali replay", "--since TIME --why ...", shell.Word(c.Consumer)))
+		}
+	}
+}
+
+func (r *recoverer) verifyCalls(ctx context.Context) error {
+	var uncertain []ledgers.UncertainCalls
+	for _, d := range r.Databases {
+		found, err := ledgers.Uncertain(ctx, d)
+		if uncertain = append(uncertain, found...); err != nil {
+			return d.Unreachable(system.PartCalls, err)
+		}
+	}
+	for _, u := range uncertain {
+		r.reportf(Left, "%s has %s: sekali --in %s calls list", u.Consumer, advice.Plural(u.Count, "uncertain call"), shell.Word(u.Database))
+	}
+
+	return nil
+}
+
+// verifyLetters counts the letters of the affected services. Of the others, it counts those that died since the restore.
+func (r *recoverer) verifyLetters(ctx context.Context) error {
+	for _, t := range r.Tables() {
+		var age time.Duration
+		table, sekali := system.Unknown{Kind: system.LettersTable}, "sekali"
+		if slices.ContainsFunc(r.Databases, func(d system.Database) bool { return d.Name == t.Name }) {
+			table, sekali = system.Unknown{Name: t.Name}, "sekali --in "+shell.Word(t.Name)
+		}
+		where := table.What()
+		if table.Kind != system.LettersTable && !r.LostBroker && !slices.Contains(r.Restored, t.Name) &&
+			!slices.ContainsFunc(r.readers, func(o groups.Reader) bool { return o.Database == t.Name }) {
+			for _, d := range r.sites {
+				age = max(age, time.Since(d.restore.At)+time.Second)
+			}
+		}
+
+		open, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}, MaxAge: age})
+		lost, lostErr := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Sent}, Verdicts: []dlq.Verdict{dlq.New}, MaxAge: age})
+		if table.Err = errors.Join(err, lostErr); table.Err != nil {
+			return table
+		}
+
+		if open > 0 {
+			doubt := ". A conflict may be a repeated event, and a letter of the backup may have been redriven or discarded since"
+			if r.LostBroker {
+				doubt = ""
+			}
+			r.reportf(Left, "%s has %s, which no replay sends%s: %s dlq kinds", where, advice.Plural(open, "dead letter"), doubt, sekali)
+		}
+		if lost > 0 {
+			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: "+
+				"%s dlq reopen --state sent --verdict new --why ...", where, advice.Plural(lost, "redriven letter"), sekali)
+		}
+	}
+
+	return nil
+}

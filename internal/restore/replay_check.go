@@ -1,0 +1,200 @@
+package restore
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// replay is the replay to one consumer.
+type replay struct {
+	*comparison
+
+	config            ReplayConfig
+	planned, replayed int64
+	risks             [riskKinds]risky
+	begun             time.Time // by the consumer's clock
+	oldest, newest    time.Time // of the planned messages
+}
+
+// risk is a way in which a replayed message could take effect twice.
+type risk uint8
+
+const (
+	safe risk = iota
+	claimPurged
+	ruleUndated
+	stillQueued
+	notDerived
+	callForgotten
+	riskKinds
+)
+
+// risky counts the messages that have one risk.
+type risky struct {
+	n, leftOut  int64
+	first, last time.Time // of sending
+}
+
+// riskOf returns what no flag has accepted.
+func (r *replay) riskOf(m *sent) risk {
+	restore := r.site.restore
+	history := m.at.Before(r.registered) && (restore.ID == 0 || m.first().After(restore.At))
+
+	switch {
+	case m.fate == purged && (!r.config.Force || r.sel.restored && r.sel.declared.BackupAt.IsZero()):
+		return claimPurged
+	case r.config.Intact || history:
+	case r.undated(m):
+		return ruleUndated
+	case m.formerKey != "" && r.surelyQueued(m):
+		return stillQueued
+	case r.site.Outbox != nil && !r.derivedFor(m) && !r.config.Force:
+		return notDerived
+	case makesCalls(r.consumer) && r.sub == nil, r.site.calls && restore.Phase != recovery.Replay && !m.first().Before(restore.At):
+		return callForgotten
+	}
+
+	return safe
+}
+
+// surelyQueued reports that the broker's count puts a message into the queue, and that no replay has.
+func (r *replay) surelyQueued(m *sent) bool {
+	counted := r.state.unattended() && r.state.depth.Waiting > 0
+
+	return counted && m.fate == queued && r.comparison.replayed().Before(r.site.restore.At) && !r.config.Force
+}
+
+// leavesOut reports that a risky message was not asked for, so that it is no reason to refuse: it may lie before the
+// default period, or it is live traffic of a new consumer that is filled with history.
+func (r *replay) leavesOut(m *sent, why risk) bool {
+	if why == claimPurged {
+		return r.sel.Since.IsZero() && !r.sel.restored
+	}
+
+	return m.fate != missing && !r.sel.Since.IsZero() && r.sel.Since.Before(r.registered) && r.site.restore.ID == 0
+}
+
+// wants reports whether a message that is not accounted for is among those that were asked for.
+func (r *replay) wants(m *sent) bool {
+	asked := !r.config.OnlyMissing || m.fate == missing || m.fate == purged
+
+	return asked && (r.config.only == nil || r.config.only(r, m))
+}
+
+// consider adds a message to the plan.
+func (r *replay) consider(m *sent) error {
+	if !r.wants(m) {
+		return nil
+	}
+
+	switch why := r.riskOf(m); {
+	case why == safe:
+		if r.planned++; r.planned == 1 {
+			r.oldest = m.at
+		}
+		r.newest = m.at
+	case r.leavesOut(m, why):
+		r.risks[why].leftOut++
+	default:
+		if r.risks[why].n++; r.risks[why].n == 1 {
+			r.risks[why].first = m.at
+		}
+		r.risks[why].last = later(r.risks[why].last, m.At)
+	}
+
+	return nil
+}
+
+// sends is consider for a later pass.
+func (r *replay) sends(m *sent) bool {
+	if m.fate.accounted() {
+		return false
+	}
+	r.state.judge(m, false)
+
+	return r.wants(m) && r.riskOf(m) == safe
+}
+
+// taken reports whether the consumer has dealt with a message since the replay began, if only by failing.
+func (r *replay) taken(m *sent) bool { return m.fate.accounted() || m.failed && m.due.After(r.begun) }
+
+// refusals says why nothing may be sent, each with its fix.
+func (r *replay) refusals() (all []string) {
+	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
+
+	switch phase := r.site.restore.Phase; {
+	case r.NotCompared != "" && r.sel.Consumer != "":
+		return []string{r.NotCompared}
+	case phase == recovery.Hold:
+		return []string{"its recovery is in the phase hold, in which no handler runs: continue with sekali recover"}
+	case phase == recovery.Replay && r.config.Intact:
+		return []string{"its database is being recovered from a restore, so it is not intact: leave out --intact"}
+	}
+
+	if n := r.risks[ruleUndated].leftOut + r.risks[notDerived].leftOut + r.risks[callForgotten].leftOut; n > 0 {
+		r.notef("%s since its first registration may still be queued, and are left out", advice.Plural(n, "message"))
+	}
+	if k := r.risks[ruleUndated]; k.n > 0 {
+		unlessIntact := "give --intact if its database was not restored; otherwise "
+		if r.sel.restored {
+			unlessIntact = ""
+		}
+		add("it lacks %s from before its key rule was changed, and a restore forgets under which rule they ran: %s%s",
+			advice.Plural(k.n, "message"), unlessIntact, r.askForDates(k.first))
+	}
+	if k := r.risks[stillQueued]; k.n > 0 {
+		add("%s from before the declared change of its key rule are still queued, and would run under both rules: give the time "+
+			"at which the old version first stopped, which is before %s", advice.Plural(k.n, "message"), stamp(k.first))
+	}
+	switch k := r.risks[claimPurged]; {
+	case k.n == 0:
+	case r.sel.restored:
+		add("it may lack %s, but %s: give the time up to which the backup had handled its messages with --backup-at TIME. "+
+			"If that is earlier, add --force, which runs the later ones that have no claim", advice.Plural(k.n, "message"), r.whyCutoff())
+	default:
+		add("%s may run twice, because %s: begin later with --since %s, or accept that with --force",
+			advice.Plural(k.n, "message"), r.whyCutoff(), stamp(k.last.Add(time.Second)))
+	}
+	if k := r.risks[notDerived]; k.n > 0 {
+		add("it may have handled %s without KeepSent, so after a restore it would publish their events again with new IDs: "+
+			"give --intact if its database was not restored, or --force if its handlers publish nothing or only IDs that "+
+			"they choose", advice.Plural(k.n, "message"))
+	}
+	if k := r.risks[callForgotten]; k.n > 0 {
+		fix := "otherwise run sekali recover"
+		if r.sub == nil {
+			fix = "otherwise set KeepSent in its service, and run sekali recover"
+		}
+		add("its service makes calls, and after a restore it would repeat those of %s: give --intact if its database was not "+
+			"restored; %s", advice.Plural(k.n, "message"), fix)
+	}
+	if why := r.obstacle(); why != "" && (r.planned > 0 || len(all) > 0) {
+		add("%s", why)
+	}
+
+	return all
+}
+
+// obstacle says what keeps any message from being sent, or "".
+func (r *replay) obstacle() string {
+	switch {
+	case r.consumer.Mode == inbox.Observe:
+		return "it is in mode observe, which runs duplicates: change it to mode enforce first"
+	case r.queue == "":
+		return "it has registered no queue: set Queue in its configuration, and start it"
+	case r.site.audit == nil:
+		return "its inbox is in no SQL database, where the replay would be recorded: send the messages with a program of your own"
+	case r.sub != nil:
+	case r.config.Queues == nil || r.system.VirtualHost() != r.broker:
+		return fmt.Sprintf("it does not have KeepSent, so the messages cannot go through its outbox: set that, "+
+			"or give the URL of its broker %q", r.broker)
+	case r.state.depth != nil && r.state.depth.Missing:
+		return fmt.Sprintf("its queue %q does not exist: start its service, or create the queue", r.queue)
+	}
+
+	return ""
+}

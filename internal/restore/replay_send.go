@@ -1,0 +1,208 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+const (
+	// batchRows is the most that one transaction sends.
+	batchRows = 250
+	// A replay waits while it is so many messages or bytes ahead of its consumer.
+	aheadRows, aheadBytes = 5000, 128 << 20
+	// silentWait is how long it waits before it says so.
+	silentWait = 3 * time.Second
+	// auditTimeout limits the last record of a replay that was interrupted.
+	auditTimeout = 5 * time.Second
+)
+
+// pace keeps the rate over all consumers, and reports the progress.
+type pace struct {
+	config      ReplayConfig
+	sent, total int64
+	begun       time.Time // moves, so that the time of a wait is not made up for
+}
+
+func (p *pace) batchRows() int {
+	if p.config.Rate == 0 {
+		return batchRows
+	}
+
+	return int(min(batchRows, max(1, p.config.Rate/10)))
+}
+
+// await returns when the next batch is due.
+func (p *pace) await(ctx context.Context) error {
+	if p.config.Rate == 0 {
+		return context.Cause(ctx)
+	}
+
+	wait := time.Until(p.begun.Add(time.Duration(float64(p.sent) / p.config.Rate * float64(time.Second))))
+	if wait < 0 {
+		p.begun = p.begun.Add(-wait)
+	}
+
+	return cmp.Or(context.Cause(ctx), backoff.Sleep(ctx, wait))
+}
+
+func (p *pace) report(consumer, waiting string) {
+	if p.config.Progress != nil {
+		p.config.Progress(ReplayProgress{consumer, p.sent, max(p.sent, p.total), waiting})
+	}
+}
+
+// batch was sent, and may not have been handled yet. Its messages have lost their bodies.
+type batch struct {
+	msgs  []*sent
+	bytes int
+}
+
+func (r *replay) begin(ctx context.Context) (err error) {
+	if r.begun, err = r.site.Inbox.Clock(ctx); err != nil {
+		return r.site.Explained(err)
+	}
+
+	return r.record(ctx, audit.ActionReplay, r.describe())
+}
+
+// end records the result, and returns the error that ended the replay.
+func (r *replay) end(ctx context.Context, err error) error {
+	detail := fmt.Sprintf("%d of %d sent", r.replayed, r.planned)
+	if err != nil {
+		detail += ", then it was interrupted or failed"
+	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
+	defer cancel()
+
+	return errors.Join(cmp.Or(context.Cause(ctx), err), r.record(last, audit.ActionReplayEnd, detail))
+}
+
+func (r *replay) record(ctx context.Context, action, detail string) error {
+	if err := r.site.audit.Record(ctx, r.config.Note.Who, r.config.Note.Why, action, r.Consumer, detail); err != nil {
+		return fmt.Errorf("write the list of changes: %w", r.site.Explained(err))
+	}
+
+	return nil
+}
+
+func (r *replay) describe() string {
+	text := fmt.Sprintf("%s of %q since %s", advice.Plural(r.planned, "message"), r.Topics, stamp(r.Since))
+	if len(r.sel.From) > 0 {
+		text += " from " + strings.Join(r.sel.From, ", ")
+	}
+	if r.config.Intact {
+		text += ", declared intact"
+	}
+	if r.config.Force {
+		text += ", forced"
+	}
+
+	return text
+}
+
+func (r *replay) publish(ctx context.Context, msgs []*sent, pace *pace) (b batch, err error) {
+	to := r.config.Queues
+	if r.sub != nil {
+		to = r.site.store.ToQueue(r.sub.Owner)
+	}
+
+	copies := make([]*message.Message, len(msgs))
+	for i, m := range msgs {
+		if copies[i] = m.Replayed(r.queue); r.sub == nil {
+			r.prepareDirect(copies[i])
+		}
+		if m.formerKey != "" && !r.config.Intact { // so its events and calls get the IDs that they had
+			copies[i].Metadata[wire.HeaderKey] = wire.GivenKey(r.Consumer, m.formerKey)
+		}
+		b.bytes += len(m.Message.Payload)
+		m.Message.Payload = nil
+	}
+	b.msgs = slices.Clone(msgs)
+
+	errs := to.PublishEach(ctx, r.queue, copies...)
+	for _, err := range errs {
+		if err == nil {
+			r.replayed++
+			pace.sent++
+		}
+	}
+
+	return b, cmp.Or(errs...)
+}
+
+// prepareDirect does what the relay would. Other brokers than RabbitMQ may drop a UUID that they know.
+func (r *replay) prepareDirect(msg *message.Message) {
+	if r.topology.Broker == "" {
+		delete(msg.Metadata, copyid.Header)
+	} else {
+		copyid.Renew(msg)
+	}
+}
+
+// awaitRoom waits until the consumer has reached the oldest batch, if too much is ahead of it. It watches the fates
+// and no count, because every broker has those, and live traffic does not change them.
+func (r *replay) awaitRoom(ctx context.Context, ahead []batch, pace *pace) ([]batch, error) {
+	for since, pause := time.Now(), 10*time.Millisecond; ; pause = min(2*pause, time.Second) {
+		rows, bytes := 0, 0
+		for _, b := range ahead {
+			rows, bytes = rows+len(b.msgs), bytes+b.bytes
+		}
+		if rows < aheadRows && bytes < aheadBytes {
+			return ahead, nil
+		}
+
+		// The newest tell if the oldest were lost.
+		sample := slices.Clone(ahead[0].msgs)
+		for _, b := range ahead[1:] {
+			sample = append(sample, b.msgs[0])
+		}
+		if err := (&lookup{comparison: r.comparison}).resolve(ctx, sample[:min(len(sample), lookupRows)]); err != nil {
+			return ahead, r.site.Explained(err)
+		}
+		for i, b := range slices.Backward(ahead) {
+			if slices.ContainsFunc(b.msgs, r.taken) {
+				return r.awaitRoom(ctx, slices.Clone(ahead[i+1:]), pace)
+			}
+		}
+
+		if time.Since(since) > silentWait {
+			pace.report(r.Consumer, r.lags(ctx, int64(rows), 0))
+		}
+		if err := backoff.Sleep(ctx, pause); err != nil {
+			return ahead, err
+		}
+	}
+}
+
+// lags says that the consumer has yet to handle messages, of which some are retrying, and why.
+func (r *replay) lags(ctx context.Context, n, retrying int64) string {
+	now := &queueState{comparison: r.comparison}
+	if row, ok, err := r.site.Inbox.Consumer(ctx, r.Consumer); ok && err == nil {
+		r.consumer.PausedSince = row.PausedSince
+	}
+
+	why := "they are on their way: if the number does not fall, see sekali status"
+	switch _, err := now.readState(ctx); {
+	case r.consumer.Paused():
+		why = "it is paused: " + advice.SuggestResume(r.Consumer)
+	case err == nil && now.stopped != "":
+		why = now.stopped + ": start it, or see its log"
+	case retrying > 0:
+		why = fmt.Sprintf("%d of them wait for a retry or a call: see its log", retrying)
+	}
+
+	return fmt.Sprintf("%s has yet to handle %s, because %s", r.Consumer, advice.Plural(n, "message"), why)
+}
