@@ -92,6 +92,15 @@ func leftf(format string, args ...any) error {
 	return &exitError{fmt.Errorf(format, args...), exitLeft}
 }
 
+// failIfRefused gives a rule's refusal its exit code, so that it is printed as it is. Other errors stay.
+func failIfRefused(err error) error {
+	if _, ok := errors.AsType[system.RefusalError](err); ok {
+		return failf("%w", err)
+	}
+
+	return err
+}
+
 // run returns the exit code.
 func (a *app) run(ctx context.Context, args []string) int {
 	for _, arg := range args {

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
@@ -104,24 +105,23 @@ func (b *broker) explain(err error) error {
 	return source.ExplainBroker(b.String()+" ("+b.from+")", err)
 }
 
-// target is a queue, and what the broker says about it.
-type target struct {
-	queue   string
-	known   bool // the broker has said it
-	missing bool
-	ready   int
+// asSource describes the broker for the rules of collecting.
+func (b *broker) asSource() collect.Source {
+	return collect.Source{
+		Address: b.address, RabbitMQ: b.rabbit != nil, Look: b.look, Workers: b.concurrency(), Timeout: b.timeout,
+	}
 }
 
 // look asks the broker for the depth of queues.
-func (b *broker) look(ctx context.Context, all []target) error {
+func (b *broker) look(ctx context.Context, all []collect.Depth) error {
 	for i, t := range all {
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
-		n, err := b.port.Count(limited, t.queue)
+		n, err := b.port.Count(limited, t.Queue)
 		cancel()
 
 		switch e, _ := errors.AsType[*amqp.Error](err); {
 		case err == nil:
-			all[i] = target{queue: t.queue, known: true, missing: n.Missing, ready: n.Waiting}
+			all[i] = collect.Depth{Queue: t.Queue, Known: true, Missing: n.Missing, Ready: n.Waiting}
 		case errors.Is(err, errors.ErrUnsupported):
 		case e != nil && e.Code == amqp.AccessRefused: // publishing needs no permission on the queue
 		default:

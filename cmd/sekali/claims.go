@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/operate/claims"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -70,32 +71,21 @@ the handler wrote, and sends nothing.`,
 			if err != nil {
 				return err
 			}
-			if strings.HasPrefix(consumer.KeyRule, "call ") {
-				return failf("%s calls another service, and forgetting a claim does not repeat its call: to call again, redrive the dead letter with --as-new, or send the message with a new event_id", consumer.Name)
-			}
-			records, err := o.lookup(c.Context(), consumer.Name, args[1])
+			d := system.NewDatabase(system.Stores{Name: o.name, Inbox: o.box, Explain: o.source.Explain})
+			record, err := claims.PlanForget(c.Context(), d, consumer, args[1])
 			if err != nil {
-				return err
+				return failIfRefused(err)
 			}
-			claim := records[0].Claim
-			if len(records) > 1 {
-				return failf(`key %q is the printed form of one claim and the key of another: look at both with "sekali explain", and ask the authors of the producer`, args[1])
-			}
-			if !records[0].Found {
-				return failf("consumer %s has no claim of key %s: nothing to forget; the next copy runs anyway", consumer.Name, claim.Key)
-			}
+
+			claim := record.Claim
 			if err := a.ask(c.Context(), "This forgets that "+consumer.Name+" processed "+claim.Key); err != nil {
 				return err
 			}
-			deleted, err := o.box.Forget(c.Context(), claim, note)
-			if err != nil {
-				return o.source.Explain(err)
+			if err := claims.Forget(c.Context(), d, claim, note); err != nil {
+				return failIfRefused(err)
 			}
-			if !deleted {
-				return failf("the claim of key %s is gone already: another operator was faster", claim.Key)
-			}
-			a.out.Object(newClaimOut(o.name, records[0]), func() {
-				a.out.Linef("Forgotten: %s of %s (it was %s).", report.Printable(claim.Key), consumer.Name, describe(records[0]))
+			a.out.Object(newClaimOut(o.name, record), func() {
+				a.out.Linef("Forgotten: %s of %s (it was %s).", report.Printable(claim.Key), consumer.Name, describe(record))
 				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", advice.SuggestRedrive(claim.Key))
 			})
 			return nil
@@ -141,8 +131,8 @@ is shorter than the default retry window, it asks, and a script needs --yes.`,
 		l, err := a.letters(c.Context())
 		switch {
 		case err == nil:
-			if o.Stay, err = l.Needs(consumer); err != nil {
-				return failf("nothing was deleted: %w; its letters may need old claims", err)
+			if o.Stay, err = claims.Needs(&l.System, consumer); err != nil {
+				return failf("%w", err)
 			}
 			if err := a.allCollected(c.Context(), l, consumer.Name); err != nil {
 				return err
@@ -194,17 +184,9 @@ func (a *app) consequences(ctx context.Context, in openInbox, consumer inbox.Con
 	if err != nil {
 		return "", err
 	}
-	n := 0
-	unproven := dlq.Filter{Consumer: consumer.Name, States: open, Verdicts: []dlq.Verdict{dlq.New}}
-	for _, table := range l.Of(in.name).Tables() {
-		for letter, err := range table.Each(ctx, unproven, dlq.OldestFirst) {
-			if err != nil {
-				return "", l.explain(err)
-			}
-			if !letter.ClaimedAt.After(*horizon) {
-				n++
-			}
-		}
+	n, err := claims.Unproven(ctx, &l.System, in.name, consumer.Name, *horizon)
+	if err != nil {
+		return "", l.explain(err)
 	}
 	if n == 0 {
 		return "", nil

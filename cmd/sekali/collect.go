@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
@@ -17,9 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 func (a *app) dlqCollect() *cobra.Command {
@@ -67,14 +63,8 @@ It never sends a letter back, and never runs a handler.`,
 		b.workers = a.deprecated.concurrency
 		slices.Sort(queues)
 		queues = slices.Compact(queues)
-		question, err := a.collectable(c.Context(), l, b, queues)
-		if err != nil {
+		if err := a.confirmCollect(c.Context(), l, b, queues); err != nil {
 			return err
-		}
-		if question != "" {
-			if err := a.confirm(c.Context(), question); err != nil {
-				return err
-			}
 		}
 		tables, err := a.collecting(c.Context(), l, b, queues, diedIn)
 		if err != nil {
@@ -93,12 +83,13 @@ It never sends a letter back, and never runs a handler.`,
 		var total atomic.Int64
 		var running sync.WaitGroup
 		for i, queue := range queues {
-			all[i] = &collector{broker: b, queue: queue, untilEmpty: untilEmpty, stored: func() { show(total.Add(1), 0) }}
-			all[i].handle = tables[i].Collector(dlq.CollectorConfig{
+			all[i] = &collector{Collector: collect.Collector{Queue: queue, UntilEmpty: untilEmpty}}
+			all[i].Stored = func() { show(total.Add(1), 0) }
+			all[i].Store = tables[i].Collector(dlq.CollectorConfig{
 				Queue: diedIn, Unstorable: countedTopics{pub, &all[i].aside}, Merged: func() { all[i].merged.Add(1) },
 				Confirm: func(queue string) bool { return asked.given(ctx, queue) },
 			})
-			running.Go(func() { errs[i] = all[i].run(ctx) })
+			running.Go(func() { errs[i] = b.collect(ctx, &all[i].Collector) })
 		}
 		running.Wait()
 		end()
@@ -134,105 +125,48 @@ func (a *app) collecting(ctx context.Context, l *openLetters, b *broker, queues 
 	return tables, nil
 }
 
-// collectable refuses work queues and queues that do not exist, and says where letters stay that cannot be stored. It
-// returns a question if a retry queue is among them.
-func (a *app) collectable(ctx context.Context, l *openLetters, b *broker, queues []string) (question string, err error) {
-	registered, err := l.Letters.Queues(ctx, nil)
-	if err != nil {
-		return "", l.explain(err)
+// confirmCollect checks the queues, and asks if a retry queue is among them.
+func (a *app) confirmCollect(ctx context.Context, l *openLetters, b *broker, names []string) error {
+	if err := collect.CheckRegistry(ctx, &l.System, b.name(), names); err != nil {
+		return l.explain(failIfRefused(err))
 	}
-	for _, s := range registered {
-		for _, queue := range queues {
-			if s.Queue == wire.QueueName(b.name(), queue) {
-				return "", failf("queue %q is the work queue of consumer %q, not a dead letter queue: did you mean %s?", queue, s.Consumer, l.deadLetterQueue(ctx, s, queue))
-			}
-		}
+
+	plan, err := b.asSource().Check(ctx, names)
+	for _, queue := range plan.NoUnstorable {
+		a.logger().Info("there is no queue for letters that the database refuses, so they stay", "queue", queue)
 	}
-	var all []target
-	for _, queue := range queues {
-		all = append(all, target{queue: queue}, target{queue: queue + unstorable}, target{queue: rabbit.DeadLetterQueue(queue)})
+	if err != nil || !plan.EndsRetries {
+		return failIfRefused(err)
 	}
-	if err := b.look(ctx, all); err != nil {
-		return "", err
-	}
-	retrying := 0
-	for i, queue := range queues {
-		source, aside, own := all[3*i], all[3*i+1], all[3*i+2]
-		switch {
-		case source.missing && b.rabbit == nil:
-			return "", failf("there is no queue %q at %s: check its name, see sekali status", queue, b.address)
-		case source.missing:
-			return "", failf("there is no queue %q at %s: check its name (rabbitmqctl list_queues), and the virtual host in the URL", queue, b.address)
-		case !own.missing && b.rabbit != nil: // others make up names, or create queues on first use
-			return "", failf("queue %q is a work queue, because it has a dead letter queue: did you mean %s?", queue, own.queue)
-		}
-		if aside.missing {
-			a.logger().Info("there is no queue for letters that the database refuses, so they stay", "queue", aside.queue)
-		}
-		if strings.Contains(queue, ".retry.") {
-			retrying += source.ready
-			question = "This ends the automatic retries of " + plural(retrying, "message") + ": they wait as dead letters until you redrive them"
-		}
-	}
-	return question, nil
+
+	return a.confirm(ctx, "This ends the automatic retries of "+plural(plan.Retrying, "message")+
+		": they wait as dead letters until you redrive them")
 }
 
-// unstorable ends the name of the queue for letters that the database refuses.
-const unstorable = wire.Unstorable
-
-// collector moves the letters of one queue.
+// collector adds the counts that only "dlq collect" prints.
 type collector struct {
-	broker     *broker
-	queue      string
-	untilEmpty bool
-	handle     message.NoPublishHandlerFunc
-	aside      counter // letters that the database refused
-	stored     func()  // called after each letter
+	collect.Collector
 
-	done, failed atomic.Int64
-	merged       atomic.Int64 // those of done that are copies
+	aside  counter      // letters that the database refused
+	merged atomic.Int64 // letters in Done that are copies
 }
 
-// run collects until ctx ends. With untilEmpty, it also ends when the queue is empty, or when a
-// letter could not be stored.
-func (c *collector) run(ctx context.Context) error {
-	sub, err := c.broker.letters()
+// collect runs a collector on a subscriber of its own.
+func (b *broker) collect(ctx context.Context, c *collect.Collector) error {
+	sub, err := b.letters()
 	if err != nil {
 		return err
 	}
 	defer func() { _ = sub.Close() }()
 
-	config := drain.Config{Store: c.store, Workers: c.broker.concurrency()}
-	if c.untilEmpty {
-		config.Empty = func(ctx context.Context) (bool, error) {
-			now := []target{{queue: c.queue}}
-			err := c.broker.look(ctx, now)
-			return now[0].ready == 0 && (now[0].known || c.broker.rabbit != nil), err
-		}
-	}
-	if c.broker.rabbit == nil { // ActiveMQ counts what it never delivers, or nothing at all
-		config.Patience = c.broker.timeout
-	}
-
-	return c.broker.explain(drain.Run(ctx, sub, c.queue, config))
-}
-
-// store stores and counts one letter. The library logs why it failed.
-func (c *collector) store(msg *message.Message) error {
-	if err := c.handle(msg); err != nil {
-		c.failed.Add(1)
-		return err
-	}
-	c.done.Add(1)
-	c.stored()
-	return nil
+	return b.explain(c.Run(ctx, b.asSource(), sub))
 }
 
 // collected prints what was moved, and what is left.
 func (a *app) collected(ctx context.Context, b *broker, all []*collector) error {
-	left := make([]target, len(all))
+	left := make([]collect.Depth, len(all))
 	for i, c := range all {
-		left[i].queue = c.queue
+		left[i].Queue = c.Queue
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), a.flags.timeout)
 	defer cancel()
@@ -240,25 +174,25 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 	var failed, refused, stuck int64
 	for i, c := range all {
 		aside := c.aside.Load()
-		failed, refused, stuck = failed+c.failed.Load(), refused+aside, stuck+int64(left[i].ready)
-		result := map[string]any{"queue": c.queue, "collected": c.done.Load() - aside, "copies": c.merged.Load(), "failed": c.failed.Load(), "unstorable": aside, "left": left[i].ready}
-		if !left[i].known && b.rabbit == nil {
+		failed, refused, stuck = failed+c.Failed.Load(), refused+aside, stuck+int64(left[i].Ready)
+		result := map[string]any{"queue": c.Queue, "collected": c.Done.Load() - aside, "copies": c.merged.Load(), "failed": c.Failed.Load(), "unstorable": aside, "left": left[i].Ready}
+		if !left[i].Known && b.rabbit == nil {
 			result["left"] = nil
 		}
 		a.out.Object(result, func() {
 			rest := "the queue is empty"
 			switch {
-			case !left[i].known:
+			case !left[i].Known:
 				rest = "the broker does not say what is left"
-			case left[i].ready > 0:
-				rest = plural(left[i].ready, "letter") + " left in it"
+			case left[i].Ready > 0:
+				rest = plural(left[i].Ready, "letter") + " left in it"
 			}
-			a.out.Linef("Collected %s from %s; %s.", plural(c.done.Load()-aside, "letter"), report.Printable(c.queue), rest)
+			a.out.Linef("Collected %s from %s; %s.", plural(c.Done.Load()-aside, "letter"), report.Printable(c.Queue), rest)
 			if n := c.merged.Load(); n > 0 {
 				a.out.Linef("Copies of letters that were here already, and count once: %d.", n)
 			}
 			if aside > 0 {
-				a.out.Linef("Put aside: %s, which the database refused, to %s.", plural(aside, "letter"), report.Printable(c.queue+unstorable))
+				a.out.Linef("Put aside: %s, which the database refused, to %s.", plural(aside, "letter"), report.Printable(c.Queue+wire.Unstorable))
 			}
 		})
 	}
@@ -268,16 +202,10 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 		return leftf("%s could not be stored and went back to the queue: see the warnings above", plural(failed, "letter"))
 	case refused > 0:
 		return leftf("%s could not be stored: see the warnings above, and the queues that they were put into", plural(refused, "letter"))
-	case ctx.Err() != nil && all[0].untilEmpty:
+	case ctx.Err() != nil && all[0].UntilEmpty:
 		return leftf("interrupted: the rest is still in the queues; the same command continues")
-	case stuck > 0 && all[0].untilEmpty && b.rabbit == nil:
+	case stuck > 0 && all[0].UntilEmpty && b.rabbit == nil:
 		return leftf("%s did not come within %s (--timeout): %s", plural(stuck, "message"), b.timeout, queues.Undelivered)
 	}
 	return nil
-}
-
-// deadLetterQueue names that of a registered consumer, for a hint.
-func (l *openLetters) deadLetterQueue(ctx context.Context, s dlq.Status, queue string) string {
-	all, _ := l.Letters.Inbox(s.Inbox).Topologies(ctx)
-	return cmp.Or(cmp.Or(all[s.Consumer].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
 }

@@ -12,30 +12,22 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/operate/claims"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 )
 
-// retryWindow is how long a message is retried by default.
-func retryWindow() time.Duration {
-	policy := settle.DefaultPolicy()
-	policy.Delays = settle.DefaultDelays()
-	return policy.RetryWindow()
-}
-
 // confirmKeep asks if --keep is so short that copies of messages can still be under way.
 func (a *app) confirmKeep(ctx context.Context, keep time.Duration) error {
-	if keep >= retryWindow() {
+	if !claims.TooShort(keep) {
 		return nil
 	}
 
 	return a.confirm(ctx, fmt.Sprintf("--keep %s is shorter than the retry window of %s (m means minutes; 3 months are 90d)",
-		report.Duration(keep), report.Duration(retryWindow())))
+		report.Duration(keep), report.Duration(claims.RetryWindow())))
 }
 
-// allCollected refuses a purge while dead letters are in the broker: it is not known which claims they need.
+// allCollected asks the broker, and prints the result of claims.CheckCollected.
 func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string) error {
 	system := a.lettersSystem(l, nil)
 	if err := a.addBroker(ctx, system); err != nil {
@@ -46,20 +38,15 @@ func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string)
 		return l.explain(err)
 	}
 	a.warnUnasked(backlog.Unasked, "warning: claims that uncollected dead letters need are not kept", " (name the broker with --amqp)")
-	if len(backlog.Blind)+len(backlog.Unstorable) > 0 {
+	unread, err := claims.CheckCollected(backlog)
+	if unread {
 		a.stderr.Linef("sekali: warning: some dead letters cannot be read, so their claims are not kept: see sekali status")
 	}
+	if err != nil {
+		return leftf("%w", err)
+	}
 
-	var queues []string
-	n := 0
-	for _, q := range backlog.Uncollected {
-		queues, n = append(queues, q.Broker.DeadLetterQueue), n+q.Broker.Dead
-	}
-	if n == 0 {
-		return nil
-	}
-	return leftf("nothing was deleted, because %s may need old claims: first %s",
-		plural(n, "uncollected dead letter"), advice.SuggestCollect("--until-empty", queues...))
+	return nil
 }
 
 func (a *app) callsPurge() *cobra.Command {
@@ -110,7 +97,7 @@ func (a *app) optionalNote() dlq.Note {
 
 // confirmCallsKeep is confirmKeep if any call would be deleted.
 func (a *app) confirmCallsKeep(ctx context.Context, all []openCalls, keep time.Duration) error {
-	if keep >= retryWindow() {
+	if !claims.TooShort(keep) {
 		return nil
 	}
 

@@ -140,19 +140,20 @@ func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq
 		n := int64(s.Uncollected())
 		enough, stop := context.WithCancel(ctx) // others may die meanwhile
 		show, end := a.stderr.Progress("letters collected")
-		c := &collector{broker: b, queue: s.Broker.DeadLetterQueue, untilEmpty: true, handle: table.Letters.Collector(dlq.CollectorConfig{})}
-		c.stored = func() {
-			if show(c.done.Load(), n); c.done.Load() >= n {
+		c := &collect.Collector{Queue: s.Broker.DeadLetterQueue, UntilEmpty: true}
+		c.Store = table.Letters.Collector(dlq.CollectorConfig{})
+		c.Stored = func() {
+			if show(c.Done.Load(), n); c.Done.Load() >= n {
 				stop()
 			}
 		}
-		err = c.run(enough)
+		err = b.collect(enough, c)
 		stop()
 		end()
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
-		a.stderr.Linef("sekali: collected %s from %s", plural(c.done.Load(), "letter"), c.queue)
+		a.stderr.Linef("sekali: collected %s from %s", plural(c.Done.Load(), "letter"), c.Queue)
 	}
 	return context.Cause(ctx)
 }

@@ -257,7 +257,7 @@ func (l *lookup) readLetters(ctx context.Context) error {
 
 // remainder sorts the messages of which the consumer has nothing.
 func (l *lookup) remainder(ctx context.Context, page []*sent) error {
-	if l.calls == nil && l.site.Calls != nil && makesCalls(l.consumer) {
+	if l.calls == nil && l.site.Calls != nil && ledgers.MakesCalls(l.consumer) {
 		l.calls = make(map[string]time.Time)
 		for call, err := range ledgers.EachCall(ctx, l.site.Calls, "open") {
 			if err != nil {
@@ -285,8 +285,6 @@ func (l *lookup) remainder(ctx context.Context, page []*sent) error {
 
 	return nil
 }
-
-func makesCalls(c inbox.Consumer) bool { return strings.HasPrefix(c.KeyRule, "call ") }
 
 // sentView shows a kept message to a key rule, as the consumer gets it.
 type sentView struct {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -172,7 +173,7 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 		}
 	}
 
-	at.calls = slices.ContainsFunc(consumers, makesCalls)
+	at.calls = slices.ContainsFunc(consumers, ledgers.MakesCalls)
 	for _, row := range consumers {
 		if row.KeyRule == identity.RequestRule {
 			continue

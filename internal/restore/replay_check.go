@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -54,7 +55,7 @@ func (r *replay) riskOf(m *sent) risk {
 		return stillQueued
 	case r.site.Outbox != nil && !r.derivedFor(m) && !r.config.Force:
 		return notDerived
-	case makesCalls(r.consumer) && r.sub == nil, r.site.calls && restore.Phase != recovery.Replay && !m.first().Before(restore.At):
+	case ledgers.MakesCalls(r.consumer) && r.sub == nil, r.site.calls && restore.Phase != recovery.Replay && !m.first().Before(restore.At):
 		return callForgotten
 	}
 

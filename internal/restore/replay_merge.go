@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -143,7 +144,7 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 // change no rows that another handler reads.
 func untaken(ctx context.Context, all []*sender) (pending string, err error) {
 	for _, s := range all {
-		if makesCalls(s.consumer) {
+		if ledgers.MakesCalls(s.consumer) {
 			continue
 		}
 

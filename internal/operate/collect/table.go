@@ -61,5 +61,5 @@ var ErrNoHome = errors.New("name a table")
 // ownedBy reports whether a queue has one of the default names that belong to a work queue.
 func ownedBy(queue, work string) bool {
 	queue = strings.TrimSuffix(queue, wire.Unstorable)
-	return queue == work+".dlq" || strings.HasPrefix(queue, work+".retry.")
+	return queue == work+deadSuffix || strings.HasPrefix(queue, work+".retry.")
 }

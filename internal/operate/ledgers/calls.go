@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -271,3 +272,6 @@ func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []
 
 	return warnings, nil
 }
+
+// MakesCalls reports whether the registry marks a consumer as one that calls another service.
+func MakesCalls(c inbox.Consumer) bool { return strings.HasPrefix(c.KeyRule, "call ") }

@@ -130,29 +130,6 @@ func first[T any](all []T, limit int) []T {
 	return all[:min(len(all), cmp.Or(max(limit, 0), defaultLimit))]
 }
 
-// Needs is dlq.Letters.Needs of all tables. It fails if one cannot be read.
-func (s *System) Needs(c inbox.Consumer) (func(context.Context, []inbox.Claim) ([]bool, error), error) {
-	tables, err := s.Complete()
-	var all []func(context.Context, []inbox.Claim) ([]bool, error)
-	for _, t := range tables {
-		all = append(all, t.Needs(c))
-	}
-
-	return func(ctx context.Context, claims []inbox.Claim) ([]bool, error) {
-		stay := make([]bool, len(claims))
-		for _, needs := range all {
-			needed, err := needs(ctx, claims)
-			if err != nil {
-				return nil, err
-			}
-			for i := range needed {
-				stay[i] = stay[i] || needed[i]
-			}
-		}
-		return stay, nil
-	}, err
-}
-
 // ErrAmbiguous means that an id needs the name of its table.
 var ErrAmbiguous = errors.New("say which is meant")
 

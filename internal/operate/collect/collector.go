@@ -1,0 +1,52 @@
+package collect
+
+import (
+	"context"
+	"sync/atomic"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/transport/drain"
+)
+
+// Collector moves the letters of one queue.
+type Collector struct {
+	Queue      string
+	UntilEmpty bool
+	// Store is the result of dlq.Letters.Collector, which logs why it fails.
+	Store message.NoPublishHandlerFunc
+	// Stored is called after each letter.
+	Stored func()
+
+	// Done and Failed count the calls of Store.
+	Done, Failed atomic.Int64
+}
+
+// Run collects until ctx ends. With UntilEmpty, it also ends when the queue is empty, or when a letter could not be
+// stored.
+func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber) error {
+	config := drain.Config{Store: c.storeCounted, Workers: from.Workers}
+	if c.UntilEmpty {
+		config.Empty = func(ctx context.Context) (bool, error) {
+			now := []Depth{{Queue: c.Queue}}
+			err := from.Look(ctx, now)
+			return now[0].Ready == 0 && (now[0].Known || from.RabbitMQ), err
+		}
+	}
+	if !from.RabbitMQ { // ActiveMQ counts what it never delivers, or nothing at all
+		config.Patience = from.Timeout
+	}
+
+	return drain.Run(ctx, sub, c.Queue, config)
+}
+
+func (c *Collector) storeCounted(msg *message.Message) error {
+	if err := c.Store(msg); err != nil {
+		c.Failed.Add(1)
+		return err
+	}
+	c.Done.Add(1)
+	c.Stored()
+
+	return nil
+}
