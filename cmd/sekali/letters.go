@@ -305,7 +305,9 @@ It never changes a letter, and takes nothing from the broker.`,
 	return c
 }
 
-func (a *app) listRow(ctx context.Context, table *report.Table, l *openLetters, letter letters.Listed, body bool) error {
+func (a *app) listRow(
+	ctx context.Context, table *report.Table, l *openLetters, letter letters.Listed, body bool,
+) error {
 	out := listOut{letterOut: a.letterOut(letter.Judged, letter.In)}
 	if body {
 		part, err := l.In(letter.In)

@@ -153,7 +153,9 @@ func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error)
 }
 
 // ifNothingPlanned looks for a typing mistake, and for letters that are not collected yet.
-func (a *app) ifNothingPlanned(ctx context.Context, l *openLetters, f dlq.Filter, found []letters.Choice, plans []planned) error {
+func (a *app) ifNothingPlanned(
+	ctx context.Context, l *openLetters, f dlq.Filter, found []letters.Choice, plans []planned,
+) error {
 	if slices.ContainsFunc(plans, func(p planned) bool { return p.Plan.Looked > 0 }) {
 		return nil
 	}

@@ -125,7 +125,9 @@ func noLetter(ref string) error {
 }
 
 // bound is choose and letters.Bound. A name or an id that does not exist is an error.
-func (a *app) bound(ctx context.Context, l *openLetters, f filter, states ...dlq.State) ([]letters.Choice, int64, error) {
+func (a *app) bound(
+	ctx context.Context, l *openLetters, f filter, states ...dlq.State,
+) ([]letters.Choice, int64, error) {
 	all, err := a.choose(ctx, l, f)
 	if err != nil {
 		return nil, 0, err
@@ -154,7 +156,9 @@ func shares(all []letters.Choice) string {
 }
 
 // changeEach changes one table after the other, and returns the sum. An error says what was done before it.
-func (l *openLetters) changeEach(all []letters.Choice, change func(letters.Choice) (int64, error)) (sum int64, err error) {
+func (l *openLetters) changeEach(
+	all []letters.Choice, change func(letters.Choice) (int64, error),
+) (sum int64, err error) {
 	for _, c := range all {
 		n, err := change(c)
 		if sum += n; err != nil && !l.Several() {

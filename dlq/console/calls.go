@@ -96,7 +96,9 @@ func (h *Handler) resolve(r *http.Request, note dlq.Note) (string, error) {
 	return next, nil
 }
 
-func (h *Handler) sendResolved(r *http.Request, s *system.System, resolved []ledgers.Resolution, n dlq.Note) (next string, err error) {
+func (h *Handler) sendResolved(
+	r *http.Request, s *system.System, resolved []ledgers.Resolution, n dlq.Note,
+) (next string, err error) {
 	all, missing, err := ledgers.RedrivesOfCalls(r.Context(), s, resolved, n)
 	var runs []plannedRedrive
 	for _, c := range all {

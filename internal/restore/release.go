@@ -93,7 +93,9 @@ func (r Released) Total() (moved, left int64) {
 // ReleaseGroups lets waiting groups continue without the numbers that they lack now, or that are discarded letters. It
 // passes none that is an open letter, in an outbox, or kept for a replay. For a group with several gaps, the consumer
 // must run. After an error, the result has what was done until then.
-func ReleaseGroups(ctx context.Context, s *system.System, sel GroupSelection, dryRun bool, note inbox.Note) (Released, error) {
+func ReleaseGroups(
+	ctx context.Context, s *system.System, sel GroupSelection, dryRun bool, note inbox.Note,
+) (Released, error) {
 	all := Released{DryRun: dryRun}
 	if !dryRun && (strings.TrimSpace(note.Who) == "" || strings.TrimSpace(note.Why) == "") {
 		return all, dlq.ErrNoNote

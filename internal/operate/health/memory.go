@@ -23,7 +23,7 @@ const (
 
 // Memory is what a program that reads Health again and again remembers. The zero value is ready.
 type Memory struct {
-	// Patient makes Health wait for each comparison with sent messages, also in a large system.
+	// Patient makes Read wait for each comparison with sent messages, also in a large system.
 	Patient bool
 
 	mu        sync.Mutex

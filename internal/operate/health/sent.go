@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
-// Sample is how many of each producer's latest messages Health reconciles, so that it stays quick.
+// Sample is how many of each producer's latest messages Read reconciles, so that it stays quick.
 const Sample = 5000
 
 // Recovering is a restored database whose recovery has not ended.

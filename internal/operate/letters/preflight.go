@@ -69,7 +69,9 @@ func CheckCollecting(ctx context.Context, s *system.System, c dlq.RedriveConfig)
 	return preflight(ctx, s, c, queues.Named(s, first))
 }
 
-func preflight(ctx context.Context, s *system.System, c dlq.RedriveConfig, collected []queues.Queue) (Preflight, error) {
+func preflight(
+	ctx context.Context, s *system.System, c dlq.RedriveConfig, collected []queues.Queue,
+) (Preflight, error) {
 	if err := s.Partial(); err != nil {
 		return Preflight{Faults: []string{secret.Mask(err.Error())}}, nil
 	}

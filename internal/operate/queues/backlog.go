@@ -85,7 +85,7 @@ func (q Queue) Matches(f dlq.Filter) bool {
 	return (f.Consumer == "" || q.Consumer == f.Consumer) && (f.Queue == "" || q.Queue == f.Queue || q.Name == f.Queue)
 }
 
-// Uncollected is that part of Backlog.
+// Uncollected is that part of ReadBacklog.
 func Uncollected(ctx context.Context, s *system.System, f dlq.Filter) ([]dlq.Status, error) {
 	b, err := ReadBacklog(ctx, s, f)
 	return b.Uncollected, err

@@ -25,7 +25,9 @@ type Leftovers struct {
 }
 
 // FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox, and queue is its new one.
-func FindLeftovers(ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string) (left Leftovers) {
+func FindLeftovers(
+	ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string,
+) (left Leftovers) {
 	if c.Queue == "" {
 		return left
 	}
@@ -118,7 +120,9 @@ func (l *Leftovers) addBroker(queue string, old dlq.Status) {
 }
 
 // readers returns the topics of a consumer's present queue, and those of all other consumers.
-func readers(ctx context.Context, s *system.System, database string, c inbox.Consumer, left *Leftovers) (own, others topics) {
+func readers(
+	ctx context.Context, s *system.System, database string, c inbox.Consumer, left *Leftovers,
+) (own, others topics) {
 	own = topicsOf(c.Queue, c.Service)
 	for _, d := range s.Databases {
 		if d.Inbox == nil {
@@ -194,7 +198,9 @@ func bare(registered string) string {
 
 // MoveRetries addresses what waits for a consumer's queue in its own outbox to its new queue: retries, and replayed
 // or deferred messages.
-func MoveRetries(ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string, n inbox.Note) (int64, error) {
+func MoveRetries(
+	ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string, n inbox.Note,
+) (int64, error) {
 	from, to := bare(c.Queue), bare(queue)
 	at := slices.IndexFunc(s.Databases, func(d system.Database) bool { return d.Name == database && d.Outbox != nil })
 	if at < 0 || from == to {

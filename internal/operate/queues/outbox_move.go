@@ -75,7 +75,9 @@ func moveQueue(ctx context.Context, link *recovery.Link, from, to string, n inbo
 }
 
 // readdress changes the topic of some rows, and replaces a text in their metadata. It adds that to the audit log.
-func readdress(ctx context.Context, link *recovery.Link, which, from, to string, replace [2]string, n inbox.Note) (moved int64, err error) {
+func readdress(
+	ctx context.Context, link *recovery.Link, which, from, to string, replace [2]string, n inbox.Note,
+) (moved int64, err error) {
 	if link == nil {
 		return 0, system.ErrOutboxWrapped
 	}

@@ -40,7 +40,8 @@ type Queue struct {
 	// Observes says that its consumer is in mode observe, and so runs duplicates. That is no Problem: it may be meant.
 	Observes bool
 
-	Idle bool // it looks Untouched at this moment
+	// Idle says that it looks Untouched at this moment.
+	Idle bool `json:"-"`
 }
 
 // Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
@@ -82,10 +83,23 @@ func (q Queue) Blind() bool {
 	return q.Consumer != "" && q.BrokerName == "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
 }
 
+// Problem returns a problem that concerns the queue, without a Text.
+func (q Queue) Problem(area problem.Area, kind problem.Kind) problem.Problem {
+	return problem.Problem{Area: area, Kind: kind, Database: q.Inbox, Service: q.Service, Consumer: q.Consumer, Queue: q.Label()}
+}
+
 // Failing says that Failed messages Of so many have failed. Of is 0 if it is not known.
 type Failing struct {
 	Failed int64 `json:"failed"`
 	Of     int64 `json:"of,omitempty"`
+}
+
+func (f Failing) String() string {
+	if f.Of == 0 {
+		return advice.Plural(f.Failed, "message") + " failed"
+	}
+
+	return fmt.Sprintf("%d of %s failed", f.Failed, advice.Plural(f.Of, "message"))
 }
 
 // Rate is messages per minute. Failed counts attempts.
@@ -116,17 +130,4 @@ type Instance struct {
 	Stalls  []history.Stall `json:"stalls,omitempty"`
 	// Unrecorded says that it writes no history, so its counts and stalls are not known.
 	Unrecorded bool `json:"unrecorded,omitempty"`
-}
-
-// Problem returns a problem that concerns the queue, without a Text.
-func (q Queue) Problem(area problem.Area, kind problem.Kind) problem.Problem {
-	return problem.Problem{Area: area, Kind: kind, Database: q.Inbox, Service: q.Service, Consumer: q.Consumer, Queue: q.Label()}
-}
-
-func (f Failing) String() string {
-	if f.Of == 0 {
-		return advice.Plural(f.Failed, "message") + " failed"
-	}
-
-	return fmt.Sprintf("%d of %s failed", f.Failed, advice.Plural(f.Of, "message"))
 }

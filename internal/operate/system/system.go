@@ -11,7 +11,7 @@ import (
 
 // System is everything that an operator can reach. Build it with New and the methods that set and add its parts.
 type System struct {
-	// Letters is the table of dead letters. Only Explain works without it.
+	// Letters is the table of dead letters. Only trace.Explain works without it.
 	Letters *dlq.Letters
 	// Name of that table. Defaults to SharedTable.
 	Name string
