@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
@@ -14,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -293,7 +293,7 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 	case interrupted:
 		return leftf("interrupted: run %s stopped, nothing is lost or doubled. To continue: sekali dlq redrive --resume %s; to end it: sekali dlq redrive --cancel %s --why ...", run.ID, run.ID, run.ID)
 	case errors.Is(err, dlq.ErrPaused):
-		return leftf("the run paused: %s. Next: sekali dlq kinds; fix the cause; then sekali dlq redrive --resume %s", strings.TrimSuffix(run.Reason, ": "+dlq.ErrPaused.Error()), run.ID)
+		return leftf("the run paused: %s. Next: sekali dlq kinds; fix the cause; then sekali dlq redrive --resume %s", errortext.RunReason(run.Reason).WithoutAdvice(), run.ID)
 	case errors.Is(err, port.ErrUnconfirmed):
 		return leftf("the run paused: %s. To continue: sekali dlq redrive --resume %s", run.Reason, run.ID)
 	case errors.Is(err, dlq.ErrCancelled):

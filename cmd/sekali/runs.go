@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
 // total is one line of a summary.
@@ -217,7 +218,7 @@ func state(r dlq.Run) string {
 	case r.Reason == context.Canceled.Error(), r.Reason == "interrupt signal received", r.Reason == "terminated signal received":
 		return string(r.State) + " (interrupted)"
 	case r.Reason != "":
-		return fmt.Sprintf("%s (%s)", r.State, strings.TrimSuffix(r.Reason, ": "+dlq.ErrPaused.Error()))
+		return fmt.Sprintf("%s (%s)", r.State, errortext.RunReason(r.Reason).WithoutAdvice())
 	}
 	return string(r.State)
 }

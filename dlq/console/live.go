@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -60,7 +61,7 @@ func (p *progress) Abandoned() bool { return p.Stale && !p.Delegated }
 
 // Cause returns why it paused.
 func (p *progress) Cause() string {
-	return strings.TrimSuffix(p.Reason, ": "+dlq.ErrPaused.Error())
+	return errortext.RunReason(p.Reason).WithoutAdvice()
 }
 
 // Results returns how many letters have one.

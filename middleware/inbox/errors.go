@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -14,7 +15,7 @@ var (
 	ErrConflict = errors.New("key was processed before with other content: the producer used one key for two messages")
 	// ErrSplit means that the claim was committed without all of its writes, because a
 	// handler ended the transaction itself.
-	ErrSplit = errors.New("claim was committed without its writes: a handler ended the claim's transaction; find out what it wrote before you redrive")
+	ErrSplit = errors.New(errortext.Split)
 	// ErrNotRegistered means that the consumer has no row in the registry.
 	ErrNotRegistered = driver.ErrNotRegistered
 	// ErrPaused means that an operator paused the consumer. Do claims nothing then.

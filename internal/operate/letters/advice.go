@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
 // Judged is a letter with its verdict.
@@ -67,7 +66,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		for why := range doomed {
 			return "a redrive would fail again, because " + why
 		}
-		if strings.Contains(l.Error, calls.ErrUncertain.Error()) {
+		if errortext.Failure(l.Error).Uncertain() {
 			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %s --why ...", id)
 		}
 		return fmt.Sprintf("sekali dlq redrive %s --why ... sends it", id)

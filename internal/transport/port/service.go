@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -24,8 +25,7 @@ type Service struct {
 var ErrNotTaken = errors.New("no instance of its service works on it")
 
 // ErrUnconfirmed means that a run is paused, because the broker has not answered for some of its letters.
-var ErrUnconfirmed = errors.New("letters stay in sending, because the broker did not confirm them: " +
-	"resume the run when it is available; look for letters without a key first, then reopen, park or discard them")
+var ErrUnconfirmed = errors.New(errortext.RunUnconfirmed)
 
 // VirtualHost implements middleware.VirtualHoster. It is never empty, so that no other broker's publisher resumes the run.
 func (s Service) VirtualHost() string { return s.Broker }
