@@ -123,7 +123,7 @@ test-sim: ## Run many seeds of the simulation, which needs no servers
 .PHONY: test-mysql
 test-mysql: mysql ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
 	$(IN_MEMORY) SEKALI_MARIADB_DSN= SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$(MYSQL_BIN) \
-		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/core/txn -run /mariadb && \
+		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/core/join -run /mariadb && \
 		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-cluster

@@ -74,10 +74,6 @@ func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
 	r.history, r.leftovers = history.Of(r.inbox), history.LeftoversOf(on)
-	if c.Outbox != nil {
-		r.link = recovery.OfConfigured(c.Outbox, c.Logger)
-		r.config.Stack.Outbox = checkedOutbox{c.Outbox, recovery.LinkedTo(r.link)}
-	}
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))

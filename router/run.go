@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -35,6 +36,10 @@ func (r *Router) Run(ctx context.Context) error {
 	lifetime, end := context.WithCancel(ctx)
 	defer end()
 	r.lifetime, r.plan, r.direct = lifetime, *startup.PlanOf(r), direct.Allowed(r)
+	if c := &r.config; c.Outbox != nil { // a wrapper may get its outbox after New
+		r.link = recovery.OfConfigured(c.Outbox, c.Logger)
+		c.Stack.Outbox = checkedOutbox{c.Outbox, recovery.LinkedTo(r.link)}
+	}
 	closeRouter := sync.OnceValue(func() error { r.closing.Store(true); return r.router.Close() })
 	r.others.end = closeRouter
 	err := r.start(ctx)

@@ -194,7 +194,7 @@ func (s *situation) relayFails(why string) {
 	go func() { ended <- box.Relay(ctx, refusing{errors.New(why)}) }()
 	s.t.Cleanup(func() { cancel(); s.must(<-ended) })
 
-	s.until("the relay reports it", func() bool { all, _ := history.Setbacks(ctx, box); return len(all) > 0 })
+	s.until("the relay reports it", func() bool { all, _ := history.SetbacksOf(box)(ctx); return len(all) > 0 })
 }
 
 // visit asks a console that is embedded as in a service. With a form, it posts.

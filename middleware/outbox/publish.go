@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -90,9 +91,9 @@ type Tx struct {
 	outbox *Outbox
 	ctx    context.Context //nolint:containedctx // of the handler; background without one
 	tx     *txn.Tx
-	exec   txn.Executor // tx itself, or the argument of In or InPgx
-	pool   pool         // instead of both, if In got no transaction
-	given  any          // that argument
+	exec   sqldb.Executor // tx itself, or the argument of In or InPgx
+	pool   pool           // instead of both, if In got no transaction
+	given  any            // that argument
 }
 
 var _ message.Publisher = (*Tx)(nil)
@@ -178,7 +179,7 @@ func (e pgxExecutor) Exec(ctx context.Context, query string, args ...any) (sql.R
 	return sqldriver.RowsAffected(tag.RowsAffected()), err
 }
 
-func (e pgxExecutor) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
+func (e pgxExecutor) QueryRow(ctx context.Context, query string, args ...any) sqldb.Row {
 	return e.tx.QueryRow(ctx, query, args...)
 }
 

@@ -61,7 +61,7 @@ func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 		if err := out.Ready(); !errors.Is(err, rabbit.ErrUnknown) {
 			t.Errorf("Ready during the stall: %v", err)
 		}
-		why, err := history.Setbacks(ctx, out)
+		why, err := history.SetbacksOf(out)(ctx)
 		if want := (history.Setback{Topic: "events", Text: rabbit.ErrUnknown.Error()}); err != nil || len(why) != 1 || why[0] != want {
 			t.Errorf("operators see %+v, %v", why, err)
 		}
@@ -72,7 +72,7 @@ func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 		}
 
 		<-time.After(2 * time.Second)
-		if why, err := history.Setbacks(ctx, out); err != nil || len(why) > 0 {
+		if why, err := history.SetbacksOf(out)(ctx); err != nil || len(why) > 0 {
 			t.Errorf("afterwards, operators see %+v, %v", why, err)
 		}
 

@@ -63,7 +63,7 @@ func (o *Outbox) holders(ctx context.Context) (all []relaylease.Holder, err erro
 	return all, err
 }
 
-// setbacks is history.Setbacks.
+// setbacks is the reader that history.SetbacksOf returns.
 func (o *Outbox) setbacks(ctx context.Context) (all []history.Setback, err error) {
 	holders, err := o.holders(ctx)
 	for _, h := range holders {

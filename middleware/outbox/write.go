@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -35,7 +36,7 @@ func (t *Tx) bound() (_ *Tx, release func()) {
 		b.tx.AfterCommit(t.outbox.Wake)
 		b.tx.MarkPublished()
 	}
-	if b.exec != txn.Executor(b.tx) { // a transaction of a repository has its turn already
+	if b.exec != sqldb.Executor(b.tx) { // a transaction of a repository has its turn already
 		return &b, func() {}
 	}
 	return &b, b.tx.Reserve(t.ctx)
@@ -184,7 +185,7 @@ type inserter struct {
 // ExecContext implements wsql.ContextExecutor.
 func (i inserter) ExecContext(ctx context.Context, query string, args ...any) (wsql.Result, error) {
 	t := i.tx
-	if t.exec != txn.Executor(t.tx) || !t.checked() {
+	if t.exec != sqldb.Executor(t.tx) || !t.checked() {
 		return t.exec.Exec(ctx, query, args...)
 	}
 

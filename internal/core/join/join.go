@@ -39,7 +39,7 @@ type Native interface{ Join() *Join }
 // Conn is the session under a Join. Only Executor and Locked are called without the lock.
 type Conn interface {
 	// Executor sends Sekali's own statements, which do not wait for other goroutines.
-	Executor() txn.Executor
+	Executor() sqldb.Executor
 	// Locked calls fn with the lock held, unless it returns an error of its own.
 	Locked(fn func() error) error
 	// Control sends statements without arguments or results.
@@ -108,7 +108,7 @@ func (j *Join) Rules() *Rules {
 }
 
 // Executor implements txn.Joined.
-func (j *Join) Executor() txn.Executor { return j.conn.Executor() }
+func (j *Join) Executor() sqldb.Executor { return j.conn.Executor() }
 
 // Failure implements txn.Joined.
 func (j *Join) Failure() error { return j.conn.Locked(j.conn.Failure) }

@@ -9,12 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Executor sends statements of our own in a transaction.
-type Executor = sqldb.Executor
-
-// Row is the result of Executor.QueryRow.
-type Row = sqldb.Row
-
 // Pipeliner is an Executor that can send a statement in one round trip with COMMIT.
 type Pipeliner interface {
 	// WithCommit keeps a write for the commit. If it fails then, nothing is committed.
@@ -32,7 +26,7 @@ type Pending struct {
 }
 
 // SQL returns the Executor of a transaction of database/sql.
-func SQL(tx driver.DBTX) Executor { return foreign{tx} }
+func SQL(tx driver.DBTX) sqldb.Executor { return foreign{tx} }
 
 // execer is the least that the handle of another SQL store has.
 type execer interface {
@@ -52,7 +46,7 @@ func (f foreign) Exec(ctx context.Context, query string, args ...any) (sql.Resul
 	return nil, ErrNoSQL
 }
 
-func (f foreign) QueryRow(ctx context.Context, query string, args ...any) Row {
+func (f foreign) QueryRow(ctx context.Context, query string, args ...any) sqldb.Row {
 	if h, ok := f.handle.(driver.DBTX); ok {
 		return h.QueryRowContext(ctx, query, args...)
 	}
@@ -69,7 +63,7 @@ func (tx *Tx) HasSQL() bool {
 	return ok || tx.Joined != nil
 }
 
-func (tx *Tx) executor() Executor {
+func (tx *Tx) executor() sqldb.Executor {
 	if tx.Joined != nil {
 		return tx.Joined.Executor()
 	}
@@ -82,7 +76,7 @@ func (tx *Tx) Exec(ctx context.Context, query string, args ...any) (sql.Result, 
 }
 
 // QueryRow implements Executor.
-func (tx *Tx) QueryRow(ctx context.Context, query string, args ...any) Row {
+func (tx *Tx) QueryRow(ctx context.Context, query string, args ...any) sqldb.Row {
 	return tx.executor().QueryRow(ctx, query, args...)
 }
 

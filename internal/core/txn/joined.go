@@ -3,13 +3,15 @@ package txn
 import (
 	"context"
 	"database/sql"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Joined is a transaction's session in one of our SQL stores, which the user's repositories share. Package join
 // implements it. The methods take the session's lock themselves.
 type Joined interface {
 	// Executor sends statements that do not wait for other goroutines, see Tx.Reserve.
-	Executor() Executor
+	Executor() sqldb.Executor
 	// Level returns the isolation level at which the transaction runs.
 	Level() sql.IsolationLevel
 	// Failure returns the error that keeps the transaction from accepting statements, or nil.

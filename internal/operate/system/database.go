@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"reflect"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -51,13 +52,17 @@ type Database struct {
 // NewDatabase looks up what the rules need of the stores. Users of the console may pass any Outbox, so a wrapper is
 // accepted here, and fails in the operations that need a hidden method.
 func NewDatabase(stores Stores) Database {
+	if v := reflect.ValueOf(stores.Outbox); v.Kind() == reflect.Pointer && v.IsNil() { // the lookups would panic
+		stores.Outbox = nil
+	}
+
 	box := stores.Outbox
 	d := Database{Stores: stores}
 	d.Monitor, _ = box.(OutboxMonitor)
 	d.Routes, _ = box.(OutboxRoutes)
 	d.Admin, _ = box.(OutboxAdmin)
 	d.Eraser, _ = box.(OutboxEraser)
-	d.Setbacks = func(ctx context.Context) ([]history.Setback, error) { return history.Setbacks(ctx, box) }
+	d.Setbacks = history.SetbacksOf(box)
 
 	if d.Link = recovery.Of(box); d.Pool == nil && d.Link != nil {
 		d.Pool = d.Link.Pool

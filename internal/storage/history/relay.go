@@ -22,11 +22,11 @@ func (l RelayLink) relayLink() RelayLink { return l }
 
 type relayLinked interface{ relayLink() RelayLink }
 
-// Setbacks returns what holds up the running relays of an *outbox.Outbox now, in any process. It needs no migration,
-// and is a few seconds behind. Relays of older releases report nothing, nor does a value that is no outbox.
-func Setbacks(ctx context.Context, outbox any) ([]Setback, error) {
+// SetbacksOf returns a reader of what holds up the running relays of an *outbox.Outbox, in any process. It needs no
+// migration, and is a few seconds behind. Relays of older releases report nothing, nor does any other value.
+func SetbacksOf(outbox any) func(context.Context) ([]Setback, error) {
 	if o, ok := outbox.(relayLinked); ok {
-		return o.relayLink().read(ctx)
+		return o.relayLink().read
 	}
-	return nil, nil
+	return func(context.Context) ([]Setback, error) { return nil, nil }
 }

@@ -1,3 +1,3 @@
 // Package recovery has the tables that outbox.Config.KeepSent needs: sent messages, subscriptions, receipts and
-// restores. Together they are the component "replay". The services write them, and package ops reads them.
+// restores. Together they are the component "replay". The services write them, and package restore reads them.
 package recovery

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 var (
@@ -71,7 +72,7 @@ func (*session) Streaming() bool { return false }
 func (h *handle) Join() *join.Join { return &h.session.join }
 
 // Executor implements join.Conn.
-func (s *session) Executor() txn.Executor { return executor{&s.ours} }
+func (s *session) Executor() sqldb.Executor { return executor{&s.ours} }
 
 // executor sends the statements of the outbox, of calls and of ordering.
 type executor struct{ handle *handle }
@@ -81,7 +82,7 @@ func (e executor) Exec(ctx context.Context, query string, args ...any) (sql.Resu
 }
 
 // QueryRow reads the row at once, so that no other goroutine finds the result open.
-func (e executor) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
+func (e executor) QueryRow(ctx context.Context, query string, args ...any) sqldb.Row {
 	return lateRow(func(dest ...any) error {
 		s := e.handle.session
 		if _, err := e.handle.enter(ctx, query); err != nil {

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
-	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -23,16 +22,16 @@ type joined struct {
 }
 
 var (
-	_ join.Conn    = (*joined)(nil)
-	_ txn.Executor = (*joined)(nil)
-	_ join.Native  = (*handle)(nil)
+	_ join.Conn      = (*joined)(nil)
+	_ sqldb.Executor = (*joined)(nil)
+	_ join.Native    = (*handle)(nil)
 )
 
 // Join implements join.Native.
 func (h *handle) Join() *join.Join { return &h.joined.join }
 
 // Executor implements join.Conn.
-func (j *joined) Executor() txn.Executor { return j }
+func (j *joined) Executor() sqldb.Executor { return j }
 
 // Locked implements join.Conn.
 func (j *joined) Locked(fn func() error) error {
@@ -108,7 +107,7 @@ func (j *joined) Streaming() bool {
 	return err == nil
 }
 
-// Exec implements txn.Executor.
+// Exec implements sqldb.Executor.
 func (j *joined) Exec(ctx context.Context, query string, args ...any) (sql.Result, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -116,8 +115,8 @@ func (j *joined) Exec(ctx context.Context, query string, args ...any) (sql.Resul
 	return j.handle.exec(ctx, nil, query, args)
 }
 
-// QueryRow implements txn.Executor.
-func (j *joined) QueryRow(ctx context.Context, query string, args ...any) txn.Row {
+// QueryRow implements sqldb.Executor.
+func (j *joined) QueryRow(ctx context.Context, query string, args ...any) sqldb.Row {
 	return lateRow(func(dest ...any) error {
 		j.mu.Lock()
 		defer j.mu.Unlock()

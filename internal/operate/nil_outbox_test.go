@@ -1,0 +1,14 @@
+package operate_test
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+func TestANilOutboxDoesNotStopTheStartOfAConsole(t *testing.T) {
+	if d := system.NewDatabase(system.Stores{Outbox: (*outbox.Outbox)(nil)}); d.Outbox != nil || d.Monitor != nil {
+		t.Errorf("the database has an outbox: %+v", d)
+	}
+}
