@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -92,7 +93,7 @@ func (r *run) already() (done bool, err error) {
 	if r.aliased != nil && r.aliased.record.New {
 		claims = append(claims, r.aliased.record.Claim)
 	}
-	if original := r.claim; r.hiding.given != r.claim.Key && plainText(r.hiding.given) {
+	if original := r.claim; r.hiding.given != r.claim.Key && wire.PlainText(r.hiding.given) {
 		original.Key = r.hiding.given
 		claims = append(claims, original)
 	}

@@ -1,39 +1,19 @@
 package inbox
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-const hashPrefix = "sha256:"
 
 // StoredKey returns the form in which the column message_key keeps a key, the same
 // for every database. Usually it is the key itself. It is "sha256:" and the hex
 // digest of the key's bytes if the key is longer than 200 bytes, is not UTF-8, has a
 // control character (U+0000-001F, 007F), or begins with "sha256:". Because of the
 // last rule, no key can be chosen to equal the hash of another one.
-func StoredKey(key string) string {
-	if len(key) <= driver.MaxKeyBytes && plainText(key) && !strings.HasPrefix(key, hashPrefix) {
-		return key
-	}
-	sum := sha256.Sum256([]byte(key))
-	return hashPrefix + hex.EncodeToString(sum[:])
-}
-
-// plainText reports whether s is UTF-8 without control characters.
-func plainText(s string) bool {
-	for i := range len(s) {
-		if s[i] < 0x20 || s[i] == 0x7f {
-			return false
-		}
-	}
-	return utf8.ValidString(s)
-}
+func StoredKey(key string) string { return wire.StoredKey(key) }
 
 // isBlank reports whether a key counts as absent: empty, or only spaces and tabs.
 func isBlank(key string) bool { return strings.Trim(key, " \t") == "" }
@@ -45,7 +25,7 @@ func checkConsumer(name string) error {
 		return fmt.Errorf("consumer name is empty: use the name of the queue, or one of your own")
 	case len(name) > driver.MaxConsumerBytes:
 		return fmt.Errorf("consumer name %q has %d bytes, the limit is %d: choose a shorter name", name, len(name), driver.MaxConsumerBytes)
-	case !plainText(name):
+	case !wire.PlainText(name):
 		return fmt.Errorf("consumer name %q must be UTF-8 without control characters", name)
 	}
 	return nil

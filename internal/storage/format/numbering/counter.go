@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Table has the producer's counters.
@@ -61,7 +60,7 @@ type Counter struct {
 // CounterOf returns the counter of a group in a stream.
 func CounterOf(stream, group string) Counter {
 	c := Counter{Key: key(stream, group)}
-	if stored := inbox.StoredKey(group); stored != group {
+	if stored := wire.StoredKey(group); stored != group {
 		c.Floor = StoredKey(stream, stored)
 	}
 
@@ -70,7 +69,7 @@ func CounterOf(stream, group string) Counter {
 
 // StoredKey returns the key that raises the counter of a group in stored form.
 func StoredKey(stream, stored string) string {
-	if inbox.StoredKey(stored) != stored { // only a hash is hashed again
+	if wire.StoredKey(stored) != stored { // only a hash is hashed again
 		return "floor/" + key(stream, stored)
 	}
 

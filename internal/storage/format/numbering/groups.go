@@ -66,7 +66,7 @@ func (c Consumer) Place(m inbox.Message) (p Place, ok bool) {
 		return Place{}, false
 	}
 
-	if p.Group = inbox.StoredKey(group.Key); Counted(c.Number) {
+	if p.Group = wire.StoredKey(group.Key); Counted(c.Number) {
 		p.Counter = Hash(NameOf(Headers(m)))
 	}
 

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"strconv"
 	"time"
-
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Facts are what a consumer knows about a message that it puts into a retry queue or
@@ -91,11 +89,16 @@ func setTime(headers map[string]string, name string, at time.Time) {
 // arithmetic with them must not overflow.
 const maxCount = 1 << 20
 
+// HeaderReader is the part of a message from which Facts are read.
+type HeaderReader interface {
+	Header(name string) (any, bool)
+}
+
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
 // FirstFailure, ClaimedAt and Redriven. A message with a reason is a dead letter that someone put
 // back by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
-func Before(m inbox.Message) (f Facts) {
+func Before(m HeaderReader) (f Facts) {
 	f.Redriven = header(m, HeaderRedrive) != ""
 	attempts, dead := header(m, HeaderAttempt), header(m, HeaderReason) != ""
 	f.Trial = f.Redriven && !dead && header(m, HeaderTrial) != ""
@@ -110,7 +113,7 @@ func Before(m inbox.Message) (f Facts) {
 
 // Early reports whether a retry came back before the time that its handler asked for. If so, it returns the facts
 // with which the message goes on waiting.
-func Early(m inbox.Message) (f Facts, early bool) {
+func Early(m HeaderReader) (f Facts, early bool) {
 	due, err := time.Parse(time.RFC3339Nano, header(m, HeaderNotBefore))
 	if err != nil || !time.Now().Before(due) {
 		return f, false
@@ -120,7 +123,7 @@ func Early(m inbox.Message) (f Facts, early bool) {
 }
 
 // Unchanged returns the facts with which a message goes on waiting, although it has not run.
-func Unchanged(m inbox.Message) Facts {
+func Unchanged(m HeaderReader) Facts {
 	f := Before(m)
 	f.NotBefore, _ = time.Parse(time.RFC3339Nano, header(m, HeaderNotBefore))
 	if text := header(m, HeaderLastError); text != "" {
@@ -129,7 +132,7 @@ func Unchanged(m inbox.Message) Facts {
 	return f
 }
 
-func header(m inbox.Message, name string) string {
+func header(m HeaderReader, name string) string {
 	v, _ := m.Header(name)
 	text, _ := v.(string)
 	return text

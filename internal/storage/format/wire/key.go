@@ -1,10 +1,12 @@
 package wire
 
 import (
+	"crypto/sha256"
 	"encoding/hex"
 	"strings"
+	"unicode/utf8"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // slashes escapes consumer names. Otherwise "a/b/k" would also be key "b/k" of consumer
@@ -28,12 +30,33 @@ func KeyFor(value string, names ...string) (key string, ok bool) {
 	return "", false
 }
 
+const hashPrefix = "sha256:"
+
+// StoredKey returns the form in which tables keep a key. inbox.StoredKey documents the rule.
+func StoredKey(key string) string {
+	if len(key) <= driver.MaxKeyBytes && PlainText(key) && !strings.HasPrefix(key, hashPrefix) {
+		return key
+	}
+	sum := sha256.Sum256([]byte(key))
+	return hashPrefix + hex.EncodeToString(sum[:])
+}
+
+// PlainText reports whether s is UTF-8 without control characters.
+func PlainText(s string) bool {
+	for i := range len(s) {
+		if s[i] < 0x20 || s[i] == 0x7f {
+			return false
+		}
+	}
+	return utf8.ValidString(s)
+}
+
 // StoredForms returns how a key may be stored: as an operator typed it, if that is the hash which
 // sekali prints for long keys, and as the inbox stores a key.
 func StoredForms(key string) []string {
-	digest, ok := strings.CutPrefix(key, "sha256:")
+	digest, ok := strings.CutPrefix(key, hashPrefix)
 	if b, err := hex.DecodeString(digest); ok && err == nil && len(b) == 32 {
-		return []string{key, inbox.StoredKey(key)}
+		return []string{key, StoredKey(key)}
 	}
-	return []string{inbox.StoredKey(key)}
+	return []string{StoredKey(key)}
 }
