@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -87,7 +87,7 @@ func (ch Change) edit(row Consumer, now time.Time, n Note) (_ Consumer, actions 
 		row.Mode = *ch.Mode
 	}
 	if ch.Queue != nil && *ch.Queue != row.Queue {
-		changed(actionQueue, fmt.Sprintf("%s -> %s", row.Queue, *ch.Queue))
+		changed(audit.ActionQueue, audit.Change{From: row.Queue, To: *ch.Queue}.Detail())
 		row.Queue = *ch.Queue
 	}
 	if ch.KeyRule != nil {
@@ -96,7 +96,7 @@ func (ch Change) edit(row Consumer, now time.Time, n Note) (_ Consumer, actions 
 			return row, nil, err
 		}
 		if rule != row.KeyRule {
-			changed("key-rule", fmt.Sprintf("%s -> %s", row.KeyRule, rule))
+			changed(audit.ActionKeyRule, audit.Change{From: row.KeyRule, To: rule}.Detail())
 			row.KeyRule = rule
 		}
 	}
@@ -121,7 +121,8 @@ func (ch Change) edit(row Consumer, now time.Time, n Note) (_ Consumer, actions 
 			row.PausedBy, row.PausedWhy = n.Who, n.Why
 			changed("pause", "")
 		case row.Paused():
-			changed("resume", fmt.Sprintf("paused since %s by %s: %s", row.PausedSince.UTC().Format(time.RFC3339), row.PausedBy, row.PausedWhy))
+			changed(audit.ActionResume, fmt.Sprintf("paused since %s by %s: %s",
+				row.PausedSince.UTC().Format(time.RFC3339), row.PausedBy, row.PausedWhy))
 			row.PausedSince, row.PausedBy, row.PausedWhy = time.Time{}, "", ""
 		}
 	}
@@ -197,7 +198,7 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 			row.FormerNames = slices.DeleteFunc(slices.Clone(row.FormerNames), func(f string) bool { return f == to || f == from })
 			row.FormerNames = append(row.FormerNames, from)
 			row.Name = to
-			return row, []Action{n.action(identity.RenameAction, to, identity.RenameDetail(from, to))}, nil
+			return row, []Action{n.action(audit.ActionRename, to, audit.Change{From: from, To: to}.Detail())}, nil
 		})
 		return err
 	})

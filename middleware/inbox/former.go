@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -23,14 +23,14 @@ func (b *Inbox) checkRenamed(ctx context.Context, rows []Consumer, c Consumer) e
 
 // renamedTo returns the present name of the consumer that had the name and the queue of c, or "".
 func (b *Inbox) renamedTo(ctx context.Context, rows []Consumer, c Consumer) (string, error) {
-	left := func(a Action) bool { return strings.HasPrefix(a.Detail, c.Queue+" -> ") }
+	left := func(a Action) bool { return audit.ChangedFrom(a.Detail, c.Queue) }
 	for _, row := range rows {
 		switch {
 		case !slices.Contains(row.FormerNames, c.Name):
 		case row.Queue == c.Queue:
 			return row.Name, nil
 		case row.Service == c.Service:
-			moves, err := b.history(ctx, row.Name, actionQueue)
+			moves, err := b.history(ctx, row.Name, audit.ActionQueue)
 			if err != nil {
 				return "", err
 			}

@@ -5,12 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
-	actionQueue = "queue"
 	// searchedActions is how many of the newest actions are read from a store that is no driver.HistoryStore.
 	searchedActions = 10_000
 	// recordTimeout limits the wait for a row that a purge has locked. The next start tries again.
@@ -26,7 +25,7 @@ func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (
 			found = append(found, a)
 		}
 
-		switch from, renamed := identity.FormerName(a); {
+		switch from, renamed := audit.FormerName(a); {
 		case renamed && a.Consumer == consumer:
 			consumer = from
 		case renamed && from == consumer:
@@ -39,7 +38,7 @@ func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (
 // actionsOf returns at least the renames and the actions of some kinds, newest first. limit is for a store that cannot choose.
 func (b *Inbox) actionsOf(ctx context.Context, limit int, kinds ...string) ([]Action, error) {
 	if store, ok := b.store.(driver.HistoryStore); ok {
-		return store.History(ctx, append([]string{identity.RenameAction}, kinds...)...)
+		return store.History(ctx, append([]string{audit.ActionRename}, kinds...)...)
 	}
 	return b.store.Actions(ctx, limit)
 }

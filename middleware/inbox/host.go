@@ -6,12 +6,9 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-// actionHost records that a consumer's bare queue name means the virtual host "/". The name alone does not prove it:
-// older releases register it for any host behind a wrapped publisher.
-const actionHost = "host"
 
 // checkHost records a consumer of the virtual host "/", and from then on refuses its name to other hosts.
 func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer, host string) error {
@@ -19,13 +16,13 @@ func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer, host str
 		return nil
 	}
 
-	actions, err := b.history(ctx, row.Name, actionHost, actionQueue)
-	switch recorded := len(actions) > 0 && actions[0].Action == actionHost; {
+	actions, err := b.history(ctx, row.Name, audit.ActionHost, audit.ActionQueue)
+	switch recorded := len(actions) > 0 && actions[0].Action == audit.ActionHost; {
 	case recorded && host != "/":
 		return driver.ConfigErrorf(op, `%w %q of virtual host "/", and this is host %q: `+movedOrNew, identity.ErrOtherQueue,
 			row.Queue, host, suggest("accept-queue", row.Name, "/"+url.PathEscape(host)+"/"+row.Queue))
 	case !recorded && host == "/" && err == nil:
-		err = b.record(ctx, row.Name, actionHost, "/", "registered in the default virtual host")
+		err = b.record(ctx, row.Name, audit.ActionHost, "/", "registered in the default virtual host")
 	}
 
 	if err != nil { // a service needs no permission on the actions

@@ -4,20 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-)
-
-// The ordering of a consumer is recorded in the audit log. Its key rule has no room for it, because older releases
-// compare that text.
-const (
-	actionFirstOrdering = "first-ordering" // by the first instance that starts
-	actionOrdering      = "ordering"       // by an operator
-
-	orderOff = "off"
 )
 
 // RegisterOrder records how a registered consumer is ordered, and from then on refuses another rule, see Change.Order.
@@ -28,7 +19,7 @@ func (b *Inbox) RegisterOrder(ctx context.Context, consumer, rule string) error 
 	}
 
 	op := fmt.Sprintf("register consumer %q", consumer)
-	if err := b.registerOrder(ctx, op, consumer, cmp.Or(rule, orderOff)); err != nil {
+	if err := b.registerOrder(ctx, op, consumer, cmp.Or(rule, audit.OrderingOff)); err != nil {
 		b.registry.end(consumer) // or its heartbeat would keep the operator from accepting the rule
 		return b.registerError(op, err)
 	}
@@ -43,7 +34,7 @@ func (b *Inbox) registerOrder(ctx context.Context, op, consumer, rule string) er
 	if recorded != "" && recorded != rule {
 		return changedOrdering(op, consumer, recorded, rule)
 	}
-	if recorded != "" && rule != orderOff {
+	if recorded != "" && rule != audit.OrderingOff {
 		return nil
 	}
 
@@ -56,10 +47,10 @@ func (b *Inbox) registerOrder(ctx context.Context, op, consumer, rule string) er
 		}
 	case err != nil:
 		return err
-	case held > 0 && rule == orderOff && recorded == "":
+	case held > 0 && rule == audit.OrderingOff && recorded == "":
 		return driver.ConfigErrorf(op, "it has no Order now, so its %d held messages would never run: "+
 			"deploy with the Order until sekali order list shows none", held)
-	case held > 0 && rule == orderOff:
+	case held > 0 && rule == audit.OrderingOff:
 		return driver.ConfigErrorf(op, "an older release has ordered it, and its %d held messages would never run: "+
 			"run that release until sekali order list shows none", held)
 	case recorded == "":
@@ -69,7 +60,7 @@ func (b *Inbox) registerOrder(ctx context.Context, op, consumer, rule string) er
 		return nil
 	}
 
-	if err := b.record(ctx, consumer, actionFirstOrdering, rule, "registered"); err != nil {
+	if err := b.record(ctx, consumer, audit.ActionFirstOrdering, rule, "registered"); err != nil {
 		b.warnAtStart(ctx, "the consumer's ordering is not recorded, so a change would go unnoticed", consumer, err)
 		return nil
 	}
@@ -81,9 +72,9 @@ func (b *Inbox) registerOrder(ctx context.Context, op, consumer, rule string) er
 
 // ordering returns the last rule that an operator accepted, or else the first that was registered, or "".
 func (b *Inbox) ordering(ctx context.Context, consumer string) (rule string, err error) {
-	actions, err := b.history(ctx, consumer, actionOrdering, actionFirstOrdering)
+	actions, err := b.history(ctx, consumer, audit.ActionOrdering, audit.ActionFirstOrdering)
 	for _, a := range actions {
-		if rule = a.Detail; a.Action == actionOrdering {
+		if rule = a.Detail; a.Action == audit.ActionOrdering {
 			break
 		}
 	}
@@ -92,7 +83,7 @@ func (b *Inbox) ordering(ctx context.Context, consumer string) (rule string, err
 
 func changedOrdering(op, consumer, recorded, rule string) error {
 	harm := "the two rules would wait for each other's messages"
-	switch orderOff {
+	switch audit.OrderingOff {
 	case recorded:
 		harm = "what an unordered instance handles leaves a gap"
 	case rule:
@@ -125,7 +116,7 @@ func (b *Inbox) orderRows(ctx context.Context, consumer string) (positions bool,
 // warnUnrecorded warns if a consumer of an older release seems to change its ordering. That is no proof: an ordered
 // consumer may have had no group yet, and positions outlast the Order.
 func (b *Inbox) warnUnrecorded(ctx context.Context, consumer, rule string, hasGroups bool) {
-	if hasGroups == (rule != orderOff) {
+	if hasGroups == (rule != audit.OrderingOff) {
 		return
 	}
 
@@ -154,11 +145,12 @@ func (b *Inbox) changeOrdering(ctx context.Context, consumer string, ch Change, 
 
 	recorded, err := b.ordering(ctx, consumer)
 	rule := *cmp.Or(ch.Order, &recorded)
-	switch ordered := strings.HasPrefix(rule, "group "); {
+	switch ordered := audit.IsOrdering(rule); {
 	case err != nil:
 		return nil, err
-	case ch.Order != nil && !ordered && rule != orderOff:
-		return nil, refuse("ordering %q is no rule: give %q, or copy the rule from the error of the service", rule, orderOff)
+	case ch.Order != nil && !ordered && rule != audit.OrderingOff:
+		return nil, refuse("ordering %q is no rule: give %q, or copy the rule from the error of the service",
+			rule, audit.OrderingOff)
 	case observe && ordered:
 		return nil, refuse("the consumer is ordered, and would stop in mode observe: turn its ordering off first")
 	case rule == recorded:
@@ -174,7 +166,7 @@ func (b *Inbox) changeOrdering(ctx context.Context, consumer string, ch Change, 
 			"one that was killed counts for %s", processNames(running), silentAfter)
 	}
 
-	if rule == orderOff {
+	if rule == audit.OrderingOff {
 		_, held, err := b.orderRows(ctx, consumer)
 		if err != nil {
 			return nil, err
@@ -184,5 +176,5 @@ func (b *Inbox) changeOrdering(ctx context.Context, consumer string, ch Change, 
 				"run the ordered version until sekali order list shows none", held)
 		}
 	}
-	return []Action{n.action(actionOrdering, consumer, rule)}, nil
+	return []Action{n.action(audit.ActionOrdering, consumer, rule)}, nil
 }

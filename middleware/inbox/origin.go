@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 )
 
 // origin returns an identity of the consumer that a rename, a move and a restore all keep: its service, its first name,
@@ -32,7 +32,7 @@ func (b *Inbox) origin(ctx context.Context, row Consumer) (string, error) {
 // firstName follows renames back. actions are newest first.
 func firstName(name string, actions []Action) (first string, earlierOwners int) {
 	for _, a := range actions {
-		switch from, renamed := identity.FormerName(a); {
+		switch from, renamed := audit.FormerName(a); {
 		case renamed && from == name:
 			earlierOwners++
 		case renamed && a.Consumer == name && earlierOwners == 0:

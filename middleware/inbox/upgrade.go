@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -41,8 +41,8 @@ func (b *Inbox) adoptVirtualHost(ctx context.Context, row, c Consumer) (Consumer
 
 // untouchedSinceUpgrade reports whether the consumer was migrated, and has not run, moved or been renamed since.
 func (b *Inbox) untouchedSinceUpgrade(ctx context.Context, consumer string) (bool, error) {
-	actions, err := b.history(ctx, consumer, "upgrade", actionQueue, identity.RenameAction)
-	if err != nil || len(actions) == 0 || actions[0].Action != "upgrade" {
+	actions, err := b.history(ctx, consumer, audit.ActionUpgrade, audit.ActionQueue, audit.ActionRename)
+	if err != nil || len(actions) == 0 || actions[0].Action != audit.ActionUpgrade {
 		return false, err
 	}
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -43,9 +44,9 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 
 	return s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		at := s.lock(q, consumer, []string{group})[0]
-		action := "order-start"
+		action := audit.ActionOrderStart
 		if single {
-			action = "order-skip"
+			action = audit.ActionOrderSkip
 		}
 
 		switch {
@@ -76,9 +77,6 @@ func (at locked) check(last int64) error {
 	return nil
 }
 
-// movedDetail describes a step in the audit log. It is stored data: it tells skipped numbers from used ones.
-const movedDetail = "next number %d -> %d"
-
 // step marks the numbers of a locked group up to last as done.
 type step struct {
 	from   position
@@ -101,7 +99,8 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 			changed = append(changed, consumer, counterKey(group), int64(moved))
 		}
 		stale = append(stale, at.notes...)
-		actions = append(actions, n.Who, n.Why, st.action, consumer, group, fmt.Sprintf(movedDetail, at.Next, st.last+1))
+		advance := audit.Advance{From: at.Next, To: st.last + 1}
+		actions = append(actions, n.Who, n.Why, st.action, consumer, group, advance.Detail())
 	}
 
 	insert := func(into, row, end string, args []any) {
@@ -132,7 +131,7 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = q.Affected("DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
-			q.Action(registry, n.Who, n.Why, "order-erase", "", forms[0], fmt.Sprintf("held messages: %d", erased))
+			q.Action(registry, n.Who, n.Why, audit.ActionOrderErase, "", forms[0], fmt.Sprintf("held messages: %d", erased))
 		}
 		return nil
 	})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -151,7 +152,7 @@ func (b bulk) Move(ctx context.Context, consumer string, moves []numbering.Move,
 				m, seen := page[i], page[i].From
 				unchanged := at.Next == seen.Next && at.Stopped == seen.Stopped && (seen.Failed || !at.Failed)
 				if unchanged && (at.Idle >= 0 || at.Stopped) && at.check(m.To-1) == nil {
-					steps, made = append(steps, step{at.position, m.To - 1, "order-release"}), append(made, m)
+					steps, made = append(steps, step{at.position, m.To - 1, audit.ActionOrderRelease}), append(made, m)
 				}
 			}
 			b.take(q, registry, consumer, steps, n)

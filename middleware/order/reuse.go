@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -59,13 +60,12 @@ func (t *turn) skipped(ctx context.Context, row inbox.Consumer) (skipped bool, e
 	err = t.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(...any)) {
 			var detail string
-			var from, to int64
 			scan(&detail)
-			if _, err := fmt.Sscanf(detail, movedDetail, &from, &to); err == nil && from <= t.n && t.n < to {
+			if advance, ok := audit.ParseAdvance(detail); ok && advance.From <= t.n && t.n < advance.To {
 				skipped = true
 			}
-		}, "SELECT detail FROM "+actions.Schema+"sekali_actions WHERE consumer IN ? AND message_key = ? AND action LIKE 'order-%'",
-			append(former, t.Consumer), t.key)
+		}, "SELECT detail FROM "+actions.Schema+"sekali_actions WHERE consumer IN ? AND message_key = ?"+
+			" AND action LIKE '"+audit.OrderActionPrefix+"%'", append(former, t.Consumer), t.key)
 	})
 	return skipped, err
 }

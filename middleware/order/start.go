@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -53,7 +54,7 @@ func (c *consumer) prepare(ctx context.Context) error {
 
 // rule describes what all instances of the consumer must agree on. The registry stores this text.
 func (c *consumer) rule() string {
-	return "group " + c.group.String() + "; number " + c.number.String()
+	return audit.Ordering{Group: c.group.String(), Number: c.number.String()}.Detail()
 }
 
 // checkDatabase writes a row through the inbox, and deletes it through the store.

@@ -5,25 +5,13 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // ErrOtherQueue begins the refusal of a consumer that is registered with another queue.
 var ErrOtherQueue = errors.New("the name belongs to queue")
-
-// RenameAction is the audit log's word for a rename.
-const RenameAction = "rename"
-
-// RenameDetail describes a rename in the audit log.
-func RenameDetail(from, to string) string { return from + " -> " + to }
-
-// FormerName returns the name that a consumer had before an action. ok is false if the action is no rename.
-func FormerName(a driver.Action) (name string, ok bool) {
-	name, ok = strings.CutSuffix(a.Detail, RenameDetail("", a.Consumer))
-	return name, ok && a.Action == RenameAction
-}
 
 // Registry is an inbox, or its store.
 type Registry interface {
@@ -74,7 +62,7 @@ func NameOwner(ctx context.Context, r Registry, all []driver.Consumer, name stri
 	actions, err := r.Actions(ctx, math.MaxInt32)
 	owner := ""
 	for _, a := range slices.Backward(actions) {
-		if from, ok := FormerName(a); ok && (from == name || from == owner) {
+		if from, ok := audit.FormerName(a); ok && (from == name || from == owner) {
 			owner = a.Consumer
 		}
 	}
