@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -54,12 +55,10 @@ func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Conte
 	})
 }
 
-// callMark begins the key rule of a consumer that makes calls. So the registry refuses a queue that changes
-// from one kind of handler to the other while processes of the old kind may run.
-const callMark = "call "
-
-// callKey is the key rule of such a consumer.
+// callKey is the key rule of a consumer that makes calls.
 type callKey struct{ Key }
 
 // String implements Key.
-func (k callKey) String() string { return callMark + k.Key.String() }
+func (k callKey) String() string {
+	return registryrow.KeyRule{Rule: k.Key.String(), MakesCalls: true}.String()
+}

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -192,7 +192,7 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 					return row, nil, err
 				}
 			}
-			if strings.HasPrefix(row.KeyRule, callMark) && driver.RenameOf(ctx) == nil {
+			if registryrow.ParseKeyRule(row.KeyRule).MakesCalls && driver.RenameOf(ctx) == nil {
 				return row, nil, refuse("the consumer makes calls, which must move with it: use Ledger.Rename of package calls")
 			}
 			row.FormerNames = slices.DeleteFunc(slices.Clone(row.FormerNames), func(f string) bool { return f == to || f == from })

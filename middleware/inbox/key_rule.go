@@ -3,6 +3,8 @@ package inbox
 import (
 	"fmt"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 )
 
 // ParseKey reads a key rule. A rule is one source, or several with commas between them. The first source that the
@@ -27,8 +29,8 @@ import (
 // The String of a Key is a rule, too. The registry of consumers has it, with "call " before it if the consumer makes
 // calls (see package calls). ParseKey accepts this prefix, which does not change the keys.
 func ParseKey(rule string) (Key, error) {
-	if rest, ok := strings.CutPrefix(rule, callMark); ok {
-		k, err := ParseKey(rest)
+	if stored := registryrow.ParseKeyRule(rule); stored.MakesCalls {
+		k, err := ParseKey(stored.Rule)
 		if err != nil {
 			return nil, err
 		}

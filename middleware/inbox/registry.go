@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -68,7 +68,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 		c.Service = b.config.Service
 	}
 	if b.around != nil && c.KeyRule != "" {
-		c.KeyRule = callMark + c.KeyRule
+		c.KeyRule = registryrow.KeyRule{Rule: c.KeyRule, MakesCalls: true}.String()
 	}
 	op := fmt.Sprintf("register consumer %q", c.Name)
 	if err := checkConsumer(c.Name); err != nil {
@@ -86,7 +86,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: if it is the same service, set Name in service.Config or Service in the inbox.Config to the old name; otherwise give this consumer another name", row.Service, c.Service)
 	case row.Queue != c.Queue:
 		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
-	case c.KeyRule != "" && strings.HasPrefix(row.KeyRule, callMark) != (b.around != nil):
+	case c.KeyRule != "" && registryrow.ParseKeyRule(row.KeyRule).MakesCalls != (b.around != nil):
 		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: it did not make calls before, or does not make them now, and the two do not see what the other is doing; stop all old processes, then run: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	case c.KeyRule != "" && row.KeyRule != c.KeyRule:
 		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: keys of one rule do not recognise messages of the other; rename the consumer, or accept the new rule when no copy of an old message can come any more: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))

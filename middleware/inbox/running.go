@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -45,7 +45,7 @@ func (b *Inbox) running(ctx context.Context, consumer string) ([]Process, error)
 // othersRunning is running without this process.
 func (b *Inbox) othersRunning(ctx context.Context, consumer string) ([]Process, error) {
 	all, err := b.running(ctx, consumer)
-	own := func(p Process) bool { return strings.TrimSuffix(p.Name, identity.DerivesMark) == processName() }
+	own := func(p Process) bool { return registryrow.ParseProcess(p.Name).Name == processName() }
 	return slices.DeleteFunc(all, own), err
 }
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -23,7 +23,7 @@ func (c *consumer) prepare(ctx context.Context) error {
 		return err
 	case row.Mode == inbox.Observe:
 		return driver.ConfigErrorf(opStart, "%w", errObserve)
-	case strings.HasPrefix(row.KeyRule, "call "):
+	case registryrow.ParseKeyRule(row.KeyRule).MakesCalls:
 		return driver.ConfigErrorf(opStart, "a call runs before its transaction, so it cannot be ordered: remove the Order")
 	}
 

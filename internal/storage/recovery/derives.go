@@ -4,10 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -51,7 +50,7 @@ type past struct {
 func (s *Store) pastOf(ctx context.Context, c inbox.Consumer, all []inbox.Process) (p past, err error) {
 	names := namesOf(c)
 	for _, process := range all {
-		if slices.Contains(names, process.Consumer) && !strings.HasSuffix(process.Name, identity.DerivesMark) {
+		if slices.Contains(names, process.Consumer) && !registryrow.ParseProcess(process.Name).DerivesIDs {
 			p.others = append(p.others, process)
 		}
 	}

@@ -5,10 +5,9 @@ import (
 	"database/sql"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -194,7 +193,7 @@ func (a *Admin) ReadHistory(ctx context.Context) (s history.Stored, err error) {
 		err = Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
 			var consumer, process string
 			err := rows.Scan(&consumer, &process)
-			process = strings.TrimSuffix(process, identity.DerivesMark)
+			process = registryrow.ParseProcess(process).Name
 			s.Running[process] = append(s.Running[process], consumer)
 			return err
 		})
