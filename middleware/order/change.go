@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -96,7 +97,7 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 			fresh = append(fresh, consumer, group, st.last)
 		}
 		if at.was == unnamed || at.was == stopped {
-			changed = append(changed, consumer, counterKey(group), int64(moved))
+			changed = append(changed, consumer, numbering.CounterKey(group), int64(moved))
 		}
 		stale = append(stale, at.notes...)
 		advance := audit.Advance{From: at.Next, To: st.last + 1}

@@ -38,7 +38,7 @@ func (c counter) excludes(other counter, at timing) bool {
 
 // bind makes the counter of the message that of its group.
 func (t *turn) bind(q *inboxTx, was counter) {
-	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(counterKey(t.key))
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(numbering.CounterKey(t.key))
 	switch {
 	case t.counter == unnamed:
 	case was == unnamed:
@@ -50,11 +50,11 @@ func (t *turn) bind(q *inboxTx, was counter) {
 
 // stop stops the group, unless an operator has moved it and no counter has taken over since.
 func (t *turn) stop(q *inboxTx) {
-	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(counterKey(t.key))
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(numbering.CounterKey(t.key))
 	q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, int64(stopped))
 	q.Exec("UPDATE "+t.groups+" SET done = ?"+whereGroup+" AND done <> ?", int64(stopped), name, key, int64(moved))
 	if t.was > 0 {
-		q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, sqldb.UTF8(formerKey(t.key)), int64(t.was))
+		q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), name, sqldb.UTF8(numbering.FormerKey(t.key)), int64(t.was))
 	}
 }
 
@@ -85,7 +85,7 @@ func (t *turn) awaitZero(ctx context.Context, refused error) error {
 	err := t.alone(ctx, func(q *inboxTx) {
 		q.Exec(t.insertNew(groupsTable, "?, ?, -1, now()"), name, key)
 		q.One([]any{&done, (*int64)(&t.was)}, "SELECT "+t.selectDone()+", coalesce("+t.selectDone()+", 0)",
-			name, key, name, sqldb.UTF8(counterKey(t.key)))
+			name, key, name, sqldb.UTF8(numbering.CounterKey(t.key)))
 		if done > 0 {
 			t.stop(q)
 		}

@@ -3,49 +3,16 @@ package order
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"fmt"
-	"net/url"
-	"slices"
-	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// The table of positions also has rows with facts about a consumer and its groups. Their keys begin with a control
-// character, which no stored group has. Older releases never read them, and take them along in a rename.
-const (
-	factPrefix = "\x01"
-	// firstKey has the first number of the consumer's groups.
-	firstKey = factPrefix + "first"
-	// Keys that begin with rulesKey have the rules for group and number, in pieces.
-	rulesKey = factPrefix + "rules/"
-	// countersKey begins each counterKey.
-	countersKey = factPrefix + "counter/"
-	// Keys that begin with namesKey have the names of counters, in pieces. Their value is the hash.
-	namesKey = factPrefix + "names/"
-	piece    = 200
-	// maxNamed limits the counters of which a process remembers that it has recorded their names.
-	maxNamed = 10_000
-)
-
-// counterKey is the key of the counter that numbers a group.
-func counterKey(group string) string { return groupFact("counter", group) }
-
-// failedKey is the key of the last number of a group whose handler has failed.
-func failedKey(group string) string { return groupFact("failed", group) }
-
-// formerKey is the key of the counter that a stopped group had.
-func formerKey(group string) string { return groupFact("former", group) }
-
-func groupFact(name, group string) string {
-	sum := sha256.Sum256([]byte(group))
-	return factPrefix + name + "/" + hex.EncodeToString(sum[:16])
-}
+// maxNamed limits the counters of which a process remembers that it has recorded their names.
+const maxNamed = 10_000
 
 // selectDone is a subquery for the value of a row. Its arguments are the consumer and the key.
 func (s *Store) selectDone() string { return "(SELECT done FROM " + s.groups + whereGroup + ")" }
@@ -70,17 +37,17 @@ func (c *consumer) record(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, workTimeout)
 	defer cancel()
 
-	text := url.Values{"group": {c.group.String()}, "number": {c.number.String()}}.Encode()
+	current := numbering.Rules{Group: c.group.String(), Number: c.number.String()}
 	return c.db.Write(ctx, func(q *sqldb.Tx) error {
-		c.put(q, c.Consumer, firstKey, c.first) // its lock keeps other instances from the pieces
+		c.put(q, c.Consumer, numbering.FirstKey, c.first) // its lock keeps other instances from the pieces
 		before, known := c.recorded(q, c.Consumer)
 		if known && before.Group == c.group.String() && before.Number == c.number.String() {
 			return nil
 		}
 
-		from, to := within(rulesKey)
+		from, to := numbering.RulesPrefix.Range()
 		q.Exec("DELETE FROM "+c.groups+whereKeys, c.Consumer, from, to)
-		for _, key := range pieces(rulesKey, text) {
+		for _, key := range current.Keys() {
 			c.put(q, c.Consumer, key, 0)
 		}
 		return nil
@@ -89,29 +56,18 @@ func (c *consumer) record(ctx context.Context) error {
 
 const whereKeys = " WHERE consumer = ? AND group_key >= ? AND group_key < ?"
 
-// within returns the range of the keys that begin with a prefix, which ends with a slash.
-func within(prefix string) (from, to string) { return prefix, strings.TrimSuffix(prefix, "/") + "0" }
-
-// pieces returns keys that have an ASCII text.
-func pieces(prefix, text string) (keys []string) {
-	for part := range slices.Chunk([]byte(text), piece) {
-		keys = append(keys, fmt.Sprintf("%s%04d%s", prefix, len(keys), part))
-	}
-	return keys
-}
-
 // recorded returns Group and Number of a consumer. They are not known if only older releases have run it.
 func (s *Store) recorded(q *sqldb.Tx, consumer string) (c Config, known bool) {
-	text := ""
-	from, to := within(rulesKey)
+	var keys []string
+	from, to := numbering.RulesPrefix.Range()
 	q.Each(func(scan func(...any)) {
 		var key string
 		scan(&key)
-		text += key[min(len(key), len(rulesKey+"0000")):]
+		keys = append(keys, key)
 	}, "SELECT group_key FROM "+s.groups+whereKeys+" ORDER BY group_key", consumer, from, to)
 
-	values, err := url.ParseQuery(text)
-	return Config{Group: values.Get("group"), Number: values.Get("number")}, err == nil && text != ""
+	stored, known := numbering.ParseRules(keys)
+	return Config{Group: stored.Group, Number: stored.Number}, known
 }
 
 // noteCounter records the name of a counter whose producer has KeepSent: after a restore, it may have forgotten the stream.
@@ -132,7 +88,7 @@ func (t *turn) noteCounter(ctx context.Context) {
 	}
 
 	err := t.alone(ctx, func(q *inboxTx) {
-		for _, key := range pieces(nameKey(t.counter), url.QueryEscape(t.header(CounterHeader))) {
+		for _, key := range numbering.CounterNameKeys(int64(t.counter), t.header(CounterHeader)) {
 			q.Exec(t.insertNew(groupsTable, "?, ?, ?, now()"), sqldb.UTF8(t.Consumer), sqldb.UTF8(key), int64(t.counter))
 		}
 	})
@@ -143,21 +99,19 @@ func (t *turn) noteCounter(ctx context.Context) {
 	}
 }
 
-func nameKey(c counter) string { return fmt.Sprintf("%s%016x/", namesKey, int64(c)) }
-
 // counterNames returns what noteCounter has recorded.
 func (s *Store) counterNames(q *sqldb.Tx, consumer string) (names []string) {
-	texts := make(map[int64]string)
-	from, to := within(namesKey)
+	byHash := make(map[int64][]string)
+	from, to := numbering.NamesPrefix.Range()
 	q.Each(func(scan func(...any)) {
 		var key string
 		var hash int64
 		scan(&key, &hash)
-		texts[hash] += key[min(len(key), len(nameKey(0)+"0000")):]
+		byHash[hash] = append(byHash[hash], key)
 	}, "SELECT group_key, done FROM "+s.groups+whereKeys+" ORDER BY group_key", consumer, from, to)
 
-	for _, text := range texts {
-		if name, err := url.QueryUnescape(text); err == nil {
+	for _, keys := range byHash {
+		if name, ok := numbering.ParseCounterName(keys); ok {
 			names = append(names, name)
 		}
 	}

@@ -115,7 +115,7 @@ func (b bulk) EachHeld(ctx context.Context, consumer string, visit func(numberin
 func (b bulk) Counters(ctx context.Context, consumer string) (all map[int64]string, err error) {
 	all = make(map[int64]string)
 	err = b.db.Read(ctx, func(q *sqldb.Tx) {
-		from, to := within(countersKey)
+		from, to := numbering.CountersPrefix.Range()
 		q.Each(func(scan func(...any)) {
 			var hash int64
 			scan(&hash)
@@ -131,7 +131,7 @@ func (b bulk) Counters(ctx context.Context, consumer string) (all map[int64]stri
 
 func (b bulk) HasStopped(ctx context.Context, consumer string) (has bool, err error) {
 	err = b.db.Read(ctx, func(q *sqldb.Tx) {
-		from, to := within(countersKey)
+		from, to := numbering.CountersPrefix.Range()
 		has = q.One([]any{new(int)}, "SELECT 1 FROM "+b.groups+whereKeys+" AND done = ? LIMIT 1", consumer, from, to, int64(stopped))
 	})
 	return has, wrap("look for stopped groups", err)

@@ -31,7 +31,7 @@ func (s *Store) positions(q *sqldb.Tx, consumer string, groups []string, lock st
 
 	facts := make([]string, 0, 3*len(groups))
 	for _, group := range groups {
-		facts = append(facts, counterKey(group), failedKey(group), formerKey(group))
+		facts = append(facts, numbering.CounterKey(group), numbering.FailedKey(group), numbering.FormerKey(group))
 	}
 	eachOf(q, read, "done, "+q.Now()+" - "+q.Time("sweep_at")+" FROM "+s.groups, consumer, groups, lock)
 	eachOf(q, read, "done, 0 FROM "+s.groups, consumer, facts, "")
@@ -59,7 +59,7 @@ func (s *Store) positions(q *sqldb.Tx, consumer string, groups []string, lock st
 }
 
 func (s *Store) firstNumber(q *sqldb.Tx, consumer string) (first int64) {
-	q.One([]any{&first}, "SELECT coalesce("+s.selectDone()+", 1)", consumer, firstKey)
+	q.One([]any{&first}, "SELECT coalesce("+s.selectDone()+", 1)", consumer, numbering.FirstKey)
 	return first
 }
 

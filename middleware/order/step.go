@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -23,7 +24,7 @@ type place struct {
 func (t *turn) facts() (text string, args []any) {
 	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(t.key)
 	return "EXISTS (SELECT 1 FROM " + t.held + whereGroup + " AND number = ?), coalesce(" + t.selectDone() + ", 0)",
-		[]any{name, key, t.n + 1, name, sqldb.UTF8(counterKey(t.key))}
+		[]any{name, key, t.n + 1, name, sqldb.UTF8(numbering.CounterKey(t.key))}
 }
 
 // read reads the place of the message with one query.

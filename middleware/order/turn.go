@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -174,7 +175,7 @@ func (t *turn) noteFailure(ctx context.Context) {
 		return
 	}
 
-	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(failedKey(t.key))
+	name, key := sqldb.UTF8(t.Consumer), sqldb.UTF8(numbering.FailedKey(t.key))
 	err := t.alone(ctx, func(q *inboxTx) {
 		if q.Affected(t.insertNew(groupsTable, "?, ?, ?, now()"), name, key, t.n) == 0 {
 			q.Exec("UPDATE "+t.groups+" SET done = ?"+whereGroup, t.n, name, key)
