@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -43,7 +42,7 @@ func arrivalOf(ctx context.Context) arrival {
 
 	in.firstTime, _ = headers.ParseFirstTime(header(headers.HeaderFirstTime))
 	in.replayed = header(headers.HeaderReplay) != ""
-	in.asNew = strings.Contains(header(headers.HeaderKey), headers.RedriveMark)
+	in.asNew = headers.HasRedriveMark(header(headers.HeaderKey))
 	return in
 }
 

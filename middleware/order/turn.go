@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -239,7 +238,7 @@ func (t *turn) Describe(reason error) error {
 	if t.invalid != nil || errors.Is(reason, settle.ErrUnordered) {
 		return reason
 	}
-	return placedError{reason, fmt.Sprintf(" (number %d of group %q)", t.n, t.key)}
+	return placedError{reason, wire.PlaceSuffix(t.key, t.n)}
 }
 
 // placedError ends with the place of its message, also if a dead letter has no room for the whole cause.
@@ -259,12 +258,5 @@ func (e placedError) Error() string {
 // Position reads from the reason of a dead letter which number its group lacks. ok is false if the reason does not say,
 // as when the broker made the letter. Store.Missing reads the message itself.
 func Position(reason string) (group string, number int64, ok bool) {
-	m := wire.Place.FindStringSubmatch(reason)
-	if m == nil {
-		return "", 0, false
-	}
-
-	number, numberErr := strconv.ParseInt(m[1], 10, 64)
-	group, groupErr := strconv.Unquote(m[2])
-	return group, number, numberErr == nil && groupErr == nil
+	return wire.ParsePlace(reason)
 }

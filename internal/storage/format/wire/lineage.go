@@ -8,9 +8,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// RedriveMark stands between the key of a letter and what makes it a new one.
-const RedriveMark = "#redrive-"
-
 // maxCauses limits a lineage, because a timer that schedules itself never ends.
 const maxCauses = 16
 
@@ -78,10 +75,4 @@ func (l Lineage) From(key string) Lineage {
 func IsKey(stored, typed string) bool {
 	forms := StoredForms(typed)
 	return typed != "" && (slices.Contains(forms, stored) || slices.Contains(forms, BaseKey(stored)))
-}
-
-// BaseKey returns a key as it was before it was redriven as new.
-func BaseKey(key string) string {
-	base, _, _ := strings.Cut(key, RedriveMark)
-	return base
 }

@@ -1,7 +1,9 @@
 package wire
 
 import (
+	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -25,16 +27,33 @@ func Reason(err error) string {
 	return cut(strings.ReplaceAll(s, "\x00", "\uFFFD"), MaxReason)
 }
 
-// Place matches the end of the reason of an ordered message, from which operators' tools read its number and group.
-var Place = regexp.MustCompile(`\(number (\d+) of group ("(?:[^"\\]|\\.)*")\)$`)
+// placePattern matches a PlaceSuffix without its leading space.
+var placePattern = regexp.MustCompile(`\(number (\d+) of group ("(?:[^"\\]|\\.)*")\)$`)
 
-// MaskReason masks the secrets in a reason. Its Place stays: the group is a key, even if it looks like a URL.
+// PlaceSuffix ends the reason of an ordered message, so that operators' tools can read its group and number.
+func PlaceSuffix(group string, number int64) string {
+	return fmt.Sprintf(" (number %d of group %q)", number, group)
+}
+
+// ParsePlace reads the PlaceSuffix of a reason. ok is false if the reason has none.
+func ParsePlace(reason string) (group string, number int64, ok bool) {
+	m := placePattern.FindStringSubmatch(reason)
+	if m == nil {
+		return "", 0, false
+	}
+
+	number, numberErr := strconv.ParseInt(m[1], 10, 64)
+	group, groupErr := strconv.Unquote(m[2])
+	return group, number, numberErr == nil && groupErr == nil
+}
+
+// MaskReason masks the secrets in a reason. Its PlaceSuffix stays: the group is a key, even if it looks like a URL.
 func MaskReason(text string) string {
 	masked := secret.Mask(text)
 	if masked == text {
 		return text
 	}
-	if at := Place.FindStringIndex(text); at != nil && at[0] > 0 {
+	if at := placePattern.FindStringIndex(text); at != nil && at[0] > 0 {
 		return secret.Mask(text[:at[0]-1]) + text[at[0]-1:]
 	}
 	return masked
