@@ -7,8 +7,6 @@ import (
 	"io"
 	"os"
 	"strings"
-
-	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
 const maxBytes = 256 << 10
@@ -35,7 +33,7 @@ func Read(name string) (string, error) {
 		return "", fmt.Errorf("%s is larger than %d KiB: check that it is the right file", name, maxBytes>>10)
 	}
 
-	text, err := identity.UTF8(saved)
+	text, err := UTF8(saved)
 	if err != nil || strings.Contains(string(text), "\x00") {
 		return "", fmt.Errorf("%s is not text: save it as UTF-8", name)
 	}

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/base/textfile"
 )
 
 // MaxDepth is the deepest nesting of JSON. It is the limit of encoding/json.
@@ -47,7 +49,7 @@ func convert(body []byte) ([]byte, error) {
 
 	text, notDeflate := expand(flate.NewReader(bytes.NewReader(body)), nil)
 	if notDeflate == nil {
-		text, notDeflate = UTF8(text)
+		text, notDeflate = textfile.UTF8(text)
 	}
 	switch {
 	case errors.Is(notDeflate, ErrTooLarge):

@@ -4,12 +4,11 @@ import (
 	"bytes"
 	"compress/gzip"
 	"compress/zlib"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"unicode/utf16"
-	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/base/textfile"
 )
 
 // MaxExpanded is the largest size to which a body is decompressed. It is RabbitMQ's default limit for a message.
@@ -25,7 +24,7 @@ func Text(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return UTF8(body)
+	return textfile.UTF8(body)
 }
 
 // Decompress returns a body without gzip or zlib compression.
@@ -59,43 +58,5 @@ func expand(r io.Reader, err error) ([]byte, error) {
 	return body, nil
 }
 
-// UTF8 is Text without decompression. It recognises UTF-16 without a byte order mark by two ASCII characters at its start.
-func UTF8(b []byte) ([]byte, error) {
-	switch {
-	case has(b, "\xef\xbb\xbf"):
-		return b[3:], nil
-	case has(b, "\xff\xfe"):
-		return fromUTF16(b[2:], binary.LittleEndian)
-	case has(b, "\xfe\xff"):
-		return fromUTF16(b[2:], binary.BigEndian)
-	case len(b) < 4 || len(b)%2 != 0:
-	case b[1] == 0 && b[3] == 0 && b[0] != 0 && b[2] != 0:
-		return fromUTF16(b, binary.LittleEndian)
-	case b[0] == 0 && b[2] == 0 && b[1] != 0 && b[3] != 0:
-		return fromUTF16(b, binary.BigEndian)
-	}
-	return b, nil
-}
-
-// fromUTF16 refuses what utf16.Decode would replace: different bodies must not become equal.
-func fromUTF16(b []byte, order binary.ByteOrder) ([]byte, error) {
-	if len(b)%2 != 0 {
-		return nil, errors.New("the body ends inside a UTF-16 character")
-	}
-
-	text := make([]byte, 0, len(b)/2)
-	for i := 0; i < len(b); i += 2 {
-		r := rune(order.Uint16(b[i:]))
-		if utf16.IsSurrogate(r) {
-			var low rune
-			if i += 2; i < len(b) {
-				low = rune(order.Uint16(b[i:]))
-			}
-			if r = utf16.DecodeRune(r, low); r == utf8.RuneError {
-				return nil, fmt.Errorf("the body has half a UTF-16 surrogate pair at byte %d", i)
-			}
-		}
-		text = utf8.AppendRune(text, r)
-	}
-	return text, nil
-}
+// UTF8 is textfile.UTF8.
+func UTF8(b []byte) ([]byte, error) { return textfile.UTF8(b) }
