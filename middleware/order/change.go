@@ -132,7 +132,8 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = q.Affected("DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
-			q.Action(registry, n.Who, n.Why, audit.ActionOrderErase, "", forms[0], fmt.Sprintf("held messages: %d", erased))
+			q.Action(registry, n.Who, n.Why, audit.ActionOrderErase, "", forms[0],
+				fmt.Sprintf("held messages: %d", erased))
 		}
 		return nil
 	})

@@ -72,7 +72,8 @@ func (s *Store) Waiting(ctx context.Context, f Filter) ([]Gap, error) {
 		" FROM (SELECT consumer, group_key, min(number) AS lowest, count(*) AS n, min(held_at) AS oldest FROM "+s.held+where+
 		" GROUP BY consumer, group_key) h LEFT JOIN "+s.groups+" g ON g.consumer = h.consumer AND g.group_key = h.group_key"+
 		" LEFT JOIN "+s.groups+" f ON f.consumer = h.consumer AND f.group_key = ?"+
-		" ORDER BY oldest, h.consumer, h.group_key LIMIT ?", slices.Insert(args, len(args)-1, any(numbering.FirstKey))...)
+		" ORDER BY oldest, h.consumer, h.group_key LIMIT ?",
+		slices.Insert(args, len(args)-1, any(numbering.FirstKey))...)
 }
 
 // Progress says where a group stands.

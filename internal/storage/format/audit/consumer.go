@@ -18,8 +18,8 @@ const (
 	ActionResume = "resume"
 	// ActionUpgrade is written by the SQL of the migration that creates the audit log.
 	ActionUpgrade = "upgrade"
-	// ActionHost records that a consumer's bare queue name means the virtual host "/". The name alone does not prove it:
-	// older releases register it for any host behind a wrapped publisher.
+	// ActionHost records that a consumer's bare queue name means the virtual host "/". The name alone does not prove
+	// it: older releases register it for any host behind a wrapped publisher.
 	ActionHost = "host"
 )
 
