@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -58,7 +59,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 	found, err := migrations.Open(ctx, db, "sekali_dead_letters", c.Logger)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf(opOpen, "%w: call dlq.Migrate, or run the statements of dlq.Schema with your migration tool", ErrNoTable)
+		fix := advice.CreateTables("call dlq.Migrate, or run the statements of dlq.Schema with your migration tool",
+			advice.DLQMigrate)
+		return nil, driver.ConfigErrorf(opOpen, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", opOpen, err)
 	case found.Loss != "" && !c.AllowLossOnCrash:

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +16,6 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -53,7 +51,8 @@ type app struct {
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {
 	a := &app{stdin: stdin, stdout: stdout, env: make(map[string]string), environ: make(map[string]string)}
-	a.stderr = report.NewStderr(stderr, func(text string) string { return a.commands(a.secrets.Hide(text)) })
+	a.stderr = report.NewStderr(stderr, a.secrets.Hide)
+	a.stderr.Scope = a.scope
 	a.canAsk = func() bool { return report.IsTerminal(a.stdin) && report.IsTerminal(a.stderr) }
 	a.onTerminal = func() bool { return report.IsTerminal(a.stdout) }
 	for _, entry := range environ {
@@ -83,13 +82,13 @@ type exitError struct {
 func (e *exitError) Unwrap() error { return e.error }
 
 func usagef(format string, args ...any) error {
-	return &exitError{fmt.Errorf(format, args...), exitUsage}
+	return &exitError{advice.Errorf(format, args...), exitUsage}
 }
 func failf(format string, args ...any) error {
-	return &exitError{fmt.Errorf(format, args...), exitFailed}
+	return &exitError{advice.Errorf(format, args...), exitFailed}
 }
 func leftf(format string, args ...any) error {
-	return &exitError{fmt.Errorf(format, args...), exitLeft}
+	return &exitError{advice.Errorf(format, args...), exitLeft}
 }
 
 // failIfRefused gives a rule's refusal its exit code, so that it is printed as it is. Other errors stay.
@@ -130,7 +129,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 		if a.started && a.flags.system == "" {
 			a.unusedConfig(command)
 		}
-		a.stderr.Linef("Try: %s --help", command.CommandPath())
+		a.stderr.Linef("Try: %s --help", advice.Read(command.CommandPath()))
 	}
 	return code
 }
@@ -155,52 +154,30 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 		}
 	}
 	a.out, a.started = report.New(a.stdout, a.flags.json), true
-	a.out.Edit = a.commands
+	a.out.Scope = a.scope()
 	a.nameSystem(c)
-	a.tolerant = slices.Contains(tolerantCommands, c.CommandPath())
+	a.tolerant = slices.Contains(tolerantCommands, pathOf(c))
 	return nil
 }
+
+// pathOf returns the words of a subcommand, such as "dlq list".
+func pathOf(c *cobra.Command) string { return strings.Join(strings.Fields(c.CommandPath())[1:], " ") }
 
 // needsSystem reports whether a command works on a system, unlike help and completion.
 func needsSystem(c *cobra.Command) bool {
 	return !c.HasSubCommands() && !c.DisableFlagParsing && c.Name() != "help" && c.Parent().Name() != "completion"
 }
 
-// printed matches a suggested command up to its last quoted word, so that nothing in quotes is taken for a command.
-var printed = suggestions(`(status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay)`)
-
-// printedForSystem also matches commands that have --in already, or that cover all inboxes.
-var printedForSystem = suggestions(`(?:--in ` + shell.Any + ` )?` +
-	`(status|dlq|explain|erase|actions|pause|resume|inbox|outbox|calls|order|reconcile|replay|recover|migrate|console)`)
-
-// setBroker is advice that would lead away from a named system.
-var setBroker = regexp.MustCompile(`(Give --amqp URL, or )?set SEKALI_(AMQP|BROKER)_URL`)
-
-func suggestions(start string) *regexp.Regexp {
-	return regexp.MustCompile(`\bsekali ` + start + `\b(?:(?: ` + shell.Any + `)* ` + shell.Quoted + `)?`)
-}
-
-// commands adds this call's --config, --system and --in to the commands in a text. So they work as they are printed.
-func (a *app) commands(text string) string {
-	add := func(commands *regexp.Regexp, flags string) {
-		if flags != "" {
-			text = commands.ReplaceAllStringFunc(text, func(c string) string { return "sekali" + flags + strings.TrimPrefix(c, "sekali") })
-		}
-	}
-	flag := func(name, value string) string {
-		if value == "" || a.secrets.Hide(value) != value { // a DSN that was given to the wrong flag
+// scope returns this call's --config, --system and --in, so that suggested commands work as they are printed.
+func (a *app) scope() advice.Scope {
+	shown := func(value string) string {
+		if a.secrets.Hide(value) != value { // a DSN that was given to the wrong flag
 			return ""
 		}
-		return " --" + name + " " + shell.Word(value)
+		return value
 	}
 
-	add(printed, flag("in", a.flags.in))
-	add(printedForSystem, flag("config", a.flags.config)+flag("system", a.flags.system))
-	if a.flags.system != "" {
-		text = setBroker.ReplaceAllString(text, `set "broker" in the configuration file`)
-	}
-
-	return text
+	return advice.Scope{Config: shown(a.flags.config), System: shown(a.flags.system), Inbox: shown(a.flags.in)}
 }
 
 // logger shows what libraries log for operators.

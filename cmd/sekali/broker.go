@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
@@ -42,7 +43,7 @@ func (a *app) brokerURL() (url, from string) {
 	return a.either("--amqp", a.flags.amqp, "SEKALI_AMQP_URL")
 }
 
-var errWhichBroker = usagef("which broker? Give --amqp URL, or set SEKALI_AMQP_URL")
+var errWhichBroker = usagef("which broker? %s", advice.SetBroker("Give --amqp URL, or set SEKALI_AMQP_URL"))
 
 // broker connects. The error says what is wrong with the URL or the server.
 func (a *app) broker(ctx context.Context) (*broker, error) {
@@ -142,13 +143,13 @@ func (a *app) lacksAMQP(u queues.Unasked) bool {
 }
 
 // warnUnasked says what a command lacks, because brokers were not asked. amqpFix follows it for RabbitMQ.
-func (a *app) warnUnasked(u queues.Unasked, lack, amqpFix string) {
+func (a *app) warnUnasked(u queues.Unasked, lack string, amqpFix advice.Text) {
 	if url, _ := a.brokerURL(); a.lacksAMQP(u) {
 		a.stderr.Linef("sekali: %s%s", lack, amqpFix)
 	} else if n := u.OnRabbitMQ(); n > 0 && isSTOMP(url) {
 		a.stderr.Linef("sekali: %s for %s on RabbitMQ: run this again with --amqp in place of ActiveMQ's URL", lack, plural(n, "queue"))
 	}
 	for _, b := range u.Others() {
-		a.stderr.Linef("sekali: %s for %s", lack, b)
+		a.stderr.Linef("sekali: %s for %s", lack, b.Advice())
 	}
 }

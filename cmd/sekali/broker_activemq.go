@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/url"
 	"strings"
@@ -21,7 +22,7 @@ func (a *app) activeMQ(b *broker, list string) error {
 		PubSub: a.virtualTopics, Timeout: max(b.timeout, 100*time.Millisecond), Logger: slog.New(log),
 	})
 	if err != nil {
-		return usagef("%s: %s", b.from, strings.TrimPrefix(err.Error(), "new ActiveMQ broker: "))
+		return usagef("%s: %s", b.from, errors.Unwrap(err)) // without the name of the Go function
 	}
 	a.opened = append(a.opened, mq)
 

@@ -2,7 +2,7 @@ package main
 
 import (
 	"context"
-	"strings"
+	"errors"
 	"sync"
 	"time"
 
@@ -18,7 +18,7 @@ func (a *app) rabbitMQ(b *broker, url string) error {
 		Name: "sekali", DialTimeout: b.timeout, ReconnectMax: 5 * time.Second, Logger: a.logger(), OnState: a.showState(),
 	})
 	if err != nil {
-		return usagef("%s: %s", b.from, strings.TrimPrefix(err.Error(), "new connection: "))
+		return usagef("%s: %s", b.from, errors.Unwrap(err)) // without the name of the Go function
 	}
 	a.opened = append(a.opened, conn)
 

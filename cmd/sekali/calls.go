@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -38,14 +39,15 @@ func (a *app) calls(ctx context.Context) (stores[*calls.Ledger], error) {
 	open := func(ctx context.Context, o openInbox) (*calls.Ledger, error) { return o.ledger(ctx) }
 	s, err := openStores(ctx, a, storeKind[*calls.Ledger]{system.PartCalls, "sekali_calls", calls.ErrNoTable, open})
 	if errors.Is(err, calls.ErrNoTable) {
-		return s, failf(`%w in %s: name the database of a service that makes calls, or run "sekali calls migrate"`, calls.ErrNoTable, s.place)
+		return s, failf(`%w in %s: name the database of a service that makes calls, or run "%s"`,
+			calls.ErrNoTable, s.place, advice.CallsMigrate)
 	}
 	return s, err
 }
 
 // findCall returns one call.
 func findCall(ctx context.Context, s stores[*calls.Ledger], text string) (found foundCall, err error) {
-	refs, err := parseRefs("call", "calls", text)
+	refs, err := parseRefs("call", advice.CallsList, text)
 	if err != nil {
 		return found, err
 	}
@@ -58,7 +60,7 @@ func findCall(ctx context.Context, s stores[*calls.Ledger], text string) (found 
 		return all[0], true, err
 	})
 	if found.in == nil && err == nil {
-		err = failf("there is no call with the id %s: see sekali calls list", refs[0])
+		err = failf("there is no call with the id %s: see %s", refs[0], advice.CallsList)
 	}
 	return found, err
 }
@@ -151,7 +153,7 @@ It never changes anything.`,
 			a.stderr.Linef("(the first %d; --limit 0 lists all)", limit)
 		}
 		if rows > 0 && state == "uncertain" {
-			a.out.Linef("Next: sekali calls show ID")
+			a.out.Linef("Next: %s", advice.CallsShow.With("ID"))
 		}
 		return s.lacking(a)
 	}
@@ -190,7 +192,7 @@ It never changes anything.`,
 				}
 				if described.Letter != 0 {
 					a.out.Fields("Its dead letter", system.Ref(described.LetterIn, described.Letter), "Correlation id", described.CorrelationID,
-						"Error", described.Error, "Body", string(described.Excerpt))
+						"Error", advice.Read(described.Error), "Body", string(described.Excerpt))
 				} else if call.State == "uncertain" {
 					a.out.Fields("Its dead letter", "not in the table: collect it to see the body and the error")
 				}
@@ -199,8 +201,10 @@ It never changes anything.`,
 				}
 				if call.State == "uncertain" {
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
-					a.out.Linef("  sekali calls resolve %s --made FILE --why ...   it took effect; FILE has the answer", id)
-					a.out.Linef("  sekali calls resolve %s --not-made --why ...    it did nothing; the call is made again", id)
+					a.out.Linef("  %s   it took effect; FILE has the answer",
+						advice.CallsResolve.ID(id).Flag("--made", "FILE").Why())
+					a.out.Linef("  %s    it did nothing; the call is made again",
+						advice.CallsResolve.ID(id).Flags("--not-made").Why())
 					a.out.Linef("It may not have got the key. Before --not-made, also search by the message's content.")
 				}
 			})

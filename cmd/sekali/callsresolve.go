@@ -111,7 +111,7 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 		return o.source.Explain(err)
 	case err != nil:
 		a.stderr.Linef("sekali: %s", o.source.Explain(err))
-		err = leftf("only %d of %d calls were resolved: see sekali calls list", len(resolved), len(all))
+		err = leftf("only %d of %d calls were resolved: see %s", len(resolved), len(all), advice.CallsList)
 	}
 
 	if err := a.sendBack(ctx, o, resolved, note); err != nil {
@@ -162,7 +162,7 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 		}
 	}
 	if err == nil && len(all) == 0 {
-		err = failf("consumer %q has no uncertain call: see sekali calls list", consumer)
+		err = failf("consumer %q has no uncertain call: see %s", consumer, advice.CallsList)
 	}
 	return o, all, err
 }
@@ -238,8 +238,9 @@ func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ledgers.Res
 		err = a.redrive(ctx, f)
 	}
 	for _, call := range missing {
-		a.stderr.Linef("sekali: call %s: its dead letter is not in the table: collect its dead letter queue "+
-			"(sekali dlq collect), or let its service do that, then: %s", system.Ref(o.label, call.ID), advice.SuggestRedrive(call.Key))
+		a.stderr.Linef("sekali: call %s: its dead letter is not in the table: collect its dead letter queue (%s), "+
+			"or let its service do that, then: %s",
+			system.Ref(o.label, call.ID), advice.DLQCollect, advice.DLQRedrive.KeyFlag(call.Key).Why())
 	}
 	if err == nil && len(missing) > 0 {
 		return leftf("%s not sent, see above", plural(len(missing), "letter"))

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -82,36 +80,33 @@ type checker struct {
 }
 
 // found prints one line about an inbox, the broker or a queue.
-func (k *checker) found(severity, what, name, text string) {
+func (k *checker) found(severity, what, name string, text advice.Text) {
 	if severity == rabbit.Fault.String() {
 		k.faults++
 	}
-	text = k.secrets.Hide(text)
-	k.out.Object(map[string]string{"severity": severity, what: name, "text": text}, func() {
+	text = text.Mask(k.secrets.Hide)
+	k.out.Object(map[string]string{"severity": severity, what: name, "text": text.String()}, func() {
 		if severity == rabbit.NotChecked.String() {
-			k.unchecked[report.Printable(text)]++
+			k.unchecked[report.PrintableText(text).Render(k.out.Scope)]++
 			return
 		}
-		k.out.Linef("%-12s %s %s: %s", severity, what, name, report.Printable(text))
+		k.out.Linef("%-12s %s %s: %s", severity, what, name, report.PrintableText(text))
 	})
 }
-
-// lossOption is the advice of a store for a database that can lose commits.
-var lossOption = regexp.MustCompile(`set AllowLossOn\w+`)
 
 // inbox checks one inbox, and adds the queues of its consumers.
 func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]driver.Topology) error {
 	var remarks remarks
 	if err := k.open(ctx, o, source.Options{Strict: true, AllowLoss: k.allowLoss, Logger: slog.New(&remarks)}); err != nil {
-		k.found("fault", "inbox", o.name, lossOption.ReplaceAllString(source.Sentence(err), "$0 and pass --allow-loss-on-crash"))
+		k.found("fault", "inbox", o.name, source.Sentence(err).For(advice.Checker))
 		return nil
 	}
 	if k.repeats(ctx, *o, k.seen) {
-		k.found("ok", "inbox", o.name, "the same as inbox "+k.aliases[o.name])
+		k.found("ok", "inbox", o.name, advice.Textf("the same as inbox %s", k.aliases[o.name]))
 		return nil
 	}
 	for _, text := range remarks {
-		k.found("remark", "inbox", o.name, text)
+		k.found("remark", "inbox", o.name, advice.Read(text))
 	}
 	consumers, err := o.box.Consumers(ctx)
 	if err != nil {
@@ -124,10 +119,11 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	for _, c := range consumers {
 		queues[c.Queue] = topologies[c.Name]
 		if c.Mode == driver.Observe {
-			k.found("remark", "inbox", o.name, c.Name+" only observes, so duplicates take effect again: "+advice.SuggestEnforce(c.Name))
+			k.found("remark", "inbox", o.name, advice.Textf("%s only observes, so duplicates take effect again: %s",
+				c.Name, advice.InboxMode.With(c.Name, "enforce").Why()))
 		}
 	}
-	k.found("ok", "inbox", o.name, fmt.Sprintf("%s, %s", o.source, plural(len(consumers), "consumer")))
+	k.found("ok", "inbox", o.name, advice.Textf("%s, %s", o.source, plural(len(consumers), "consumer")))
 	return nil
 }
 
@@ -136,7 +132,8 @@ func (k *checker) otherBrokers(queues map[string]driver.Topology) (n int) {
 	delete(queues, "")
 	for _, name := range sorted(queues) {
 		if t := queues[name]; t.Broker != "" {
-			k.found(rabbit.NotChecked.String(), "queue", name, fmt.Sprintf("it is on broker %q, and there are checks only for RabbitMQ", t.Broker))
+			k.found(rabbit.NotChecked.String(), "queue", name, advice.Textf("it is on broker %q, and there are "+
+				"checks only for RabbitMQ", t.Broker))
 			delete(queues, name)
 			n++
 		}
@@ -148,10 +145,10 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 	b, err := k.broker(ctx)
 	if err != nil {
 		_, from := k.brokerURL()
-		k.found("fault", "broker", from, err.Error())
+		k.found("fault", "broker", from, advice.Of(err))
 		return nil
 	}
-	k.found("ok", "broker", b.address, "answers")
+	k.found("ok", "broker", b.address, advice.Prose("answers"))
 	elsewhere := "it is in another virtual host: give the URL of that one"
 	if b.rabbit == nil {
 		elsewhere = "there are checks only for RabbitMQ: if it is there, give that URL"
@@ -160,7 +157,7 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 	for _, name := range sorted(queues) {
 		queue, here := strings.CutPrefix(name, wire.QueueName(b.name(), ""))
 		if !here || wire.QueueName(b.name(), queue) != name || b.rabbit == nil {
-			k.found(rabbit.NotChecked.String(), "queue", name, elsewhere)
+			k.found(rabbit.NotChecked.String(), "queue", name, advice.Prose(elsewhere))
 			continue
 		}
 		dead := cmp.Or(cmp.Or(queues[name].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
@@ -179,13 +176,15 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 			return b.explain(err)
 		}
 		if depth.Waiting > 0 {
-			k.found("remark", "queue", dead, fmt.Sprintf("%s not collected: %s", plural(depth.Waiting, "dead letter"), advice.SuggestCollect("", dead)))
+			k.found("remark", "queue", dead, advice.Textf("%s not collected: %s",
+				plural(depth.Waiting, "dead letter"), advice.DLQCollect.With(dead)))
 		}
 		for _, f := range findings {
-			k.found(f.Severity.String(), "queue", f.Queue, f.Text)
+			k.found(f.Severity.String(), "queue", f.Queue, advice.Read(f.Text))
 		}
 		if len(findings) == 0 {
-			k.found("ok", "queue", queue, "nothing can be lost from it, its dead letter queue and its retry queues")
+			k.found("ok", "queue",
+				queue, advice.Prose("nothing can be lost from it, its dead letter queue and its retry queues"))
 		}
 	}
 	return nil

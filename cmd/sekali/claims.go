@@ -86,7 +86,8 @@ the handler wrote, and sends nothing.`,
 			}
 			a.out.Object(newClaimOut(o.name, record), func() {
 				a.out.Linef("Forgotten: %s of %s (it was %s).", report.Printable(claim.Key), consumer.Name, describe(record))
-				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s", advice.SuggestRedrive(claim.Key))
+				a.out.Linef("Next: the next copy runs again. To send its dead letter: %s",
+					advice.DLQRedrive.KeyFlag(claim.Key).Why())
 			})
 			return nil
 		},
@@ -214,7 +215,8 @@ func (a *app) purge(ctx context.Context, in openInbox, consumer inbox.Consumer, 
 			a.out.Linef("Kept for open dead letters: %d (with those for held messages).", got.Kept)
 		}
 		if got.Splits > 0 {
-			a.out.Linef("Kept %s; see their dead letters: sekali dlq list --verdict split", plural(got.Splits, "split claim"))
+			a.out.Linef("Kept %s; see their dead letters: %s",
+				plural(got.Splits, "split claim"), advice.DLQList.Flag("--verdict", "split"))
 		}
 		a.out.Linef("Horizon: %s. A missing claim of older work proves nothing from now on.", report.Time(got.Horizon))
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -196,7 +197,7 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 			}
 		})
 	}
-	a.out.Linef("Next: sekali dlq kinds")
+	a.out.Linef("Next: %s", advice.DLQKinds)
 	switch {
 	case failed > 0:
 		return leftf("%s could not be stored and went back to the queue: see the warnings above", plural(failed, "letter"))

@@ -152,7 +152,7 @@ func (a *app) useSystem(c *cobra.Command, s config.System, path string) error {
 // nameSystem says which system a command works on: status in its result, the others to a person at a terminal.
 func (a *app) nameSystem(c *cobra.Command) {
 	switch {
-	case c.CommandPath() == "sekali status":
+	case pathOf(c) == "status":
 		a.systemLine()
 	case a.flags.system != "" && needsSystem(c) && a.canAsk():
 		a.stderr.Linef("System: %s", a.flags.system)

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -13,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/visit"
@@ -148,7 +148,7 @@ func (l login) visit(r *http.Request) (visit.Visit, error) {
 	if l.proxy.userHeader != "" {
 		v, err = l.proxy.visit(r, l.public)
 	} else if !slices.ContainsFunc(r.CookiesNamed(l.cookie), func(c *http.Cookie) bool { return same(c.Value, l.session()) }) {
-		err = errors.New("open the link of sekali console, which ends with ?secret= and its secret")
+		err = advice.Errorf("open the link of %s, which ends with ?secret= and its secret", advice.Console)
 	}
 	if err != nil && metrics {
 		err = fmt.Errorf("%w. To scrape this page, send $SEKALI_CONSOLE_SECRET as a bearer token", err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
 
@@ -77,12 +78,12 @@ func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v visit.Visit, err
 	from, _ := netip.ParseAddrPort(r.RemoteAddr)
 	peer := from.Addr().Unmap().WithZone("")
 	if !slices.ContainsFunc(p.peers, func(trusted netip.Prefix) bool { return trusted.Contains(peer) }) {
-		return v, fmt.Errorf("open the console through its proxy. If %s is the proxy, give it to sekali console as "+
-			"--trusted-proxy", peer)
+		return v, advice.Errorf("open the console through its proxy. If %s is the proxy, give it to %s as "+
+			"--trusted-proxy", peer, advice.Console)
 	}
 	if host := (&url.URL{Host: r.Host}).Hostname(); !ownHost(host, public) {
-		return v, fmt.Errorf("this console is not %q: give sekali console the --url that users open, and let the proxy "+
-			"pass Host", host)
+		return v, advice.Errorf("this console is not %q: give %s the --url that users open, and let the proxy pass "+
+			"Host", host, advice.Console)
 	}
 
 	const repeated = "header %s is repeated: the proxy must replace the one that a client sends"

@@ -13,7 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -169,7 +168,7 @@ type consumerChange struct {
 	// check refuses the change, or returns a question to ask before it.
 	check func(before inbox.Consumer, ch inbox.Change) (question string, err error)
 	// next says what happens after the change.
-	next func(after inbox.Consumer) []string
+	next func(after inbox.Consumer) []advice.Text
 }
 
 func (a *app) changeCommand(c *cobra.Command, change consumerChange) *cobra.Command {
@@ -215,7 +214,7 @@ func (a *app) changeCommand(c *cobra.Command, change consumerChange) *cobra.Comm
 		}
 		a.out.Object(consumerOut{o.name, after}, func() {
 			for _, line := range change.next(after) {
-				a.out.Linef("%s", report.Printable(line))
+				a.out.Linef("%s", report.PrintableText(line))
 			}
 		})
 		return nil
@@ -248,17 +247,20 @@ message takes effect twice.`,
 			}
 			return "", nil
 		},
-		next: func(after inbox.Consumer) []string {
+		next: func(after inbox.Consumer) []advice.Text {
 			if servesHTTP(after) {
 				effect := "Its requests get status 503"
 				if strings.HasPrefix(after.Name, identity.OncePrefix) {
 					effect = "Its calls of Once return an error"
 				}
-				return []string{"Paused " + after.Name + ". " + effect + " within 10 s. To continue: " + advice.SuggestResume(after.Name)}
+				return []advice.Text{advice.Textf("Paused %s. %s within 10 s. To continue: %s",
+					after.Name, effect, advice.Resume.With(after.Name).Why())}
 			}
-			return []string{
-				"Paused " + after.Name + ". It stops taking new messages within 10 s; running handlers finish.",
-				"Next: messages wait in queue " + report.Printable(queueName(after)) + ". To continue: " + advice.SuggestResume(after.Name),
+			return []advice.Text{
+				advice.Textf("Paused %s. It stops taking new messages within 10 s; running handlers finish.",
+					after.Name),
+				advice.Textf("Next: messages wait in queue %s. To continue: %s",
+					report.Printable(queueName(after)), advice.Resume.With(after.Name).Why()),
 			}
 		},
 	})
@@ -288,11 +290,12 @@ To continue a redrive that stopped, use sekali dlq redrive --resume RUN.`,
 			}
 			return "", nil
 		},
-		next: func(after inbox.Consumer) []string {
+		next: func(after inbox.Consumer) []advice.Text {
 			if servesHTTP(after) {
-				return []string{"Resumed " + after.Name + ". It serves requests again within 10 s."}
+				return []advice.Text{advice.Textf("Resumed %s. It serves requests again within 10 s.", after.Name)}
 			}
-			return []string{"Resumed " + after.Name + ". It takes messages from queue " + queueName(after) + " again within 10 s."}
+			return []advice.Text{advice.Textf("Resumed %s. It takes messages from queue %s again within 10 s.",
+				after.Name, queueName(after))}
 		},
 	})
 }
@@ -319,11 +322,12 @@ Running services follow within 10 seconds. It never changes existing claims.`,
 			}
 			return "", nil
 		},
-		next: func(after inbox.Consumer) []string {
+		next: func(after inbox.Consumer) []advice.Text {
 			if after.Mode == inbox.Observe {
-				return []string{after.Name + " observes: within 10 s its handler runs for every copy, and duplicates are only counted."}
+				return []advice.Text{advice.Textf("%s observes: within 10 s its handler runs for every copy, and "+
+					"duplicates are only counted.", after.Name)}
 			}
-			return []string{after.Name + " enforces: within 10 s it skips duplicates."}
+			return []advice.Text{advice.Textf("%s enforces: within 10 s it skips duplicates.", after.Name)}
 		},
 	})
 }
@@ -354,10 +358,11 @@ horizon never moves back. Running services are not affected.`,
 			}
 			return fmt.Sprintf("Dead letters of %s from before %s will be unknown", before.Name, report.Time(*ch.Horizon)), nil
 		},
-		next: func(after inbox.Consumer) []string {
-			return []string{
-				"The horizon of " + after.Name + " is " + report.Time(after.Horizon) + ".",
-				"Next: look at the letters from before it: sekali dlq list --consumer " + shell.Word(after.Name) + " --verdict unknown",
+		next: func(after inbox.Consumer) []advice.Text {
+			return []advice.Text{
+				advice.Textf("The horizon of %s is %s.", after.Name, report.Time(after.Horizon)),
+				advice.Textf("Next: look at the letters from before it: %s",
+					advice.DLQList.Flag("--consumer", after.Name).Flag("--verdict", "unknown")),
 			}
 		},
 	})
@@ -401,7 +406,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 		note.Stopped = stopped
 		moved, err := o.rename(c.Context(), before.Name, args[1], note)
 		if err != nil {
-			return failf("%s", strings.Replace(source.Sentence(o.source.Explain(err)), "or say that all its processes are stopped", "or stop all its processes and give --stopped", 1))
+			return failf("%s", source.Sentence(o.source.Explain(err)))
 		}
 		if err := o.followRename(c.Context(), args[1]); err != nil {
 			a.stderr.Linef("sekali: ordered groups keep the old name until the consumer starts: %s", err)
@@ -416,7 +421,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 			a.out.Linef("Next: deploy the version with this name. A process with the old one is refused.")
 			a.out.Linef("If its queue changes, too, the first start prints the command that accepts it.")
 			if before.Paused() {
-				a.out.Linef("The consumer is still paused. To continue: %s", advice.SuggestResume(args[1]))
+				a.out.Linef("The consumer is still paused. To continue: %s", advice.Resume.With(args[1]).Why())
 			}
 		})
 		return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -26,9 +27,9 @@ func (a *app) addDeprecated(root *cobra.Command) {
 
 	hold := a.pauseCommand()
 	hold.Use = strings.Replace(hold.Use, "pause", "hold", 1)
-	root.AddCommand(a.replaced(hold, "sekali pause"))
-	find("inbox").AddCommand(a.replaced(a.inboxAudit(), "sekali actions"))
-	find("dlq").AddCommand(a.replaced(a.dlqHistory(), "sekali dlq show"))
+	root.AddCommand(a.replaced(hold, advice.Pause))
+	find("inbox").AddCommand(a.replaced(a.inboxAudit(), advice.Actions))
+	find("dlq").AddCommand(a.replaced(a.dlqHistory(), advice.DLQShow))
 	a.acceptKeys(find("inbox", "show"))
 
 	old := &a.deprecated
@@ -50,9 +51,9 @@ func (a *app) addDeprecated(root *cobra.Command) {
 }
 
 // replaced hides a command, and lets it name its successor.
-func (a *app) replaced(c *cobra.Command, successor string) *cobra.Command {
+func (a *app) replaced(c *cobra.Command, successor advice.Command) *cobra.Command {
 	c.Hidden = true
-	c.Long = "Deprecated: use " + successor + ".\n\n" + c.Long
+	c.Long = "Deprecated: use " + successor.String() + ".\n\n" + c.Long
 	c.PreRun = func(*cobra.Command, []string) {
 		a.stderr.Linef("sekali: warning: %q is deprecated: use %s", c.Name(), successor)
 	}
@@ -152,7 +153,7 @@ func (a *app) acceptKeys(show *cobra.Command) {
 			return showConsumer(c, args)
 		}
 
-		a.stderr.Linef("sekali: warning: a key after the consumer is deprecated: use sekali explain KEY")
+		a.stderr.Linef("sekali: warning: a key after the consumer is deprecated: use %s", advice.Explain.With("KEY"))
 		o, consumer, err := a.consumer(c.Context(), args[0])
 		if err != nil {
 			return err

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -117,12 +117,12 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 		a.out.Linef("%s edited.", plural(n, "letter"))
 		switch {
 		case n == 1 && len(f.refs) == 1:
-			a.out.Linef("Next: sekali dlq show %s", all[0].Ref("", f.refs[0].id))
+			a.out.Linef("Next: %s", advice.DLQShow.ID(all[0].Ref("", f.refs[0].id)))
 		case e.Queue != "":
 			_, queue := wire.SplitQueueName(e.Queue)
-			a.out.Linef("Next: sekali dlq redrive --queue %s --dry-run", shell.Word(queue))
+			a.out.Linef("Next: %s", advice.DLQRedrive.Flag("--queue", queue).Flags("--dry-run"))
 		default:
-			a.out.Linef("Next: sekali dlq redrive --dry-run")
+			a.out.Linef("Next: %s", advice.DLQRedrive.Flags("--dry-run"))
 		}
 	})
 	return nil
@@ -164,7 +164,7 @@ func (a *app) original(c *cobra.Command, l *openLetters, id int64, bodyOnly bool
 	queue, m, err := l.Letters.Original(c.Context(), id)
 	switch {
 	case errors.Is(err, dlq.ErrNotEdited):
-		return failf("letter %s was never edited: sekali dlq show %[1]s is the original", ref)
+		return failf("letter %s was never edited: %s is the original", ref, advice.DLQShow.ID(ref))
 	case err != nil:
 		return l.explain(err)
 	case bodyOnly:
@@ -175,7 +175,7 @@ func (a *app) original(c *cobra.Command, l *openLetters, id int64, bodyOnly bool
 		Message messageOut `json:"message"`
 	}{queue, a.newMessageOut(m)}, func() {
 		a.out.Fields("Letter", ref+", before it was edited", "Died in", queue)
-		a.message(m, "sekali dlq show "+ref+" --original --body")
+		a.message(m, advice.DLQShow.ID(ref).Flags("--original", "--body"))
 	})
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/trace"
@@ -74,7 +75,7 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 			a.out.Linef("Also erased: %s to its calls.", plural(done.Answers, "answer"))
 		}
 		if done.Held > 0 {
-			a.out.Linef("A group waits for an erased number until it is skipped: sekali order list")
+			a.out.Linef("A group waits for an erased number until it is skipped: %s", advice.OrderList)
 		}
 		if len(done.Processed) > 0 {
 			a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))
@@ -87,7 +88,7 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if done.Kept > 0 {
 		a.stderr.Linef("sekali: kept, because only the correlation id matches: %s", plural(done.Kept, "message"))
 		for _, command := range done.Advice {
-			a.stderr.Linef("  %s", report.Printable(command))
+			a.stderr.Linef("  %s", report.PrintableText(command))
 		}
 	}
 	if err := done.Unreached(); err != nil {
@@ -102,7 +103,8 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 		err = leftf("a dead letter queue was not found, see above: collect it, then erase the key again")
 	}
 	if err == nil && done.Kept > 0 {
-		err = leftf("see with sekali explain whose messages were kept, and erase this customer's by their own keys")
+		err = leftf("see with %s whose messages were kept, and erase this customer's by their own keys",
+			advice.Explain)
 	}
 	return err
 }

@@ -15,7 +15,7 @@ import (
 func TestAHandlersErrorDoesNotMakeARunInterrupted(t *testing.T) {
 	t.Parallel()
 	reason := "3 of 10 letters came back, the last one with: book: context canceled"
-	if got := state(dlq.Run{State: dlq.Paused, Reason: reason + ": " + dlq.ErrPaused.Error()}); !strings.Contains(got, reason) {
+	if got := state(dlq.Run{State: dlq.Paused, Reason: reason + ": " + dlq.ErrPaused.Error()}); !strings.Contains(got.String(), reason) {
 		t.Errorf("the run is shown as %q", got)
 	}
 }

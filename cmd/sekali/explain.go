@@ -3,13 +3,13 @@ package main
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -64,7 +64,8 @@ nothing from the broker.`,
 				return err
 			}
 			if !e.Known() {
-				return failf("nothing is known about this key: check how it is written. If it is right, its message may still be in a queue, or its claims were purged: see sekali status")
+				return failf("nothing is known about this key: check how it is written. If it is right, its message "+
+					"may still be in a queue, or its claims were purged: see %s", advice.Status)
 			}
 			return nil
 		},
@@ -155,7 +156,7 @@ func (a *app) explainClaims(claims []trace.Claim) {
 	}
 	if len(without) > 0 {
 		a.out.Linef("")
-		a.out.Wrap("", report.Printable("No claim under this key: "+strings.Join(without, ", ")))
+		a.out.Wrap("", advice.Prose(report.Printable("No claim under this key: "+strings.Join(without, ", "))))
 	}
 	if found && len(without) > 0 {
 		a.out.Linef("Messages that a handler returned have keys of their own. A missing claim says nothing about them.")
@@ -171,7 +172,7 @@ func (a *app) explainCalls(all []trace.Call) {
 		}
 		callRow(table, explained{Kind: "call", Call: &c.Call}, c.Call, "")
 		if c.State == "uncertain" {
-			table.Notef("Next: sekali calls show %s", a.storeRef(c.Database, c.ID))
+			table.Notef("Next: %s", advice.CallsShow.ID(a.storeRef(c.Database, c.ID)))
 		}
 		if i == len(all)-1 || c.Database != all[i+1].Database {
 			table.End("")
@@ -186,12 +187,12 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 			a.out.Linef("\nNot sent yet (%s)", u.Database)
 			table = a.out.Table("WRITTEN", "TOPIC", "EVENT ID", "STATE")
 		}
-		state := "waits for the relay"
+		state := advice.Prose("waits for the relay")
 		switch {
 		case u.Aside != 0:
-			state = "set aside: sekali outbox show " + a.storeRef(u.Database, u.Aside)
+			state = advice.Textf("set aside: %s", advice.OutboxShow.ID(a.storeRef(u.Database, u.Aside)))
 		case !u.SendAt.IsZero():
-			state = "will be sent at " + report.Time(u.SendAt)
+			state = advice.Textf("will be sent at %s", report.Time(u.SendAt))
 		}
 		table.Row(explained{Kind: "unsent", Unsent: &u.Unsent}, report.Time(u.WrittenAt), u.Topic, u.EventID, state)
 		if i == len(all)-1 || u.Database != all[i+1].Database {
@@ -209,7 +210,7 @@ func (a *app) explainSent(all []trace.SentMessage) {
 		}
 		table.Row(explained{Kind: "sent", Sent: &m}, report.Time(m.At), m.Topic, m.EventID)
 		if m.Unclaimed {
-			table.Notef("Sent, but no consumer has a claim under this ID. Next: sekali reconcile")
+			table.Notef("Sent, but no consumer has a claim under this ID. Next: %s", advice.Reconcile)
 		}
 		if i == len(all)-1 || m.Database != all[i+1].Database {
 			table.End("")
@@ -237,9 +238,10 @@ func (a *app) explainLetters(ctx context.Context, sys *system.System, all []trac
 			a.out.Linef("\nDead letters%s", inTable(l.In))
 		}
 		a.out.Object(explained{Kind: "letter", Letter: new(a.letterOut(l.Judged, l.In)), In: l.In}, func() {
-			a.out.Wrap(system.Ref(l.In, l.ID)+"  ", report.Printable(fmt.Sprintf("%s, died in %s: %s", l.State, l.Queue, report.Short(l.Error, 200))))
-			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != "" {
-				a.out.Wrap("   ", report.Printable(text))
+			a.out.Wrap(system.Ref(l.In, l.ID)+"  ", report.PrintableText(advice.Textf("%s, died in %s: %s",
+				l.State, l.Queue, advice.Read(report.Short(l.Error, 200)))))
+			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != nil {
+				a.out.Wrap("   ", report.PrintableText(text))
 			}
 		})
 		for _, e := range l.History {
@@ -248,11 +250,12 @@ func (a *app) explainLetters(ctx context.Context, sys *system.System, all []trac
 				if e.Who != "" {
 					by = " (" + e.Who + ": " + e.Why + ")"
 				}
-				a.out.Wrap("   "+report.Time(e.At)+"  ", report.Printable(e.What+" "+e.Text+by))
+				a.out.Wrap("   "+report.Time(e.At)+"  ", report.PrintableText(advice.Textf("%s %s%s",
+					e.What, advice.Read(e.Text), by)))
 			})
 		}
 		if part, err := sys.In(l.In); err == nil {
-			a.out.Linef("   Next: %s", report.Printable(letters.Next(ctx, part, l.Letter, l.Judgement)))
+			a.out.Linef("   Next: %s", report.PrintableText(letters.Next(ctx, part, l.Letter, l.Judgement)))
 		}
 	}
 }

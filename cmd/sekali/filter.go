@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // filter is the flags that choose dead letters.
@@ -57,7 +58,7 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 	if f.MaxAge == 0 && f.given("max-age") {
 		return usagef("--max-age is 0: give a longer time, or leave the flag out")
 	}
-	if f.refs, err = parseRefs("letter", "dlq", ids...); err != nil {
+	if f.refs, err = parseRefs("letter", advice.DLQList, ids...); err != nil {
 		return err
 	}
 	if f.reason != "" {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -72,9 +73,10 @@ func (s sender) of(system *system.System) *system.System {
 
 // unattended ends the command for a run that is still recorded for its service.
 func (a *app) unattended(l *openLetters, run dlq.Run, err error) error {
-	const next = "To follow it: sekali dlq redrive --resume %[1]s; to end it: sekali dlq redrive --cancel %[1]s --why ..."
+	next := advice.Textf("To follow it: %s; to end it: %s",
+		advice.DLQRedrive.Flag("--resume", run.ID), advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 	if !errors.Is(err, port.ErrNotTaken) {
-		a.stderr.Linef("sekali: run %[1]s was not stopped: its service goes on with it. "+next, run.ID)
+		a.stderr.Linef("sekali: run %s was not stopped: its service goes on with it. %s", run.ID, next)
 		return l.explain(err)
 	}
 
@@ -83,6 +85,6 @@ func (a *app) unattended(l *openLetters, run dlq.Run, err error) error {
 	})
 
 	return leftf("no instance of the service on broker %[2]q has taken run %[1]s within %[3]s (--timeout). It stays recorded, "+
-		"and is sent as soon as one runs that handles all of these queues: %[4]q. "+next,
-		run.ID, run.Broker, a.flags.timeout, run.Queues)
+		"and is sent as soon as one runs that handles all of these queues: %[4]q. %[5]s",
+		run.ID, run.Broker, a.flags.timeout, run.Queues, next)
 }

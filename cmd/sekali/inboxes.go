@@ -3,12 +3,11 @@ package main
 import (
 	"context"
 	"database/sql"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -95,12 +94,12 @@ func (a *app) firstNames(names ...string) (first []string) {
 }
 
 // forInbox adds --in to a command about a consumer, whose name can be in several inboxes.
-func (a *app) forInbox(name, command string) string {
+func (a *app) forInbox(name string, command advice.Command) advice.Command {
 	if given, _ := a.givenInboxes(); len(given) < 2 || name == "" || a.flags.in != "" {
 		return command
 	}
 
-	return "sekali --in " + shell.Word(name) + strings.TrimPrefix(command, "sekali")
+	return command.In(name)
 }
 
 // consumer finds the one inbox that has this consumer.
@@ -143,12 +142,13 @@ func (a *app) consumer(ctx context.Context, name string) (found openInbox, row i
 
 func noConsumer(name string, known []string) error {
 	slices.Sort(known)
-	which := "there are " + strings.Join(known, ", ")
+	which := advice.Textf("there are %s", strings.Join(known, ", "))
 	switch {
 	case len(known) == 0:
-		which = "no service has registered one here yet; check that this is the database that the services use"
+		which = advice.Prose("no service has registered one here yet; check that this is the database that the " +
+			"services use")
 	case len(known) > 10:
-		which = fmt.Sprintf("there are %d, see sekali inbox stats", len(known))
+		which = advice.Textf("there are %d, see %s", len(known), advice.InboxStats)
 	}
 	return failf("there is no consumer %q: %s", name, which)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -42,7 +43,7 @@ cannot be turned off while messages are held.`,
 			return ch, err
 		},
 		check: checkRules,
-		next:  func(after inbox.Consumer) []string { return acceptedRules(after, ch) },
+		next:  func(after inbox.Consumer) []advice.Text { return acceptedRules(after, ch) },
 	})
 	c.Args = func(c *cobra.Command, args []string) error {
 		if c.Flags().Changed("order") && len(args) < 2 {
@@ -75,7 +76,7 @@ func checkRules(before inbox.Consumer, ch inbox.Change) (question string, err er
 	return fmt.Sprintf("%s will start only with the ordering %q", before.Name, *ch.Order), nil
 }
 
-func acceptedRules(after inbox.Consumer, ch inbox.Change) []string {
+func acceptedRules(after inbox.Consumer, ch inbox.Change) []advice.Text {
 	var rules []string
 	if ch.KeyRule != nil {
 		rules = append(rules, "the key rule "+after.KeyRule)
@@ -84,12 +85,13 @@ func acceptedRules(after inbox.Consumer, ch inbox.Change) []string {
 		rules = append(rules, "the ordering "+*ch.Order)
 	}
 
-	lines := []string{
-		"Accepted: " + after.Name + " registers with " + strings.Join(rules, " and ") + ".",
-		"Next: start the new version. A service with the old rule is refused when it starts.",
+	lines := []advice.Text{
+		advice.Textf("Accepted: %s registers with %s.", after.Name, strings.Join(rules, " and ")),
+		advice.Prose("Next: start the new version. A service with the old rule is refused when it starts."),
 	}
 	if ch.Order != nil && *ch.Order != "off" {
-		lines = append(lines, "Groups that have begun may wait for earlier numbers: continue them with sekali order start.")
+		lines = append(lines, advice.Textf("Groups that have begun may wait for earlier numbers: continue them "+
+			"with %s.", advice.OrderStart))
 	}
 	return lines
 }

@@ -7,14 +7,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 )
 
 // letterChange is a command that changes letters.
 type letterChange struct {
-	verb, done, next string
-	from             []dlq.State // that it changes, unless --state says others
-	change           func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
+	verb, done string
+	next       advice.Text
+	from       []dlq.State // that it changes, unless --state says others
+	change     func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
 }
 
 func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Command {
@@ -39,7 +41,7 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err := a.sure(c.Context(), n, !f.chooses(), "This "+change.verb+" "+plural(n, "letter")+shares(all)); err != nil {
 			return err
 		}
-		var skips []string
+		var skips []advice.Command
 		_, end := a.stderr.Progress(plural(n, "letter"))
 		n, err = l.changeEach(all, func(one letters.Choice) (int64, error) {
 			if change.done == string(dlq.Discarded) {
@@ -56,7 +58,8 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		}
 		a.out.Object(map[string]any{"done": change.done, "letters": n}, func() {
 			if n == 0 {
-				a.out.Linef("No letter was %s: none of them is in the right state (see sekali dlq list --state all).", change.done)
+				a.out.Linef("No letter was %s: none of them is in the right state (see %s).",
+					change.done, advice.DLQList.Flag("--state", "all"))
 				return
 			}
 			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
@@ -78,7 +81,11 @@ yet, or someone must decide. They still count as open.
 
 It never sends or deletes anything. To undo it, use sekali dlq reopen.`,
 		Example: "  sekali dlq park 4711 4712 --why \"asked the shop, ticket 881\"\n  sekali dlq park --kind K --why \"the fix is on its way\"",
-	}, letterChange{"parks", "parked", "a redrive does not send them. To undo this, call sekali dlq reopen with the same choice", []dlq.State{dlq.Waiting, dlq.Sending}, (*dlq.Letters).Park})
+	}, letterChange{
+		"parks", "parked",
+		advice.Textf("a redrive does not send them. To undo this, call %s with the same choice", advice.DLQReopen),
+		[]dlq.State{dlq.Waiting, dlq.Sending}, (*dlq.Letters).Park,
+	})
 }
 
 func (a *app) dlqReopen() *cobra.Command {
@@ -90,7 +97,11 @@ begins at 0. Letters in other states are reopened only with --state.
 
 It never sends anything: use sekali dlq redrive.`,
 		Example: "  sekali dlq reopen 4711 --why \"the shop confirmed\"\n  sekali dlq reopen --state parked --kind K --why \"fixed in 1.4\"",
-	}, letterChange{"reopens", "reopened", "sekali dlq redrive sends them.", []dlq.State{dlq.Parked, dlq.Discarded}, (*dlq.Letters).Reopen})
+	}, letterChange{
+		"reopens", "reopened",
+		advice.Textf("%s sends them.", advice.DLQRedrive),
+		[]dlq.State{dlq.Parked, dlq.Discarded}, (*dlq.Letters).Reopen,
+	})
 }
 
 func (a *app) dlqDiscard() *cobra.Command {
@@ -103,7 +114,11 @@ one, it prints the command that skips its number, and exits with status 3.
 
 It never deletes anything itself, and does not touch the inbox or the broker.`,
 		Example: "  sekali dlq discard 4711 --why \"test order\"",
-	}, letterChange{"discards", "discarded", "nothing. To undo this, call sekali dlq reopen with the same choice", []dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending}, (*dlq.Letters).Discard})
+	}, letterChange{
+		"discards", "discarded",
+		advice.Textf("nothing. To undo this, call %s with the same choice", advice.DLQReopen),
+		[]dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending}, (*dlq.Letters).Discard,
+	})
 }
 
 func (a *app) dlqPurge() *cobra.Command {

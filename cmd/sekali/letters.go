@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -74,11 +75,11 @@ func idCell(label string, id int64) any {
 }
 
 // cause of a death: the reason in one word, and the error if there is one.
-func cause(reason dlq.Reason, text string) string {
+func cause(reason dlq.Reason, text string) advice.Text {
 	if text == "" {
-		return string(reason)
+		return advice.Prose(string(reason))
 	}
-	return string(reason) + ": " + report.Short(text, 200)
+	return advice.Textf("%s: %s", reason, advice.Read(report.Short(text, 200)))
 }
 
 // none prints that no letter was found. A name that does not exist is an error, or a typing mistake would
@@ -104,7 +105,8 @@ func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlo
 	}
 
 	backlog, err = queues.ReadBacklog(ctx, system, f)
-	a.warnUnasked(backlog.Unasked, "dead letters that are not collected yet are not shown", ": set SEKALI_AMQP_URL")
+	a.warnUnasked(backlog.Unasked, "dead letters that are not collected yet are not shown",
+		advice.Textf(": %s", advice.SetBroker("set SEKALI_AMQP_URL")))
 	for _, s := range backlog.Uncollected {
 		a.uncollected(a.stderr.Linef, s)
 	}
@@ -133,7 +135,7 @@ It never changes a letter.`,
 		}
 		if len(kinds) > 0 {
 			table.End("")
-			a.out.Linef("Next: sekali dlq show NEWEST, with an id of the last column")
+			a.out.Linef("Next: %s, with an id of the last column", advice.DLQShow.With("NEWEST"))
 		}
 		if len(unread) > 0 {
 			return a.lacking(l, unread)
@@ -185,7 +187,7 @@ It never changes a letter.`,
 		left := backlog.Count()
 		a.out.Object(map[string]int64{"count": n, "uncollected": left}, func() { a.out.Linef("%d", n+left) })
 		if failOver >= 0 && n+left > failOver {
-			return leftf("%s, more than %d: see sekali status", plural(n+left, "dead letter"), failOver)
+			return leftf("%s, more than %d: see %s", plural(n+left, "dead letter"), failOver, advice.Status)
 		}
 		if failOver >= 0 && len(backlog.Blind) > 0 {
 			return leftf("there may be more than %d, see above", failOver)

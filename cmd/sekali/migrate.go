@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -35,7 +36,7 @@ the statements that create new tables, for your own migration tool.`,
 	}, func(ctx context.Context, o openInbox) error {
 		table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
 		return o.source.Migrate(ctx, o.db, table)
-	}, `start the services, or run "sekali inbox check"`)
+	}, advice.Textf(`start the services, or run "%s"`, advice.InboxCheck))
 }
 
 // dialects are the names of databases in the packages calls, dlq and outbox.
@@ -60,7 +61,7 @@ the statements that create new tables, for your own migration tool.`,
 		return []openInbox{o}, err
 	}, func(o openInbox) (string, error) { return dlq.Schema(dialects[o.source.Kind]) }, func(ctx context.Context, o openInbox) error {
 		return o.source.Explain(dlq.Migrate(ctx, o.db))
-	}, "sekali dlq collect QUEUE")
+	}, advice.DLQCollect.With("QUEUE").Advice())
 }
 
 func (a *app) outboxMigrate() *cobra.Command {
@@ -78,7 +79,7 @@ the statements that create new tables, for your own migration tool.`,
 		return []openInbox{o}, err
 	}, func(o openInbox) (string, error) { return outbox.Schema(dialects[o.source.Kind]) }, func(ctx context.Context, o openInbox) error {
 		return o.source.Explain(outbox.Migrate(ctx, o.db))
-	}, "start the services")
+	}, advice.Prose("start the services"))
 }
 
 func (a *app) callsMigrate() *cobra.Command {
@@ -96,11 +97,14 @@ the statements that create new tables, for your own migration tool.`,
 		return []openInbox{o}, err
 	}, func(o openInbox) (string, error) { return calls.Schema(dialects[o.source.Kind]) }, func(ctx context.Context, o openInbox) error {
 		return o.source.Explain(calls.Migrate(ctx, o.db))
-	}, "start the services")
+	}, advice.Prose("start the services"))
 }
 
 // migrateCommand completes a command that creates tables in each database of sources.
-func (a *app) migrateCommand(c *cobra.Command, sources func() ([]openInbox, error), schema func(openInbox) (string, error), migrate func(context.Context, openInbox) error, next string) *cobra.Command {
+func (a *app) migrateCommand(
+	c *cobra.Command, sources func() ([]openInbox, error), schema func(openInbox) (string, error),
+	migrate func(context.Context, openInbox) error, next advice.Text,
+) *cobra.Command {
 	var printOnly bool
 	c.Use, c.Args = "migrate", cobra.NoArgs
 	c.Flags().BoolVar(&printOnly, "print", false, "print the statements instead of running them")

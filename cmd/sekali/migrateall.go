@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -85,8 +86,8 @@ func (m migration) check(named []string) error {
 	case m.apply && m.print:
 		return usagef("--apply and --print: give only one of them")
 	case m.offline && (!m.print || len(named) == 0):
-		return usagef("--from needs --print and a component, and --dialect needs --print, as in: " +
-			"sekali migrate inbox --print --dialect postgres --from 2")
+		return usagef("--from needs --print and a component, and --dialect needs --print, as in: %s",
+			advice.Migrate.With("inbox").Flags("--print").Flag("--dialect", "postgres").Flag("--from", "2"))
 	case !m.offline:
 		return nil
 	}
@@ -124,16 +125,18 @@ func (a *app) printMigrations(ctx context.Context, m migration, named []string) 
 	}
 
 	if left {
-		return leftf(incompleteScript)
+		return leftf("%s", incompleteScript)
 	}
 	return nil
 }
 
-const incompleteScript = "SQL cannot express all steps: after the script, run: sekali migrate --apply"
+var incompleteScript = advice.Textf("SQL cannot express all steps: after the script, run: %s",
+	advice.Migrate.Flags("--apply"))
 
 // suggestDialect adds to the error of a command that prints SQL, and has no database.
 func suggestDialect(err error) error {
-	return usagef("%s. To print SQL without a database, use sekali migrate --print with --dialect postgres, mysql or sqlite", err)
+	return usagef("%s. To print SQL without a database, use %s with --dialect postgres, mysql or sqlite",
+		err, advice.Migrate.Flags("--print"))
 }
 
 // migrationTargets returns the databases of the inboxes, and that of --db, which has no name.
@@ -198,9 +201,10 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 
 	switch {
 	case !found:
-		return failf("there are no tables of Sekali: check the DSN, or create them: sekali migrate inbox --apply")
+		return failf("there are no tables of Sekali: check the DSN, or create them: %s",
+			advice.Migrate.With("inbox").Flags("--apply"))
 	case left && m.print:
-		return leftf(incompleteScript)
+		return leftf("%s", incompleteScript)
 	case left:
 		return leftf("migrations are due: add --apply to run them, or --print for your migration tool")
 	}
@@ -261,7 +265,8 @@ func checkLocation(set sqldb.Migrations, state sqldb.SchemaState, table string) 
 func (a *app) printSchemaReport(r *schemaReport, script bool) {
 	switch {
 	case script:
-		a.out.Linef("-- %s, version %d to %d, in %q\n%s", r.Component, r.Version, r.Latest, r.Database, r.SQL)
+		a.out.Linef("-- %s, version %d to %d, in %q\n%s",
+			r.Component, r.Version, r.Latest, r.Database, advice.Read(r.SQL))
 	case len(r.Due) == 0:
 		a.out.Linef("%s in %s: version %d, up to date", r.Component, r.Database, r.Version)
 	default:

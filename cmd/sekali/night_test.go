@@ -308,7 +308,7 @@ func TestTablesFitIntoASmallTerminal(t *testing.T) {
 }
 
 // hint is a command in a text for operators that is refused without a reason.
-var hint = regexp.MustCompile(`sekali (?:pause|resume|inbox (?:forget|purge|rename|horizon)|dlq (?:park|reopen|discard|edit)) (?:%|" \+|[A-Z]+\b|\d)[^;\n]*`)
+var hint = regexp.MustCompile(`advice\.(?:Pause|Resume|Inbox(?:Forget|Purge|Rename|Horizon)|DLQ(?:Park|Reopen|Discard|Edit))\.[^;\n]*`)
 
 func TestEveryCommandThatIsSuggestedHasAReason(t *testing.T) {
 	t.Parallel()
@@ -322,7 +322,7 @@ func TestEveryCommandThatIsSuggestedHasAReason(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, found := range hint.FindAllString(string(text), -1) {
-			if !strings.HasSuffix(file, "_test.go") && !strings.Contains(found, "--why") {
+			if !strings.HasSuffix(file, "_test.go") && !strings.Contains(found, ".Why()") {
 				t.Errorf("%s suggests a command that is refused: %s", file, found)
 			}
 		}

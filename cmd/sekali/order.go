@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -148,8 +149,8 @@ func (a *app) printGaps(gaps []groups.Gap, object func(groups.Gap) any) {
 		table.Row(object(g), g.Consumer, g.Group, g.Missing(), g.Held, g.Since)
 		switch {
 		case g.Letter != 0:
-			table.Notef("It is a dead letter: sekali dlq show %s", g.Ref())
-		case g.Doubt != "":
+			table.Notef("It is a dead letter: %s", advice.DLQShow.ID(g.Ref()))
+		case g.Doubt != nil:
 			table.Notef("It can still come: %s", g.Doubt)
 		case !g.Due():
 			table.Notef("To give up: %s", a.forInbox(g.Database, g.Release()))
@@ -158,7 +159,7 @@ func (a *app) printGaps(gaps []groups.Gap, object func(groups.Gap) any) {
 	table.End("No group holds a message.")
 
 	if len(gaps) > 0 {
-		a.out.Linef("Next: sekali status says whether messages are retried or dead letters")
+		a.out.Linef("Next: %s says whether messages are retried or dead letters", advice.Status)
 	}
 }
 
@@ -171,7 +172,7 @@ func (a *app) explainGaps(gaps []groups.Gap) {
 
 func (a *app) orderStatus(w health.WaitingGroups) {
 	a.out.Object(w, func() {
-		a.out.Linef("Ordering %s: %s: sekali order list", w.Database, report.Printable(w.String()))
+		a.out.Linef("Ordering %s: %s: %s", w.Database, report.Printable(w.String()), advice.OrderList)
 		for _, g := range w.Oldest {
 			a.out.Linef("  %s waits for %s since %s", report.Printable(g.Group), g.Missing(), report.Time(g.Since))
 		}
@@ -231,7 +232,8 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 			return err
 		}
 		if store == nil {
-			return failf("inbox %s has no tables for ordering: sekali migrate order --apply", o.name)
+			return failf("inbox %s has no tables for ordering: %s",
+				o.name, advice.Migrate.With("order").Flags("--apply"))
 		}
 
 		gap := groups.Gap{Database: o.name, Consumer: consumer.Name, Group: name, FirstHeld: number}
@@ -244,8 +246,8 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 		}
 
 		effect, ask := fmt.Sprintf("Group %s of %s continues %s number %d", name, consumer.Name, where, number), a.ask
-		if doubt != "" {
-			a.stderr.Linef("sekali: warning: a missing message can still come: %s", report.Printable(doubt))
+		if doubt != nil {
+			a.stderr.Linef("sekali: warning: a missing message can still come: %s", report.PrintableText(doubt))
 			ask = a.confirm
 		}
 		if err := ask(ctx, effect+", which cannot be undone"); err != nil {
@@ -269,22 +271,23 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 	return c
 }
 
-func (a *app) checkRelease(ctx context.Context, store *order.Store, g groups.Gap) (doubt string, err error) {
+func (a *app) checkRelease(ctx context.Context, store *order.Store, g groups.Gap) (doubt advice.Text, err error) {
 	waiting, err := store.Waiting(ctx, order.Filter{Consumer: g.Consumer, Group: g.Group})
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	progress, err := store.Progress(ctx, g.Consumer, g.Group)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if len(waiting) == 0 && !progress.Stopped {
-		a.stderr.Linef("sekali: group %q holds no message: if it should, check its name with sekali order list", g.Group)
+		a.stderr.Linef("sekali: group %q holds no message: if it should, check its name with %s",
+			g.Group, advice.OrderList)
 	}
 
 	l, err := a.lettersIfAny(ctx)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	s := a.lettersSystem(l, nil)
 	s.Databases = []system.Database{system.NewDatabase(system.Stores{Name: g.Database, Order: store})}
@@ -292,27 +295,30 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g groups.Gap
 
 	doubt, err = groups.CheckRelease(ctx, s, store, g)
 	switch {
-	case err != nil || doubt != "":
+	case err != nil || doubt != nil:
 	case brokerErr != nil:
-		doubt = "it may wait for a retry or be an uncollected dead letter: " + secret.Mask(brokerErr.Error())
+		doubt = advice.Textf("it may wait for a retry or be an uncollected dead letter: %s",
+			advice.Of(brokerErr).Mask(secret.Mask))
 	default:
 		var backlog queues.Backlog
 		backlog, err = queues.ReadBacklog(ctx, s, dlq.Filter{Consumer: g.Consumer})
-		a.warnUnasked(backlog.Unasked, "warning: uncollected dead letters were not looked at", " (name the broker with --amqp)")
+		a.warnUnasked(backlog.Unasked, "warning: uncollected dead letters were not looked at",
+			advice.Prose(" (name the broker with --amqp)"))
 	}
 
 	return doubt, err
 }
 
 // skipsFor returns the commands that release the groups of letters that are about to be discarded.
-func (a *app) skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (commands []string, err error) {
+func (a *app) skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (commands []advice.Command, err error) {
 	s, err := a.orderSystem(ctx, l)
 	var gaps []groups.Gap
 	if err == nil {
 		gaps, err = groups.GapsOf(ctx, s, f)
 	}
 	if err != nil && ctx.Err() == nil { // this user need not have access to the tables of ordering
-		a.stderr.Linef("sekali: warning: an ordered group may wait for these letters, see sekali order list: %s", err)
+		a.stderr.Linef("sekali: warning: an ordered group may wait for these letters, see %s: %s",
+			advice.OrderList, err)
 	}
 
 	for _, g := range gaps {
@@ -322,13 +328,13 @@ func (a *app) skipsFor(ctx context.Context, l *openLetters, f dlq.Filter) (comma
 	return commands, ctx.Err()
 }
 
-func (a *app) offerSkips(commands []string) error {
+func (a *app) offerSkips(commands []advice.Command) error {
 	if len(commands) == 0 {
 		return nil
 	}
 
 	for _, command := range commands {
-		a.stderr.Linef("  %s", report.Printable(a.commands(command)))
+		a.stderr.Linef("  %s", command)
 	}
 
 	return leftf("an ordered group waits for a discarded letter until its number is skipped, see above")

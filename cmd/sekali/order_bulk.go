@@ -118,15 +118,16 @@ func (a *app) printReleased(done restore.Released, sel restore.GroupSelection) {
 		}
 		a.out.Linef("%s %s of %s, giving up %s.", released, plural(c.Groups, "group"), report.Printable(c.Consumer), plural(c.Numbers, "number"))
 		if c.Resumed > 0 {
-			a.out.Linef("%s %s. Next: %s", resumed, plural(c.Resumed, "stopped group"), report.Printable(advice.SuggestRedriveAll(c.Consumer)))
+			a.out.Linef("%s %s. Next: %s",
+				resumed, plural(c.Resumed, "stopped group"), advice.DLQRedrive.Flag("--consumer", c.Consumer).Why())
 		}
 
 		for _, left := range c.Left {
-			text := left.String()
+			text := left.Advice()
 			if left.Doubt {
-				text += " (--anyway passes it)"
+				text = advice.Textf("%s (--anyway passes it)", text)
 			}
-			a.out.Wrap("Left: ", report.Printable(text))
+			a.out.Wrap("Left: ", report.PrintableText(text))
 		}
 	})
 }
@@ -185,13 +186,13 @@ if their queues still have messages, and with 1 if a database is unreachable.`,
 }
 
 func (a *app) printAdvanced(done groups.Advanced) error {
-	var left []string
+	var left []advice.Text
 	for _, u := range done.Unmapped {
-		left = append(left, u.String())
+		left = append(left, u.Advice())
 	}
 	for _, r := range done.Readers {
-		if r.Pending != "" {
-			left = append(left, r.Consumer+" has "+r.Pending+", and advance again")
+		if r.Pending != nil {
+			left = append(left, advice.Textf("%s has %s, and advance again", r.Consumer, r.Pending))
 		} else if !r.Asked {
 			a.stderr.Linef(brokerUnasked, report.Printable(r.Consumer))
 		}
@@ -210,7 +211,7 @@ func (a *app) printAdvanced(done groups.Advanced) error {
 		a.out.Linef("%s.", report.Printable(text))
 
 		for _, text := range left {
-			a.out.Wrap("Left: ", report.Printable(text))
+			a.out.Wrap("Left: ", report.PrintableText(text))
 		}
 	})
 

@@ -4,21 +4,20 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -76,7 +75,8 @@ func noOutbox(err error, place string) error {
 	if !errors.Is(err, outbox.ErrNoTable) {
 		return err
 	}
-	return failf(`%w in %s: name the database of a service with an outbox, or run "sekali outbox migrate"`, outbox.ErrNoTable, place)
+	return failf(`%w in %s: name the database of a service with an outbox, or run "%s"`,
+		outbox.ErrNoTable, place, advice.OutboxMigrate)
 }
 
 // page is how many messages are read or changed at once.
@@ -113,7 +113,7 @@ func findAside(ctx context.Context, s stores[*outbox.Outbox], r ref) (*openOutbo
 		return found[0], found[0].ID == r.id, err
 	})
 	if o == nil && err == nil {
-		err = failf("no message with the id %s is set aside: see sekali outbox list", r)
+		err = failf("no message with the id %s is set aside: see %s", r, advice.OutboxList)
 	}
 	return o, m, err
 }
@@ -136,7 +136,7 @@ type asideOut struct {
 
 func newAsideOut(m outbox.Aside, in string) asideOut {
 	// The reason begins with what the other fields say.
-	reason := strings.TrimPrefix(m.Reason, fmt.Sprintf("publish message %q to %q: ", m.Message.UUID, m.Topic))
+	reason := errortext.Refusal(m.Reason).WithoutMessage(m.Message.UUID, m.Topic)
 	out := asideOut{In: in, ID: m.ID, Topic: m.Topic, EventID: m.Message.Metadata.Get("event_id"), UUID: m.Message.UUID, WrittenAt: m.WrittenAt, RefusedAt: m.RefusedAt, Reason: reason}
 	if in != "" {
 		out.Ref = system.Ref(in, m.ID)
@@ -144,12 +144,9 @@ func newAsideOut(m outbox.Aside, in string) asideOut {
 	return out
 }
 
-// route is how the reason of our publisher begins. A table has no place for it.
-var route = regexp.MustCompile(`^exchange "(?:[^"\\]|\\.)*", routing key "(?:[^"\\]|\\.)*": `)
-
 // cause returns the topic and the reason for a table.
 func (m asideOut) cause() string {
-	return report.Printable(m.Topic + ": " + route.ReplaceAllString(m.Reason, ""))
+	return report.Printable(m.Topic + ": " + errortext.Refusal(m.Reason).WithoutRoute())
 }
 
 func (a *app) outboxList() *cobra.Command {
@@ -189,12 +186,13 @@ It never changes or sends a message.`,
 					a.out.Linef("ID      SINCE                 EVENT ID")
 				}
 				a.out.Linef("%-6s  %s  %s", system.Ref(out.In, out.ID), report.Time(out.RefusedAt), report.Short(report.Printable(out.EventID), 50))
-				a.out.Linef("        %s", report.Short(out.cause(), 72))
+				a.out.Linef("        %s", advice.Read(report.Short(out.cause(), 72)))
 			})
 			rows++
 		}
 		if rows > 0 {
-			a.out.Linef("Next: fix the cause (sekali outbox show ID), then sekali outbox retry ID")
+			a.out.Linef("Next: fix the cause (%s), then %s",
+				advice.OutboxShow.With("ID"), advice.OutboxRetry.With("ID"))
 		} else if len(s.unread) == 0 {
 			a.out.Linef("No message is set aside.")
 		}
@@ -240,7 +238,8 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 		}
 		switch {
 		case target == "":
-			a.out.Linef("No relay runs: start the service that runs it, or %s.", a.forInbox(o.label, "sekali outbox relay"))
+			a.out.Linef("No relay runs: start the service that runs it, or %s.",
+				a.forInbox(o.label, advice.OutboxRelay))
 		case n == 0:
 			a.out.Linef("A relay runs. It sends to %s.", report.Printable(target))
 		case len(unrouted) > 0:
@@ -267,7 +266,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 	c.Flags().BoolVar(&bodyOnly, "body", false, "print only the body")
 	c.Flags().BoolVar(&a.showSecrets, "show-secrets", false, showSecretsUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		refs, err := parseRefs("message", "outbox", args[0])
+		refs, err := parseRefs("message", advice.OutboxList, args[0])
 		if err != nil {
 			return err
 		}
@@ -294,14 +293,15 @@ pipe byte by byte, and on a terminal without control characters.`,
 		}
 		a.out.Object(out, func() {
 			a.out.Fields("Message", id, "Topic", out.Topic, "Event ID", out.EventID, "UUID", out.UUID,
-				"Written at", report.Time(out.WrittenAt), "Refused at", report.Time(out.RefusedAt), "Reason", out.Reason)
+				"Written at", report.Time(out.WrittenAt), "Refused at", report.Time(out.RefusedAt),
+				"Reason", advice.Read(out.Reason))
 			a.out.Linef("\nMetadata")
 			for _, name := range slices.Sorted(maps.Keys(out.Metadata)) {
 				a.out.Linef("  %s: %s", report.Printable(name), report.Printable(out.Metadata[name]))
 			}
-			a.bodyPart(payload, fmt.Sprintf("sekali outbox show %s --body", id))
-			a.out.Linef("\nNext: fix the cause, then sekali outbox retry %s", id)
-			a.out.Linef("To give it up: sekali outbox discard %s --why ...", id)
+			a.bodyPart(payload, advice.OutboxShow.ID(id).Flags("--body"))
+			a.out.Linef("\nNext: fix the cause, then %s", advice.OutboxRetry.ID(id))
+			a.out.Linef("To give it up: %s", advice.OutboxDiscard.ID(id).Why())
 		})
 		return nil
 	}

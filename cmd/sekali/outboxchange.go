@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -30,7 +31,7 @@ It never sends anything itself: the relay does.`,
 		question: "This sends ",
 		change:   (*outbox.Outbox).Retry,
 		done:     "retried",
-		next:     "sekali outbox list says whether the relay has sent them",
+		next:     advice.Textf("%s says whether the relay has sent them", advice.OutboxList),
 	})
 }
 
@@ -59,7 +60,7 @@ type outboxChange struct {
 	question string
 	change   func(o *outbox.Outbox, ctx context.Context, n inbox.Note, ids ...int64) error
 	done     string
-	next     string // may be empty
+	next     advice.Text // may be empty
 }
 
 func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
@@ -70,9 +71,9 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 	c.RunE = func(c *cobra.Command, args []string) error {
 		named := len(args) > 0
 		if named == (all || topic != "") {
-			return usagef("which messages? Give either their ids from sekali outbox list, or --topic, or --all")
+			return usagef("which messages? Give either their ids from %s, or --topic, or --all", advice.OutboxList)
 		}
-		refs, err := parseRefs("message", "outbox", args...)
+		refs, err := parseRefs("message", advice.OutboxList, args...)
 		if err != nil {
 			return err
 		}
@@ -94,7 +95,8 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 		for _, o := range s.all {
 			for ids := range slices.Chunk(chosen[o.name], page) {
 				if err := ch.change(o.table, c.Context(), note, ids...); errors.Is(err, outbox.ErrNotAside) {
-					return failf("another operator has just changed one of these messages: see sekali outbox list, and try again")
+					return failf("another operator has just changed one of these messages: see %s, and try again",
+						advice.OutboxList)
 				} else if err != nil {
 					return o.source.Explain(err)
 				}
@@ -102,11 +104,11 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 		}
 		a.out.Object(map[string]any{"done": ch.done, "messages": n}, func() {
 			if n == 0 {
-				a.out.Linef("No message was %s: see sekali outbox list.", ch.done)
+				a.out.Linef("No message was %s: see %s.", ch.done, advice.OutboxList)
 				return
 			}
 			a.out.Linef("%s %s.", plural(n, "message"), ch.done)
-			if ch.next != "" {
+			if ch.next != nil {
 				a.out.Linef("Next: %s", ch.next)
 			}
 		})

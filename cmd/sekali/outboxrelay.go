@@ -3,9 +3,9 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -144,11 +145,11 @@ func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target middle
 			}
 		case err := <-ended:
 			if err != nil { // the other relay has another target
-				return failf("%s", strings.TrimPrefix(err.Error(), "relay: "))
+				return failf("%s", cmp.Or(errors.Unwrap(err), err)) // without the name of the Go function
 			}
 			sent := confirmed.Load()
 			a.out.Object(map[string]int64{"sent": sent}, func() {
-				a.out.Linef("Sent %s. Next: sekali outbox list says what is left.", plural(sent, "message"))
+				a.out.Linef("Sent %s. Next: %s says what is left.", plural(sent, "message"), advice.OutboxList)
 			})
 			return nil
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/claims"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -37,10 +38,12 @@ func (a *app) allCollected(ctx context.Context, l *openLetters, consumer string)
 	if err != nil {
 		return l.explain(err)
 	}
-	a.warnUnasked(backlog.Unasked, "warning: claims that uncollected dead letters need are not kept", " (name the broker with --amqp)")
+	a.warnUnasked(backlog.Unasked, "warning: claims that uncollected dead letters need are not kept",
+		advice.Prose(" (name the broker with --amqp)"))
 	unread, err := claims.CheckCollected(backlog)
 	if unread {
-		a.stderr.Linef("sekali: warning: some dead letters cannot be read, so their claims are not kept: see sekali status")
+		a.stderr.Linef("sekali: warning: some dead letters cannot be read, so their claims are not kept: see %s",
+			advice.Status)
 	}
 	if err != nil {
 		return leftf("%w", err)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore"
@@ -232,13 +232,13 @@ func (a *app) printMissing(m, before restore.Missing) {
 func (a *app) reconciled(r restore.Reconciliation, sel restore.Selection) error {
 	a.warnUnknown(r.Unknown)
 
-	var problems []string
+	var problems []advice.Text
 	for _, p := range r.Problems() {
 		problems = append(problems, p.Text)
 	}
 	compared := 0
 	for _, c := range r.Consumers {
-		if c.NotCompared == "" {
+		if c.NotCompared == nil {
 			compared++
 		}
 	}
@@ -249,7 +249,8 @@ func (a *app) reconciled(r restore.Reconciliation, sel restore.Selection) error 
 	case len(problems) == 1:
 		return leftf("%s", problems[0])
 	case len(problems) > 0:
-		return leftf("several consumers need an operator, see above; to send all that is missing: sekali replay --why ...")
+		return leftf("several consumers need an operator, see above; to send all that is missing: %s",
+			advice.Replay.Why())
 	case compared == 0 && sel.Consumer != "":
 		return failf("%s was not compared: %s", sel.Consumer, r.Consumers[0].NotCompared)
 	case compared == 0:
@@ -279,19 +280,19 @@ func tallyText(c restore.Compared) string {
 
 func (a *app) printCompared(c restore.Compared, summary string, fix bool) {
 	name := report.Printable(c.Consumer) + " (" + report.Printable(c.Database) + ")"
-	if c.NotCompared != "" {
-		a.out.Linef("%s: not compared: %s", name, report.Printable(c.NotCompared))
+	if c.NotCompared != nil {
+		a.out.Linef("%s: not compared: %s", name, report.PrintableText(c.NotCompared))
 		return
 	}
 
 	a.out.Linef("%s: %s", name, summary)
 	for _, remark := range c.Remarks() {
-		a.out.Linef("  %s", report.Printable(remark))
+		a.out.Linef("  %s", report.PrintableText(remark))
 	}
-	if fix && c.Fix != "" {
-		a.out.Linef("  if its database was restored: %s", report.Printable(shell.Command("sekali recover", "--why ...", shell.Word(c.Database))))
-		a.out.Linef("  if the broker lost its queues: sekali recover --lost-broker --why ...")
-		a.out.Linef("  otherwise, to send them: %s", report.Printable(c.Fix))
+	if fix && c.Fix != nil {
+		a.out.Linef("  if its database was restored: %s", advice.Recover.With(c.Database).Why())
+		a.out.Linef("  if the broker lost its queues: %s", advice.Recover.Flags("--lost-broker").Why())
+		a.out.Linef("  otherwise, to send them: %s", report.PrintableText(c.Fix))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/restore"
 )
@@ -164,11 +165,11 @@ func (a *app) guide(ctx context.Context, c restore.RecoverConfig) error {
 }
 
 func (a *app) printStep(s restore.RecoverStep) {
-	s.Text = a.secrets.Hide(s.Text)
+	s.Text = s.Text.Mask(a.secrets.Hide)
 	a.out.Object(s, func() {
-		text := report.Printable(s.Text)
+		text := report.PrintableText(s.Text)
 		if s.Kind != restore.Result {
-			text = string(s.Kind) + ": " + text
+			text = advice.Textf("%s: %s", s.Kind, text)
 		}
 		a.out.Wrap(s.Name+strings.Repeat(" ", 10-len(s.Name)), text)
 	})

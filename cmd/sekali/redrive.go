@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -244,23 +243,24 @@ func (a *app) cancelRun(ctx context.Context, id string) error {
 	}
 	a.out.Object(l.runOut(run), func() {
 		a.out.Linef("Cancelled run %s. What it sent (%s) stays sent.", run.ID, plural(run.Sent, "letter"))
-		a.out.Linef("Next: the next redrive sends the letters that are left in sending: sekali dlq list --state sending")
+		a.out.Linef("Next: the next redrive sends the letters that are left in sending: %s",
+			advice.DLQList.Flag("--state", "sending"))
 	})
 	return nil
 }
 
 // became says what became of the letters that a run sent.
-func became(run dlq.Run) string {
-	next := "Next: sekali dlq runs " + run.ID + " says what became of them"
+func became(run dlq.Run) advice.Text {
+	next := advice.Textf("Next: %s says what became of them", advice.DLQRuns.ID(run.ID))
 	if run.Processed+run.Back+run.Held == 0 {
 		return next
 	}
-	text := fmt.Sprintf("%d processed, %d came back", run.Processed, run.Back)
+	text := advice.Textf("%d processed, %d came back", run.Processed, run.Back)
 	if run.Held > 0 {
-		text += fmt.Sprintf(", %d held (see sekali order list)", run.Held)
+		text = advice.Textf("%s, %d held (see %s)", text, run.Held, advice.OrderList)
 	}
 	if n := run.Open - run.Held + run.Other; n > 0 {
-		text += fmt.Sprintf(", %d without a result yet.\n%s", n, next)
+		text = advice.Textf("%s, %d without a result yet.\n%s", text, n, next)
 	}
 	return text
 }
@@ -278,7 +278,7 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 	case run.Delegated && run.State == dlq.Running:
 		return a.unattended(l, run, err)
 	case !expected:
-		a.stderr.Linef("sekali: run %s stopped; to continue: sekali dlq redrive --resume %s", run.ID, run.ID)
+		a.stderr.Linef("sekali: run %s stopped; to continue: %s", run.ID, advice.DLQRedrive.Flag("--resume", run.ID))
 		return l.explain(err)
 	}
 	a.out.Object(l.runOut(run), func() {
@@ -291,11 +291,14 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 	}
 	switch {
 	case interrupted:
-		return leftf("interrupted: run %s stopped, nothing is lost or doubled. To continue: sekali dlq redrive --resume %s; to end it: sekali dlq redrive --cancel %s --why ...", run.ID, run.ID, run.ID)
+		return leftf("interrupted: run %s stopped, nothing is lost or doubled. To continue: %s; to end it: %s",
+			run.ID, advice.DLQRedrive.Flag("--resume", run.ID), advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 	case errors.Is(err, dlq.ErrPaused):
-		return leftf("the run paused: %s. Next: sekali dlq kinds; fix the cause; then sekali dlq redrive --resume %s", errortext.RunReason(run.Reason).WithoutAdvice(), run.ID)
+		return leftf("the run paused: %s. Next: %s; fix the cause; then %s",
+			pauseReason(run), advice.DLQKinds, advice.DLQRedrive.Flag("--resume", run.ID))
 	case errors.Is(err, port.ErrUnconfirmed):
-		return leftf("the run paused: %s. To continue: sekali dlq redrive --resume %s", run.Reason, run.ID)
+		return leftf("the run paused: %s. To continue: %s",
+			advice.Read(run.Reason), advice.DLQRedrive.Flag("--resume", run.ID))
 	case errors.Is(err, dlq.ErrCancelled):
 		return leftf("another operator cancelled run %s: %s", run.ID, run.Reason)
 	case left > 0:

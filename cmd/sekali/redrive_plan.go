@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -145,8 +146,9 @@ func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error)
 	defer end()
 	p.config.Progress = func(r dlq.Run) { show(r.Looked, 0) }
 	if p.Preflight, err = preflight(ctx, p.system, p.config); p.via.host() == "" && p.Plan.Sent > 0 {
-		p.Warnings = append(p.Warnings, "no broker was named, so this counts the letters of all virtual hosts: "+
-			"a redrive sends only those of its own")
+		p.Warnings = append(p.Warnings,
+			advice.Prose("no broker was named, so this counts the letters of all virtual hosts: "+
+				"a redrive sends only those of its own"))
 	}
 
 	return p.letters.explain(err)

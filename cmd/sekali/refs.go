@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -23,11 +24,12 @@ type ref struct {
 func (r ref) String() string { return system.Ref(r.in, r.id) }
 
 // parseRefs reads ids of a noun, which the command list prints.
-func parseRefs(noun, list string, texts ...string) (all []ref, err error) {
+func parseRefs(noun string, list advice.Command, texts ...string) (all []ref, err error) {
 	for _, text := range texts {
 		in, id, ok := letters.ParseRef(text)
 		if !ok || id == 0 {
-			return nil, usagef("%q is not the id of a %s: ids are the numbers in the first column of sekali %s list", text, noun, list)
+			return nil, usagef("%q is not the id of a %s: ids are the numbers in the first column of %s",
+				text, noun, list)
 		}
 		all = append(all, ref{in, id})
 	}
@@ -37,7 +39,7 @@ func parseRefs(noun, list string, texts ...string) (all []ref, err error) {
 
 // letter opens the table that has the letter which text names.
 func (a *app) letter(ctx context.Context, text string) (*openLetters, int64, error) {
-	refs, err := parseRefs("letter", "dlq", text)
+	refs, err := parseRefs("letter", advice.DLQList, text)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -121,7 +123,7 @@ func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []lette
 }
 
 func noLetter(ref string) error {
-	return failf("there is no letter %s: see sekali dlq list --state all", ref)
+	return failf("there is no letter %s: see %s", ref, advice.DLQList.Flag("--state", "all"))
 }
 
 // bound is choose and letters.Bound. A name or an id that does not exist is an error.
@@ -233,18 +235,19 @@ func (l *openLetters) explain(err error) error {
 
 	switch {
 	case errors.Is(err, dlq.ErrNoTable):
-		return failf(`%w in %s: if this is the right database, run "sekali dlq migrate"; otherwise name it with --db`, dlq.ErrNoTable, l.place())
+		return failf(`%w in %s: if this is the right database, run "%s"; otherwise name it with --db`,
+			dlq.ErrNoTable, l.place(), advice.DLQMigrate)
 	case errors.Is(err, dlq.ErrNoLetter):
-		return failf("there is no letter with this id: see sekali dlq list")
+		return failf("there is no letter with this id: see %s", advice.DLQList)
 	case errors.Is(err, dlq.ErrNoRun):
-		return failf("there is no run with this id: see sekali dlq runs")
+		return failf("there is no run with this id: see %s", advice.DLQRuns)
 	case errors.Is(err, system.ErrAmbiguous), errors.Is(err, system.ErrNoTable), errors.Is(err, collect.ErrNoHome):
 		return usagef("%s", err)
 	case errors.Is(err, dlq.ErrBusy):
 		for inner := errors.Unwrap(err); inner != nil && errors.Unwrap(inner) != nil; inner = errors.Unwrap(inner) {
 			err = inner // without the names of operations
 		}
-		return failf("%s: sekali dlq redrive --cancel RUN --why ...", err)
+		return failf("%s: %s", err, advice.DLQRedrive.Flag("--cancel", "RUN").Why())
 	case len(l.Own) > 0 || l.StandIn: // it can be of any database
 		return err
 	}

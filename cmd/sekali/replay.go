@@ -89,10 +89,10 @@ func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.
 	}
 	var said string
 	config.Progress = func(p restore.ReplayProgress) {
-		if show(p.Sent, p.Total); p.Waiting != "" && p.Waiting != said {
+		if show(p.Sent, p.Total); p.Waiting != nil && p.Waiting.String() != said {
 			a.stderr.Linef("sekali: waiting: %s", p.Waiting)
 		}
-		said = p.Waiting
+		said = p.Waiting.String()
 	}
 
 	r, err := restore.Replay(ctx, system, sel, config)
@@ -142,7 +142,7 @@ func (a *app) printReplayed(r restore.Replayed, dryRun bool) {
 func (a *app) replayed(r restore.Replayed, config restore.ReplayConfig) error {
 	compared := false
 	for _, c := range r.Consumers {
-		if compared = compared || c.NotCompared == ""; config.OnlyMissing && c.Unnamed > 0 {
+		if compared = compared || c.NotCompared == nil; config.OnlyMissing && c.Unnamed > 0 {
 			return leftf("%s lacks messages that cannot be named, see above: replay without --only-missing", c.Consumer)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 //nolint:gosec // its URLs are examples
@@ -94,7 +95,7 @@ func fit(c *cobra.Command) {
 		if strings.Contains(paragraph, "\n  ") { // a list
 			p.Linef("%s", paragraph)
 		} else {
-			p.Wrap("", strings.ReplaceAll(paragraph, "\n", " "))
+			p.Wrap("", advice.Read(strings.ReplaceAll(paragraph, "\n", " ")))
 		}
 	}
 	c.Long = strings.TrimSuffix(text.String(), "\n")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -22,29 +23,36 @@ import (
 type total struct {
 	letters int64
 	state   string
-	next    string
+	next    advice.Text
 }
 
 // totals of a run or a plan. after says what became of the letters that were sent, or what to do about them.
-func totals(c dlq.Counts, sent, after string) []total {
+func totals(c dlq.Counts, sent string, after advice.Text) []total {
 	all := []total{
 		{c.Sent, sent, after},
-		{c.Resolved, "resolved: processed already", "their work is done"},
-		{c.Parked, "parked: came back too often", "Next: fix the cause, then sekali dlq reopen --state parked --why ..."},
+		{c.Resolved, "resolved: processed already", advice.Prose("their work is done")},
+		{c.Parked, "parked: came back too often", advice.Textf("Next: fix the cause, then %s",
+			advice.DLQReopen.Flag("--state", "parked").Why())},
 	}
-	next := map[dlq.Verdict]string{
-		dlq.Processed: "Next: their content was not compared: if one key always means one content, --trust-key --why ...",
-		dlq.Conflict:  "Next: sekali dlq list --verdict conflict; ask the producer; then --as-new --why ... or discard",
-		dlq.Split:     "Next: sekali dlq list --verdict split; clean up, sekali inbox forget, redrive",
-		dlq.Unknown:   "Next: sekali dlq list --verdict unknown; look, then --accept-unknown --why ...",
-		dlq.New:       "Next: run it again",
+	next := map[dlq.Verdict]advice.Text{
+		dlq.Processed: advice.Prose("Next: their content was not compared: if one key always means one content, " +
+			"--trust-key --why ..."),
+		dlq.Conflict: advice.Textf("Next: %s; ask the producer; then --as-new --why ... or discard",
+			advice.DLQList.Flag("--verdict", "conflict")),
+		dlq.Split: advice.Textf("Next: %s; clean up, %s, redrive",
+			advice.DLQList.Flag("--verdict", "split"), advice.InboxForget),
+		dlq.Unknown: advice.Textf("Next: %s; look, then --accept-unknown --why ...",
+			advice.DLQList.Flag("--verdict", "unknown")),
+		dlq.New: advice.Prose("Next: run it again"),
 	}
 	for _, v := range dlq.Verdicts() {
 		all = append(all, total{c.Stayed[v], "stayed: " + string(v), next[v]})
 	}
 	return append(all,
-		total{c.Failed, "failed: waiting again", "Next: sekali dlq show ID says why; fix it and redrive again"},
-		total{c.Unconfirmed, "unconfirmed: sending", "Next: redrive again: consumers recognise the copies"})
+		total{c.Failed, "failed: waiting again", advice.Textf("Next: %s says why; fix it and redrive again",
+			advice.DLQShow.With("ID"))},
+		total{c.Unconfirmed, "unconfirmed: sending",
+			advice.Prose("Next: redrive again: consumers recognise the copies")})
 }
 
 func (a *app) totals(all []total) {
@@ -52,7 +60,7 @@ func (a *app) totals(all []total) {
 	for _, r := range all {
 		if r.letters > 0 {
 			table.Row(nil, r.letters, r.state)
-			for line := range strings.SplitSeq(r.next, "\n") {
+			for _, line := range r.next.Lines() {
 				table.Notef("%s", line)
 			}
 		}
@@ -65,18 +73,18 @@ func (a *app) dryRun(p letters.Preflight, in string) error {
 	plan, targets, faults, warnings := p.Plan, p.Targets, p.Faults, p.Warnings
 	a.out.Object(struct {
 		dlq.Plan
-		DryRun      bool     `json:"dry_run"`
-		Faults      []string `json:"faults,omitempty"`
-		Warnings    []string `json:"warnings,omitempty"`
-		Uncollected int64    `json:"uncollected,omitempty"`
-		FailAgain   int64    `json:"fail_again,omitempty"`
-		In          string   `json:"in,omitempty"`
+		DryRun      bool          `json:"dry_run"`
+		Faults      []advice.Text `json:"faults,omitempty"`
+		Warnings    []advice.Text `json:"warnings,omitempty"`
+		Uncollected int64         `json:"uncollected,omitempty"`
+		FailAgain   int64         `json:"fail_again,omitempty"`
+		In          string        `json:"in,omitempty"`
 	}{plan, true, faults, warnings, p.Uncollected, p.FailAgain, in}, func() {
 		a.out.Linef("Dry run%s: nothing is changed.", inTable(in))
 		plan.Sent = p.Helps()
-		a.totals(append(totals(plan.Counts, "would be sent", ""),
-			total{p.FailAgain, "would fail again", "see the warning below"},
-			total{p.Uncollected, "would be collected first, and sent if they are new", ""}))
+		a.totals(append(totals(plan.Counts, "would be sent", nil),
+			total{p.FailAgain, "would fail again", advice.Prose("see the warning below")},
+			total{p.Uncollected, "would be collected first, and sent if they are new", nil}))
 		if len(targets) > 0 {
 			a.out.Linef("")
 			table := a.out.Table("TO QUEUE", "LETTERS", "READY NOW", "CONSUMERS")
@@ -96,15 +104,15 @@ func (a *app) dryRun(p letters.Preflight, in string) error {
 			reasons := sorted(plan.Why)
 			slices.SortStableFunc(reasons, func(x, y string) int { return cmp.Compare(plan.Why[y], plan.Why[x]) })
 			for _, why := range reasons {
-				a.out.Wrap(fmt.Sprintf("  %6d  ", plan.Why[why]), report.Printable(why))
+				a.out.Wrap(fmt.Sprintf("  %6d  ", plan.Why[why]), advice.Read(report.Printable(why)))
 			}
 		}
 		for _, warning := range warnings {
-			a.out.Wrap("Warning: ", report.Printable(warning))
+			a.out.Wrap("Warning: ", report.PrintableText(warning))
 		}
 	})
 	if len(faults) > 0 {
-		return leftf("this redrive would be refused: %s", strings.Join(faults, "; "))
+		return leftf("this redrive would be refused: %s", advice.Join(faults, "; "))
 	}
 	return nil
 }
@@ -179,22 +187,25 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	}
 	a.warnUnknown(l.Unread())
 	a.out.Object(l.runOut(run), func() {
-		a.out.Wrap("", report.Printable(fmt.Sprintf("Run %s%s: %s, begun %s by %s: %s", run.ID, inTable(l.Label(l.Name)), state(run), report.Time(run.BegunAt), run.Who, run.Why)))
-		a.totals(totals(run.Counts, "sent", ""))
+		a.out.Wrap("", report.PrintableText(advice.Textf("Run %s%s: %s, begun %s by %s: %s",
+			run.ID, inTable(l.Label(l.Name)), state(run), report.Time(run.BegunAt), run.Who, run.Why)))
+		a.totals(totals(run.Counts, "sent", nil))
 		if run.Sent > 0 {
 			a.out.Linef("\nOf those that were sent:")
 			a.totals([]total{
-				{run.Processed, "processed", "their work is done"},
-				{run.Back, "came back", "Next: sekali dlq kinds; fix the cause and redrive again"},
-				{run.Held, "held", "Next: sekali order list"},
-				{run.Open - run.Held, "no result yet", "Next: wait, or look at the queue and its consumer: sekali status"},
-				{run.Other, "parked, discarded, deleted or sent by another run since", ""},
+				{run.Processed, "processed", advice.Prose("their work is done")},
+				{run.Back, "came back", advice.Textf("Next: %s; fix the cause and redrive again", advice.DLQKinds)},
+				{run.Held, "held", advice.Textf("Next: %s", advice.OrderList)},
+				{run.Open - run.Held, "no result yet", advice.Textf("Next: wait, or look at the queue and its "+
+					"consumer: %s", advice.Status)},
+				{run.Other, "parked, discarded, deleted or sent by another run since", nil},
 			})
 		}
 		if run.Stale && run.Delegated {
-			a.out.Linef("\nTo continue: start its service. To end it: sekali dlq redrive --cancel %s --why ...", run.ID)
+			a.out.Linef("\nTo continue: start its service. To end it: %s",
+				advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 		} else if run.State == dlq.Paused || run.Stale {
-			a.out.Linef("\nTo continue: sekali dlq redrive --resume %s", run.ID)
+			a.out.Linef("\nTo continue: %s", advice.DLQRedrive.Flag("--resume", run.ID))
 		}
 	})
 	return nil
@@ -205,22 +216,23 @@ func (l *openLetters) runOut(run dlq.Run) system.Run {
 }
 
 // state of a run, with the reason.
-func state(r dlq.Run) string {
+func state(r dlq.Run) advice.Text {
 	switch {
 	case r.Stale && r.Delegated:
-		return string(r.State) + " (it waits for an instance of its service)"
+		return advice.Textf("%s (it waits for an instance of its service)", r.State)
 	case r.State == dlq.Running && r.Delegated:
-		return string(r.State) + " (its service sends it)"
+		return advice.Textf("%s (its service sends it)", r.State)
 	case r.Stale:
-		return string(r.State) + " (its process is gone)"
+		return advice.Textf("%s (its process is gone)", r.State)
 	case r.State == dlq.Running && r.Silent > 5*time.Second:
-		return fmt.Sprintf("%s (no progress for %s; if its process is gone, this shows a minute after its end)", r.State, report.Duration(r.Silent))
+		return advice.Textf("%s (no progress for %s; if its process is gone, this shows a minute after its end)",
+			r.State, report.Duration(r.Silent))
 	case r.Reason == context.Canceled.Error(), r.Reason == "interrupt signal received", r.Reason == "terminated signal received":
-		return string(r.State) + " (interrupted)"
+		return advice.Textf("%s (interrupted)", r.State)
 	case r.Reason != "":
-		return fmt.Sprintf("%s (%s)", r.State, errortext.RunReason(r.Reason).WithoutAdvice())
+		return advice.Textf("%s (%s)", r.State, pauseReason(r))
 	}
-	return string(r.State)
+	return advice.Prose(string(r.State))
 }
 
 // sayWhyItWaits looks at the consumers when a run makes no progress, and prints each reason once.
@@ -239,17 +251,24 @@ func (a *app) sayWhyItWaits(ctx context.Context, system *system.System, show fun
 
 		reasons, err := letters.Waits(ctx, system, r)
 		if err == nil && len(reasons) == 0 {
-			reasons = []string{"the letters are behind other messages, or are being retried: see sekali status"}
+			reasons = []advice.Text{advice.Textf("the letters are behind other messages, or are being retried: "+
+				"see %s", advice.Status)}
 			if r.Delegated {
-				reasons = []string{"its service reports no progress: the broker may be unavailable, see the service's log and sekali status"}
+				reasons = []advice.Text{advice.Textf("its service reports no progress: the broker may be "+
+					"unavailable, see the service's log and %s", advice.Status)}
 			}
 		}
 		for _, why := range reasons {
-			if !said[why] {
+			if !said[why.String()] {
 				a.stderr.Linef("sekali: waiting for results: %s", why)
 			}
-			said[why] = true
+			said[why.String()] = true
 		}
 		since = time.Now()
 	}
+}
+
+// pauseReason returns why a run paused. The reason can quote the error of a letter.
+func pauseReason(r dlq.Run) advice.Text {
+	return advice.Read(errortext.RunReason(r.Reason).WithoutAdvice())
 }

@@ -16,9 +16,11 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 func (a *app) dlqShow() *cobra.Command {
@@ -75,7 +77,7 @@ type showOut struct {
 	letterOut
 	Message messageOut  `json:"message"`
 	History []dlq.Event `json:"history"`
-	Next    string      `json:"next"`
+	Next    advice.Text `json:"next"`
 }
 
 type messageOut struct {
@@ -144,7 +146,7 @@ func newHeaderOut(v any) headerOut {
 	return headerOut{fmt.Sprintf("%T", v), fmt.Sprint(v)} // the other types have the same name in Go
 }
 
-func (a *app) show(letter letterOut, events []dlq.Event, next string) {
+func (a *app) show(letter letterOut, events []dlq.Event, next advice.Text) {
 	l, j := letter.Letter, letter.Judgement
 	ref := func(id int64) string {
 		if id == 0 {
@@ -160,15 +162,15 @@ func (a *app) show(letter letterOut, events []dlq.Event, next string) {
 		}
 		a.out.Fields("Letter", ref(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
 			"Died in", l.Queue, "Collected from", l.Source, "Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
-			"Reason", string(l.Reason), "Error", l.Error, "Kind", l.Kind, "Attempts", number(l.Attempts),
+			"Reason", string(l.Reason), "Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Claim held at", moment(l.ClaimedAt),
 			"Collected at", moment(l.CollectedAt), "Seen", number(l.Seen), "Redrives", strconv.Itoa(l.Redrives), "Last run", l.Run,
 			"Copy of", ref(l.CopyOf), "Merged into", ref(l.MergedInto))
 		a.out.Linef("\nHistory")
 		a.history(events)
-		a.message(l.Message, "sekali dlq show "+ref(l.ID)+" --body")
+		a.message(l.Message, advice.DLQShow.ID(ref(l.ID)).Flags("--body"))
 		a.out.Linef("")
-		a.out.Wrap("Next: ", report.Printable(out.Next))
+		a.out.Wrap("Next: ", report.PrintableText(out.Next))
 	})
 }
 
@@ -177,16 +179,17 @@ func (a *app) history(events []dlq.Event) {
 	table := a.out.Table("AT", "WHAT", "STATE", "WHO")
 	for _, e := range events {
 		table.Row(e, e.At, e.What, e.State, e.Who)
-		table.Notef("%s", strings.Join(slices.DeleteFunc([]string{e.Run, e.Why, report.Short(e.Text, 200)}, func(text string) bool { return text == "" }), ": "))
+		texts := []advice.Text{advice.Prose(e.Run), advice.Prose(e.Why), advice.Read(report.Short(e.Text, 200))}
+		table.Notef("%s", advice.Join(slices.DeleteFunc(texts, func(t advice.Text) bool { return t == nil }), ": "))
 	}
 	table.End("nothing")
 }
 
 // message prints properties, headers and the beginning of the body. all is the command for the rest.
-func (a *app) message(m *dlq.Message, all string) {
+func (a *app) message(m *dlq.Message, all advice.Command) {
 	out := a.newMessageOut(m)
 	a.out.Linef("\nProperties")
-	var fields []string
+	var fields []any
 	for _, name := range slices.Sorted(maps.Keys(out.Properties)) {
 		fields = append(fields, "  "+name, out.Properties[name])
 	}
@@ -194,7 +197,11 @@ func (a *app) message(m *dlq.Message, all string) {
 	a.out.Linef("\nHeaders")
 	for _, name := range slices.Sorted(maps.Keys(out.Headers)) {
 		header := out.Headers[name]
-		a.out.Wrap("  ", report.Printable(name+" ("+header.Type+"): "+header.Text))
+		value := advice.Prose(header.Text)
+		if slices.Contains(errorHeaders, name) {
+			value = advice.Read(header.Text)
+		}
+		a.out.Wrap("  ", report.PrintableText(advice.Textf("%s (%s): %s", name, header.Type, value)))
 	}
 	a.bodyPart(m.Body, all)
 }
@@ -203,7 +210,7 @@ func (a *app) message(m *dlq.Message, all string) {
 const shown = 2000
 
 // bodyPart prints the beginning of a body, and which command prints all of it.
-func (a *app) bodyPart(b []byte, all string) {
+func (a *app) bodyPart(b []byte, all advice.Command) {
 	a.out.Linef("\nBody (%s)", plural(len(b), "byte"))
 	if len(b) <= shown {
 		a.out.Verbatim(body(b))
@@ -282,9 +289,12 @@ func body(b []byte) string {
 }
 
 // verdict returns the verdict and more text. It says what a redrive would do, so a letter that needs none has no verdict.
-func verdict(l *dlq.Letter, j dlq.Judgement, more string) string {
+func verdict(l *dlq.Letter, j dlq.Judgement, more string) advice.Text {
 	if !(letters.Judged{Letter: l, Judgement: j}).Proves() {
-		return ""
+		return nil
 	}
-	return string(j.Verdict) + more
+	return advice.Textf("%s%s", j.Verdict, advice.Read(more))
 }
+
+// errorHeaders hold the text of an error, which can suggest a command. The last is from Watermill's poison queue.
+var errorHeaders = []string{wire.HeaderLastError, wire.HeaderReason, "reason_poisoned"}

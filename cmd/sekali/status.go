@@ -3,15 +3,14 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
@@ -114,13 +113,14 @@ func (a *app) statusSystem(ctx context.Context) (*system.System, error) {
 func (a *app) status(sys *system.System, h health.Health) {
 	a.queueTable(h)
 	if unasked := h.Unasked(); a.lacksAMQP(unasked) {
-		a.out.Linef("The broker was not asked: set SEKALI_AMQP_URL to see what is in the queues.")
+		a.out.Linef("The broker was not asked: %s to see what is in the queues.",
+			advice.SetBroker("set SEKALI_AMQP_URL"))
 	} else if n := unasked.OnRabbitMQ(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
 	if !h.Lacks(system.TheBroker, "") {
 		for _, b := range h.Unasked().Others() {
-			a.out.Wrap("Not counted: ", report.Printable(b.String())+".")
+			a.out.Wrap("Not counted: ", advice.Textf("%s.", report.PrintableText(b.Advice())))
 		}
 	}
 
@@ -137,11 +137,12 @@ func (a *app) status(sys *system.System, h health.Health) {
 		a.orderStatus(w)
 	}
 	for _, r := range h.Recovering {
-		a.out.Object(r, func() { a.out.Wrap("Recovery of ", report.Printable(r.String())) })
+		a.out.Object(r, func() { a.out.Wrap("Recovery of ", report.PrintableText(r.Advice())) })
 	}
 	for _, c := range h.Missing {
 		a.out.Object(map[string]restore.Compared{"missing_at": c}, func() {
-			a.out.Wrap("Missing at "+report.Printable(c.Consumer)+": ", "at least "+plural(c.Missing, "sent message")+": sekali reconcile")
+			a.out.Wrap("Missing at "+report.Printable(c.Consumer)+": ", advice.Textf("at least %s: %s",
+				plural(c.Missing, "sent message"), advice.Reconcile))
 		})
 	}
 
@@ -149,10 +150,10 @@ func (a *app) status(sys *system.System, h health.Health) {
 		a.out.Linef("Sent messages were compared %s ago.", report.Duration(age))
 	}
 	for _, n := range h.Notices {
-		a.out.Object(n, func() { a.out.Wrap("Notice: ", report.Printable(n.String())+".") })
+		a.out.Object(n, func() { a.out.Wrap("Notice: ", advice.Textf("%s.", report.PrintableText(n.Advice()))) })
 	}
 	for _, c := range h.Caveats {
-		if a.out.Wrap("Not known: ", report.Printable(c.Text)+"."); a.flags.json {
+		if a.out.Wrap("Not known: ", advice.Textf("%s.", report.PrintableText(c.Text))); a.flags.json {
 			a.stderr.Linef("sekali: not known: %s", c.Text)
 		}
 	}
@@ -162,7 +163,7 @@ func (a *app) status(sys *system.System, h health.Health) {
 }
 
 func (a *app) headline(h health.Health) {
-	a.out.Wrap("Status: ", h.Headline())
+	a.out.Wrap("Status: ", advice.Prose(h.Headline()))
 	a.problems(h.Problems())
 }
 
@@ -188,18 +189,18 @@ func (a *app) queues(ctx context.Context) (dlq.Broker, error) {
 // outboxStatus prints what a service did not send.
 func (a *app) outboxStatus(out health.OutboxHealth) {
 	a.out.Object(out, func() {
-		text := fmt.Sprintf("%s to be sent", plural(out.Waiting, "message"))
+		text := advice.Textf("%s to be sent", plural(out.Waiting, "message"))
 		if out.Waiting > 0 {
-			text += ", the oldest since " + report.Time(out.Oldest)
+			text = advice.Textf("%s, the oldest since %s", text, report.Time(out.Oldest))
 		}
 		if out.Relay == "" {
-			text += "; no relay runs"
+			text = advice.Textf("%s; no relay runs", text)
 		}
 		if cause := out.Cause(); cause != "" {
-			text += "; " + report.Printable(cause)
+			text = advice.Textf("%s; %s", text, advice.Read(report.Printable(cause)))
 		}
 		if out.Aside > 0 {
-			text += fmt.Sprintf("; %d were refused by the broker: sekali outbox list", out.Aside)
+			text = advice.Textf("%s; %d were refused by the broker: %s", text, out.Aside, advice.OutboxList)
 		}
 		a.out.Wrap("Outbox "+out.Database+": ", text)
 	})
@@ -207,13 +208,13 @@ func (a *app) outboxStatus(out health.OutboxHealth) {
 
 // callsStatus prints how many calls of a consumer are uncertain.
 func (a *app) callsStatus(u ledgers.UncertainCalls, severalInboxes bool) {
-	next := "sekali calls list"
+	next := advice.CallsList
 	if severalInboxes {
-		next += " --in " + shell.Word(u.Database)
+		next = next.Flag("--in", u.Database)
 	}
 
 	a.out.Object(u, func() {
-		a.out.Wrap("Calls "+u.Database+": ", fmt.Sprintf("%d uncertain of %s, the oldest since %s: %s",
+		a.out.Wrap("Calls "+u.Database+": ", advice.Textf("%d uncertain of %s, the oldest since %s: %s",
 			u.Count, report.Printable(u.Consumer), report.Time(u.Since), next))
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -122,39 +121,41 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	if !s.Since.IsZero() {
 		since = " since " + report.Time(s.Since)
 	}
+	why := advice.Read(s.Why)
 	switch s.KnownState() {
 	case dlq.Runs, "":
 		if s.Name == queues.Nameless {
-			table.Notef("These letters do not say where they died. Before a redrive: sekali dlq edit ID --to QUEUE --why ...")
+			table.Notef("These letters do not say where they died. Before a redrive: %s",
+				advice.DLQEdit.With("ID").Flag("--to", "QUEUE").Why())
 		} else if s.Why != "" {
-			table.Notef("Its letters get no verdict: %s", s.Why)
+			table.Notef("Its letters get no verdict: %s", why)
 		}
 	case dlq.PausedByOperator:
-		table.Notef("Paused%s %s", since, s.Why)
+		table.Notef("Paused%s %s", since, why)
 		if s.Retired() {
 			table.Notef("Its queue does not exist, so nothing waits.")
 		} else {
-			table.Notef("To continue: %s", advice.SuggestResume(s.Consumer))
+			table.Notef("To continue: %s", advice.Resume.With(s.Consumer).Why())
 		}
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
 		}
 	case dlq.StoppedItself:
-		table.Notef("Stopped by itself%s, in %d of %s: %s", since, s.Stopped, plural(s.Processes, "process"), s.Why)
+		table.Notef("Stopped by itself%s, in %d of %s: %s", since, s.Stopped, plural(s.Processes, "process"), why)
 	case dlq.Silent:
-		table.Notef("Not heard of%s: %s", since, s.Why)
+		table.Notef("Not heard of%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 	case dlq.Absent:
-		table.Notef("Nothing handles its messages%s: %s", since, s.Why)
+		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 		if s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
-				shell.Command("sekali pause", "--why ...", shell.Word(s.Consumer)))
+				advice.Pause.With(s.Consumer).Why())
 		}
 	}
 	if s.Observes && !s.Retired() {
 		table.Notef("It only observes, so duplicates take effect again. To skip them:")
-		table.Notef("%s", advice.SuggestEnforce(s.Consumer))
+		table.Notef("%s", advice.InboxMode.With(s.Consumer, "enforce").Why())
 	}
 	for _, share := range s.Shares() {
 		a.letterNotes(table, share)
@@ -167,7 +168,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	for _, in := range q.Instances {
 		for _, stall := range in.Stalls {
-			table.Notef("Stalled on %s since %s: %s", in.Process, report.Time(stall.Since), stall.Text)
+			table.Notef("Stalled on %s since %s: %s", in.Process, report.Time(stall.Since), advice.Read(stall.Text))
 		}
 	}
 	if q.Failing != nil {
@@ -193,15 +194,15 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]
 	for _, f := range shown {
-		table.Notef("Error (%s): %s", plural(f.Count, "time"), f.Text)
+		table.Notef("Error (%s): %s", plural(f.Count, "time"), advice.Read(f.Text))
 	}
 	if last := q.LastError; last != nil && !slices.ContainsFunc(shown, func(f history.Failure) bool { return f.Text == last.Text }) {
-		table.Notef("Last error, at %s: %s", report.Time(last.Last), last.Text)
+		table.Notef("Last error, at %s: %s", report.Time(last.Last), advice.Read(last.Text))
 	}
 
 	if q.Broker != nil && q.Broker.Retrying > 0 {
 		table.Notef("To inspect them and send them yourself, end their automatic retries:")
-		table.Notef("%s", advice.SuggestCollect("--until-empty", q.Broker.RetryQueues...))
+		table.Notef("%s", advice.CollectAll.With(q.Broker.RetryQueues...))
 	}
 }
 
@@ -215,10 +216,10 @@ func (a *app) letterNotes(table *report.Table, s queues.Share) {
 		last = "the last collected one"
 	}
 	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
-	table.Notef("Next: sekali dlq show %s", system.Ref(s.In, s.Top.Example))
+	table.Notef("Next: %s", advice.DLQShow.ID(system.Ref(s.In, s.Top.Example)))
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))
-		table.Notef("sekali dlq reopen --queue %s --state parked --why ...", shell.Word(s.Top.Queue))
+		table.Notef("%s", advice.DLQReopen.Flag("--queue", s.Top.Queue).Flag("--state", "parked").Why())
 	}
 }
 
@@ -229,7 +230,7 @@ func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) 
 	}
 	for _, queue := range sorted(s.Broker.DeadIn) {
 		notef("Not collected yet: %s in %s", plural(s.Broker.DeadIn[queue], "dead letter"), queue)
-		notef("Next: %s", advice.SuggestCollect("--until-empty", queue))
+		notef("Next: %s", advice.CollectAll.With(queue))
 	}
 	if caution := queues.Uncollectable(s); caution != "" {
 		notef("%s", caution)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
@@ -52,7 +53,8 @@ func (a *app) watchStatus(ctx context.Context, interval time.Duration) error {
 		if err == nil {
 			h = health.Read(ctx, sys.Reachable(ctx), &memory)
 		} else {
-			h.Unknown = []system.Unknown{{Kind: system.TheSystem, Err: errors.New(a.secrets.Hide(source.Sentence(err)))}}
+			masked := advice.Errorf("%s", source.Sentence(err).Mask(a.secrets.Hide))
+			h.Unknown = []system.Unknown{{Kind: system.TheSystem, Err: masked}}
 		}
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // an interrupt is how a watch ends
@@ -85,7 +87,7 @@ func (a *app) round(system *system.System, h health.Health, first bool) {
 
 	out := roundOut{h.At.UTC(), h.Headline(), h.Healthy(), append([]problem.Problem{}, h.Problems()...), h.Caveats}
 	for i, p := range out.Problems {
-		out.Problems[i].Text = a.secrets.Hide(p.Text)
+		out.Problems[i].Text = p.Text.Mask(a.secrets.Hide)
 	}
 	a.out.Object(out, func() { a.out.Linef("Read at %s. Ctrl-C ends the watch.", report.Time(h.At)) })
 }

@@ -5,10 +5,13 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // synonyms has the words of other tools for our commands and flags.
@@ -66,7 +69,7 @@ func subcommand(c *cobra.Command, args []string) error {
 		}
 	}
 
-	return usagef("unknown command %q for %q%s", args[0], c.CommandPath(), didYouMean(meant))
+	return usagef("unknown command %q for %s", args[0], advice.Read(strconv.Quote(c.CommandPath())+didYouMean(meant)))
 }
 
 // flagError explains why the flags cannot be parsed.

@@ -11,8 +11,8 @@ import (
 
 // tolerantCommands go on without a database that does not answer, and say so.
 var tolerantCommands = []string{
-	"sekali status", "sekali explain", "sekali pause", "sekali resume", "sekali console", "sekali actions",
-	"sekali dlq kinds", "sekali dlq list", "sekali dlq count", "sekali dlq runs",
+	"status", "explain", "pause", "resume", "console", "actions",
+	"dlq kinds", "dlq list", "dlq count", "dlq runs",
 }
 
 // inboxes opens the inboxes that were named, each once. A tolerant command needs only one of them.

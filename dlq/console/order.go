@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore"
@@ -39,8 +40,8 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 	if err != nil {
 		return "", err
 	}
-	if doubt != "" && r.PostFormValue("anyway") == "" {
-		return "", fmt.Errorf("a missing message can still come: %s. Wait, or go back and confirm the skip", doubt)
+	if doubt != nil && r.PostFormValue("anyway") == "" {
+		return "", advice.Errorf("a missing message can still come: %s. Wait, or go back and confirm the skip", doubt)
 	}
 
 	return "./", store.Start(r.Context(), gap.Consumer, group, number, note)
@@ -72,7 +73,7 @@ func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, er
 	var reasons []string
 	for _, c := range done.Consumers {
 		for _, l := range c.Left {
-			reasons = append(reasons, l.String())
+			reasons = append(reasons, l.Advice().String())
 		}
 	}
 

@@ -8,9 +8,9 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -60,8 +60,8 @@ func newSystem(l *dlq.Letters, c Config) *system.System {
 func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (letters.Preflight, error) {
 	c.Filter.Limit = cmp.Or(c.Filter.Limit, planned)
 	pub, err := h.publisher(ctx, c.Filter)
-	if errors.Is(err, letters.ErrNotSent) {
-		return letters.Preflight{Faults: []string{strings.TrimPrefix(err.Error(), letters.ErrNotSent.Error()+": ")}}, nil
+	if refused, ok := errors.AsType[letters.NotSentError](err); ok {
+		return letters.Preflight{Faults: []advice.Text{advice.Of(refused.Why)}}, nil
 	}
 	if err != nil {
 		return letters.Preflight{}, err

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"html/template"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
 // when returns a time as a person reads it. The page says that all times are UTC.
@@ -65,12 +65,9 @@ func plural(n any, noun string) string {
 	return count(n) + " " + noun + "s"
 }
 
-// handled is what our middleware writes before the error of a handler. The page shows it elsewhere.
-var handled = regexp.MustCompile(`^handle [^ "]+/"(?:[^"\\]|\\.)*": `)
-
 // cause of a death: the error, or else the reason in one word.
 func cause(reason dlq.Reason, text string) string {
-	text = handled.ReplaceAllString(text, "")
+	text = errortext.Failure(text).WithoutClaim() // the page shows the claim elsewhere
 	if text == "" {
 		return string(reason)
 	}

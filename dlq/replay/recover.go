@@ -58,7 +58,7 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
 			Report: func(s restore.RecoverStep) {
-				secret.Logger(c.Logger).Log(ctx, levels[s.Kind], "recover: "+s.Text, "step", s.Name)
+				secret.Logger(c.Logger).Log(ctx, levels[s.Kind], "recover: "+s.Text.String(), "step", s.Name)
 			},
 		})
 	}

@@ -192,10 +192,11 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 	}
 	var said string
 	config.Progress = func(p restore.ReplayProgress) {
-		if p.Waiting != "" && p.Waiting != said {
-			secret.Logger(c.Logger).WarnContext(ctx, "replay waits: "+p.Waiting)
+		waiting := p.Waiting.String()
+		if waiting != "" && waiting != said {
+			secret.Logger(c.Logger).WarnContext(ctx, "replay waits: "+waiting)
 		}
-		said = p.Waiting
+		said = waiting
 	}
 
 	r, err := restore.Replay(ctx, system, c.selection(), config)
@@ -213,9 +214,14 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 }
 
 func resultOf(c restore.Compared, replayed int64) Result {
+	var notes []string
+	for _, remark := range c.Remarks() {
+		notes = append(notes, remark.String())
+	}
+
 	return Result{
 		Service: c.Database, Consumer: c.Consumer, Sent: c.Sent, Missing: c.Missing + c.Unnamed, Split: c.Split,
-		Undecided: c.Queued - c.Unnamed + c.Retrying + c.Purged, Replayed: replayed, Notes: c.Remarks(),
+		Undecided: c.Queued - c.Unnamed + c.Retrying + c.Purged, Replayed: replayed, Notes: notes,
 	}
 }
 

@@ -3,13 +3,11 @@ package restore
 import (
 	"context"
 	"errors"
-	"fmt"
 	"hash/maphash"
 	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -52,7 +50,7 @@ func Reconcile(ctx context.Context, s *system.System, sel Selection, each func(M
 // run compares in two passes. The first finds out how far the consumer has come. The second begins at the first message
 // that was not accounted for, looks again, and gives each such message to visit.
 func (c *comparison) run(ctx context.Context, visit func(*sent) error) error {
-	if c.NotCompared != "" {
+	if c.NotCompared != nil {
 		return nil
 	}
 
@@ -166,13 +164,13 @@ func (c *comparison) conclude(q *queueState) {
 		c.WhyQueued = q.reason()
 	}
 	if c.Missing+c.Unnamed > 0 {
-		c.Fix = c.command(c.sel.Since, "--why ...")
+		c.Fix = c.command(c.sel.Since).Why().Advice()
 	}
 	switch {
 	case c.Missing == 0 || !q.unattended() || q.unseen() == 0:
 	case q.peeked == 0:
 		c.notef("the count is exact, but after a crash the list may not be: check with %s",
-			shell.Command("sekali reconcile", "--peek 1000", shell.Word(c.Consumer)))
+			advice.Reconcile.With(c.Consumer).Flag("--peek", "1000"))
 	default:
 		c.notef("%d of %s were read: the list is exact unless more were prefetched", q.peeked, advice.Plural(q.depth.Waiting, "queued message"))
 	}
@@ -187,7 +185,7 @@ func (c *comparison) noteTopics() {
 		switch elsewhere := c.elsewhere[topic]; {
 		case elsewhere != nil:
 			c.notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, see %s",
-				elsewhere.name, topic, c.broker, shell.Command("sekali reconcile", "--from="+shell.Word(elsewhere.name), shell.Word(c.Consumer)))
+				elsewhere.name, topic, c.broker, advice.Reconcile.With(c.Consumer).Flag("--from=", elsewhere.name))
 		case !c.seen[topic] && c.sel.Newest == 0:
 			c.notef("no given database has sent %q in this period: if it had messages, give its producer's database, "+
 				"and set KeepSent there; for a pattern, name the topics with --topic", topic)
@@ -197,10 +195,10 @@ func (c *comparison) noteTopics() {
 	if c.earlier > 0 {
 		oldest := slices.MinFunc(c.producers, func(a, b *producer) int { return a.oldest().Compare(b.oldest()) })
 		c.notef("%s sent before its first registration, and left out: if it needs them, %s",
-			advice.Plural(c.earlier, "message"), c.command(oldest.Oldest.Truncate(time.Second), "--why ..."))
+			advice.Plural(c.earlier, "message"), c.command(oldest.Oldest.Truncate(time.Second)).Why())
 	}
 }
 
 func (c *comparison) notef(format string, args ...any) {
-	c.Notes = append(c.Notes, fmt.Sprintf(format, args...))
+	c.Notes = append(c.Notes, advice.Textf(format, args...))
 }

@@ -4,10 +4,9 @@ import (
 	"errors"
 	"hash/maphash"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -88,12 +87,13 @@ func (c *comparison) subscribe(all []recovery.Subscription) {
 	c.rule, err = inbox.ParseKey(c.consumer.KeyRule)
 	switch byFunc := errors.Is(err, inbox.ErrFuncKey); {
 	case byFunc && c.sub == nil:
-		c.NotCompared = "a func makes its keys, which it records only with KeepSent: set that in its service"
+		c.NotCompared = advice.Prose("a func makes its keys, which it records only with KeepSent: set that in " +
+			"its service")
 	case err != nil && !byFunc:
-		c.NotCompared = secret.Mask(err.Error())
+		c.NotCompared = advice.Of(err).Mask(secret.Mask)
 	case len(c.Topics) == 0:
-		c.NotCompared = "its topics are not known: set KeepSent in its service, or name them: " +
-			shell.Command("sekali reconcile", "--topic ...", shell.Word(c.Consumer))
+		c.NotCompared = advice.Textf("its topics are not known: set KeepSent in its service, or name them: %s",
+			advice.Reconcile.With(c.Consumer).Flag("--topic", "..."))
 	}
 }
 
@@ -130,27 +130,22 @@ func (c *comparison) whyCutoff() string {
 }
 
 // command returns the replay of this comparison.
-func (c *comparison) command(since time.Time, flags string) string {
-	var options []string
+func (c *comparison) command(since time.Time) advice.Command {
+	replay := advice.Replay.With(c.Consumer)
 	for _, topic := range c.sel.Topics {
-		options = append(options, "--topic="+shell.Word(topic))
+		replay = replay.Flag("--topic=", topic)
 	}
 	for _, from := range c.sel.From {
-		options = append(options, "--from="+shell.Word(from))
+		replay = replay.Flag("--from=", from)
 	}
 	if !since.IsZero() {
-		options = append(options, "--since "+exactly(since))
+		replay = replay.Flags("--since", exactly(since))
 	}
 	if !c.sel.Until.IsZero() {
-		options = append(options, "--until "+exactly(c.sel.Until))
+		replay = replay.Flags("--until", exactly(c.sel.Until))
 	}
 
-	given, name := strings.Join(append(options, flags), " "), shell.Word(c.Consumer)
-	if strings.HasPrefix(c.Consumer, "-") {
-		return "sekali replay " + given + " -- " + name
-	}
-
-	return "sekali replay " + name + " " + given
+	return replay
 }
 
 // reaches reports whether messages that went to a broker are meant for the consumer.

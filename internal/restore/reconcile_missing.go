@@ -189,16 +189,16 @@ func (q *queueState) judge(m *sent, counts bool) {
 func (q *queueState) unnamed() int64 { return max(0, q.suspects-q.spare) }
 
 // reason says why messages count as queued.
-func (q *queueState) reason() string {
+func (q *queueState) reason() advice.Text {
 	switch {
 	case q.suspects == 0:
-		return q.doubt
+		return advice.Prose(q.doubt)
 	case q.depth != nil && q.depth.Dead > 0:
-		return "it has " + advice.Plural(q.depth.Dead, "uncollected dead letter") + ": " +
-			advice.SuggestCollect("--until-empty", q.depth.DeadLetterQueue)
+		return advice.Textf("it has %s: %s",
+			advice.Plural(q.depth.Dead, "uncollected dead letter"), advice.CollectAll.With(q.depth.DeadLetterQueue))
 	case q.spare == 0:
-		return "its queue may have replayed messages"
+		return advice.Prose("its queue may have replayed messages")
 	}
 
-	return "retries or replayed messages are on their way, and it is not known which"
+	return advice.Prose("retries or replayed messages are on their way, and it is not known which")
 }

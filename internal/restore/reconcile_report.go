@@ -1,7 +1,6 @@
 package restore
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -86,13 +85,13 @@ type Compared struct {
 	// Unnamed is how many of Queued are missing at least, although it is not known which.
 	Unnamed int64 `json:"missing_unnamed,omitempty"`
 	// WhyQueued says why Queued are not taken for missing.
-	WhyQueued string `json:"why_queued,omitempty"`
+	WhyQueued advice.Text `json:"why_queued,omitempty"`
 	// NotCompared says why the consumer was left out, and what to do.
-	NotCompared string `json:"not_compared,omitempty"`
+	NotCompared advice.Text `json:"not_compared,omitempty"`
 	// Notes say what the comparison could not see.
-	Notes []string `json:"notes,omitempty"`
+	Notes []advice.Text `json:"notes,omitempty"`
 	// Fix is the command that sends the missing messages.
-	Fix string `json:"fix,omitempty"`
+	Fix advice.Text `json:"fix,omitempty"`
 
 	// earlier counts the messages that were left out because they are older than registered, its first registration.
 	earlier    int64
@@ -146,18 +145,19 @@ func (r Reconciliation) Problems() []problem.Problem {
 }
 
 // Remarks are all sentences about a consumer.
-func (c Compared) Remarks() (all []string) {
-	if c.NotCompared != "" {
-		all = append(all, "not compared: "+c.NotCompared)
+func (c Compared) Remarks() (all []advice.Text) {
+	if c.NotCompared != nil {
+		all = append(all, advice.Textf("not compared: %s", c.NotCompared))
 	}
 	if c.Queued > 0 {
-		all = append(all, advice.Plural(c.Queued, "message")+" possibly queued: "+c.WhyQueued)
+		all = append(all, advice.Textf("%s possibly queued: %s", advice.Plural(c.Queued, "message"), c.WhyQueued))
 	}
 	if c.Unnamed > 0 {
-		all = append(all, fmt.Sprintf("at least %d of these are missing, but it is not known which", c.Unnamed))
+		all = append(all, advice.Textf("at least %d of these are missing, but it is not known which", c.Unnamed))
 	}
 	if c.Split > 0 {
-		all = append(all, advice.Plural(c.Split, "claim")+" committed without all writes: see sekali inbox stats")
+		all = append(all, advice.Textf("%s committed without all writes: see %s",
+			advice.Plural(c.Split, "claim"), advice.InboxStats))
 	}
 
 	return append(all, c.Notes...)

@@ -2,12 +2,11 @@ package restore
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -83,12 +82,15 @@ func (c *comparison) undated(m *sent) bool {
 }
 
 // askForDates is the fix for undated messages, of which the oldest was sent at a time.
-func (c *comparison) askForDates(oldest time.Time) string {
+func (c *comparison) askForDates(oldest time.Time) advice.Text {
 	changes := c.formerRules[max(0, c.ruleAt(&sent{at: oldest})):]
-	flags := strings.Repeat("--key-rule-changed "+shell.Word(c.Consumer+"=TIME")+" ", len(changes))
+	dated := advice.Recover.With(c.Database)
+	for range changes {
+		dated = dated.Flag("--key-rule-changed", c.Consumer+"=TIME")
+	}
 
-	return fmt.Sprintf("give the time at which the version with the rule %q first stopped, for each change since: %s",
-		changes[0].text, shell.Command("sekali recover", flags+"--why ...", shell.Word(c.Database)))
+	return advice.Textf("give the time at which the version with the rule %q first stopped, for each change "+
+		"since: %s", changes[0].text, dated.Why())
 }
 
 // under returns copies of messages with the keys and claims that they have under a former rule.

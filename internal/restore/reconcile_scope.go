@@ -8,6 +8,7 @@ import (
 	"hash/maphash"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -124,7 +125,7 @@ func (sc *scope) failed(c *comparison, err error) {
 		u = c.site.Unreachable(system.PartDatabase, err)
 	}
 	sc.unknown = system.AppendUnknown(sc.unknown, u)
-	c.Compared = Compared{Database: c.Database, Consumer: c.Consumer, Topics: c.Topics, NotCompared: u.Error()}
+	c.Compared = Compared{Database: c.Database, Consumer: c.Consumer, Topics: c.Topics, NotCompared: advice.Of(u)}
 }
 
 // add reads what a database sends and consumes. It returns the names of its consumers, if it is chosen.

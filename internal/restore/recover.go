@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -80,9 +79,9 @@ type RecoverConfig struct {
 
 // RecoverStep is one line of a recovery's progress.
 type RecoverStep struct {
-	Name string   `json:"step"`
-	Kind StepKind `json:"kind"`
-	Text string   `json:"text"`
+	Name string      `json:"step"`
+	Kind StepKind    `json:"kind"`
+	Text advice.Text `json:"text"`
 }
 
 // StepKind says what the text of a RecoverStep is.
@@ -196,40 +195,32 @@ func (r *recoverer) stopped(ctx context.Context, err error) error {
 	}
 
 	end := "."
-	if strings.HasSuffix(err.Error(), ".") { // as a command does
+	if advice.Of(err).EndsSentence() {
 		end = ""
 	}
 
-	return fmt.Errorf("%s: %w%s The services of %s stay held. To continue: %s or to give up: %s",
-		r.step, err, end, namesOf(held), r.command(""), shell.Command("sekali recover", "--abandon --why ...", r.operands()...))
+	return advice.Errorf("%s: %w%s The services of %s stay held. To continue: %s or to give up: %s",
+		r.step, err, end, namesOf(held), r.command(), advice.Recover.With(r.Restored...).Flags("--abandon").Why())
 }
 
 // command returns the one that continues this recovery, at any later time.
-func (r *recoverer) command(flags string) string {
+func (r *recoverer) command(flags ...string) advice.Command {
 	if r.LostBroker {
-		return "sekali recover --lost-broker " + flags + "--why ..."
+		return advice.Recover.Flags("--lost-broker").Flags(flags...).Why()
 	}
 	earliest := slices.MinFunc(r.sites, func(a, b *restored) int { return a.restore.At.Compare(b.restore.At) })
 
 	for _, step := range r.Skip {
 		if !waits(step) {
-			flags = "--skip " + step + " " + flags
+			flags = append([]string{"--skip", step}, flags...)
 		}
 	}
 
-	return r.commandAt(earliest.restore.At, r.flags()+flags)
+	return r.commandAt(earliest.restore.At, append(r.flags(), flags...)...)
 }
 
-func (r *recoverer) commandAt(at time.Time, flags string) string {
-	return shell.Command("sekali recover", "--at "+stamp(at)+" "+flags+"--why ...", r.operands()...)
-}
-
-func (r *recoverer) operands() (words []string) {
-	for _, name := range r.Restored {
-		words = append(words, shell.Word(name))
-	}
-
-	return words
+func (r *recoverer) commandAt(at time.Time, flags ...string) advice.Command {
+	return advice.Recover.With(r.Restored...).Flags("--at", stamp(at)).Flags(flags...).Why()
 }
 
 func (r *recoverer) reportf(kind StepKind, format string, args ...any) {
@@ -237,7 +228,7 @@ func (r *recoverer) reportf(kind StepKind, format string, args ...any) {
 		r.problems++
 	}
 	if r.Report != nil {
-		r.Report(RecoverStep{r.step, kind, fmt.Sprintf(format, args...)})
+		r.Report(RecoverStep{r.step, kind, advice.Textf(format, args...)})
 	}
 }
 
@@ -258,7 +249,9 @@ const (
 )
 
 // await looks until nothing is pending. risk says what may happen if the step is skipped.
-func (r *recoverer) await(ctx context.Context, risk string, look func(context.Context) (pending string, err error)) error {
+func (r *recoverer) await(
+	ctx context.Context, risk string, look func(context.Context) (pending advice.Text, err error),
+) error {
 	next := time.Now().Add(sayFirst)
 	if r.step == stepStart { // that is for the operator to do
 		next = time.Time{}
@@ -269,14 +262,14 @@ func (r *recoverer) await(ctx context.Context, risk string, look func(context.Co
 		pending, err := look(ctx)
 
 		switch {
-		case err != nil || pending == "":
+		case err != nil || pending == nil:
 			return err
 		case slices.Contains(r.Skip, r.step):
 			r.reportf(Warning, "Skipped, so %s. %s", risk, pending)
 			return nil
 		case began.After(end):
 			r.reportf(Left, "%s", pending)
-			r.reportf(Warning, "If you go on without that, %s: %s", risk, r.command("--skip "+r.step+" "))
+			r.reportf(Warning, "If you go on without that, %s: %s", risk, r.command("--skip", r.step))
 			return fmt.Errorf("%w: the wait has timed out", ErrUnfinished)
 		case time.Now().After(next):
 			r.reportf(Waiting, "%s", pending)

@@ -2,7 +2,6 @@ package restore
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -31,23 +30,25 @@ func (r *recoverer) checkIntact(ctx context.Context) (err error) {
 func (r *recoverer) awaitQueues(ctx context.Context) error {
 	began := time.Now()
 
-	err := r.await(ctx, "what is sent until their queues exist needs another replay", func(ctx context.Context) (string, error) {
+	const risk = "what is sent until their queues exist needs another replay"
+	err := r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
 		var down []string
 		for _, one := range r.planned.replays {
-			if one.NotCompared != "" || one.consumer.Paused() {
+			if one.NotCompared != nil || one.consumer.Paused() {
 				continue
 			}
 			if up, err := r.hasQueue(ctx, one.comparison, began); err != nil {
-				return "", err
+				return nil, err
 			} else if !up {
 				down = append(down, one.Consumer)
 			}
 		}
 		if len(down) == 0 {
-			return "", nil
+			return nil, nil
 		}
 
-		return fmt.Sprintf("Start the services of %s now, or restart them: they declare their queues.", strings.Join(down, ", ")), nil
+		return advice.Textf("Start the services of %s now, or restart them: they declare their queues.",
+			strings.Join(down, ", ")), nil
 	})
 	if err == nil {
 		r.reportf(Result, "The consumers run.")
@@ -65,7 +66,7 @@ func (r *recoverer) hasQueue(ctx context.Context, c *comparison, since time.Time
 	}
 	why, err := r.notRunning(ctx, c.Database, c.Consumer, since)
 
-	return why == "", err
+	return why == nil, err
 }
 
 // refill replays to all consumers.
@@ -80,7 +81,8 @@ func (r *recoverer) refill(ctx context.Context) error {
 		if n := replayed.Consumers[i].Replayed; !one.consumer.Paused() {
 			running = append(running, one)
 		} else if n > 0 {
-			r.reportf(Warning, "%s is paused, and gets %s after: %s", one.Consumer, advice.Plural(n, "message"), advice.SuggestResume(one.Consumer))
+			r.reportf(Warning, "%s is paused, and gets %s after: %s",
+				one.Consumer, advice.Plural(n, "message"), advice.Resume.With(one.Consumer).Why())
 		}
 	}
 	if err := r.handled(ctx, "they may not have arrived", (*replay).taken, running...); err != nil {

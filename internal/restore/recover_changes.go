@@ -26,12 +26,12 @@ type Declared struct {
 }
 
 // flags returns the part of a command that declares the same. The times of key rules are recorded.
-func (d Declared) flags() string {
+func (d Declared) flags() []string {
 	if d.BackupAt.IsZero() {
-		return ""
+		return nil
 	}
 
-	return "--backup-at " + exactly(d.BackupAt) + " "
+	return []string{"--backup-at", exactly(d.BackupAt)}
 }
 
 // lostBy chooses all that a restored database may have lost.
@@ -61,8 +61,9 @@ func (r *recoverer) dateRules(ctx context.Context, record bool) error {
 		times := r.KeyRuleChanges[name]
 		i := slices.IndexFunc(all, func(c *comparison) bool { return c.Consumer == name && len(c.formerRules) >= len(times) })
 		if i < 0 {
-			return fmt.Errorf("no restored consumer %q has %s of its key rule: check the name, or repeat the change first: %s",
-				name, advice.Plural(len(times), "change"), "sekali inbox accept-key-rule CONSUMER RULE --why ...")
+			return advice.Errorf("no restored consumer %q has %s of its key rule: check the name, or repeat the "+
+				"change first: %s",
+				name, advice.Plural(len(times), "change"), advice.InboxAcceptKeyRule.With("CONSUMER", "RULE").Why())
 		}
 		if !record {
 			continue
@@ -187,16 +188,17 @@ func (r *recoverer) verifyMove(ctx context.Context, c *comparison, t keptTopic) 
 		return err
 	}
 
-	one, since, flags := plan.replays[0], time.Time{}, "--why ..."
-	if r.Force {
-		flags = "--force " + flags
-	}
+	one, since := plan.replays[0], time.Time{}
 	if one.Since.Before(one.cutoff) {
 		since = r.BackupAt
 	}
+	replay := one.command(since)
+	if r.Force {
+		replay = replay.Flags("--force")
+	}
 	r.reportf(Left, "%s has moved to another queue, and lacks %s of %s. Send them, with an earlier --until if it had "+
 		"stopped reading them before: %s If the rest is not meant for it: %s",
-		c.Consumer, advice.Plural(one.planned, "message"), t, one.command(since, flags), r.command("--skip "+stepMoves+" "))
+		c.Consumer, advice.Plural(one.planned, "message"), t, replay.Why(), r.command("--skip", stepMoves))
 
 	return nil
 }
@@ -221,9 +223,11 @@ func (r *recoverer) unread(ctx context.Context) error {
 		}
 	}
 	if len(names) > 0 {
-		r.reportf(Left, "No known consumer reads %s. If %s did after the backup, repeat that change, start its latest version, "+
-			"and send them: sekali replay CONSUMER --topic TOPIC --from PRODUCER --why ... Then, or if it did not: %s",
-			strings.Join(names, ", "), namesOf(consuming), r.command("--skip "+r.step+" "))
+		r.reportf(Left, "No known consumer reads %s. If %s did after the backup, repeat that change, start its "+
+			"latest version, and send them: %s Then, or if it did not: %s",
+			strings.Join(names, ", "), namesOf(consuming),
+			advice.Replay.With("CONSUMER").Flag("--topic", "TOPIC").Flag("--from", "PRODUCER").Why(),
+			r.command("--skip", r.step))
 	}
 
 	return err
@@ -250,7 +254,7 @@ func (r *recoverer) verifyRules(ctx context.Context) error {
 
 	for _, c := range all {
 		for _, f := range c.formerRules {
-			if !f.declared || f.rule == nil || c.NotCompared != "" {
+			if !f.declared || f.rule == nil || c.NotCompared != nil {
 				continue
 			}
 			keys, err := c.claimedTwice(ctx, f)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -111,8 +110,8 @@ func (r *recoverer) checkOthers(ctx context.Context) error {
 		case err != nil:
 			return d.Unreachable(system.PartDatabase, err)
 		case restore.Phase != recovery.Done:
-			names := append(r.operands(), shell.Word(d.Name))
-			return fmt.Errorf("the recovery of %s is not finished: %s", d.Name, shell.Command("sekali recover", "--why ...", names...))
+			both := advice.Recover.With(r.Restored...).With(d.Name).Why()
+			return advice.Errorf("the recovery of %s is not finished: %s", d.Name, both)
 		}
 	}
 
@@ -183,10 +182,11 @@ func (d *restored) readTopics(ctx context.Context) error {
 
 // byHand is the refusal of a database whose services would not obey a recovery.
 func (d *restored) byHand(why string) error {
-	return fmt.Errorf("%s %s, so its repeated work would get new event IDs and call keys, and take effect twice. "+
-		"To recover by hand, before its service starts: for each consumer sekali inbox horizon CONSUMER now --why ... then %s "+
-		"and, if you accept those doubled effects, sekali replay CONSUMER --since TIME --force --why ...",
-		d.Name, why, shell.Command("sekali order advance", "--why ...", shell.Word(d.Name)))
+	return advice.Errorf("%s %s, so its repeated work would get new event IDs and call keys, and take effect twice. "+
+		"To recover by hand, before its service starts: for each consumer %s then %s and, if you accept those "+
+		"doubled effects, %s",
+		d.Name, why, advice.InboxHorizon.With("CONSUMER", "now").Why(), advice.OrderAdvance.With(d.Name).Why(),
+		advice.Replay.With("CONSUMER").Flag("--since", "TIME").Flags("--force").Why())
 }
 
 // examine decides which restore is meant, and says what its recovery will do.
@@ -242,8 +242,10 @@ func (r *recoverer) choose(d *restored, now time.Time, behind int64) error {
 		case r.At.After(now.Add(nearly)):
 			return fmt.Errorf("%s is in the future: give the time at which the lost database stopped", stamp(r.At))
 		case !r.At.IsZero() && r.At.Before(now.Add(-nearly)) && r.At.Before(d.backup.Add(nearly)):
-			return fmt.Errorf("%s was at work until %s, so %s is too early: give the time at which the lost database stopped, "+
-				"not that of its backup. A later time is safe: %s", d.Name, stamp(d.backup), stamp(r.At), r.commandAt(upNow, ""))
+			return advice.Errorf("%s was at work until %s, so %s is too early: give the time at which the lost "+
+				"database stopped, "+
+				"not that of its backup. A later time is safe: %s",
+				d.Name, stamp(d.backup), stamp(r.At), r.commandAt(upNow))
 		}
 
 		d.former = last.ID
@@ -257,14 +259,15 @@ func (r *recoverer) choose(d *restored, now time.Time, behind int64) error {
 	if last.Phase != recovery.Done {
 		state = "has begun its recovery from the restore of " + stamp(last.At)
 	}
-	again := "If it was restored again since: " + r.commandAt(later(upNow, last.At.Add(time.Second)), "")
+	again := advice.Textf("If it was restored again since: %s", r.commandAt(later(upNow, last.At.Add(time.Second))))
 
 	switch {
 	case behind > 0 && last.Phase != recovery.Hold && !slices.ContainsFunc(r.Skip, waits):
-		return fmt.Errorf("%s %s, but has %s behind, as after another restore. %s", d.Name, state, advice.Plural(behind, "counter"), again)
+		return advice.Errorf("%s %s, but has %s behind, as after another restore. %s",
+			d.Name, state, advice.Plural(behind, "counter"), again)
 	case r.At.IsZero() && now.Sub(last.Changed) > freshRecord:
-		return fmt.Errorf("%s %s, but a backup would have that record, too. %s If not: %s",
-			d.Name, state, again, r.commandAt(last.At, ""))
+		return advice.Errorf("%s %s, but a backup would have that record, too. %s If not: %s",
+			d.Name, state, again, r.commandAt(last.At))
 	}
 	r.reportf(Warning, "%s %s, so no new one is recorded. %s", d.Name, state, again)
 
@@ -325,7 +328,7 @@ func (r *recoverer) plan(ctx context.Context, d *restored) (Replayed, error) {
 	plan, err := Replay(ctx, r.System, sel, c)
 	err = cmp.Or(plan.unfinished(err), plan.unread())
 	for _, one := range plan.replays {
-		if one.NotCompared != "" && !one.consumer.Paused() {
+		if one.NotCompared != nil && !one.consumer.Paused() {
 			r.reportf(Left, "%s gets no replay: %s", one.Consumer, one.NotCompared)
 		}
 	}

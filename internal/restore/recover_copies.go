@@ -39,8 +39,9 @@ func (r *recoverer) copies(ctx context.Context) error {
 				return one.site.Unreachable(system.PartDatabase, err)
 			}
 			if one.replayed > 0 {
-				r.reportf(Warning, "%s got %s again, because several contents have one key. Each conflict becomes a dead letter: "+
-					"decide it as you did before, if you did. See: sekali dlq list --verdict conflict", one.Consumer, advice.Plural(one.replayed, "message"))
+				r.reportf(Warning, "%s got %s again, because several contents have one key. Each conflict becomes a "+
+					"dead letter: decide it as you did before, if you did. See: %s",
+					one.Consumer, advice.Plural(one.replayed, "message"), advice.DLQList.Flag("--verdict", "conflict"))
 			}
 		}
 	}
@@ -51,7 +52,7 @@ func (r *recoverer) copies(ctx context.Context) error {
 // sendCopies does so once after a restore, or it would bring back what an operator has discarded since.
 func (r *replay) sendCopies(ctx context.Context) error {
 	repeated := !r.config.Intact && r.actions[audit.ActionReplayCopies].After(r.site.restore.At)
-	if repeated || r.sub == nil || r.NotCompared != "" || r.consumer.Mode == inbox.Observe {
+	if repeated || r.sub == nil || r.NotCompared != nil || r.consumer.Mode == inbox.Observe {
 		return nil
 	}
 

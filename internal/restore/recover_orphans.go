@@ -90,7 +90,7 @@ func (r *recoverer) verifyOrphans(ctx context.Context) error {
 func (o *orphans) findLosses(ctx context.Context, sites []*restored) error {
 	for _, d := range sites {
 		i := slices.IndexFunc(o.producers, func(p *producer) bool { return p.name == d.Name })
-		if i < 0 || d.Name == o.Database || o.NotCompared != "" {
+		if i < 0 || d.Name == o.Database || o.NotCompared != nil {
 			continue
 		}
 
@@ -231,8 +231,9 @@ func (o *orphans) match(r inbox.Record, repeatedWork bool) {
 }
 
 func (o *orphans) report(r *recoverer) {
-	const fix = "See them with sekali explain KEY, and repair what was doubled. If several messages can cause one event, " +
-		"give its topic an EventID. Another key than in the lost period changes the IDs, too, as after an edit, --as-new or a new rule."
+	fix := advice.Textf("See them with %s, and repair what was doubled. If several messages can cause one event, "+
+		"give its topic an EventID. Another key than in the lost period changes the IDs, too, as after an edit, "+
+		"--as-new or a new rule.", advice.Explain.With("KEY"))
 
 	var names, keys []string
 	for _, l := range o.losses {

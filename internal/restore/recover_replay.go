@@ -3,10 +3,8 @@ package restore
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"hash/maphash"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -37,21 +35,22 @@ func (r *recoverer) start(ctx context.Context) error {
 		}
 	}
 
-	err := r.await(ctx, "the replay waits in the outbox", func(ctx context.Context) (string, error) {
+	err := r.await(ctx, "the replay waits in the outbox", func(ctx context.Context) (advice.Text, error) {
 		var down []*restored
 		for _, d := range all {
 			relaying, err := d.store.Relaying(ctx)
 			if err != nil {
-				return "", d.Unreachable(system.PartDatabase, err)
+				return nil, d.Unreachable(system.PartDatabase, err)
 			}
 			if !relaying {
 				down = append(down, d)
 			}
 		}
 		if len(down) == 0 {
-			return "", nil
+			return nil, nil
 		}
-		return "Start the service of " + namesOf(down) + " now, in its latest version. It gets its replay first, and defers other messages.", nil
+		return advice.Textf("Start the service of %s now, in its latest version. It gets its replay first, and "+
+			"defers other messages.", namesOf(down)), nil
 	})
 	if err == nil {
 		r.reportf(Result, "The service of %s runs.", namesOf(all))
@@ -186,12 +185,13 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 		if err != nil {
 			return false, d.Unreachable(system.PartDatabase, err)
 		}
-		err = r.await(ctx, "timers that they cancel may fire", func(ctx context.Context) (string, error) {
+		err = r.await(ctx, "timers that they cancel may fire", func(ctx context.Context) (advice.Text, error) {
 			n, err := d.store.Unsent(ctx, topics, bounds.Now)
 			if n == 0 {
-				return "", err
+				return nil, err
 			}
-			return fmt.Sprintf("The outbox of %s has %s to send: see sekali status", d.Name, advice.Plural(n, "message")), err
+			return advice.Textf("The outbox of %s has %s to send: see %s",
+				d.Name, advice.Plural(n, "message"), advice.Status), err
 		})
 		if err != nil {
 			return false, err
@@ -223,13 +223,17 @@ func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, 
 		Note: r.Note, Force: r.Force, Intact: r.LostBroker, only: only,
 		Progress: func(p ReplayProgress) {
 			if time.Since(said) > sayEvery {
-				r.reportf(Waiting, "%s", strings.TrimSpace(fmt.Sprintf("%d of %s are sent. %s", p.Sent, advice.Plural(p.Total, "message"), p.Waiting)))
+				text := advice.Textf("%d of %s are sent.", p.Sent, advice.Plural(p.Total, "message"))
+				if p.Waiting != nil {
+					text = advice.Textf("%s %s", text, p.Waiting)
+				}
+				r.reportf(Waiting, "%s", text)
 				said = time.Now()
 			}
 		},
 	}
 	if !r.LostBroker && !slices.Contains(r.Skip, r.step) { // after a lost broker, each wait would be one for live traffic
-		c.between = func(ctx context.Context, pending func(context.Context) (string, error)) error {
+		c.between = func(ctx context.Context, pending func(context.Context) (advice.Text, error)) error {
 			return r.await(ctx, "messages of one queue may overtake older ones of another, or of the same key", pending)
 		}
 	}

@@ -55,7 +55,8 @@ func (r *recoverer) enter(ctx context.Context, d *restored, phase recovery.Phase
 	return nil
 }
 
-var errOvertaken = errors.New("another operator is recovering it, or has abandoned the recovery: see sekali actions")
+var errOvertaken = advice.Errorf("another operator is recovering it, or has abandoned the recovery: see %s",
+	advice.Actions)
 
 func (r *recoverer) hold(ctx context.Context) error {
 	if err := r.dateRules(ctx, true); err != nil {
@@ -84,11 +85,12 @@ func (r *recoverer) hold(ctx context.Context) error {
 		}
 		end := time.Now().Add(d.restore.Changed.Add(wait).Sub(d.restore.Now))
 
-		err = r.await(ctx, "handlers that still run may repeat numbers", func(context.Context) (string, error) {
+		err = r.await(ctx, "handlers that still run may repeat numbers", func(context.Context) (advice.Text, error) {
 			if time.Until(end) <= 2*recovery.Notice {
-				return "", backoff.Sleep(ctx, time.Until(end))
+				return nil, backoff.Sleep(ctx, time.Until(end))
 			}
-			return fmt.Sprintf("The service of %s runs: its handlers get %s more to end.", d.Name, time.Until(end).Round(time.Second)), nil
+			return advice.Textf("The service of %s runs: its handlers get %s more to end.",
+				d.Name, time.Until(end).Round(time.Second)), nil
 		})
 		if err != nil {
 			return err
@@ -119,12 +121,13 @@ func (r *recoverer) drain(ctx context.Context) error {
 		}
 	}
 
-	err := r.await(ctx, "new messages may get numbers that are in use, and become dead letters", func(ctx context.Context) (string, error) {
+	const risk = "new messages may get numbers that are in use, and become dead letters"
+	err := r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
 		pending, err := r.undrained(ctx, held)
-		if pending != "" {
+		if pending != nil {
 			since = time.Now()
 		} else if time.Since(since) < quiet {
-			pending = "The ordered consumers of " + namesOf(held) + " may still be handling its messages."
+			pending = advice.Textf("The ordered consumers of %s may still be handling its messages.", namesOf(held))
 		}
 		return pending, err
 	})
@@ -136,28 +139,28 @@ func (r *recoverer) drain(ctx context.Context) error {
 }
 
 // undrained raises the counters as it goes, because that shows whether positions still move.
-func (r *recoverer) undrained(ctx context.Context, held []*restored) (pending string, err error) {
+func (r *recoverer) undrained(ctx context.Context, held []*restored) (pending advice.Text, err error) {
 	for _, d := range held {
 		advanced, err := r.raise(ctx, d)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		if advanced.Raised > 0 {
-			pending = "The ordered consumers of " + d.Name + " may still be handling its messages."
+			pending = advice.Textf("The ordered consumers of %s may still be handling its messages.", d.Name)
 		}
 
 		for _, reader := range advanced.Readers {
 			if slices.Contains(r.Restored, reader.Database) { // it is held itself
 				continue
 			}
-			if reader.Pending != "" {
-				return fmt.Sprintf("%s, which reads %s, has %s", reader.Consumer, d.Name, reader.Pending), nil
+			if reader.Pending != nil {
+				return advice.Textf("%s, which reads %s, has %s", reader.Consumer, d.Name, reader.Pending), nil
 			}
 			if reader.Asked {
 				continue
 			}
-			if why, err := r.notRunning(ctx, reader.Database, reader.Consumer, time.Time{}); why != "" || err != nil {
-				return fmt.Sprintf("%s, which reads %s, %s.", reader.Consumer, d.Name, why), err
+			if why, err := r.notRunning(ctx, reader.Database, reader.Consumer, time.Time{}); why != nil || err != nil {
+				return advice.Textf("%s, which reads %s, %s.", reader.Consumer, d.Name, why), err
 			}
 		}
 	}
@@ -174,25 +177,25 @@ func (r *recoverer) raise(ctx context.Context, d *restored) (groups.Advanced, er
 	return advanced, err
 }
 
-// notRunning says why a consumer takes no messages, or is "". Only heartbeats since a time count.
-func (r *recoverer) notRunning(ctx context.Context, database, consumer string, since time.Time) (string, error) {
+// notRunning says why a consumer takes no messages, or is nil. Only heartbeats since a time count.
+func (r *recoverer) notRunning(ctx context.Context, database, consumer string, since time.Time) (advice.Text, error) {
 	d := r.database(database)
 	if d.Inbox == nil {
-		return "", nil
+		return nil, nil
 	}
 	row, _, err := d.Inbox.Consumer(ctx, consumer)
 	if err != nil || row.Paused() {
-		return "is paused: " + advice.SuggestResume(consumer), err
+		return advice.Textf("is paused: %s", advice.Resume.With(consumer).Why()), err
 	}
 
 	processes, err := d.Inbox.Processes(ctx)
 	if slices.ContainsFunc(processes, func(p inbox.Process) bool {
 		return p.Consumer == consumer && inbox.Running(p) && p.Stopped == "" && !p.Seen.Before(since)
 	}) {
-		return "", err
+		return nil, err
 	}
 
-	return "does not run: see sekali status", err
+	return advice.Textf("does not run: see %s", advice.Status), err
 }
 
 func (r *recoverer) database(name string) system.Database {
@@ -265,7 +268,7 @@ func (r *recoverer) abandon(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	r.reportf(Result, "%s may %s. Next: sekali reconcile", namesOf(held), effect)
+	r.reportf(Result, "%s may %s. Next: %s", namesOf(held), effect, advice.Reconcile)
 
 	return nil
 }

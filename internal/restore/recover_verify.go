@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -22,22 +20,22 @@ const gapAge = 10 * time.Second
 
 // handled waits until the messages of replays, or of their plans, are over.
 func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay, *sent) bool, all ...*replay) error {
-	return r.await(ctx, risk, func(ctx context.Context) (string, error) {
-		var pending []string
+	return r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
+		var pending []advice.Text
 		for _, one := range all {
 			if one.planned == 0 {
 				continue
 			}
 			n, retries, err := one.outstanding(ctx, over)
 			if err != nil {
-				return "", one.site.Unreachable(system.PartDatabase, err)
+				return nil, one.site.Unreachable(system.PartDatabase, err)
 			}
 			if n > 0 {
 				pending = append(pending, one.lags(ctx, n, retries))
 			}
 		}
 
-		return strings.Join(pending, "; "), nil
+		return advice.Join(pending, "; "), nil
 	})
 }
 
@@ -52,12 +50,13 @@ func (r *recoverer) catchUp(ctx context.Context) error {
 		}
 		selections = append(selections, Selection{Database: d.Name})
 
-		err := r.await(ctx, risk, func(ctx context.Context) (string, error) {
+		err := r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
 			n, err := d.store.Deferred(ctx)
 			if n == 0 {
-				return "", err
+				return nil, err
 			}
-			return fmt.Sprintf("The relay of %s has yet to send %s.", d.Name, advice.Plural(n, "deferred message")), err
+			return advice.Textf("The relay of %s has yet to send %s.",
+				d.Name, advice.Plural(n, "deferred message")), err
 		})
 		if err != nil {
 			return err
@@ -173,7 +172,7 @@ func (r *recoverer) release(ctx context.Context, sel GroupSelection) error {
 	if n, _ := released.Total(); n > 0 {
 		what := fmt.Sprintf("%s of %s continue without messages that no database has", advice.Plural(n, "group"), sel.Consumer)
 		if r.Release == nil || !r.Release("Let "+what+", which cannot be undone") {
-			r.reportf(Left, "To let %s: %s", what, shell.Command("sekali order release", "--why ...", shell.Word(sel.Consumer)))
+			r.reportf(Left, "To let %s: %s", what, advice.OrderRelease.With(sel.Consumer).Why())
 		} else if released, err = ReleaseGroups(ctx, r.System, sel, false, r.Note); err != nil {
 			return err
 		} else {
@@ -184,7 +183,7 @@ func (r *recoverer) release(ctx context.Context, sel GroupSelection) error {
 
 	for _, c := range released.Consumers {
 		for _, left := range c.Left {
-			r.reportf(Left, "%s has %s", c.Consumer, left)
+			r.reportf(Left, "%s has %s", c.Consumer, left.Advice())
 		}
 	}
 
@@ -212,8 +211,9 @@ func (r *recoverer) verify(ctx context.Context) error {
 		}
 	}
 	if r.missing {
-		r.reportf(Left, "Messages are missing, so no group was released. If the broker has lost them: "+
-			"sekali recover --lost-broker --why ... If a database was restored again: %s", r.commandAt(wholeSecond(time.Now()), ""))
+		r.reportf(Left, "Messages are missing, so no group was released. If the broker has lost them: %s If a "+
+			"database was restored again: %s",
+			advice.Recover.Flags("--lost-broker").Why(), r.commandAt(wholeSecond(time.Now())))
 	}
 
 	if err := errors.Join(r.verifyMoves(ctx), r.verifyOrphans(ctx), r.verifyRules(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
@@ -231,7 +231,7 @@ func (r *recoverer) verifyHistory(c Compared) {
 	for _, d := range r.sites {
 		if d.Name == c.Database && c.earlier > 0 && c.registered.After(d.restore.At.Add(-time.Second)) {
 			r.reportf(Left, "%s is newer than the backup, so what it had handled was not replayed. Give the time of its "+
-				"first deployment: %s", c.Consumer, shell.Command("sekali replay", "--since TIME --why ...", shell.Word(c.Consumer)))
+				"first deployment: %s", c.Consumer, advice.Replay.With(c.Consumer).Flag("--since", "TIME").Why())
 		}
 	}
 }
@@ -245,7 +245,8 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 		}
 	}
 	for _, u := range uncertain {
-		r.reportf(Left, "%s has %s: sekali --in %s calls list", u.Consumer, advice.Plural(u.Count, "uncertain call"), shell.Word(u.Database))
+		r.reportf(Left, "%s has %s: %s", u.Consumer, advice.Plural(u.Count, "uncertain call"),
+			advice.CallsList.In(u.Database))
 	}
 
 	return nil
@@ -255,9 +256,9 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 func (r *recoverer) verifyLetters(ctx context.Context) error {
 	for _, t := range r.Tables() {
 		var age time.Duration
-		table, sekali := system.Unknown{Kind: system.LettersTable}, "sekali"
+		table, kinds, reopen := system.Unknown{Kind: system.LettersTable}, advice.DLQKinds, advice.DLQReopen
 		if slices.ContainsFunc(r.Databases, func(d system.Database) bool { return d.Name == t.Name }) {
-			table, sekali = system.Unknown{Name: t.Name}, "sekali --in "+shell.Word(t.Name)
+			table, kinds, reopen = system.Unknown{Name: t.Name}, kinds.In(t.Name), reopen.In(t.Name)
 		}
 		where := table.What()
 		if table.Kind != system.LettersTable && !r.LostBroker && !slices.Contains(r.Restored, t.Name) &&
@@ -278,11 +279,13 @@ func (r *recoverer) verifyLetters(ctx context.Context) error {
 			if r.LostBroker {
 				doubt = ""
 			}
-			r.reportf(Left, "%s has %s, which no replay sends%s: %s dlq kinds", where, advice.Plural(open, "dead letter"), doubt, sekali)
+			r.reportf(Left, "%s has %s, which no replay sends%s: %s",
+				where, advice.Plural(open, "dead letter"), doubt, kinds)
 		}
 		if lost > 0 {
-			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: "+
-				"%s dlq reopen --state sent --verdict new --why ...", where, advice.Plural(lost, "redriven letter"), sekali)
+			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: %s",
+				where, advice.Plural(lost, "redriven letter"), reopen.Flag("--state", "sent").Flag("--verdict",
+					"new").Why())
 		}
 	}
 

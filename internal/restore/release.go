@@ -3,7 +3,6 @@ package restore
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -66,7 +65,7 @@ type ReleasedGroups struct {
 type LeftGroups struct {
 	Groups int64 `json:"groups"`
 	// Why also has the fix.
-	Why string `json:"why"`
+	Why advice.Text `json:"why"`
 	// Doubt reports that GroupSelection.Anyway releases them.
 	Doubt bool `json:"doubt,omitempty"`
 	// Group and Number are an example.
@@ -74,8 +73,9 @@ type LeftGroups struct {
 	Number int64  `json:"number"`
 }
 
-func (l LeftGroups) String() string {
-	return fmt.Sprintf("%s, such as %q at number %d: %s", advice.Plural(l.Groups, "group"), l.Group, l.Number, l.Why)
+// Advice names the groups and the reason.
+func (l LeftGroups) Advice() advice.Text {
+	return advice.Textf("%s, such as %q at number %d: %s", advice.Plural(l.Groups, "group"), l.Group, l.Number, l.Why)
 }
 
 // Total counts the groups that were released or resumed, and those that still wait. A group can be both.
@@ -132,7 +132,8 @@ func ReleaseGroups(
 	}
 
 	if !found {
-		return all, fmt.Errorf("%q is unreachable, or is not ordered: see sekali order list", cmp.Or(sel.Consumer, sel.Database))
+		return all, advice.Errorf("%q is unreachable, or is not ordered: see %s",
+			cmp.Or(sel.Consumer, sel.Database), advice.OrderList)
 	}
 
 	return all, nil
@@ -164,7 +165,7 @@ func (r *release) run(ctx context.Context) error {
 		g := r.waiting[name]
 		if g.Stopped {
 			var next int64
-			if next, g.then = r.resumeAt(g); g.then.text == "" {
+			if next, g.then = r.resumeAt(g); g.then.text == nil {
 				resumes = append(resumes, numbering.Move{From: g.Position, To: next})
 			}
 		} else if r.plan(g); len(g.gaps) > 0 {
@@ -185,9 +186,10 @@ func (r *release) leaveRest(ctx context.Context) error {
 	var names []string
 	for name, g := range r.waiting {
 		if len(g.gaps) > 0 {
-			g.then = obstacle{number: g.gaps[0].from, text: "the consumer has not reached this gap: release again when it runs"}
+			g.then = obstacle{number: g.gaps[0].from,
+				text: advice.Prose("the consumer has not reached this gap: release again when it runs")}
 		}
-		if g.then.text != "" {
+		if g.then.text != nil {
 			names = append(names, name)
 		}
 	}
@@ -275,7 +277,7 @@ func (r *release) watch(ctx context.Context, open []*waitingGroup) (progressed b
 }
 
 func (r *release) leave(g *waitingGroup, why obstacle) {
-	i := slices.IndexFunc(r.report.Left, func(l LeftGroups) bool { return l.Why == why.text })
+	i := slices.IndexFunc(r.report.Left, func(l LeftGroups) bool { return l.Why.String() == why.text.String() })
 	if i < 0 {
 		i = len(r.report.Left)
 		r.report.Left = append(r.report.Left, LeftGroups{Why: why.text, Doubt: why.doubt, Group: g.Group, Number: why.number})

@@ -9,7 +9,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 )
 
-const isStopped = "it is stopped: see its first dead letter, and use sekali order release --stopped"
+var isStopped = advice.Textf("it is stopped: see its first dead letter, and use %s",
+	advice.OrderRelease.Flags("--stopped"))
 
 // waitingGroup is what is known of a group that holds messages, is stopped, or waits for a discarded letter.
 type waitingGroup struct {
@@ -39,11 +40,11 @@ type span struct{ from, to int64 }
 // obstacle says why a number is not passed. The zero value is none.
 type obstacle struct {
 	number int64
-	text   string // is the same for many groups
+	text   advice.Text // is the same for many groups
 	doubt  bool
 }
 
-func (o obstacle) in(s span) bool { return o.text != "" && o.number >= s.from && o.number < s.to }
+func (o obstacle) in(s span) bool { return o.text != nil && o.number >= s.from && o.number < s.to }
 
 // lacks reports whether a number is missing before a held one.
 func (g *waitingGroup) lacks(n int64) bool {
@@ -69,7 +70,7 @@ func (g *waitingGroup) block(o obstacle) {
 	if o.doubt {
 		first = &g.doubtful
 	}
-	if g.lacks(o.number) && (first.text == "" || o.number < first.number) {
+	if g.lacks(o.number) && (first.text == nil || o.number < first.number) {
 		*first = o
 	}
 }
@@ -88,7 +89,7 @@ func (r *release) plan(g *waitingGroup) {
 	next := g.Next
 	for i, h := range g.held {
 		if gap := (span{next, h.number}); gap.from < gap.to {
-			if g.then = r.obstacle(g, gap, g.held[i:]); g.then.text != "" {
+			if g.then = r.obstacle(g, gap, g.held[i:]); g.then.text != nil {
 				return
 			}
 			g.gaps = append(g.gaps, gap)
@@ -121,29 +122,31 @@ func (r *release) obstacle(g *waitingGroup, gap span, behind []heldNumber) obsta
 	case unexplained >= gap.to: // an operator has given them all up
 		return obstacle{}
 	case g.Idle < r.sel.MinAge || !slices.ContainsFunc(behind, old):
-		return obstacle{number: unexplained, text: "the gap is young, and may close by itself: wait, or use sekali order release --older-than"}
+		return obstacle{number: unexplained, text: advice.Textf("the gap is young, and may close by itself: wait, "+
+			"or use %s", advice.OrderRelease.Flags("--older-than"))}
 	case r.broker.Dead > 0:
-		return obstacle{number: unexplained, text: "a message " + r.broker.CollectFirst()}
+		return obstacle{number: unexplained, text: advice.Textf("a message %s", r.broker.CollectFirst())}
 	case r.sel.Anyway:
 		return obstacle{}
 	case g.doubtful.in(gap):
 		return g.doubtful
 	}
 
-	var doubt string
+	var doubt advice.Text
 	switch {
 	case g.Failed && unexplained == g.Next:
-		doubt = "it has failed, and may wait for a retry or be an uncollected dead letter"
+		doubt = advice.Prose("it has failed, and may wait for a retry or be an uncollected dead letter")
 	case len(r.unknown) > 0:
-		doubt = "it may be in a part that was not read: " + r.unknown[0].Error()
+		doubt = advice.Textf("it may be in a part that was not read: %s", r.unknown[0])
 	case behind[0].elsewhere:
-		doubt = "it may be unsent or kept at its producer, whose database is not given"
+		doubt = advice.Prose("it may be unsent or kept at its producer, whose database is not given")
 	case reordered(behind):
-		doubt = "a held message has come again with a later number, so one between them may be the missing one, and would run too late"
-	case r.broker.Doubt() != "":
+		doubt = advice.Prose("a held message has come again with a later number, so one between them may be the " +
+			"missing one, and would run too late")
+	case r.broker.Doubt() != nil:
 		doubt = r.broker.Doubt()
 	case r.broker.Waiting > 0:
-		doubt = "it may be in the queue, which has " + advice.Plural(r.broker.Waiting, "message")
+		doubt = advice.Textf("it may be in the queue, which has %s", advice.Plural(r.broker.Waiting, "message"))
 	default:
 		return obstacle{}
 	}
@@ -171,13 +174,14 @@ func reordered(held []heldNumber) bool {
 // resumeAt returns the number at which a stopped group gets all of its letters once and in order.
 func (r *release) resumeAt(g *waitingGroup) (next int64, why obstacle) {
 	byHand := func(n int64, text string) (int64, obstacle) {
-		return 0, obstacle{number: n, text: "it is stopped, and " + text + ": resume it with sekali order start"}
+		return 0, obstacle{number: n, text: advice.Textf("it is stopped, and %s: resume it with %s",
+			text, advice.OrderStart)}
 	}
 	switch {
 	case !r.sel.Stopped:
 		return 0, obstacle{number: g.Next, text: isStopped}
 	case r.broker.Dead > 0:
-		return 0, obstacle{number: g.Next, text: "a message " + r.broker.CollectFirst()}
+		return 0, obstacle{number: g.Next, text: advice.Textf("a message %s", r.broker.CollectFirst())}
 	}
 
 	places := slices.Clone(g.open)

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -132,12 +132,13 @@ func (r *release) readOutboxes(ctx context.Context) error {
 
 	for _, d := range r.Databases {
 		err := d.EachUnsent(ctx, !r.ByHeaders(), func(u numbering.Unsent) error {
-			text := "it is in the outbox of %s: wait until it is sent"
+			text := advice.Textf("it is in the outbox of %s: wait until it is sent", d.Name)
 			if u.Aside {
-				text = "the outbox of %s has set it aside: retry or discard it, see sekali outbox list"
+				text = advice.Textf("the outbox of %s has set it aside: retry or discard it, see %s",
+					d.Name, advice.OutboxList)
 			}
 			if g, n := r.missed(u.Topic, sentView{sent: &sent{Sent: recovery.Sent{Message: u.Message}}}); g != nil {
-				g.block(obstacle{number: n, text: fmt.Sprintf(text, d.Name)})
+				g.block(obstacle{number: n, text: text})
 			}
 			return nil
 		})
@@ -181,10 +182,12 @@ func (r *release) readLetters(ctx context.Context) error {
 		switch g := r.waiting[m.Group]; {
 		case g == nil:
 		case m.State == dlq.Sent:
-			g.block(obstacle{m.Number, "it is a dead letter that was redriven, and may be on its way", true})
+			g.block(obstacle{m.Number, advice.Prose("it is a dead letter that was redriven, and may be on its way"),
+				true})
 		default:
 			delete(g.discarded, m.Number) // that was another copy
-			g.block(obstacle{number: m.Number, text: "it is a dead letter: redrive it, or discard it first"})
+			g.block(obstacle{number: m.Number,
+				text: advice.Prose("it is a dead letter: redrive it, or discard it first")})
 		}
 	}
 	if !r.sel.Stopped {
@@ -232,12 +235,15 @@ func (r *release) compare(ctx context.Context, c *comparison) error {
 			switch g, n := r.missed(m.Topic, c.view(m)); {
 			case g == nil || g.discarded[n]:
 			case m.fate == held:
-				g.block(obstacle{number: n, text: "it is held by now, perhaps with another number: release again"})
+				g.block(obstacle{number: n,
+					text: advice.Prose("it is held by now, perhaps with another number: release again")})
 			case m.fate.accounted():
 			case m.at.Before(c.Since) || m.fate == purged:
-				g.block(obstacle{n, "it is kept, but older than the consumer's claims: to get it, see sekali replay --since", true})
+				g.block(obstacle{n, advice.Textf("it is kept, but older than the consumer's claims: to get it, "+
+					"see %s", advice.Replay.Flags("--since")), true})
 			default:
-				g.block(obstacle{number: n, text: "it is kept by " + m.from.name + ": replay first, see sekali reconcile"})
+				g.block(obstacle{number: n, text: advice.Textf("it is kept by %s: replay first, see %s",
+					m.from.name, advice.Reconcile)})
 			}
 		}
 		return nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -43,7 +44,7 @@ type ReplayConfig struct {
 	assumed *recovery.Restore         // in place of the recorded one, in a dry run
 	only    func(*replay, *sent) bool // chooses among the messages that are not accounted for
 	// between is called before each window of time, and before a second content of a key. It waits until pending says nothing.
-	between func(ctx context.Context, pending func(context.Context) (string, error)) error
+	between func(ctx context.Context, pending func(context.Context) (advice.Text, error)) error
 }
 
 // ReplayProgress is the state of a running replay.
@@ -51,7 +52,7 @@ type ReplayProgress struct {
 	Consumer    string
 	Sent, Total int64 // of all consumers
 	// Waiting says what the replay waits for, and what to do about it. It is empty while messages are sent.
-	Waiting string
+	Waiting advice.Text
 }
 
 // ReplayedTo is the result for one consumer.
@@ -139,7 +140,7 @@ func Replay(ctx context.Context, s *system.System, sel Selection, c ReplayConfig
 
 // plan compares and checks all consumers.
 func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err error) {
-	var refusals []string
+	var refusals []advice.Text
 	for _, c := range sc.comparisons {
 		if config.assumed != nil {
 			c.site.restore = *config.assumed
@@ -153,7 +154,7 @@ func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err
 		}
 
 		for _, why := range one.refusals() {
-			refusals = append(refusals, fmt.Sprintf("consumer %q: %s", c.Consumer, why))
+			refusals = append(refusals, advice.Textf("consumer %q: %s", c.Consumer, why))
 		}
 		to := ReplayedTo{Compared: c.Compared, Planned: one.planned}
 		if c.state != nil {
@@ -166,11 +167,12 @@ func (sc *scope) plan(ctx context.Context, config ReplayConfig) (r Replayed, err
 
 	for _, u := range sc.unknown {
 		if sc.needs(u) {
-			refusals = append(refusals, u.Error()+": wait for it, or name a consumer, and its producers with --from")
+			refusals = append(refusals, advice.Textf("%s: wait for it, or name a consumer, and its producers with "+
+				"--from", u))
 		}
 	}
 	if len(refusals) > 0 {
-		return r, fmt.Errorf("%w: %s", ErrRefused, strings.Join(refusals, "; "))
+		return r, advice.Errorf("%w: %s", ErrRefused, advice.Join(refusals, "; "))
 	}
 
 	return r, nil

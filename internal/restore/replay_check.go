@@ -124,16 +124,19 @@ func (r *replay) sends(m *sent) bool {
 func (r *replay) taken(m *sent) bool { return m.fate.accounted() || m.failed && m.due.After(r.begun) }
 
 // refusals says why nothing may be sent, each with its fix.
-func (r *replay) refusals() (all []string) {
-	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
+func (r *replay) refusals() (all []advice.Text) {
+	add := func(format string, args ...any) { all = append(all, advice.Textf(format, args...)) }
 
 	switch phase := r.site.restore.Phase; {
-	case r.NotCompared != "" && r.sel.Consumer != "":
-		return []string{r.NotCompared}
+	case r.NotCompared != nil && r.sel.Consumer != "":
+		return []advice.Text{r.NotCompared}
 	case phase == recovery.Hold:
-		return []string{"its recovery is in the phase hold, in which no handler runs: continue with sekali recover"}
+		return []advice.Text{advice.Textf("its recovery is in the phase hold, in which no handler runs: "+
+			"continue with %s",
+			advice.Recover)}
 	case phase == recovery.Replay && r.config.Intact:
-		return []string{"its database is being recovered from a restore, so it is not intact: leave out --intact"}
+		return []advice.Text{advice.Prose("its database is being recovered from a restore, so it is not intact: " +
+			"leave out --intact")}
 	}
 
 	if n := r.risks[ruleUndated].leftOut + r.risks[notDerived].leftOut + r.risks[callForgotten].leftOut; n > 0 {
@@ -166,9 +169,9 @@ func (r *replay) refusals() (all []string) {
 			"they choose", advice.Plural(k.n, "message"))
 	}
 	if k := r.risks[callForgotten]; k.n > 0 {
-		fix := "otherwise run sekali recover"
+		fix := advice.Textf("otherwise run %s", advice.Recover)
 		if r.sub == nil {
-			fix = "otherwise set KeepSent in its service, and run sekali recover"
+			fix = advice.Textf("otherwise set KeepSent in its service, and run %s", advice.Recover)
 		}
 		add("its service makes calls, and after a restore it would repeat those of %s: give --intact if its database was not "+
 			"restored; %s", advice.Plural(k.n, "message"), fix)

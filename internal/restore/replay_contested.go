@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"maps"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -63,12 +64,12 @@ func (s *sender) uncontested(ctx context.Context, n int) (int, error) {
 		return admitted, nil
 	}
 
-	err := s.config.between(ctx, func(ctx context.Context) (string, error) {
+	err := s.config.between(ctx, func(ctx context.Context) (advice.Text, error) {
 		if err := (&lookup{comparison: s.comparison}).resolve(ctx, []*sent{earlier}); err != nil {
-			return "", s.site.Unreachable(system.PartDatabase, err)
+			return nil, s.site.Unreachable(system.PartDatabase, err)
 		}
 		if s.taken(earlier) {
-			return "", nil
+			return nil, nil
 		}
 		return s.lags(ctx, 1, 0), nil
 	})

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -81,7 +82,7 @@ func (s *sender) sendBefore(ctx context.Context, end time.Time, pace *pace) (err
 		}
 
 		s.ahead, s.page = append(s.ahead, b), s.page[n:]
-		pace.report(s.Consumer, "")
+		pace.report(s.Consumer, nil)
 		if err := s.fill(); err != nil {
 			return err
 		}
@@ -123,7 +124,8 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 			return nil
 		}
 		if between := pace.config.between; between != nil {
-			if err := between(ctx, func(ctx context.Context) (string, error) { return untaken(ctx, all) }); err != nil {
+			pending := func(ctx context.Context) (advice.Text, error) { return untaken(ctx, all) }
+			if err := between(ctx, pending); err != nil {
 				return err
 			}
 		}
@@ -142,7 +144,7 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 
 // untaken says which consumer has yet to deal with what it was sent, or is "". Calls do not count: they are slow, and
 // change no rows that another handler reads.
-func untaken(ctx context.Context, all []*sender) (pending string, err error) {
+func untaken(ctx context.Context, all []*sender) (pending advice.Text, err error) {
 	for _, s := range all {
 		if ledgers.MakesCalls(s.consumer) {
 			continue
@@ -152,7 +154,7 @@ func untaken(ctx context.Context, all []*sender) (pending string, err error) {
 		for ; len(s.ahead) > 0; s.ahead = s.ahead[1:] {
 			b := &s.ahead[0]
 			if err := look.resolve(ctx, b.msgs); err != nil {
-				return "", s.site.Unreachable(system.PartDatabase, err)
+				return nil, s.site.Unreachable(system.PartDatabase, err)
 			}
 			if rest := slices.DeleteFunc(slices.Clone(b.msgs), s.taken); len(rest) > 0 {
 				b.msgs = rest
@@ -161,5 +163,5 @@ func untaken(ctx context.Context, all []*sender) (pending string, err error) {
 		}
 	}
 
-	return "", nil
+	return nil, nil
 }

@@ -58,7 +58,7 @@ func (p *pace) await(ctx context.Context) error {
 	return cmp.Or(context.Cause(ctx), backoff.Sleep(ctx, wait))
 }
 
-func (p *pace) report(consumer, waiting string) {
+func (p *pace) report(consumer string, waiting advice.Text) {
 	if p.config.Progress != nil {
 		p.config.Progress(ReplayProgress{consumer, p.sent, max(p.sent, p.total), waiting})
 	}
@@ -188,21 +188,21 @@ func (r *replay) awaitRoom(ctx context.Context, ahead []batch, pace *pace) ([]ba
 }
 
 // lags says that the consumer has yet to handle messages, of which some are retrying, and why.
-func (r *replay) lags(ctx context.Context, n, retrying int64) string {
+func (r *replay) lags(ctx context.Context, n, retrying int64) advice.Text {
 	now := &queueState{comparison: r.comparison}
 	if row, ok, err := r.site.Inbox.Consumer(ctx, r.Consumer); ok && err == nil {
 		r.consumer.PausedSince = row.PausedSince
 	}
 
-	why := "they are on their way: if the number does not fall, see sekali status"
+	why := advice.Textf("they are on their way: if the number does not fall, see %s", advice.Status)
 	switch _, err := now.readState(ctx); {
 	case r.consumer.Paused():
-		why = "it is paused: " + advice.SuggestResume(r.Consumer)
+		why = advice.Textf("it is paused: %s", advice.Resume.With(r.Consumer).Why())
 	case err == nil && now.stopped != "":
-		why = now.stopped + ": start it, or see its log"
+		why = advice.Textf("%s: start it, or see its log", now.stopped)
 	case retrying > 0:
-		why = fmt.Sprintf("%d of them wait for a retry or a call: see its log", retrying)
+		why = advice.Textf("%d of them wait for a retry or a call: see its log", retrying)
 	}
 
-	return fmt.Sprintf("%s has yet to handle %s, because %s", r.Consumer, advice.Plural(n, "message"), why)
+	return advice.Textf("%s has yet to handle %s, because %s", r.Consumer, advice.Plural(n, "message"), why)
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -78,7 +79,9 @@ func Open(ctx context.Context, db *sql.DB) (*Ledger, error) {
 	found, err := migrations.Open(ctx, db, "sekali_calls", secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf("open ledger of calls", "%w: call calls.Migrate, or run the statements of calls.Schema with your migration tool", ErrNoTable)
+		fix := advice.CreateTables("call calls.Migrate, or run the statements of calls.Schema with your migration tool",
+			advice.InboxMigrate)
+		return nil, driver.ConfigErrorf("open ledger of calls", "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("open ledger of calls: %w", err)
 	}

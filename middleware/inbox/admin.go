@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -45,7 +46,7 @@ type refusal struct{ error }
 
 func (r refusal) Unwrap() error { return r.error }
 
-func refuse(format string, args ...any) error { return refusal{fmt.Errorf(format, args...)} }
+func refuse(format string, args ...any) error { return refusal{advice.Errorf(format, args...)} }
 
 // admin runs one change or question of an operator, and names it in the error.
 func (b *Inbox) admin(op string, fn func() error) error {

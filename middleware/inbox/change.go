@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -209,9 +210,11 @@ func (b *Inbox) pausedLongEnough(row Consumer, now time.Time) error {
 	need := b.renamePause()
 	switch paused := now.Sub(row.PausedSince); {
 	case !row.Paused():
-		return refuse("the consumer is not paused, so a claim could be committed under the old name: pause it and wait %s, or say that all its processes are stopped", need)
+		return refuse("the consumer is not paused, so a claim could be committed under the old name: pause it "+
+			"and wait %s, or %s", need, declareStopped)
 	case paused < need:
-		return refuse("the consumer was paused only %s ago, so an earlier run may still commit: try again in %s, or say that all its processes are stopped", paused.Round(time.Second), (need - paused).Round(time.Second))
+		return refuse("the consumer was paused only %s ago, so an earlier run may still commit: try again in "+
+			"%s, or %s", paused.Round(time.Second), (need - paused).Round(time.Second), declareStopped)
 	}
 	return nil
 }
@@ -240,3 +243,7 @@ func (b *Inbox) free(ctx context.Context, from, to string) error {
 	}
 	return err
 }
+
+// declareStopped is the fix for a rename that would have to wait.
+var declareStopped = advice.Variant("say that all its processes are stopped",
+	advice.CLI, advice.Prose("stop all its processes and give --stopped"))

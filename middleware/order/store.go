@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -46,7 +47,9 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	found, err := migrations.Open(ctx, db, heldTable.Name, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf(op, "%w: call order.Migrate, or run the statements of order.Schema", ErrNoTable)
+		fix := advice.CreateTables("call order.Migrate", advice.InboxMigrate)
+		return nil, driver.ConfigErrorf(op, "%w",
+			advice.Errorf("%w: %s, or run the statements of order.Schema", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -126,7 +127,10 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf(op, "%w: call outbox.Migrate, or run the statements of outbox.Schema with your migration tool", ErrNoTable)
+		fix := advice.CreateTables("call outbox.Migrate, or run the statements of outbox.Schema with your "+
+			"migration tool",
+			advice.OutboxMigrate)
+		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	case found.Loss != "" && !c.AllowLossOnCrash:
@@ -156,7 +160,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
 	if o.name == "" {
-		return nil, driver.ConfigErrorf(op, "the table sekali_outbox_relay has no row 0: call outbox.Migrate again")
+		fix := advice.CreateTables("call outbox.Migrate", advice.OutboxMigrate)
+		return nil, driver.ConfigErrorf(op, "%w",
+			advice.Errorf("the table sekali_outbox_relay has no row 0: %s again", fix))
 	}
 	if err := o.openRecovery(ctx, db); err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"regexp"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -91,7 +92,8 @@ func (o *Outbox) openOwner(ctx context.Context, op string) error {
 	case !ownerName.MatchString(o.owner.name):
 		return driver.ConfigErrorf(op, "Owner is %q: use at most 64 ASCII letters, digits, '.', '_' and '-'", o.owner.name)
 	case !o.owner.column:
-		return driver.ConfigErrorf(op, "Owner needs the column sekali_owner: call outbox.Migrate")
+		fix := advice.CreateTables("call outbox.Migrate", advice.OutboxMigrate)
+		return driver.ConfigErrorf(op, "%w", advice.Errorf("Owner needs the column sekali_owner: %s", fix))
 	}
 
 	var holder, topic string

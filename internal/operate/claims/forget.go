@@ -3,6 +3,7 @@ package claims
 import (
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -23,8 +24,8 @@ func PlanForget(ctx context.Context, d system.Database, c inbox.Consumer, key st
 	case err != nil:
 		return inbox.Record{}, d.Explained(err)
 	case len(records) > 1:
-		return inbox.Record{}, system.Refusef("key %q is the printed form of one claim and the key of another: "+
-			`look at both with "sekali explain", and ask the authors of the producer`, key)
+		return inbox.Record{}, system.Refusef("key %q is the printed form of one claim and the key of another: look "+
+			`at both with "%s", and ask the authors of the producer`, key, advice.Explain)
 	case !records[0].Found:
 		return inbox.Record{}, system.Refusef("consumer %s has no claim of key %s: nothing to forget; "+
 			"the next copy runs anyway", c.Name, records[0].Claim.Key)

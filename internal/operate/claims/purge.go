@@ -61,7 +61,7 @@ func CheckCollected(backlog queues.Backlog) (unread bool, err error) {
 	}
 	if n > 0 {
 		err = system.Refusef("nothing was deleted, because %s may need old claims: first %s",
-			advice.Plural(n, "uncollected dead letter"), advice.SuggestCollect("--until-empty", names...))
+			advice.Plural(n, "uncollected dead letter"), advice.CollectAll.With(names...))
 	}
 
 	return len(backlog.Blind)+len(backlog.Unstorable) > 0, err

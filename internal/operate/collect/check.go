@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -82,8 +83,8 @@ func (from Source) Check(ctx context.Context, queues []string) (plan Plan, err e
 		source, aside, own := all[3*i], all[3*i+1], all[3*i+2]
 		switch {
 		case source.Missing && !from.RabbitMQ:
-			return plan, system.Refusef("there is no queue %q at %s: check its name, see sekali status",
-				queue, from.Address)
+			return plan, system.Refusef("there is no queue %q at %s: check its name, see %s",
+				queue, from.Address, advice.Status)
 		case source.Missing:
 			return plan, system.Refusef("there is no queue %q at %s: check its name (rabbitmqctl list_queues), "+
 				"and the virtual host in the URL", queue, from.Address)

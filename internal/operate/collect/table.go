@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -46,7 +47,8 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 	case 1:
 		part, err := s.In(homes[0])
 		if errors.Is(err, system.ErrNoTable) {
-			err = fmt.Errorf("inbox %s has no table for the letters of queue %q: run sekali dlq migrate", homes[0], queue)
+			err = advice.Errorf("inbox %s has no table for the letters of queue %q: run %s",
+				homes[0], queue, advice.DLQMigrate)
 		}
 		return part, err
 	}

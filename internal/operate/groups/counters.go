@@ -51,21 +51,23 @@ type Reader struct {
 	// Asked reports whether the broker has counted its queues.
 	Asked bool `json:"asked"`
 	// Pending says what it has in the broker, and what to do. It is empty if there is nothing.
-	Pending string `json:"pending,omitempty"`
+	Pending advice.Text `json:"pending,omitempty"`
 }
 
 // Unmapped are groups of one consumer that were left out for one reason.
 type Unmapped struct {
-	Database string `json:"database"`
-	Consumer string `json:"consumer"`
-	Groups   int64  `json:"groups"`
-	Example  string `json:"example"`
-	Why      string `json:"why"`
-	Fix      string `json:"fix"`
+	Database string      `json:"database"`
+	Consumer string      `json:"consumer"`
+	Groups   int64       `json:"groups"`
+	Example  string      `json:"example"`
+	Why      string      `json:"why"`
+	Fix      advice.Text `json:"fix"`
 }
 
-func (u Unmapped) String() string {
-	return fmt.Sprintf("%s of %s, such as %q: %s. %s", advice.Plural(u.Groups, "group"), u.Consumer, u.Example, u.Why, u.Fix)
+// Advice names the groups, the reason and the fix.
+func (u Unmapped) Advice() advice.Text {
+	return advice.Textf("%s of %s, such as %q: %s. %s",
+		advice.Plural(u.Groups, "group"), u.Consumer, u.Example, u.Why, u.Fix)
 }
 
 // advance is one call of AdvanceCounters.
@@ -269,9 +271,11 @@ func readerOf(o Ordered, queues []queues.Queue) Reader {
 	r := Reader{Database: o.DB.Name, Consumer: o.Row.Name, Asked: b.Asked}
 	switch {
 	case b.Dead > 0:
-		r.Pending = fmt.Sprintf("%s: first %s", advice.Plural(b.Dead, "uncollected dead letter"), advice.SuggestCollect("--until-empty", b.deadIn...))
+		r.Pending = advice.Textf("%s: first %s",
+			advice.Plural(b.Dead, "uncollected dead letter"), advice.CollectAll.With(b.deadIn...))
 	case b.Waiting+b.retrying > 0:
-		r.Pending = advice.Plural(b.Waiting+b.retrying, "message") + " in its queues: wait until it has taken them"
+		r.Pending = advice.Textf("%s in its queues: wait until it has taken them",
+			advice.Plural(b.Waiting+b.retrying, "message"))
 	}
 
 	return r

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -116,16 +116,17 @@ func (a *advance) positions(ctx context.Context, r *reader) (err error) {
 		}
 	}
 
-	again := func(flags string) string {
-		return shell.Command("sekali order advance", flags+" --why ...", shell.Word(a.report.Producer))
-	}
-	both := again("--stream NAME --consumer " + shell.Word(r.Row.Name))
+	again := advice.OrderAdvance.With(a.report.Producer).Flag("--stream", "NAME")
+	both := again.Flag("--consumer", r.Row.Name).Why()
 	left := []Unmapped{
-		{Why: "their messages name no counter", Fix: "If this producer's outbox numbers them: " + both},
-		{Why: "their counter is none of a known stream", Fix: "If it is this producer's: " + again("--stream NAME") +
-			"; otherwise give the database of theirs, too"},
-		{Why: "they are stopped", Fix: "Resume them with sekali order release --stopped, redrive their letters, and advance again"},
-		{Why: "the rule " + r.Group.String() + " gives other groups than the producer has", Fix: "If they are the same: " + both},
+		{Why: "their messages name no counter", Fix: advice.Textf("If this producer's outbox numbers them: %s", both)},
+		{Why: "their counter is none of a known stream", Fix: advice.Textf("If it is this producer's: %s; otherwise "+
+			"give the database of theirs, too", again.Why())},
+		{Why: "they are stopped", Fix: advice.Textf("Resume them with %s, redrive their letters, and advance again",
+			advice.OrderRelease.Flags("--stopped"))},
+		{Why: "the rule " + r.Group.String() + " gives other groups than the producer has",
+			Fix: advice.Textf("If they are the same: %s",
+				both)},
 	}
 
 	err = r.EachPage(ctx, func(page []numbering.Position) error {

@@ -1,18 +1,27 @@
 package groups
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Doomed returns the IDs of the letters that their ordered consumers would refuse again, by the reason with its fix.
-func Doomed(ctx context.Context, s *system.System, f dlq.Filter) (map[string][]int64, error) {
+// DoomedLetters would be refused for the same reason.
+type DoomedLetters struct {
+	// Why has the reason and its fix.
+	Why advice.Text
+	IDs []int64
+}
+
+// Doomed returns the letters that their ordered consumers would refuse again, sorted by the reason.
+func Doomed(ctx context.Context, s *system.System, f dlq.Filter) ([]DoomedLetters, error) {
 	if len(f.States) == 0 {
 		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
 	}
@@ -38,7 +47,7 @@ func Doomed(ctx context.Context, s *system.System, f dlq.Filter) (map[string][]i
 		}
 	}
 
-	found := make(map[string][]int64)
+	found := make(map[string]DoomedLetters)
 	for i, o := range consumers {
 		var ids, numbers []int64
 		var groups []string
@@ -56,24 +65,28 @@ func Doomed(ctx context.Context, s *system.System, f dlq.Filter) (map[string][]i
 			return nil, o.DB.Unreachable(system.PartOrdering, err)
 		}
 		for n, p := range positions {
-			if why := o.refusal(p, numbers[n]); why != "" {
-				found[why] = append(found[why], ids[n])
+			if why := o.refusal(p, numbers[n]); why != nil {
+				key := why.String()
+				found[key] = DoomedLetters{why, append(found[key].IDs, ids[n])}
 			}
 		}
 	}
 
-	return found, nil
+	return slices.SortedFunc(maps.Values(found), func(a, b DoomedLetters) int {
+		return cmp.Compare(a.Why.String(), b.Why.String())
+	}), nil
 }
 
-func (o Ordered) refusal(p numbering.Position, number int64) string {
+func (o Ordered) refusal(p numbering.Position, number int64) advice.Text {
 	switch {
 	case p.Stopped:
-		return "the ordered group is stopped: first " +
-			shell.Command("sekali order release", "--stopped --why ...", shell.Word(o.Row.Name))
+		return advice.Textf("the ordered group is stopped: first %s",
+			advice.OrderRelease.With(o.Row.Name).Flags("--stopped").Why())
 	case number < p.Next:
-		return "the ordered group has used or skipped the number: discard the letter, or give it no group and number with " +
-			"sekali dlq edit, which applies it out of order. If the producer's database was restored, run sekali order advance"
+		return advice.Textf("the ordered group has used or skipped the number: discard the letter, or give it no "+
+			"group and number with %s, which applies it out of order. If the producer's database was restored, "+
+			"run %s", advice.DLQEdit, advice.OrderAdvance)
 	}
 
-	return ""
+	return nil
 }

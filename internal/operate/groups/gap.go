@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -25,7 +25,7 @@ type Gap struct {
 	// Letter is a dead letter with a missing number, see FindMissing.
 	Letter int64 `json:"letter,omitempty"`
 	// Doubt says why a missing message may still come, if there is no Letter.
-	Doubt string `json:"doubt,omitempty"`
+	Doubt advice.Text `json:"doubt,omitempty"`
 	// In names the table of Letter, if there are several.
 	In string `json:"in,omitempty"`
 }
@@ -49,13 +49,13 @@ func (g Gap) Missing() string {
 }
 
 // Release returns the command that gives the missing numbers up.
-func (g Gap) Release() string {
-	command, number := "sekali order skip", g.Next
+func (g Gap) Release() advice.Command {
+	command, number := advice.OrderSkip, g.Next
 	if g.FirstHeld > g.Next+1 {
-		command, number = "sekali order start", g.FirstHeld
+		command, number = advice.OrderStart, g.FirstHeld
 	}
 
-	return shell.Command(command, "--why ...", shell.Word(g.Consumer), shell.Word(g.Group), fmt.Sprint(number))
+	return command.With(g.Consumer, g.Group, fmt.Sprint(number)).Why()
 }
 
 // Gaps returns waiting groups, the oldest first.
@@ -66,7 +66,7 @@ func Gaps(ctx context.Context, d system.Database, f order.Filter) (all []Gap, er
 
 	found, err := d.Order.Waiting(ctx, f)
 	for _, g := range found {
-		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0, "", ""})
+		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0, nil, ""})
 	}
 
 	return all, err

@@ -103,7 +103,7 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 		}
 
 		last = InBrokerOf(queues, g.Consumer, brokerErr)
-		if !g.explain(letters[owner], progress) && !g.Due() && g.Doubt == "" {
+		if !g.explain(letters[owner], progress) && !g.Due() && g.Doubt == nil {
 			g.Doubt = last.Doubt()
 		}
 	}
@@ -140,7 +140,7 @@ func (g *Gap) explain(letters []missingIn, p order.Progress) (accounted bool) {
 		case m.State == dlq.Discarded:
 			discarded[m.Number] = true
 		case m.State == dlq.Sent:
-			g.Doubt = fmt.Sprintf("number %d is dead letter %s, which was redriven and may be on its way",
+			g.Doubt = advice.Textf("number %d is dead letter %s, which was redriven and may be on its way",
 				m.Number, system.Ref(m.in, m.Letter))
 		case g.Letter == 0:
 			g.Letter, g.In = m.Letter, m.in
@@ -149,9 +149,10 @@ func (g *Gap) explain(letters []missingIn, p order.Progress) (accounted bool) {
 
 	switch {
 	case g.Letter != 0:
-		g.Doubt = ""
-	case g.Doubt == "" && p.Failed && !g.Due() && !discarded[p.Next]:
-		g.Doubt = fmt.Sprintf("number %d has failed, and may wait for a retry or be an uncollected dead letter", p.Next)
+		g.Doubt = nil
+	case g.Doubt == nil && p.Failed && !g.Due() && !discarded[p.Next]:
+		g.Doubt = advice.Textf("number %d has failed, and may wait for a retry or be an uncollected dead letter",
+			p.Next)
 	}
 	return g.Letter != 0 || int64(len(discarded)) == g.FirstHeld-g.Next
 }
@@ -193,43 +194,49 @@ func InBrokerOf(statuses []queues.Queue, consumer string, err error) InBroker {
 }
 
 // CollectFirst ends a sentence about a missing message with the advice to collect dead letters.
-func (b InBroker) CollectFirst() string {
-	return fmt.Sprintf("may be among %s: first %s", advice.Plural(b.Dead, "uncollected dead letter"), advice.SuggestCollect("--until-empty", b.deadIn...))
+func (b InBroker) CollectFirst() advice.Text {
+	return advice.Textf("may be among %s: first %s",
+		advice.Plural(b.Dead, "uncollected dead letter"), advice.CollectAll.With(b.deadIn...))
 }
 
 // Doubt says why a missing message may still be in the broker, or is empty.
-func (b InBroker) Doubt() string {
+func (b InBroker) Doubt() advice.Text {
 	switch {
 	case b.err != nil:
-		return "it may wait for a retry or be an uncollected dead letter, and " + secret.Mask(b.err.Error())
+		return advice.Textf("it may wait for a retry or be an uncollected dead letter, and %s",
+			advice.Of(b.err).Mask(secret.Mask))
 	case b.Dead > 0:
-		return fmt.Sprintf("it may be among the %s in %s", advice.Plural(b.Dead, "uncollected dead letter"), strings.Join(b.deadIn, ", "))
+		return advice.Textf("it may be among the %s in %s",
+			advice.Plural(b.Dead, "uncollected dead letter"), strings.Join(b.deadIn, ", "))
 	case b.retrying > 0:
-		return fmt.Sprintf("it may be retried: the consumer keeps %s for a retry", advice.Plural(b.retrying, "message"))
+		return advice.Textf("it may be retried: the consumer keeps %s for a retry",
+			advice.Plural(b.retrying, "message"))
 	case b.queued > 0:
-		return fmt.Sprintf("it may be in the queue: the consumer does not run, and has %s", advice.Plural(b.queued, "message"))
+		return advice.Textf("it may be in the queue: the consumer does not run, and has %s",
+			advice.Plural(b.queued, "message"))
 	}
 
-	return ""
+	return nil
 }
 
 // CheckRelease refuses to give up the numbers before g.FirstHeld while one of them is a dead letter, or may be. It
 // returns a doubt if one of them may still come: then an operator must confirm.
-func CheckRelease(ctx context.Context, s *system.System, store *order.Store, g Gap) (doubt string, err error) {
+func CheckRelease(ctx context.Context, s *system.System, store *order.Store, g Gap) (doubt advice.Text, err error) {
 	progress, err := store.Progress(ctx, g.Consumer, g.Group)
 	if g.Next = progress.Next; err != nil || g.Due() { // nothing is given up
-		return "", err
+		return nil, err
 	}
 
 	gaps := []Gap{g}
 	broker, err := findMissing(ctx, s, gaps)
 	switch g = gaps[0]; {
 	case err != nil:
-		return "", err
+		return nil, err
 	case g.Letter != 0:
-		return "", fmt.Errorf("a missing message of group %q is dead letter %s: redrive it, or discard it first", g.Group, g.Ref())
-	case g.Doubt != "" && broker.Dead > 0:
-		return "", fmt.Errorf("a missing message of group %q %s", g.Group, broker.CollectFirst())
+		return nil, fmt.Errorf("a missing message of group %q is dead letter %s: redrive it, or discard it first",
+			g.Group, g.Ref())
+	case g.Doubt != nil && broker.Dead > 0:
+		return nil, advice.Errorf("a missing message of group %q %s", g.Group, broker.CollectFirst())
 	}
 
 	return g.Doubt, nil

@@ -13,12 +13,12 @@ import (
 
 // Caveat is a fact that is not known, with the fix. It is no Problem, but a system that has one is not called healthy.
 type Caveat struct {
-	Database string `json:"inbox,omitempty"`
-	Text     string `json:"not_known"`
+	Database string      `json:"inbox,omitempty"`
+	Text     advice.Text `json:"not_known"`
 }
 
 func (h *Health) caveatf(database, format string, args ...any) {
-	h.Caveats = append(h.Caveats, Caveat{database, fmt.Sprintf(format, args...)})
+	h.Caveats = append(h.Caveats, Caveat{database, advice.Textf(format, args...)})
 }
 
 // Notice is a risk that an instance has found in its service, with the fix.
@@ -29,7 +29,10 @@ type Notice struct {
 	Text     string `json:"notice"`
 }
 
-func (n Notice) String() string { return cmp.Or(n.Consumer, n.Service) + ": " + n.Text }
+// Advice names the subject, and says what its service has reported.
+func (n Notice) Advice() advice.Text {
+	return advice.Textf("%s: %s", cmp.Or(n.Consumer, n.Service), advice.Read(n.Text))
+}
 
 // addNotices leaves out a notice that another instance has reported in the same words.
 func (h *Health) addNotices(database string, in history.Instance) {

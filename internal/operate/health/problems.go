@@ -38,7 +38,8 @@ func (h Health) Problems() []problem.Problem {
 		addOrder(&p, w)
 	}
 	for _, r := range h.Recovering {
-		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindRecovering, Database: r.Database}, "%s", r)
+		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindRecovering, Database: r.Database}, "%s",
+			r.Advice())
 	}
 	for _, c := range h.Missing {
 		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindMissing, Database: c.Database, Consumer: c.Consumer},
@@ -54,18 +55,20 @@ func addQueue(p *problem.List, q queues.Queue) {
 		if _, stalls := oldestStall(q); stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself {
 			cause = ": " + q.Why
 		}
-		p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s", q.Label(), q.State, cause)
+		p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s",
+			q.Label(), q.State, advice.Read(cause))
 	}
 	if stall, n := oldestStall(q); n > 0 && !q.Down() {
 		p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: stalled in %d of %s since %s: %s",
-			q.Label(), n, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), stall.Text)
+			q.Label(), n, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), advice.Read(stall.Text))
 	}
 	if q.Untouched {
 		p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
 			"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Broker.Waiting, "message"))
 	}
 	if q.Failing != nil {
-		p.Addf(q.Problem(problem.InConsumer, problem.KindFailing), "%s: %s: %s", q.Label(), q.Failing, causeOf(q))
+		p.Addf(q.Problem(problem.InConsumer, problem.KindFailing), "%s: %s: %s",
+			q.Label(), q.Failing, advice.Read(causeOf(q)))
 	}
 	if n := q.Dead(); n > 0 {
 		p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s", q.Label(), advice.Plural(n, "dead letter"))
@@ -105,7 +108,8 @@ func addInstance(p *problem.List, h Health, in queues.Instance) {
 		}) || stall.Part == history.Relay && h.outbox(in.Database) != nil
 		if !shown {
 			p.Addf(problem.Problem{Area: problem.InConsumer, Kind: problem.KindStalled, Database: in.Database, Service: in.Service},
-				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since), strings.ReplaceAll(stall.Text, "\n", "; "))
+				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since),
+				advice.Read(strings.ReplaceAll(stall.Text, "\n", "; ")))
 		}
 	}
 }
@@ -123,7 +127,8 @@ func addOutbox(p *problem.List, o OutboxHealth) {
 	case o.Relay == "":
 		p.Addf(stuck, "%s: %s, and no relay runs", name, waiting)
 	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":
-		p.Addf(stuck, "%s: %s since %s, %s", name, waiting, utc(o.Oldest), cmp.Or(o.Cause(), "see the relay's log"))
+		p.Addf(stuck, "%s: %s since %s, %s",
+			name, waiting, utc(o.Oldest), advice.Read(cmp.Or(o.Cause(), "see the relay's log")))
 	}
 }
 

@@ -2,12 +2,11 @@ package health
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore"
@@ -23,9 +22,10 @@ type Recovering struct {
 	Phase    string `json:"phase"`
 }
 
-func (r Recovering) String() string {
-	return fmt.Sprintf("%s: its recovery is in the phase %s, so live messages and timers wait. To continue: %s",
-		r.Database, r.Phase, shell.Command("sekali recover", "--why ...", shell.Word(r.Database)))
+// Advice says what waits, and how to continue.
+func (r Recovering) Advice() advice.Text {
+	return advice.Textf("%s: its recovery is in the phase %s, so live messages and timers wait. To continue: %s",
+		r.Database, r.Phase, advice.Recover.With(r.Database).Why())
 }
 
 func (h *Health) readRestore(ctx context.Context, d system.Database) error {
@@ -44,22 +44,22 @@ func (h *Health) readRestore(ctx context.Context, d system.Database) error {
 }
 
 // Caution says what to rule out before the service of a consumer that is down is started, or is empty.
-func (h Health) Caution(q queues.Queue) string {
+func (h Health) Caution(q queues.Queue) advice.Text {
 	lacks := func(c restore.Compared) bool { return c.Database == q.Inbox }
 	switch {
 	case q.Consumer == "" || q.State != dlq.Absent && q.State != dlq.Silent:
-		return ""
+		return nil
 	case q.Broker != nil && q.Broker.Missing && h.keepsSent:
-		return "If the broker has lost its queues: start the service, which declares them, and then send the lost " +
-			"messages again: sekali recover --lost-broker --why ..."
+		return advice.Textf("If the broker has lost its queues: start the service, which declares them, and then "+
+			"send the lost messages again: %s", advice.Recover.Flags("--lost-broker").Why())
 	case q.Broker != nil && q.Broker.Missing:
-		return ""
+		return nil
 	case slices.ContainsFunc(h.Missing, lacks):
-		return "But sent messages are missing. If its database was restored from a backup, keep the service stopped " +
-			"until this tells you to start it: " + shell.Command("sekali recover", "--why ...", shell.Word(q.Inbox))
+		return advice.Textf("But sent messages are missing. If its database was restored from a backup, keep the "+
+			"service stopped until this tells you to start it: %s", advice.Recover.With(q.Inbox).Why())
 	}
 
-	return ""
+	return nil
 }
 
 // sample is the result of comparing the latest sent messages.

@@ -158,7 +158,8 @@ func ResolveCalls(ctx context.Context, ledger *calls.Ledger, all []Resolution, n
 		switch {
 		case errors.Is(err, calls.ErrNotUncertain):
 			overtaken = errors.Join(overtaken,
-				fmt.Errorf("another operator has just resolved this call, or its answer came: see sekali calls show %d", r.Call.ID))
+				advice.Errorf("another operator has just resolved this call, or its answer came: see %s",
+					advice.CallsShow.ID(fmt.Sprint(r.Call.ID))))
 		case err != nil:
 			return resolved, errors.Join(overtaken, err)
 		default:
@@ -235,7 +236,7 @@ func RedrivesOfCalls(
 }
 
 // Undecided warns of chosen letters whose call is still uncertain.
-func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []string, err error) {
+func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []advice.Text, err error) {
 	uncertain := make(map[[2]string]bool)
 	for _, d := range s.Databases {
 		if d.Calls == nil {
@@ -243,7 +244,7 @@ func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []
 		}
 		for call, err := range EachCall(ctx, d.Calls, "uncertain") {
 			if err != nil {
-				warnings = append(warnings, d.Unreachable(system.PartCalls, err).Error())
+				warnings = append(warnings, advice.Of(d.Unreachable(system.PartCalls, err)))
 				break
 			}
 			uncertain[[2]string{call.Consumer, call.Key}] = true
@@ -266,8 +267,9 @@ func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []
 		}
 	}
 	if n > 0 {
-		warnings = append(warnings, advice.Plural(n, "letter")+" of uncertain calls: a redrive decides nothing, so expect them "+
-			"to die again, unless their handler has MayRepeat. Resolving a call sends its letter, see sekali calls list")
+		warnings = append(warnings, advice.Textf("%s of uncertain calls: a redrive decides nothing, so expect them "+
+			"to die again, unless their handler has MayRepeat. Resolving a call sends its letter, see %s",
+			advice.Plural(n, "letter"), advice.CallsList))
 	}
 
 	return warnings, nil

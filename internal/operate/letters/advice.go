@@ -3,10 +3,9 @@ package letters
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -41,48 +40,56 @@ func List(ctx context.Context, s *system.System, f dlq.Filter) (all []Judged, er
 }
 
 // Next says what to do with a letter of s.Letters. If its ordered group cannot be looked up, it says what applies to any letter.
-func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement) string {
+func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement) advice.Text {
 	id := s.Ref("", l.ID)
 	if l.State == dlq.Discarded {
 		if g, _ := groups.GapOf(ctx, s, l); g != nil {
-			return "if its ordered group still waits for it: " + g.Release()
+			return advice.Textf("if its ordered group still waits for it: %s", g.Release())
 		}
 	}
 	switch l.State {
 	case dlq.Sent:
 		if j.Verdict == dlq.Processed {
-			return "nothing, it was sent back and processed"
+			return advice.Prose("nothing, it was sent back and processed")
 		}
-		return "wait: it was sent back; if it dies again, it waits again"
+		return advice.Prose("wait: it was sent back; if it dies again, it waits again")
 	case dlq.Resolved:
-		return "nothing, it is done"
+		return advice.Prose("nothing, it is done")
 	case dlq.Parked, dlq.Discarded:
-		return fmt.Sprintf("sekali dlq reopen %s --why ... lets it wait again", id)
+		return advice.Textf("%s lets it wait again", advice.DLQReopen.ID(id).Why())
 	case dlq.Waiting, dlq.Sending:
 	}
 	switch j.Verdict {
 	case dlq.New:
 		doomed, _ := groups.Doomed(ctx, s, dlq.Filter{IDs: []int64{l.ID}})
-		for why := range doomed {
-			return "a redrive would fail again, because " + why
+		if len(doomed) > 0 {
+			return advice.Textf("a redrive would fail again, because %s", doomed[0].Why)
 		}
 		if errortext.Failure(l.Error).Uncertain() {
-			return fmt.Sprintf("decide whether its call took effect, see sekali calls list; then sekali dlq redrive %s --why ...", id)
+			return advice.Textf("decide whether its call took effect, see %s; then %s",
+				advice.CallsList, advice.DLQRedrive.ID(id).Why())
 		}
-		return fmt.Sprintf("sekali dlq redrive %s --why ... sends it", id)
+		return advice.Textf("%s sends it", advice.DLQRedrive.ID(id).Why())
 	case dlq.Processed:
 		if j.Compared {
-			return fmt.Sprintf("sekali dlq redrive %s --why ... resolves it without sending it: its work is done", id)
+			return advice.Textf("%s resolves it without sending it: its work is done", advice.DLQRedrive.ID(id).Why())
 		}
-		return fmt.Sprintf("if one key always means one content: sekali dlq redrive %s --trust-key --why ...", id)
+		return advice.Textf("if one key always means one content: %s",
+			advice.DLQRedrive.ID(id).Flags("--trust-key").Why())
 	case dlq.Conflict:
-		return fmt.Sprintf("this letter has the second content. The first one is not stored here: see what %s wrote for this key, and ask the producer which content is right. To process this one, too: sekali dlq redrive %s --as-new --why ...; to give it up: sekali dlq discard %s --why ...", cmp.Or(l.Consumer, "its consumer"), id, id)
+		return advice.Textf("this letter has the second content. The first one is not stored here: see what %s "+
+			"wrote for this key, and ask the producer which content is right. To process this one, too: %s; to give "+
+			"it up: %s",
+			cmp.Or(l.Consumer, "its consumer"), advice.DLQRedrive.ID(id).Flags("--as-new").Why(),
+			advice.DLQDiscard.ID(id).Why())
 	case dlq.Split:
-		forget := shell.Command("sekali inbox forget", "--why ...", shell.Word(l.Consumer), shell.Quote(l.Key))
-		return fmt.Sprintf("find out what its handler wrote; then %s and redrive it, or sekali dlq discard %s --why ...", forget, id)
+		forget := advice.InboxForget.With(l.Consumer).Key(l.Key).Why()
+		return advice.Textf("find out what its handler wrote; then %s and redrive it, or %s",
+			forget, advice.DLQDiscard.ID(id).Why())
 	case dlq.Unknown:
 	}
-	return fmt.Sprintf("find out whether its work was done; then sekali dlq redrive %s --accept-unknown --why ..., or sekali dlq discard %s --why ...", id, id)
+	return advice.Textf("find out whether its work was done; then %s, or %s",
+		advice.DLQRedrive.ID(id).Flags("--accept-unknown").Why(), advice.DLQDiscard.ID(id).Why())
 }
 
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.

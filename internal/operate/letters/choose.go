@@ -97,7 +97,7 @@ func (c Choice) CheckAsNew(ctx context.Context) error {
 			unread = c.Whole.Of(c.Name).Unread()
 		}
 		if err := system.Incomplete(unread); err != nil {
-			return fmt.Errorf("%w: %w, and may have a copy that would be processed, too", ErrNotSent, err)
+			return notSentf("%w, and may have a copy that would be processed, too", err)
 		}
 	}
 
@@ -110,8 +110,8 @@ func (c Choice) CheckAsNew(ctx context.Context) error {
 			return err
 		}
 		if other := copies[l.Queue][[2]string{l.VirtualHost, l.Key}]; l.Key != "" && other != "" {
-			return fmt.Errorf("%w: the letters %s and %s have the same queue and key, so one message would be "+
-				"processed twice: discard one of them first", ErrNotSent, c.Ref("", l.ID), other)
+			return notSentf("the letters %s and %s have the same queue and key, so one message would be "+
+				"processed twice: discard one of them first", c.Ref("", l.ID), other)
 		}
 	}
 

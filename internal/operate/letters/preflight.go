@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -25,7 +23,7 @@ type Preflight struct {
 	Plan    dlq.Plan
 	Targets []Target
 	// Faults refuse the redrive. Warnings do not.
-	Faults, Warnings []string
+	Faults, Warnings []advice.Text
 	// Incomplete reports that it cannot take some chosen letters. A warning says why.
 	Incomplete bool
 	// Uncollected letters that are collected first. They are not in the Plan, because they have no verdict yet.
@@ -51,7 +49,7 @@ func (p Preflight) Refusal() error {
 		return nil
 	}
 
-	return fmt.Errorf("%w: %s", ErrNotSent, strings.Join(p.Faults, "; "))
+	return notSentf("%s", advice.Join(p.Faults, "; "))
 }
 
 // Check plans a redrive and checks its queues. It changes nothing.
@@ -73,7 +71,7 @@ func preflight(
 	ctx context.Context, s *system.System, c dlq.RedriveConfig, collected []queues.Queue,
 ) (Preflight, error) {
 	if err := s.Partial(); err != nil {
-		return Preflight{Faults: []string{secret.Mask(err.Error())}}, nil
+		return Preflight{Faults: []advice.Text{advice.Of(err).Mask(secret.Mask)}}, nil
 	}
 	c.Filter.VirtualHost = cmp.Or(s.VirtualHost(), c.Filter.VirtualHost) // the publisher reaches no other queues
 	plan, err := s.Letters.Plan(ctx, c)
@@ -114,7 +112,7 @@ func preflight(
 }
 
 // Waits says why the letters of a run may get no result.
-func Waits(ctx context.Context, s *system.System, run dlq.Run) ([]string, error) {
+func Waits(ctx context.Context, s *system.System, run dlq.Run) ([]advice.Text, error) {
 	var p Preflight
 	err := checkQueues(ctx, s, &p, run.Queues, false)
 
@@ -125,7 +123,7 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 	broker := s.TimedBroker()
 	states, err := s.Letters.Queues(ctx, broker)
 	if unknown, ok := errors.AsType[system.Unknown](err); ok {
-		p.Warnings, broker = []string{"the queues were not checked: " + unknown.Error()}, nil
+		p.Warnings, broker = []advice.Text{advice.Textf("the queues were not checked: %s", unknown)}, nil
 		states, err = s.Letters.Queues(ctx, nil)
 	}
 	if err != nil {
@@ -158,8 +156,8 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 
 // check adds what is wrong with one queue. A ramp needs the results of its consumer.
 func (p *Preflight) check(t Target, ramp bool) {
-	faultf := func(format string, args ...any) { p.Faults = append(p.Faults, fmt.Sprintf(format, args...)) }
-	warnf := func(format string, args ...any) { p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...)) }
+	faultf := func(format string, args ...any) { p.Faults = append(p.Faults, advice.Textf(format, args...)) }
+	warnf := func(format string, args ...any) { p.Warnings = append(p.Warnings, advice.Textf(format, args...)) }
 	letters, c := advice.Plural(t.Letters, "letter"), t.status
 	unattended := t.Depth != nil && t.Depth.Consumers == 0
 
@@ -167,16 +165,17 @@ func (p *Preflight) check(t Target, ramp bool) {
 	case t.Depth != nil && t.Depth.Missing:
 		faultf("queue %q does not exist: create it, or leave its %s out with --queue", t.Queue, letters)
 	case t.itself:
-		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: "+
-			"say where they belong with sekali dlq edit --to QUEUE", t.Queue, letters)
+		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: say where they belong "+
+			"with %s", t.Queue, letters, advice.DLQEdit.Flag("--to", "QUEUE"))
 	case ramp && c.State == dlq.PausedByOperator:
-		faultf("consumer %q is paused, so a ramp gets no results: first %s", c.Consumer, advice.SuggestResume(c.Consumer))
+		faultf("consumer %q is paused, so a ramp gets no results: first %s",
+			c.Consumer, advice.Resume.With(c.Consumer).Why())
 	case ramp && unattended && c.State != dlq.StoppedItself:
 		faultf("queue %q has no consumer, so a ramp gets no results: start its service first", t.Queue)
 	case unattended && c.State != dlq.PausedByOperator && c.State != dlq.StoppedItself:
 		warnf("queue %q has no consumer: letters will wait there until its service is started", t.Queue)
 	case c.Consumer != "" && c.State != dlq.Runs:
-		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, c.Why)
+		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, advice.Read(c.Why))
 	}
 }
 
@@ -193,14 +192,14 @@ func (p *Preflight) warnUncollected(ramp bool) {
 		statuses = append(statuses, queues.Queue{Status: t.status})
 	}
 	for _, s := range queues.BacklogOf(statuses).Uncollected {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s in %s: not collected yet, so %s",
+		p.Warnings = append(p.Warnings, advice.Textf("%s in %s: not collected yet, so %s",
 			advice.Plural(s.Uncollected(), "dead letter"), s.Broker.DeadLetterQueue, then))
 	}
 }
 
 // cannotGo says which chosen letters this redrive cannot take: those of other virtual hosts, and those that were given
 // by their ids, but are set aside.
-func cannotGo(ctx context.Context, s *system.System, f dlq.Filter) (warnings []string, err error) {
+func cannotGo(ctx context.Context, s *system.System, f dlq.Filter) (warnings []advice.Text, err error) {
 	aside := int64(0)
 	if len(f.IDs) > 0 {
 		if aside, err = s.Letters.Count(ctx, dlq.Filter{IDs: f.IDs, States: []dlq.State{dlq.Parked, dlq.Discarded}}); err != nil {
@@ -208,7 +207,8 @@ func cannotGo(ctx context.Context, s *system.System, f dlq.Filter) (warnings []s
 		}
 	}
 	if aside > 0 {
-		warnings = append(warnings, advice.Plural(aside, "letter")+" of these: parked or discarded, so not sent: first sekali dlq reopen ID --why ...")
+		warnings = append(warnings, advice.Textf("%s of these: parked or discarded, so not sent: first %s",
+			advice.Plural(aside, "letter"), advice.DLQReopen.With("ID").Why()))
 	}
 	if f.VirtualHost == "" || f.Limit > 0 {
 		return warnings, nil
@@ -232,7 +232,7 @@ func cannotGo(ctx context.Context, s *system.System, f dlq.Filter) (warnings []s
 	if slices.ContainsFunc(kinds, func(k dlq.Kind) bool { return k.Broker != "" }) {
 		rest = " of other brokers than " + host + ": not sent: redrive them separately, by --queue or --kind"
 	}
-	return append(warnings, advice.Plural(all-here, "letter")+rest), err
+	return append(warnings, advice.Textf("%s%s", advice.Plural(all-here, "letter"), rest)), err
 }
 
 // warnDoomed sets FailAgain. An operator who cannot read the tables of ordering may still redrive.
@@ -243,13 +243,14 @@ func warnDoomed(ctx context.Context, s *system.System, p *Preflight, c dlq.Redri
 
 	doomed, err := groups.Doomed(ctx, s, c.Filter)
 	if err != nil {
-		p.Warnings = append(p.Warnings, "ordered consumers may refuse some letters again: "+secret.Mask(err.Error()))
+		p.Warnings = append(p.Warnings, advice.Textf("ordered consumers may refuse some letters again: %s",
+			advice.Of(err).Mask(secret.Mask)))
 	}
 
 	c.Progress = nil
-	for _, why := range slices.Sorted(maps.Keys(doomed)) {
+	for _, same := range doomed {
 		var n int64
-		for ids := range slices.Chunk(doomed[why], numbering.Page) { // some stay, or are only resolved
+		for ids := range slices.Chunk(same.IDs, numbering.Page) { // some stay, or are only resolved
 			c.Filter = dlq.Filter{IDs: ids, States: c.Filter.States}
 			plan, err := s.Letters.Plan(ctx, c)
 			if n += plan.Sent; err != nil {
@@ -257,7 +258,8 @@ func warnDoomed(ctx context.Context, s *system.System, p *Preflight, c dlq.Redri
 			}
 		}
 		if p.FailAgain += n; n > 0 {
-			p.Warnings = append(p.Warnings, advice.Plural(n, "letter")+" would fail again, because "+why)
+			p.Warnings = append(p.Warnings, advice.Textf("%s would fail again, because %s",
+				advice.Plural(n, "letter"), same.Why))
 		}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -18,6 +19,14 @@ import (
 
 // ErrNotSent begins the refusal of a redrive.
 var ErrNotSent = errors.New("nothing was sent")
+
+// NotSentError is ErrNotSent with its reason.
+type NotSentError struct{ Why error }
+
+func (e NotSentError) Error() string   { return ErrNotSent.Error() + ": " + e.Why.Error() }
+func (e NotSentError) Unwrap() []error { return []error{ErrNotSent, e.Why} }
+
+func notSentf(format string, args ...any) error { return NotSentError{advice.Errorf(format, args...)} }
 
 // HandOver returns the broker whose service must send the letters that f chooses. It returns "" if this process needs a
 // connection of its own. own names the virtual host or broker that it can connect to, if any.
@@ -54,8 +63,8 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		case broker == "", broker == own:
 			return "", nil
 		case at < 0:
-			unregistered = fmt.Errorf("%w: only its service can send to queue %q of broker %q, and no given inbox has its "+
-				"consumer: give that to sekali dlq redrive with --inbox, or choose other letters", ErrNotSent, k.Queue, broker)
+			unregistered = notSentf("only its service can send to queue %q of broker %q, and no given inbox has its "+
+				"consumer: give that to %s with --inbox, or choose other letters", k.Queue, broker, advice.DLQRedrive)
 			continue
 		}
 
@@ -93,6 +102,6 @@ func severalServices(services map[string][]string) error {
 		choices = append(choices, strings.Join(flags, " or ")+" ("+service+")")
 	}
 
-	return fmt.Errorf("%w: each service sends its own letters, so redrive them separately, by --kind or by %s",
-		ErrNotSent, strings.Join(choices, "; "))
+	return notSentf("each service sends its own letters, so redrive them separately, by --kind or by %s",
+		strings.Join(choices, "; "))
 }

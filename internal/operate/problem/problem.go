@@ -1,9 +1,8 @@
 package problem
 
 import (
-	"fmt"
-
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // Problem is one thing that needs an operator.
@@ -11,7 +10,7 @@ type Problem struct {
 	Area Area `json:"-"`
 	Kind Kind `json:"problem"`
 	// Text names the subject and the cause.
-	Text string `json:"text"`
+	Text advice.Text `json:"text"`
 
 	// What it concerns. Each can be empty. Queue is the Label.
 	Database string `json:"inbox,omitempty"`
@@ -66,6 +65,6 @@ type List []Problem
 
 // Addf adds a problem with a formatted Text.
 func (p *List) Addf(about Problem, format string, args ...any) {
-	about.Text = fmt.Sprintf(format, args...)
+	about.Text = advice.Textf(format, args...)
 	*p = append(*p, about)
 }

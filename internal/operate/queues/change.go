@@ -10,7 +10,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -19,9 +18,9 @@ import (
 // Leftovers are the messages that a consumer would not get after a change of its queue. Each text has its fix.
 type Leftovers struct {
 	// Stranded would never be handled.
-	Stranded []string
+	Stranded []advice.Text
 	// Warnings are about what its old instances still handle, and what could not be checked.
-	Warnings []string
+	Warnings []advice.Text
 }
 
 // FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox, and queue is its new one.
@@ -62,13 +61,14 @@ func FindLeftovers(
 
 			to := "NEW_TOPIC"
 			if topic == bare(c.Queue) && len(next) == 1 {
-				to = shell.Word(next[0])
+				to = next[0]
 			}
-			fix := "move them with " + shell.Command("sekali outbox move", "--why ...", shell.Word(topic), to)
+			fix := advice.Textf("move them with %s", advice.OutboxMove.With(topic, to).Why())
 			if others.has(topic) {
-				fix = "another consumer reads that topic, too, so keep the old queue until they are sent"
+				fix = advice.Prose("another consumer reads that topic, too, so keep the old queue until they are sent")
 			}
-			left.Stranded = append(left.Stranded, fmt.Sprintf("outbox %s has %s to topic %q of the old queue: %s", d.Name, p, topic, fix))
+			left.Stranded = append(left.Stranded, advice.Textf("outbox %s has %s to topic %q of the old queue: %s",
+				d.Name, p, topic, fix))
 		}
 	}
 
@@ -76,7 +76,7 @@ func FindLeftovers(
 }
 
 func (l *Leftovers) unchecked(err error) {
-	l.Warnings = append(l.Warnings, "cannot check what is left for the old queue: "+err.Error())
+	l.Warnings = append(l.Warnings, advice.Textf("cannot check what is left for the old queue: %s", err))
 }
 
 // statusOf returns the status of a consumer, with the counts of the broker if that has its queue.
@@ -99,8 +99,9 @@ func (l *Leftovers) addBroker(queue string, old dlq.Status) {
 		if old.BrokerName != "" { // its retries wait in the outbox
 			where = "it is"
 		}
-		l.Warnings = append(l.Warnings, fmt.Sprintf("the old queue %q was not counted (%s): check on its broker that %s empty, "+
-			"because the new version does not read what is left", queue, cmp.Or(old.Uncounted, "that needs its broker's URL"), where))
+		l.Warnings = append(l.Warnings, advice.Textf("the old queue %q was not counted (%s): check on its broker "+
+			"that %s empty, because the new version does not read what is left",
+			queue, cmp.Or(old.Uncounted, "that needs its broker's URL"), where))
 		return
 	}
 	if d.Waiting+d.Retrying == 0 {
@@ -112,11 +113,11 @@ func (l *Leftovers) addBroker(queue string, old dlq.Status) {
 		text += fmt.Sprintf(", and %d in its retry queues (%s)", d.Retrying, strings.Join(d.RetryQueues, ", "))
 	}
 	if old.State == dlq.Runs {
-		l.Warnings = append(l.Warnings, text+": keep the old version running until they are handled")
+		l.Warnings = append(l.Warnings, advice.Textf("%s: keep the old version running until they are handled", text))
 		return
 	}
-	l.Stranded = append(l.Stranded, text+": let the old version handle them first (rename the consumer back if you "+
-		"have renamed it), or move them on the broker")
+	l.Stranded = append(l.Stranded, advice.Textf("%s: let the old version handle them first (rename the consumer "+
+		"back if you have renamed it), or move them on the broker", text))
 }
 
 // readers returns the topics of a consumer's present queue, and those of all other consumers.

@@ -63,17 +63,18 @@ func (u Unasked) Others() (all []UnaskedBroker) {
 	return all
 }
 
-// String says what a user of the CLI can do.
-func (b UnaskedBroker) String() string {
+// Advice says what a user of the CLI can do.
+func (b UnaskedBroker) Advice() advice.Text {
 	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
+	setURL := advice.SetBroker("set SEKALI_BROKER_URL")
 	switch path, named := strings.CutPrefix(b.Name, "activemq:"); {
 	case b.Why != "":
-		return what + ": " + b.Why
+		return advice.Textf("%s: %s", what, advice.Read(b.Why))
 	case named:
-		return what + ": set SEKALI_BROKER_URL to its stomp:// URL, with the path /" + path
+		return advice.Textf("%s: %s to its stomp:// URL, with the path /%s", what, setURL, path)
 	case b.Name == "activemq":
-		return what + ": set SEKALI_BROKER_URL to its stomp:// URL"
+		return advice.Textf("%s: %s to its stomp:// URL", what, setURL)
 	}
 
-	return what + ", which the CLI cannot ask; a running service collects their dead letters"
+	return advice.Textf("%s, which the CLI cannot ask; a running service collects their dead letters", what)
 }

@@ -1,13 +1,13 @@
 package system
 
 import (
-	"fmt"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // RefusalError is a rule's reason not to do what was asked. Unlike the error of a server, it has its fix already.
-type RefusalError string
+type RefusalError struct{ error }
 
-func (e RefusalError) Error() string { return string(e) }
+func (e RefusalError) Unwrap() error { return e.error }
 
 // Refusef returns a RefusalError.
-func Refusef(format string, args ...any) error { return RefusalError(fmt.Sprintf(format, args...)) }
+func Refusef(format string, args ...any) error { return RefusalError{advice.Errorf(format, args...)} }

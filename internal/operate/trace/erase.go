@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -35,7 +34,7 @@ type Erased struct {
 	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
 	Kept int64 `json:"kept,omitempty"`
 	// Advice has commands for the first of them.
-	Advice []string `json:"-"`
+	Advice []advice.Text `json:"-"`
 	// Unknown lists what could not be reached.
 	Unknown []system.Unknown `json:"-"`
 
@@ -103,7 +102,7 @@ func (e *Erased) countLetters(ctx context.Context, s *system.System, t system.Ta
 			e.Letters++
 			e.follow(r.Causes, r.Letter.Key)
 		default:
-			e.keep(r.Letter.Key, "sekali dlq show "+s.Ref(t.Name, r.Letter.ID))
+			e.keep(r.Letter.Key, advice.DLQShow.ID(s.Ref(t.Name, r.Letter.ID)))
 		}
 	}
 
@@ -120,12 +119,12 @@ func (e *Erased) follow(causes, key string) {
 }
 
 // keep notes a message that stays. Without a key, command shows it.
-func (e *Erased) keep(key, command string) {
+func (e *Erased) keep(key string, command advice.Command) {
 	if key != "" {
-		command = shell.Command("sekali erase", "--why ...", shell.Quote(key))
+		command = advice.Erase.Key(key).Why()
 	}
 	if e.Kept++; e.Kept <= namedKept {
-		e.Advice = append(e.Advice, command)
+		e.Advice = append(e.Advice, command.Advice())
 	}
 }
 
@@ -137,7 +136,7 @@ func (e *Erased) count(ctx context.Context, d system.Database) error {
 		}
 		for _, u := range found {
 			if key := cmp.Or(u.Key, u.EventID); u.Correlated {
-				e.keep(key, "sekali outbox list")
+				e.keep(key, advice.OutboxList)
 			} else {
 				e.Unsent++
 				e.follow(u.Causes, wire.StoredForms(key)[0])

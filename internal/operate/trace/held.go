@@ -50,7 +50,10 @@ func (e *Explanation) readOrder(ctx context.Context, d system.Database, key stri
 			return err
 		}
 		for _, g := range gaps {
-			if !slices.Contains(e.Gaps, g) {
+			same := func(o groups.Gap) bool {
+				return o.Database == g.Database && o.Consumer == g.Consumer && o.Group == g.Group
+			}
+			if !slices.ContainsFunc(e.Gaps, same) {
 				e.Gaps = append(e.Gaps, g)
 			}
 			if step := e.Journey.steps[f.Key]; step != nil {

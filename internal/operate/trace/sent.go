@@ -3,9 +3,9 @@ package trace
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -49,7 +49,8 @@ func (e *Explanation) readSent(ctx context.Context, s *system.System, key string
 			return len(found) <= journeyLimit
 		})
 		if err != nil && limited.Err() != nil {
-			err = fmt.Errorf("only the newest sent messages were searched in %s: use sekali explain with a longer --timeout", s.Timeout)
+			err = advice.Errorf("only the newest sent messages were searched in %s: use %s with a longer --timeout",
+				s.Timeout, advice.Explain)
 		}
 		cancel()
 		if err != nil {
@@ -96,7 +97,7 @@ func (e *Explanation) markUnclaimed() {
 func (e *Erased) countSent(ctx context.Context, d system.Database) (n int64, err error) {
 	err = eachSent(ctx, d, e.Key, func(r recovery.Relative) bool {
 		if r.Correlated {
-			e.keep(r.EventID, "sekali explain")
+			e.keep(r.EventID, advice.Explain)
 		} else {
 			n++
 			e.follow(r.Causes, wire.StoredForms(r.EventID)[0])

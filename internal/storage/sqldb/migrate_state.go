@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // SchemaState is that of a component's tables.
@@ -22,9 +24,12 @@ type SchemaState struct {
 }
 
 // VersionError means that this release cannot use the tables.
-type VersionError struct{ text string }
+type VersionError struct{ text advice.Text }
 
-func (e *VersionError) Error() string { return e.text }
+func (e *VersionError) Error() string { return e.text.String() }
+
+// Advice returns the text with its fix.
+func (e *VersionError) Advice() advice.Text { return e.text }
 
 // Inspect reads the state of the tables. It changes nothing, and blocks no writer.
 func (s Migrations) Inspect(ctx context.Context, db *sql.DB) (SchemaState, error) {
@@ -46,7 +51,7 @@ func (s Migrations) Inspect(ctx context.Context, db *sql.DB) (SchemaState, error
 
 // ShadowError is the refusal to hide tables, see SchemaState.Shadowed.
 func (s Migrations) ShadowError() error {
-	return &VersionError{fmt.Sprintf("the %s tables are not in the first schema of the search path, and new ones "+
+	return &VersionError{advice.Textf("the %s tables are not in the first schema of the search path, and new ones "+
 		"would hide their rows: put their schema first in search_path; if separate tables are intended, "+
 		"migrate once with search_path set to only the new schema", s.Component)}
 }
@@ -64,7 +69,7 @@ func (s Migrations) inspect(ctx context.Context, db *sql.DB, search bool) (_ Sch
 		return SchemaState{}, err
 	}
 	if c.record.oldestReader > s.Version() {
-		return SchemaState{}, &VersionError{fmt.Sprintf(
+		return SchemaState{}, &VersionError{advice.Textf(
 			"the %s tables have schema version %d and need a reader of version %d, but this program has %d: upgrade Sekali",
 			s.Component, c.record.version, c.record.oldestReader, s.Version())}
 	}
@@ -97,8 +102,10 @@ func (s Migrations) Check(ctx context.Context, db *sql.DB, pkg string, log *slog
 	case err != nil:
 		return Catalog{}, err
 	case state.Version == 1:
-		return Catalog{}, &VersionError{fmt.Sprintf(
-			"the %s tables have schema version 1: stop the services that use them, then call %s.Migrate", s.Component, pkg)}
+		fix := advice.Variant("call "+pkg+".Migrate", advice.CLI,
+			advice.Textf(`make a backup and run "%s"`, advice.Migrate.Flags("--apply")))
+		return Catalog{}, &VersionError{advice.Textf(
+			"the %s tables have schema version 1: stop the services that use them, then %s", s.Component, fix)}
 	case state.Version == 0 || state.Version >= s.Version():
 		return state.Catalog, nil
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -62,7 +63,6 @@ func (v variables) check(c Config) error {
 	if v.on("read_only", "super_read_only", "innodb_read_only") {
 		return &driver.Error{Op: opOpen, Class: driver.Down, Err: errors.New("the server is read-only: connect to the primary")}
 	}
-	const orAllow = ", or set AllowLossOnCrash"
 	flush, charset, binlog := v["innodb_flush_log_at_trx_commit"], v["character_set_client"], v.on("log_bin")
 	var errs []error
 	for _, f := range []struct {
@@ -76,13 +76,23 @@ func (v variables) check(c Config) error {
 		},
 		{v["completion_type"] != "NO_CHAIN", "completion_type is " + v["completion_type"] + ", so COMMIT begins a new transaction or disconnects: set it to NO_CHAIN"},
 		{binlog && v["binlog_format"] == "STATEMENT", "binlog_format is STATEMENT, which refuses writes at READ COMMITTED: SET GLOBAL binlog_format = 'ROW'"},
-		{!c.AllowLossOnCrash && flush != "1" && flush != "3", "innodb_flush_log_at_trx_commit is " + flush + ", so a crash can undo commits whose messages were acknowledged: SET GLOBAL innodb_flush_log_at_trx_commit = 1" + orAllow},
-		{!c.AllowLossOnCrash && binlog && v["sync_binlog"] != "1", "sync_binlog is " + v["sync_binlog"] + ", so a crash can undo commits whose messages were acknowledged: SET GLOBAL sync_binlog = 1" + orAllow},
 	} {
 		if f.wrong {
 			errs = append(errs, errors.New(f.text))
 		}
 	}
+
+	lossy := func(name string) {
+		errs = append(errs, advice.Errorf("%s is %s, so a crash can undo commits whose messages were acknowledged: "+
+			"SET GLOBAL %s = 1, or %s", name, v[name], name, advice.AllowLoss("AllowLossOnCrash")))
+	}
+	if !c.AllowLossOnCrash && flush != "1" && flush != "3" {
+		lossy("innodb_flush_log_at_trx_commit")
+	}
+	if !c.AllowLossOnCrash && binlog && v["sync_binlog"] != "1" {
+		lossy("sync_binlog")
+	}
+
 	return errors.Join(errs...)
 }
 

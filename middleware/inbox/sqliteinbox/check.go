@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // settings of a connection as the pool opens it.
@@ -46,7 +48,10 @@ func (s settings) check(c Config) error {
 		needed = syncExtra + 1 // no value helps
 	}
 	if !c.AllowLossOnPowerFailure && s.synchronous < needed {
-		errs = append(errs, errors.New("with journal_mode "+s.journalMode+" and this value of synchronous, a power failure can undo commits whose messages were acknowledged: open the database with _pragma=journal_mode(WAL) and _pragma=synchronous(FULL), use sqliteinbox.DSN, or set AllowLossOnPowerFailure"))
+		errs = append(errs, advice.Errorf("with journal_mode %s and this value of synchronous, a power failure "+
+			"can undo commits whose messages were acknowledged: open the database with "+
+			"_pragma=journal_mode(WAL) and _pragma=synchronous(FULL), use sqliteinbox.DSN, or %s",
+			s.journalMode, advice.AllowLoss("AllowLossOnPowerFailure")))
 	}
 	return errors.Join(errs...)
 }

@@ -12,14 +12,14 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // Printer prints results: text for people, or one JSON object a line for scripts. It keeps the
 // first error of a write, see Err.
 type Printer struct {
-	// Edit changes texts for people before they are printed. Nil changes nothing.
-	Edit func(text string) string
+	// Scope is added to the commands in texts for people.
+	Scope advice.Scope
 
 	w    io.Writer
 	json bool
@@ -74,10 +74,10 @@ func hidden(r rune) bool { return r > '~' && !unicode.IsPrint(r) }
 
 // Linef prints a line for people. Texts from outside must be made Printable first.
 func (p *Printer) Linef(format string, args ...any) {
-	p.Verbatim(p.edited(fmt.Sprintf(format, args...)))
+	p.Verbatim(advice.Textf(format, args...).Render(p.Scope))
 }
 
-// Verbatim prints a line for people that Edit must not change.
+// Verbatim prints a line for people as it is.
 func (p *Printer) Verbatim(text string) {
 	if !p.json {
 		_, err := fmt.Fprintln(p.w, text)
@@ -85,28 +85,23 @@ func (p *Printer) Verbatim(text string) {
 	}
 }
 
-func (p *Printer) edited(text string) string {
-	if p.Edit == nil {
-		return text
-	}
-	return p.Edit(text)
-}
-
-// Fields prints names and values below each other for people, without empty values.
-func (p *Printer) Fields(pairs ...string) {
+// Fields prints names and values below each other for people, without empty values. A value is a string or advice.
+func (p *Printer) Fields(pairs ...any) {
 	if p.json {
 		return
 	}
+
+	var names []string
+	var values []advice.Text
 	width := 0
 	for i := 0; i+1 < len(pairs); i += 2 {
-		if pairs[i+1] != "" {
-			width = max(width, len(pairs[i]))
+		if name, value := fmt.Sprint(pairs[i]), advice.Textf("%v", pairs[i+1]); value != nil {
+			names, values, width = append(names, name), append(values, value), max(width, len(name))
 		}
 	}
-	for i := 0; i+1 < len(pairs); i += 2 {
-		if pairs[i+1] != "" {
-			p.Wrap(fmt.Sprintf("%-*s  ", width, pairs[i]), Printable(pairs[i+1]))
-		}
+
+	for i, name := range names {
+		p.Wrap(fmt.Sprintf("%-*s  ", width, name), PrintableText(values[i]))
 	}
 }
 
@@ -127,7 +122,9 @@ type Table struct {
 // line has cells, or a note about the row before it.
 type line struct {
 	cells []string
-	note  string
+	// last is the last cell, if it is advice. Its scope does not count for the width.
+	last advice.Text
+	note advice.Text
 	// heading makes the note one about the rows after it.
 	heading bool
 }
@@ -140,7 +137,7 @@ func (p *Printer) Table(head ...string) *Table {
 	return &Table{p: p, lines: []line{{cells: head}}}
 }
 
-// Row prints a row: object in JSON, the cells for people.
+// Row prints a row: object in JSON, the cells for people. The last cell can be an advice.Text.
 func (t *Table) Row(object any, cells ...any) {
 	t.p.Object(object, func() {
 		if t.rows++; t.rows%portion == 0 {
@@ -150,13 +147,14 @@ func (t *Table) Row(object any, cells ...any) {
 		for i, cell := range cells {
 			texts[i] = text(cell)
 		}
-		t.lines = append(t.lines, line{cells: texts})
+		last, _ := cells[len(cells)-1].(advice.Text)
+		t.lines = append(t.lines, line{cells: texts, last: PrintableText(last)})
 	})
 }
 
 // Notef adds a text below the last row, for people only. Long texts get several lines.
 func (t *Table) Notef(format string, args ...any) {
-	if note := Printable(fmt.Sprintf(format, args...)); !t.p.json && note != "" {
+	if note := PrintableText(advice.Textf(format, args...)); !t.p.json && note != nil {
 		t.lines = append(t.lines, line{note: note})
 	}
 }
@@ -164,7 +162,7 @@ func (t *Table) Notef(format string, args ...any) {
 // Headingf begins a group of rows, for people only.
 func (t *Table) Headingf(format string, args ...any) {
 	if !t.p.json {
-		t.lines = append(t.lines, line{note: Printable(fmt.Sprintf(format, args...)), heading: true})
+		t.lines = append(t.lines, line{note: PrintableText(advice.Textf(format, args...)), heading: true})
 	}
 }
 
@@ -239,40 +237,22 @@ func (t *Table) flush() {
 				t.p.Verbatim(cell)
 				cell = ""
 			}
-			fmt.Fprintf(&out, "%-*s  ", widths[i], Short(cell, widths[i]))
+			if cell = Short(cell, widths[i]); l.last != nil && i == len(l.cells)-1 {
+				cell = l.last.Short(widths[i]).Render(t.p.Scope)
+			}
+			fmt.Fprintf(&out, "%-*s  ", widths[i], cell)
 		}
-		t.p.Linef("%s", strings.TrimRight(out.String(), " "))
+		t.p.Verbatim(strings.TrimRight(out.String(), " "))
 	}
 	t.lines = nil
 }
 
-// command matches a suggested command, up to its last flag or quoted word. With a system, that is at least up to its name.
-var command = regexp.MustCompile(`^sekali(?: --(?:config|system) ` + shell.Any + `)+(?:` + lastFlag + `| [a-z]+)|^sekali` + lastFlag)
-
-const lastFlag = `(?: ` + shell.Any + `)* (?:` + shell.Quoted + `|--[a-z-]+|\.\.\.)`
-
-// unbroken splits a text at the blanks where a line may end. A command stays on one line: a shell would run each part
-// of it, and the first one could lack a filter.
-func unbroken(text string) (parts []string) {
-	for {
-		whole := ""
-		if strings.HasPrefix(text, "sekali ") {
-			whole = command.FindString(text)
-		}
-		word, rest, more := strings.Cut(text[len(whole):], " ")
-		parts, text = append(parts, whole+word), rest
-		if !more {
-			return parts
-		}
-	}
-}
-
 // Wrap prints a text in lines that are at most Width wide, as far as its words allow. The first one
 // begins with first, and the others with as many blanks.
-func (p *Printer) Wrap(first, text string) {
+func (p *Printer) Wrap(first string, text advice.Text) {
 	line, indent := first, strings.Repeat(" ", utf8.RuneCountInString(first))
 	width := utf8.RuneCountInString(first) // of the line
-	for i, word := range unbroken(p.edited(text)) {
+	for i, word := range text.Words(p.Scope) {
 		n := utf8.RuneCountInString(word)
 		switch {
 		case i == 0:

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 func TestPrintedTextCannotChangeATerminal(t *testing.T) {
@@ -155,7 +157,10 @@ func TestALineDoesNotEndInsideTheSystemOfACommand(t *testing.T) {
 	const command = "sekali --config /a/b.yaml --system production reconcile"
 	for indent := range 60 {
 		var out bytes.Buffer
-		if New(&out, false).Wrap(strings.Repeat("x", indent), "run "+command); !strings.Contains(out.String(), command) {
+		p := New(&out, false)
+		p.Scope = advice.Scope{Config: "/a/b.yaml", System: "production"}
+		p.Wrap(strings.Repeat("x", indent), advice.Textf("run %s", advice.Reconcile))
+		if !strings.Contains(out.String(), command) {
 			t.Fatalf("got:\n%s", &out)
 		}
 	}

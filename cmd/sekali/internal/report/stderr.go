@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // Stderr prints what is not the result: sentences, log lines and progress. It is safe for
@@ -19,6 +21,8 @@ import (
 type Stderr struct {
 	// Hide removes secrets from a text.
 	Hide func(string) string
+	// Scope returns what is added to commands. Nil adds nothing.
+	Scope func() advice.Scope
 
 	mu sync.Mutex
 	w  io.Writer
@@ -36,7 +40,12 @@ func (s *Stderr) Write(p []byte) (int, error) {
 
 // Linef prints a line without control characters and secrets.
 func (s *Stderr) Linef(format string, args ...any) {
-	_, _ = s.Write([]byte(Printable(s.Hide(fmt.Sprintf(format, args...))) + "\n"))
+	var scope advice.Scope
+	if s.Scope != nil {
+		scope = s.Scope()
+	}
+
+	_, _ = s.Write([]byte(Printable(s.Hide(advice.Textf(format, args...).Render(scope))) + "\n"))
 }
 
 // Logger returns a logger that prints lines from a level on.
@@ -65,7 +74,7 @@ func (h *handler) Handle(_ context.Context, r slog.Record) error {
 		add(a)
 	}
 	r.Attrs(add)
-	h.s.Linef("%s", line)
+	h.s.Linef("%s", advice.Read(line))
 	return nil
 }
 

@@ -4,12 +4,16 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // Printable replaces control characters, so that a header or a key cannot move the cursor, hide
 // text or change a terminal.
 func Printable(s string) string { return letter.Printable(s) }
+
+// PrintableText is Printable for advice.
+func PrintableText(t advice.Text) advice.Text { return t.Mask(Printable) }
 
 // Short cuts a text for a column of a table.
 func Short(s string, runes int) string {

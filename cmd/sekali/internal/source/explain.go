@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -11,7 +10,6 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"regexp"
 	"strings"
 	"syscall"
 
@@ -21,7 +19,9 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/textfile"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -29,12 +29,15 @@ import (
 
 // ExplainedError is an error with a sentence for an operator.
 type ExplainedError struct {
-	text string
+	text advice.Text
 	err  error
 }
 
 // Error returns the sentence.
-func (e *ExplainedError) Error() string { return e.text }
+func (e *ExplainedError) Error() string { return e.text.String() }
+
+// Advice returns the sentence with its commands.
+func (e *ExplainedError) Advice() advice.Text { return e.text }
 
 // Unwrap returns the cause.
 func (e *ExplainedError) Unwrap() error { return e.err }
@@ -44,22 +47,26 @@ func (e *ExplainedError) Unwrap() error { return e.err }
 func (s Source) Explain(err error) error { return explain(s.String(), err, server) }
 
 // ExplainBroker does the same for a broker.
-func ExplainBroker(name string, err error) error { return explain(name, err, broker) }
+func ExplainBroker(name string, err error) error {
+	return explain(name, err, func(err error) advice.Text { return advice.Prose(broker(err)) })
+}
 
-func explain(name string, err error, known func(error) string) error {
+func explain(name string, err error, known func(error) advice.Text) error {
 	if _, done := errors.AsType[*ExplainedError](err); done || err == nil {
 		return err
 	}
-	text := cmp.Or(known(err), network(err))
-	if text == "" {
+	text := known(err)
+	if text == nil {
+		text = advice.Prose(network(err))
+	}
+	if text == nil {
 		return err
 	}
-	return &ExplainedError{text: name + ": " + text, err: err}
+	return &ExplainedError{text: advice.Textf("%s: %s", name, text), err: err}
 }
 
 const (
 	login     = "login refused: check user and password, and whether the server accepts that user from this host"
-	migrate   = `is this the database that the services use? If it is, run "sekali inbox migrate" and, if you use them, "sekali dlq migrate" and "sekali outbox migrate"`
 	startsNow = "the server is starting or stopping: try again in a moment"
 	full      = "the server has no free connection: try again, or raise its limit"
 	noAnswer  = "no answer in time: check host, port and firewalls, or allow more time with --timeout"
@@ -68,8 +75,11 @@ const (
 	noVhost   = "the virtual host does not exist, or this user may not use it: check the end of the URL, and rabbitmqctl list_permissions"
 )
 
+var migrate = advice.Textf(`is this the database that the services use? If it is, run "%s" and, if you use them, `+
+	`"%s" and "%s"`, advice.InboxMigrate, advice.DLQMigrate, advice.OutboxMigrate)
+
 // server explains what a database answered.
-func server(err error) string {
+func server(err error) advice.Text {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return postgres(e)
 	}
@@ -80,68 +90,70 @@ func server(err error) string {
 		return sqLite(e)
 	}
 	if _, ok := errors.AsType[*pgconn.ConnectError](err); ok && network(err) == "" {
-		return "no PostgreSQL answers there: check host and port, and sslmode in the URL"
+		return advice.Prose("no PostgreSQL answers there: check host and port, and sslmode in the URL")
 	}
-	return ""
+	return nil
 }
 
-func postgres(e *pgconn.PgError) string {
+func postgres(e *pgconn.PgError) advice.Text {
 	switch e.Code {
 	case "28P01", "28000":
-		return login
+		return advice.Prose(login)
 	case "3D000":
-		return "there is no such database: check the name at the end of the URL"
+		return advice.Prose("there is no such database: check the name at the end of the URL")
 	case "42501":
-		return e.Message + ": " + postgresGrant(e)
+		return advice.Textf("%s: %s", e.Message, postgresGrant(e))
 	case "42P01", "42703":
-		return e.Message + ": " + migrate
+		return advice.Textf("%s: %s", e.Message, migrate)
 	case "53300":
-		return full
+		return advice.Prose(full)
 	case "57P03", "57P01", "57P02":
-		return startsNow
+		return advice.Prose(startsNow)
 	case "25006":
-		return readOnly
+		return advice.Prose(readOnly)
 	}
-	return e.Message + " (SQLSTATE " + e.Code + ")"
+	return advice.Textf("%s (SQLSTATE %s)", e.Message, e.Code)
 }
 
-func mySQL(e *mysql.MySQLError) string {
+func mySQL(e *mysql.MySQLError) advice.Text {
 	switch e.Number {
 	case 1045, 1698:
-		return login
+		return advice.Prose(login)
 	case 1044:
-		return "this user may not use the database: check the name after the slash, or " + seeRoles
+		return advice.Textf("this user may not use the database: check the name after the slash, or %s", seeRoles)
 	case 1049:
-		return "there is no such database: check the name after the slash"
+		return advice.Prose("there is no such database: check the name after the slash")
 	case 1142, 1143, 1227:
-		return e.Message + ": " + mySQLGrant(e)
+		return advice.Textf("%s: %s", e.Message, mySQLGrant(e))
 	case 1146, 1054:
-		return e.Message + ": " + migrate
+		return advice.Textf("%s: %s", e.Message, migrate)
 	case 1040, 1203:
-		return full
+		return advice.Prose(full)
 	case 1053:
-		return startsNow
+		return advice.Prose(startsNow)
 	case 1290, 1836:
-		return readOnly
+		return advice.Prose(readOnly)
 	}
-	return e.Message
+	return advice.Prose(e.Message)
 }
 
-func sqLite(e *sqlite.Error) string {
+func sqLite(e *sqlite.Error) advice.Text {
 	switch e.Code() & 0xff {
 	case sqlite3.SQLITE_NOTADB:
-		return "the file is not an SQLite database: check the path"
+		return advice.Prose("the file is not an SQLite database: check the path")
 	case sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED:
-		return "another process has locked the file for a long time: try again, or find the process with fuser"
+		return advice.Prose("another process has locked the file for a long time: try again, or find the " +
+			"process with fuser")
 	case sqlite3.SQLITE_READONLY, sqlite3.SQLITE_PERM:
-		return "this user may not write to the file: run the command as the user of the service"
+		return advice.Prose("this user may not write to the file: run the command as the user of the service")
 	case sqlite3.SQLITE_CANTOPEN:
-		return "the file cannot be opened: check the path, and that this user may read and write the file and its directory"
+		return advice.Prose("the file cannot be opened: check the path, and that this user may read and write " +
+			"the file and its directory")
 	}
 	if strings.Contains(e.Error(), "no such table") || strings.Contains(e.Error(), "no such column") {
-		return strings.TrimSuffix(e.Error(), " (1)") + ": " + migrate
+		return advice.Textf("%s: %s", strings.TrimSuffix(e.Error(), " (1)"), migrate)
 	}
-	return e.Error()
+	return advice.Prose(e.Error())
 }
 
 // broker explains what RabbitMQ or ActiveMQ answered.
@@ -222,27 +234,11 @@ func network(err error) string {
 	return ""
 }
 
-// migrateCall is how the libraries say that tables are missing.
-var migrateCall = regexp.MustCompile(`(?:call|create the table with) (\w+)\.Migrate(?:, or run the statements of \w+\.Schema(?:\([^)]*\))? with your migration tool| or \w+\.Schema)?`)
-
-// upgradeCall is how they say that tables are too old.
-var upgradeCall = regexp.MustCompile(`(use them, then) call \w+\.Migrate`)
-
 // Sentence returns the text of an error as an operator needs it: with commands instead of Go
 // functions.
-func Sentence(err error) string {
-	text := err.Error()
-	if e, ok := errors.AsType[*inboxdriver.Error](err); ok {
-		text = strings.Replace(text, e.Op+": ", "", 1) // the operator knows the command
+func Sentence(err error) advice.Text {
+	if e, ok := errors.AsType[*inboxdriver.Error](err); ok && e.Claim.Consumer == "" && e.Claim.Key == "" {
+		return advice.Without(err, e).For(advice.CLI).Mask(secret.Mask) // the operator knows the operation
 	}
-	text = upgradeCall.ReplaceAllString(text, `$1 make a backup and run "sekali migrate --apply"`)
-	return migrateCall.ReplaceAllStringFunc(text, func(call string) string {
-		command := "sekali inbox migrate"
-		for _, name := range []string{"dlq", "outbox"} {
-			if strings.HasPrefix(call, "call "+name+".") {
-				command = "sekali " + name + " migrate"
-			}
-		}
-		return `is this the database that the services use? If it is, run "` + command + `", or the statements of "` + command + ` --print" with your migration tool`
-	})
+	return advice.Of(err).For(advice.CLI)
 }

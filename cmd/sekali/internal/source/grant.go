@@ -10,15 +10,19 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
-const (
-	asOwner  = `connect as the owner of the tables, or give the owner the output of "sekali migrate --print"`
-	seeRoles = "give this user the role of a reader or an operator, see docs/reference/permissions.md"
+var (
+	asOwner = advice.Textf(`connect as the owner of the tables, or give the owner the output of "%s"`,
+		advice.Migrate.Flags("--print"))
+	seeRoles = advice.Prose("give this user the role of a reader or an operator, see docs/reference/permissions.md")
 )
 
-func grant(privileges, object string) string {
-	return "if this user should be allowed, GRANT " + privileges + " ON " + object + " TO this user (docs/reference/permissions.md has whole roles)"
+func grant(privileges, object string) advice.Text {
+	return advice.Textf("if this user should be allowed, GRANT %s ON %s TO this user (docs/reference/permissions.md "+
+		"has whole roles)", privileges, object)
 }
 
 var (
@@ -28,7 +32,7 @@ var (
 )
 
 // postgresGrant advises what the refused statement needs, and no more.
-func postgresGrant(e *pgconn.PgError) string {
+func postgresGrant(e *pgconn.PgError) advice.Text {
 	found := postgresDenied.FindStringSubmatch(e.Message)
 	switch {
 	case strings.HasPrefix(e.Message, "must be owner") || ddl.MatchString(e.InternalQuery): // no GRANT allows ALTER TABLE
@@ -94,7 +98,7 @@ func (r refusals) TraceQueryEnd(ctx context.Context, _ *pgx.Conn, data pgx.Trace
 // mySQLDenied reads the refusals of MySQL, which names the table, and of MariaDB, which names database and table.
 var mySQLDenied = regexp.MustCompile("^([A-Z, ]+?)( with locking clause)? command denied .* table (?:'(.+)'|(`.+`))$")
 
-func mySQLGrant(e *mysql.MySQLError) string {
+func mySQLGrant(e *mysql.MySQLError) advice.Text {
 	found := mySQLDenied.FindStringSubmatch(e.Message)
 	switch {
 	case ddl.MatchString(e.Message):

@@ -29,7 +29,7 @@ func TestARefusalAdvisesOnlyWhatWasRefused(t *testing.T) {
 		my("SELECT with locking clause command denied to user u for table 't'"): "GRANT SELECT, UPDATE ON `t` TO",
 		&mysql.MySQLError{Number: 1044}:                                         "docs/reference/permissions.md",
 	} {
-		if got := server(err); !strings.Contains(got, want) || strings.Contains(got, "ALL") {
+		if got := server(err); !strings.Contains(got.String(), want) || strings.Contains(got.String(), "ALL") {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

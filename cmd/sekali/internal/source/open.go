@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -26,7 +27,8 @@ const maxConnections = 8
 func (s Source) Open(ctx context.Context, create bool) (*sql.DB, error) {
 	if !create {
 		if err := s.exists(); err != nil {
-			return nil, &ExplainedError{text: s.String() + ": " + cmp.Or(network(err), err.Error()), err: err}
+			return nil, &ExplainedError{text: advice.Textf("%s: %s",
+				s.String(), cmp.Or(network(err), err.Error())), err: err}
 		}
 	}
 	db, err := s.pool(ctx)

@@ -13,7 +13,7 @@ func TestADeniedMigrationAsksForTheOwner(t *testing.T) {
 		&pgconn.PgError{Code: "42501", Message: "must be owner of table sekali_consumers"},
 		&mysql.MySQLError{Number: 1142, Message: "ALTER command denied to user 'shop'@'localhost'"},
 	} {
-		if text := server(err); !strings.Contains(text, "connect as the owner") {
+		if text := server(err); !strings.Contains(text.String(), "connect as the owner") {
 			t.Errorf("%v is explained as: %s", err, text)
 		}
 	}

@@ -5,6 +5,7 @@ package errortext
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 )
 
@@ -40,6 +41,11 @@ func (f Failure) Cause() string {
 	}
 	return cause
 }
+
+var handled = regexp.MustCompile(`^handle [^ "]+/"(?:[^"\\]|\\.)*": `)
+
+// WithoutClaim returns the failure without the consumer and the key, which the middleware puts before an error.
+func (f Failure) WithoutClaim() string { return handled.ReplaceAllString(string(f), "") }
 
 // WithCause adds the error of an earlier attempt to err, unless cause is empty.
 func WithCause(err error, cause string) error {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -101,7 +102,8 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 		return Server{}, err
 	}
 	if fsync == "off" && !o.AllowLossOnCrash {
-		errs = append(errs, errors.New("fsync is off on the server, so a power failure can lose commits whose messages were acknowledged: switch it on, or set AllowLossOnCrash"))
+		errs = append(errs, advice.Errorf("fsync is off on the server, so a power failure can lose commits "+
+			"whose messages were acknowledged: switch it on, or %s", advice.AllowLoss("AllowLossOnCrash")))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return Server{}, driver.ConfigErrorf(o.Op, "%w", err)

@@ -9,6 +9,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // Live says how a database describes the live table of claims, which may be older than Sekali.
@@ -64,7 +66,9 @@ func (l Live) Check(ctx context.Context, db *sql.Tx, t *Table, log *slog.Logger)
 	case err != nil:
 		return nil, err
 	case len(columns) == 0:
-		return nil, fmt.Errorf("table %s does not exist for this user: call %s.Migrate, or run the statements of %s.Schema with your migration tool", t.Claims, l.Package, l.Package)
+		fix := fmt.Sprintf("call %s.Migrate, or run the statements of %[1]s.Schema with your migration tool", l.Package)
+		return nil, advice.Errorf("table %s does not exist for this user: %s",
+			t.Claims, advice.CreateTables(fix, advice.InboxMigrate))
 	}
 	if err := Each(ctx, db, l.Faults, l.Args, func(rows *sql.Rows) error {
 		var sentence string

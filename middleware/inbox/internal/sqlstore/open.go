@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -49,10 +50,12 @@ func (a *Admin) Ready(ctx context.Context, pkg string) error {
 		return err
 	}
 	if sqldb.IsDenied(err) { // wrapped, because the CLI advises a reader to get less
-		return fmt.Errorf("%w: if the table exists, let this user read and change it; otherwise call %s.Migrate", err, pkg)
+		return advice.Errorf("%w: if the table exists, let this user read and change it; otherwise %s",
+			err, advice.CreateTables("call "+pkg+".Migrate", advice.InboxMigrate))
 	}
 	if c := a.d.Class(err); c == driver.Plain || c == driver.Config { // SQLite has no class for a missing table
-		return fmt.Errorf("%v: create the table with %s.Migrate or %s.Schema, and let this user read and change it", err, pkg, pkg) //nolint:errorlint // its class says less
+		fix := advice.CreateTables("create the table with "+pkg+".Migrate or "+pkg+".Schema", advice.InboxMigrate)
+		return advice.Errorf("%v: %s, and let this user read and change it", err, fix) // the class of err says less
 	}
 	return err
 }

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+)
+
+func spellsCommand(text string) bool {
+	return advice.Read(text).Render(advice.Scope{System: "s"}) != text
+}
+
+func TestEverySubcommandOfAdviceExists(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("../../internal/base/advice/subcommands.go")
+	all := regexp.MustCompile(`subcommand\("(.*)"\)`).FindAllStringSubmatch(string(text), -1)
+	if len(all) == 0 {
+		t.Fatal("found no subcommand", err)
+	}
+
+	root := newApp(nil, io.Discard, io.Discard, nil).root()
+	for _, match := range all {
+		c, _, err := root.Find(strings.Fields(match[1]))
+		if err != nil || pathOf(c) != match[1] || c.Hidden || c.HasSubCommands() {
+			t.Errorf("there is no subcommand %q: %v", match[1], err)
+		}
+	}
+	for _, c := range root.Commands() {
+		if c.GroupID != "" && !spellsCommand(c.CommandPath()) {
+			t.Errorf("advice.Read does not find %q", c.CommandPath())
+		}
+	}
+}
+
+// A command in a string gets no --system, and would act on another system when it is pasted.
+func TestOnlyHelpTextsSpellCommands(t *testing.T) {
+	t.Parallel()
+	files := token.NewFileSet()
+	check := func(n ast.Node) bool {
+		if literal, ok := n.(*ast.BasicLit); ok {
+			if text, _ := strconv.Unquote(literal.Value); spellsCommand(text) {
+				t.Errorf("%s spells a command: use an advice.Command", files.Position(n.Pos()))
+			}
+		}
+		return !isHelp(n)
+	}
+
+	for _, root := range []string{".", "../../internal/operate", "../../internal/restore"} {
+		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
+			if filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			file, err := parser.ParseFile(files, path, nil, parser.SkipObjectResolution)
+			if err == nil {
+				ast.Inspect(file, check)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+var helpName = regexp.MustCompile(`^(\w*Long|Example|group|StringVar)$`)
+
+// isHelp reports whether a node is a field, a constant or a call that holds help texts.
+func isHelp(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.KeyValueExpr:
+		return isHelp(n.Key)
+	case *ast.ValueSpec:
+		return isHelp(n.Names[0])
+	case *ast.CallExpr:
+		return isHelp(n.Fun)
+	case *ast.SelectorExpr:
+		return isHelp(n.Sel)
+	case *ast.Ident:
+		return helpName.MatchString(n.Name)
+	}
+	return false
+}
+
+func TestOnlyHeadersWithErrorsGetTheSystem(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]bool{
+		"sekali-reason": true, "sekali-last-error": true, "reason_poisoned": true, "event_id": false,
+	} {
+		var out strings.Builder
+		a := &app{out: report.New(&out, false)}
+		a.out.Scope.System = "shop"
+		a.message(&dlq.Message{Headers: map[string]any{name: "see sekali status"}}, advice.DLQShow)
+		if strings.Contains(out.String(), "sekali --system shop status") != want {
+			t.Errorf("got:\n%s", &out)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package advice
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+)
+
+func TestCommandsGetTheirScopeAndKeepTheirFlagsOnOneLine(t *testing.T) {
+	const scoped = "sekali --system p --in a "
+	wrapped := fmt.Errorf("open: %w", Errorf("%q: %s", "sekali status", Status))
+
+	for want, text := range map[string]Text{ // a line may end at each "|"
+		"run|" + scoped + "resume 'x y' --why ...|now":    Textf("run %s now", Resume.With("x y").Why()),
+		scoped + "pause --why ... -- '-x'":                Pause.With("-x").Why().Advice(),
+		"sekali --system p recover|shop":                  Recover.With("shop").Advice(),
+		"sekali --system p --in b calls list --json":      CallsList.In("b").Flags("--json").Advice(),
+		"key|sekali|status":                               Textf("key %s", "sekali status"),
+		"07%|x|7":                                         Textf("%02d%% %s %[1]d", 7, "x"),
+		scoped + "erase 'sekali status'":                  Read("sekali erase 'sekali status'"),
+		scoped + "status|or|" + scoped + "replay --force": Read("sekali status or sekali replay --force"),
+		`open:|"sekali|status":|` + scoped + "status":     Of(wrapped),
+		`"sekali|status":|` + scoped + "status":           Without(wrapped, wrapped),
+		`set|"broker"|in|the|configuration|file`:          SetBroker("set X"),
+	} {
+		if got := strings.Join(text.Words(Scope{System: "p", Inbox: "a"}), "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnErrorHasAFixForEachAudience(t *testing.T) {
+	err := errors.Join(Errorf("%w: %s", io.EOF, Variant("call Migrate", CLI, Migrate.Advice())))
+	if !errors.Is(err, io.EOF) || err.Error() != "EOF: call Migrate" {
+		t.Errorf("a program gets %q", err)
+	}
+	if got := Of(err).For(CLI).String(); got != "EOF: sekali migrate" {
+		t.Errorf("the CLI gets %q", got)
+	}
+}
+
+func TestSprintfMarksACommandThatItFlattens(t *testing.T) {
+	if got := fmt.Sprintf("see %s", Status); !strings.Contains(got, "%!s") {
+		t.Errorf("got %q", got)
+	}
+}
