@@ -52,7 +52,7 @@ func (l *Letters) accounts(ctx context.Context, c inbox.Consumer, visit func(let
 }
 
 func (l *Letter) account(first *Letter, moved bool) letter.Account {
-	a := letter.Account{Key: redriveSuffix.ReplaceAllString(first.Key, ""), Changed: l.ChangedAt}
+	a := letter.Account{Key: wire.TrimRedriveSuffix(first.Key), Changed: l.ChangedAt}
 	if id := first.Message.header("event_id"); id != "" {
 		a.EventID = inbox.StoredKey(id)
 	}

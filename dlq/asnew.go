@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -13,11 +12,6 @@ import (
 
 // With KeepSent, a handler derives the IDs of its events from its message's key. So a message that runs again after a
 // restore must do so under the key that it had, or its events take effect twice. This file chooses such keys for AsNew.
-
-// redriveMark stands between the key of a letter and its newSuffix.
-const redriveMark = wire.RedriveMark
-
-var redriveSuffix = regexp.MustCompile(redriveMark + `[0-9A-Za-z-]+$`)
 
 // judgeFor judges letters for a redrive. For AsNew, it marks those that keep their key because it is still unused:
 // letters that have failed as new, and those that a replay would run under their own key.
@@ -40,7 +34,7 @@ func (l *Letters) judgeFor(ctx context.Context, c RedriveConfig, page []*Letter)
 
 		interrupted := letter.State == Sending && j.Verdict == Processed // the claim is that of this redrive
 		unused := j.Verdict == New || j.Verdict == Unknown && !j.makesCalls || interrupted
-		j.keepsKey = unused && (redriveSuffix.MatchString(letter.Key) || replayable[letter.ID] && !j.makesCalls)
+		j.keepsKey = unused && (wire.HasRedriveSuffix(letter.Key) || replayable[letter.ID] && !j.makesCalls)
 	}
 
 	return judged, nil
@@ -73,7 +67,7 @@ func (q *tx) newSuffix(l *Letter) string {
 
 	var earlier int
 	q.One([]any{&earlier}, "SELECT count(*) FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
-		"AND instr(note, ?) > 0", l.ID, redriveMark)
+		"AND instr(note, ?) > 0", l.ID, wire.RedriveMark)
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %x %s %d", message, cmp.Or(l.sentKey, l.Key), bodyPrint,
 		cmp.Or(m.header(wire.HeaderFingerprint), fmt.Sprintf("%x", bodyPrint)), earlier))
 

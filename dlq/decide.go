@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // What a redrive can do with a letter.
@@ -48,7 +49,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
 			return s
 		}
-		s.given, s.asNew = redriveSuffix.ReplaceAllString(cmp.Or(l.Key, l.ownKey()), "")+redriveMark, true
+		s.given, s.asNew = wire.RedrivePrefix(wire.TrimRedriveSuffix(cmp.Or(l.Key, l.ownKey()))), true
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
 		s.do = resolve
 		return s

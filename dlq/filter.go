@@ -111,7 +111,7 @@ func (f Filter) where(states ...State) (text string, args []any) {
 	if f.Key != "" {
 		forms := wire.StoredForms(f.Key)
 		text += " AND (message_key IN ? OR instr(message_key, ?) = 1 OR id IN (SELECT letter_id FROM sekali_letter_originals o WHERE o.message_key IN ?))"
-		args = append(args, forms, f.Key+redriveMark, forms)
+		args = append(args, forms, wire.RedrivePrefix(f.Key), forms)
 	}
 	and(f.Error != "", "instr(error_text, ?) > 0", f.Error)
 	and(f.MinAge > 0, "dead_since <= ?", -f.MinAge)

@@ -3,11 +3,11 @@ package dlq
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -82,7 +82,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		if j.Inbox = c.name; lookups[c.name] == nil {
 			lookups[c.name] = &lookup{inbox: c.inbox}
 		}
-		j.makesCalls = strings.HasPrefix(c.KeyRule, "call ")
+		j.makesCalls = registryrow.ParseKeyRule(c.KeyRule).MakesCalls
 		key, _ := letter.claim()
 		switch {
 		case letter.Consumer == "":

@@ -115,7 +115,7 @@ func (q *tx) withReadableHeaders(ids []int64) []*Letter {
 // own has one SELECT for each condition, so that they use the index.
 func (s *relativeSearch) own(q *tx) []int64 {
 	forms := wire.StoredForms(s.key)
-	redriven := forms[0] + redriveMark // ASCII letters and digits follow
+	redriven := wire.RedrivePrefix(forms[0]) // ASCII letters and digits follow
 
 	return q.selectIDs("SELECT id FROM sekali_dead_letters WHERE message_key IN ? "+
 		"UNION SELECT id FROM sekali_dead_letters WHERE message_key >= ? AND message_key < ? "+

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -222,7 +221,7 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		delete(headers, name)
 	}
 	// A letter that is sent as new is not older than any restore. If an earlier run has given the key, it may be.
-	if headers[wire.HeaderFirstTime] != nil && it.given != it.sentKey && strings.Contains(it.given, redriveMark) {
+	if headers[wire.HeaderFirstTime] != nil && it.given != it.sentKey && wire.HasRedriveMark(it.given) {
 		headers[wire.HeaderFirstTime] = wire.FormatFirstTime(time.Now())
 	}
 	ported := !it.amqp && (m.header(copyid.Header) != "" || it.VirtualHost != "") // see letter.Ported

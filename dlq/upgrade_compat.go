@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // redrivenID returns the letter that a redrive header names, or 0. Format 1 wrote "id/n" for the n-th redrive.
@@ -71,7 +72,7 @@ func (q *tx) findHostless(d *death) (id int64) {
 func (q *tx) firstOwnKey(l *Letter) string {
 	prefix, note := redriverow.OwnKeyPrefix(l.ID), ""
 	q.One([]any{&note}, "SELECT note FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
-		"AND instr(note, ?) > 0 AND instr(note, ?) = 0 ORDER BY id LIMIT 1", l.ID, prefix, redriveMark)
+		"AND instr(note, ?) > 0 AND instr(note, ?) = 0 ORDER BY id LIMIT 1", l.ID, prefix, wire.RedriveMark)
 
 	if key, ok := redriverow.ReadOwnKey(note, l.ID); ok {
 		return key

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/base/textfile"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
@@ -57,7 +57,7 @@ func (a *app) consoleSecret(file string) (string, error) {
 	if file != "" {
 		saved, err := input.ReadFile(file, a.stdin)
 		if err == nil {
-			saved, err = identity.UTF8(saved)
+			saved, err = textfile.UTF8(saved)
 		}
 		if err != nil {
 			return "", usagef("--secret-file: %w", err)

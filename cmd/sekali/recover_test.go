@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -45,7 +44,7 @@ func (b backup) consumed(ago time.Duration) {
 	b.write("INSERT INTO sekali_subscriptions (consumer, topic, broker, outbox_owner, first_horizon, derives_since) " +
 		"SELECT 'orders.stock', 'orders', '', '', horizon, horizon FROM sekali_consumers")
 	b.write("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) "+
-		"VALUES ('orders.stock', ?, '', ?, ?)", "host/1"+identity.DerivesMark, -ago, -ago)
+		"VALUES ('orders.stock', ?, '', ?, ?)", "host/1+KeepSent", -ago, -ago)
 }
 
 func (b backup) wantsRestores(n int, phase recovery.Phase) {

@@ -16,13 +16,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// The inbox's actions in the audit log that a comparison reads.
-const (
-	actionKeyRule = "key-rule"
-	actionQueue   = "queue"
-	actionResume  = "resume"
-)
-
 // comparison is one consumer with the messages that were sent to it.
 type comparison struct {
 	Compared

@@ -82,7 +82,7 @@ func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 	}
 
 	started, err := q.readState(ctx)
-	for _, t := range []time.Time{started, c.site.restore.Changed, c.actions[actionResume], c.replayed()} {
+	for _, t := range []time.Time{started, c.site.restore.Changed, c.actions[audit.ActionResume], c.replayed()} {
 		q.requeued = later(q.requeued, t)
 	}
 

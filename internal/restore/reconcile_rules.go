@@ -3,7 +3,6 @@ package restore
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -24,16 +23,16 @@ type formerRule struct {
 
 // readChanges finds the consumer's former key rules and queues in the audit log.
 func (c *comparison) readChanges(ctx context.Context) error {
-	if c.actions[actionKeyRule].IsZero() && c.actions[actionQueue].IsZero() {
+	if c.actions[audit.ActionKeyRule].IsZero() && c.actions[audit.ActionQueue].IsZero() {
 		return nil
 	}
-	history, err := c.site.audit.History(ctx, c.names, actionKeyRule, audit.ActionKeyRuleTimes, actionQueue)
+	history, err := c.site.audit.History(ctx, c.names, audit.ActionKeyRule, audit.ActionKeyRuleTimes, audit.ActionQueue)
 
 	for _, a := range history {
-		switch before, _, _ := strings.Cut(a.Detail, " -> "); a.Action {
-		case actionQueue:
+		switch before := audit.ParseChange(a.Detail).From; a.Action {
+		case audit.ActionQueue:
 			c.formerQueues = append(c.formerQueues, before)
-		case actionKeyRule:
+		case audit.ActionKeyRule:
 			rule, _ := inbox.ParseKey(before)
 			c.formerRules = append(c.formerRules, formerRule{text: before, rule: rule, accepted: a.At, until: a.At})
 		case audit.ActionKeyRuleTimes:

@@ -32,6 +32,3 @@ func uuidV7(text string) (raw []byte, ok bool) {
 
 	return raw, err == nil && len(raw) == 16
 }
-
-// DerivesMark ends the name of a process that derives IDs, in sekali_processes. No older release writes it.
-const DerivesMark = "+KeepSent"

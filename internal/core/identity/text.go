@@ -57,6 +57,3 @@ func expand(r io.Reader, err error) ([]byte, error) {
 	}
 	return body, nil
 }
-
-// UTF8 is textfile.UTF8.
-func UTF8(b []byte) ([]byte, error) { return textfile.UTF8(b) }

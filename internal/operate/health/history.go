@@ -6,15 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -93,7 +92,7 @@ func (h *Health) addInstances(
 			continue
 		}
 
-		name := strings.TrimSuffix(p.Name, identity.DerivesMark)
+		name := registryrow.ParseProcess(p.Name).Name
 		in := queues.Instance{Database: database, Service: services[p.Consumer], Process: name, Seen: p.Seen}
 		if in.Unrecorded = !known || slices.Contains(r.Unrecorded[p.Consumer], name); in.Unrecorded && known {
 			unrecorded = append(unrecorded, name)

@@ -4,12 +4,12 @@ import (
 	"context"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -82,9 +82,8 @@ func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 func formerQueue(ctx context.Context, box *inbox.Inbox, consumer string, now time.Time) string {
 	actions, _ := box.Actions(ctx, 0) // a service's role need not read them
 	for _, a := range actions {
-		if a.Action == "queue" && a.Consumer == consumer && now.Sub(a.At) < 24*time.Hour {
-			former, _, _ := strings.Cut(a.Detail, " -> ")
-			return former
+		if a.Action == audit.ActionQueue && a.Consumer == consumer && now.Sub(a.At) < 24*time.Hour {
+			return audit.ParseChange(a.Detail).From
 		}
 	}
 

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/base/textfile"
 )
 
 // MaxFile is the size of the largest file. It is RabbitMQ's default limit for a message.
@@ -46,7 +46,7 @@ func readLimited(r io.Reader) ([]byte, error) {
 // ParseBody returns the message body that a saved file means. JSON becomes UTF-8 without a byte order mark; nothing else
 // changes. It refuses what begins like JSON but is none, and other text with a byte order mark.
 func ParseBody(saved []byte) ([]byte, error) {
-	text, err := identity.UTF8(saved)
+	text, err := textfile.UTF8(saved)
 	start := bytes.TrimLeftFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 
 	switch {

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -276,4 +276,4 @@ func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []
 }
 
 // MakesCalls reports whether the registry marks a consumer as one that calls another service.
-func MakesCalls(c inbox.Consumer) bool { return strings.HasPrefix(c.KeyRule, "call ") }
+func MakesCalls(c inbox.Consumer) bool { return registryrow.ParseKeyRule(c.KeyRule).MakesCalls }
