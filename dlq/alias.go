@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -28,7 +29,7 @@ func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge)
 	for id, j := range judges {
 		readers[id] = pairReader{j.letter.Size, j.consumer.key}
 	}
-	return l.readPairs(ctx, readers, func(id int64, p *identity.Keys) error { return judges[id].judge(ctx, l, p) })
+	return l.readPairs(ctx, readers, func(id int64, p *keyalias.Keys) error { return judges[id].judge(ctx, l, p) })
 }
 
 // pairReader is what it takes to read the keys of a letter's message.
@@ -39,7 +40,7 @@ type pairReader struct {
 
 // readPairs reads the messages of letters, by their IDs, and visits those that have a Pair. It loads only the bodies
 // that a key rule asks for, and removes from readers what it has read.
-func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *identity.Keys) error) error {
+func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *keyalias.Keys) error) error {
 	const pageLetters, pageBytes = 500, 16 << 20
 
 	for _, p := range []part{withHeaders, withBody} {
@@ -63,7 +64,7 @@ func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, v
 				}
 
 				delete(readers, stored.ID)
-				if pair := identity.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
+				if pair := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
 					if err := visit(stored.ID, pair); err != nil {
 						return err
 					}
@@ -74,7 +75,7 @@ func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, v
 	return nil
 }
 
-func (j aliasJudge) judge(ctx context.Context, l *Letters, p *identity.Keys) error {
+func (j aliasJudge) judge(ctx context.Context, l *Letters, p *keyalias.Keys) error {
 	if key, _ := j.letter.claim(); key != p.Key && key != p.Alias { // an operator can give a third one
 		return nil
 	}
@@ -98,7 +99,7 @@ func (j aliasJudge) judge(ctx context.Context, l *Letters, p *identity.Keys) err
 
 	record, ambiguous := p.Deciding(state)
 	if ambiguous {
-		to.Verdict, to.Compared, to.Why = Conflict, false, identity.ErrAmbiguous.Error()
+		to.Verdict, to.Compared, to.Why = Conflict, false, keyalias.ErrAmbiguous.Error()
 		return nil
 	}
 

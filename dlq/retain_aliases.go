@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -121,7 +121,7 @@ func (a *neededAliases) read(ctx context.Context, letters []*Letter) error {
 			readers[letter.ID] = pairReader{letter.Size, rule}
 		}
 
-		err := a.letters.readPairs(ctx, readers, func(_ int64, p *identity.Keys) error {
+		err := a.letters.readPairs(ctx, readers, func(_ int64, p *keyalias.Keys) error {
 			for _, row := range p.Rows(a.consumer.Name) {
 				a.keys[row.Key] = true
 			}

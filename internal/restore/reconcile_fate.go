@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
@@ -101,7 +102,7 @@ func (l *lookup) readKey(ctx context.Context, rule inbox.Key, m *sent) string {
 	switch {
 	case err == nil:
 		m.key = inbox.StoredKey(found.Key)
-		m.keys = identity.KeysOf(found.Context(ctx), m.key)
+		m.keys = keyalias.KeysOf(found.Context(ctx), m.key)
 		return found.Key
 	case errors.Is(err, inbox.Skip):
 		m.fate = skipped

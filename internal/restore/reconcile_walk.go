@@ -6,7 +6,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -46,7 +46,7 @@ type sent struct {
 	fate fate
 
 	key     string         // in stored form; "" if it is not known
-	keys    *identity.Keys // if its rule has several sources
+	keys    *keyalias.Keys // if its rule has several sources
 	claimed time.Time
 	print   []byte // the fingerprint of that claim
 	rekeyed bool   // key is not the one that its consumer would read today

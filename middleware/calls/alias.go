@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -24,7 +25,7 @@ const (
 // locate returns the stored key of the message's row in the ledger, or "" if a claim decides.
 func (m *caller) locate(ctx context.Context, b *inbox.Inbox, c inbox.Claim) (string, error) {
 	key := inbox.StoredKey(c.Key)
-	p := identity.KeysOf(ctx, key)
+	p := keyalias.KeysOf(ctx, key)
 	if p == nil {
 		records, err := b.Lookup(ctx, inbox.Claim{Consumer: c.Consumer, Key: key})
 		if err != nil || records[0].Found {
@@ -34,13 +35,13 @@ func (m *caller) locate(ctx context.Context, b *inbox.Inbox, c inbox.Claim) (str
 	}
 
 	home, err := m.locatePair(ctx, b, c, p)
-	if errors.Is(err, identity.ErrAmbiguous) { // the call of another source may have ended after the lookup
+	if errors.Is(err, keyalias.ErrAmbiguous) { // the call of another source may have ended after the lookup
 		return m.locatePair(ctx, b, c, p)
 	}
 	return home, err
 }
 
-func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, p *identity.Keys) (string, error) {
+func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, p *keyalias.Keys) (string, error) {
 	state, err := p.Lookup(ctx, b.Lookup, c)
 	if err != nil {
 		return "", err
@@ -108,7 +109,7 @@ func (r peeked) apart(c inbox.Claim, origin identity.Origin) bool {
 }
 
 // lockPair commits a row for both keys, unless the key has one, or the alias belongs to another event.
-func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *identity.Keys) (home string, err error) {
+func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *keyalias.Keys) (home string, err error) {
 	const (
 		lock      = " FOR UPDATE NOWAIT"
 		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
@@ -137,7 +138,7 @@ func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *identity.Keys) 
 		case begun.pointed, begun.isPointer, begun.apart(c, origin):
 			return nil
 		case p.Shared && q.Err == nil:
-			return identity.ErrAmbiguous
+			return keyalias.ErrAmbiguous
 		case !bytes.Equal(begun.prints.Fingerprint, c.Fingerprint) && !q.One([]any{new(int64)}, neverMade, p.Alias, c.Consumer):
 			home = p.Alias // a conflict must not lock the key
 			return nil
@@ -158,8 +159,8 @@ var errAliasBusy = fmt.Errorf("%w: the unfinished call of another event has this
 
 // follow is take for the row of a stored key, or for the row to which that one points.
 func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitted bool) (step, row, error) {
-	var p identity.Keys
-	if found := identity.KeysOf(ctx, inbox.StoredKey(c.Key)); found != nil {
+	var p keyalias.Keys
+	if found := keyalias.KeysOf(ctx, inbox.StoredKey(c.Key)); found != nil {
 		p = *found
 	}
 
@@ -177,13 +178,13 @@ func (m *caller) follow(ctx context.Context, c inbox.Claim, home string, admitte
 		case other.unfinished:
 			return next, r, errAliasBusy
 		default: // its claims were purged
-			return m.follow(ctx, c, identity.Spare(inbox.Claim{Key: home}).Key, admitted)
+			return m.follow(ctx, c, keyalias.Spare(inbox.Claim{Key: home}).Key, admitted)
 		}
 	}
 	return next, r, err
 }
 
-func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p identity.Keys, from, to string, admitted bool) (step, row, error) {
+func (m *caller) followPointer(ctx context.Context, c inbox.Claim, p keyalias.Keys, from, to string, admitted bool) (step, row, error) {
 	pointer, err := m.peek(ctx, c, from)
 	if err != nil {
 		return wait, row{}, err
@@ -239,7 +240,7 @@ func (l *Ledger) pointers(ctx context.Context) (pointers, error) {
 
 // filter extends a condition, so that it chooses the calls of a key.
 func (p pointers) filter(where string, args []any, key string) (string, []any) {
-	where, args = where+" AND (message_key IN (?, ?)", append(args, key, identity.Spare(inbox.Claim{Key: key}).Key)
+	where, args = where+" AND (message_key IN (?, ?)", append(args, key, keyalias.Spare(inbox.Claim{Key: key}).Key)
 	for id, to := range p {
 		if to == key {
 			where, args = where+" OR message_key = ? AND consumer = ?", append(args, id.alias, id.consumer)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -36,7 +36,7 @@ func TestSQLiteDoesNotScanTheLedger(t *testing.T) {
 		"list uncertain": list(calls.Filter{State: "uncertain"}),
 		"list made":      list(calls.Filter{State: "made"}),
 		"retry with an alias": func() error {
-			ctx := identity.WithKeys(t.Context(), identity.Keys{Key: "order-1", Alias: "message-1"})
+			ctx := keyalias.WithKeys(t.Context(), keyalias.Keys{Key: "order-1", Alias: "message-1"})
 			claim, busy := inbox.Claim{Consumer: consumer, Key: "order-1"}, errors.New("busy")
 			if _, err := box.Do(ctx, claim, func(context.Context) error { return calls.NotMade(busy) }); !errors.Is(err, busy) {
 				t.Fatalf("the first attempt: %v", err)

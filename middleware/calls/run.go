@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -63,7 +63,7 @@ func (r *run) withCause(err error) error {
 func (r *run) advance(ctx context.Context) (inbox.Outcome, error) {
 	r.open = false
 	next, err := r.begin(ctx)
-	if errors.Is(err, identity.ErrAmbiguous) {
+	if errors.Is(err, keyalias.ErrAmbiguous) {
 		return inbox.Conflict, &inbox.Error{
 			Op: "call", Claim: r.claim, Class: driver.Permanent, Err: fmt.Errorf("%w: %w", inbox.ErrConflict, err),
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -13,7 +14,7 @@ import (
 var errKeyTaken = errors.New("the key may be the alias of another event")
 
 // beginPair begins the transaction of a message that ReadKey has read, and returns the record that decides.
-func (r *run) beginPair(p *identity.Keys) (_ driver.Session, record driver.Record, err error) {
+func (r *run) beginPair(p *keyalias.Keys) (_ driver.Session, record driver.Record, err error) {
 	first, second := r.claim, r.claim
 	if p.Alias != "" {
 		first.Key, second.Key = min(p.Key, p.Alias), max(p.Key, p.Alias) // one order, so copies cannot deadlock
@@ -41,7 +42,7 @@ func (r *run) beginPair(p *identity.Keys) (_ driver.Session, record driver.Recor
 type claimer struct {
 	run     *run
 	session driver.Session
-	pair    *identity.Keys
+	pair    *keyalias.Keys
 	err     error
 }
 
@@ -65,20 +66,20 @@ func (c *claimer) claim(row Claim) driver.Record {
 	return record
 }
 
-func (c *claimer) link(from driver.Record, kind identity.LinkKind, to string) driver.Record {
+func (c *claimer) link(from driver.Record, kind keyalias.LinkKind, to string) driver.Record {
 	if !from.New {
-		kind = identity.CopyLink
+		kind = keyalias.CopyLink
 	}
-	return c.insert(identity.Link(from.Claim, kind, to))
+	return c.insert(keyalias.Link(from.Claim, kind, to))
 }
 
 // spare claims the row that stands in for key.
 func (c *claimer) spare(key driver.Record) driver.Record {
-	spare := c.claim(identity.Spare(key.Claim))
+	spare := c.claim(keyalias.Spare(key.Claim))
 	if spare.New && c.run.checked == nil && c.err == nil {
 		c.err = errKeyTaken
 	}
-	c.link(spare, identity.OwnLink, c.pair.Alias)
+	c.link(spare, keyalias.OwnLink, c.pair.Alias)
 	return spare
 }
 
@@ -105,13 +106,13 @@ func (r *run) claimRest(c *claimer, first driver.Record, second Claim) (driver.R
 		return driver.Record{}, c.err // see errContradiction
 	}
 
-	state := &identity.KeyState{Key: key, Alias: old, KeyLink: c.link(key, identity.OwnLink, p.Alias), Message: identity.PrintsOf(r.claim)}
+	state := &keyalias.KeyState{Key: key, Alias: old, KeyLink: c.link(key, keyalias.OwnLink, p.Alias), Message: identity.PrintsOf(r.claim)}
 	owner := p.Key
 	if p.Displaced(state) {
-		owner = identity.Spare(key.Claim).Key
+		owner = keyalias.Spare(key.Claim).Key
 	}
 	if !p.Foreign(state) { // Forget would follow the link
-		state.AliasLink = c.link(old, identity.MarkLink, owner)
+		state.AliasLink = c.link(old, keyalias.MarkLink, owner)
 	}
 	if p.Displaced(state) {
 		state.Spare = c.spare(key)
@@ -122,9 +123,9 @@ func (r *run) claimRest(c *claimer, first driver.Record, second Claim) (driver.R
 	return record, c.err
 }
 
-// checkKey reads the link of the key. If the message will take the spare, it renews the alias, see identity.Renewer.
+// checkKey reads the link of the key. If the message will take the spare, it renews the alias, see keyalias.Renewer.
 // Neither is possible inside the claim's transaction.
-func (r *run) checkKey(p *identity.Keys) (err error) {
+func (r *run) checkKey(p *keyalias.Keys) (err error) {
 	ctx, cancel := context.WithTimeout(r.caller, r.inbox.config.Deadline)
 	defer cancel()
 
@@ -133,13 +134,13 @@ func (r *run) checkKey(p *identity.Keys) (err error) {
 		return err
 	}
 
-	store, ok := r.inbox.store.(identity.Renewer)
+	store, ok := r.inbox.store.(keyalias.Renewer)
 	if !ok || !p.Displaced(r.checked) || r.checked.Spare.Found {
 		return nil
 	}
 	rows := []Claim{r.claim}
 	if r.checked.Marked() {
-		rows = append(rows, identity.LinkOf(r.claim))
+		rows = append(rows, keyalias.LinkOf(r.claim))
 	}
 	return store.Renew(ctx, rows)
 }
@@ -155,7 +156,7 @@ func (r *run) judge() (Outcome, error) {
 	if r.aliased == nil || !r.aliased.ambiguous {
 		return r.compare()
 	}
-	err := fmt.Errorf("%w: %w", ErrConflict, identity.ErrAmbiguous)
+	err := fmt.Errorf("%w: %w", ErrConflict, keyalias.ErrAmbiguous)
 	return Conflict, &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: err}
 }
 
@@ -180,33 +181,33 @@ func (b *Inbox) forget(ctx context.Context, c Claim, a Action) (found bool, err 
 
 // linked returns the rows of the message that has the claim c.
 func (b *Inbox) linked(ctx context.Context, c Claim) ([]Claim, error) {
-	spare := identity.Spare(c)
-	links, err := b.store.Lookup(ctx, []Claim{identity.LinkOf(c), identity.LinkOf(spare)})
+	spare := keyalias.Spare(c)
+	links, err := b.store.Lookup(ctx, []Claim{keyalias.LinkOf(c), keyalias.LinkOf(spare)})
 	if err != nil {
 		return nil, err
 	}
 
-	other := Claim{Consumer: c.Consumer, Key: identity.LinkTarget(links[0])}
+	other := Claim{Consumer: c.Consumer, Key: keyalias.LinkTarget(links[0])}
 	if links[1].Found {
-		c, other.Key = spare, identity.LinkTarget(links[1])
+		c, other.Key = spare, keyalias.LinkTarget(links[1])
 	}
-	own := []Claim{c, identity.LinkOf(c)}
+	own := []Claim{c, keyalias.LinkOf(c)}
 	if other.Key == "" {
 		return own, nil
 	}
 
-	rows, err := b.store.Lookup(ctx, []Claim{c, other, identity.LinkOf(other), identity.Spare(other)})
+	rows, err := b.store.Lookup(ctx, []Claim{c, other, keyalias.LinkOf(other), keyalias.Spare(other)})
 	if err != nil {
 		return nil, err
 	}
 
 	origin := identity.OriginOf(rows[0].Content)
 	switch {
-	case identity.LinkTarget(rows[2]) != c.Key: // it belongs to another message
+	case keyalias.LinkTarget(rows[2]) != c.Key: // it belongs to another message
 	case origin.Source != 0 && origin == identity.OriginOf(rows[1].Content): // likewise, although an earlier release linked it
 	case rows[3].Found: // another message finds its claim through it
 	default:
-		return []Claim{c, other, identity.LinkOf(other), identity.LinkOf(c)}, nil
+		return []Claim{c, other, keyalias.LinkOf(other), keyalias.LinkOf(c)}, nil
 	}
 	return own, nil
 }

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -31,7 +31,7 @@ type run struct {
 	batch     []part // of DoBatch, in the order of keys; nil for one message
 	record    driver.Record
 	aliased   *aliased           // nil for most
-	checked   *identity.KeyState // nil for most, see checkKey
+	checked   *keyalias.KeyState // nil for most, see checkKey
 	hiding    hiding
 	wouldBe   Outcome // of Enforce, in mode Observe
 	unclaimed bool    // a blank key is allowed
@@ -90,7 +90,7 @@ func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx con
 	defer b.copies.leave(r.claim, r.turn)
 	out, err = r.transaction(fn)
 	if errors.Is(err, errKeyTaken) {
-		if err := r.checkKey(identity.KeysOf(ctx, r.claim.Key)); err != nil {
+		if err := r.checkKey(keyalias.KeysOf(ctx, r.claim.Key)); err != nil {
 			return r.notBegun(err)
 		}
 		r = r.again()
@@ -185,7 +185,7 @@ func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err err
 	defer slot.Release()
 	var session driver.Session
 	var record driver.Record
-	if p := identity.KeysOf(r.caller, r.claim.Key); p != nil {
+	if p := keyalias.KeysOf(r.caller, r.claim.Key); p != nil {
 		session, record, err = r.beginPair(p)
 	} else if r.batch == nil {
 		session, record, err = r.inbox.store.Begin(r, r.claim, r.inbox.config.LockWait)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
@@ -24,7 +25,7 @@ type Reading struct {
 	// Warning says that a source was passed over which may have been meant as the key. Log it once.
 	Warning string
 
-	sources identity.Keys // without its keys
+	sources keyalias.Keys // without its keys
 }
 
 // Context returns the context for [Inbox.Do], which then claims the alias together with the key, and tells the key
@@ -36,7 +37,7 @@ func (r Reading) Context(ctx context.Context) context.Context {
 
 	p := r.sources
 	p.Key, p.Alias = StoredKey(r.Key), StoredKey(r.Alias)
-	return identity.WithKeys(ctx, p)
+	return keyalias.WithKeys(ctx, p)
 }
 
 // ReadKey returns the key of a message as Sekali's consumers read it. Unlike with Key.Of, it does not depend on
@@ -116,7 +117,7 @@ type keyReader struct {
 
 	decoded   bool // declared made a difference
 	converted bool // Key.Of may give another key
-	shared    bool // see identity.Keys
+	shared    bool // see keyalias.Keys
 	warning   string
 }
 

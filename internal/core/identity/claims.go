@@ -11,6 +11,14 @@ import (
 // claimStep is how many keys one statement reads.
 const claimStep = 5000
 
+// LinkPrefix begins the keys of the links and spares of package keyalias.
+const LinkPrefix = "sekali-alias:"
+
+// PrintsOf returns the hashes of a claim.
+func PrintsOf(c driver.Claim) Prints {
+	return Prints{Fingerprint: c.Fingerprint, Content: c.Content}
+}
+
 // Claims is embedded in an inbox.Inbox, which it gives no exported name.
 type Claims struct{ store driver.Admin }
 
@@ -35,7 +43,7 @@ func EachClaim(ctx context.Context, box claimed, consumer string, since, until t
 
 		var young []driver.Claim
 		for _, c := range page {
-			if w.After = c.Claim.Key; !c.Old && !strings.HasPrefix(w.After, linkPrefix) && wanted(w.After) {
+			if w.After = c.Claim.Key; !c.Old && !strings.HasPrefix(w.After, LinkPrefix) && wanted(w.After) {
 				young = append(young, c.Claim)
 			}
 		}

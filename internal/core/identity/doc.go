@@ -4,6 +4,5 @@
 //     send, for key rules and codecs alike. Errors never quote a body or a value, because they go to logs.
 //   - pointer.go and scalar.go walk JSON without decoding it.
 //   - fingerprint.go compares two messages that have one key.
-//   - alias.go recognises a message whose key earlier releases read differently.
 //   - former.go says which consumer owns the data under a former name.
 package identity

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -136,7 +136,7 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 	}
 
 	c = claimOf(consumer, key, m)
-	if p := identity.KeysOf(found.Context(ctx), inbox.StoredKey(key)); p != nil {
+	if p := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(key)); p != nil {
 		c.Content = p.Origin(p.Key).Stamp(c.Content)
 	}
 	if b.Partition != nil {

@@ -6,13 +6,13 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 var (
 	_ driver.MultiSession = (*session)(nil)
-	_ identity.Renewer    = (*store)(nil)
+	_ keyalias.Renewer    = (*store)(nil)
 )
 
 // Claim implements driver.MultiSession.
@@ -24,7 +24,7 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 	return record, err
 }
 
-// Renew implements identity.Renewer. Redis deletes by the TTL, so the time in the value can stay.
+// Renew implements keyalias.Renewer. Redis deletes by the TTL, so the time in the value can stay.
 func (s *store) Renew(ctx context.Context, cs []driver.Claim) error {
 	_, err := s.client.TxPipelined(ctx, func(p redis.Pipeliner) error {
 		for _, key := range recordKeys(cs) {

@@ -12,7 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -108,7 +108,7 @@ func sources(r *rig) {
 
 	r.ran(1, r.sendOld(knative("/north", "18")))
 	for range 2 {
-		r.refused(identity.ErrAmbiguous, r.send(knative("/south", "18")))
+		r.refused(keyalias.ErrAmbiguous, r.send(knative("/south", "18")))
 	}
 }
 

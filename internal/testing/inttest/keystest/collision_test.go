@@ -15,7 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -214,9 +214,9 @@ func aliasOutlivesTheSpare(r *rig, db *sql.DB) {
 		testkit.Must(r.t, err)
 		r.ran(1, r.send(second))
 
-		rows, err := r.box.Lookup(r.t.Context(), claim, identity.LinkOf(claim))
+		rows, err := r.box.Lookup(r.t.Context(), claim, keyalias.LinkOf(claim))
 		testkit.Must(r.t, err)
-		if rows[0].ProcessedAt.Year() == 2020 || !identity.MadeAs(identity.MarkLink, rows[0], rows[1]) {
+		if rows[0].ProcessedAt.Year() == 2020 || !keyalias.MadeAs(keyalias.MarkLink, rows[0], rows[1]) {
 			r.t.Errorf("a purge would delete the alias %s or its link: %+v", key, rows)
 		}
 	}

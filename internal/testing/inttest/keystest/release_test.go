@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/release"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -50,7 +50,7 @@ func besideRelease(t *testing.T, v release.Version) {
 			r.ran(0, r.send(s))
 		}
 		if v == release.Format2 {
-			r.refused(identity.ErrAmbiguous, r.send(knative("/north", tables)))
+			r.refused(keyalias.ErrAmbiguous, r.send(knative("/north", tables)))
 		} else { // each build reads the links of the other
 			r.ran(0, r.send(knative("/north", tables)))
 			r.ran(1, r.send(knative("/south", tables)))

@@ -5,14 +5,14 @@ import (
 	"database/sql"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 var (
 	_ driver.MultiSession = (*session)(nil)
-	_ identity.Renewer    = (*Admin)(nil)
+	_ keyalias.Renewer    = (*Admin)(nil)
 )
 
 // Claim implements driver.MultiSession.
@@ -28,7 +28,7 @@ func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration)
 	return record, nil
 }
 
-// Renew implements identity.Renewer.
+// Renew implements keyalias.Renewer.
 func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
 	return a.write(ctx, "renew an alias", func(ctx context.Context, tx *sql.Tx) error {
 		for _, c := range cs {

@@ -1,14 +1,5 @@
-package identity
-
-import (
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"errors"
-
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-)
-
+// Package keyalias links the key of a message to the key under which earlier releases claimed it. It is frozen.
+//
 // A message has an alias if earlier releases read another key from it.
 //
 // Such a message claims both keys. The claim of the alias is an ordinary one, so that old instances find duplicates
@@ -17,11 +8,22 @@ import (
 //
 // An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
 // claim records the source of its key (Origin). If the alias came first, the other event takes a Spare.
+package keyalias
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
 
 // Keys are the keys of one message, in stored form. Most messages have no Alias.
 type Keys struct {
 	Key, Alias string
-	// Source and AliasSource gave them, see Origin.
+	// Source and AliasSource gave them, see identity.Origin.
 	Source, AliasSource int
 	// Last: Source is the last one of the rule.
 	Last bool
@@ -49,11 +51,11 @@ func KeysOf(ctx context.Context, key string) *Keys {
 }
 
 // Origin returns the origin of a claim of this message.
-func (p Keys) Origin(key string) Origin {
+func (p Keys) Origin(key string) identity.Origin {
 	if key == p.Alias {
-		return Origin{Source: p.AliasSource, Owner: p.Source}
+		return identity.Origin{Source: p.AliasSource, Owner: p.Source}
 	}
-	return Origin{Source: p.Source}
+	return identity.Origin{Source: p.Source}
 }
 
 // Stamp adds its origin to a claim of this message.
@@ -65,7 +67,7 @@ func (p Keys) Stamp(c driver.Claim) driver.Claim {
 // Yields reports whether the existing claim of p.Key is the alias of another event. content is that of the claim,
 // marked says that a MarkLink leads from it, and differs that the message has other content.
 func (p Keys) Yields(content []byte, marked, differs bool) bool {
-	origin := OriginOf(content)
+	origin := identity.OriginOf(content)
 	switch {
 	case p.Alias != "" && marked:
 		return true
@@ -88,13 +90,10 @@ const (
 	CopyLink LinkKind = 0xa2
 )
 
-// linkPrefix begins the keys of links and spares.
-const linkPrefix = "sekali-alias:"
-
 // LinkOf returns the row to look up for the link of c.
 func LinkOf(c driver.Claim) driver.Claim {
 	sum := sha256.Sum256([]byte(c.Key))
-	return driver.Claim{Consumer: c.Consumer, Key: linkPrefix + hex.EncodeToString(sum[:16])}
+	return driver.Claim{Consumer: c.Consumer, Key: identity.LinkPrefix + hex.EncodeToString(sum[:16])}
 }
 
 // Link returns the row that leads from c to another key.
@@ -135,7 +134,7 @@ type Renewer interface {
 type KeyState struct {
 	Key, KeyLink, Spare, Alias, AliasLink driver.Record
 	// Message has the hashes of the message itself.
-	Message Prints
+	Message identity.Prints
 }
 
 // Lookup is Inbox.Lookup.
@@ -158,21 +157,16 @@ func (p Keys) Lookup(ctx context.Context, lookup Lookup, c driver.Claim) (*KeySt
 		return nil, err
 	}
 
-	s := &KeyState{Key: r[0], KeyLink: r[1], Spare: r[2], Message: PrintsOf(c)}
+	s := &KeyState{Key: r[0], KeyLink: r[1], Spare: r[2], Message: identity.PrintsOf(c)}
 	if p.Alias != "" {
 		s.Alias, s.AliasLink = r[3], r[4]
 	}
 	return s, nil
 }
 
-// PrintsOf returns the hashes of a claim.
-func PrintsOf(c driver.Claim) Prints {
-	return Prints{Fingerprint: c.Fingerprint, Content: c.Content}
-}
-
 // Differs reports whether a record was made by a message with other content.
 func (s *KeyState) Differs(r driver.Record) bool {
-	return Compare(s.Message, Prints{Fingerprint: r.Fingerprint, Content: r.Content}).Conflict()
+	return identity.Compare(s.Message, identity.Prints{Fingerprint: r.Fingerprint, Content: r.Content}).Conflict()
 }
 
 // Marked reports whether the claim of the key is linked as an alias.
@@ -186,7 +180,7 @@ func (p Keys) Displaced(s *KeyState) bool {
 
 // Foreign reports whether the claim of the alias was made by another event, from another source.
 func (p Keys) Foreign(s *KeyState) bool {
-	return s.Alias.Found && OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
+	return s.Alias.Found && identity.OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
 }
 
 // Deciding returns the record that says whether the message was processed. That of the alias does so only if a
