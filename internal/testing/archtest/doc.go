@@ -1,5 +1,5 @@
-// Package archtest holds the project's shape in tests: which package may import which, and the modules that a user of each public
-// package links. docs/design/architecture.md draws the same picture; a change of either is a decision, made here first.
+// Package archtest tests the architecture that docs/design/architecture.md describes: the order of the packages, the
+// seams between them, and the modules that a user of each public package links.
 //
 // Other tests check the pages: their code is in an Example, and their links and commands exist.
 package archtest

@@ -172,6 +172,15 @@ func TestCommandsOnPagesExist(t *testing.T) {
 	}
 }
 
+func TestPathsOnTheArchitecturePageExist(t *testing.T) {
+	paths := regexp.MustCompile("`((?:cmd|dlq|internal|middleware|router)/[^`]*)`")
+	for _, found := range paths.FindAllStringSubmatch(read(t, "docs/design/architecture.md"), -1) {
+		if _, err := os.Stat("../../../" + found[1]); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 var block = regexp.MustCompile("(?ms)^[ \t]*```(\\w*)\n(.*?)^[ \t]*```$")
 
 // blocks returns the blocks of code in a language.

@@ -1,0 +1,160 @@
+package archtest
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// order lists the packages from the bottom up. A package imports only packages of earlier rows.
+var order = slices.Concat(messagePath, operatorsRules, entryPoints)
+
+var messagePath = [][]string{
+	// Utilities, and the encodings that need nothing else.
+	{"internal/secret", "internal/gauges"},
+	in("internal/base", "jitter", "shell", "stall", "textfile"),
+	in("internal/base", "advice", "backoff"),
+	in("internal/storage/format", "callanswer", "errorkind", "errortext", "redriverow", "registryrow", "relaylease"),
+	in("internal/core/message", "copyid", "inbound"),
+
+	// The interfaces of stores and brokers, and storage.
+	{"middleware/inbox/driver", "middleware/broker"},
+	in("internal/storage", "sqldb", "history", "format/audit", "format/wire"),
+
+	// One transaction with its claim.
+	in("internal/core", "txn", "identity"),
+	{"internal/core/join", "internal/compat/keyalias"},
+	in("middleware/inbox/internal", "contention", "sqlstore"),
+	{"middleware/inbox", "middleware/inbox/internal/postgres"},
+	stores,
+
+	// Whole messages, and the rows that store them.
+	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
+	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
+	in("internal/storage", "format/numbering", "recovery"),
+
+	// One delivery, from its arrival to its ack.
+	{"internal/core/settle"},
+	{"middleware"},
+	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp"),
+
+	// Features, transports and the router.
+	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},
+	{"middleware/order", "router/internal/direct", "router/internal/startup"},
+	in("router", "activemq", "pubsub", "rabbit"),
+	{"router"},
+}
+
+var operatorsRules = [][]string{
+	in("internal/operate", ".", "input", "problem", "system"),
+	in("internal/operate", "collect", "ledgers", "queues"),
+	in("internal/operate", "claims", "groups"),
+	{"internal/operate/letters", "internal/restore"},
+	in("internal/operate", "health", "trace"),
+	{"internal/operate/visit"},
+}
+
+var entryPoints = [][]string{
+	in("dlq", "console", "erase", "replay"),
+	{"internal/testing/harness"},
+	{"router/service", "router/service/protobuf", "internal/testing/faults"},
+	{"middleware/sekalitest"},
+	{"router/service/servicetest"},
+}
+
+var stores = in("middleware/inbox", "mysqlinbox", "pginbox", "pgxinbox", "redisinbox", "sqliteinbox")
+
+// rigs serve the project's own tests. They may import every package, and no package in order may import them.
+var rigs = append(in("internal/testing", "apicheck", "archtest", "inttest/...", "sdktest/...", "sim", "testkit/..."),
+	"middleware/inbox/internal/sqltest")
+
+// fences forbid imports that the order allows.
+var fences = []struct {
+	from, to []string
+	why      string
+}{
+	{slices.Concat(order...), stores, "only the user's program chooses a store"},
+	{
+		[]string{"dlq/...", "internal/...", "middleware/..."}, []string{"router/..."},
+		"it knows a transport only as a broker.Broker",
+	},
+	{
+		[]string{"router/service"}, []string{"internal/restore"},
+		"a service obeys a recovery, and only its web console takes part in one",
+	},
+}
+
+func in(parent string, names ...string) (folders []string) {
+	for _, name := range names {
+		folders = append(folders, path.Join(parent, name))
+	}
+	return folders
+}
+
+// rank returns the row of a package in order, or -1.
+func rank(name string) int {
+	return slices.IndexFunc(order, func(row []string) bool { return slices.Contains(row, name) })
+}
+
+func checkImport(from, to string) error {
+	if rank(to) < 0 || rank(to) >= rank(from) {
+		return fmt.Errorf("%s imports %s, which is in no earlier row of the order: move the shared code down", from, to)
+	}
+	for _, fence := range fences {
+		if matches(fence.from, from) && matches(fence.to, to) {
+			return fmt.Errorf("%s imports %s: %s", from, to, fence.why)
+		}
+	}
+	return nil
+}
+
+func TestImportsFollowTheOrder(t *testing.T) {
+	all := list(t)
+	for _, name := range ours(all) {
+		if rank(name) < 0 && !isFree(name) && !matches(rigs, name) {
+			t.Errorf("%s has no place: add it to the order", name)
+		}
+	}
+
+	for _, name := range slices.Concat(order...) {
+		p, exists := all[path.Join(module, name)]
+		if !exists {
+			t.Errorf("%s does not exist: take it out of the order", name)
+		}
+		for _, imported := range p.Imports {
+			if err := checkImport(name, folder(imported)); err != nil && strings.HasPrefix(imported, module) {
+				t.Error(err)
+			}
+		}
+	}
+}
+
+func TestAnImportAgainstTheOrderIsRefused(t *testing.T) {
+	for from, to := range map[string]string{
+		"internal/storage/format/wire": "middleware/inbox",
+		"internal/core/settle":         "internal/restore",
+		"router":                       "internal/operate/system",
+		"router/activemq":              "router/rabbit",
+		"dlq/console":                  "router/pubsub",
+		"middleware/outbox":            "middleware/inbox/pginbox",
+		"router/service":               "internal/testing/testkit",
+	} {
+		if checkImport(from, to) == nil {
+			t.Errorf("%s may import %s", from, to)
+		}
+	}
+}
+
+// The order implies this, but a package can be put into the wrong row.
+func TestTheMessagePathLinksNothingOfRestoreOrOperate(t *testing.T) {
+	all := list(t)
+	for _, name := range slices.Concat(messagePath...) {
+		for _, dep := range all[path.Join(module, name)].Deps {
+			if matches([]string{"internal/operate/...", "internal/restore/..."}, folder(dep)) {
+				t.Errorf("%s depends on %s", name, folder(dep))
+			}
+		}
+	}
+}
