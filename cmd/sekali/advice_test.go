@@ -14,8 +14,15 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 func spellsCommand(text string) bool {
@@ -104,6 +111,23 @@ func TestOnlyHeadersWithErrorsGetTheSystem(t *testing.T) {
 		a.message(&dlq.Message{Headers: map[string]any{name: "see sekali status"}}, advice.DLQShow)
 		if strings.Contains(out.String(), "sekali --system shop status") != want {
 			t.Errorf("got:\n%s", &out)
+		}
+	}
+}
+
+func TestMissingTablesNameTheirOwnMigration(t *testing.T) {
+	t.Parallel()
+	db := testkit.Pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "db")))
+	failure := func(_ any, err error) error { return err }
+
+	for want, err := range map[string]error{
+		"sekali calls migrate":    failure(calls.Open(t.Context(), db)),
+		"sekali migrate order":    failure(order.Open(t.Context(), db)),
+		"sekali migrate endpoint": failure(endpoint.Open(t.Context(), db)),
+		"sekali migrate replay":   failure(recovery.Open(t.Context(), db, nil)),
+	} {
+		if got := source.Sentence(err).String(); !strings.Contains(got, want) || strings.Contains(got, "inbox migrate") {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

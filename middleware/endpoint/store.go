@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -38,9 +37,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		fix := advice.CreateTables("call endpoint.Migrate", advice.InboxMigrate)
-		return nil, driver.ConfigErrorf(op, "%w",
-			advice.Errorf("%w: %s, or run: sekali migrate endpoint --apply", ErrNoTable, fix))
+		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate endpoint --apply", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

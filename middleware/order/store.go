@@ -47,9 +47,9 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	found, err := migrations.Open(ctx, db, heldTable.Name, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		fix := advice.CreateTables("call order.Migrate", advice.InboxMigrate)
-		return nil, driver.ConfigErrorf(op, "%w",
-			advice.Errorf("%w: %s, or run the statements of order.Schema", ErrNoTable, fix))
+		fix := advice.Variant("call order.Migrate, or run the statements of order.Schema",
+			advice.CLI, advice.Textf("run %s", advice.Migrate.With("order").Flags("--apply")))
+		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

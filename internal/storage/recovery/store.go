@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -37,9 +36,7 @@ func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*Store, error) {
 	db, err := Tables.Open(ctx, pool, "sekali_sent", log)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		fix := advice.CreateTables("call replay.Migrate", advice.InboxMigrate)
-		return nil, driver.ConfigErrorf(op, "%w",
-			advice.Errorf("%w: %s, or run: sekali migrate replay --apply", ErrNoTable, fix))
+		return nil, driver.ConfigErrorf(op, "%w: call replay.Migrate, or run: sekali migrate replay --apply", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
