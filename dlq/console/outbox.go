@@ -64,9 +64,9 @@ func (h *Handler) changeRefused(r *http.Request, note dlq.Note) (string, error) 
 		return "", err
 	}
 
-	box, ok := d.Outbox.(system.OutboxAdmin)
+	box := d.Admin
 	switch do := r.PostFormValue("do"); {
-	case !ok:
+	case box == nil:
 		return "", errors.New("this console cannot change that outbox: use sekali outbox")
 	case note.Why == "":
 		return "", dlq.ErrNoNote

@@ -89,12 +89,12 @@ func TestEveryLineFitsItsScale(t *testing.T) {
 }
 
 // busy returns a healthy system with a full history.
-func busy(span history.Span, services, statuses int) *snapshot {
+func busy(span history.Span, services, queuesEach int) *snapshot {
 	s, random := &snapshot{Health: health.Health{At: noon, Span: span}}, rand.New(rand.NewPCG(3, 4))
 	for i := range services {
 		in := queues.Instance{Database: "db", Service: fmt.Sprint("service-", i), Process: "host/1", Seen: noon}
 		s.Instances = append(s.Instances, in)
-		for j := range statuses {
+		for j := range queuesEach {
 			name := fmt.Sprintf("queue-%d-%d", i, j)
 			buckets := processed(span, slices.Repeat([]int64{1}, int(time.Duration(span)/span.Step()))...)
 			for k := range buckets {

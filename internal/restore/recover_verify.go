@@ -284,8 +284,8 @@ func (r *recoverer) verifyLetters(ctx context.Context) error {
 		}
 		if lost > 0 {
 			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: %s",
-				where, advice.Plural(lost, "redriven letter"), reopen.Flag("--state", "sent").Flag("--verdict",
-					"new").Why())
+				where, advice.Plural(lost, "redriven letter"),
+				reopen.Flag("--state", "sent").Flag("--verdict", "new").Why())
 		}
 	}
 

@@ -76,13 +76,13 @@ func (w world) advanced(t *testing.T) {
 func (w world) reruns(t *testing.T) {
 	p, r := w.from, w.consumer(t, "reruns", order.Config{}, "again", "other", "first held", "first dead", "conflict")
 	resent := p.send(t, "reruns", "again", 1)
-	record := p.backup(t)
+	loadBackup := p.backup(t)
 
 	r.deliver(resent.Copy(), p.send(t, "reruns", "again", 2), p.send(t, "reruns", "other", 1), p.send(t, "reruns", "conflict", 1))
 	delayed := p.send(t, "reruns", "first held", 1)
 	r.deliver(p.send(t, "reruns", "first held", 2), p.send(t, "reruns", "first dead", 1, "do", "die"))
 	w.collect(r, 1)
-	record()
+	loadBackup()
 	w.advance(t)
 
 	r.deliver(resent) // its row is back in the outbox
@@ -116,11 +116,11 @@ func (w world) reruns(t *testing.T) {
 func (w world) notAdvanced(t *testing.T) {
 	p, r := w.from, w.consumer(t, "hasty", order.Config{}, "twice", "once", "untouched")
 	r.deliver(p.send(t, "hasty", "twice", 1))
-	record := p.backup(t)
+	loadBackup := p.backup(t)
 	r.deliver(p.publish(t, "hasty", "twice", 2, 3)...)
 	r.deliver(p.publish(t, "hasty", "once", 1, 2, 3)...)
 	r.deliver(p.send(t, "hasty", "untouched", 1))
-	record()
+	loadBackup()
 
 	r.deliver(append(p.publish(t, "hasty", "twice", 4, 5, 6), p.send(t, "hasty", "once", 4))...)
 	r.has("twice", 123)

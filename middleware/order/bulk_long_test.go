@@ -29,10 +29,10 @@ func TestManyGroups(t *testing.T) {
 }
 
 func (w world) manyAdvanced(t *testing.T) {
-	const names = 200_000
+	const groupCount = 200_000
 	counter := numbering.Hash(numbering.Name("many", recovery.Of(w.from.out).Database))
 	w.consumer(t, "many", order.Config{})
-	for page := 0; page < names; page += 2000 {
+	for page := 0; page < groupCount; page += 2000 {
 		var rows []string
 		for i := page; i < page+2000; i++ {
 			sum := sha256.Sum256(fmt.Append(nil, "g", i))
@@ -62,7 +62,7 @@ func (w world) manyAdvanced(t *testing.T) {
 
 	t.Logf("%d counters in %s, with %d MB", done.Raised, time.Since(began), heap)
 	testkit.Must(t, err)
-	equal(t, fmt.Sprint(done.Raised, done.Unknown, heap < 100, w.from.next(t, "many", "g199999")), fmt.Sprint(names, " [] true8"))
+	equal(t, fmt.Sprint(done.Raised, done.Unknown, heap < 100, w.from.next(t, "many", "g199999")), fmt.Sprint(groupCount, " [] true8"))
 }
 
 func (w world) manyReleased(t *testing.T) {

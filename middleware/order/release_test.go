@@ -75,9 +75,9 @@ func (w world) existing(t *testing.T) {
 
 	kept := p.publish(t, "careful", "kept", 1, 2)
 	p.send(t, "another stream", "lost", 9)
-	record := p.backup(t)
+	loadBackup := p.backup(t)
 	r.deliver(kept[1], p.publish(t, "careful", "lost", 1, 2)[1])
-	record()
+	loadBackup()
 
 	got := counts(w.release(r, restore.GroupSelection{Anyway: true}, false))
 	for _, want := range []string{
@@ -96,9 +96,9 @@ func (w world) doubts(t *testing.T) {
 	r.deliver(event("retried", 1, "do", "die"), event("retried", 2))
 	r.deliver(newShop(t, "sqlite").producer(t).publish(t, "doubtful", "foreign", 1, 2)[1])
 
-	record := p.backup(t)
+	loadBackup := p.backup(t)
 	r.deliver(p.publish(t, "doubtful", "rerun", 1, 2)[1])
-	record()
+	loadBackup()
 	w.advance(t)
 	r.deliver(p.publish(t, "doubtful", "rerun", 1, 2)...)
 
@@ -149,12 +149,12 @@ func (w world) filledLater(t *testing.T) {
 	p := w.from
 	ahead, r := w.consumer(t, "ahead.story", order.Config{}), w.consumer(t, "behind.story", order.Config{}, "story")
 
-	record := p.backup(t)
+	loadBackup := p.backup(t)
 	first := p.send(t, "story", "story", 1)
 	r.deliver(first.Copy())
 	first.Metadata.Set("name", "no trail")
 	ahead.deliver(first, p.send(t, "story", "story", 2, "name", "no trail"))
-	record()
+	loadBackup()
 	w.advance(t)
 
 	// The sent table has the numbers 3 to 5. The first needs no replay, because its event has a claim.
