@@ -44,7 +44,7 @@ func decoded[T any](s *Service, topic service.Topic[T], events []faults.Event) (
 			continue
 		}
 
-		v, ok, err := s.decode(topic, e.Message.Copy())
+		v, ok, err := s.conn.Decode(topic, e.Message.Copy())
 		if must(s.t, err); ok {
 			value, _ := v.(T)
 			msgs = append(msgs, Message[T]{Value: value, Headers: maps.Clone(e.Message.Metadata), Name: e.Name, At: e.At})

@@ -20,9 +20,9 @@ import (
 
 // Service is a service under test, with a database of its own. It is not safe for concurrent use.
 type Service struct {
-	t      testing.TB
-	app    *faults.App
-	decode harness.Decoder
+	t    testing.TB
+	app  *faults.App
+	conn *harness.Connection // of the first start
 }
 
 // New starts a service that uses database/sql. It ends with t.
@@ -96,9 +96,9 @@ func start[DB, C any](
 		if err != nil {
 			return nil, err
 		}
-		c.Migrate = false    // the first setUp has created the tables that are optional
-		if s.decode == nil { // a restart must not race with Published
-			s.decode = conn.Decode
+		c.Migrate = false  // the first setUp has created the tables that are optional
+		if s.conn == nil { // a restart must not race with Published
+			s.conn = conn
 		}
 
 		return instance{app, setUp(app, pool)}, nil
