@@ -211,7 +211,7 @@ func (r *recoverer) advance(ctx context.Context) error {
 			return err
 		}
 		for _, u := range advanced.Unmapped {
-			r.reportf(Warning, "Left out: %s", u)
+			r.reportf(Warning, "Left out: %s", u.Advice())
 		}
 		r.reportf(Result, "%s: %s advanced.", d.Name, advice.Plural(d.raised, "counter"))
 	}
