@@ -1,5 +1,5 @@
 # Unit tests of the alerts that need a coarse clock.
-rule_files: [../../../../docs/dashboards/alerts.yml]
+rule_files: [../../../../../docs/dashboards/alerts.yml]
 evaluation_interval: 3h
 tests:
   - name: the exporter's alerts last as long as their cause, and that for vanished series ends after a day

@@ -1,5 +1,5 @@
 # Unit tests of the alerts, for "promtool test rules". Each expects all alerts that fire at its time.
-rule_files: [../../../../docs/dashboards/alerts.yml]
+rule_files: [../../../../../docs/dashboards/alerts.yml]
 evaluation_interval: 30s
 tests:
   - name: a service that is scaled to zero has one alert, from the exporter, until it returns
