@@ -73,6 +73,8 @@ type LeftGroups struct {
 	Number int64  `json:"number"`
 }
 
+func (l LeftGroups) String() string { return l.Advice().String() }
+
 // Advice names the groups and the reason.
 func (l LeftGroups) Advice() advice.Text {
 	return advice.Textf("%s, such as %q at number %d: %s", advice.Plural(l.Groups, "group"), l.Group, l.Number, l.Why)

@@ -64,6 +64,8 @@ type Unmapped struct {
 	Fix      advice.Text `json:"fix"`
 }
 
+func (u Unmapped) String() string { return u.Advice().String() }
+
 // Advice names the groups, the reason and the fix.
 func (u Unmapped) Advice() advice.Text {
 	return advice.Textf("%s of %s, such as %q: %s. %s",
