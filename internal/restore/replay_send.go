@@ -127,6 +127,10 @@ func (r *replay) publish(ctx context.Context, msgs []*sent, pace *pace) (b batch
 		if m.formerKey != "" && !r.config.Intact { // so its events and calls get the IDs that they had
 			copies[i].Metadata[wire.HeaderKey] = wire.GivenKey(r.Consumer, m.formerKey)
 		}
+		if r.sel.restored && copies[i].Metadata[wire.HeaderFirstTime] == "" { // its writer lacks KeepSent
+			first := slices.MinFunc([]time.Time{m.at, r.site.restore.At}, time.Time.Compare)
+			copies[i].Metadata[wire.HeaderFirstTime] = wire.FormatFirstTime(first)
+		}
 		b.bytes += len(m.Message.Payload)
 		m.Message.Payload = nil
 	}

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -48,8 +49,8 @@ func (o *Outbox) checkLeader(ctx context.Context, leader relaylease.Holder) {
 	}
 }
 
-// remove takes rows that were sent out of the outbox. The marker of each row decides whether it moves to sekali_sent, not
-// the setting of this relay. If they cannot move, they stay: see relay.deleteSent.
+// remove takes rows that were sent out of the outbox. A row moves to sekali_sent if its writer or this relay has KeepSent,
+// for the longer period. If rows cannot move, they stay: see relay.deleteSent.
 func (r *relay) remove(ctx context.Context, rows []*row) error {
 	if len(rows) == 0 {
 		return nil
@@ -58,7 +59,8 @@ func (r *relay) remove(ctx context.Context, rows []*row) error {
 
 	var kept, others []*row
 	for _, row := range rows {
-		if row.keep > 0 {
+		row.keep = max(row.keep, int64(r.outbox.config.KeepSent/time.Second))
+		if row.keepable && row.keep > 0 {
 			kept = append(kept, row)
 		} else {
 			others = append(others, row)

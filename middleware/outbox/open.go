@@ -63,7 +63,7 @@ type Config struct {
 	// needs an event_id. Outside a claim and in observe mode, IDs are not derived. Set it in producers and consumers, see
 	// docs/operations/recovery.md.
 	//
-	// The writer's setting counts, whichever relay sends the row; a relay of an older release keeps nothing. Delayed
+	// Of the writer's and the relay's setting, the longer counts; a relay of an older release keeps nothing. Delayed
 	// retries, replayed messages and replies to a reply address are not kept. Messages that AllowUnroutable drops are
 	// kept, and those set aside once they are sent. If sekali_sent is missing or refuses rows, the relay stops after one
 	// page until it can keep that page. Defaults to 0: none of this.

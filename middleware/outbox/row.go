@@ -24,6 +24,7 @@ type row struct {
 	size                           int64
 	writer                         outboxrow.Signature // set by message
 	keep                           int64               // seconds, likewise
+	keepable                       bool                // set by message, see outboxrow.Keepable
 
 	// Only while it is written:
 	timer   *timer
@@ -61,6 +62,7 @@ func newRow(topic, event string, msg *message.Message, metadata url.Values) *row
 func (r *row) message() (topic string, msg *message.Message) {
 	msg, stored := outboxrow.Message(r.eventID, r.uuid, r.metadata, r.payload)
 	r.writer, r.keep = outboxrow.ReadSignature(stored), outboxrow.ReadKeep(stored)
+	r.keepable = outboxrow.Keepable(stored)
 	outboxrow.Address(msg, stored)
 	return decode(r.topic), msg
 }

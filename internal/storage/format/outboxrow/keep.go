@@ -16,11 +16,14 @@ func SetKeep(metadata url.Values, d time.Duration) {
 	metadata.Set(wire.MetadataKeep, strconv.FormatInt(int64(d/time.Second), 10))
 }
 
-// ReadKeep returns for how many seconds a row is kept after it is sent. Retries, replayed messages and replies go to
-// one queue, not to the consumers of a topic, so they are never kept.
+// Keepable is false for retries, replayed messages and replies. They go to one queue, not to the consumers of a topic.
+func Keepable(stored url.Values) bool {
+	return !stored.Has(wire.HeaderQueue) && !stored.Has(wire.HeaderReplay) && !stored.Has(wire.HeaderReply)
+}
+
+// ReadKeep returns for how many seconds the writer of a row wants it kept after it is sent.
 func ReadKeep(stored url.Values) int64 {
-	if !stored.Has(wire.MetadataKeep) ||
-		stored.Has(wire.HeaderQueue) || stored.Has(wire.HeaderReplay) || stored.Has(wire.HeaderReply) {
+	if !stored.Has(wire.MetadataKeep) {
 		return 0
 	}
 	seconds, _ := strconv.ParseInt(stored.Get(wire.MetadataKeep), 10, 64)
