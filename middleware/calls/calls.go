@@ -79,6 +79,10 @@ type Config struct {
 	// handler's answer of the same type, so the two must have equal fingerprints, or consumers see a conflict. FindAfter
 	// applies to it. It does not work with a bare Inbox.Do, which has no message. Defaults to nil.
 	FindBy func(ctx context.Context, request *message.Message) (*message.Message, error)
+	// StableReference declares that FindBy's reference is the same when the handler that publishes the message runs again.
+	// An order number from that handler's input is stable, and so is service.NewID; a random ID, a sequence or the time
+	// is not. Defaults to false: after a restore, a call whose message was published again is uncertain.
+	StableReference bool
 }
 
 // searches reports whether the service can be asked what it did.
@@ -147,6 +151,10 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 	}
 
 	m := &caller{ledger: l, config: c, outbox: outbox, link: recovery.Of(outbox), answers: answers}
+	if m.link.On() && c.FindBy != nil && !c.StableReference && !c.MayRepeat {
+		c.Logger.Warn("after a restore, FindBy cannot decide the calls whose messages are published again: " +
+			"make its reference the same in every run, as service.NewID is, and set StableReference")
+	}
 	if c.Rate > 0 {
 		m.limiter = rate.NewLimiter(min(rate.Limit(c.Rate), rate.Inf), 1)
 	}

@@ -66,7 +66,7 @@ func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 // conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain. With
 // MayRepeat, it stays open for a redrive.
 func (r *run) conclude(ctx context.Context, reason error) error {
-	if r.config.searches() {
+	if r.canSearch(r.row) {
 		wait := time.Until(r.row.quiet) + r.config.FindAfter
 		settled := wait <= holdLimit && backoff.Sleep(ctx, max(0, wait)) == nil
 
@@ -98,8 +98,13 @@ func uncertain(r row) error {
 	}
 	switch {
 	case j.Forgotten:
+		decides := "calls.Config.FindBy would decide"
+		if r.repeated {
+			decides = "a handler that ran again has published it, so do not search by an ID that it generates; " +
+				"if the reference is the same in every run, " + decides + " with StableReference"
+		}
 		what = "the content of the message (a restore of the database may have lost requests, with the key " + what +
-			" or with others; calls.Config.FindBy would decide)"
+			" or with others; " + decides + ")"
 	case j.Unkeyed || j.Unrecorded || !j.Read && len(j.Keys()) == 0:
 		what += " (it may not have got this key: also search by the content of the message)"
 	}

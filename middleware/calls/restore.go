@@ -26,6 +26,7 @@ type arrival struct {
 	origin    string         // see txn.Scope
 	firstTime time.Time      // zero if the producer does not send it
 	replayed  bool
+	repeated  bool // see wire.HeaderRepeated
 	asNew     bool // an operator wants a second effect
 }
 
@@ -42,6 +43,7 @@ func arrivalOf(ctx context.Context) arrival {
 
 	in.firstTime, _ = headers.ParseFirstTime(header(headers.HeaderFirstTime))
 	in.replayed = header(headers.HeaderReplay) != ""
+	in.repeated = header(headers.HeaderRepeated) != ""
 	in.asNew = headers.HasRedriveMark(header(headers.HeaderKey))
 	return in
 }
@@ -100,7 +102,7 @@ func (m *caller) inDoubt(in arrival, restore recovery.Restore) bool {
 	switch {
 	case restore.ID == 0:
 		return false
-	case in.firstTime.IsZero() && in.replayed, !in.firstTime.IsZero() && !in.firstTime.After(restore.At):
+	case in.firstTime.IsZero() && in.replayed, !in.firstTime.IsZero() && restore.Repeats(in.firstTime):
 		return true
 	case m.config.FindBy == nil, in.asNew:
 		return false
@@ -113,6 +115,14 @@ func (m *caller) inDoubt(in arrival, restore recovery.Restore) bool {
 		keep = m.link.Keep
 	}
 	return restore.Now.Before(restore.At.Add(cmp.Or(keep, defaultSearchPeriod)))
+}
+
+// canSearch reports whether a search says anything about a call. Repeated work may have generated another reference than
+// the lost request had. Then FindBy misses that request, or finds the request of another message.
+func (m *caller) canSearch(r row) bool {
+	unstable := m.config.FindBy != nil && !m.config.StableReference && r.repeated && r.journal.Forgotten
+
+	return m.config.searches() && !unstable
 }
 
 // doubt rewrites the row of a call that may have gone on in the time that a restore has lost.

@@ -25,6 +25,7 @@ type row struct {
 	key      string // for the provider
 	first    bool   // the call begins anew: no earlier request counts
 	edited   bool   // with MayRepeat: it does so because its message has changed
+	repeated bool   // repeated work has published the message of this delivery
 	answer   []byte
 	metadata map[string]string // of an operator's answer
 	until    time.Time
@@ -49,13 +50,13 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 	}
 
 	err = m.ledger.db.Write(ctx, func(q *sqldb.Tx) error {
-		next, r = m.read(q, c, key)
+		next, r = m.read(q, c, in, key)
 		if ended := next == conflict || next == settled || next == answered; restores != nil && !ended {
 			restore := restores.RestoreIn(q)
 			if m.inDoubt(in, restore) && r.journal.Restore != restore.At.UnixMicro() &&
 				r.key != callanswer.PointerKey && !r.edited {
 				m.doubt(q, c, in, r, restore.At)
-				next, r = m.read(q, c, key)
+				next, r = m.read(q, c, in, key)
 			}
 		}
 
@@ -87,14 +88,14 @@ func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted b
 }
 
 // read locks the row of a stored key, and returns what it asks for.
-func (m *caller) read(q *sqldb.Tx, c inbox.Claim, key string) (step, row) {
+func (m *caller) read(q *sqldb.Tx, c inbox.Claim, in arrival, key string) (step, row) {
 	content := "NULL"
 	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
 		content = "content_print"
 	}
 
 	var s stored
-	r := row{began: time.Now(), home: key, located: key}
+	r := row{began: time.Now(), home: key, located: key, repeated: in.repeated}
 	into := []any{
 		&r.id, &s.prints.Fingerprint, &s.prints.Content, &r.key, &r.requests, &s.state, &r.answer, &s.searchable,
 		&s.ahead, sqldb.Micros{Into: &r.firstAt}, sqldb.Micros{Into: &s.keyUntil},
@@ -126,6 +127,7 @@ type stored struct {
 // applyPolicy collects the facts for policy.decide, and records the decision in r.
 func (m *caller) applyPolicy(c inbox.Claim, r *row, s stored) step {
 	p, now := m.policy(), time.Now()
+	p.searches = m.canSearch(*r)
 	if since := m.learningSince.Load(); since != nil {
 		p.learningFor = now.Sub(*since)
 	}

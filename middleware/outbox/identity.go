@@ -66,7 +66,11 @@ func (p publication) row(msg *message.Message, later *timer) (*row, error) {
 		return nil, err
 	}
 	if later = cmp.Or(later, delay); p.outbox.config.KeepSent > 0 {
-		metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(p.firstTime(cause, later)))
+		first := p.firstTime(cause, later)
+		metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(first))
+		if restore, _ := p.outbox.link.Known(); restore.Repeats(first) {
+			metadata.Set(wire.HeaderRepeated, "1")
+		}
 		outboxrow.SetKeep(metadata, p.outbox.config.KeepSent)
 	}
 
@@ -271,7 +275,7 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 
 	for name, value := range msg.Metadata {
 		switch name {
-		case eventID, identity.TopicsHeader, wire.HeaderInherited:
+		case eventID, identity.TopicsHeader, wire.HeaderInherited, wire.HeaderRepeated:
 		case wire.HeaderCauseConsumer, wire.HeaderCauseKey, wire.HeaderCausePath:
 		default:
 			if !wire.Ours(name) && !wire.Broker(name) {

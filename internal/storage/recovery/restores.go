@@ -31,6 +31,9 @@ type Restore struct {
 	Changed, Now time.Time
 }
 
+// Repeats reports whether work with a first time may have run in the period that the restore has lost.
+func (r Restore) Repeats(first time.Time) bool { return r.ID != 0 && !first.After(r.At) }
+
 // Restore returns the latest restore.
 func (s *Store) Restore(ctx context.Context) (r Restore, err error) {
 	err = s.DB.Poll(ctx, func(q *sqldb.Tx) { r = s.RestoreIn(q) })

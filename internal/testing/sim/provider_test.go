@@ -77,7 +77,7 @@ func (c providerClient) config() calls.Config {
 		Remembers: c.plan.contract.remembers, FindAfter: c.plan.contract.findAfter, MayRepeat: c.plan.contract.mayRepeat,
 	}
 	if config.FindAfter > 0 {
-		config.FindBy = service.FindBy(charge, paid, c.search)
+		config.FindBy, config.StableReference = service.FindBy(charge, paid, c.search), true
 	}
 
 	return config

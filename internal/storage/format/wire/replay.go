@@ -6,6 +6,10 @@ import "time"
 // of the message can have been delivered before it. It belongs to the event, so it lacks Prefix.
 const HeaderFirstTime = "sekali_first_time"
 
+// HeaderRepeated marks an event of repeated work: its producer's database was restored after the event's first time. An
+// earlier run of the handler may have published other values. Like HeaderFirstTime, it belongs to the event.
+const HeaderRepeated = "sekali_repeated"
+
 // HeaderReplay marks a message that a replay sent. Its retries keep the mark, and the messages that it causes do not.
 const HeaderReplay = Prefix + "replay"
 

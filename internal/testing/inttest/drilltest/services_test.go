@@ -119,6 +119,7 @@ func (p *program) billing() {
 
 	service.HandleCall(p.app, charges, charged, p.charge, calls.Config{
 		Timeout: 5 * time.Second, Remembers: service.Day, OnlyTransport: true, FindBy: service.FindBy(charges, charged, p.find),
+		StableReference: true,
 	}, service.Options{Concurrency: 8})
 	service.Handle(p.app, charged, func(ctx context.Context, e event) error {
 		_, err := p.app.Cancel(ctx, e.group())

@@ -1,0 +1,86 @@
+package replay_test
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// bank counts charges, and can be searched by their references.
+type bank struct {
+	references sync.Map
+	charges    atomic.Int64
+}
+
+func (b *bank) charge(_ context.Context, reference string) (any, error) {
+	b.references.Store(reference, true)
+	b.charges.Add(1)
+
+	return struct{}{}, nil
+}
+
+func (b *bank) find(_ context.Context, reference string) (any, bool, error) {
+	_, found := b.references.Load(reference)
+	return struct{}{}, found, nil
+}
+
+func TestFindByDecidesRepeatedWorkOnlyWithAStableReference(t *testing.T) {
+	t.Parallel()
+	const orders = 3
+	for name, c := range map[string]struct {
+		reference           func(order string, run int64) string
+		stable, plainWriter bool
+	}{
+		"a new ID":                   {reference: func(_ string, run int64) string { return fmt.Sprint(run) }},
+		"the ID of another order":    {reference: func(_ string, run int64) string { return fmt.Sprint(run % (orders - 1)) }},
+		"a declared order number":    {reference: func(order string, _ int64) string { return order }, stable: true},
+		"a cause without first time": {reference: func(_ string, run int64) string { return fmt.Sprint(run) }, plainWriter: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, provider := newRig(t, "sqlite", uncounted), new(bank)
+			charge, noAnswer := service.Topic[string]{Name: "charge"}, service.Topic[any]{}
+			var runs atomic.Int64
+			r.setFail(func(ctx context.Context, order string) error {
+				return charge.Publish(ctx, r.stock.App, c.reference(order, runs.Add(1)))
+			})
+
+			var log testkit.Log
+			r.config.Logger, r.stock.config.Logger = log.Logger(), log.Logger()
+			r.stock.config.Router.Stack.Delays = []time.Duration{time.Second}
+			first := r.stock.handle
+			r.stock.handle = func(app *service.App) {
+				first(app)
+				service.HandleCall(app, charge, noAnswer, provider.charge, calls.Config{
+					FindBy: service.FindBy(charge, noAnswer, provider.find), StableReference: c.stable,
+					Timeout: 2 * time.Second, FindAfter: time.Millisecond,
+				}, service.Options{})
+			}
+
+			r.start().place(orders)
+			r.awaitClaims(2 * orders)
+			r.stock.stop()
+			testkit.Exec(t, r.stock.db, "DELETE FROM processed_messages", "DELETE FROM sekali_calls", "DELETE FROM sekali_sent")
+			if c.plainWriter {
+				testkit.Exec(t, r.orders.db, "UPDATE sekali_sent SET metadata = replace(metadata, 'sekali_first_time', 'other')")
+			}
+
+			err := r.recoverStock()
+			if n := provider.charges.Load(); n != orders || (err == nil) != c.stable {
+				t.Fatalf("%d charges and the error %v after:\n%s", n, err, log.String())
+			}
+			if warned := log.Count("and set StableReference") > 0; warned == c.stable {
+				t.Errorf("the start has warned: %t", warned)
+			}
+			if !c.stable {
+				testkit.Says(t, log.String(), "3 uncertain calls", "do not search by an ID that it generates")
+			}
+		})
+	}
+}
