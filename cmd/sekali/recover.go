@@ -31,11 +31,12 @@ before their services start. Its steps:
   gaps      releases groups whose messages exist nowhere; asks without --yes
   copies    sends the messages again that share a key, so conflicts come back
   unread    lists the topics that no known consumer reads, which it may have
+  overtaken lists the failed messages that the replay went on without
   verify    reconciles, and lists uncertain calls and dead letters
 
-The replay keeps the order of sending, with causes before their answers. Messages of
-different queues can swap if they were sent within 0.1 s, or within a 5,000th of the lost
-period. Timers wait, because the backup has some that were cancelled since, and the service
+The replay keeps the order of sending, with causes before their answers. A message waits
+until the earlier ones are handled, or have failed; --window is faster, but lets messages
+swap. Timers wait, because the backup has some that were cancelled since, and the service
 cannot publish other numbered messages meanwhile.
 
 Repeat the changes that were accepted after the backup, and start the latest version.
@@ -71,6 +72,7 @@ func (a *app) recoverCommand() *cobra.Command {
 	fs.BoolVar(&config.DryRun, "dry-run", false, "only check and count")
 	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, may be purged, or were handled without KeepSent")
 	fs.Var((*duration)(&config.Wait), "wait", "how long each step may wait")
+	fs.Var((*duration)(&config.Window), "window", "replay the messages that were sent within this time together")
 	fs.StringArrayVar(&config.Skip, "skip", nil, "do not wait or ask in this `step`; can be repeated")
 	fs.BoolVar(&config.Abandon, "abandon", false, "give the recovery up, and let the services work")
 

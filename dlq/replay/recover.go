@@ -39,6 +39,9 @@ type Recovery struct {
 	Force bool
 	// Wait limits each wait. Defaults to 10 min.
 	Wait time.Duration
+	// Window replays the messages that were sent within this time together, which is faster, but may swap them. Defaults
+	// to 0: a message waits for those that were sent before it.
+	Window time.Duration
 }
 
 // Recover does what "sekali recover" does, and logs its steps. Pass all services, and of c only Broker, Letters and Logger.
@@ -55,6 +58,7 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 		err = restore.Recover(ctx, system, restore.RecoverConfig{
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
 			Declared: restore.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
+			Window:  r.Window,
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
 			Report: func(s restore.RecoverStep) {

@@ -44,6 +44,7 @@ type comparison struct {
 	state     *queueState
 	unreached error     // the broker's
 	now       time.Time // by its database's clock, as all times here
+	nowRead   time.Time // when now was read, by the clock of this process
 	seed      maphash.Seed
 
 	// The first pass sets these.

@@ -182,6 +182,7 @@ func (l *lookup) receipts(ctx context.Context, page []*sent) error {
 
 func (m *sent) setReceipt(r recovery.Receipt) {
 	m.key, m.due, m.failed = cmp.Or(m.key, r.Key), later(m.due, r.RetryAt), !r.RetryAt.IsZero()
+	m.failedAt = r.FailedAt
 	if r.Skipped {
 		m.fate = skipped
 	}

@@ -93,17 +93,20 @@ func (c *comparison) replayed() time.Time {
 	return later(c.actions[audit.ActionReplay], c.actions[audit.ActionReplayEnd])
 }
 
+// clock returns the present time of the consumer's database.
+func (c *comparison) clock() time.Time { return c.now.Add(time.Since(c.nowRead)) }
+
 func (c *comparison) readClocks(ctx context.Context) (err error) {
 	if c.now, err = c.site.Inbox.Clock(ctx); err != nil {
 		return err
 	}
 
-	read := time.Now()
+	c.nowRead = time.Now()
 	for _, p := range c.producers {
 		if err := p.refresh(ctx); err != nil {
 			return err
 		}
-		if p.behind = c.now.Add(time.Since(read)).Sub(p.Now); p.behind.Abs() < maxSkew {
+		if p.behind = c.clock().Sub(p.Now); p.behind.Abs() < maxSkew {
 			p.behind = 0
 		}
 	}

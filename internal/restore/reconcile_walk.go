@@ -55,6 +55,8 @@ type sent struct {
 	// due is when it last entered the queue, or will. failed says that this was after a failure.
 	due    time.Time
 	failed bool
+	// failedAt is when its consumer recorded that failure.
+	failedAt time.Time
 	// repeated: the event was kept again later, and that copy stands for both.
 	repeated bool
 	// inTurn: it is ordered, and waits for no earlier number.

@@ -22,25 +22,26 @@ const DefaultRecoverWait = 10 * time.Minute
 
 // The steps of a recovery, in their order. After the loss of a broker, it has only check, start, replay and verify.
 const (
-	stepCheck    = "check"
-	stepHold     = "hold"
-	stepDrain    = "drain"
-	stepCounters = "counters"
-	stepStart    = "start"
-	stepMoves    = "moves"
-	stepReplay   = "replay"
-	stepResume   = "resume"
-	stepCatchUp  = "catch-up"
-	stepGaps     = "gaps"
-	stepCopies   = "copies"
-	stepUnread   = "unread"
-	stepVerify   = "verify"
+	stepCheck     = "check"
+	stepHold      = "hold"
+	stepDrain     = "drain"
+	stepCounters  = "counters"
+	stepStart     = "start"
+	stepMoves     = "moves"
+	stepReplay    = "replay"
+	stepResume    = "resume"
+	stepCatchUp   = "catch-up"
+	stepGaps      = "gaps"
+	stepCopies    = "copies"
+	stepUnread    = "unread"
+	stepOvertaken = "overtaken"
+	stepVerify    = "verify"
 )
 
-// skippable are the steps that wait, and those that ask about topics.
-var skippable = []string{stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCatchUp, stepUnread}
+// skippable are the steps that wait, and those that ask.
+var skippable = []string{stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCatchUp, stepUnread, stepOvertaken}
 
-func waits(step string) bool { return step != stepMoves && step != stepUnread }
+func waits(step string) bool { return step != stepMoves && step != stepUnread && step != stepOvertaken }
 
 // ErrUnfinished is in the error of a recovery that needs an operator: a wait has timed out, or problems are left.
 var ErrUnfinished = errors.New("the recovery needs an operator")
@@ -65,6 +66,8 @@ type RecoverConfig struct {
 	Force bool
 	// Wait limits each wait. Defaults to DefaultRecoverWait.
 	Wait time.Duration
+	// Window replays the messages that were sent within this time together. Defaults to 0: those of one page of a relay.
+	Window time.Duration
 	// Skip names the steps that neither wait nor ask.
 	Skip []string
 	// Confirm is asked before the first change, and its error ends the recovery. It may be nil.
@@ -106,6 +109,7 @@ type recoverer struct {
 	readers  []groups.Reader // of the restored producers, in other databases
 	planned  Replayed        // after the loss of a broker
 	missing  bool            // messages are, after the recovery
+	failures failures
 	problems int
 }
 
@@ -156,7 +160,7 @@ func (r *recoverer) steps() []step {
 	return []step{
 		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
 		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp}, {stepGaps, r.gaps},
-		{stepCopies, r.copies}, {stepUnread, r.unread}, {stepVerify, r.verify},
+		{stepCopies, r.copies}, {stepUnread, r.unread}, {stepOvertaken, r.listOvertaken}, {stepVerify, r.verify},
 	}
 }
 
@@ -175,6 +179,8 @@ func (c RecoverConfig) Check() error {
 		return errors.New("name the restored databases, or say that the broker was lost")
 	case c.LostBroker && (c.Abandon || !c.At.IsZero() || !c.BackupAt.IsZero() || len(c.KeyRuleChanges) > 0):
 		return errors.New("a lost broker has no recorded restore, so there is no time to give, and nothing to abandon")
+	case c.Window < 0:
+		return errors.New("the window must not be negative")
 	case c.Wait < 0:
 		return errors.New("the time to wait must not be negative")
 	case !c.DryRun && (strings.TrimSpace(c.Note.Who) == "" || strings.TrimSpace(c.Note.Why) == ""):

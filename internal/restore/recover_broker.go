@@ -71,6 +71,16 @@ func (r *recoverer) hasQueue(ctx context.Context, c *comparison, since time.Time
 
 // refill replays to all consumers.
 func (r *recoverer) refill(ctx context.Context) error {
+	var topics []string
+	for _, one := range r.planned.replays {
+		topics = append(topics, one.Topics...)
+	}
+	for _, d := range r.Databases {
+		if err := r.awaitRelay(ctx, d, topics, "those that the lost broker had confirmed stay lost"); err != nil {
+			return err
+		}
+	}
+
 	replayed, err := r.send(ctx, Selection{}, nil)
 	if err != nil {
 		return err

@@ -68,6 +68,13 @@ func (r *recoverer) replay(ctx context.Context) error {
 		return nil
 	}
 
+	if err := r.awaitProducers(ctx, all); err != nil {
+		return err
+	}
+	if err := r.readFailures(ctx); err != nil {
+		return err
+	}
+
 	var total int64
 	var before, last round
 	seen := make(map[*restored]int64) // the last row of sekali_sent
@@ -93,6 +100,9 @@ func (r *recoverer) replay(ctx context.Context) error {
 		total += last.sent
 	}
 	r.reportf(Result, "%s replayed to %s.", advice.Plural(total, "message"), namesOf(all))
+	if r.Window > 0 {
+		r.reportf(Warning, "Messages that were sent within %s of each other may have swapped.", r.Window)
+	}
 
 	return nil
 }
@@ -120,12 +130,18 @@ func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool
 	seed, lacking := maphash.MakeSeed(), make(map[uint64]bool)
 	result.heldBack = make(map[row]bool)
 	note := func(one *replay, m *sent) bool {
+		if r.failures.overtaken[one.eventOf(m)] {
+			return false
+		}
 		for _, name := range one.names {
 			lacking[maphash.Comparable(seed, wire.Cause{Consumer: name, Key: m.key})] = m.key != "" && one.riskOf(m) == safe
 		}
 		return true
 	}
 	ready := func(one *replay, m *sent) bool {
+		if r.failures.overtaken[one.eventOf(m)] { // it has its own retries
+			return false
+		}
 		waits := slices.ContainsFunc(wire.LineageOf(m.Message.Metadata.Get), func(c wire.Cause) bool {
 			return lacking[maphash.Comparable(seed, c)] && (c.Key != m.key || !slices.Contains(one.names, c.Consumer))
 		})
@@ -166,9 +182,11 @@ func (r *recoverer) round(ctx context.Context, all []*restored, causesFirst bool
 	}
 
 	const risk = "timers that they cancel may fire, and newer messages overtake them"
-	err = r.handled(ctx, risk, func(_ *replay, m *sent) bool { return m.fate.accounted() }, replays...)
+	if err := r.handled(ctx, risk, r.failures.letsPass, replays...); err != nil {
+		return result, err
+	}
 
-	return result, err
+	return result, r.recordOvertaken(ctx)
 }
 
 // repeatedWork reports whether the restored databases have sent each other more messages of chains that began before the
@@ -185,15 +203,7 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 		if err != nil {
 			return false, d.Unreachable(system.PartDatabase, err)
 		}
-		err = r.await(ctx, "timers that they cancel may fire", func(ctx context.Context) (advice.Text, error) {
-			n, err := d.store.Unsent(ctx, topics, bounds.Now)
-			if n == 0 {
-				return nil, err
-			}
-			return advice.Textf("The outbox of %s has %s to send: see %s",
-				d.Name, advice.Plural(n, "message"), advice.Status), err
-		})
-		if err != nil {
+		if err := r.awaitRelay(ctx, d.Database, topics, "timers that they cancel may fire"); err != nil {
 			return false, err
 		}
 
@@ -217,6 +227,54 @@ func (r *recoverer) repeatedWork(ctx context.Context, all []*restored, seen map[
 	return more, nil
 }
 
+// awaitRelay waits until the present rows of some topics have left an outbox. A relay keeps a message only after the
+// broker's confirm, so a replay cannot see every message that was delivered, or lost, until then.
+func (r *recoverer) awaitRelay(ctx context.Context, d system.Database, topics []string, risk string) error {
+	store, err := d.SentStore(ctx)
+	if store == nil || len(topics) == 0 {
+		return err
+	}
+	bounds, err := store.Bounds(ctx)
+	if err != nil {
+		return d.Unreachable(system.PartDatabase, err)
+	}
+
+	return r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
+		n, err := store.Unsent(ctx, topics, bounds.Now)
+		if n == 0 {
+			return nil, err
+		}
+		return advice.Textf("The outbox of %s has %s to send: see %s", d.Name, advice.Plural(n, "message"), advice.Status), err
+	})
+}
+
+// awaitProducers is awaitRelay for the intact databases. If no relay runs, the next one sends the rows again anyway.
+func (r *recoverer) awaitProducers(ctx context.Context, consuming []*restored) error {
+	var topics []string
+	for _, d := range consuming {
+		topics = append(topics, d.topics...)
+	}
+
+	for _, d := range r.Databases {
+		store, _ := d.SentStore(ctx) // checkOthers has opened it
+		if store == nil || slices.Contains(r.Restored, d.Name) {
+			continue
+		}
+		relaying, err := store.Relaying(ctx)
+		if err != nil {
+			return d.Unreachable(system.PartDatabase, err)
+		}
+		if !relaying {
+			continue
+		}
+		if err := r.awaitRelay(ctx, d, topics, "those that the lost database had handled stay lost"); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
 func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, *sent) bool) (Replayed, error) {
 	said := time.Now()
 	c := ReplayConfig{
@@ -226,6 +284,9 @@ func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, 
 				text := advice.Textf("%d of %s are sent.", p.Sent, advice.Plural(p.Total, "message"))
 				if p.Waiting != nil {
 					text = advice.Textf("%s %s", text, p.Waiting)
+				} else if !r.LostBroker && r.Window == 0 {
+					text = advice.Textf("%s If their order does not matter, interrupt this, and go faster: %s",
+						text, r.command("--window", "1m"))
 				}
 				r.reportf(Waiting, "%s", text)
 				said = time.Now()
@@ -234,8 +295,12 @@ func (r *recoverer) send(ctx context.Context, sel Selection, only func(*replay, 
 	}
 	if !r.LostBroker && !slices.Contains(r.Skip, r.step) { // after a lost broker, each wait would be one for live traffic
 		c.between = func(ctx context.Context, pending func(context.Context) (advice.Text, error)) error {
-			return r.await(ctx, "messages of one queue may overtake older ones of another, or of the same key", pending)
+			if err := r.await(ctx, "messages may overtake older ones", pending); err != nil {
+				return err
+			}
+			return r.recordOvertaken(ctx)
 		}
+		c.window, c.letsPass = r.Window, r.failures.letsPass
 	}
 
 	replayed, err := Replay(ctx, r.System, sel, c)

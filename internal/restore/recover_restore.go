@@ -78,12 +78,13 @@ func (r *recoverer) hold(ctx context.Context) error {
 			return d.Unreachable(system.PartDatabase, err)
 		}
 
-		// An instance that runs obeys only after a while, and then its handlers must end.
+		// An instance that runs obeys only after a while, and then its handlers must end. No work may begin before
+		// the time of the restore, which tells lost work from new work.
 		wait := 2 * recovery.Notice
 		if d.running && len(d.topics) > 0 {
 			wait += handlerTime
 		}
-		end := time.Now().Add(d.restore.Changed.Add(wait).Sub(d.restore.Now))
+		end := time.Now().Add(later(d.restore.Changed.Add(wait), d.restore.At).Sub(d.restore.Now))
 
 		err = r.await(ctx, "handlers that still run may repeat numbers", func(context.Context) (advice.Text, error) {
 			if time.Until(end) <= 2*recovery.Notice {

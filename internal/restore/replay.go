@@ -45,6 +45,9 @@ type ReplayConfig struct {
 	only    func(*replay, *sent) bool // chooses among the messages that are not accounted for
 	// between is called before each window of time, and before a second content of a key. It waits until pending says nothing.
 	between func(ctx context.Context, pending func(context.Context) (advice.Text, error)) error
+	// With between, window is RecoverConfig.Window, and letsPass says whether the next window may follow a message.
+	window   time.Duration
+	letsPass func(*replay, *sent) bool
 }
 
 // ReplayProgress is the state of a running replay.

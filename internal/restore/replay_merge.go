@@ -13,8 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// The replays to several consumers advance together, in windows of the time of sending. A long period has wider windows,
-// because a recovery waits after each.
+// The replays to several consumers advance together, in windows of the time of sending. A long period has wider windows.
+// A recovery, which waits after each window, chooses its own width.
 const (
 	minWindow  = 100 * time.Millisecond
 	maxWindows = 5000
@@ -108,7 +108,12 @@ func sendAll(ctx context.Context, replays []*replay, pace *pace) (err error) {
 		}
 	}
 
-	return merge(ctx, all, max(minWindow, last.Sub(first)/maxWindows), pace)
+	window := max(minWindow, last.Sub(first)/maxWindows)
+	if pace.config.between != nil { // the messages of one page of a relay have one time
+		window = max(pace.config.window, time.Nanosecond)
+	}
+
+	return merge(ctx, all, window, pace)
 }
 
 func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace) error {
@@ -130,16 +135,38 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 			}
 		}
 
-		var end time.Time
-		if slices.SortFunc(active, func(a, b *sender) int { return a.page[0].at.Compare(b.page[0].at) }); len(active) > 1 {
-			end = later(active[0].page[0].at.Add(window), active[1].page[0].at)
-		}
+		slices.SortFunc(active, func(a, b *sender) int { return a.page[0].at.Compare(b.page[0].at) })
+		end := windowEnd(active, window)
 		for _, s := range active {
 			if err := s.sendBefore(ctx, end, pace); err != nil {
 				return fmt.Errorf("replay to %q: %w", s.Consumer, err)
 			}
 		}
 	}
+}
+
+// windowEnd returns the end of the next window, or zero for all that is left. active is sorted by the next message.
+func windowEnd(active []*sender, window time.Duration) time.Time {
+	end := active[0].page[0].at.Add(window)
+	switch {
+	case active[0].needsWindows():
+		return end
+	case len(active) == 1:
+		return time.Time{}
+	}
+
+	return later(end, active[1].page[0].at)
+}
+
+// needsWindows reports whether only the replay keeps the messages of this queue in order. A message may have been sent
+// because an earlier one had committed, and concurrent handlers would swap the two.
+func (s *sender) needsWindows() bool {
+	return s.config.between != nil && s.ordered == nil && !ledgers.MakesCalls(s.consumer)
+}
+
+// over reports whether the next window may follow a message. After a failure, an ordered group waits by itself.
+func (s *sender) over(m *sent) bool {
+	return s.ordered != nil && s.taken(m) || s.config.letsPass(s.replay, m)
 }
 
 // untaken says which consumer has yet to deal with what it was sent, or is "". Calls do not count: they are slow, and
@@ -156,7 +183,7 @@ func untaken(ctx context.Context, all []*sender) (pending advice.Text, err error
 			if err := look.resolve(ctx, b.msgs); err != nil {
 				return nil, s.site.Unreachable(system.PartDatabase, err)
 			}
-			if rest := slices.DeleteFunc(slices.Clone(b.msgs), s.taken); len(rest) > 0 {
+			if rest := slices.DeleteFunc(slices.Clone(b.msgs), s.over); len(rest) > 0 {
 				b.msgs = rest
 				return s.lags(ctx, int64(len(rest)), 0), nil
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -24,6 +25,8 @@ const (
 	// poll is how often a busy relay looks for messages of other processes, and idlePoll how often an idle one does.
 	poll     = 30 * time.Millisecond
 	idlePoll = 400 * time.Millisecond
+	// replayPoll replaces poll during a recovery, whose replay waits for the relay in each window.
+	replayPoll = 3 * time.Millisecond
 	// The waits after a failure of the database or the broker.
 	failFirst = 100 * time.Millisecond
 	failLimit = 5 * time.Second
@@ -147,7 +150,8 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	// What was begun is finished when ctx ends, because a message whose result is not known is sent again.
 	begun, cancel := lasting(ctx)
 	defer cancel()
-	if _, err := r.outbox.link.Restore(begun); err != nil { // so that a process without messages learns of a recovery, too
+	restore, err := r.outbox.link.Restore(begun) // so that a process without messages learns of a recovery, too
+	if err != nil {
 		return 0, err
 	}
 	leads, err := r.renew(begun)
@@ -162,7 +166,11 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 		return 0, fmt.Errorf("read messages: %w", err)
 	case len(page) == 0:
 		took := time.Since(began) // a slow database gets fewer questions
-		return min(max(poll, time.Since(r.table.busyAt)/10, 10*took), max(idlePoll, took)), nil
+		least := max(poll, 10*took)
+		if restore.Phase == recovery.Replay {
+			least = max(replayPoll, took)
+		}
+		return min(max(least, time.Since(r.table.busyAt)/10), max(idlePoll, took)), nil
 	}
 
 	defer func() { r.table.busyAt = time.Now() }()

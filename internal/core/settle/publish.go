@@ -36,6 +36,9 @@ func (d *Delivery) delay(next decision) bool {
 		if d.receipt.RetryAt = time.Now().Add(wait); facts.NotBefore.After(d.receipt.RetryAt) {
 			d.receipt.RetryAt = facts.NotBefore
 		}
+		if !next.attempt && d.inReplay() { // a recovery takes a receipt for a failure
+			d.receipt.RetryAt = time.Time{}
+		}
 		level, text := slog.LevelInfo, "message will be tried again"
 		if next.attempt {
 			level, text = slog.LevelWarn, "handler failed, message will be tried again"

@@ -27,6 +27,12 @@ func headerText(m inbox.Message, name string) string {
 
 func isReplayed(m inbox.Message) bool { return headerText(m, wire.HeaderReplay) != "" }
 
+// inReplay reports whether a recovery waits for the outcome of this delivery.
+func (d *Delivery) inReplay() bool {
+	known, _ := d.gate.Known()
+	return known.Phase == recovery.Replay && isReplayed(d.message)
+}
+
 // Gate returns the phase and the receipts of Config.Recovery. It is never nil.
 func (s *Settler) Gate() recovery.Gate { return s.gate }
 

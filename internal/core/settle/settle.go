@@ -222,9 +222,9 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	next := d.config.Policy.decide(r)
 	// These dead letters do not count for the breaker: a conflict or a missing key, which are the producer's fault;
-	// a redrive, which is expected to fail; and those that a batch blamed while its other messages succeeded.
+	// a redrive or replay, which may fail again; and those that a batch blamed while its other messages succeeded.
 	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.blamed &&
-		d.breaker.countDeadLetter(err) {
+		!d.inReplay() && d.breaker.countDeadLetter(err) {
 		next = d.config.Policy.whileTripped(r, next)
 	}
 	d.count(out, err, next)

@@ -31,6 +31,28 @@ func (a *Audit) Record(ctx context.Context, who, why, action, consumer, detail s
 	})
 }
 
+// RecordKey adds an action that concerns one key.
+func (a *Audit) RecordKey(ctx context.Context, who, why, action, consumer, key string) error {
+	return a.db.Write(ctx, func(q *sqldb.Tx) error {
+		q.Action(a.db.Schema, who, why, action, consumer, key, "")
+		return nil
+	})
+}
+
+// Keys returns the keys that RecordKey has recorded since a time, for a consumer with these names.
+func (a *Audit) Keys(ctx context.Context, names []string, action string, since time.Time) (keys []string, err error) {
+	err = a.db.Read(ctx, func(q *sqldb.Tx) {
+		keys = nil
+		q.Each(func(scan func(...any)) {
+			var key string
+			scan(&key)
+			keys = append(keys, key)
+		}, "SELECT message_key FROM sekali_actions WHERE consumer IN ? AND action = ? AND at >= ?", names, action, since)
+	})
+
+	return keys, err
+}
+
 // Latest returns when each kind of action was last recorded for a consumer with these names.
 func (a *Audit) Latest(ctx context.Context, names []string) (map[string]time.Time, error) {
 	latest := make(map[string]time.Time)

@@ -37,6 +37,8 @@ type Receipt struct {
 	// RetryAt is when its latest delayed retry is due, or zero. It is also set when the message becomes a dead letter, and
 	// when a held one goes back to its queue.
 	RetryAt time.Time
+	// FailedAt is when RetryAt was written. Only Receipts sets it.
+	FailedAt time.Time
 }
 
 // Receipts returns those of a consumer with these present and former names, by event ID. IDs are in the form of
@@ -51,9 +53,10 @@ func (s *Store) Receipts(ctx context.Context, names, eventIDs []string) (map[str
 		q.Each(func(scan func(...any)) {
 			var id string
 			var r Receipt
-			scan(&id, &r.Key, &r.Skipped, sqldb.Micros{Into: &r.RetryAt})
+			scan(&id, &r.Key, &r.Skipped, sqldb.Micros{Into: &r.RetryAt}, sqldb.Micros{Into: &r.FailedAt})
 			found[id] = r
 		}, "SELECT event_id, message_key, skipped, "+q.Time("retry_at")+
+			", CASE WHEN retry_at IS NOT NULL THEN "+q.Time("noted_at")+" END"+
 			" FROM sekali_receipts WHERE consumer IN ? AND event_id IN ? ORDER BY noted_at", names, eventIDs)
 	})
 
@@ -80,12 +83,17 @@ func (l *Link) Note(consumer, eventID string, r Receipt) {
 		return
 	}
 
+	wait := flushAfter
+	if known, _ := l.Known(); known.Phase == Replay { // the next window waits for the receipt
+		wait = 0
+	}
+
 	b, id := &l.receipts, receiptID{consumer, eventID}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	r.Key = cmp.Or(r.Key, b.pending[id].Key)
-	l.put(id, r, flushAfter)
+	l.put(id, r, wait)
 }
 
 // put adds a pending receipt. The caller holds mu.

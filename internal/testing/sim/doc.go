@@ -38,8 +38,7 @@
 //   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
 //   - Only billing is restored, and its handlers publish the same events when they run again. Events with random IDs or
 //     timestamps, and the restore of a service with endpoints, are not covered.
-//   - The operator is careful: it resolves a call only after Call.Until, and recovers from a lost broker only after the
-//     relays have recorded what they had sent.
+//   - The operator is careful: it resolves a call only after Call.Until.
 //
 // # Running and repeating seeds
 //

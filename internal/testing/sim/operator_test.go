@@ -109,18 +109,6 @@ func (s *scenario) cli(fn func(context.Context, replay.Config, []replay.Service)
 	return fn(p.ctx, replay.Config{Broker: s.broker.connect(p, "cli"), Logger: p.logger}, all)
 }
 
-// awaitRelays waits until the present rows have left the outboxes. The recovery does not replay a message that the lost
-// broker had confirmed, but that its relay records as sent only after the replay has begun.
-func (s *scenario) awaitRelays() {
-	end := time.Now().Add(drainLimit)
-	for _, d := range s.deployments {
-		present := fmt.Sprint("sekali_outbox WHERE id <= ", d.db.direct("SELECT coalesce(max(id), 0) FROM sekali_outbox")[0][0])
-		for countRows(d, present) > 0 && time.Now().Before(end) {
-			s.sleep(s.rand("relays").upTo(time.Second))
-		}
-	}
-}
-
 // runRecover repeats "sekali recover" until it succeeds.
 func (s *scenario) runRecover(recovery replay.Recovery) {
 	recovery.Wait = time.Minute
@@ -135,6 +123,9 @@ func (s *scenario) runRecover(recovery replay.Recovery) {
 		}
 		if strings.Contains(err.Error(), "A later time is safe") { // the backup is so recent that At looks like its time
 			recovery.At = time.Now()
+		}
+		if countRows(s.billing, "sekali_actions WHERE action = 'replay-overtaken'") > 0 { // only posted depends on order
+			recovery.Skip = []string{"overtaken"}
 		}
 		if time.Now().After(end) {
 			s.failf("recover never succeeds: %v", err)

@@ -173,7 +173,6 @@ func (s *scenario) loseData(disaster fault) replay.Recovery {
 	if disaster == brokerDataLost {
 		s.broker.loseData()
 		s.scheduled(disaster)
-		s.awaitRelays()
 		return replay.Recovery{LostBroker: true}
 	}
 

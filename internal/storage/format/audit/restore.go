@@ -16,6 +16,9 @@ const (
 	ActionKeyRuleTimes = "key-rule-times"
 )
 
+// ActionOvertaken records that a recovery went on without a failed message. Its key is the ID of the event.
+const ActionOvertaken = "replay-overtaken"
+
 // KeyRuleTimes are the times at which a consumer's key rule was first changed. An operator declares them after a
 // restore.
 type KeyRuleTimes []time.Time

@@ -1,0 +1,119 @@
+package restore
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// retryWait is how long a replay waits for the retries of a failed message. It covers the first two default delays.
+const retryWait = 15 * time.Second
+
+// consumerEvent is an event at one consumer. The event's ID is in the form of inbox.StoredKey.
+type consumerEvent struct{ database, consumer, event string }
+
+func (c *comparison) eventOf(m *sent) consumerEvent {
+	return consumerEvent{c.Database, c.Consumer, inbox.StoredKey(m.eventID())}
+}
+
+// failures are the replayed messages whose handlers have failed. A message is overtaken when the replay goes on without
+// it. The audit log records that, because a later success does not restore the order.
+type failures struct {
+	since      map[consumerEvent]time.Time // by the consumer's clock
+	overtaken  map[consumerEvent]bool
+	unrecorded map[consumerEvent]*site
+}
+
+// readFailures loads the messages that earlier runs of this recovery have overtaken.
+func (r *recoverer) readFailures(ctx context.Context) error {
+	r.failures = failures{
+		since:      make(map[consumerEvent]time.Time),
+		overtaken:  make(map[consumerEvent]bool),
+		unrecorded: make(map[consumerEvent]*site),
+	}
+
+	all, sc, err := r.consumers(ctx)
+	if err != nil {
+		return err
+	}
+	for _, c := range all {
+		events, err := c.site.audit.Keys(ctx, c.names, audit.ActionOvertaken, c.site.restore.At)
+		if err != nil {
+			return c.site.Unreachable(system.PartDatabase, err)
+		}
+		for _, event := range events {
+			r.failures.overtaken[consumerEvent{c.Database, c.Consumer, event}] = true
+		}
+	}
+
+	return sc.unreached()
+}
+
+// letsPass reports whether the replay may go on after a message. It waits for retries only until the first message is
+// overtaken: otherwise, each message that always fails would hold the service for retryWait.
+func (f *failures) letsPass(one *replay, m *sent) bool {
+	id := one.eventOf(m)
+	switch {
+	case m.fate.accounted(), f.overtaken[id]:
+		return true
+	case m.failedAt.Before(one.site.restore.Changed): // the backup's receipts do not count
+		return false
+	}
+
+	if f.since[id].IsZero() {
+		f.since[id] = m.failedAt
+	}
+	if len(f.overtaken) == 0 && later(m.due, one.clock()).Before(f.since[id].Add(retryWait)) {
+		return false
+	}
+	f.overtaken[id], f.unrecorded[id] = true, one.site
+
+	return true
+}
+
+// recordOvertaken must succeed before anything overtakes the messages.
+func (r *recoverer) recordOvertaken(ctx context.Context) error {
+	for _, id := range slices.SortedFunc(maps.Keys(r.failures.unrecorded), consumerEvent.compare) {
+		at := r.failures.unrecorded[id]
+		if err := at.audit.RecordKey(ctx, r.Note.Who, r.Note.Why, audit.ActionOvertaken, id.consumer, id.event); err != nil {
+			return at.Unreachable(system.PartDatabase, err)
+		}
+		delete(r.failures.unrecorded, id)
+	}
+
+	return nil
+}
+
+func (e consumerEvent) compare(other consumerEvent) int {
+	return slices.Compare([]string{e.database, e.consumer, e.event}, []string{other.database, other.consumer, other.event})
+}
+
+// listOvertaken reports the overtaken messages in each run, until an operator accepts them.
+func (r *recoverer) listOvertaken(ctx context.Context) error {
+	if slices.Contains(r.Skip, r.step) {
+		return nil
+	}
+	if err := r.readFailures(ctx); err != nil {
+		return err
+	}
+
+	events := make(map[string][]string) // by consumer
+	for _, id := range slices.SortedFunc(maps.Keys(r.failures.overtaken), consumerEvent.compare) {
+		events[id.consumer] = append(events[id.consumer], shell.Word(id.event))
+	}
+	for _, consumer := range slices.Sorted(maps.Keys(events)) {
+		r.reportf(Left, "%s: the replay went on without %s whose handler failed, so later messages ran first. "+
+			"Check these events with %s: %s. Then: %s", consumer, advice.Plural(len(events[consumer]), "message"),
+			advice.Explain.With("ID"), strings.Join(events[consumer], ", "), r.command("--skip", r.step))
+	}
+
+	return nil
+}
