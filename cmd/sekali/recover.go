@@ -28,6 +28,7 @@ before their services start. Its steps:
   replay    sends it what it lacks, while newer messages are deferred
   resume    lets all messages and timers run
   catch-up  waits for the deferred messages
+  conflicts lets groups pass the repeated events that have other content
   gaps      releases groups whose messages exist nowhere; asks without --yes
   copies    sends the messages again that share a key, so conflicts come back
   unread    lists the topics that no known consumer reads, which it may have

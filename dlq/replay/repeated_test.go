@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router/service"
@@ -83,4 +84,62 @@ func TestFindByDecidesRepeatedWorkOnlyWithAStableReference(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestGroupsGoOnAfterRepeatedEventsWithOtherContent(t *testing.T) {
+	onEach(t, uncounted, func(t *testing.T, r *rig) {
+		stamped := service.Topic[int64]{Name: "stamped", Group: func(int64) string { return "one" }}
+		r.setFail(func(ctx context.Context, _ string) error {
+			return stamped.Publish(ctx, r.stock.App, time.Now().UnixNano())
+		})
+		report := r.node("report")
+		report.handle = func(app *service.App) {
+			ignore := func(context.Context, int64) error { return nil }
+			service.Handle(app, stamped, ignore, service.Options{Order: &service.OrderConfig{}})
+		}
+		r.others = append(r.others, report)
+		report.start()
+
+		orders := r.start().process(3)
+		report.await(countClaims, 3)
+		r.stock.stop()
+		r.lose(orders...)
+		testkit.Exec(t, r.stock.db, "DELETE FROM sekali_sent", "DELETE FROM sekali_outbox_numbers")
+
+		var log testkit.Log
+		r.config.Logger = log.Logger()
+		recovery := replay.Recovery{Restored: []string{"stock"}, Skip: []string{"drain"}, Start: func(context.Context) error {
+			r.stock.start()
+			return nil
+		}}
+		if replay.Recover(t.Context(), r.config, recovery, note, r.services()...) == nil {
+			t.Fatalf("no error after:\n%s", log.String())
+		}
+		testkit.Says(t, log.String(), "3 events came again with other content", "report has 3 dead letters")
+
+		r.process(1)
+		report.await(countClaims, 4)
+	})
+}
+
+func TestSequencesAreNamedBeforeTheServiceStarts(t *testing.T) {
+	onEach(t, uncounted, func(t *testing.T, r *rig) {
+		column, name := "SERIAL", "parcels"
+		if r.driver == "sqlite" {
+			column = "INTEGER"
+		} else if r.driver != "mysql" {
+			name = "parcels_id_seq"
+		}
+		testkit.Exec(t, r.stock.db, "CREATE TABLE parcels (id "+column+" PRIMARY KEY)")
+		r.loseInTurn(1)
+
+		var log testkit.Log
+		r.config.Logger = log.Logger()
+		recovery := replay.Recovery{Restored: []string{"stock"}, Start: func(context.Context) error {
+			log.Line(t, "were set back: "+name+".")
+			r.stock.start()
+			return nil
+		}}
+		testkit.Must(t, replay.Recover(t.Context(), r.config, recovery, note, r.services()...))
+	})
 }

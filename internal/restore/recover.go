@@ -31,6 +31,7 @@ const (
 	stepReplay    = "replay"
 	stepResume    = "resume"
 	stepCatchUp   = "catch-up"
+	stepConflicts = "conflicts"
 	stepGaps      = "gaps"
 	stepCopies    = "copies"
 	stepUnread    = "unread"
@@ -159,8 +160,9 @@ func (r *recoverer) steps() []step {
 
 	return []step{
 		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
-		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp}, {stepGaps, r.gaps},
-		{stepCopies, r.copies}, {stepUnread, r.unread}, {stepOvertaken, r.listOvertaken}, {stepVerify, r.verify},
+		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp},
+		{stepConflicts, r.conflicts}, {stepGaps, r.gaps}, {stepCopies, r.copies}, {stepUnread, r.unread},
+		{stepOvertaken, r.listOvertaken}, {stepVerify, r.verify},
 	}
 }
 

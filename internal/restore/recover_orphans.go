@@ -24,7 +24,7 @@ const (
 	// maxKept limits the hashes of one consumer's keys, 8 bytes each. maxOrphans are compared by content, and of those
 	// with one body, maxAlike.
 	maxKept, maxOrphans, maxAlike = 16 << 20, 100_000, 64
-	maxExamples                   = 3
+	maxExamples, maxListed        = 3, 1000
 )
 
 var errTooManyKept = errors.New("it has handled too many messages since the backup")
@@ -257,8 +257,8 @@ func (o *orphans) report(r *recoverer) {
 			"and %d new from the repeated work, with other content, such as %s. %s", o.Consumer,
 			advice.Plural(min(left, o.strangers), "event"), left, from, examples, o.strangers, strings.Join(o.strangerKeys, ", "), fix)
 	case left > 0:
-		r.reportf(Warning, "%s has handled %s that %s does not know of, such as %s. Their cause was lost, as an HTTP request "+
-			"or a job is, or a handler has decided otherwise, or another producer sent them.",
-			o.Consumer, advice.Plural(left, "event"), from, examples)
+		r.reportf(Warning, "%s has handled %s that %s does not know of. Their cause was lost, as an HTTP request "+
+			"or a job is, or a handler has decided otherwise, or another producer sent them. Their keys (up to %d): %s",
+			o.Consumer, advice.Plural(left, "event"), from, maxListed, strings.Join(keys[:min(len(keys), maxListed)], ", "))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -215,6 +216,7 @@ func (r *recoverer) advance(ctx context.Context) error {
 			r.reportf(Warning, "Left out: %s", u.Advice())
 		}
 		r.reportf(Result, "%s: %s advanced.", d.Name, advice.Plural(d.raised, "counter"))
+		r.nameSequences(ctx, d)
 	}
 
 	for _, d := range held {
@@ -224,6 +226,17 @@ func (r *recoverer) advance(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// nameSequences comes before the service starts. Only an operator can tell which IDs the lost period has used.
+func (r *recoverer) nameSequences(ctx context.Context, d *restored) {
+	names, err := d.store.Sequences(ctx)
+	if err != nil {
+		r.reportf(Warning, "The ID sequences of %s were set back, and cannot be listed: %s", d.Name, d.Explained(err))
+	} else if len(names) > 0 {
+		r.reportf(Warning, "The ID sequences of %s were set back: %s. If lost requests or jobs gave such IDs to others, "+
+			"advance them before the service starts.", d.Name, strings.Join(names, ", "))
+	}
 }
 
 func (r *recoverer) resume(ctx context.Context) error {

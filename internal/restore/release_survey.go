@@ -62,7 +62,7 @@ func (r *release) group(name string) *waitingGroup {
 // readPositions also finds the groups that hold nothing: those with discarded letters, and stopped ones.
 func (r *release) readPositions(ctx context.Context) error {
 	letters := make(map[string][]numbering.Place)
-	err := r.EachPlaced(ctx, []dlq.State{dlq.Discarded}, func(p numbering.Place) {
+	err := r.EachPlaced(ctx, dlq.Filter{States: []dlq.State{dlq.Discarded}}, func(p numbering.Place) {
 		letters[p.Group] = append(letters[p.Group], p)
 		r.group(p.Group)
 	})
@@ -194,7 +194,7 @@ func (r *release) readLetters(ctx context.Context) error {
 		return nil
 	}
 
-	return r.EachPlaced(ctx, open, func(p numbering.Place) {
+	return r.EachPlaced(ctx, dlq.Filter{States: open}, func(p numbering.Place) {
 		if g := r.waiting[p.Group]; g != nil && g.Stopped {
 			g.open = append(g.open, p)
 		}

@@ -105,8 +105,8 @@ func eachLetter(ctx context.Context, table *dlq.Letters, f dlq.Filter, visit fun
 	return table.ReadMessages(ctx, page, visit)
 }
 
-// EachPlaced visits those of a consumer's letters that have a group and a number.
-func (o Ordered) EachPlaced(ctx context.Context, states []dlq.State, visit func(numbering.Place)) error {
+// EachPlaced visits the consumer's letters that f chooses, if they have a group and a number.
+func (o Ordered) EachPlaced(ctx context.Context, f dlq.Filter, visit func(numbering.Place)) error {
 	placed := func(_ *dlq.Letter, m inbox.Message) {
 		if p, ok := o.Place(m); ok {
 			visit(p)
@@ -114,7 +114,8 @@ func (o Ordered) EachPlaced(ctx context.Context, states []dlq.State, visit func(
 	}
 	for _, table := range o.LetterTables {
 		for _, name := range o.names() {
-			if err := eachLetter(ctx, table.Letters, dlq.Filter{Consumer: name, States: states}, placed); err != nil {
+			f.Consumer = name
+			if err := eachLetter(ctx, table.Letters, f, placed); err != nil {
 				return err
 			}
 		}
