@@ -226,7 +226,8 @@ func (l *Ledger) ResolveMade(ctx context.Context, id int64, answer []byte, n inb
 }
 
 // ResolveNotMade says that an uncertain call did not take effect. When the message is handled again, the
-// call is made with a new key. Ask the provider after Call.Until: before that, the last request can still take effect.
+// call is made with a new key. Ask the provider after Call.Until: before that, the last request can still take effect,
+// and ResolveNotMade returns an error.
 func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) error {
 	restore, err := l.restores.latest(ctx)
 	if err != nil {
@@ -237,15 +238,38 @@ func (l *Ledger) ResolveNotMade(ctx context.Context, id int64, n inbox.Note) err
 		restoredAt = restore.At.UnixMicro()
 	}
 
-	return l.resolve(ctx, id, n, "not made", func(j callanswer.Journal) (string, []any) {
+	return l.resolveIf(ctx, id, n, "not made", checkDeadlinePassed, func(j callanswer.Journal) (string, []any) {
 		return withoutRequests(replaced(j.Key, "resolved"), max(restoredAt, j.Restore))
 	})
+}
+
+// checkDeadlinePassed refuses a call whose last request can still take effect. To delay the next request would not be
+// enough: what the provider has told the operator can be false by then.
+func checkDeadlinePassed(q *sqldb.Tx, id int64) error {
+	var until, now time.Time
+	q.One([]any{sqldb.Micros{Into: &until}, sqldb.Micros{Into: &now}},
+		"SELECT "+q.Time("until_at")+", "+q.Time("now()")+" FROM sekali_calls WHERE id = ?", id)
+	if !until.After(now) {
+		return nil
+	}
+
+	roundedUp := until.Add(time.Second - 1).UTC().Format(time.RFC3339)
+	return fmt.Errorf("resolve call %d: its last request can still take effect until %s: "+
+		"ask the other service again after that", id, roundedUp)
 }
 
 // resolve changes a call, and adds that to the list of changes in the same transaction. change returns the
 // assignments for a call with this journal.
 func (l *Ledger) resolve(
 	ctx context.Context, id int64, n inbox.Note, detail string, change func(callanswer.Journal) (string, []any),
+) error {
+	return l.resolveIf(ctx, id, n, detail, func(*sqldb.Tx, int64) error { return nil }, change)
+}
+
+// resolveIf is resolve with a check, which runs while the call is locked.
+func (l *Ledger) resolveIf(
+	ctx context.Context, id int64, n inbox.Note, detail string,
+	check func(q *sqldb.Tx, id int64) error, change func(callanswer.Journal) (string, []any),
 ) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
@@ -260,6 +284,9 @@ func (l *Ledger) resolve(
 		var data []byte
 		if !q.One([]any{&consumer, &key, &callKey, &data}, lock, id) && q.Err == nil {
 			return fmt.Errorf("call %d: %w", id, ErrNotUncertain)
+		}
+		if err := check(q, id); err != nil {
+			return err
 		}
 
 		j, _ := callanswer.ReadJournal(data, callKey)
