@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -23,6 +24,9 @@ type Config struct {
 	// Optional lets requests without a key run in a transaction that is not deduplicated. Defaults to false: they get
 	// status 400.
 	Optional bool
+	// Admit refuses a request with status 503 by returning an error. It is called before each transaction, and again
+	// before a server error is sent. Package service adds a check for a recovery. Defaults to admitting all.
+	Admit func(ctx context.Context) error
 	// MaxBody is the largest request body in bytes. It is held in memory. Defaults to 1 MiB.
 	MaxBody int64
 	// MaxResponse is the largest response in bytes, headers included. A larger one rolls back, with status 500.
@@ -53,6 +57,9 @@ func (c Config) withDefaults(service string) (Config, error) {
 	c.Name = cmp.Or(c.Name, identity.EndpointName(service))
 	c.MaxBody, c.MaxResponse = cmp.Or(c.MaxBody, defaultLimit), cmp.Or(c.MaxResponse, defaultLimit)
 	c.Logger = secret.Logger(c.Logger)
+	if c.Admit == nil {
+		c.Admit = func(context.Context) error { return nil }
+	}
 
 	return c, errors.Join(errs...)
 }

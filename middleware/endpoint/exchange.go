@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -25,12 +26,19 @@ type exchange struct {
 	response *response // of the last attempt; nil if its handler gave none
 }
 
+// errNotAdmitted marks an error of Config.Admit.
+var errNotAdmitted = errors.New("the request was not admitted")
+
 // commit runs the handler until its transaction has a final outcome. After a lost reply to COMMIT, the next claim finds
 // out what happened.
 func (x *exchange) commit() (outcome inbox.Outcome, err error) {
 	var reruns backoff.Reruns
 	began := time.Now()
 	for attempt := 1; ; attempt++ {
+		if err := x.Admit(x.r.Context()); err != nil {
+			return inbox.Failed, fmt.Errorf("%w: %w", errNotAdmitted, err)
+		}
+
 		x.response = nil
 		ctx := inbox.WithAttempt(x.r.Context(), attempt)
 		if x.claim.Key == "" {
@@ -64,6 +72,8 @@ func (x *exchange) answer(outcome inbox.Outcome, err error) {
 		x.refuse(x.w, keyReused)
 	case errors.Is(err, inbox.ErrPaused), errors.Is(err, errNoRoute):
 		x.refuse(x.w, unavailable)
+	case errors.Is(err, errNotAdmitted) && inbox.ClassOf(err) != driver.Down: // only an outage is logged
+		x.refuse(x.w, unavailable)
 	case errors.Is(err, errOtherRoute):
 		x.fail(x.w, x.r, unavailable, err)
 	default:
@@ -89,6 +99,8 @@ func (x *exchange) answerFailure(err error) {
 	case class == driver.Unknown && x.claim.Key == "":
 		x.fail(x.w, x.r, unknown, err)
 	case class == driver.Transient, class == driver.Unknown, class == driver.Down, class == driver.Cancelled:
+		x.fail(x.w, x.r, unavailable, err)
+	case x.Admit(x.r.Context()) != nil: // a recovery that began during the run makes Publish fail, for example
 		x.fail(x.w, x.r, unavailable, err)
 	case x.response != nil && x.response.status >= http.StatusInternalServerError:
 		if !errors.Is(err, errServerError) { // the handler has reported that one

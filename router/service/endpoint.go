@@ -14,7 +14,7 @@ import (
 
 // Idempotent returns net/http middleware for the header Idempotency-Key, see docs/guides/http.md. With the context of the
 // request, repositories and [Topic.Publish] work as in a message handler, and commit with the key and the response.
-// [endpoint.Store.Middleware] has the details.
+// [endpoint.Store.Middleware] has the details. During a recovery from a restore, requests get status 503.
 //
 // [App.Run] reports a wrong Config or a missing table, and requests then get status 500. Idempotent panics if Run was
 // called already.
@@ -27,6 +27,7 @@ func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
 	defer cancel()
 
 	c.Logger = cmp.Or(c.Logger, a.config.Logger)
+	c.Admit = a.unlessRecovering(c.Admit)
 	middleware, err := a.addEndpoint(ctx, c)
 	if err == nil {
 		return middleware
@@ -38,6 +39,17 @@ func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
 			c.Logger.ErrorContext(r.Context(), "an idempotent endpoint could not be started", "err", err)
 			http.Error(w, "the endpoint is not configured: see the log", http.StatusInternalServerError)
 		})
+	}
+}
+
+// unlessRecovering extends admit, which may be nil. Until a replay is done, a handler would see the backup's data.
+func (a *App) unlessRecovering(admit func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if err := a.link.Check(ctx); err != nil || admit == nil {
+			return err
+		}
+
+		return admit(ctx)
 	}
 }
 

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -33,6 +34,9 @@ type onceConsumers struct {
 // While another call runs fn for the key, Once waits for its outcome, or until ctx ends. After a deadlock or a
 // serialization failure, fn runs again: for 10 s or 20 runs, whichever is longer. The store's Deadline limits each run.
 //
+// During a recovery from a restore, Once returns an error and does not run fn, which would see the backup's data.
+// The recovery needs the service to run, so do not let such an error prevent its start.
+//
 // Operators see the consumer "once:" + name. Its keys are purged after Config.Keep, by a process of the service that has
 // called Run or Start. Once cannot run inside a handler or InTx.
 func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Context) error) (ran bool, err error) {
@@ -55,6 +59,10 @@ func (a *App) commitOnce(ctx context.Context, claim inbox.Claim, fn func(ctx con
 	var reruns backoff.Reruns
 	began, waits := time.Now(), backoff.New(5*time.Millisecond, 500*time.Millisecond)
 	for attempt := 1; ; {
+		if err := a.link.Check(ctx); err != nil {
+			return false, fmt.Errorf("run %q: %w", claim.Consumer, err)
+		}
+
 		var returned error
 		outcome, err := a.inbox.Do(inbox.WithAttempt(ctx, attempt), claim, func(ctx context.Context) error {
 			txn.From(ctx).AllowIdle()
