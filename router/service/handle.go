@@ -138,6 +138,8 @@ func HandleCall[T, A any](
 
 // FindBy makes a calls.Config.FindBy for the topics of a [HandleCall]. find returns the answer that the handler would
 // have returned for v, or found is false if the other service has done nothing for it.
+//
+// Search by a value that is the same if the publisher of v runs again after a restore: an order number, or a [NewID].
 func FindBy[T, A any](
 	topic Topic[T], answers Topic[A], find func(ctx context.Context, v T) (answer A, found bool, err error),
 ) func(ctx context.Context, request *message.Message) (*message.Message, error) {
