@@ -33,6 +33,8 @@ type AppConfig struct {
 	Open func(ctx context.Context, b harness.Broker) (Service, error)
 	// Effects count what happens outside of the database.
 	Effects []*Counter
+	// KeepsSent reports that the service has KeepSent, so its handlers run again after a restore.
+	KeepsSent bool
 }
 
 // App takes a whole service through a history of messages. It tests each delivery on the tables that the earlier ones

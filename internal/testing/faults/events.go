@@ -103,19 +103,26 @@ func (a *App) Timers(ctx context.Context) (timers []Event, err error) {
 			var payload []byte
 			scan(&e.id, sqldb.Micros{Into: &e.At}, &e.Name, &topic, &event, &metadata, &payload)
 
-			e.Topic, e.Message = unescaped(topic), message.NewMessage("", payload)
-			headers, _ := url.ParseQuery(metadata) // the outbox wrote it
-			for name := range headers {
-				if !header.Ours(name) {
-					e.Message.Metadata.Set(name, headers.Get(name))
-				}
-			}
+			e.Topic, e.Message = unescaped(topic), storedMessage(metadata, payload)
 			e.Message.Metadata.Set("event_id", unescaped(event))
 			timers = append(timers, e)
 		}, "SELECT id, "+q.Time("send_at")+", name, topic, event_id, metadata, payload FROM "+timersTable+" ORDER BY send_at, id")
 	})
 
 	return timers, err
+}
+
+// storedMessage returns the message of an outbox row, without Sekali's own headers.
+func storedMessage(metadata string, payload []byte) *message.Message {
+	msg := message.NewMessage("", payload)
+	headers, _ := url.ParseQuery(metadata) // the outbox wrote it
+	for name := range headers {
+		if !header.Ours(name) {
+			msg.Metadata.Set(name, headers.Get(name))
+		}
+	}
+
+	return msg
 }
 
 func unescaped(text string) string {

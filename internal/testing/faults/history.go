@@ -173,6 +173,10 @@ func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []jo
 	if err := a.checkIDs(r.ids); err != nil {
 		return nil, false, err
 	}
+	firstReferences, err := a.readReferences(ctx)
+	if err != nil {
+		return nil, false, err
+	}
 
 	if err := a.testFaults(b, j, r); err != nil {
 		return nil, false, err
@@ -187,6 +191,9 @@ func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []jo
 	}
 	if r.err != nil {
 		return nil, false, mistake(j, b.undisturbed(r).String())
+	}
+	if err := a.noteReferences(t, j, firstReferences); err != nil {
+		return nil, false, err
 	}
 	for _, name := range r.reached {
 		a.reached[name] = true

@@ -109,7 +109,9 @@ func start[DB, C any](
 		counters[i] = (*faults.Counter)(e)
 	}
 
-	s.app, err = p.Start(faults.AppConfig{Migrate: migrate, Seed: seed, Open: open, Effects: counters})
+	s.app, err = p.Start(faults.AppConfig{
+		Migrate: migrate, Seed: seed, Open: open, Effects: counters, KeepsSent: c.KeepSent > 0 || c.Outbox.KeepSent > 0,
+	})
 	must(t, err)
 	t.Cleanup(func() {
 		if names := s.Unreached(); len(names) > 0 && !t.Failed() {
@@ -150,6 +152,9 @@ func instanceOf(s faults.Service) instance {
 // A call fails the test if a repeat has no key or a new one, if different requests share a key, if the handler ignores
 // a lost response, or if it becomes uncertain despite Remembers, Find or FindBy. With MayRepeat, it must take effect at
 // least once, and needs a Counter, too. Timeout and FindAfter are shortened to 2 s.
+//
+// With KeepSent, Deliver logs the fields that differ between two runs in a message for a call with FindBy. The
+// reference by which FindBy searches must not be among them, see [service.NewID].
 func (s *Service) Deliver(t testing.TB, inputs ...Input) {
 	t.Helper()
 	all := make([]faults.Input, len(inputs))
