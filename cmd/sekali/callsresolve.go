@@ -40,6 +40,7 @@ sends their dead letters back. Letters that are not in the table are collected f
                returns nothing, give an empty file. "-" is standard input. For
                several calls, write {id} in the name. Together, at most 16 MiB.
   --not-made   The call did nothing. The service makes it again, with a new key.
+               This is refused while its last request can still take effect.
 
 If you say --not-made and the call did take effect, it happens twice. It never
 changes a call that is not uncertain.`,

@@ -44,7 +44,7 @@ func (r *recoverer) conflicts(ctx context.Context) error {
 func (r *recoverer) passConflicts(ctx context.Context, o groups.Ordered) (passed int, err error) {
 	for moved := time.Now(); ; {
 		moves, unsettled, err := movesPastConflicts(ctx, o)
-		if err != nil || !unsettled || time.Since(moved) > gapAge && len(moves) == 0 {
+		if err != nil || !unsettled {
 			return passed, err
 		}
 
@@ -54,6 +54,8 @@ func (r *recoverer) passConflicts(ctx context.Context, o groups.Ordered) (passed
 		}
 		if len(made) > 0 {
 			moved = time.Now()
+		} else if time.Since(moved) > gapAge { // the step gaps reports the group
+			return passed, nil
 		}
 		if err := backoff.Sleep(ctx, releasePoll); err != nil {
 			return passed, err

@@ -143,6 +143,9 @@ func (w *world) operate(ledger *calls.Ledger) {
 		order := string(letter.Body)
 		found, err := ledger.List(w.t.Context(), calls.Filter{Key: order})
 		w.must(err)
+		if len(found) > 0 {
+			w.until("the call's deadline", func() bool { return time.Now().After(found[0].Until) })
+		}
 		charges, _ := w.provider.statement(order)
 
 		switch {
