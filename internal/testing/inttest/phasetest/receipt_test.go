@@ -75,13 +75,16 @@ func TestReceiptsTellWhatClaimsCannot(t *testing.T) {
 			case time.Hour:
 				receipt.RetryAt = due
 			}
+			if time.Since(receipt.FailedAt).Round(10*time.Minute) == 0 {
+				receipt.FailedAt = now
+			}
 			got[id] = receipt
 		}
 		want := map[string]recovery.Receipt{
-			"skipped": {Skipped: true}, "retried": {RetryAt: due}, "once retried": {Skipped: true}, "ignored": {Skipped: true},
+			"skipped": {Skipped: true}, "retried": {RetryAt: due, FailedAt: now}, "once retried": {Skipped: true}, "ignored": {Skipped: true},
 			"k done": {Key: "key k done"}, "k skipped": {Key: "key k skipped", Skipped: true},
-			"dead": {RetryAt: now}, "k dead": {Key: "key k dead", RetryAt: now},
-			"k retried": {Key: "key k retried", RetryAt: due}, "k held": {Key: "key k held"}, "b done": {Key: "key b done"},
+			"dead": {RetryAt: now, FailedAt: now}, "k dead": {Key: "key k dead", RetryAt: now, FailedAt: now},
+			"k retried": {Key: "key k retried", RetryAt: due, FailedAt: now}, "k held": {Key: "key k held"}, "b done": {Key: "key b done"},
 		}
 		if !maps.Equal(got, want) {
 			t.Errorf("the receipts are\n%+v, want\n%+v", got, want)
