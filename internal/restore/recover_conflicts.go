@@ -48,7 +48,7 @@ func (r *recoverer) passConflicts(ctx context.Context, o groups.Ordered) (passed
 			return passed, err
 		}
 
-		made, err := o.DB.Groups.Move(ctx, o.Consumer.Name, moves, r.Note)
+		made, err := o.DB.Groups.Move(ctx, o.Name, moves, r.Note)
 		if passed += len(made); err != nil {
 			return passed, err
 		}
@@ -76,13 +76,13 @@ func movesPastConflicts(ctx context.Context, o groups.Ordered) (moves []numberin
 		return nil, false, err
 	}
 
-	held, err := o.DB.Order.Held(ctx, order.Filter{Consumer: o.Consumer.Name})
+	held, err := o.DB.Order.Held(ctx, order.Filter{Consumer: o.Name})
 	if err != nil {
 		return nil, false, err
 	}
 	unsettled = slices.ContainsFunc(held, func(h order.Held) bool { return letters[h.Group] != nil })
 
-	positions, err := o.DB.Groups.Positions(ctx, o.Consumer.Name, slices.Sorted(maps.Keys(letters)))
+	positions, err := o.DB.Groups.Positions(ctx, o.Name, slices.Sorted(maps.Keys(letters)))
 	for _, at := range positions {
 		isNext := func(p numbering.Place) bool { return p.Number == at.Next && !differ(p.Counter, at.Counter) }
 		if !at.Stopped && slices.ContainsFunc(letters[at.Group], isNext) {
