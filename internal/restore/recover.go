@@ -67,7 +67,8 @@ type RecoverConfig struct {
 	Force bool
 	// Wait limits each wait. Defaults to DefaultRecoverWait.
 	Wait time.Duration
-	// Window replays the messages that were sent within this time together. Defaults to 0: those of one page of a relay.
+	// Window replays the messages that were sent within this time together. Defaults to 0: only the messages that a
+	// relay published in one batch are replayed together.
 	Window time.Duration
 	// Skip names the steps that neither wait nor ask.
 	Skip []string

@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// retryWait is how long a replay waits for the retries of a failed message. It covers the first two default delays.
+// retryWait is how long a replay waits for the retries of a failed message. It covers two retries of 5 s.
 const retryWait = 15 * time.Second
 
 // consumerEvent is an event at one consumer. The event's ID is in the form of inbox.StoredKey.
