@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	header "github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -35,7 +36,9 @@ func (a *App) readReferences(ctx context.Context) (references, error) {
 
 			fields.add("body", string(e.Message.Payload))
 			for name, value := range e.Message.Metadata {
-				fields.add("header "+name, value)
+				if name != header.HeaderFirstTime { // the outbox reads the clock for it
+					fields.add("header "+name, value)
+				}
 			}
 		}
 	}

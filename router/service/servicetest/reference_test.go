@@ -20,6 +20,7 @@ func TestAReferenceThatDiffersBetweenRunsIsNoted(t *testing.T) {
 	t.Parallel()
 	random := func(context.Context, string) (string, error) { return rand.Text(), nil }
 	errReached := errors.New("the call is reached") // ends Deliver before the slow faults of a call
+	at := time.Now().Add(time.Hour)                 // so each run has another delay
 	searched := service.CallConfig{
 		FindAfter: time.Millisecond,
 		FindBy:    service.FindBy(due, settled, func(_ context.Context, o Order) (Order, bool, error) { return o, false, nil }),
@@ -51,7 +52,7 @@ func TestAReferenceThatDiffersBetweenRunsIsNoted(t *testing.T) {
 					if c.atOnce {
 						return due.Publish(ctx, app, o)
 					}
-					return due.PublishAt(ctx, app, time.Now().Add(time.Hour), "charge", o)
+					return due.PublishAt(ctx, app, at, "charge", o)
 				}, service.Options{})
 
 				charge := func(_ context.Context, o Order) (Order, error) { return o, inbox.Permanent(errReached) }
