@@ -26,11 +26,14 @@ before their services start. Its steps:
   start     waits until you have started the service
   moves     stops while it lacks messages of a queue that it has moved from
   replay    sends it what it lacks, while newer messages are deferred
+  compare   sends the repeated events that can double nothing; runs again later
   resume    lets all messages and timers run
   catch-up  waits for the deferred messages
+  calls     searches again for uncertain calls, with --stable-reference
   conflicts lets groups pass the repeated events that have other content
   gaps      releases groups whose messages exist nowhere; asks without --yes
   copies    sends the messages again that share a key, so conflicts come back
+  lost      lists the withheld events, and those that only consumers still have
   unread    lists the topics that no known consumer reads, which it may have
   overtaken lists the failed messages that the replay went on without
   verify    reconciles, and lists uncertain calls and dead letters
@@ -74,6 +77,8 @@ func (a *app) recoverCommand() *cobra.Command {
 	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, may be purged, or were handled without KeepSent")
 	fs.Var((*duration)(&config.Wait), "wait", "how long each step may wait")
 	fs.Var((*duration)(&config.Window), "window", "replay the messages that were sent within this time together")
+	fs.StringArrayVar(&config.StableReferences, "stable-reference", nil, "the FindBy of this `consumer` searches by a value that is the same in every run")
+	fs.StringArrayVar(&config.MatchContent, "match-content", nil, "in this `topic`, a repeated event with the content of a lost one is the same event")
 	fs.StringArrayVar(&config.Skip, "skip", nil, "do not wait or ask in this `step`; can be repeated")
 	fs.BoolVar(&config.Abandon, "abandon", false, "give the recovery up, and let the services work")
 

@@ -20,9 +20,9 @@ func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
 		says        []string
 	}{
 		"same cause":    {"reserved", "confirmed", false, []string{"Recovered"}},
-		"another cause": {"paid", "confirmed", true, []string{"ERROR", "1 event took effect twice", "EventID"}},
-		"other content": {"paid", "changed", true, []string{"ERROR", "up to 1 event possibly took effect twice", "EventID"}},
-		"no cause":      {"", "", false, []string{"WARN", "handled 1 event that stock does not know of"}},
+		"another cause": {"paid", "confirmed", true, []string{"ERROR", "withholds 1 repeated event", "same content as 1"}},
+		"other content": {"paid", "changed", true, []string{"ERROR", "withholds 1 repeated event", "outbox retry"}},
+		"no cause":      {"", "", true, []string{"ERROR", "received 1 event that stock does not know of"}},
 	} {
 		if name != "another cause" && testkit.Size(true, false) { // each waits for some seconds
 			continue
@@ -38,12 +38,7 @@ func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
 						return joined.Publish(ctx, r.stock.App, body)
 					})
 				}
-				report := r.node("report")
-				report.handle = func(app *service.App) {
-					service.Handle(app, joined, func(context.Context, string) error { return nil }, service.Options{})
-				}
-				r.others = append(r.others, report)
-				report.start()
+				report := r.report(joined)
 
 				r.start().stock.publish(joined, "before the backup")
 				publishes("reserved", "confirmed")
@@ -66,10 +61,11 @@ func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
 					return nil
 				}}, note, r.services()...)
 
-				if (err != nil) != c.problem || (log.Count("does not know of") > 0) != (c.cause == "") {
+				if (err != nil) != c.problem || (log.Count("does not know of") > 0) != c.problem {
 					t.Fatalf("error %v after:\n%s", err, log.String())
 				}
 				log.Line(t, c.says...)
+				report.has("before the backup", "confirmed")
 			})
 		})
 	}

@@ -42,6 +42,12 @@ type Recovery struct {
 	// Window replays the messages that were sent within this time together, which is faster, but may swap them. Defaults
 	// to 0: a message waits for those that were sent before it.
 	Window time.Duration
+	// StableReferences names restored consumers whose calls are treated as if they had calls.Config.StableReference.
+	// Defaults to none.
+	StableReferences []string
+	// MatchContent names topics in which equal content means the same event. A repeated event with a new ID is then
+	// discarded if its consumers have a lost event with its content. Defaults to none: it is withheld.
+	MatchContent []string
 }
 
 // Recover does what "sekali recover" does, and logs its steps. Pass all services, and of c only Broker, Letters and Logger.
@@ -58,7 +64,7 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 		err = restore.Recover(ctx, system, restore.RecoverConfig{
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
 			Declared: restore.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
-			Window:  r.Window,
+			Window: r.Window, StableReferences: r.StableReferences, MatchContent: r.MatchContent,
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
 			Report: func(s restore.RecoverStep) {

@@ -36,12 +36,13 @@ func TestFindByDecidesRepeatedWorkOnlyWithAStableReference(t *testing.T) {
 	t.Parallel()
 	const orders = 3
 	for name, c := range map[string]struct {
-		reference           func(order string, run int64) string
-		stable, plainWriter bool
+		reference                     func(order string, run int64) string
+		stable, plainWriter, declared bool
 	}{
 		"a new ID":                   {reference: func(_ string, run int64) string { return fmt.Sprint(run) }},
 		"the ID of another order":    {reference: func(_ string, run int64) string { return fmt.Sprint(run % (orders - 1)) }},
 		"a declared order number":    {reference: func(order string, _ int64) string { return order }, stable: true},
+		"an operator's word":         {reference: func(order string, _ int64) string { return order }, declared: true},
 		"a cause without first time": {reference: func(_ string, run int64) string { return fmt.Sprint(run) }, plainWriter: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -81,6 +82,14 @@ func TestFindByDecidesRepeatedWorkOnlyWithAStableReference(t *testing.T) {
 			}
 			if !c.stable {
 				testkit.Says(t, log.String(), "3 uncertain calls", "do not search by an ID that it generates")
+			}
+			if c.declared {
+				testkit.Says(t, log.String(), "such as:", "order-00001", "--stable-reference 'stock:charge'")
+				recovery := replay.Recovery{Restored: []string{"stock"}, StableReferences: []string{"stock:charge"}}
+				err := replay.Recover(t.Context(), r.config, recovery, note, r.services()...)
+				if n := provider.charges.Load(); n != orders || err != nil || r.claims() != 2*orders {
+					t.Fatalf("%d charges and the error %v after:\n%s", n, err, log.String())
+				}
 			}
 		})
 	}

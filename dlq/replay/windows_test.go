@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // loseInTurn sends each order after the one before has committed, and then loses them all.
@@ -91,4 +92,39 @@ func TestManyDeadLettersOfAReplayDoNotHoldTheService(t *testing.T) {
 		t.Fatalf("no error after:\n%s", log.String())
 	}
 	testkit.Says(t, log.String(), "handles all messages and timers again", "133 dead letters")
+}
+
+func TestAMessageWaitsForWhatEarlierOnesCauseInItsService(t *testing.T) {
+	t.Parallel()
+	for name, shared := range map[string]bool{"own topic": false, "topic that another service reads": true} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, "sqlite", uncounted)
+			picked := service.Topic[string]{Name: "picked"}
+			if shared {
+				r.report(picked)
+			}
+			orders := r.loseInTurn(5)
+
+			first := r.stock.handle
+			r.stock.handle = func(app *service.App) {
+				first(app)
+				service.Handle(app, picked, r.handle, service.Options{})
+			}
+			r.setFail(func(ctx context.Context, order string) error {
+				if !slices.Contains(orders, order) {
+					return nil
+				}
+				return picked.Publish(ctx, r.stock.App, "picked "+order)
+			})
+
+			testkit.Must(t, r.recoverStock())
+			var want []string
+			for _, order := range orders {
+				want = append(want, order, "picked "+order)
+			}
+			if got := r.ran(); !slices.Equal(got, want) {
+				t.Errorf("they ran as %q", got)
+			}
+		})
+	}
 }

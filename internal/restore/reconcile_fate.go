@@ -159,7 +159,7 @@ func (m *sent) setClaim(r inbox.Record) {
 	case r.Split():
 		m.fate = split
 	case r.Found:
-		m.fate, m.claimed, m.print = processed, r.ProcessedAt, r.Fingerprint
+		m.fate, m.claimed, m.prints = processed, r.ProcessedAt, printsOf(r)
 	}
 }
 

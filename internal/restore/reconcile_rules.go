@@ -125,7 +125,7 @@ func (l *lookup) formerClaims(ctx context.Context, page []*sent) error {
 			switch {
 			case own && (old.fate == processed || old.fate == split):
 				m.fate, m.claimed, m.key, m.keys = old.fate, old.claimed, old.key, old.keys
-				m.print, m.rekeyed = old.print, true
+				m.prints, m.rekeyed = old.prints, true
 			case f.declared && l.ruleAt(m) == i && (old.formerKey != "" || old.fate == skipped):
 				m.fate, m.key, m.keys, m.formerKey = old.fate, old.key, old.keys, old.formerKey
 			}

@@ -141,7 +141,7 @@ func (sc *scope) add(ctx context.Context, d system.Database) (names []string, er
 		return nil, err
 	}
 	if at.store != nil && (len(sc.sel.From) == 0 || slices.Contains(sc.sel.From, d.Name)) {
-		p := &producer{name: d.Name, index: len(sc.producers), site: at}
+		p := &producer{name: d.Name, index: len(sc.producers), site: at, rows: at.store}
 		if err := p.refresh(ctx); err != nil {
 			return nil, err
 		}

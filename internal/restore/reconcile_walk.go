@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -22,12 +23,13 @@ type producer struct {
 	name  string
 	index int
 	site  *site
+	rows  *recovery.Store // that of the site, or a view
 	// behind is how much earlier its clock is than that of the consumer.
 	behind time.Duration
 }
 
 func (p *producer) refresh(ctx context.Context) (err error) {
-	if p.Bounds, err = p.site.store.Bounds(ctx); err != nil {
+	if p.Bounds, err = p.rows.Bounds(ctx); err != nil {
 		return p.site.Unreachable(system.PartDatabase, err)
 	}
 
@@ -48,8 +50,8 @@ type sent struct {
 	key     string         // in stored form; "" if it is not known
 	keys    *keyalias.Keys // if its rule has several sources
 	claimed time.Time
-	print   []byte // the fingerprint of that claim
-	rekeyed bool   // key is not the one that its consumer would read today
+	prints  identity.Prints // of that claim
+	rekeyed bool            // key is not the one that its consumer would read today
 	// formerKey is its key in original form, if it was sent under a former rule whose end is declared.
 	formerKey string
 	// due is when it last entered the queue, or will. failed says that this was after a failure.
@@ -112,7 +114,7 @@ func (f *feed) head() time.Time { return f.page[0].At.Add(f.behind) }
 // fill reads the next page. It stops at the producer's Last, so that traffic does not keep a walk going.
 func (f *feed) fill(ctx context.Context) (err error) {
 	if f.filter.After < f.Last {
-		if f.page, err = f.site.store.SentPage(ctx, f.filter); err != nil {
+		if f.page, err = f.rows.SentPage(ctx, f.filter); err != nil {
 			return f.site.Unreachable(system.PartDatabase, err)
 		}
 	}

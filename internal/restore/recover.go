@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -29,20 +30,27 @@ const (
 	stepStart     = "start"
 	stepMoves     = "moves"
 	stepReplay    = "replay"
+	stepCompare   = "compare"
 	stepResume    = "resume"
 	stepCatchUp   = "catch-up"
+	stepCalls     = "calls"
 	stepConflicts = "conflicts"
 	stepGaps      = "gaps"
 	stepCopies    = "copies"
+	stepLost      = "lost"
 	stepUnread    = "unread"
 	stepOvertaken = "overtaken"
 	stepVerify    = "verify"
 )
 
 // skippable are the steps that wait, and those that ask.
-var skippable = []string{stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCatchUp, stepUnread, stepOvertaken}
+var skippable = []string{
+	stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCompare, stepCatchUp, stepCalls, stepLost, stepUnread, stepOvertaken,
+}
 
-func waits(step string) bool { return step != stepMoves && step != stepUnread && step != stepOvertaken }
+func waits(step string) bool {
+	return !slices.Contains([]string{stepMoves, stepLost, stepUnread, stepOvertaken}, step)
+}
 
 // ErrUnfinished is in the error of a recovery that needs an operator: a wait has timed out, or problems are left.
 var ErrUnfinished = errors.New("the recovery needs an operator")
@@ -70,6 +78,11 @@ type RecoverConfig struct {
 	// Window replays the messages that were sent within this time together. Defaults to 0: only the messages that a
 	// relay published in one batch are replayed together.
 	Window time.Duration
+	// StableReferences names the restored consumers for which the operator declares calls.Config.StableReference.
+	StableReferences []string
+	// MatchContent names the topics in which equal content means the same event. A withheld event is discarded if its
+	// consumers have a lost event with its content.
+	MatchContent []string
 	// Skip names the steps that neither wait nor ask.
 	Skip []string
 	// Confirm is asked before the first change, and its error ends the recovery. It may be nil.
@@ -112,11 +125,18 @@ type recoverer struct {
 	planned  Replayed        // after the loss of a broker
 	missing  bool            // messages are, after the recovery
 	failures failures
-	problems int
+	// drained has the consumers that have handled all lost events. arrived says that they have the repeated ones, too.
+	drained drainedQueues
+	arrived bool
+
+	// These are for the summary.
+	problems  int
+	unseen    []string
+	accepting [][2]string // flags with their values
 }
 
-// Recover takes restored databases, or a broker that has lost its messages, back to ordinary operation. Its only state is
-// the phase in sekali_restores: to resume it, call it again.
+// Recover takes restored databases, or a broker that has lost its messages, back to ordinary operation. Its state is in
+// the restored databases: to resume it, call it again.
 //
 // A restore is known by its time. If At is later than that of the latest recorded restore, it is a new one; otherwise that
 // one is continued. Without At, a database that has none gets one, and a recovery of the last hour is continued. An older
@@ -126,7 +146,7 @@ func Recover(ctx context.Context, s *system.System, c RecoverConfig) error {
 		return err
 	}
 
-	r := &recoverer{System: new(*s), RecoverConfig: c}
+	r := &recoverer{System: new(*s), RecoverConfig: c, drained: make(drainedQueues)}
 	for _, step := range r.steps() {
 		r.step = step.name
 		if err := step.run(ctx); err != nil {
@@ -161,8 +181,9 @@ func (r *recoverer) steps() []step {
 
 	return []step{
 		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
-		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepResume, r.resume}, {stepCatchUp, r.catchUp},
-		{stepConflicts, r.conflicts}, {stepGaps, r.gaps}, {stepCopies, r.copies}, {stepUnread, r.unread},
+		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepCompare, r.compareReplayed}, {stepResume, r.resume},
+		{stepCatchUp, r.catchUp}, {stepCalls, r.searchAgain}, {stepCompare, r.compareRest}, {stepConflicts, r.conflicts},
+		{stepGaps, r.gaps}, {stepCopies, r.copies}, {stepLost, r.listLost}, {stepUnread, r.unread},
 		{stepOvertaken, r.listOvertaken}, {stepVerify, r.verify},
 	}
 }
@@ -182,6 +203,8 @@ func (c RecoverConfig) Check() error {
 		return errors.New("name the restored databases, or say that the broker was lost")
 	case c.LostBroker && (c.Abandon || !c.At.IsZero() || !c.BackupAt.IsZero() || len(c.KeyRuleChanges) > 0):
 		return errors.New("a lost broker has no recorded restore, so there is no time to give, and nothing to abandon")
+	case c.LostBroker && len(c.StableReferences)+len(c.MatchContent) > 0:
+		return errors.New("no work is repeated after the loss of a broker, so there is no reference to declare, and no content to match")
 	case c.Window < 0:
 		return errors.New("the window must not be negative")
 	case c.Wait < 0:
@@ -220,9 +243,16 @@ func (r *recoverer) command(flags ...string) advice.Command {
 	earliest := slices.MinFunc(r.sites, func(a, b *restored) int { return a.restore.At.Compare(b.restore.At) })
 
 	for _, step := range r.Skip {
-		if !waits(step) {
+		if !waits(step) || step == stepCompare {
 			flags = append([]string{"--skip", step}, flags...)
 		}
+	}
+
+	for _, topic := range r.MatchContent {
+		flags = append(flags, "--match-content", shell.Word(topic))
+	}
+	if r.Window > 0 {
+		flags = append(flags, "--window", r.Window.String())
 	}
 
 	return r.commandAt(earliest.restore.At, append(r.flags(), flags...)...)
@@ -273,7 +303,7 @@ func (r *recoverer) await(
 		switch {
 		case err != nil || pending == nil:
 			return err
-		case slices.Contains(r.Skip, r.step):
+		case slices.Contains(r.Skip, r.step), r.step == stepCompare && slices.Contains(r.Skip, stepCatchUp):
 			r.reportf(Warning, "Skipped, so %s. %s", risk, pending)
 			return nil
 		case began.After(end):

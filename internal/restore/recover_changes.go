@@ -205,7 +205,7 @@ func (r *recoverer) verifyMove(ctx context.Context, c *comparison, t keptTopic) 
 
 // unread reports the topics without a consumer: the backup does not know one that was added or moved since.
 func (r *recoverer) unread(ctx context.Context) error {
-	consuming := slices.DeleteFunc(slices.Clone(r.sites), func(d *restored) bool { return len(d.topics) == 0 })
+	consuming := r.withConsumers()
 	if len(consuming) == 0 || slices.Contains(r.Skip, r.step) {
 		return nil
 	}
@@ -223,6 +223,7 @@ func (r *recoverer) unread(ctx context.Context) error {
 		}
 	}
 	if len(names) > 0 {
+		r.accept("--skip", r.step)
 		r.reportf(Left, "No known consumer reads %s. If %s did after the backup, repeat that change, start its "+
 			"latest version, and send them: %s Then, or if it did not: %s",
 			strings.Join(names, ", "), namesOf(consuming),

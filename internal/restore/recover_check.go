@@ -36,6 +36,22 @@ type restored struct {
 	// backup is the last sign of life in it, or zero. running says that its relay runs: heartbeats begin later.
 	backup  time.Time
 	running bool
+	// startedEarly is the mark recovery.StartedEarly.
+	startedEarly bool
+
+	// The comparison of repeated events sets these.
+	audit       *recovery.Audit
+	decided     []string  // see readDecided
+	timersUntil time.Time // when the last timer of the lost period fires again, or zero if none is left
+}
+
+// failed names the database in an error, which may be nil.
+func (d *restored) failed(err error) error {
+	if err == nil {
+		return nil
+	}
+
+	return d.Unreachable(system.PartDatabase, err)
 }
 
 func namesOf(all []*restored) string {
@@ -68,7 +84,7 @@ func (r *recoverer) check(ctx context.Context) error {
 		return err
 	}
 
-	if err := r.dateRules(ctx, false); err != nil {
+	if err := cmp.Or(r.dateRules(ctx, false), r.declareStable(ctx, false)); err != nil {
 		return err
 	}
 	for _, d := range sites {

@@ -93,7 +93,7 @@ func (r *replay) contestedKeys(ctx context.Context) (map[string]bool, error) {
 
 			// The message that made the claim may have expired, or be of another producer.
 			late := !seen && m.fate == processed && m.claimed.Before(m.first().Add(-maxSkew))
-			if m.key != "" && (seen && first != body || late && !bytes.Equal(m.print, inbox.Fingerprint(m.Message.Payload))) {
+			if m.key != "" && (seen && first != body || late && !bytes.Equal(m.prints.Fingerprint, inbox.Fingerprint(m.Message.Payload))) {
 				contested[m.key] = true
 			}
 		}

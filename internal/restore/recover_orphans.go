@@ -1,10 +1,12 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,252 +15,285 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 const (
-	// keptWithin is how long after its claim a message is in sekali_sent.
+	// keptWithin is how long after its claim a message has its receipt.
 	keptWithin = 2 * time.Second
-	// maxKept limits the hashes of one consumer's keys, 8 bytes each. maxOrphans are compared by content, and of those
-	// with one body, maxAlike.
-	maxKept, maxOrphans, maxAlike = 16 << 20, 100_000, 64
-	maxExamples, maxListed        = 3, 1000
+	// maxKept limits the hashes of one consumer's keys, 8 bytes each.
+	maxKept     = 16 << 20
+	maxExamples = 3
 )
 
 var errTooManyKept = errors.New("it has handled too many messages since the backup")
 
-// loss is the period whose messages a restored producer has forgotten, by its own clock.
-type loss struct {
-	*producer
-
-	from, until time.Time
-}
-
-// orphans are the claims of one consumer that belong to no kept message: lost events that were not published again. If
-// another message has caused such an event in the repeated work, it came again under another ID.
-type orphans struct {
+// witness is a consumer that may have events which a restored database has forgotten.
+type witness struct {
 	*comparison
 
-	losses    []loss
-	count     int
-	byContent map[string][]inbox.Record // without those that have a twin
+	// sources are the restored databases that publish its topics. If no given database does, guessed is set, and they are
+	// all restored databases.
+	sources []*restored
+	guessed bool
 
-	// Twins are new claims with the content of an orphan. Strangers are the other new claims of repeated work.
-	twins, strangers       int
-	twinKeys, strangerKeys []string
+	// orphans are its events that no database has: they were lost, and have not been published again under their IDs.
+	// The map leads from a key to identity.Prints.Value of its claim, which is empty for an event without a claim.
+	orphans map[string]string
+	// unlisted says why the orphans are not known.
+	unlisted error
 }
 
-// verifyOrphans looks at each consumer that reads a restored producer in another database.
-func (r *recoverer) verifyOrphans(ctx context.Context) error {
-	if len(r.sites) == 0 {
-		return nil
-	}
-	sc, err := newScope(ctx, r.System, Selection{})
+// witnesses returns the consumers of the restored databases' topics, without their orphans.
+func (r *recoverer) witnesses(ctx context.Context) (all []*witness, err error) {
+	_, sc, err := r.consumers(ctx)
 	if err != nil {
+		return nil, err
+	}
+
+	for _, c := range sc.comparisons {
+		if c.NotCompared != nil {
+			continue
+		}
+
+		w := &witness{comparison: c, guessed: true}
+		for _, p := range c.producers {
+			publishes, err := p.publishes(ctx, c.Topics)
+			if err != nil {
+				return nil, err
+			}
+			if i := slices.IndexFunc(r.sites, func(d *restored) bool { return d.Name == p.name }); publishes && i >= 0 {
+				w.sources = append(w.sources, r.sites[i])
+			}
+			w.guessed = w.guessed && !publishes
+		}
+		if c.byKey = true; w.guessed && !slices.Contains(r.Restored, c.Database) {
+			w.sources = r.sites
+		}
+		if len(w.sources) > 0 {
+			all = append(all, w)
+		}
+	}
+
+	return all, sc.unreached()
+}
+
+// publishes reports whether the database has a message for one of the topics, sent or not.
+func (p *producer) publishes(ctx context.Context, topics []string) (bool, error) {
+	for _, rows := range append(p.rows.Pending(), p.rows) {
+		page, err := rows.SentPage(ctx, recovery.SentFilter{Topics: topics, Limit: 1})
+		if err != nil {
+			return false, p.site.Unreachable(system.PartDatabase, err)
+		}
+		if len(page) > 0 {
+			return true, nil
+		}
+	}
+
+	return false, nil
+}
+
+// lostSince returns a time before the first event that a restored database has forgotten, by its own clock.
+func (d *restored) lostSince(ctx context.Context) (time.Time, error) {
+	from, err := d.store.LastSent(ctx, d.restore.At)
+	period, periodErr := d.store.Period(ctx)
+	bounds, boundsErr := d.store.Bounds(ctx)
+	if err := errors.Join(err, periodErr, boundsErr); err != nil {
+		return from, d.Unreachable(system.PartDatabase, err)
+	}
+
+	if d.startedEarly && !from.IsZero() { // its last rows are not of the backup
+		from = bounds.Oldest
+	}
+	if period > 0 { // older rows have expired
+		from = later(from, bounds.Now.Add(-period))
+	}
+
+	return from, nil
+}
+
+// findOrphans sets orphans, or unlisted.
+func (w *witness) findOrphans(ctx context.Context) (err error) {
+	if w.state, err = w.readQueue(ctx); err != nil {
 		return err
 	}
 
-	began := time.Now()
-	for _, c := range sc.comparisons {
-		o := &orphans{comparison: c, byContent: make(map[string][]inbox.Record)}
-		if err := o.findLosses(ctx, r.sites); err != nil {
+	since, until := w.now, w.now // lost events may have waited in the queue for long
+	for _, d := range w.sources {
+		from, err := d.lostSince(ctx)
+		if err != nil {
 			return err
 		}
-		if len(o.losses) == 0 {
-			continue
-		}
-
-		err := o.find(ctx, began)
-		if err == nil && o.count > 0 {
-			err = o.pair(ctx)
-		}
-		switch {
-		case errors.Is(err, errTooManyKept), errors.Is(err, errors.ErrUnsupported): // Redis lists no claims
-			r.reportf(Warning, "%s is not checked for events that came again under another ID: %v.", c.Consumer, err)
-		case err != nil:
-			return fmt.Errorf("%s: %w", c.Consumer, err)
-		default:
-			o.report(r)
-		}
-	}
-
-	return nil
-}
-
-func (o *orphans) findLosses(ctx context.Context, sites []*restored) error {
-	for _, d := range sites {
-		i := slices.IndexFunc(o.producers, func(p *producer) bool { return p.name == d.Name })
-		if i < 0 || d.Name == o.Database || o.NotCompared != nil {
-			continue
-		}
-
-		read, err := d.store.SentPage(ctx, recovery.SentFilter{Topics: o.Topics, Limit: 1})
-		from, lastErr := d.store.LastSent(ctx, d.restore.At)
-		period, periodErr := d.store.Period(ctx)
-		if err := errors.Join(err, lastErr, periodErr); err != nil {
-			return d.Unreachable(system.PartDatabase, err)
-		}
-		if len(read) == 0 {
-			continue
-		}
-
-		// A service that started before the restore was declared has sent rows that are not of the backup.
-		if !d.backup.IsZero() && (from.IsZero() && d.backup.Before(d.restore.At) || d.running && d.backup.Before(from)) {
-			from = d.backup
-		}
-		if period > 0 { // older ones have expired
-			from = later(from, time.Now().Add(-period))
-		}
-		o.losses = append(o.losses, loss{o.producers[i], from, d.restore.At})
-	}
-
-	return nil
-}
-
-// find reads the claims until began, because lost messages may have waited in the queue for long.
-func (o *orphans) find(ctx context.Context, began time.Time) (err error) {
-	if err := backoff.Sleep(ctx, time.Until(began.Add(keptWithin))); err != nil {
-		return err
-	}
-	waited := time.Since(began)
-	if o.state, err = o.readQueue(ctx); err != nil {
-		return err
-	}
-	until := o.now.Add(-waited)
-	since := until
-	for i, l := range o.losses {
-		o.losses[i].producer = o.producers[l.index] // which knows the clocks now
-		if from := later(l.from.Add(o.losses[i].behind), o.cutoff); from.Before(since) {
+		p := w.producers[slices.IndexFunc(w.producers, func(p *producer) bool { return p.name == d.Name })]
+		if from = later(from.Add(p.behind), later(w.cutoff, w.registered)); from.Before(since) {
 			since = from
 		}
 	}
 
-	var kept []uint64
-	err = o.walk(ctx, o.start(), o.needsBodies(), func(page []*sent) error {
-		for _, m := range page {
-			if m.fate == processed && m.claimed.Before(since) {
-				continue
-			}
-			if kept = append(kept, maphash.String(o.seed, m.key)); m.keys != nil && m.keys.Alias != "" {
-				kept = append(kept, maphash.String(o.seed, m.keys.Alias))
-			}
-		}
-		if len(kept) > maxKept {
-			return errTooManyKept
-		}
-		return nil
-	})
-	if err != nil {
+	if w.orphans, err = w.unclaimed(ctx, since); err != nil {
 		return err
 	}
-	slices.Sort(kept)
-
-	unknown := func(key string) bool {
-		_, found := slices.BinarySearch(kept, maphash.String(o.seed, key))
-		return !found
+	known, err := w.knownKeys(ctx, since)
+	if err == nil {
+		maps.DeleteFunc(w.orphans, func(key, _ string) bool { return known(key) })
+		err = identity.EachClaim(ctx, w.site.Inbox, w.Consumer, since, until, func(key string) bool { return !known(key) },
+			func(r inbox.Record) { w.orphans[r.Claim.Key] = string(printsOf(r).Value()) })
+	}
+	if errors.Is(err, errTooManyKept) || errors.Is(err, errors.ErrUnsupported) { // Redis lists no claims
+		w.orphans, w.unlisted, err = nil, err, nil
 	}
 
-	return identity.EachClaim(ctx, o.site.Inbox, o.Consumer, since, until, unknown, func(r inbox.Record) {
-		if o.count++; o.count <= maxOrphans {
-			content := string(printsOf(r).Value())
-			o.byContent[content] = append(o.byContent[content], r)
-		}
-	})
+	return err
 }
 
 func printsOf(r inbox.Record) identity.Prints {
 	return identity.Prints{Fingerprint: r.Fingerprint, Content: r.Content}
 }
 
-// pair compares the orphans with the claims that the restored producers have caused since.
-func (o *orphans) pair(ctx context.Context) error {
-	for _, l := range o.losses {
-		one := *o.comparison
-		one.producers, one.sel.Since = []*producer{l.producer}, l.from.Add(time.Microsecond)
-
-		err := one.walk(ctx, one.start(), one.needsBodies(), func(page []*sent) error {
-			page = slices.DeleteFunc(page, func(m *sent) bool { return !l.claimedAnew(m) })
-			claims := make([]inbox.Claim, len(page))
-			for i, m := range page {
-				claims[i] = inbox.Claim{Consumer: o.Consumer, Key: m.key}
+// unclaimed returns the events that the consumer has received, and may still handle: dead letters, held messages and
+// retries.
+func (w *witness) unclaimed(ctx context.Context, since time.Time) (map[string]string, error) {
+	keys := make(map[string]string)
+	for _, table := range w.system.Of(w.Database).Tables() {
+		err := table.Accounts(ctx, w.consumer, func(a letter.Account) {
+			if a.Kept && a.EventID != "" && !a.Changed.Before(since) {
+				keys[cmp.Or(a.Key, a.EventID)] = ""
 			}
-
-			records, err := o.site.Inbox.Lookup(ctx, claims...)
-			for i, r := range records {
-				o.match(r, page[i].first().Before(l.until))
-			}
-			return err
 		})
 		if err != nil {
-			return err
+			return nil, table.Unreachable(err)
 		}
+	}
+
+	var held []order.Held
+	retrying, err := w.site.store.Retrying(ctx, w.names, w.now.Add(-w.sel.Grace))
+	if err == nil && w.ordered != nil {
+		held, err = w.site.Order.Held(ctx, order.Filter{Consumer: w.Consumer})
+	}
+	for _, id := range retrying {
+		keys[id] = ""
+	}
+	for _, h := range held {
+		keys[h.Key] = ""
+	}
+
+	return keys, err
+}
+
+// knownKeys returns a test for the keys and event IDs of all messages that some database has for the consumer, or that
+// an operator has accounted for. It leaves out those that were claimed before a time.
+func (w *witness) knownKeys(ctx context.Context, since time.Time) (known func(key string) bool, err error) {
+	var hashes []uint64
+	add := func(keys ...string) {
+		for _, key := range slices.Compact(keys) {
+			hashes = append(hashes, maphash.String(w.seed, key))
+		}
+	}
+	visit := func(page []*sent) error {
+		for _, m := range page {
+			id := inbox.StoredKey(m.eventID())
+			delete(w.orphans, id)
+			if delete(w.orphans, m.key); m.fate == processed && m.claimed.Before(since) {
+				continue
+			}
+			if add(m.key, id); m.keys != nil && m.keys.Alias != "" {
+				add(m.keys.Alias)
+			}
+		}
+		if len(hashes) > maxKept {
+			return errTooManyKept
+		}
+		return nil
+	}
+
+	if w.rule == nil { // only receipts have the keys of a func
+		if err := backoff.Sleep(ctx, keptWithin); err != nil {
+			return nil, err
+		}
+	}
+	for _, p := range w.producers {
+		for _, rows := range append(p.rows.Pending(), p.rows) { // a relay keeps a row only after it was delivered
+			if err := w.walkAll(ctx, *p, rows, visit); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, d := range w.sources {
+		add(slices.Clone(d.decided)...)
+	}
+	slices.Sort(hashes)
+
+	return func(key string) bool {
+		_, found := slices.BinarySearch(hashes, maphash.String(w.seed, key))
+		return found || wire.HasRedriveMark(key)
+	}, nil
+}
+
+// walkAll visits what a producer's table or view has now.
+func (w *witness) walkAll(ctx context.Context, p producer, rows *recovery.Store, visit func([]*sent) error) error {
+	one := *w.comparison
+	p.rows, one.producers, one.Since = rows, []*producer{&p}, time.Time{}
+	if err := p.refresh(ctx); err != nil {
+		return err
+	}
+
+	return one.walk(ctx, one.start(), one.needsBodies(), visit)
+}
+
+// listLost compares for the last time, and reports all that is withheld or lost.
+func (r *recoverer) listLost(ctx context.Context) error {
+	r.step = stepCompare // to accept the loss skips no wait
+	s, err := r.compareAll(ctx)
+	if err != nil {
+		return err
+	}
+	r.step = stepLost
+
+	undecided := s.reportWithheld()
+	for _, d := range r.sites {
+		if !d.timersUntil.IsZero() && !slices.Contains(r.Skip, r.step) {
+			undecided = true
+			r.reportf(Left, "%s has timers that may have fired in the lost period, and fire again until %s. Their "+
+				"work is missing until then. Run this again afterwards.", d.Name, stamp(wholeSecond(d.timersUntil)))
+		}
+	}
+
+	for _, w := range s.witnesses {
+		if w.unlisted != nil {
+			r.unseen = append(r.unseen, fmt.Sprintf("whether %s got events twice under other IDs (%v)", w.Consumer, w.unlisted))
+		}
+		if len(w.orphans) == 0 {
+			continue
+		}
+
+		kind, causes := Warning, "Their requests or jobs were lost, or another producer sent them. A client that "+
+			"retries such a request causes its events again."
+		if !w.guessed && len(topicsOf(w.sources)) > 0 && !slices.Contains(r.Skip, r.step) {
+			kind = Left
+			causes += " Or a handler has decided otherwise, or has published them under other IDs."
+			if !undecided {
+				r.accept("--skip", r.step)
+			}
+		}
+		r.reportf(kind, "%s has received %s that %s does not know of. %s Check them with %s: %s", w.Consumer,
+			advice.Plural(len(w.orphans), "event"), namesOf(w.sources), causes, advice.Explain.With("KEY"),
+			listed(slices.Sorted(maps.Keys(w.orphans))))
 	}
 
 	return nil
 }
 
-// claimedAnew is false for a duplicate of what the lost database had sent.
-func (l loss) claimedAnew(m *sent) bool {
-	earliest := l.until.Add(l.behind)
-	if m.At.Before(l.until) { // its service started early
-		earliest = m.at.Add(-keptWithin)
+// listed returns keys as the words of a shell.
+func listed(keys []string) string {
+	words := make([]string, len(keys))
+	for i, key := range keys {
+		words[i] = shell.Word(key)
 	}
 
-	return m.fate == processed && !m.claimed.Before(earliest)
-}
-
-func (o *orphans) match(r inbox.Record, repeatedWork bool) {
-	content := string(printsOf(r).Value())
-	alike := o.byContent[content]
-	i := slices.IndexFunc(alike[:min(len(alike), maxAlike)], func(orphan inbox.Record) bool {
-		return identity.Compare(printsOf(orphan), printsOf(r)) == identity.Same
-	})
-
-	switch {
-	case i >= 0:
-		if o.twins++; o.twins <= maxExamples {
-			o.twinKeys = append(o.twinKeys, shell.Word(alike[i].Claim.Key)+" and "+shell.Word(r.Claim.Key))
-		}
-		alike[i] = alike[0]
-		o.byContent[content] = alike[1:]
-	case repeatedWork:
-		if o.strangers++; o.strangers <= maxExamples {
-			o.strangerKeys = append(o.strangerKeys, shell.Word(r.Claim.Key))
-		}
-	}
-}
-
-func (o *orphans) report(r *recoverer) {
-	fix := advice.Textf("See them with %s, and repair what was doubled. If several messages can cause one event, "+
-		"give its topic an EventID. Another key than in the lost period changes the IDs, too, as after an edit, "+
-		"--as-new or a new rule.", advice.Explain.With("KEY"))
-
-	var names, keys []string
-	for _, l := range o.losses {
-		names = append(names, l.name)
-	}
-	for _, alike := range o.byContent {
-		for _, orphan := range alike {
-			keys = append(keys, shell.Word(orphan.Claim.Key))
-		}
-	}
-	slices.Sort(keys)
-	from, examples := strings.Join(names, ", "), strings.Join(keys[:min(len(keys), maxExamples)], ", ")
-
-	if o.twins > 0 {
-		r.reportf(Left, "%s: %s took effect twice, because %s has published the same content again under another ID, such as %s. %s",
-			o.Consumer, advice.Plural(o.twins, "event"), from, strings.Join(o.twinKeys, "; "), fix)
-	}
-	switch left := o.count - o.twins; {
-	case left > 0 && o.strangers > 0:
-		r.reportf(Left, "%s: up to %s possibly took effect twice. It has %d that %s has not published again, such as %s, "+
-			"and %d new from the repeated work, with other content, such as %s. %s", o.Consumer,
-			advice.Plural(min(left, o.strangers), "event"), left, from, examples, o.strangers, strings.Join(o.strangerKeys, ", "), fix)
-	case left > 0:
-		r.reportf(Warning, "%s has handled %s that %s does not know of. Their cause was lost, as an HTTP request "+
-			"or a job is, or a handler has decided otherwise, or another producer sent them. Their keys (up to %d): %s",
-			o.Consumer, advice.Plural(left, "event"), from, maxListed, strings.Join(keys[:min(len(keys), maxListed)], ", "))
-	}
+	return strings.Join(words, ", ")
 }

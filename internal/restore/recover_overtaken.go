@@ -4,14 +4,14 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // retryWait is how long a replay waits for the retries of a failed message. It covers two retries of 5 s.
@@ -64,7 +64,7 @@ func (f *failures) letsPass(one *replay, m *sent) bool {
 	switch {
 	case m.fate.accounted(), f.overtaken[id]:
 		return true
-	case m.failedAt.Before(one.site.restore.Changed): // the backup's receipts do not count
+	case m.failedAt.Before(one.site.restore.At): // the backup's receipts do not count
 		return false
 	}
 
@@ -83,7 +83,8 @@ func (f *failures) letsPass(one *replay, m *sent) bool {
 func (r *recoverer) recordOvertaken(ctx context.Context) error {
 	for _, id := range slices.SortedFunc(maps.Keys(r.failures.unrecorded), consumerEvent.compare) {
 		at := r.failures.unrecorded[id]
-		if err := at.audit.RecordKey(ctx, r.Note.Who, r.Note.Why, audit.ActionOvertaken, id.consumer, id.event); err != nil {
+		action := driver.Action{Who: r.Note.Who, Why: r.Note.Why, Action: audit.ActionOvertaken, Consumer: id.consumer, Key: id.event}
+		if err := at.store.DB.Write(ctx, func(q *sqldb.Tx) error { at.audit.RecordIn(q, action); return nil }); err != nil {
 			return at.Unreachable(system.PartDatabase, err)
 		}
 		delete(r.failures.unrecorded, id)
@@ -97,22 +98,28 @@ func (e consumerEvent) compare(other consumerEvent) int {
 }
 
 // listOvertaken reports the overtaken messages in each run, until an operator accepts them.
-func (r *recoverer) listOvertaken(ctx context.Context) error {
+func (r *recoverer) listOvertaken(context.Context) error {
 	if slices.Contains(r.Skip, r.step) {
 		return nil
 	}
-	if err := r.readFailures(ctx); err != nil {
-		return err
+	for _, d := range r.withConsumers() {
+		if d.startedEarly {
+			r.accept("--skip", r.step)
+			r.reportf(Left, "The service of %s was running when it was held. What it handled between the restore and %s ran "+
+				"before older messages, and was not compared: check that work for cancelled timers that fired, and for repeated "+
+				"calls.", d.Name, stamp(d.restore.At))
+		}
 	}
 
 	events := make(map[string][]string) // by consumer
 	for _, id := range slices.SortedFunc(maps.Keys(r.failures.overtaken), consumerEvent.compare) {
-		events[id.consumer] = append(events[id.consumer], shell.Word(id.event))
+		events[id.consumer] = append(events[id.consumer], id.event)
 	}
 	for _, consumer := range slices.Sorted(maps.Keys(events)) {
+		r.accept("--skip", r.step)
 		r.reportf(Left, "%s: the replay went on without %s whose handler failed, so later messages ran first. "+
 			"Check these events with %s: %s. Then: %s", consumer, advice.Plural(len(events[consumer]), "message"),
-			advice.Explain.With("ID"), strings.Join(events[consumer], ", "), r.command("--skip", r.step))
+			advice.Explain.With("ID"), listed(events[consumer]), r.command("--skip", r.step))
 	}
 
 	return nil

@@ -91,6 +91,9 @@ func (r *recoverer) hold(ctx context.Context) error {
 			if time.Until(end) <= 2*recovery.Notice {
 				return nil, backoff.Sleep(ctx, time.Until(end))
 			}
+			if wait < handlerTime {
+				return advice.Textf("The time of the restore, %s, has not come yet.", stamp(d.restore.At)), nil
+			}
 			return advice.Textf("The service of %s runs: its handlers get %s more to end.",
 				d.Name, time.Until(end).Round(time.Second)), nil
 		})
@@ -105,7 +108,26 @@ func (r *recoverer) hold(ctx context.Context) error {
 		}
 	}
 
-	return nil
+	for _, d := range r.sites {
+		if err := d.noteEarlyStart(ctx); err != nil {
+			return d.failed(err)
+		}
+	}
+
+	return r.declareStable(ctx, true)
+}
+
+// noteEarlyStart asks for the relay again, because a young backup has a lease that has not ended.
+func (d *restored) noteEarlyStart(ctx context.Context) (err error) {
+	marks, err := d.store.Marked(ctx, recovery.StartedEarly)
+	if d.startedEarly = len(marks) > 0; err != nil || d.startedEarly || !d.running || d.restore.Phase != recovery.Hold {
+		return err
+	}
+	if d.startedEarly, err = d.store.Relaying(ctx); !d.startedEarly {
+		return err
+	}
+
+	return d.store.SetMark(ctx, d.restore.ID, recovery.StartedEarly, "")
 }
 
 // drain waits until the numbers that the lost databases gave out are in the tables of their consumers.
@@ -220,6 +242,9 @@ func (r *recoverer) advance(ctx context.Context) error {
 	}
 
 	for _, d := range held {
+		if err := r.guard(ctx, d); err != nil {
+			return err
+		}
 		if err := r.enter(ctx, d, recovery.Replay, "recover-replay"); err != nil {
 			return err
 		}
@@ -278,6 +303,9 @@ func (r *recoverer) abandon(ctx context.Context) (err error) {
 	}
 
 	for _, d := range held {
+		if err := r.unguard(ctx, d); err != nil {
+			return d.failed(err)
+		}
 		if err := r.enter(ctx, d, recovery.Done, "recover-abandon"); err != nil {
 			return err
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
-	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -23,7 +22,7 @@ func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay,
 	return r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
 		var pending []advice.Text
 		for _, one := range all {
-			if one.planned == 0 {
+			if one.planned == 0 || one.rest == nil {
 				continue
 			}
 			n, retries, err := one.outstanding(ctx, over)
@@ -37,6 +36,16 @@ func (r *recoverer) handled(ctx context.Context, risk string, over func(*replay,
 
 		return advice.Join(pending, "; "), nil
 	})
+}
+
+// look plans the messages that the consumers have not accounted for, without a replay's refusals. only may be nil.
+func (r *recoverer) look(ctx context.Context, sel Selection, only func(*replay, *sent) bool) (Replayed, error) {
+	plan, err := Replay(ctx, r.System, sel, ReplayConfig{DryRun: true, Intact: true, Force: true, only: only})
+	if errors.Is(err, ErrRefused) {
+		err = nil
+	}
+
+	return plan, err
 }
 
 // catchUp waits for the deferred messages, and for the repeated work to reach the ordered consumers.
@@ -67,8 +76,8 @@ func (r *recoverer) catchUp(ctx context.Context) error {
 	}
 
 	for _, sel := range selections {
-		plan, err := Replay(ctx, r.System, sel, ReplayConfig{DryRun: true, Intact: true, Force: true})
-		if err != nil && !errors.Is(err, ErrRefused) {
+		plan, err := r.look(ctx, sel, nil)
+		if err != nil {
 			return err
 		}
 		if r.missing = slices.ContainsFunc(plan.Consumers, func(c ReplayedTo) bool { return c.Missing+c.Unnamed > 0 }); r.missing {
@@ -80,9 +89,6 @@ func (r *recoverer) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.reachOthers(ctx); err != nil {
-		return err
-	}
 	if len(selections) > 0 {
 		r.reportf(Result, "The consumers have caught up.")
 	}
@@ -92,19 +98,19 @@ func (r *recoverer) catchUp(ctx context.Context) error {
 
 // reachOthers waits until the running consumers of other databases have what the restored ones sent, so that verify sees
 // their conflicts.
-func (r *recoverer) reachOthers(ctx context.Context) error {
+func (r *recoverer) reachOthers(ctx context.Context, risk string) error {
 	only := func(one *replay, m *sent) bool {
 		return slices.Contains(r.Restored, m.from.name) && !slices.Contains(r.Restored, one.Database) &&
 			one.state.stopped == "" && m.fate != missing && !m.At.Before(m.from.site.restore.At)
 	}
-	plan, err := Replay(ctx, r.System, Selection{}, ReplayConfig{DryRun: true, Intact: true, Force: true, only: only})
-	if err != nil && !errors.Is(err, ErrRefused) {
+	plan, err := r.look(ctx, Selection{}, only)
+	if err != nil {
 		return err
 	}
 
 	over := func(_ *replay, m *sent) bool { return m.fate.accounted() || m.fate == retrying }
 
-	return r.handled(ctx, "conflicts of the repeated events may go unreported", over, plan.replays...)
+	return r.handled(ctx, risk, over, plan.replays...)
 }
 
 // gaps releases the groups of the restored consumers and their readers whose missing messages exist nowhere.
@@ -216,12 +222,10 @@ func (r *recoverer) verify(ctx context.Context) error {
 			advice.Recover.Flags("--lost-broker").Why(), r.commandAt(wholeSecond(time.Now())))
 	}
 
-	if err := errors.Join(r.verifyMoves(ctx), r.verifyOrphans(ctx), r.verifyRules(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
+	if err := errors.Join(r.verifyMoves(ctx), r.verifyRules(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
 		return err
 	}
-	if total := result.Total(); r.problems == 0 {
-		r.reportf(Result, "Recovered: none of %s is missing, and %d are on their way.", advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying)
-	}
+	r.summarise(result)
 
 	return nil
 }
@@ -234,22 +238,6 @@ func (r *recoverer) verifyHistory(c Compared) {
 				"first deployment: %s", c.Consumer, advice.Replay.With(c.Consumer).Flag("--since", "TIME").Why())
 		}
 	}
-}
-
-func (r *recoverer) verifyCalls(ctx context.Context) error {
-	var uncertain []ledgers.UncertainCalls
-	for _, d := range r.Databases {
-		found, err := ledgers.Uncertain(ctx, d)
-		if uncertain = append(uncertain, found...); err != nil {
-			return d.Unreachable(system.PartCalls, err)
-		}
-	}
-	for _, u := range uncertain {
-		r.reportf(Left, "%s has %s: %s", u.Consumer, advice.Plural(u.Count, "uncertain call"),
-			advice.CallsList.In(u.Database))
-	}
-
-	return nil
 }
 
 // verifyLetters counts the letters of the affected services. Of the others, it counts those that died since the restore.

@@ -43,11 +43,6 @@ type ReplayConfig struct {
 	// These are for a recovery.
 	assumed *recovery.Restore         // in place of the recorded one, in a dry run
 	only    func(*replay, *sent) bool // chooses among the messages that are not accounted for
-	// between is called before each window of time, and before a second content of a key. It waits until pending says nothing.
-	between func(ctx context.Context, pending func(context.Context) (advice.Text, error)) error
-	// With between, window is RecoverConfig.Window, and letsPass says whether the next window may follow a message.
-	window   time.Duration
-	letsPass func(*replay, *sent) bool
 }
 
 // ReplayProgress is the state of a running replay.

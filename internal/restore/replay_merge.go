@@ -7,14 +7,9 @@ import (
 	"iter"
 	"slices"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/ledgers"
-	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // The replays to several consumers advance together, in windows of the time of sending. A long period has wider windows.
-// A recovery, which waits after each window, chooses its own width.
 const (
 	minWindow  = 100 * time.Millisecond
 	maxWindows = 5000
@@ -24,19 +19,29 @@ const (
 type sender struct {
 	*replay
 
-	next   func() ([]*sent, error, bool)
-	page   []*sent // read, and not sent yet
-	ahead  []batch
-	recent recentKeys
+	next  func() ([]*sent, error, bool)
+	page  []*sent // read, and not sent yet
+	ahead []batch
 }
 
 var errEnough = errors.New("no more pages are wanted")
 
-// pages looks the messages up once more, so none is sent that was handled since the plan.
-func (r *replay) pages(ctx context.Context) iter.Seq2[[]*sent, error] {
+// pages looks the messages up once more, so none is sent that was handled since the plan. handled gets the messages that
+// are accounted for, and may be nil.
+func (r *replay) pages(ctx context.Context, handled func(*sent)) iter.Seq2[[]*sent, error] {
+	needless := func(m *sent) bool {
+		if handled != nil && m.fate.accounted() {
+			handled(m)
+		}
+		return !r.sends(m)
+	}
+
 	return func(yield func([]*sent, error) bool) {
+		if r.rest == nil {
+			return
+		}
 		err := r.walk(ctx, r.rest, true, func(page []*sent) error {
-			if page = slices.DeleteFunc(page, func(m *sent) bool { return !r.sends(m) }); len(page) > 0 && !yield(page, nil) {
+			if page = slices.DeleteFunc(page, needless); len(page) > 0 && !yield(page, nil) {
 				return errEnough
 			}
 			return nil
@@ -67,9 +72,6 @@ func (s *sender) sendBefore(ctx context.Context, end time.Time, pace *pace) (err
 			return nil
 		}
 
-		if n, err = s.uncontested(ctx, n); err != nil {
-			return err
-		}
 		if s.ahead, err = s.awaitRoom(ctx, s.ahead, pace); err != nil {
 			return err
 		}
@@ -101,19 +103,14 @@ func sendAll(ctx context.Context, replays []*replay, pace *pace) (err error) {
 			return fmt.Errorf("replay to %q: %w", r.Consumer, err)
 		}
 
-		next, stop := iter.Pull2(r.pages(ctx))
+		next, stop := iter.Pull2(r.pages(ctx, nil))
 		defer func() { stop(); err = r.end(ctx, err) }()
 		if all, last = append(all, &sender{replay: r, next: next}), later(last, r.newest); first.IsZero() || r.oldest.Before(first) {
 			first = r.oldest
 		}
 	}
 
-	window := max(minWindow, last.Sub(first)/maxWindows)
-	if pace.config.between != nil { // the messages of one page of a relay have one time
-		window = max(pace.config.window, time.Nanosecond)
-	}
-
-	return merge(ctx, all, window, pace)
+	return merge(ctx, all, max(minWindow, last.Sub(first)/maxWindows), pace)
 }
 
 func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace) error {
@@ -128,12 +125,6 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 		if len(active) == 0 {
 			return nil
 		}
-		if between := pace.config.between; between != nil {
-			pending := func(ctx context.Context) (advice.Text, error) { return untaken(ctx, all) }
-			if err := between(ctx, pending); err != nil {
-				return err
-			}
-		}
 
 		slices.SortFunc(active, func(a, b *sender) int { return a.page[0].at.Compare(b.page[0].at) })
 		end := windowEnd(active, window)
@@ -147,48 +138,9 @@ func merge(ctx context.Context, all []*sender, window time.Duration, pace *pace)
 
 // windowEnd returns the end of the next window, or zero for all that is left. active is sorted by the next message.
 func windowEnd(active []*sender, window time.Duration) time.Time {
-	end := active[0].page[0].at.Add(window)
-	switch {
-	case active[0].needsWindows():
-		return end
-	case len(active) == 1:
+	if len(active) == 1 {
 		return time.Time{}
 	}
 
-	return later(end, active[1].page[0].at)
-}
-
-// needsWindows reports whether only the replay keeps the messages of this queue in order. A message may have been sent
-// because an earlier one had committed, and concurrent handlers would swap the two.
-func (s *sender) needsWindows() bool {
-	return s.config.between != nil && s.ordered == nil && !ledgers.MakesCalls(s.consumer)
-}
-
-// over reports whether the next window may follow a message. After a failure, an ordered group waits by itself.
-func (s *sender) over(m *sent) bool {
-	return s.ordered != nil && s.taken(m) || s.config.letsPass(s.replay, m)
-}
-
-// untaken says which consumer has yet to deal with what it was sent, or is "". Calls do not count: they are slow, and
-// change no rows that another handler reads.
-func untaken(ctx context.Context, all []*sender) (pending advice.Text, err error) {
-	for _, s := range all {
-		if ledgers.MakesCalls(s.consumer) {
-			continue
-		}
-
-		look := &lookup{comparison: s.comparison}
-		for ; len(s.ahead) > 0; s.ahead = s.ahead[1:] {
-			b := &s.ahead[0]
-			if err := look.resolve(ctx, b.msgs); err != nil {
-				return nil, s.site.Unreachable(system.PartDatabase, err)
-			}
-			if rest := slices.DeleteFunc(slices.Clone(b.msgs), s.over); len(rest) > 0 {
-				b.msgs = rest
-				return s.lags(ctx, int64(len(rest)), 0), nil
-			}
-		}
-	}
-
-	return nil, nil
+	return later(active[0].page[0].at.Add(window), active[1].page[0].at)
 }

@@ -70,7 +70,11 @@ type batch struct {
 	bytes int
 }
 
+// begin records the replay before its first message.
 func (r *replay) begin(ctx context.Context) (err error) {
+	if !r.begun.IsZero() {
+		return nil
+	}
 	if r.begun, err = r.site.Inbox.Clock(ctx); err != nil {
 		return r.site.Explained(err)
 	}
@@ -80,6 +84,10 @@ func (r *replay) begin(ctx context.Context) (err error) {
 
 // end records the result, and returns the error that ended the replay.
 func (r *replay) end(ctx context.Context, err error) error {
+	if r.begun.IsZero() {
+		return err
+	}
+
 	detail := fmt.Sprintf("%d of %d sent", r.replayed, r.planned)
 	if err != nil {
 		detail += ", then it was interrupted or failed"

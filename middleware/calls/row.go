@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -45,6 +47,11 @@ func (r row) ahead() int64 { return r.began.Round(0).Sub(r.at).Microseconds() }
 func (m *caller) take(ctx context.Context, c inbox.Claim, key string, admitted bool) (next step, r row, err error) {
 	in := arrivalOf(ctx)
 	restores, err := m.restoreTables(ctx, in)
+	if err == nil && restores != nil && in.repeated && !m.config.StableReference {
+		var stable []string // by an operator's word
+		stable, err = restores.Marked(ctx, recovery.Stable)
+		in.repeated = !slices.Contains(stable, c.Consumer)
+	}
 	if err != nil {
 		return next, r, err
 	}

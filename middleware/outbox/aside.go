@@ -9,11 +9,13 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Aside is a message that was set aside, because the broker refused it.
+// Aside is a message that was set aside, because the broker refused it, or because a recovery withholds it.
 type Aside struct {
 	// ID for Retry and Discard.
 	ID int64
@@ -74,7 +76,7 @@ func (o *Outbox) Retry(ctx context.Context, n inbox.Note, ids ...int64) error {
 // Discard deletes messages that were set aside. If one of them does not exist, it returns ErrNotAside
 // and changes nothing. n is for the list of changes beside the inbox.
 func (o *Outbox) Discard(ctx context.Context, n inbox.Note, ids ...int64) error {
-	return o.change(ctx, "outbox discard", n, ids, func(*sqldb.Tx) {})
+	return o.change(ctx, audit.ActionOutboxDiscard, n, ids, func(*sqldb.Tx) {})
 }
 
 // change deletes messages that were set aside, and adds that to the list of changes in the same transaction.
@@ -100,7 +102,11 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 			if q.Err == nil && !ok {
 				return fmt.Errorf("message %d: %w", id, ErrNotAside)
 			}
-			list.add(q, n, action, decode(a.event), "to "+decode(a.topic)+", which the broker refused: "+decode(a.reason))
+			why := decode(a.reason)
+			if a.reason != outboxrow.WithheldReason {
+				why = "which the broker refused: " + why
+			}
+			list.add(q, n, action, decode(a.event), "to "+decode(a.topic)+", "+why)
 		}
 		before(q)
 		q.Exec(q.DeleteByID("sekali_outbox_aside")+"id IN ?", ids)

@@ -174,6 +174,9 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	}
 
 	defer func() { r.table.busyAt = time.Now() }()
+	if page, err = r.withhold(begun, page); err != nil {
+		return 0, err
+	}
 	return 0, r.dispatch(ctx, page)
 }
 

@@ -26,20 +26,17 @@ func OpenAudit(ctx context.Context, pool *sql.DB) (*Audit, error) {
 // Record adds an action.
 func (a *Audit) Record(ctx context.Context, who, why, action, consumer, detail string) error {
 	return a.db.Write(ctx, func(q *sqldb.Tx) error {
-		q.Action(a.db.Schema, who, why, action, consumer, "", detail)
+		a.RecordIn(q, driver.Action{Who: who, Why: why, Action: action, Consumer: consumer, Detail: detail})
 		return nil
 	})
 }
 
-// RecordKey adds an action that concerns one key.
-func (a *Audit) RecordKey(ctx context.Context, who, why, action, consumer, key string) error {
-	return a.db.Write(ctx, func(q *sqldb.Tx) error {
-		q.Action(a.db.Schema, who, why, action, consumer, key, "")
-		return nil
-	})
+// RecordIn adds an action in a transaction on the same database.
+func (a *Audit) RecordIn(q *sqldb.Tx, one driver.Action) {
+	q.Action(a.db.Schema, one.Who, one.Why, one.Action, one.Consumer, one.Key, one.Detail)
 }
 
-// Keys returns the keys that RecordKey has recorded since a time, for a consumer with these names.
+// Keys returns the keys of the actions of one kind since a time, for a consumer with these names.
 func (a *Audit) Keys(ctx context.Context, names []string, action string, since time.Time) (keys []string, err error) {
 	err = a.db.Read(ctx, func(q *sqldb.Tx) {
 		keys = nil

@@ -153,7 +153,7 @@ func (s *Store) Topics(ctx context.Context, since time.Time) ([]SentTopic, error
 	}), nil
 }
 
-func (s *Store) sent() string { return s.DB.Schema + "sekali_sent" }
+func (s *Store) sent() string { return cmp.Or(s.view, s.DB.Schema+"sekali_sent") }
 
 // condition continues one on ids. Its times are expressions, so that no planner leaves the primary key for their index.
 func (s *Store) condition(f SentFilter) (where string, args []any) {

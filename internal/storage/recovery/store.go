@@ -27,6 +27,8 @@ var Tables = sqldb.NewTables(Component, schema, nil)
 // Store reads and writes the tables of one database. It is safe for concurrent use.
 type Store struct {
 	DB *sqldb.DB
+
+	view string // a subquery in place of sekali_sent, or empty
 }
 
 // Open creates nothing.

@@ -19,6 +19,15 @@ const (
 // ActionOvertaken records that a recovery went on without a failed message. Its key is the ID of the event.
 const ActionOvertaken = "replay-overtaken"
 
+// The decisions about withheld events have no consumer. The key is an event's ID, or the key of the claim that it repeats.
+const (
+	ActionOutboxDiscard = "outbox discard"
+	ActionMatched       = "recover-match"
+)
+
+// ActionStableReference records that an operator has declared the reference of a consumer's calls stable.
+const ActionStableReference = "stable-reference"
+
 // KeyRuleTimes are the times at which a consumer's key rule was first changed. An operator declares them after a
 // restore.
 type KeyRuleTimes []time.Time

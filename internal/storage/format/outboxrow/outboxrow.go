@@ -28,6 +28,8 @@ const (
 	Direct = wire.Prefix + "direct"
 	// Deferred marks a message that arrived during a recovery. If it came from RabbitMQ, the value has its delivery.
 	Deferred = wire.Prefix + "deferred"
+	// WasWithheld marks a row that a relay has set aside with WithheldReason.
+	WasWithheld = wire.Prefix + "withheld"
 )
 
 // Message returns the message of a row as it is sent, and all metadata of the row.
@@ -36,7 +38,7 @@ func Message(eventID, uuid, metadata string, payload []byte) (msg *message.Messa
 	msg = &message.Message{UUID: Decode(uuid), Metadata: make(message.Metadata, len(stored)+1), Payload: payload}
 	for name := range stored {
 		switch name {
-		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, wire.MetadataKeep:
+		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, WasWithheld, wire.MetadataKeep:
 		default:
 			msg.Metadata.Set(name, stored.Get(name))
 		}

@@ -1,0 +1,53 @@
+package restore
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+)
+
+// accept adds a flag to the command that follows when the operator has dealt with the problems.
+func (r *recoverer) accept(flag, value string) {
+	if pair := [2]string{flag, shell.Word(value)}; !slices.Contains(r.accepting, pair) {
+		r.accepting = append(r.accepting, pair)
+	}
+}
+
+// summarise ends a recovery with what it has proven, what it cannot see, what is left, and the next command.
+func (r *recoverer) summarise(result Reconciliation) {
+	total := result.Total()
+	if lacked := len(result.Problems()) > 0 || len(result.Unknown) > 0; r.problems == 0 {
+		r.reportf(Result, "Recovered: none of %s is missing, and %d are on their way.",
+			advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying)
+	} else if !lacked {
+		r.reportf(Result, "Proven: of %s, %d are processed, and %d are on their way.",
+			advice.Plural(total.Sent, "sent message"), total.Processed, total.Queued+total.Retrying)
+	}
+
+	unseen := []string{"messages that no given database keeps"}
+	if !r.LostBroker {
+		unseen = append(unseen, "requests and jobs of "+namesOf(r.sites)+" since the backup")
+	}
+	if len(r.withConsumers()) > 0 {
+		unseen = append(unseen, "rows that a handler now writes otherwise", "effects that are no calls")
+	}
+	for _, c := range result.Consumers {
+		if c.NotCompared != nil {
+			unseen = append(unseen, "what "+c.Consumer+" has handled")
+		}
+	}
+	r.reportf(Result, "Not seen: %s.", strings.Join(append(unseen, r.unseen...), "; "))
+
+	if r.problems == 0 {
+		r.reportf(Result, "Nothing is left. Next: %s", advice.Status)
+		return
+	}
+	var flags []string
+	for _, pair := range r.accepting {
+		flags = append(flags, pair[:]...)
+	}
+	r.reportf(Result, "Left: the %s above. No service is held. When you have checked and decided: %s",
+		advice.Plural(r.problems, "problem"), r.command(flags...))
+}

@@ -1,0 +1,83 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Conditions for the rows of the outbox tables.
+const (
+	isWithheld = "reason = '" + outboxrow.WithheldReason + "'"
+	isEvent    = "instr(metadata, '" + wire.HeaderQueue + "=') = 0"
+)
+
+// Withheld returns a view of the events that wait for a comparison. Only SentPage and Bounds may read a view.
+func (s *Store) Withheld() *Store { return s.viewOf("sekali_outbox_aside", isWithheld) }
+
+// Pending returns views of all events that are not sent yet, in the order in which a relay moves them.
+func (s *Store) Pending() []*Store {
+	return []*Store{
+		s.viewOf("sekali_outbox_later", isEvent), s.viewOf("sekali_outbox", isEvent), s.viewOf("sekali_outbox_aside", isEvent),
+	}
+}
+
+func (s *Store) viewOf(table, where string) *Store {
+	return &Store{DB: s.DB, view: "(SELECT id, event_id, topic, uuid, metadata, payload, '' AS broker, " +
+		"created_at AS sent_at FROM " + s.DB.Schema + table + " WHERE " + where + ") AS unsent"}
+}
+
+// CountWithheld counts the rows of Withheld.
+func (s *Store) CountWithheld(ctx context.Context) (int64, error) {
+	return s.count(ctx, "SELECT count(*) FROM sekali_outbox_aside WHERE "+isWithheld)
+}
+
+// SendWithheld returns withheld events to the outbox. The ids must rise.
+func (s *Store) SendWithheld(ctx context.Context, ids []int64) error {
+	columns := "event_id, topic, uuid, metadata, payload"
+	if s.DB.Catalog.Column("sekali_outbox_aside", "sekali_owner") {
+		columns += ", sekali_owner"
+	}
+
+	for some := range slices.Chunk(ids, insertRows) {
+		err := s.DB.Write(ctx, func(q *sqldb.Tx) error {
+			q.Exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+
+				" FROM sekali_outbox_aside WHERE id IN ? ORDER BY id FOR UPDATE", some)
+			s.DeleteWithheld(q, some...)
+			return nil
+		})
+		if err != nil {
+			return fmt.Errorf("send withheld events: %w", err)
+		}
+	}
+
+	return nil
+}
+
+// DeleteWithheld deletes withheld events.
+func (*Store) DeleteWithheld(q *sqldb.Tx, ids ...int64) {
+	q.Exec(q.DeleteByID("sekali_outbox_aside")+"id IN ?", ids)
+}
+
+// RepeatedTimers counts the scheduled events that may have fired before a restore, and returns the time until the last
+// one is due. It reads all timers.
+func (s *Store) RepeatedTimers(ctx context.Context, r Restore) (n int64, last time.Duration, err error) {
+	const name = wire.HeaderFirstTime + "="
+	limit := url.QueryEscape(wire.FormatFirstTime(r.At)) // these texts sort as their times do
+	repeated := fmt.Sprintf("instr(metadata, '%s') > 0 AND substr(metadata, instr(metadata, '%[1]s') + %d, %d) <= '%s'",
+		name, len(name), len(limit), limit)
+
+	var due, now time.Time
+	err = s.DB.Read(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&n, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now}}, "SELECT count(*), "+q.Time("max(send_at)")+
+			", "+q.Now()+" FROM sekali_outbox_later WHERE "+isEvent+" AND "+repeated)
+	})
+
+	return n, max(0, due.Sub(now)), err
+}
