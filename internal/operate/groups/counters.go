@@ -80,14 +80,16 @@ type advance struct {
 	database string // the random name of the producer's
 	declared []Stream
 	box      numbering.Outbox
+	copies   []outboxCopy
 	action   *numbering.Action // nil once it is recorded
 
-	names   map[int64]string // of counters, by hash: also of other databases, and some that do not exist
-	streams map[string]bool
-	pending map[string]int64 // by key
-	counted map[uint64]bool
-	seed    maphash.Seed
-	failed  error // of the producer's database
+	names      map[int64]string // of counters, by hash: also of other databases, and some that do not exist
+	streams    map[string]*streamUse
+	pending    map[string]int64      // by key
+	pendingUse map[string]*streamUse // the stream of each pending key
+	counted    map[uint64]bool
+	seed       maphash.Seed
+	failed     error // of the producer's database
 }
 
 // AdvanceCounters raises the counters of a restored producer to the highest numbers that any consumer has applied,
@@ -101,7 +103,8 @@ func AdvanceCounters(
 		System: s, declared: declared, seed: maphash.MakeSeed(),
 		report: Advanced{Producer: producer, DryRun: dryRun, Readers: []Reader{}, Unknown: slices.Clone(s.Unknown)},
 		action: &numbering.Action{Who: note.Who, Why: note.Why, What: "order-advance", Detail: "counters raised to those of consumers"},
-		names:  map[int64]string{}, streams: map[string]bool{}, pending: map[string]int64{}, counted: map[uint64]bool{},
+		names:  map[int64]string{}, streams: map[string]*streamUse{}, counted: map[uint64]bool{},
+		pending: map[string]int64{}, pendingUse: map[string]*streamUse{},
 	}
 	if !dryRun && (strings.TrimSpace(note.Who) == "" || strings.TrimSpace(note.Why) == "") {
 		return a.report, dlq.ErrNoNote
@@ -121,13 +124,22 @@ func AdvanceCounters(
 	}
 
 	a.database = link.Database
-	err := a.run(ctx)
+	err := a.findCopies(ctx, d)
+	if err == nil && len(a.copies) > 0 && !dryRun { // a refusal must come before the first change
+		_, err = AdvanceCounters(ctx, s, producer, true, note, declared...)
+	}
+	if err != nil {
+		return a.report, err
+	}
+
+	err = a.run(ctx)
 	if a.flush(ctx); a.failed != nil {
 		err = d.Explained(a.failed)
 	}
 	a.report.Streams = append([]string{}, slices.Sorted(maps.Keys(a.streams))...)
+	a.report.Streams = slices.DeleteFunc(a.report.Streams, a.onlyCopiesOwn)
 
-	return a.report, errors.Join(err, ctx.Err())
+	return a.report, errors.Join(err, a.checkRivals(), ctx.Err())
 }
 
 // run reads the places of a message in the order in which it passes them.
@@ -170,7 +182,7 @@ func (a *advance) run(ctx context.Context) error {
 	a.findNames(ctx, consumers)
 	for _, r := range consumers {
 		a.lacks(r.DB, system.PartOrdering, a.positions(ctx, r))
-		if a.reads(r) {
+		if a.flush(ctx); a.reads(r) {
 			a.report.Readers = append(a.report.Readers, readerOf(r.Ordered, queues))
 		}
 	}
@@ -236,7 +248,10 @@ func (a *advance) raise(ctx context.Context, stream, key string, n int64) {
 		return
 	}
 
-	a.streams[stream], a.pending[key] = true, max(a.pending[key], n)
+	if a.streams[stream] == nil {
+		a.streams[stream] = new(streamUse)
+	}
+	a.pendingUse[key], a.pending[key] = a.streams[stream], max(a.pending[key], n)
 	if len(a.pending) >= numbering.Page {
 		a.flush(ctx)
 	}
@@ -247,8 +262,12 @@ func (a *advance) flush(ctx context.Context) {
 		return
 	}
 	defer clear(a.pending)
+	defer clear(a.pendingUse)
 
 	last, err := a.box.Last(ctx, slices.Collect(maps.Keys(a.pending)))
+	if err == nil {
+		err = a.dropForeign(ctx, last)
+	}
 	maps.DeleteFunc(a.pending, func(key string, n int64) bool { return last[key] >= n })
 	if err == nil && len(a.pending) > 0 && !a.report.DryRun {
 		a.action, err = nil, a.box.Raise(ctx, a.pending, a.action)

@@ -191,10 +191,10 @@ func (a *advance) sharesGroups(ctx context.Context, r *reader) (shares bool, err
 // reads reports false only for a consumer that is known to read other producers.
 func (a *advance) reads(r *reader) bool {
 	for hash := range r.seen {
-		if _, ours := numbering.Stream(a.names[hash], a.database); ours {
+		if stream, ours := numbering.Stream(a.names[hash], a.database); ours && !a.onlyCopiesOwn(stream) {
 			return true
 		}
 	}
 
-	return len(r.seen) == 0 || r.unmapped || slices.ContainsFunc(r.Topics, func(topic string) bool { return a.streams[topic] })
+	return len(r.seen) == 0 || r.unmapped || slices.ContainsFunc(r.Topics, a.owns)
 }
