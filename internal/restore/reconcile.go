@@ -24,6 +24,12 @@ func Reconcile(ctx context.Context, s *system.System, sel Selection, each func(M
 		return Reconciliation{}, err
 	}
 
+	var unseen []string
+	whole := sel.Newest == 0 // a sample promises nothing about other messages
+	if whole {
+		unseen = sc.keepingNothing(ctx)
+	}
+
 	var r Reconciliation
 	var stopped error // by each
 	for _, c := range sc.comparisons {
@@ -33,6 +39,9 @@ func Reconcile(ctx context.Context, s *system.System, sel Selection, each func(M
 			}
 			return stopped
 		})
+		if err == nil && whole && c.NotCompared == nil {
+			err = c.noteUnkept(ctx, unseen)
+		}
 		if stopped != nil || ctx.Err() != nil {
 			return r, errors.Join(stopped, context.Cause(ctx))
 		}

@@ -17,6 +17,9 @@ func (r *recoverer) checkIntact(ctx context.Context) (err error) {
 	if r.planned, err = r.plan(ctx, nil); err != nil {
 		return err
 	}
+	if err := r.checkUnkept(ctx, Selection{}, r.lossOfBroker()); err != nil {
+		return err
+	}
 
 	n, _ := r.planned.Total()
 	r.reportf(Result, "The consumers lack %s, of which some may be on their way.", advice.Plural(n, "message"))

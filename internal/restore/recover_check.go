@@ -91,6 +91,9 @@ func (r *recoverer) check(ctx context.Context) error {
 		if err := r.examine(ctx, d); err != nil {
 			return err
 		}
+		if err := r.checkUnkept(ctx, r.lostBy(d), r.lossOf(d)); err != nil {
+			return err
+		}
 	}
 	r.sites = sites
 

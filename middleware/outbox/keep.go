@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -66,7 +67,7 @@ func (r *relay) remove(ctx context.Context, rows []*row) error {
 			others = append(others, row)
 		}
 	}
-	if err := r.table.remove(ctx, others); err != nil || len(kept) == 0 {
+	if err := r.removeUnkept(ctx, others); err != nil || len(kept) == 0 {
 		return err
 	}
 
@@ -84,6 +85,60 @@ func (r *relay) remove(ctx context.Context, rows []*row) error {
 	report, _ := store.DB.WithTimeout(firstLimit).Writable(ctx, sentTable) // it names the fix
 
 	return fmt.Errorf("move them to sekali_sent: %w", errors.Join(report.Broken, report.Denied, err))
+}
+
+// unkeptTopics are the topics that a relay need not record again until a time.
+type unkeptTopics struct {
+	noted map[string]bool
+	until time.Time
+}
+
+// removeUnkept deletes rows. If the database has the tables of KeepSent, it first records the topics, so that a
+// recovery knows what it cannot replay. A record that is refused does not stop a relay that never asked for KeepSent.
+func (r *relay) removeUnkept(ctx context.Context, rows []*row) error {
+	if !r.expiry.needed {
+		return r.table.remove(ctx, rows)
+	}
+	if now := time.Now(); now.After(r.unkept.until) {
+		r.unkept = unkeptTopics{noted: make(map[string]bool), until: now.Add(recovery.UnkeptSpan)}
+	}
+
+	var topics []string
+	for _, row := range rows {
+		if row.keepable && !r.unkept.noted[row.topic] {
+			r.unkept.noted[row.topic], topics = true, append(topics, decode(row.topic))
+		}
+	}
+
+	unrecorded := r.noteUnkept(ctx, topics)
+	err := unrecorded
+	if !errors.Is(err, sqldb.ErrUnresponsive) {
+		err = r.table.remove(ctx, rows)
+	}
+	if err != nil {
+		r.unkept = unkeptTopics{} // the next try records them again
+	} else if unrecorded != nil {
+		r.outbox.warnOnce(ctx, "", "outbox: sekali recover will not know that messages were sent without KeepSent: "+
+			"the relay needs SELECT, INSERT, UPDATE and DELETE on sekali_receipts", "err", unrecorded)
+	}
+
+	return err
+}
+
+func (r *relay) noteUnkept(ctx context.Context, topics []string) error {
+	if len(topics) == 0 {
+		return nil
+	}
+	store, err := r.outbox.link.Store(ctx)
+	if err != nil {
+		return err
+	}
+	topics = slices.Compact(slices.Sorted(slices.Values(topics))) // sorted against deadlocks
+
+	return r.table.db.Write(ctx, func(q *sqldb.Tx) error {
+		store.NoteUnkept(q, r.broker(), topics)
+		return nil
+	})
 }
 
 // broker returns the name of the target's broker or virtual host, or "".

@@ -143,6 +143,7 @@ type relay struct {
 	setback  setback
 	failover failover
 	expiry   expiry
+	unkept   unkeptTopics
 }
 
 // step sends the next messages. It returns how long to wait before the next step.

@@ -1,0 +1,52 @@
+package outbox_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+)
+
+func TestARelayRecordsOnlyTheTopicsOfEventsThatNobodyKeeps(t *testing.T) {
+	t.Parallel()
+	testinbox.Each(t, func(t *testing.T, database string) {
+		k := newKeeping(t, database)
+		retry := &message.Message{UUID: "retry", Metadata: message.Metadata{wire.HeaderQueue: "c"}}
+		_, err := k.outbox.Delay(t.Context(), retry, 0)
+		testkit.Must(t, err)
+		k.write(k.writer(time.Hour), "kept", "a", nil)
+		k.write(k.outbox, "not kept", "b", nil)
+		stop := k.relay(k)
+		for range 3 {
+			<-k.sent
+		}
+		stop()
+
+		k.sql("UPDATE sekali_receipts SET noted_at = ?, retry_at = ?", -time.Hour, -time.Hour)
+		k.write(k.outbox, "not kept", "c", nil)
+		k.relay(k)
+		k.empty()
+
+		all, err := k.store.Unkept(t.Context(), "not kept")
+		testkit.Must(t, err)
+		rows := testkit.Count(t, k.db, "SELECT count(*) FROM sekali_receipts")
+		if rows == 0 || len(all) != rows || all[0].Broker != keptBroker ||
+			all[rows-1].Until.Sub(all[0].Since) < time.Hour {
+			t.Errorf("%d rows have the periods %+v", rows, all)
+		}
+	})
+}
+
+func TestARelayThatCannotRecordUnkeptMessagesWarnsAndGoesOn(t *testing.T) {
+	t.Parallel()
+	k := newKeeping(t, "sqlite")
+	testkit.Exec(t, k.db, "DROP TABLE sekali_receipts")
+	k.write(k.outbox, "c", "a", nil)
+	k.relay(k)
+	k.empty()
+	k.eventually("a warning", func() bool { return k.log.Count("sent without KeepSent") == 1 })
+}
