@@ -20,6 +20,8 @@ func (a *app) outboxRetry() *cobra.Command {
 the missing queue or binding, or grant the permission. If the broker refuses a
 message again, it is set aside again, with a new id.
 
+An event that a recovery withholds may take effect twice: first run sekali recover.
+
 It never sends anything itself: the relay does.`,
 		Example: "  sekali outbox retry 12 13\n  sekali outbox retry --topic orders.shipped",
 	}, outboxChange{

@@ -74,7 +74,7 @@ func (a *app) recoverCommand() *cobra.Command {
 	fs.StringVar(&backupAt, "backup-at", "", "the `time` up to which the backup had handled its messages; needed after a purge")
 	fs.StringArrayVar(&ruleChanges, "key-rule-changed", nil, "when the version with the old key rule first stopped, as `CONSUMER=TIME`; one for each change")
 	fs.BoolVar(&config.DryRun, "dry-run", false, "only check and count")
-	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, may be purged, or were handled without KeepSent")
+	fs.BoolVar(&config.Force, "force", false, "go on if messages have expired, may be purged, or were sent or handled without KeepSent")
 	fs.Var((*duration)(&config.Wait), "wait", "how long each step may wait")
 	fs.Var((*duration)(&config.Window), "window", "replay the messages that were sent within this time together")
 	fs.StringArrayVar(&config.StableReferences, "stable-reference", nil, "the FindBy of this `consumer` searches by a value that is the same in every run")

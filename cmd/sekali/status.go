@@ -199,8 +199,11 @@ func (a *app) outboxStatus(out health.OutboxHealth) {
 		if cause := out.Cause(); cause != "" {
 			text = advice.Textf("%s; %s", text, advice.Read(report.Printable(cause)))
 		}
-		if out.Aside > 0 {
-			text = advice.Textf("%s; %d were refused by the broker: %s", text, out.Aside, advice.OutboxList)
+		if out.Withheld > 0 {
+			text = advice.Textf("%s; %d are withheld by a recovery", text, out.Withheld)
+		}
+		if n := out.Aside - out.Withheld; n > 0 {
+			text = advice.Textf("%s; %d were refused by the broker: %s", text, n, advice.OutboxList)
 		}
 		a.out.Wrap("Outbox "+out.Database+": ", text)
 	})

@@ -35,7 +35,7 @@ type Recovery struct {
 	Release bool
 	// DryRun checks and counts, and changes nothing. Defaults to false.
 	DryRun bool
-	// Force accepts that kept messages have expired, and that handlers ran without KeepSent. Defaults to false.
+	// Force accepts that messages have expired or were not kept, and that handlers ran without KeepSent. Defaults to false.
 	Force bool
 	// Wait limits each wait. Defaults to 10 min.
 	Wait time.Duration

@@ -125,5 +125,6 @@ func TestReconcileNamesADatabaseThatKeepsNothing(t *testing.T) {
 		r.lists(nil, 0, "legacy keeps no sent messages")
 		log := r.recoveryLog(replay.Recovery{LostBroker: true, Skip: []string{"start"}}, false)
 		log.Line(t, "WARN", "legacy keeps no sent messages")
+		log.Line(t, "INFO", "Not seen", "what legacy sent without KeepSent")
 	})
 }

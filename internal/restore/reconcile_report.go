@@ -32,6 +32,8 @@ type Selection struct {
 	// restored asks for all that a restore may have lost, also before the cutoff of a purge.
 	restored bool
 	declared Declared
+	// periodsReported leaves out the notes on periods without KeepSent.
+	periodsReported bool
 }
 
 // Missing is a sent message that a consumer does not have, and that is in none of its queues.

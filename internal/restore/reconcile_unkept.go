@@ -50,12 +50,16 @@ func (c *comparison) unkept(ctx context.Context, since, until time.Time) (all []
 
 // noteUnkept names the messages that the comparison could not see. unseen is the result of keepingNothing.
 func (c *comparison) noteUnkept(ctx context.Context, unseen []string) error {
+	for _, name := range unseen {
+		c.notef("%s keeps no sent messages: if it sends to this consumer, it is unknown whether they arrived", name)
+	}
+	if c.sel.periodsReported {
+		return nil
+	}
+
 	periods, err := c.unkept(ctx, c.Since, c.sel.Until)
 	for _, period := range periods {
 		c.notef("%s: it is unknown whether those messages arrived", period.String())
-	}
-	for _, name := range unseen {
-		c.notef("%s keeps no sent messages: if it sends to this consumer, it is unknown whether they arrived", name)
 	}
 
 	return err

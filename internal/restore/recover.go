@@ -71,7 +71,7 @@ type RecoverConfig struct {
 	Note inbox.Note
 	// DryRun checks and counts, and changes nothing.
 	DryRun bool
-	// Force is that of ReplayConfig. It also accepts that kept messages have expired.
+	// Force is that of ReplayConfig. It also accepts that messages have expired or were not kept.
 	Force bool
 	// Wait limits each wait. Defaults to DefaultRecoverWait.
 	Wait time.Duration
@@ -132,7 +132,7 @@ type recoverer struct {
 	// These are for the summary.
 	problems  int
 	unseen    []string
-	accepting [][2]string // flags with their values
+	accepting [][]string // flags with their values
 }
 
 // Recover takes restored databases, or a broker that has lost its messages, back to ordinary operation. Its state is in
@@ -237,6 +237,9 @@ func (r *recoverer) stopped(ctx context.Context, err error) error {
 
 // command returns the one that continues this recovery, at any later time.
 func (r *recoverer) command(flags ...string) advice.Command {
+	if r.Force {
+		flags = append(flags, "--force")
+	}
 	if r.LostBroker {
 		return advice.Recover.Flags("--lost-broker").Flags(flags...).Why()
 	}

@@ -45,7 +45,7 @@ func (r *recoverer) guard(ctx context.Context, d *restored) error {
 // unguard lets further events pass. Those that are withheld stay, because sending them cannot be undone.
 func (r *recoverer) unguard(ctx context.Context, d *restored) error {
 	guarded, err := d.store.Marked(ctx, recovery.Guarded)
-	n, countErr := d.store.CountWithheld(ctx)
+	n, countErr := recovery.CountWithheld(ctx, d.store.DB)
 	if err := errors.Join(err, countErr); err != nil {
 		return err
 	}

@@ -275,8 +275,6 @@ func (r *recoverer) resume(ctx context.Context) error {
 		} else {
 			r.reportf(Result, "Start the service of %s now.", d.Name)
 		}
-		r.reportf(Warning, "What %s accepted after the backup from others than the given databases, as over HTTP, "+
-			"is gone from its tables, even if its consumers have the events.", d.Name)
 	}
 
 	return nil

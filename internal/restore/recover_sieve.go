@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -297,7 +298,7 @@ func (s *sieve) reportWithheld() bool {
 			strings.Join(slices.Sorted(maps.Keys(u.consumers)), ", "), advice.OutboxList.In(at.database).Flag("--topic", at.topic),
 			advice.OutboxRetry.In(at.database).With("ID"), advice.OutboxDiscard.In(at.database).With("ID").Why())
 		if u.twins > 0 {
-			s.accept("--match-content", at.topic)
+			s.accept("--match-content", shell.Word(at.topic))
 			text = advice.Textf("%s A lost event has the same content as %d of them. If equal content means the same "+
 				"event, --match-content discards these for you.", text, u.twins)
 		}

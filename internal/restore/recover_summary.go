@@ -5,13 +5,12 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 )
 
 // accept adds a flag to the command that follows when the operator has dealt with the problems.
-func (r *recoverer) accept(flag, value string) {
-	if pair := [2]string{flag, shell.Word(value)}; !slices.Contains(r.accepting, pair) {
-		r.accepting = append(r.accepting, pair)
+func (r *recoverer) accept(flag ...string) {
+	if !slices.ContainsFunc(r.accepting, func(other []string) bool { return slices.Equal(flag, other) }) {
+		r.accepting = append(r.accepting, flag)
 	}
 }
 
@@ -38,16 +37,13 @@ func (r *recoverer) summarise(result Reconciliation) {
 			unseen = append(unseen, "what "+c.Consumer+" has handled")
 		}
 	}
-	r.reportf(Result, "Not seen: %s.", strings.Join(append(unseen, r.unseen...), "; "))
+	slices.Sort(r.unseen)
+	r.reportf(Result, "Not seen: %s.", strings.Join(append(unseen, slices.Compact(r.unseen)...), "; "))
 
 	if r.problems == 0 {
 		r.reportf(Result, "Nothing is left. Next: %s", advice.Status)
 		return
 	}
-	var flags []string
-	for _, pair := range r.accepting {
-		flags = append(flags, pair[:]...)
-	}
 	r.reportf(Result, "Left: the %s above. No service is held. When you have checked and decided: %s",
-		advice.Plural(r.problems, "problem"), r.command(flags...))
+		advice.Plural(r.problems, "problem"), r.command(slices.Concat(r.accepting...)...))
 }

@@ -42,6 +42,10 @@ func (r *recoverer) checkUnkept(ctx context.Context, sel Selection, l lossTimes)
 	if err != nil {
 		return err
 	}
+	unseen := func(producer string) { r.unseen = append(r.unseen, "what "+producer+" sent without KeepSent") }
+	for _, name := range sc.keepingNothing(ctx) {
+		unseen(name)
+	}
 
 	kind, fix := Left, " Have them sent again with the same IDs, or accept their loss; then add --force."
 	if r.Force {
@@ -59,6 +63,9 @@ func (r *recoverer) checkUnkept(ctx context.Context, sel Selection, l lossTimes)
 			}
 			if r.LostBroker && keep > 0 && c.clock().Sub(period.until) > keep { // no recovery reaches so far back
 				continue
+			}
+			if unseen(period.from.name); !r.Force {
+				r.accept("--force")
 			}
 			r.reportf(kind, "%s, so %s may lack messages that cannot be replayed.%s", period.String(), c.Consumer, fix)
 		}

@@ -198,7 +198,7 @@ func (r *recoverer) release(ctx context.Context, sel GroupSelection) error {
 
 // verify reports all that is left for an operator.
 func (r *recoverer) verify(ctx context.Context) error {
-	result, err := Reconcile(ctx, r.System, Selection{}, nil)
+	result, err := Reconcile(ctx, r.System, Selection{periodsReported: true}, nil)
 	if err != nil {
 		return err
 	}

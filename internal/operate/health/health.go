@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 // Health is the state of the whole system. See Problems and Headline.
@@ -65,6 +66,8 @@ type OutboxHealth struct {
 	Aside    int64     `json:"aside"`
 	Relay    string    `json:"relay"`
 	Unrouted []string  `json:"unrouted,omitempty"` // topics that no queue takes yet
+	// Withheld is how many of Aside wait for a recovery's comparison. The broker has refused the others.
+	Withheld int64 `json:"withheld,omitempty"`
 	// Setbacks say why its relay cannot send.
 	Setbacks []history.Setback `json:"setbacks,omitempty"`
 }
@@ -177,6 +180,12 @@ func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) 
 	}
 	if o.Aside, err = box.CountAside(ctx); err != nil {
 		return err
+	}
+	if o.Aside > 0 && d.Link != nil {
+		if o.Withheld, err = recovery.CountWithheld(ctx, d.Link.Outbox); err != nil {
+			return err
+		}
+		o.Withheld = min(o.Withheld, o.Aside)
 	}
 	if o.Relay, err = box.Target(ctx); err != nil {
 		return err

@@ -116,9 +116,13 @@ func addInstance(p *problem.List, h Health, in queues.Instance) {
 
 func addOutbox(p *problem.List, o OutboxHealth) {
 	name, waiting := strings.TrimSpace("outbox "+o.Database), advice.Plural(o.Waiting, "unsent message")
-	if o.Aside > 0 {
-		p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxRefused, Database: o.Database},
-			"%s: the broker refused %s", name, advice.Plural(o.Aside, "message"))
+	aside := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxRefused, Database: o.Database}
+	if n := o.Aside - o.Withheld; n > 0 {
+		p.Addf(aside, "%s: the broker refused %s", name, advice.Plural(n, "message"))
+	}
+	if o.Withheld > 0 {
+		p.Addf(aside, "%s: a recovery withholds %s, which may take effect twice; compare before you retry: %s",
+			name, advice.Plural(o.Withheld, "repeated event"), advice.Recover.With(o.Database).Why())
 	}
 
 	stuck := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: o.Database}

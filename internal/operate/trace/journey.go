@@ -106,7 +106,7 @@ func (j *Journey) addUnsent(u Unsent) {
 	f := Fact{What: "unsent", Where: u.Topic, Text: "waits for the relay", At: u.WrittenAt, Database: u.Database}
 	switch {
 	case u.Aside != 0:
-		f.What, f.Text, f.Stuck = "refused", fmt.Sprintf("refused by the broker, set aside as %d", u.Aside), true
+		f.What, f.Text, f.Stuck = "refused", fmt.Sprintf("refused by the broker or withheld by a recovery, set aside as %d", u.Aside), true
 	case !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "scheduled", u.SendAt
 	}

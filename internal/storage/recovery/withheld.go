@@ -33,9 +33,9 @@ func (s *Store) viewOf(table, where string) *Store {
 		"created_at AS sent_at FROM " + s.DB.Schema + table + " WHERE " + where + ") AS unsent"}
 }
 
-// CountWithheld counts the rows of Withheld.
-func (s *Store) CountWithheld(ctx context.Context) (int64, error) {
-	return s.count(ctx, "SELECT count(*) FROM sekali_outbox_aside WHERE "+isWithheld)
+// CountWithheld counts the rows of Withheld. It needs only the tables of an outbox.
+func CountWithheld(ctx context.Context, db *sqldb.DB) (int64, error) {
+	return (&Store{DB: db}).count(ctx, "SELECT count(*) FROM sekali_outbox_aside WHERE "+isWithheld)
 }
 
 // SendWithheld returns withheld events to the outbox. The ids must rise.

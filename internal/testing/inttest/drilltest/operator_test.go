@@ -16,7 +16,7 @@ import (
 )
 
 // mostCommands are all that an operator may need in one run.
-const mostCommands = 5
+const mostCommands = 3
 
 var (
 	// cliFolder is empty until the CLI is built.

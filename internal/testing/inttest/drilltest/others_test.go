@@ -104,7 +104,8 @@ func TestAServiceThatHasStartedTooEarlyIsHeldAndRecovered(t *testing.T) {
 	s.reach("billing", s.pass(closedAfter))
 
 	p := s.operator("recover", "billing", "--why", restoredWhy, "--yes")
-	testkit.Says(t, p.exits(0), "handlers get", "Its service is running")
+	testkit.Says(t, p.exits(3), "handlers get", "Its service is running", "--skip overtaken")
+	s.sekali("recover", "billing", "--skip", "overtaken", "--why", restoredWhy).exits(0)
 	s.finish()
 }
 
