@@ -92,12 +92,12 @@ func (s *scenario) resolveCalls(in *instance) {
 }
 
 // cli runs fn in a process of its own, with the databases of all services.
-func (s *scenario) cli(fn func(context.Context, replay.Config, []replay.Service) error) error {
-	p := s.newProcess(fmt.Sprint("cli.", s.commands.Add(1)))
+func (w *world) cli(fn func(context.Context, replay.Config, []replay.Service) error) error {
+	p := w.newProcess(fmt.Sprint("cli.", w.commands.Add(1)))
 	defer p.kill()
 
 	var all []replay.Service
-	for _, d := range s.deployments {
+	for _, d := range w.deployments {
 		in, err := d.open(p)
 		if err != nil {
 			return err
@@ -106,7 +106,7 @@ func (s *scenario) cli(fn func(context.Context, replay.Config, []replay.Service)
 		all = append(all, replay.Service{Name: d.config.Name, DB: in.pool, Inbox: in.app.Inbox()})
 	}
 
-	return fn(p.ctx, replay.Config{Broker: s.broker.connect(p, "cli"), Logger: p.logger}, all)
+	return fn(p.ctx, replay.Config{Broker: w.broker.connect(p, "cli"), Logger: p.logger}, all)
 }
 
 // runRecover repeats "sekali recover" until it succeeds.

@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -34,19 +36,27 @@ type provider struct {
 	world *world
 	plan  plan
 
-	mu      sync.Mutex
-	keys    map[string]time.Time
-	charges map[string]time.Time // the first of each order
+	mu       sync.Mutex
+	keys     map[string]time.Time
+	charges  map[string]time.Time // the first of each order
+	payments map[string][]string  // the orders that were charged with each reference
 }
 
-func (p *provider) charge(id, key string) {
+func newProvider(w *world, p plan) *provider {
+	return &provider{
+		world: w, plan: p,
+		keys: map[string]time.Time{}, charges: map[string]time.Time{}, payments: map[string][]string{},
+	}
+}
+
+func (p *provider) charge(id, reference, key string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if first, known := p.keys[key]; known && time.Since(first) < p.plan.contract.remembers {
 		return
 	}
 
-	p.keys[key] = time.Now()
+	p.keys[key], p.payments[reference] = time.Now(), append(p.payments[reference], id)
 	p.world.tracef("provider", "CHARGE %s with key %q", id, key)
 	if first, charged := p.charges[id]; !charged {
 		p.charges[id] = time.Now()
@@ -63,6 +73,17 @@ func (p *provider) charged(id string, age time.Duration) bool {
 
 	return found && time.Since(first) >= age
 }
+
+// ordersOf returns the orders that were charged with a reference.
+func (p *provider) ordersOf(reference string) []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	return slices.Clone(p.payments[reference])
+}
+
+// reference is what the provider can search a charge by.
+func (e event) reference() string { return cmp.Or(e.Ref, e.ID) }
 
 // providerClient connects a process to the provider. It is an http.RoundTripper without a socket.
 type providerClient struct {
@@ -89,12 +110,16 @@ func (c providerClient) search(ctx context.Context, e event) (receipt, bool, err
 		return receipt{}, false, errors.Join(err, errInjected)
 	}
 
-	return receipt{e.ID}, c.charged(e.ID, c.plan.contract.findAfter), nil
+	visible := func(id string) bool { return c.charged(id, c.plan.contract.findAfter) }
+
+	return receipt{e.ID}, slices.ContainsFunc(c.ordersOf(e.reference()), visible), nil
 }
 
 func (c providerClient) call(ctx context.Context, e event) (receipt, error) {
 	client := http.Client{Transport: calls.Transport{Base: c}}
-	res, err := client.Do(must(http.NewRequestWithContext(ctx, http.MethodPost, "http://provider.invalid/"+e.ID, http.NoBody)))
+	req := must(http.NewRequestWithContext(ctx, http.MethodPost, "http://provider.invalid/"+e.ID, http.NoBody))
+	req.Header.Set("Reference", e.reference())
+	res, err := client.Do(req)
 	if err != nil {
 		return receipt{}, err
 	}
@@ -112,6 +137,7 @@ func (c providerClient) call(ctx context.Context, e event) (receipt, error) {
 
 func (c providerClient) RoundTrip(req *http.Request) (*http.Response, error) {
 	ctx, id, key := req.Context(), req.URL.Path[1:], req.Header.Get("Idempotency-Key")
+	apply := func() { c.charge(id, req.Header.Get("Reference"), key) }
 	respond := func(status int) (*http.Response, error) {
 		return &http.Response{StatusCode: status, Header: http.Header{}, Body: http.NoBody, Request: req}, nil
 	}
@@ -135,7 +161,7 @@ func (c providerClient) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, errInjected
 	case appliedLate, crashAfter: // still within calls.Config.Timeout
 		deadline, _ := ctx.Deadline()
-		time.AfterFunc(time.Until(deadline)-5*time.Millisecond-r.upTo(time.Millisecond, callTimeout), func() { c.charge(id, key) })
+		time.AfterFunc(time.Until(deadline)-5*time.Millisecond-r.upTo(time.Millisecond, callTimeout), apply)
 		if f == crashAfter {
 			c.process.kill()
 		}
@@ -143,7 +169,7 @@ func (c providerClient) RoundTrip(req *http.Request) (*http.Response, error) {
 	default:
 	}
 
-	c.charge(id, key)
+	apply()
 	switch f {
 	case responseLost:
 		<-ctx.Done()

@@ -57,14 +57,13 @@ type scenario struct {
 
 	orders     []string
 	clients    atomic.Int64 // that have not succeeded yet
-	commands   atomic.Int64 // runs of the CLI
 	recovering atomic.Bool
 	published  sync.Map // see checkPublish
 }
 
 func newScenario(w *world, p plan, files map[string]*storage) *scenario {
 	s := &scenario{world: w, plan: p}
-	s.provider = &provider{world: w, plan: p, keys: map[string]time.Time{}, charges: map[string]time.Time{}}
+	s.provider = newProvider(w, p)
 	w.broker.delays, w.broker.onPublish = p.brokerDelays, s.checkPublish
 
 	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {

@@ -26,6 +26,8 @@ type event struct {
 	Account string `json:"account,omitempty"`
 	N       int64  `json:"n,omitempty"`   // counts the orders of the account
 	Due     int64  `json:"due,omitempty"` // of a timer, in Unix milliseconds
+	Ref     string `json:"ref,omitempty"` // an ID that a handler has generated
+	At      int64  `json:"at,omitempty"`  // the clock of a handler, in Unix milliseconds
 }
 
 type receipt struct {

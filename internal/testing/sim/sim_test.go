@@ -50,6 +50,15 @@ func command(test string, seed uint64) string {
 	return fmt.Sprintf("go test ./internal/testing/sim %s -run %s -sim.seed %d -sim.seeds 1", flags, test, seed)
 }
 
+// traceOutput returns nil without -sim.trace.
+func traceOutput() io.Writer {
+	if *showTrace {
+		return os.Stdout
+	}
+
+	return nil
+}
+
 func TestMain(m *testing.M) {
 	runtime.GOMAXPROCS(1) // hardly two goroutines run at the same simulated instant
 	debug.SetGCPercent(800)
@@ -58,18 +67,13 @@ func TestMain(m *testing.M) {
 }
 
 func TestInvariantsHoldUnderFaults(t *testing.T) {
-	var trace io.Writer
-	if *showTrace {
-		trace = os.Stdout
-	}
-
-	files, counts, ran := newFiles(t), map[string]int{}, 0
+	files, counts, ran := newFiles(t, schema, "shop", "billing"), map[string]int{}, 0
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		repeat := command(t.Name(), seed)
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			fmt.Println("running:", repeat) // a panic or a timeout would lose the test's log
 
-			r := simulate(t, seed, files, trace)
+			r := simulate(t, seed, files, traceOutput())
 			t.Logf("%s, %d operations, digest %016x", r.elapsed.Round(time.Second), r.operations, r.digest)
 			if len(r.violations) > 0 {
 				t.Errorf("%s\nplan: %+v\nrepeat with: %s -sim.trace", r.violations[0], newPlan(seed), repeat)
@@ -99,7 +103,7 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 		t.Skip("the race detector randomises the scheduler")
 	}
 
-	files, wanted, tolerated := newFiles(t), testkit.Size(2, 20), testkit.Size(5, 12)
+	files, wanted, tolerated := newFiles(t, schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(5, 12)
 	var differ []uint64
 	for seed := *firstSeed; wanted > 0; seed++ {
 		if first := simulate(t, seed, files, nil); first.digest == simulate(t, seed, files, nil).digest {
@@ -111,9 +115,9 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 }
 
 // newFiles returns the storage of each service.
-func newFiles(t *testing.T) map[string]*storage {
+func newFiles(t *testing.T, schema string, services ...string) map[string]*storage {
 	files := map[string]*storage{}
-	for _, name := range []string{"shop", "billing"} {
+	for _, name := range services {
 		files[name] = newStorage(filepath.Join(t.TempDir(), name), schema)
 		t.Cleanup(files[name].close)
 	}
@@ -121,13 +125,18 @@ func newFiles(t *testing.T) map[string]*storage {
 	return files
 }
 
-// simulate runs one seed. It panics if a goroutine is left behind.
-func simulate(t *testing.T, seed uint64, files map[string]*storage, trace io.Writer) (r result) {
+// simulate runs the scenario of one seed.
+func simulate(t *testing.T, seed uint64, files map[string]*storage, trace io.Writer) result {
+	return inWorld(t, seed, trace, func(w *world) { newScenario(w, newPlan(seed), files).run() })
+}
+
+// inWorld calls run in a new world. It panics if a goroutine is left behind.
+func inWorld(t *testing.T, seed uint64, trace io.Writer, run func(*world)) (r result) {
 	synctest.Test(t, func(*testing.T) {
 		w := newWorld(seed, trace)
 		defer replaceEntropy(w)()
 
-		newScenario(w, newPlan(seed), files).run()
+		run(w)
 		r = w.close()
 	})
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -21,6 +22,7 @@ type world struct {
 
 	broker      *brokerServer
 	deployments []*deployment
+	commands    atomic.Int64 // runs of the CLI
 
 	mu     sync.Mutex
 	trace  io.Writer // may be nil
