@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"slices"
@@ -86,8 +87,8 @@ var pendingWork = []string{
 	openLetters,
 }
 
-func countRows(d *deployment, from string) int64 {
-	return d.db.direct("SELECT count(*) FROM " + from)[0][0].(int64)
+func countRows(d *deployment, from string, args ...driver.Value) int64 {
+	return d.db.direct("SELECT count(*) FROM "+from, args...)[0][0].(int64)
 }
 
 // unfinished checks safety, and returns the work that is left, or nil.

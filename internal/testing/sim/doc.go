@@ -31,21 +31,45 @@
 //
 // No goroutine may be left after the last process has ended.
 //
+// # Restore drills
+//
+// The files drill_*_test.go are a second scenario, with handlers as people write them. It restores one or two of three
+// databases under traffic, and runs the recovery once. No other fault is injected, and the operator decides nothing.
+//
+//	shop -+- placed ----> billing -+- invoiced -> ledger - booked -> billing
+//	      |                        +- reserve --> billing
+//	      |                        +- charge ---> call to the provider - paid -> billing, and in some seeds the shop
+//	      |                        `- overdue --> billing, after a timer - reminded -> ledger
+//	      `- confirmed -> billing needs the effect of placed, reserve or booked, and cancels the timer
+//
+// The seed chooses the traits in drill_plan_test.go: random IDs, sequences, the clock in events, messages that always
+// fail, a writer without KeepSent, and a release after the backup. When all has settled, timers included, the services'
+// own tables and the provider say which orders are wrong:
+//   - Nothing is charged or applied twice, and no request got a 500.
+//   - After exit status 0, no order that the shop has is wrong, or waits for a decision.
+//   - After exit status 3, a problem names an event of each such order, or points to a list that has the order.
+//   - If another service has the effect of a request that the shop has lost, at least a warning names the order.
+//   - With repeatable handlers that declare StableReference, the status is 0. The exception is the loss of requests
+//     when the shop has consumers, or billing is restored with it.
+//
+// The test prints how many seeds had each ending. A run of 300 or more seeds fails if an ending never occurred.
+//
 // # What it cannot see
 //
 //   - SQLite has one writer, so there are no row locks, deadlocks, isolation levels or commits out of ID order.
 //   - The other stores and the real transports do not run.
 //   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
-//   - Only billing is restored, and its handlers publish the same events when they run again. Events with random IDs or
-//     timestamps, and the restore of a service with endpoints, are not covered.
+//   - Under faults, only billing is restored, and its handlers publish the same events when they run again.
+//   - A drill ends before the operator's decisions. An order that is listed for one reason can hide a second mistake.
 //   - The operator is careful: it resolves a call only after Call.Until.
 //
 // # Running and repeating seeds
 //
-//	go test ./internal/testing/sim                                                       # 12 seeds
-//	go test ./internal/testing/sim -tags long                                            # 300 seeds
+//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills
+//	go test ./internal/testing/sim -tags long                                            # 300 seeds, 1,000 drills
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 301 -sim.seeds 500 -sim.counts
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 7 -sim.seeds 1 -sim.trace
+//	go test ./internal/testing/sim -run Truth -v -sim.seed 101 -sim.seeds 100            # only drills
 //
 // A process uses one core, so give each core its own range. A failure prints the command that repeats it. In the trace,
 // search for VIOLATION, FAULT and the order's ID.

@@ -147,6 +147,11 @@ func (s *storage) restore(all snapshot) {
 	for _, t := range all {
 		s.direct("DELETE FROM " + t.table)
 		for _, row := range t.rows {
+			for i, v := range row {
+				if blob, ok := v.([]byte); ok && blob == nil { // the driver reads an empty blob as nil, and writes NULL
+					row[i] = []byte{}
+				}
+			}
 			s.direct("INSERT INTO "+t.table+" VALUES (?"+strings.Repeat(", ?", len(row)-1)+")", row...)
 		}
 	}

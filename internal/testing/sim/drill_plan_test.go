@@ -1,0 +1,95 @@
+package sim
+
+import (
+	"slices"
+	"time"
+)
+
+// idSource is where a handler gets an ID from.
+type idSource string
+
+const (
+	derivedID  idSource = "NewID"
+	randomID   idSource = "random"
+	sequenceID idSource = "sequence"
+)
+
+// timerBase is the time that a timer's delay is added to.
+type timerBase string
+
+const (
+	noTimer   timerBase = "none"
+	fromOrder timerBase = "order"
+	fromClock timerBase = "clock"
+)
+
+// release gives one of billing's outgoing topics a Type or an EventID.
+type release struct{ topic, field string }
+
+// traits say how the handlers of a drill are written, and what is restored.
+type traits struct {
+	restored []string
+
+	paymentID, invoiceID idSource
+	stableReference      bool    // only declared where it is true
+	invoiceIsEventID     bool    // otherwise the invoice ID is only in the body
+	clockInEvents        bool    // from billing to the ledger
+	failing              string  // the entry that billing can never write for some orders
+	release              release // between the backup and the loss
+
+	confirmAfter string // the entry of billing that a customer waits for, and that the confirmation needs
+	timer        timerBase
+	unkeptWriter bool // a job without KeepSent places some orders
+	shopConsumes bool
+	ordered      bool // the ledger books the invoices of each account in order
+
+	billings, concurrency, attempts int
+	brokerDelays                    bool
+}
+
+const (
+	lossAfter  = 6 * time.Second // of traffic
+	timerDelay = 3 * time.Second // a customer confirms sooner, unless a service is down
+)
+
+func newTraits(seed uint64) traits {
+	r := seeded(seed, "traits")
+	t := traits{
+		restored: pick(r, [][]string{
+			{"billing"}, {"billing"}, {"billing"}, {"billing"}, {"shop"}, {"ledger"},
+			{"shop", "billing"}, {"billing", "ledger"},
+		}...),
+		paymentID: derivedID, invoiceID: derivedID, stableReference: true, invoiceIsEventID: r.chance(0.6),
+		confirmAfter: pick(r, "invoiced", "reserved", "filed"), timer: pick(r, noTimer, fromOrder, fromClock),
+		unkeptWriter: r.chance(0.3), shopConsumes: r.chance(0.5), ordered: r.chance(0.25),
+		billings: pick(r, 1, 1, 1, 2), concurrency: pick(r, 1, 4, 32), attempts: pick(r, 2, 3, 8),
+		brokerDelays: r.chance(0.5),
+	}
+
+	// Few seeds have several flaws, because an order that is listed for one flaw hides the others.
+	for range pick(r, 0, 0, 1, 1, 1, 3) {
+		switch r.intN(5) {
+		case 0:
+			t.paymentID, t.stableReference = pick(r, randomID, randomID, sequenceID, derivedID), false
+		case 1:
+			t.invoiceID = pick(r, randomID, sequenceID)
+		case 2:
+			t.clockInEvents = true
+		case 3:
+			t.failing = pick(r, "invoiced", "accepted")
+		default:
+			topic := pick(r, invoiced, invoiced, invoiced, reminded, charge, reserve)
+			t.release = release{topic.Name, pick(r, "Type", "EventID")}
+		}
+	}
+
+	return t
+}
+
+// repeatable reports whether all handlers succeed, do the same when they run again, and declare so.
+func (t traits) repeatable() bool {
+	return t.stableReference && t.invoiceID == derivedID && !t.clockInEvents && t.failing == "" &&
+		t.release == release{}
+}
+
+func (t traits) restores(service string) bool { return slices.Contains(t.restored, service) }

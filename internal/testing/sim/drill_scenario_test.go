@@ -1,0 +1,176 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// firstOrder is complete in every backup.
+const firstOrder = "o00"
+
+// drill restores databases under traffic, and runs "sekali recover" once. Its operator decides nothing.
+type drill struct {
+	*world
+	traits
+
+	shop, billing, ledger *deployment
+	provider              *provider
+	job                   atomic.Pointer[instance]
+	released              atomic.Bool
+
+	orders    []string
+	customers atomic.Int64 // that are not done
+	events    eventIndex
+	atLoss    books // just before the restore
+
+	report     recoverReport
+	recoverErr error
+}
+
+func newDrill(w *world, files map[string]*storage) *drill {
+	d := &drill{world: w, traits: newTraits(w.seed)}
+	d.provider = newProvider(w, plan{contract: contract{findAfter: 2 * time.Second}, slowCalls: 0.1})
+	w.broker.delays, w.broker.onPublish = d.brokerDelays, d.events.add
+
+	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {
+		s := &deployment{db: newDatabase(w, name, files[name]), replicas: replicas, setUp: setUp}
+		s.store.AllowLossOnPowerFailure = true
+		s.config = service.Config{Name: name, Keep: 14 * service.Day, KeepSent: 7 * service.Day}
+		s.config.Router.Concurrency, s.config.Router.Stack.MaxAttempts = d.concurrency, d.attempts
+		s.config.Router.Stack.Delays = []time.Duration{time.Second, 3 * time.Second}
+		w.deploy(s)
+		return s
+	}
+	d.shop, d.ledger = deploy("shop", 1, d.setUpShop), deploy("ledger", 1, d.setUpLedger)
+	d.billing = deploy("billing", d.billings, d.setUpBilling)
+
+	return d
+}
+
+func (d *drill) run() ending {
+	d.settle(0)
+	d.startJob()
+	d.startCustomer(firstOrder, 0)
+	d.settle(0)
+
+	// Orders arrive before the loss, just before it, and during the recovery.
+	r := seeded(d.seed, "traffic")
+	for i := range pick(r, 6, 10, 14) {
+		early := r.upTo(lossAfter)
+		delay := pick(r, early, early, early, lossAfter-r.upTo(time.Second/5), lossAfter+r.upTo(20*time.Second))
+		d.startCustomer(fmt.Sprintf("o%02d", i+1), delay)
+	}
+
+	resume := d.loseData()
+	d.sleep(r.upTo(time.Second, 8*time.Second) + time.Second)
+	d.runRecover(resume)
+	d.startCustomer("o99", r.upTo(time.Second))
+	d.settle(2 * time.Second)
+
+	return d.judge()
+}
+
+// loseData takes the backups, deploys the release, and restores the backups. It returns how to start each service.
+func (d *drill) loseData() map[*deployment]func() {
+	r, lossAt := seeded(d.seed, "loss"), time.Now().Add(lossAfter)
+	backups := map[*deployment]snapshot{}
+	for first, i := r.intN(len(d.deployments)), 0; i < len(d.deployments); i++ {
+		if s := d.deployments[(first+i)%len(d.deployments)]; d.restores(s.config.Name) {
+			d.sleep(r.upTo(time.Until(lossAt) * 2 / 3))
+			backups[s] = s.db.backup()
+			d.tracef("scenario", "BACKUP of %s", s.config.Name)
+		}
+	}
+	if d.release != (release{}) {
+		d.sleep(time.Until(lossAt) - r.upTo(time.Until(lossAt)/2))
+		d.tracef("scenario", "DEPLOY")
+		d.released.Store(true)
+		d.billing.suspend((*process).terminate)()
+	}
+	d.sleep(time.Until(lossAt))
+
+	d.scheduled(databaseRestored)
+	d.atLoss = d.readBooks()
+	if job := d.job.Load(); job != nil && d.restores("shop") { // a recovery does not hold InTx
+		job.kill()
+	}
+	var restores sync.WaitGroup
+	resume := map[*deployment]func(){}
+	for s, backup := range backups {
+		resume[s] = s.suspend(func(p *process) { p.kill() })
+		restores.Go(func() { s.db.restartFrom(backup) })
+	}
+	restores.Wait()
+
+	return resume
+}
+
+// runRecover follows docs/operations/recovery.md.
+func (d *drill) runRecover(resume map[*deployment]func()) {
+	start := func(context.Context) error {
+		if d.restores("shop") && d.restores("billing") { // lost requests have used billing's sequence
+			d.billing.db.direct("INSERT INTO numbers VALUES (1000)")
+		}
+		for s, start := range resume {
+			if s != d.shop || d.shopConsumes {
+				start()
+			}
+		}
+		return nil
+	}
+
+	d.report.world = d.world
+	d.recoverErr = d.cli(func(ctx context.Context, c replay.Config, all []replay.Service) error {
+		c.Logger = slog.New(&d.report)
+		recovery := replay.Recovery{Restored: d.restored, Start: start, Wait: settleLimit}
+		return replay.Recover(ctx, c, recovery, note, all...)
+	})
+	d.tracef("operator", "RECOVER: %v", d.recoverErr)
+
+	for _, start := range resume {
+		start()
+	}
+	d.startJob()
+}
+
+const settleLimit = 3 * time.Minute
+
+// settle waits until nothing has been on its way for a while.
+func (d *drill) settle(quiet time.Duration) {
+	end, busyAt := time.Now().Add(settleLimit), time.Now()
+	for d.sleep(d.rand("settle").between(time.Second/4, time.Second/2)) {
+		switch err := d.underWay(); {
+		case err != nil && time.Now().After(end):
+			d.failf("never settles: %v", err)
+			return
+		case err != nil:
+			busyAt = time.Now()
+		case time.Since(busyAt) > quiet:
+			return
+		}
+	}
+}
+
+// underWay returns the work that goes on without an operator, or nil.
+func (d *drill) underWay() error {
+	var left []error
+	if customers, messages := d.customers.Load(), d.broker.backlog(); customers > 0 || messages > 0 {
+		left = append(left, fmt.Errorf("%d customers wait, and the broker has %d messages", customers, messages))
+	}
+	for _, s := range d.deployments {
+		left = append(left, s.ready())
+		if n := countRows(s, "sekali_outbox") + countRows(s, "sekali_outbox_later"); n > 0 {
+			left = append(left, fmt.Errorf("%s has %d messages to send", s.config.Name, n))
+		}
+	}
+
+	return errors.Join(left...)
+}
