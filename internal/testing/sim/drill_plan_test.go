@@ -32,6 +32,7 @@ type traits struct {
 
 	paymentID, invoiceID idSource
 	stableReference      bool    // only declared where it is true
+	declaredByOperator   bool    // stableReference is an option of recover, and not in the code
 	invoiceIsEventID     bool    // otherwise the invoice ID is only in the body
 	clockInEvents        bool    // from billing to the ledger
 	failing              string  // the entry that billing can never write for some orders
@@ -82,6 +83,7 @@ func newTraits(seed uint64) traits {
 			t.release = release{topic.Name, pick(r, "Type", "EventID")}
 		}
 	}
+	t.declaredByOperator = t.stableReference && t.restores("billing") && r.chance(0.2)
 
 	return t
 }

@@ -131,6 +131,9 @@ func (d *drill) runRecover(resume map[*deployment]func()) {
 	d.recoverErr = d.cli(func(ctx context.Context, c replay.Config, all []replay.Service) error {
 		c.Logger = slog.New(&d.report)
 		recovery := replay.Recovery{Restored: d.restored, Start: start, Wait: settleLimit}
+		if d.declaredByOperator {
+			recovery.StableReferences = []string{"billing.charge"}
+		}
 		return replay.Recover(ctx, c, recovery, note, all...)
 	})
 	d.tracef("operator", "RECOVER: %v", d.recoverErr)

@@ -142,7 +142,7 @@ func (d *drill) setUpBilling(in *instance) {
 
 	client := providerClient{d.provider, in.process}
 	config := client.config()
-	config.StableReference = d.stableReference
+	config.StableReference = d.stableReference && !d.declaredByOperator
 	service.HandleCall(in.app, charge, paid, client.call, config, service.Options{})
 }
 
