@@ -69,6 +69,8 @@ func submitByInTx(in *instance, request string, e event) bool {
 	return in.app.InTx(in.life, func(ctx context.Context) error { return in.accept(ctx, request, e) }) == nil
 }
 
+const jobName = "job"
+
 // startJob starts the writer with the shop's name and database, but without KeepSent. The shop's relay sends its rows.
 func (d *drill) startJob() {
 	if running := d.job.Load(); !d.unkeptWriter || running != nil && running.alive() {
@@ -77,7 +79,7 @@ func (d *drill) startJob() {
 
 	job := &deployment{world: d.world, config: d.shop.config, store: d.shop.store, db: d.shop.db}
 	job.config.KeepSent = 0
-	in := must(job.open(d.newProcess("job")))
+	in := must(job.open(d.newProcess(jobName)))
 	context.AfterFunc(in.life, func() { in.app.Close() })
 	d.job.Store(in)
 }

@@ -70,14 +70,19 @@ func (in *instance) generate(ctx context.Context, from idSource, name string) (s
 
 // accept is the shop's transaction for a request, which is placed or confirmed.
 func (in *instance) accept(ctx context.Context, request string, e event) error {
+	topic := service.Topic[event]{Name: request}
+	if in.name == jobName { // its default ID is a UUIDv7, whose global counter would tie a seed to earlier seeds
+		topic.EventID = func(event) string { return uuid.NewString() }
+	}
+
 	if request == placed.Name {
-		return errors.Join(in.write(ctx, "placed", e.ID, ""), placed.Publish(ctx, in.app, e))
+		return errors.Join(in.write(ctx, "placed", e.ID, ""), topic.Publish(ctx, in.app, e))
 	}
 	if err := in.writeAfter(ctx, "placed", "confirmed", e.ID); err != nil {
 		return ignoreUnknown(err)
 	}
 
-	return confirmed.Publish(ctx, in.app, e)
+	return topic.Publish(ctx, in.app, e)
 }
 
 func (d *drill) setUpShop(in *instance) {
