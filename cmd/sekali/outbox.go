@@ -154,8 +154,8 @@ func (a *app) outboxList() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "Messages that were set aside, and how many wait to be sent",
-		Long: `Lists the messages that the broker refused, the oldest first, each with its topic
-and the reason. Below, it says how many messages wait to be sent, and whether a
+		Long: `Lists the messages that the broker refused or a recovery withholds, the oldest first,
+each with its topic and the reason. Below, it says how many messages wait to be sent, and whether a
 relay runs. With --json, that is the last line, or one for each outbox.
 
 It never changes or sends a message.`,
@@ -256,7 +256,7 @@ func (a *app) outboxShow() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "show ID",
 		Short: "One message that was set aside: reason, metadata, body",
-		Long: `Shows everything that is known about a message that the broker refused.
+		Long: `Shows everything that is known about a message that was set aside.
 
 It never changes the message. With --body, it prints only the body: into a file or a
 pipe byte by byte, and on a terminal without control characters.`,

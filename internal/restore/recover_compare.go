@@ -63,9 +63,12 @@ func (r *recoverer) compareReplayed(ctx context.Context) error {
 		return nil
 	}
 	end := time.Now().Add(min(drainBeforeResume, cmp.Or(r.Wait, DefaultRecoverWait)/2))
-	_, err := r.sift(ctx, func(*witness) bool { return time.Now().Before(end) })
+	s, err := r.sift(ctx, func(*witness) bool { return time.Now().Before(end) })
+	if err != nil {
+		return err
+	}
 
-	return err
+	return r.withholdOriginals(ctx, s.witnesses)
 }
 
 // compareRest sends what timers and deferred messages have caused, before groups are judged by their gaps.

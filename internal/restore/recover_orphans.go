@@ -254,7 +254,11 @@ func (r *recoverer) listLost(ctx context.Context) error {
 	}
 	r.step = stepLost
 
-	undecided := s.reportWithheld()
+	undecided, err := r.releaseOriginals(ctx)
+	if err != nil {
+		return err
+	}
+	undecided = s.reportWithheld() || undecided
 	for _, d := range r.sites {
 		if !d.timersUntil.IsZero() && !slices.Contains(r.Skip, r.step) {
 			undecided = true

@@ -66,11 +66,10 @@ func (r *recoverer) sift(ctx context.Context, worth func(*witness) bool) (s *sie
 	if s.witnesses, err = r.witnesses(ctx); err != nil {
 		return nil, err
 	}
-	intact := slices.DeleteFunc(slices.Clone(s.witnesses), func(w *witness) bool { return slices.Contains(r.Restored, w.Database) })
-	if err := r.awaitDrained(ctx, intact, r.drained, compareRisk, worth); err != nil {
+	if err := r.awaitDrained(ctx, s.witnesses, r.drained, compareRisk, worth); err != nil {
 		return nil, err
 	}
-	if err := r.awaitEvents(ctx, intact, compareRisk); err != nil {
+	if err := r.awaitEvents(ctx, s.witnesses, compareRisk); err != nil {
 		return nil, err
 	}
 	if err := s.hearWitnesses(ctx); err != nil {
@@ -293,10 +292,14 @@ func (s *sieve) reportWithheld() bool {
 	}
 	for _, at := range slices.SortedFunc(maps.Keys(s.stay), inOrder) {
 		u := s.stay[at]
-		text := advice.Textf("%s withholds %s to %q, which %s may have under other IDs. See them with %s Send the new ones "+
-			"with %s and delete the others with %s", at.database, advice.Plural(u.events, "repeated event"), at.topic,
-			strings.Join(slices.Sorted(maps.Keys(u.consumers)), ", "), advice.OutboxList.In(at.database).Flag("--topic", at.topic),
-			advice.OutboxRetry.In(at.database).With("ID"), advice.OutboxDiscard.In(at.database).With("ID").Why())
+		text := advice.Textf("%s withholds %s to %q, which %s may have under other IDs. %s",
+			at.database, advice.Plural(u.events, "repeated event"), at.topic,
+			strings.Join(slices.Sorted(maps.Keys(u.consumers)), ", "), howToDecide(at.database))
+		for _, j := range s.judges {
+			if j.ordered != nil && slices.Contains(j.Topics, at.topic) {
+				text = advice.Textf("%s Newer messages of their groups wait in %s: see %s.", text, j.Consumer, advice.OrderList.In(j.Database))
+			}
+		}
 		if u.twins > 0 {
 			s.accept("--match-content", shell.Word(at.topic))
 			text = advice.Textf("%s A lost event has the same content as %d of them. If equal content means the same "+

@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -27,7 +26,7 @@ func (s *Store) Unsent(ctx context.Context, topics []string, until time.Time) (i
 
 // Deferred counts the messages that arrived during a recovery, and are not back in their queues.
 func (s *Store) Deferred(ctx context.Context) (int64, error) {
-	const deferred = " WHERE instr(metadata, '" + outboxrow.Deferred + "=') > 0)"
+	const deferred = " WHERE " + isDeferred + ")"
 
 	return s.count(ctx, "SELECT (SELECT count(*) FROM sekali_outbox_later"+deferred+" + (SELECT count(*) FROM sekali_outbox"+deferred)
 }

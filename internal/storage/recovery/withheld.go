@@ -15,11 +15,20 @@ import (
 // Conditions for the rows of the outbox tables.
 const (
 	isWithheld = "reason = '" + outboxrow.WithheldReason + "'"
+	isDeferred = "instr(metadata, '" + outboxrow.Deferred + "=') > 0"
 	isEvent    = "instr(metadata, '" + wire.HeaderQueue + "=') = 0"
 )
 
 // Withheld returns a view of the events that wait for a comparison. Only SentPage and Bounds may read a view.
-func (s *Store) Withheld() *Store { return s.viewOf("sekali_outbox_aside", isWithheld) }
+func (s *Store) Withheld() *Store { return s.viewOf("sekali_outbox_aside", isWithheld+" AND "+isEvent) }
+
+// DeferredRows returns a view of the messages that return to their queues after the recovery.
+func (s *Store) DeferredRows() *Store { return s.viewOf("sekali_outbox_later", isDeferred) }
+
+// WithheldDeferred returns a view of the messages that WithholdDeferred has moved.
+func (s *Store) WithheldDeferred() *Store {
+	return s.viewOf("sekali_outbox_aside", isWithheld+" AND "+isDeferred)
+}
 
 // Pending returns views of all events that are not sent yet, in the order in which a relay moves them.
 func (s *Store) Pending() []*Store {
@@ -33,13 +42,24 @@ func (s *Store) viewOf(table, where string) *Store {
 		"created_at AS sent_at FROM " + s.DB.Schema + table + " WHERE " + where + ") AS unsent"}
 }
 
-// CountWithheld counts the rows of Withheld. It needs only the tables of an outbox.
+// CountWithheld counts the rows of Withheld and WithheldDeferred. It needs only the tables of an outbox.
 func CountWithheld(ctx context.Context, db *sqldb.DB) (int64, error) {
 	return (&Store{DB: db}).count(ctx, "SELECT count(*) FROM sekali_outbox_aside WHERE "+isWithheld)
 }
 
 // SendWithheld returns withheld events to the outbox. The ids must rise.
 func (s *Store) SendWithheld(ctx context.Context, ids []int64) error {
+	return s.move(ctx, ids, "sekali_outbox_aside", "sekali_outbox", "", "")
+}
+
+// WithholdDeferred sets rows of DeferredRows aside.
+func (s *Store) WithholdDeferred(ctx context.Context, ids []int64) error {
+	return s.move(ctx, ids, "sekali_outbox_later", "sekali_outbox_aside",
+		", created_at, refused_at, reason", ", created_at, now(), '"+outboxrow.WithheldReason+"'")
+}
+
+// move moves rows between the outbox tables. names and values continue the list of columns.
+func (s *Store) move(ctx context.Context, ids []int64, from, to, names, values string) error {
 	columns := "event_id, topic, uuid, metadata, payload"
 	if s.DB.Catalog.Column("sekali_outbox_aside", "sekali_owner") {
 		columns += ", sekali_owner"
@@ -47,13 +67,13 @@ func (s *Store) SendWithheld(ctx context.Context, ids []int64) error {
 
 	for some := range slices.Chunk(ids, insertRows) {
 		err := s.DB.Write(ctx, func(q *sqldb.Tx) error {
-			q.Exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+
-				" FROM sekali_outbox_aside WHERE id IN ? ORDER BY id FOR UPDATE", some)
-			s.DeleteWithheld(q, some...)
+			q.Exec("INSERT INTO "+to+" ("+columns+names+") SELECT "+columns+values+" FROM "+from+
+				" WHERE id IN ? ORDER BY id FOR UPDATE", some)
+			q.Exec(q.DeleteByID(from)+"id IN ?", some)
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("send withheld events: %w", err)
+			return fmt.Errorf("move messages to %s: %w", to, err)
 		}
 	}
 

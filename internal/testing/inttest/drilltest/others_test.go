@@ -132,9 +132,9 @@ func TestAGapThatNoReplayFillsIsReleasedOnlyWithConsent(t *testing.T) {
 		says    []string
 		effects []string
 	}{
-		{nil, []string{"To let 1 group", "the 2 problems"}, []string{"placed"}},
+		{nil, []string{"To let 1 group", "received 2 events"}, []string{"placed"}},
 		// Billing has the event that the lost message caused. No tool can tell that none of the new events repeats it.
-		{[]string{"--yes"}, []string{"1 group released", "possibly took effect twice", "the 1 problem"}, []string{"placed", "closed"}},
+		{[]string{"--yes"}, []string{"1 group released", "received 1 event"}, []string{"placed", "closed"}},
 	} {
 		p := s.sekali(append(command, run.flags...)...)
 		p.exits(3)
@@ -144,4 +144,7 @@ func TestAGapThatNoReplayFillsIsReleasedOnlyWithConsent(t *testing.T) {
 			return slices.Equal(got, run.effects)
 		})
 	}
+
+	s.sekali("--in", "stock", "outbox", "retry", "--topic", "stock", "--yes").exits(0)
+	s.sekali(append(command, "--skip", "lost")...).exits(0)
 }
