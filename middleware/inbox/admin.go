@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -175,7 +176,7 @@ func (b *Inbox) Forget(ctx context.Context, c Claim, n Note) (ok bool, err error
 		if err := errors.Join(checkStored(c), n.check()); err != nil {
 			return err
 		}
-		ok, err = b.forget(ctx, c, n.action("forget", c.Consumer, ""))
+		ok, err = b.forget(ctx, c, n.action(audit.ActionForget, c.Consumer, ""))
 		return err
 	})
 	return ok, err

@@ -19,7 +19,7 @@ type Around func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Con
 // pauses the consumer meanwhile.
 func (b *Inbox) Around(do Around) *Inbox {
 	n := newInbox(b.store, b.config, b.linkedHistory)
-	n.around, n.slots = do, b.slots
+	n.around, n.slots, n.linkedCommits = do, b.slots, b.linkedCommits
 	return n
 }
 

@@ -276,6 +276,7 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 	err = session.Commit(r)
 	if err == nil {
 		r.committed = true
+		r.sampleCommit()
 		r.tx.Committed()
 		r.reportUnused(out)
 		return out, nil
@@ -296,6 +297,17 @@ func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, e
 		e.Class = driver.Plain
 	}
 	return Failed, r.blameTables(e)
+}
+
+// sampleCommit remembers one new claim of a committed transaction, which can only be lost as a whole.
+func (r *run) sampleCommit() {
+	record := &r.record
+	for i := 0; i < len(r.batch) && !record.New; i++ {
+		record = &r.batch[i].record
+	}
+	if record.New {
+		txn.CommitsOf(r.inbox).Add(record)
+	}
 }
 
 // failed rolls back after an error of the handler and finds its class. Only a broken

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -31,7 +32,8 @@ type App struct {
 	db        *sql.DB
 	pool      *sql.DB // of our own tables
 	outbox    *outbox.Outbox
-	link      *recovery.Link // of the outbox
+	link      *recovery.Link      // of the outbox
+	losses    *recovery.LossWatch // nil on SQLite and in servicetest
 	letters   *dlq.Letters
 	ledger    *calls.Ledger
 	ledgerErr error // why there is no ledger
@@ -93,6 +95,7 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 		err = connect(a)
 	}
 	if err == nil {
+		a.losses = a.link.WatchLosses(a.config.Name, txn.CommitsOf(a.inbox))
 		err = a.openConsole()
 	}
 	if err != nil {

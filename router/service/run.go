@@ -25,6 +25,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := errors.Join(a.refused...); err != nil {
 		return err
 	}
+	go a.losses.Run(ctx) // a shutdown does not wait for a check on a frozen server
 	if len(a.routes) == 0 {
 		return a.relayOnly(ctx, l)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore"
@@ -42,6 +43,7 @@ type Health struct {
 	// Undecided says that a look after UntouchedAfter, with the same Memory, will know more.
 	Undecided bool
 
+	losses              problem.List
 	embedded, keepsSent bool
 }
 

@@ -68,7 +68,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		}
 	}
 
-	return err
+	return cmp.Or(err, h.readLosses(ctx, d, consumers))
 }
 
 func recorded(in queues.Instance) bool { return !in.Unrecorded }

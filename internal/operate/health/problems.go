@@ -46,7 +46,7 @@ func (h Health) Problems() []problem.Problem {
 			"%s lacks at least %s", c.Consumer, advice.Plural(c.Missing, "sent message"))
 	}
 
-	return p
+	return append(p, h.losses...)
 }
 
 func addQueue(p *problem.List, q queues.Queue) {

@@ -16,6 +16,9 @@ const (
 // The actions on a consumer whose detail is not read back.
 const (
 	ActionResume = "resume"
+	ActionForget = "forget"
+	// ActionLoss records that a service has missed a claim that it had committed.
+	ActionLoss = "lost-commits"
 	// ActionUpgrade is written by the SQL of the migration that creates the audit log.
 	ActionUpgrade = "upgrade"
 	// ActionHost records that a consumer's bare queue name means the virtual host "/". The name alone does not prove

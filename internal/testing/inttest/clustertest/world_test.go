@@ -165,6 +165,9 @@ func (w *world) finish() {
 		return w.audit()
 	})
 
+	if n := testkit.Count(w.t, w.db(), countLosses); n > 0 {
+		w.t.Errorf("%d false alarms of lost commits", n)
+	}
 	w.t.Logf("%d orders: 0 lost, 0 doubled", w.confirmed.Load())
 }
 

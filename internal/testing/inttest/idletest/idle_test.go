@@ -26,6 +26,7 @@ func TestIdleServiceIsQuietAndNoticesWork(t *testing.T) {
 				s := newShop("shop", service.InProcess, testkit.Size(2, 48))
 				apps := []*service.App{s.start(t, first), s.start(t, second)}
 				recordRestore(t, apps[0], recovery.Done) // its row stays forever
+				s.publish(t, apps[0])                    // its claim is checked for an hour
 				checkRates(t, first, second)
 
 				for _, app := range apps {

@@ -14,6 +14,7 @@ var _ sqldb.ClaimsKeeper = (*Admin)(nil)
 func (a *Admin) ClaimsTable() sqldb.ClaimsTable {
 	return sqldb.ClaimsTable{
 		Dialect: a.d.Dialect, Name: strings.ToLower(a.t.Name), Quoted: a.t.Claims,
+		Schema:      strings.TrimSuffix(a.t.Actions, quoteOf(a.d.Dialect)(ActionTable)),
 		Fingerprint: a.t.Fingerprint, Content: a.t.Content,
 	}
 }
