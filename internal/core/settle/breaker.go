@@ -158,7 +158,11 @@ func (b *breaker) hold(why error) {
 		return
 	}
 
-	if b.held = why; why == nil && b.resumed != nil {
+	// A hold can begin during an outage. Each waiting delivery would then take its turn as a probe, only to be deferred.
+	if b.held = why; why == nil && b.claimResets {
+		b.reset()
+	}
+	if why == nil && b.resumed != nil {
 		why = b.why
 	}
 	b.report(why)
