@@ -259,4 +259,4 @@ groups:
         labels: { severity: critical, source: health }
         annotations:
           summary: Sent messages are missing at {{ $labels.consumer }}
-          description: '"sekali reconcile" lists them, and prints the command that replays them.'
+          description: '"sekali reconcile" lists them, and prints the command that replays them. If it lists none, see "sekali status".'

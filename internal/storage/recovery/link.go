@@ -33,6 +33,7 @@ type Link struct {
 
 	store     atomic.Pointer[Store]
 	watch     watch
+	losses    atomic.Pointer[LossWatch] // of a service
 	receipts  receipts
 	consumers sync.Map    // the *registered ones, by name
 	absent    atomic.Bool // the tables were, at the first registration without the setting

@@ -43,6 +43,7 @@ func (l *Link) WatchLosses(service string, commits *txn.Commits) *LossWatch {
 	commits.On.Store(true)
 	db := l.Outbox.WithTimeout(sqldb.ReplyTimeout)
 	w := &LossWatch{link: l, service: service, commits: commits, table: keeper.ClaimsTable(), db: db}
+	l.losses.Store(w)
 
 	return w
 }
@@ -159,6 +160,8 @@ func (w *LossWatch) record(q *sqldb.Tx, store *Store, lost txn.Commit) {
 		var now time.Time
 		q.One([]any{sqldb.Micros{Into: &now}}, "SELECT "+q.Time("now()"))
 		store.BeginRestore(q, now.Truncate(time.Second).Add(time.Second)) // commands name a restore in whole seconds
+		q.Exec("INSERT INTO sekali_receipts (consumer, event_id, message_key, skipped, noted_at) VALUES ('', ?, '', ?, now())",
+			StartedEarly.id(store.RestoreIn(q).ID, ""), false)
 	}
 }
 

@@ -144,6 +144,13 @@ func (l *Link) read(r *reading) {
 	if err == nil && !latest {
 		err = store.DB.Poll(ctx, func(q *sqldb.Tx) { at = time.Now(); restore = store.RestoreIn(q) })
 	}
+	missed := false
+	if err == nil { // after an outage, nothing runs before the latest commits are checked
+		missed, err = l.losses.Load().missedSince(ctx, at)
+	}
+	if missed {
+		restore, err = store.Restore(ctx)
+	}
 
 	w := &l.watch
 	w.notify.Lock()

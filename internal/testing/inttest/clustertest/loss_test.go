@@ -117,9 +117,12 @@ func (r *lossRig) wantAlarm(start func()) {
 	ran := <-jobs
 	handled := r.handled.Load() - before
 	r.Logf("noticed after %s; %d of 100 waiting orders and %d jobs ran before the hold", took, handled, ran)
+	if handled > 32 || ran > 1 { // runs that began early in the outage can wait in PgBouncer
+		r.Error("new work began between the loss and the hold")
+	}
 
 	testkit.Must(r, replay.Recover(r.Context(), replay.Config{},
-		replay.Recovery{Restored: []string{"shop"}, Skip: []string{"hold"}}, dlq.Note{Who: "ada", Why: "failover"},
+		replay.Recovery{Restored: []string{"shop"}, Skip: []string{"hold", "overtaken"}}, dlq.Note{Who: "ada", Why: "failover"},
 		replay.Service{Name: "shop", DB: r.shopDB, Inbox: r.shop.Inbox()},
 		replay.Service{Name: "orders", DB: r.producerDB}))
 	for query, want := range map[string]int{

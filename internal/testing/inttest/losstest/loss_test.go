@@ -68,6 +68,11 @@ func TestInstancesWithKeepSentAreHeldByOneRestore(t *testing.T) {
 		if n := testkit.Count(r, r.db, "SELECT count(*) FROM sekali_restores WHERE phase = 'hold'"); n != 1 {
 			r.Errorf("%d restores, want 1", n)
 		}
+		store, err := recovery.Of(first.Outbox()).Store(r.Context())
+		testkit.Must(r, err)
+		if marks, err := store.Marked(r.Context(), recovery.StartedEarly); len(marks) != 1 {
+			r.Errorf("a recovery would not know that the service was running: %v", err)
+		}
 		for _, app := range []*service.App{first, second} {
 			if _, err := app.Once(r.Context(), "job", "3", nothing); !errors.Is(err, recovery.ErrInProgress) {
 				r.Errorf("an instance is not held: %v", err)
@@ -75,6 +80,21 @@ func TestInstancesWithKeepSentAreHeldByOneRestore(t *testing.T) {
 		}
 		if text := r.problems(first); !strings.Contains(text, "recover shop") || strings.Contains(text, "horizon") {
 			r.Errorf("the status must only advise a recovery: %s", text)
+		}
+	})
+}
+
+func TestNothingRunsOnAnOutdatedCheck(t *testing.T) {
+	onEachDriver(t, func(r *rig) {
+		app, _ := r.start(service.Day)
+		testkit.Must(r, app.Stop(r.Context())) // no check runs in the background, as during an outage
+		r.once(app, "job", "1")
+		synctest.Wait()
+		r.lose()
+
+		time.Sleep(2 * recovery.Notice)
+		if _, err := app.Once(r.Context(), "job", "2", nothing); !errors.Is(err, recovery.ErrInProgress) {
+			r.Errorf("the job was not held: %v", err)
 		}
 	})
 }
