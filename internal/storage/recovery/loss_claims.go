@@ -40,8 +40,7 @@ func (w *LossWatch) literal(text string) string {
 		return fmt.Sprintf("_utf8mb4 x'%x'", text)
 	}
 
-	// The result of convert_from has the collation "C", with which the index of a user's table would not be used.
-	return fmt.Sprintf("textin(textout(convert_from(decode('%x', 'hex'), 'UTF8')))", text)
+	return sqldb.PostgresUTF8(fmt.Sprintf("decode('%x', 'hex')", text))
 }
 
 // absent returns the commits whose claims a transaction does not see. commits must not be empty.

@@ -30,8 +30,12 @@ func (b *Binder) Text(s string) string {
 
 // postgresText binds a string as bytes, so that the client_encoding of the connection does not matter.
 func (b *Binder) postgresText(s string) string {
-	return "convert_from(" + b.Value([]byte(s)) + "::bytea, 'UTF8')"
+	return PostgresUTF8(b.Value([]byte(s)) + "::bytea")
 }
+
+// PostgresUTF8 turns an expression of type bytea into text that takes the collation of the column it is compared with.
+// The result of convert_from alone has the collation "C", so the index of a user's table would not be used.
+func PostgresUTF8(bytes string) string { return "textin(textout(convert_from(" + bytes + ", 'UTF8')))" }
 
 // Int binds a number.
 func (b *Binder) Int(n int64) string { return b.Value(n) }

@@ -22,10 +22,6 @@ var Words = join.Words{
 	Known:   []string{"SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "MERGE", "VALUES", "COPY", "SET", "LOCK", "SAVEPOINT", "RELEASE", "ROLLBACK"},
 }
 
-// utf8 makes a text of bytes. A text would be read in the client_encoding of the
-// connection, which somebody may have changed.
-func utf8(bytes string) string { return "convert_from(" + bytes + ", 'UTF8')" }
-
 // Parameters binds values as $1, $2.
 func Parameters() *sqldb.Binder { return &sqldb.Binder{Dialect: sqldb.Postgres} }
 
@@ -44,7 +40,7 @@ func Literals() *sqldb.Binder {
 		},
 		String: func(_ *sqldb.Binder, s string) string {
 			if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '\'' || r == '\\' }) {
-				return utf8(bytes([]byte(s)))
+				return sqldb.PostgresUTF8(bytes([]byte(s)))
 			}
 			return "'" + s + "'::text" // the server plans it faster
 		},
