@@ -17,7 +17,7 @@ func TestTheRunbookQuotesItsSessions(t *testing.T) {
 
 	sessions := readSessions(t, sessionsFile)
 	quotes := readSessions(t, "../../docs/operations/runbook.md")
-	quotes[withoutKeepSent] = readSessions(t, "../../docs/operations/recovery.md")[withoutKeepSent]
+	quotes[withoutKeepSent] = readSessions(t, "../../docs/reference/recovery.md")[withoutKeepSent]
 
 	for heading := range sessions {
 		if len(quotes[heading]) == 0 {

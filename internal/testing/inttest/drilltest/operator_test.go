@@ -78,7 +78,9 @@ func (s *shop) operator(args ...string) *process {
 	}
 	page, err := os.ReadFile("../../../../docs/operations/recovery.md")
 	testkit.Must(s.t, err)
-	if !slices.Contains(strings.Split(string(page), "\n"), line) {
+	rare, err := os.ReadFile("../../../../docs/reference/recovery.md")
+	testkit.Must(s.t, err)
+	if !slices.Contains(strings.Split(string(page)+string(rare), "\n"), line) {
 		s.t.Errorf("docs/operations/recovery.md lacks the line: %s", line)
 	}
 
