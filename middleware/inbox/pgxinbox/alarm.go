@@ -23,10 +23,8 @@ type alarm struct {
 	socket net.Conn
 }
 
-var alarms sync.Pool
-
-func takeAlarm() *alarm {
-	if a, ok := alarms.Get().(*alarm); ok {
+func (s *store) takeAlarm() *alarm {
+	if a, ok := s.alarms.Get().(*alarm); ok {
 		return a
 	}
 
@@ -56,9 +54,9 @@ func (a *alarm) guard(socket net.Conn) bool {
 }
 
 // recycle must only be called if nothing can ring the alarm any more.
-func (a *alarm) recycle() {
+func (s *store) recycle(a *alarm) {
 	if a.guard(nil) {
-		alarms.Put(a)
+		s.alarms.Put(a)
 	}
 }
 
@@ -80,7 +78,7 @@ func (s *session) connect() (err error) {
 		return err
 	}
 
-	s.alarm = takeAlarm()
+	s.alarm = s.store.takeAlarm()
 	s.unbind = context.AfterFunc(s.ctx, s.alarm.ring)
 	s.acquiring = acquiring{s.ctx, s.alarm, time.Now().Add(sqldb.ReplyTimeout)}
 	s.alarm.timer.Reset(sqldb.ReplyTimeout)
@@ -101,7 +99,7 @@ func (s *session) connect() (err error) {
 		return err
 	}
 
-	s.alarm = takeAlarm()
+	s.alarm = s.store.takeAlarm()
 	s.alarm.guard(socketOf(s.conn))
 	s.unbind = context.AfterFunc(s.ctx, s.alarm.ring)
 	return nil

@@ -320,7 +320,7 @@ func (s *session) end() {
 		}
 	}
 	s.conn.Release()
-	s.alarm.recycle()
+	s.store.recycle(s.alarm)
 }
 
 // release gives up a closed connection. The pool would keep its place for 15 s while pgx asks a frozen server to cancel

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -27,6 +28,8 @@ type store struct {
 	table  sqlstore.Table
 	commit postgres.SyncCommit
 	idle   postgres.Idle
+	// alarms are not shared with other stores, because a timer cannot leave its bubble of testing/synctest.
+	alarms sync.Pool
 	// texts of the statements that are prepared. id is different if one of them is.
 	texts [4]string
 	id    string
