@@ -124,7 +124,8 @@ func TestGroupsGoOnAfterRepeatedEventsWithOtherContent(t *testing.T) {
 		if replay.Recover(t.Context(), r.config, recovery, note, r.services()...) == nil {
 			t.Fatalf("no error after:\n%s", log.String())
 		}
-		testkit.Says(t, log.String(), "3 events came again with other content", "report has 3 dead letters")
+		testkit.Says(t, log.String(), "3 events came again with other content", "report has 3 dead letters",
+			"Among them: 3 repeated events", "--in report dlq discard --verdict conflict --header")
 
 		r.process(1)
 		report.await(countClaims, 4)

@@ -132,6 +132,7 @@ type recoverer struct {
 	// These are for the summary.
 	problems  int
 	unseen    []string
+	first     string     // what an operator must do before lost events can be judged, or empty
 	accepting [][]string // flags with their values
 }
 

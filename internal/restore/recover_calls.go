@@ -166,6 +166,7 @@ func (r *recoverer) verifyCalls(ctx context.Context) error {
 			return err
 		}
 		if len(samples) > 0 && !slices.Contains(r.StableReferences, c.Consumer) {
+			r.first = "decide the uncertain calls, with --stable-reference if it applies"
 			r.reportf(Warning, "Handlers that ran again have published the messages of %s, such as: %s. A search by a "+
 				"random ID or a sequence would repeat the calls. Only if its FindBy uses a value that is the same in every "+
 				"run: %s", c.Consumer, strings.Join(samples, ", "), r.command("--stable-reference", shell.Word(c.Consumer)))

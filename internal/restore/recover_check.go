@@ -288,7 +288,9 @@ func (r *recoverer) choose(d *restored, now time.Time, behind int64) error {
 		return advice.Errorf("%s %s, but a backup would have that record, too. %s If not: %s",
 			d.Name, state, again, r.commandAt(last.At))
 	}
-	r.reportf(Warning, "%s %s, so no new one is recorded. %s", d.Name, state, again)
+	if !r.At.Equal(last.At) {
+		r.reportf(Warning, "%s %s, so no new one is recorded. %s", d.Name, state, again)
+	}
 
 	return nil
 }

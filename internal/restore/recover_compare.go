@@ -24,8 +24,8 @@ const compareRisk = "events that are still queued are not compared, and may take
 
 // guard makes the relay of a database withhold its repeated events.
 func (r *recoverer) guard(ctx context.Context, d *restored) error {
-	if len(d.topics) == 0 { // it repeats nothing
-		return nil
+	if err := d.store.DateUnsent(ctx, d.restore); err != nil || len(d.topics) == 0 { // only handlers repeat work
+		return d.failed(err)
 	}
 	_, sc, err := r.consumers(ctx)
 	if err != nil {

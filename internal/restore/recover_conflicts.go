@@ -16,6 +16,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
+var repeatedConflicts = dlq.Filter{
+	States: []dlq.State{dlq.Waiting}, Verdicts: []dlq.Verdict{dlq.Conflict},
+	Headers: map[string]string{wire.HeaderRepeated: "1"},
+}
+
 // conflicts lets ordered groups pass the repeated events that have a known ID, but other content. A group lacks nothing
 // without such an event, because it has handled the first version. The dead letters stay, and verify reports them.
 func (r *recoverer) conflicts(ctx context.Context) error {
@@ -66,12 +71,8 @@ func (r *recoverer) passConflicts(ctx context.Context, o groups.Ordered) (passed
 // movesPastConflicts returns a move for each group that stands at the conflict of a repeated event. unsettled reports
 // that a group with such a conflict has more messages to handle.
 func movesPastConflicts(ctx context.Context, o groups.Ordered) (moves []numbering.Move, unsettled bool, err error) {
-	repeated := dlq.Filter{
-		States: []dlq.State{dlq.Waiting}, Verdicts: []dlq.Verdict{dlq.Conflict},
-		Headers: map[string]string{wire.HeaderRepeated: "1"},
-	}
 	letters := make(map[string][]numbering.Place)
-	err = o.EachPlaced(ctx, repeated, func(p numbering.Place) { letters[p.Group] = append(letters[p.Group], p) })
+	err = o.EachPlaced(ctx, repeatedConflicts, func(p numbering.Place) { letters[p.Group] = append(letters[p.Group], p) })
 	if err != nil || len(letters) == 0 {
 		return nil, false, err
 	}
@@ -92,4 +93,20 @@ func movesPastConflicts(ctx context.Context, o groups.Ordered) (moves []numberin
 	}
 
 	return moves, unsettled || len(moves) > 0, err
+}
+
+// explainConflicts says what to do with the letters of repeated events. database is empty for the shared table.
+func (r *recoverer) explainConflicts(ctx context.Context, letters *dlq.Letters, database string) error {
+	n, err := letters.Count(ctx, repeatedConflicts)
+	if n > 0 {
+		discard := advice.DLQDiscard.Flag("--verdict", "conflict").Flag("--header", wire.HeaderRepeated+"=1")
+		if database != "" {
+			discard = discard.In(database)
+		}
+		r.reportf(Warning, "Among them: %s with other content, such as a new time or generated ID. The first version has "+
+			"taken effect, but the restored rows have the new values. Unless a sequence has given their keys to other "+
+			"events, discard them: %s", advice.Plural(n, "repeated event"), discard.Why())
+	}
+
+	return err
 }

@@ -4,16 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"hash/maphash"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -38,7 +34,7 @@ type witness struct {
 	*comparison
 
 	// sources are the restored databases that publish its topics. If no given database does, guessed is set, and they are
-	// all restored databases.
+	// all other restored databases.
 	sources []*restored
 	guessed bool
 
@@ -72,8 +68,8 @@ func (r *recoverer) witnesses(ctx context.Context) (all []*witness, err error) {
 			}
 			w.guessed = w.guessed && !publishes
 		}
-		if c.byKey = true; w.guessed && !slices.Contains(r.Restored, c.Database) {
-			w.sources = r.sites
+		if c.byKey = true; w.guessed {
+			w.sources = slices.DeleteFunc(slices.Clone(r.sites), func(d *restored) bool { return d.Name == c.Database })
 		}
 		if len(w.sources) > 0 {
 			all = append(all, w)
@@ -243,61 +239,4 @@ func (w *witness) walkAll(ctx context.Context, p producer, rows *recovery.Store,
 	}
 
 	return one.walk(ctx, one.start(), one.needsBodies(), visit)
-}
-
-// listLost compares for the last time, and reports all that is withheld or lost.
-func (r *recoverer) listLost(ctx context.Context) error {
-	r.step = stepCompare // to accept the loss skips no wait
-	s, err := r.compareAll(ctx)
-	if err != nil {
-		return err
-	}
-	r.step = stepLost
-
-	undecided, err := r.releaseOriginals(ctx)
-	if err != nil {
-		return err
-	}
-	undecided = s.reportWithheld() || undecided
-	for _, d := range r.sites {
-		if !d.timersUntil.IsZero() && !slices.Contains(r.Skip, r.step) {
-			undecided = true
-			r.reportf(Left, "%s has timers that may have fired in the lost period, and fire again until %s. Their "+
-				"work is missing until then. Run this again afterwards.", d.Name, stamp(wholeSecond(d.timersUntil)))
-		}
-	}
-
-	for _, w := range s.witnesses {
-		if w.unlisted != nil {
-			r.unseen = append(r.unseen, fmt.Sprintf("whether %s got events twice under other IDs (%v)", w.Consumer, w.unlisted))
-		}
-		if len(w.orphans) == 0 {
-			continue
-		}
-
-		kind, causes := Warning, "Their requests or jobs were lost, or another producer sent them. A client that "+
-			"retries such a request causes its events again."
-		if !w.guessed && len(topicsOf(w.sources)) > 0 && !slices.Contains(r.Skip, r.step) {
-			kind = Left
-			causes += " Or a handler has decided otherwise, or has published them under other IDs."
-			if !undecided {
-				r.accept("--skip", r.step)
-			}
-		}
-		r.reportf(kind, "%s has received %s that %s does not know of. %s Check them with %s: %s", w.Consumer,
-			advice.Plural(len(w.orphans), "event"), namesOf(w.sources), causes, advice.Explain.With("KEY"),
-			listed(slices.Sorted(maps.Keys(w.orphans))))
-	}
-
-	return nil
-}
-
-// listed returns keys as the words of a shell.
-func listed(keys []string) string {
-	words := make([]string, len(keys))
-	for i, key := range keys {
-		words[i] = shell.Word(key)
-	}
-
-	return strings.Join(words, ", ")
 }

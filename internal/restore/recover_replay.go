@@ -168,10 +168,10 @@ func (r *recoverer) replayConfig() ReplayConfig {
 		Note: r.Note, Force: r.Force, Intact: r.LostBroker,
 		Progress: func(p ReplayProgress) {
 			if time.Since(said) > sayEvery {
-				text := advice.Textf("%d of %s are sent.", p.Sent, advice.Plural(p.Total, "message"))
+				text := advice.Textf("%d of at least %s are sent.", p.Sent, advice.Plural(p.Total, "message"))
 				if p.Waiting != nil {
 					text = advice.Textf("%s %s", text, p.Waiting)
-				} else if !r.LostBroker && r.Window == 0 {
+				} else if !r.LostBroker && r.Window == 0 && p.Total-p.Sent > lookupRows {
 					text = advice.Textf("%s If their order does not matter, interrupt this, and go faster: %s",
 						text, r.command("--window", "1m"))
 				}

@@ -260,7 +260,7 @@ func (r *recoverer) nameSequences(ctx context.Context, d *restored) {
 		r.reportf(Warning, "The ID sequences of %s were set back, and cannot be listed: %s", d.Name, d.Explained(err))
 	} else if len(names) > 0 {
 		r.reportf(Warning, "The ID sequences of %s were set back: %s. If lost requests or jobs gave such IDs to others, "+
-			"advance them before the service starts.", d.Name, strings.Join(names, ", "))
+			"advance them before you start the service.", d.Name, strings.Join(names, ", "))
 	}
 }
 

@@ -83,7 +83,7 @@ func (r *recoverer) sift(ctx context.Context, worth func(*witness) bool) (s *sie
 	}
 	if s.sent > 0 {
 		r.arrived = false
-		r.reportf(Result, "%s sent: each is a duplicate, or new to its consumers.", advice.Plural(s.sent, "repeated event"))
+		r.reportf(Result, "%s sent: none can take effect twice.", advice.Plural(s.sent, "repeated event"))
 	}
 	if s.matched > 0 {
 		r.reportf(Result, "%s discarded: the consumers have the same content.", advice.Plural(s.matched, "repeated event"))

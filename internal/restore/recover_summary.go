@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -21,8 +22,8 @@ func (r *recoverer) summarise(result Reconciliation) {
 		r.reportf(Result, "Recovered: none of %s is missing, and %d are on their way.",
 			advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying)
 	} else if !lacked {
-		r.reportf(Result, "Proven: of %s, %d are processed, and %d are on their way.",
-			advice.Plural(total.Sent, "sent message"), total.Processed, total.Queued+total.Retrying)
+		r.reportf(Result, "Proven: none of %s is missing. Of these, %d are on their way, %d are held, and %d have died.",
+			advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying, total.Held, total.Dead)
 	}
 
 	unseen := []string{"messages that no given database keeps"}
@@ -40,10 +41,13 @@ func (r *recoverer) summarise(result Reconciliation) {
 	slices.Sort(r.unseen)
 	r.reportf(Result, "Not seen: %s.", strings.Join(append(unseen, slices.Compact(r.unseen)...), "; "))
 
-	if r.problems == 0 {
+	switch {
+	case r.problems > 0:
+		r.reportf(Result, "Left: the %s above. No service is held. First %s. Then: %s", advice.Plural(r.problems, "problem"),
+			cmp.Or(r.first, "check and repair"), r.command(slices.Concat(r.accepting...)...))
+	case total.Retrying > 0:
+		r.reportf(Result, "Left: %s with a pending retry or call. Next: %s", advice.Plural(total.Retrying, "message"), advice.Status)
+	default:
 		r.reportf(Result, "Nothing is left. Next: %s", advice.Status)
-		return
 	}
-	r.reportf(Result, "Left: the %s above. No service is held. When you have checked and decided: %s",
-		advice.Plural(r.problems, "problem"), r.command(slices.Concat(r.accepting...)...))
 }

@@ -270,6 +270,10 @@ func (r *recoverer) verifyLetters(ctx context.Context) error {
 			r.reportf(Left, "%s has %s, which no replay sends%s: %s",
 				where, advice.Plural(open, "dead letter"), doubt, kinds)
 		}
+		if err := r.explainConflicts(ctx, t.Letters, table.Name); err != nil {
+			table.Err = err
+			return table
+		}
 		if lost > 0 {
 			r.reportf(Left, "%s has %s without a claim. Unless they are on their way, redrive them after: %s",
 				where, advice.Plural(lost, "redriven letter"),

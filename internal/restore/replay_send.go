@@ -206,7 +206,7 @@ func (r *replay) lags(ctx context.Context, n, retrying int64) advice.Text {
 		r.consumer.PausedSince = row.PausedSince
 	}
 
-	why := advice.Textf("they are on their way: if the number does not fall, see %s", advice.Status)
+	why := advice.Textf("it is still at work: if the number does not fall, see %s", advice.Status)
 	switch _, err := now.readState(ctx); {
 	case r.consumer.Paused():
 		why = advice.Textf("it is paused: %s", advice.Resume.With(r.Consumer).Why())

@@ -44,11 +44,7 @@ func (r *relay) withhold(ctx context.Context, page []*row) (rest []*row, err err
 
 // withhold marks the rows as it moves them, so that the relay sends them when they return.
 func (t *table) withhold(ctx context.Context, rows []*row) error {
-	const mark = "'&" + outboxrow.WasWithheld + "=1'"
-	marked := "metadata || " + mark
-	if t.db.MySQL() {
-		marked = "concat(metadata, " + mark + ")"
-	}
+	marked := recovery.AppendedMetadata(t.db, outboxrow.WasWithheld+"=1")
 	names := t.owner.moved() + ", created_at"
 	condition, _ := t.matching(rows)
 

@@ -101,3 +101,26 @@ func (s *Store) RepeatedTimers(ctx context.Context, r Restore) (n int64, last ti
 
 	return n, max(0, due.Sub(now)), err
 }
+
+// DateUnsent gives a first time to the backup's unsent events whose writer lacks KeepSent. The lost database may have
+// sent them, so the work that they cause is repeated.
+func (s *Store) DateUnsent(ctx context.Context, r Restore) error {
+	const name = wire.HeaderFirstTime + "="
+	set := " SET metadata = " + AppendedMetadata(s.DB, name+url.QueryEscape(wire.FormatFirstTime(r.At))) +
+		" WHERE " + isEvent + " AND instr(metadata, '" + name + "') = 0"
+
+	return s.DB.Write(ctx, func(q *sqldb.Tx) error {
+		q.Exec("UPDATE sekali_outbox_later"+set+" AND send_at <= ?", r.At)
+		q.Exec("UPDATE sekali_outbox"+set+" AND created_at <= ?", r.At)
+		return nil
+	})
+}
+
+// AppendedMetadata returns an expression for the column metadata with one more percent-encoded pair.
+func AppendedMetadata(db *sqldb.DB, pair string) string {
+	if db.MySQL() {
+		return "concat(metadata, '&" + pair + "')"
+	}
+
+	return "metadata || '&" + pair + "'"
+}

@@ -59,7 +59,7 @@ func (s *shop) sekali(args ...string) *process {
 	return p
 }
 
-// operator is sekali for a command that must be on the page. The page calls the first restored service stock.
+// operator is sekali for a command that must be on the page. The page calls a single restored service billing.
 func (s *shop) operator(args ...string) *process {
 	s.t.Helper()
 	if s.commands++; s.commands > mostCommands {
@@ -68,8 +68,8 @@ func (s *shop) operator(args ...string) *process {
 
 	line := "sekali"
 	for _, arg := range args {
-		if s.nodes[arg] != nil && !strings.HasSuffix(line, "stock") {
-			arg = "stock"
+		if s.nodes[arg] != nil && s.nodes[args[2]] == nil {
+			arg = "billing"
 		}
 		if strings.Contains(arg, " ") {
 			arg = strconv.Quote(arg)

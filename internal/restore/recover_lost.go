@@ -1,0 +1,89 @@
+package restore
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+// listLost compares for the last time, and reports all that is withheld or lost.
+func (r *recoverer) listLost(ctx context.Context) error {
+	r.step = stepCompare // to accept the loss skips no wait
+	s, err := r.compareAll(ctx)
+	if err != nil {
+		return err
+	}
+	r.step = stepLost
+
+	withheld, err := r.releaseOriginals(ctx)
+	if err != nil {
+		return err
+	}
+	if s.reportWithheld() || withheld {
+		r.first = "decide the withheld events"
+	}
+
+	for _, d := range r.withConsumers() {
+		if !d.timersUntil.IsZero() && !slices.Contains(r.Skip, r.step) {
+			r.first = "wait for the timers"
+			r.reportf(Left, "%s has timers that may have fired in the lost period, and fire again until %s. Their "+
+				"work is missing until then. Run this again afterwards.", d.Name, stamp(wholeSecond(d.timersUntil)))
+		}
+
+		uncertain, err := ledgers.Uncertain(ctx, d.Database)
+		if err != nil {
+			return d.Unreachable(system.PartCalls, err)
+		}
+		if len(uncertain) > 0 {
+			r.first = "decide the uncertain calls"
+		}
+	}
+
+	for _, w := range s.witnesses {
+		if w.unlisted != nil {
+			r.unseen = append(r.unseen, fmt.Sprintf("whether %s got events twice under other IDs (%v)", w.Consumer, w.unlisted))
+		}
+		if len(w.orphans) > 0 {
+			r.reportOrphans(w)
+		}
+	}
+
+	return nil
+}
+
+func (r *recoverer) reportOrphans(w *witness) {
+	what := fmt.Sprintf("%s has received %s that %s does not know of.",
+		w.Consumer, advice.Plural(len(w.orphans), "event"), namesOf(w.sources))
+
+	kind, why := Left, "Repair nothing yet, because they may still be repeated: first "+r.first+"."
+	switch {
+	case slices.Contains(r.Skip, r.step):
+		r.reportf(Warning, "%s You have accepted that.", what)
+		return
+	case w.guessed || len(topicsOf(w.sources)) == 0:
+		kind, why = Warning, "Their requests or jobs were lost, or another producer sent them."
+	case r.first == "":
+		why = "Their requests or jobs were lost, or a handler now publishes other events, or another producer sent them."
+		r.accept("--skip", r.step)
+	}
+
+	r.reportf(kind, "%s %s Check them with %s: %s",
+		what, why, advice.Explain.With("KEY"), listed(slices.Sorted(maps.Keys(w.orphans))))
+}
+
+// listed returns keys as the words of a shell.
+func listed(keys []string) string {
+	words := make([]string, len(keys))
+	for i, key := range keys {
+		words[i] = shell.Word(key)
+	}
+
+	return strings.Join(words, ", ")
+}
