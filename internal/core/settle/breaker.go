@@ -25,6 +25,9 @@ const (
 	// maxPause limits how long a delivery waits for the breaker. It is half of RabbitMQ's consumer timeout, after which
 	// the broker would close the channel.
 	maxPause = 15 * time.Minute
+
+	// unprobedFor is how long a pause is reported without a message to probe with. Other instances may get all messages.
+	unprobedFor = time.Minute
 )
 
 // breaker is the circuit breaker of one consumer. It trips if the database is unavailable, the configuration is wrong,
@@ -42,6 +45,9 @@ type breaker struct {
 	since       time.Time
 	waits       *backoff.Backoff // between probes
 	claimResets bool             // a probe succeeds with its claim; otherwise only when its message is settled
+
+	unprobed  *time.Timer // calls withdraw
+	withdrawn bool        // the pause lasts, and is not reported
 
 	deadLetters      int // in a row
 	successes        int // of handlers; begins at 1, see Delivery.successesBefore
@@ -121,7 +127,32 @@ func (b *breaker) endProbe(settled bool) {
 	if settled && b.deadLetters < deadLetterLimit && !b.outage.active() {
 		b.reset()
 	}
+	if b.resumed != nil {
+		b.awaitProbe()
+	}
 	<-b.probes
+}
+
+// awaitProbe reports the pause for another unprobedFor. The caller holds mu.
+func (b *breaker) awaitProbe() {
+	if b.withdrawn {
+		b.withdrawn = false
+		b.report(cmp.Or(b.held, b.why))
+	}
+	if b.unprobed != nil {
+		b.unprobed.Stop()
+	}
+	b.unprobed = time.AfterFunc(unprobedFor, b.withdraw)
+}
+
+// withdraw makes the instance ready while its pause holds up no message. The next message still runs as a probe.
+func (b *breaker) withdraw() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.resumed != nil && len(b.probes) == 0 {
+		b.withdrawn = true
+		b.report(b.held)
+	}
 }
 
 // reset resumes the consumer. The caller holds mu.
@@ -130,7 +161,8 @@ func (b *breaker) reset() {
 		return
 	}
 	close(b.resumed)
-	b.resumed = nil
+	b.resumed, b.withdrawn = nil, false
+	b.unprobed.Stop()
 	b.report(b.held)
 	b.log.Info("consumer resumed", "paused_for", time.Since(b.since).Round(time.Millisecond))
 }
@@ -146,6 +178,7 @@ func (b *breaker) trip(claimResets bool, text string, reason error, args ...any)
 		return
 	}
 	b.resumed, b.why, b.since, b.claimResets = make(chan struct{}), reason, time.Now(), claimResets
+	b.awaitProbe()
 	b.log.Error(text, args...)
 	b.report(cmp.Or(b.held, reason))
 }

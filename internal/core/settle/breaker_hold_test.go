@@ -3,7 +3,10 @@ package settle
 import (
 	"io"
 	"log/slog"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -18,4 +21,25 @@ func TestTheEndOfAHoldEndsThePauseOfAnOutage(t *testing.T) {
 	if b.paused() != nil || shown != nil {
 		t.Errorf("the replay waits for probes: %v", shown)
 	}
+}
+
+func TestAPauseThatHoldsUpNoMessageIsNotReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var shown atomic.Bool
+		b := newBreaker(slog.New(slog.DiscardHandler), func(why error) { shown.Store(why != nil) })
+		b.pause(io.EOF)
+		if time.Sleep(2 * unprobedFor); shown.Load() {
+			t.Error("an instance without messages stays unready")
+		}
+
+		probe, _ := b.admit(t.Context(), new(time.Time))
+		if b.endProbe(false); !probe || !shown.Load() {
+			t.Error("the next message must probe, and its failure must show")
+		}
+
+		b.admit(t.Context(), new(time.Time))
+		if time.Sleep(2 * unprobedFor); !shown.Load() {
+			t.Error("a probe that hangs hides the pause")
+		}
+	})
 }
