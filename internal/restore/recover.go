@@ -244,7 +244,6 @@ func (r *recoverer) command(flags ...string) advice.Command {
 	if r.LostBroker {
 		return advice.Recover.Flags("--lost-broker").Flags(flags...).Why()
 	}
-	earliest := slices.MinFunc(r.sites, func(a, b *restored) int { return a.restore.At.Compare(b.restore.At) })
 
 	for _, step := range r.Skip {
 		if !waits(step) || step == stepCompare {
@@ -259,7 +258,12 @@ func (r *recoverer) command(flags ...string) advice.Command {
 		flags = append(flags, "--window", r.Window.String())
 	}
 
-	return r.commandAt(earliest.restore.At, append(r.flags(), flags...)...)
+	return r.commandAt(r.firstLostAt(), append(r.flags(), flags...)...)
+}
+
+// firstLostAt is the time of the earliest restore.
+func (r *recoverer) firstLostAt() time.Time {
+	return slices.MinFunc(r.sites, func(a, b *restored) int { return a.restore.At.Compare(b.restore.At) }).restore.At
 }
 
 func (r *recoverer) commandAt(at time.Time, flags ...string) advice.Command {

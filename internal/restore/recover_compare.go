@@ -24,7 +24,7 @@ const compareRisk = "events that are still queued are not compared, and may take
 
 // guard makes the relay of a database withhold its repeated events.
 func (r *recoverer) guard(ctx context.Context, d *restored) error {
-	if err := d.store.DateUnsent(ctx, d.restore); err != nil || len(d.topics) == 0 { // only handlers repeat work
+	if err := d.store.DateUnsent(ctx, d.restore, r.firstLostAt()); err != nil || len(d.topics) == 0 { // only handlers repeat work
 		return d.failed(err)
 	}
 	_, sc, err := r.consumers(ctx)

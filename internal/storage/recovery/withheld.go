@@ -104,9 +104,9 @@ func (s *Store) RepeatedTimers(ctx context.Context, r Restore) (n int64, last ti
 
 // DateUnsent gives a first time to the backup's unsent events whose writer lacks KeepSent. The lost database may have
 // sent them, so the work that they cause is repeated.
-func (s *Store) DateUnsent(ctx context.Context, r Restore) error {
+func (s *Store) DateUnsent(ctx context.Context, r Restore, first time.Time) error {
 	const name = wire.HeaderFirstTime + "="
-	set := " SET metadata = " + AppendedMetadata(s.DB, name+url.QueryEscape(wire.FormatFirstTime(r.At))) +
+	set := " SET metadata = " + AppendedMetadata(s.DB, name+url.QueryEscape(wire.FormatFirstTime(first))) +
 		" WHERE " + isEvent + " AND instr(metadata, '" + name + "') = 0"
 
 	return s.DB.Write(ctx, func(q *sqldb.Tx) error {

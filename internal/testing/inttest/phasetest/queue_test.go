@@ -68,7 +68,11 @@ func testReplay(t *testing.T, on transport, others bool, change ...func(*service
 	r.replay(first.delivery.Queue, sent)
 	r.awaitOutcome(inbox.Duplicate)
 
-	testkit.Exec(t, r.db, "DELETE FROM processed_messages")
+	claim := inbox.Claim{}
+	row := r.db.QueryRowContext(t.Context(), "SELECT consumer_name, message_key FROM processed_messages")
+	testkit.Must(t, row.Scan(&claim.Consumer, &claim.Key))
+	_, err := r.Inbox().Forget(t.Context(), claim, inbox.Note{Who: "ada", Why: "test"})
+	testkit.Must(t, err)
 	r.replay(first.delivery.Queue, sent)
 	again := r.arrived(2)[1]
 	if first.replayed() || !again.replayed() || again.body != first.body || again.delivery.Route != first.delivery.Route ||
