@@ -51,6 +51,8 @@ func (r *Router) Run(ctx context.Context) error {
 	case err == nil:
 		stopRelay = r.relay(ctx, closeRouter)
 		r.history.Watch(r, r.stalls)
+		r.firstHeartbeat(ctx)
+		go r.watchQueues(lifetime)
 		// Watermill's router must not wait for the subscriber before it waits for handlers.
 		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()
 		if err = cmp.Or(r.router.Run(context.WithValue(ctx, bindingKey{}, binding{router: r})), r.others.err()); err == nil && ctx.Err() == nil {

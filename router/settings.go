@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -26,6 +27,9 @@ type HandlerConfig struct {
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// Defaults to that of Config.Stack.
 	Order middleware.Ordering
+	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
+	// value allows any backlog. Defaults to 5 min.
+	MaxDelay time.Duration
 }
 
 // Fingerprinter is middleware.Config.Fingerprint for one handler.

@@ -23,7 +23,7 @@ func (a *app) statusCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "status",
 		Short: "Begin here: what runs, what fails, since when and why",
-		Long: `Shows each service with its instances and queues: whether the consumer runs, how
+		Long: `Shows each service with its instances, queues and endpoints: whether the consumer runs, how
 many messages wait, how many wait for a retry, and how many are dead letters.
 OK/m, DUP/m and FAIL/m are the processed messages, duplicates and failed
 attempts per minute. Below a queue, it says what is wrong, since when, and what
@@ -39,8 +39,8 @@ The commands that it suggests can change something: their --help says what.
 Above all, collecting from a retry queue ends the retries of its messages.
 
 It exits with status 3 if something needs an operator. If a server is
-unreachable, it shows the rest and exits with status 1. If messages wait for a
-consumer that has been idle, it looks again after 15 seconds. It never changes
+unreachable, it shows the rest and exits with status 1. If only the next heartbeat
+shows whether a consumer works, it looks again for up to 15 seconds. It never changes
 anything, and takes no message.
 
 With --watch, it repeats until Ctrl-C, also while servers are unreachable, and
@@ -74,11 +74,12 @@ func (a *app) statusOnce(ctx context.Context) error {
 
 	memory := &health.Memory{Patient: true}
 	h := health.Read(ctx, system.Reachable(ctx), memory)
-	if h.Undecided && len(h.Problems()) == 0 { // the exit status depends on it
-		a.stderr.Linef("sekali: messages wait for a consumer that has been idle: looking again in %s", health.UntouchedAfter)
-		if backoff.Sleep(ctx, health.UntouchedAfter) == nil {
-			h = health.Read(ctx, system.Reachable(ctx), memory)
-		}
+	undecided := func() bool { return h.Undecided && len(h.Problems()) == 0 } // the exit status depends on it
+	if undecided() {
+		a.stderr.Linef("sekali: only its next heartbeat shows whether a consumer works: looking again for up to %s", health.UntouchedAfter)
+	}
+	for end := h.At.Add(health.UntouchedAfter); undecided() && h.At.Before(end) && backoff.Sleep(ctx, time.Second) == nil; {
+		h = health.Read(ctx, system.Reachable(ctx), memory)
 	}
 
 	a.status(system, h)
@@ -129,6 +130,12 @@ func (a *app) status(sys *system.System, h health.Health) {
 	}
 	for _, o := range h.Outboxes {
 		a.outboxStatus(o)
+	}
+	for _, u := range h.Unread {
+		a.out.Object(u, func() { a.out.Wrap("Unread: ", report.PrintableText(u.Advice())) })
+	}
+	for _, r := range h.Restarts {
+		a.out.Object(r, func() { a.out.Wrap("Restarts: ", report.PrintableText(r.Advice())) })
 	}
 	for _, u := range h.Uncertain {
 		a.callsStatus(u, len(sys.Databases)+len(sys.Unknown) > 1)

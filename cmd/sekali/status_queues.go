@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
@@ -26,13 +27,20 @@ func (a *app) queueTable(h health.Health) {
 
 	services := h.Services()
 	if a.flags.json {
-		services = []health.Service{{Queues: h.Queues}}
+		services = []health.Service{{Queues: h.Queues, Endpoints: h.Endpoints}}
 	}
 	for _, s := range services {
 		table.Headingf("%s", serviceHeading(s))
 		for _, q := range s.Queues {
 			table.Row(newQueueOut(q), cellsOf(h, q)...)
 			a.notes(table, h, q)
+		}
+		for _, e := range s.Endpoints {
+			cells := cellsOf(h, e)
+			copy(cells[2:], []any{"-", "-", "-"})
+			table.Row(newEndpointOut(e), cells...)
+			table.Notef("%s", e.Why)
+			a.failureNotes(table, e)
 		}
 	}
 	table.End("No consumer is registered yet: a service registers its own when it starts.")
@@ -59,6 +67,8 @@ func cellsOf(h health.Health, q queues.Queue) []any {
 	waiting, retrying, dead := "?", "?", "?"
 	if q.Broker != nil {
 		waiting = strconv.Itoa(q.Broker.Waiting)
+	} else if q.Backlog.Current {
+		waiting = strconv.FormatInt(q.Backlog.Waiting, 10)
 	}
 	if q.Retries.Known || q.Retries.Count > 0 {
 		retrying = atLeastCount(q.Retries.Count, !q.Retries.Known)
@@ -104,15 +114,39 @@ type queueOut struct {
 	Failing   *queues.Failing   `json:"failing,omitempty"`
 	Untouched bool              `json:"untouched,omitempty"`
 	Observes  bool              `json:"observes,omitempty"`
+	Delay     *float64          `json:"delay_seconds,omitempty"` // nil if it is not known
+	Behind    bool              `json:"behind,omitempty"`
 }
 
 func newQueueOut(q queues.Queue) queueOut {
-	out := queueOut{q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes}
+	out := queueOut{
+		q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes,
+		nil, q.Delay.Behind,
+	}
+	if q.Delay.Known {
+		out.Delay = new(q.Delay.Value.Round(time.Second).Seconds())
+	}
 	if q.History != nil {
 		out.Rate = &q.Rate
 	}
 
 	return out
+}
+
+// endpointOut is an endpoint in JSON. It has no field queue, by which scripts select the queues.
+type endpointOut struct {
+	Endpoint  string            `json:"endpoint"`
+	Inbox     string            `json:"inbox"`
+	Service   string            `json:"service"`
+	State     dlq.ConsumerState `json:"endpoint_state"`
+	Instances []queues.Instance `json:"instances,omitempty"`
+	Rate      *queues.Rate      `json:"per_minute,omitempty"`
+	LastError *history.Failure  `json:"last_error,omitempty"`
+	Failing   *queues.Failing   `json:"failing,omitempty"`
+}
+
+func newEndpointOut(e queues.Queue) endpointOut {
+	return endpointOut{e.Consumer, e.Inbox, e.Service, e.State, e.Instances, newQueueOut(e).Rate, e.LastError, e.Failing}
 }
 
 // notes say what is wrong with a queue, and what to do.
@@ -152,6 +186,11 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
 				advice.Pause.With(s.Consumer).Why())
 		}
+	}
+	if s.Delay.Behind && !s.Untouched {
+		table.Notef("It is %s", s.Delay.Advice())
+	} else if s.Delay.Known && s.Delay.Value >= time.Minute {
+		table.Notef("A new message waits for about %s.", s.Delay.String())
 	}
 	if s.Observes && !s.Retired() {
 		table.Notef("It only observes, so duplicates take effect again. To skip them:")

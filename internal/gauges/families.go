@@ -22,6 +22,9 @@ var (
 	DeadLetters    = &Family{"sekali.queue.dead_letters", "", "Open dead letters.", with(ofQueue, "state")}
 	DeadLetterAge  = &Family{"sekali.queue.dead_letter.age", seconds, "Age of the oldest collected letter.", ofQueue}
 	Rate           = &Family{"sekali.queue.messages_per_second", "", "Recent rate by outcome.", with(ofQueue, "outcome")}
+	Delay          = &Family{"sekali.queue.delay", seconds, "How long a new message would wait.", ofQueue}
+	Unread         = &Family{"sekali.queue.unread", "", "Sent messages in a queue without a consumer.", with(ofService, "queue")}
+	RequestRate    = &Family{"sekali.endpoint.requests_per_second", "", "Recent rate by outcome.", with(ofConsumer, "outcome")}
 
 	OutboxWaiting = &Family{"sekali.system.outbox.waiting", "", "Messages that are not sent yet.", ofService}
 	OutboxAge     = &Family{"sekali.system.outbox.age", seconds, "Age of the oldest unsent message.", ofService}
@@ -35,7 +38,7 @@ var (
 // Families lists the metrics.
 var Families = []*Family{
 	Healthy, Problems, Instances, QueueInstances, Waiting, Retrying, DeadLetters, DeadLetterAge, Rate,
-	OutboxWaiting, OutboxAge, OutboxAside, Uncertain, OrderGroups, OrderHeld, OrderAge,
+	OutboxWaiting, OutboxAge, OutboxAside, Uncertain, OrderGroups, OrderHeld, OrderAge, Delay, Unread, RequestRate,
 }
 
 func with(labels []string, more ...string) []string { return slices.Concat(labels, more) }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -38,6 +39,9 @@ type Options struct {
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// Only Handle can have one. Defaults to none.
 	Order *order.Config
+	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
+	// value allows any backlog. Defaults to 5 min.
+	MaxDelay time.Duration
 }
 
 // route is the consumer of one topic. It has one of the three funcs.
@@ -220,6 +224,7 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 		return err
 	}
 
+	r.config.MaxDelay = o.MaxDelay
 	r.config.MaxAttempts, r.config.Concurrency, r.config.Key = o.MaxAttempts, o.Concurrency, h.key
 	if o.Order != nil {
 		r.config.Order = a.order.By(*o.Order)

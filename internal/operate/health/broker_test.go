@@ -36,7 +36,7 @@ func TestOnlyALargeSystemRemembersThatAnOptionalQueueIsAbsent(t *testing.T) {
 				_, err := port.Count(t.Context(), one, c.name)
 				testkit.Must(t, err)
 			}
-			(&Health{Queues: make([]queues.Queue, c.queues)}).watchBacklogs(memory)
+			(&Health{Queues: make([]queues.Queue, c.queues)}).confirmSuspicions(memory)
 		}
 
 		if got := b.asked.Load(); got != c.asked {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -50,7 +51,8 @@ func (h Health) Healthy() bool {
 
 // empty reports that no consumer is known and no relay runs, so that there is nothing to call healthy.
 func (h Health) empty() bool {
-	return len(h.Queues) == 0 && !slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" })
+	return len(h.Queues) == 0 && !slices.ContainsFunc(h.Endpoints, func(e queues.Queue) bool { return e.State != Unused }) &&
+		!slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" })
 }
 
 // Headline sums up in a few words. It claims nothing about what was not read.
@@ -102,6 +104,9 @@ func (h Health) summary(all []problem.Problem) string {
 	}
 	if n := take(problem.KindFailing); n > 0 {
 		parts = append(parts, advice.Plural(n, "consumer")+" failing")
+	}
+	if n := take(problem.KindBehind); n > 0 {
+		parts = append(parts, advice.Plural(n, "consumer")+" behind")
 	}
 	if take(problem.KindDeadLetters, problem.KindUnstorable) > 0 {
 		parts = append(parts, advice.Plural(h.Dead(), "dead letter"))

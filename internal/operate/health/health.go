@@ -24,7 +24,11 @@ type Health struct {
 	At   time.Time
 	Span history.Span
 
-	Queues    []queues.Queue
+	Queues []queues.Queue
+	// Endpoints are the consumers of HTTP requests and of App.Once. They have no Broker, Delay, retries or letters.
+	Endpoints []queues.Queue
+	Unread    []UnreadTopic
+	Restarts  []Restarts
 	Outboxes  []OutboxHealth
 	Uncertain []ledgers.UncertainCalls
 	Order     []WaitingGroups
@@ -126,7 +130,12 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 	}
 	h.explainOutboxes()
 	h.noteUncounted()
-	h.watchBacklogs(memory)
+	h.confirmSuspicions(memory)
+	for _, d := range s.Databases {
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		h.explainSilence(limited, d)
+		cancel()
+	}
 	h.readMissing(ctx, s, memory)
 
 	return h

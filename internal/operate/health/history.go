@@ -44,38 +44,63 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		return r
 	})
 
-	services, observes := make(map[string]string, len(consumers)), make(map[string]bool)
+	registered := make(map[string]inbox.Consumer, len(consumers))
 	for _, c := range consumers {
-		services[c.Name], observes[c.Name] = c.Service, c.Mode == inbox.Observe
+		registered[c.Name] = c
 	}
-	running := h.addInstances(d.Name, services, processes, hour, known)
+	in := inboxFacts{d.Name, known, hour, day, h.addInstances(d.Name, registered, processes, hour, known)}
 
 	for i := range h.Queues {
 		q := &h.Queues[i]
 		if q.Inbox != d.Name || q.Consumer == "" {
 			continue
 		}
-
-		q.Service, q.Instances, q.Observes = services[q.Consumer], running[q.Consumer], observes[q.Consumer]
-		if !known || len(q.Instances) > 0 && !slices.ContainsFunc(q.Instances, recorded) {
-			q.Failing = failing(nil, q.Retries)
-			continue
-		}
-
-		p := past{hour.Now, hour.Consumers[q.Consumer], func() history.Consumer { return day().Consumers[q.Consumer] }}
-		if judge(q, p, h.Span); q.Failing != nil && q.Retries.Count == 0 {
+		if in.complete(q, registered[q.Consumer], h.Span); q.Failing != nil && q.Retries.Count == 0 {
 			q.Former = formerQueue(ctx, d.Inbox, q.Consumer, hour.Now)
 		}
 	}
+	for _, c := range consumers {
+		h.addEndpoint(in, c)
+	}
+	h.addRestarts(d.Name, hour)
 
 	return cmp.Or(err, h.readLosses(ctx, d, consumers))
+}
+
+// inboxFacts is what the instances of one inbox have written.
+type inboxFacts struct {
+	name  string
+	known bool // the history is
+	hour  history.Report
+	day   func() history.Report
+	// running has the instances of each consumer.
+	running map[string][]queues.Instance
+}
+
+// complete adds them to the row of a consumer, and judges it.
+func (in inboxFacts) complete(q *queues.Queue, c inbox.Consumer, span history.Span) {
+	q.Service, q.Instances, q.Observes = c.Service, in.running[c.Name], c.Mode == inbox.Observe
+	if !in.known || len(q.Instances) > 0 && !slices.ContainsFunc(q.Instances, recorded) {
+		q.Failing = failing(nil, q.Retries)
+		return
+	}
+
+	justRegistered := in.hour.Now.Sub(c.Horizon).Abs() < history.Every
+	q.Unheard = q.State == dlq.Runs && len(q.Instances) == 0 && !justRegistered && !isStarting(in.hour, c.Service, in.running)
+	if q.Backlog = in.hour.Backlogs[c.Name]; span == history.Day {
+		q.Backlog.Points = in.day().Backlogs[c.Name].Points
+	}
+
+	p := past{in.hour.Now, in.hour.Consumers[c.Name], func() history.Consumer { return in.day().Consumers[c.Name] }}
+	judgeDelay(q, p)
+	judge(q, p, span)
 }
 
 func recorded(in queues.Instance) bool { return !in.Unrecorded }
 
 // addInstances adds the running processes of an inbox, and returns those of each consumer.
 func (h *Health) addInstances(
-	database string, services map[string]string, processes []inbox.Process, r history.Report, known bool,
+	database string, consumers map[string]inbox.Consumer, processes []inbox.Process, r history.Report, known bool,
 ) map[string][]queues.Instance {
 	var all []queues.Instance
 	for _, in := range r.Instances {
@@ -93,7 +118,7 @@ func (h *Health) addInstances(
 		}
 
 		name := registryrow.ParseProcess(p.Name).Name
-		in := queues.Instance{Database: database, Service: services[p.Consumer], Process: name, Seen: p.Seen}
+		in := queues.Instance{Database: database, Service: consumers[p.Consumer].Service, Process: name, Seen: p.Seen}
 		if in.Unrecorded = !known || slices.Contains(r.Unrecorded[p.Consumer], name); in.Unrecorded && known {
 			unrecorded = append(unrecorded, name)
 		}
@@ -112,8 +137,13 @@ func (h *Health) addInstances(
 	}
 
 	if slices.Sort(unrecorded); len(unrecorded) > 0 {
-		h.caveatf(database, "the rates, errors and stalls of %s in inbox %s: upgrade and restart them, "+
-			"and let them write the tables of the history", instances(slices.Compact(unrecorded)), database)
+		fix := "GRANT their user SELECT, INSERT, UPDATE, DELETE on sekali_history and sekali_instances"
+		if slices.ContainsFunc(r.Instances, func(in history.Instance) bool { return in.Process == unrecorded[0] }) {
+			fix = "they can no longer write them: " + fix
+		} else {
+			fix += ", or upgrade them if they have an older release"
+		}
+		h.caveatf(database, "the rates, errors and stalls of %s in inbox %s: %s", instances(slices.Compact(unrecorded)), database, fix)
 	}
 	h.Instances = append(h.Instances, all...)
 
@@ -166,7 +196,7 @@ func judge(q *queues.Queue, p past, span history.Span) {
 	if stalls > 0 && q.State == dlq.Absent && (q.Broker == nil || !q.Broker.Missing) { // its service runs already
 		q.Why = stall.Text
 	}
-	q.Idle = q.State == dlq.Runs && q.Broker != nil && q.Broker.Waiting > 0 && stalls == 0 &&
+	q.Idle = q.State == dlq.Runs && q.Delay.Waiting > 0 && q.Delay.Limit > 0 && stalls == 0 &&
 		len(p.since(RecentWindow)) == 0 && !slices.ContainsFunc(q.Instances, func(in queues.Instance) bool { return in.Unrecorded })
 }
 

@@ -26,14 +26,14 @@ type Memory struct {
 	// Patient makes Read wait for each comparison with sent messages, also in a large system.
 	Patient bool
 
-	mu        sync.Mutex
-	idle      map[[2]string]time.Time // since when, by inbox and consumer
-	looked    time.Time
-	queues    int      // at the last look
-	absent    sync.Map // until when a queue is taken not to exist, by name
-	compared  sample
-	due       time.Time     // of the next comparison
-	comparing chan struct{} // closed at its end; nil if none runs
+	mu         sync.Mutex
+	suspicions map[suspicion]firstLook
+	looked     time.Time
+	queues     int      // at the last look
+	absent     sync.Map // until when a queue is taken not to exist, by name
+	compared   sample
+	due        time.Time     // of the next comparison
+	comparing  chan struct{} // closed at its end; nil if none runs
 }
 
 // Wait returns when no comparison uses the databases in the background, or ctx ends.
@@ -70,34 +70,6 @@ func (m *Memory) lacks(queue string) bool {
 	until, _ := found.(time.Time)
 
 	return m.queues > smallSystem && time.Now().Before(until)
-}
-
-// watchBacklogs sets Untouched. One look cannot tell a backlog that no one takes from one that has just come.
-func (h *Health) watchBacklogs(m *Memory) {
-	if m == nil {
-		m = new(Memory)
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-
-	idle := make(map[[2]string]time.Time)
-	for i, q := range h.Queues {
-		if !q.Idle {
-			continue
-		}
-
-		key := [2]string{q.Inbox, q.Consumer}
-		since, seen := m.idle[key]
-		if !seen || h.At.Sub(m.looked) > RecentWindow { // or it may be another backlog
-			since = h.At
-		}
-		idle[key], h.Queues[i].Untouched = since, h.At.Sub(since) >= UntouchedAfter
-		if !h.Queues[i].Untouched {
-			h.Undecided = true
-			h.caveatf(q.Inbox, "whether the consumer of %s takes its messages: its next heartbeat will tell", q.Label())
-		}
-	}
-	m.idle, m.looked, m.queues = idle, h.At, len(h.Queues)
 }
 
 // latest returns the last comparison, unless it is long past. If it is due, the next one starts in the background.

@@ -37,6 +37,14 @@ func (h Health) Gauges() []gauges.Sample {
 	for _, q := range h.Queues {
 		m.addQueue(q)
 	}
+	for _, e := range h.Endpoints {
+		if e.History != nil {
+			m.addRate(gauges.RequestRate, e.Rate, e.Inbox, e.Service, e.Consumer)
+		}
+	}
+	for _, u := range h.Unread {
+		m.Add(gauges.Unread, float64(u.Waiting), u.Database, cmp.Or(u.Service, m.service(u.Database, "")), m.queue("", u.Queue))
+	}
 	m.addDatabases()
 	for _, p := range h.Problems() {
 		service := cmp.Or(p.Service, m.service(p.Database, p.Consumer))
@@ -82,9 +90,10 @@ func (m *metrics) addQueue(q queues.Queue) {
 		add(gauges.Retrying, float64(q.Retries.Count))
 	}
 	if q.History != nil {
-		add(gauges.Rate, q.Rate.Processed/60, "processed")
-		add(gauges.Rate, q.Rate.Duplicate/60, "duplicate")
-		add(gauges.Rate, q.Rate.Failed/60, "failed")
+		m.addRate(gauges.Rate, q.Rate, q.Inbox, q.Service, q.Consumer, m.queue(q.Consumer, q.Label()))
+	}
+	if q.Delay.Known {
+		add(gauges.Delay, q.Delay.Value.Round(time.Second).Seconds())
 	}
 
 	if q.Letters > 0 || len((&system.System{Unknown: m.health.Unknown}).Unread()) == 0 {
@@ -96,6 +105,15 @@ func (m *metrics) addQueue(q queues.Queue) {
 	if q.Broker != nil && !q.Blind() {
 		add(gauges.DeadLetters, m.countOnce(q.Broker.DeadIn)+m.countOnce(q.Broker.UnstorableIn), "uncollected")
 	}
+}
+
+func (m *metrics) addRate(f *gauges.Family, r queues.Rate, labels ...string) {
+	add := func(outcome string, perMinute float64) {
+		m.Add(f, perMinute/60, append(slices.Clip(labels), outcome)...)
+	}
+	add("processed", r.Processed)
+	add("duplicate", r.Duplicate)
+	add("failed", r.Failed)
 }
 
 // countOnce adds up the depths of those dead letter queues that no other consumer's series has.

@@ -174,6 +174,7 @@ func TestEachKindOfProblemHasOneAlertThatNamesItsCause(t *testing.T) {
 		problem.KindAbsent: "stock is absent", problem.KindSilent: "stock is silent", problem.KindPaused: "paused stock",
 		problem.KindStopped: "stock has stopped", problem.KindFailing: "stock are failing", problem.KindStalled: "stock is stalled",
 		problem.KindBacklog: "orders has a backlog", problem.KindDeadLetters: "orders has dead letters",
+		problem.KindBehind: "orders is behind", problem.KindRestarting: "shop keep dying", problem.KindUnread: "No consumer reads orders",
 		problem.KindUnstorable: "refused dead letters", problem.KindUncounted: "orders are not counted",
 		problem.KindOutboxStuck: "shop is stuck", problem.KindOutboxRefused: "refused messages of shop",
 		problem.KindUncertain: "stock has uncertain calls", problem.KindOrderGap: "stock wait for a missing number",

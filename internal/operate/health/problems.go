@@ -14,28 +14,112 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
-// Problems is the one rule for the exit status of the CLI, the headline of the console and the alerts.
+// Problems is the one rule for the exit status of the CLI, the headline of the console and the alerts. A system is
+// healthy if six statements are shown, and each problem is a reason why one of them is not.
 func (h Health) Problems() []problem.Problem {
 	var p problem.List
+	for _, statement := range []func(*problem.List){h.hasRows, h.runs, h.succeeds, h.keepsUp, h.isRead, h.needsNobody} {
+		statement(&p)
+	}
+
+	return p
+}
+
+// hasRows states that everything that takes work was read.
+func (h Health) hasRows(p *problem.List) {
 	for _, u := range h.Unknown {
 		p.Addf(problem.Problem{Area: problem.Unreachable, Kind: problem.KindUnreachable, Part: u.What()}, "%s", u)
 	}
+}
+
+// runs states that each consumer and endpoint has a live instance that can read its queue and write its database.
+func (h Health) runs(p *problem.List) {
 	for _, q := range h.Queues {
-		addQueue(&p, q)
+		stall, stalls := oldestStall(q)
+		switch {
+		case q.Down():
+			cause := ""
+			if stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself || q.State == dlq.Silent && q.Broker != nil {
+				cause = ": " + q.Why
+			}
+			p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s",
+				q.Label(), q.State, advice.Read(cause))
+		case stalls > 0:
+			p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: stalled in %d of %s since %s: %s",
+				q.Label(), stalls, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), advice.Read(stall.Text))
+		}
+	}
+	for _, e := range h.Endpoints {
+		if e.State == dlq.Absent {
+			p.Addf(e.Problem(problem.InConsumer, problem.KindAbsent), "%s: the endpoint is absent: %s", e.Name, e.Why)
+		}
 	}
 	for _, in := range h.Instances {
-		addInstance(&p, h, in)
+		addInstance(p, h, in)
 	}
-	p = append(p, queues.BacklogOf(h.Queues).Problems()...)
+	for _, r := range h.Restarts {
+		about := problem.Problem{Area: problem.InConsumer, Kind: problem.KindRestarting, Database: r.Database, Service: r.Service}
+		p.Addf(about, "%s", r.Advice())
+	}
+}
+
+// succeeds states that few messages and requests fail.
+func (h Health) succeeds(p *problem.List) {
+	for _, q := range h.Queues {
+		if q.Failing != nil {
+			p.Addf(q.Problem(problem.InConsumer, problem.KindFailing), "%s: %s: %s",
+				q.Label(), q.Failing, advice.Read(causeOf(q)))
+		}
+	}
+	for _, e := range h.Endpoints {
+		if e.Failing != nil {
+			p.Addf(e.Problem(problem.InConsumer, problem.KindFailing), "%s: %d of %s failed: %s",
+				e.Name, e.Failing.Failed, advice.Plural(e.Failing.Of, "request"), advice.Read(causeOf(e)))
+		}
+	}
+}
+
+// keepsUp states that the delay of each queue and outbox is within its limit.
+func (h Health) keepsUp(p *problem.List) {
+	for _, q := range h.Queues {
+		switch {
+		case q.Untouched:
+			p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
+				"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Delay.Waiting, "message"))
+		case q.Delay.Behind:
+			p.Addf(q.Problem(problem.InConsumer, problem.KindBehind), "%s: %s", q.Label(), q.Delay.Advice())
+		}
+	}
 	for _, o := range h.Outboxes {
-		addOutbox(&p, o)
+		addStuck(p, o)
+	}
+}
+
+// isRead states that no topic piles up without a consumer.
+func (h Health) isRead(p *problem.List) {
+	for _, u := range h.Unread {
+		about := problem.Problem{Area: problem.InOutbox, Kind: problem.KindUnread, Database: u.Database, Service: u.Service, Queue: u.Queue}
+		p.Addf(about, "%s", u.Advice())
+	}
+}
+
+// needsNobody states that nothing waits for a person.
+func (h Health) needsNobody(p *problem.List) {
+	for _, q := range h.Queues {
+		if n := q.Dead(); n > 0 {
+			p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s", q.Label(), advice.Plural(n, "dead letter"))
+		}
+	}
+	*p = append(*p, queues.BacklogOf(h.Queues).Problems()...)
+	for _, o := range h.Outboxes {
+		addAside(p, o)
 	}
 	for _, u := range h.Uncertain {
 		p.Addf(problem.Problem{Area: problem.InCalls, Kind: problem.KindUncertain, Database: u.Database, Consumer: u.Consumer},
 			"%s: %s", u.Consumer, advice.Plural(u.Count, "uncertain call"))
 	}
 	for _, w := range h.Order {
-		addOrder(&p, w)
+		addOrder(p, w)
 	}
 	for _, r := range h.Recovering {
 		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindRecovering, Database: r.Database}, "%s",
@@ -45,34 +129,7 @@ func (h Health) Problems() []problem.Problem {
 		p.Addf(problem.Problem{Area: problem.InSent, Kind: problem.KindMissing, Database: c.Database, Consumer: c.Consumer},
 			"%s lacks at least %s", c.Consumer, advice.Plural(c.Missing, "sent message"))
 	}
-
-	return append(p, h.losses...)
-}
-
-func addQueue(p *problem.List, q queues.Queue) {
-	if q.Down() {
-		cause := ""
-		if _, stalls := oldestStall(q); stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself {
-			cause = ": " + q.Why
-		}
-		p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s",
-			q.Label(), q.State, advice.Read(cause))
-	}
-	if stall, n := oldestStall(q); n > 0 && !q.Down() {
-		p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: stalled in %d of %s since %s: %s",
-			q.Label(), n, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), advice.Read(stall.Text))
-	}
-	if q.Untouched {
-		p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
-			"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Broker.Waiting, "message"))
-	}
-	if q.Failing != nil {
-		p.Addf(q.Problem(problem.InConsumer, problem.KindFailing), "%s: %s: %s",
-			q.Label(), q.Failing, advice.Read(causeOf(q)))
-	}
-	if n := q.Dead(); n > 0 {
-		p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s", q.Label(), advice.Plural(n, "dead letter"))
-	}
+	*p = append(*p, h.losses...)
 }
 
 // oldestStall returns the oldest stall of the consumer, and how many instances have one.
@@ -114,8 +171,8 @@ func addInstance(p *problem.List, h Health, in queues.Instance) {
 	}
 }
 
-func addOutbox(p *problem.List, o OutboxHealth) {
-	name, waiting := strings.TrimSpace("outbox "+o.Database), advice.Plural(o.Waiting, "unsent message")
+func addAside(p *problem.List, o OutboxHealth) {
+	name := strings.TrimSpace("outbox " + o.Database)
 	aside := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxRefused, Database: o.Database}
 	if n := o.Aside - o.Withheld; n > 0 {
 		p.Addf(aside, "%s: the broker refused %s", name, advice.Plural(n, "message"))
@@ -124,7 +181,10 @@ func addOutbox(p *problem.List, o OutboxHealth) {
 		p.Addf(aside, "%s: a recovery withholds %s, which may take effect twice; compare before you retry: %s",
 			name, advice.Plural(o.Withheld, "repeated event"), advice.Recover.With(o.Database).Why())
 	}
+}
 
+func addStuck(p *problem.List, o OutboxHealth) {
+	name, waiting := strings.TrimSpace("outbox "+o.Database), advice.Plural(o.Waiting, "unsent message")
 	stuck := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: o.Database}
 	switch age := time.Since(o.Oldest); {
 	case o.Waiting == 0:

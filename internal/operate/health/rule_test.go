@@ -165,7 +165,7 @@ func TestABacklogIsUntouchedOnlyAfterTheNextHeartbeat(t *testing.T) {
 	} {
 		h := Health{At: start.Add(look.after), Queues: []queues.Queue{runningQueue("stock")}}
 		h.Queues[0].Idle = look.idle
-		if h.watchBacklogs(&memory); h.Queues[0].Untouched != look.untouched || h.Healthy() == look.idle {
+		if h.confirmSuspicions(&memory); h.Queues[0].Untouched != look.untouched || h.Healthy() == look.idle {
 			t.Errorf("after %s: %s, %+v", look.after, h.Headline(), h.Problems())
 		}
 	}

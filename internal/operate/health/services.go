@@ -10,9 +10,9 @@ import (
 // Service has the queues and instances with one service name in one database.
 type Service struct {
 	// Name and Database are empty for the queues that have no registered consumer.
-	Name, Database string
-	Queues         []queues.Queue
-	Instances      []queues.Instance
+	Name, Database    string
+	Queues, Endpoints []queues.Queue
+	Instances         []queues.Instance
 }
 
 // Rate adds up those of its queues. known is false if one of them lacks its history.
@@ -43,6 +43,10 @@ func (h Health) Services() (all []Service) {
 	for _, q := range h.Queues {
 		s := find(q.Service, q.Inbox)
 		s.Queues = append(s.Queues, q)
+	}
+	for _, e := range h.Endpoints {
+		s := find(e.Service, e.Inbox)
+		s.Endpoints = append(s.Endpoints, e)
 	}
 
 	slices.SortFunc(all, func(x, y Service) int {

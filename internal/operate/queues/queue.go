@@ -28,6 +28,9 @@ type Queue struct {
 	History *history.Consumer
 	// Rate is that of the last minutes.
 	Rate Rate
+	// Backlog is what its instances have counted over the Span.
+	Backlog history.Backlog
+	Delay   Delay
 	// LastError in the Span, or nil.
 	LastError *history.Failure
 	Retries   Retries
@@ -42,6 +45,45 @@ type Queue struct {
 
 	// Idle says that it looks Untouched at this moment.
 	Idle bool `json:"-"`
+	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.
+	Unheard bool `json:"-"`
+}
+
+// Delay is how long a new message would wait in a queue.
+type Delay struct {
+	// Known is false if the depth or the rate is not known, or the consumer does not run.
+	Known bool
+	// Limit is negative if there is none.
+	Value, Limit time.Duration
+	// Waiting is the depth, by the broker or else by an instance. PerMinute is the rate at which the consumer takes them.
+	Waiting   int64
+	PerMinute float64
+	// Behind says that the Limit is exceeded for more than a moment.
+	Behind bool
+}
+
+// Exceeded reports whether the delay is above its limit at this moment.
+func (d Delay) Exceeded() bool { return d.Known && d.Limit > 0 && d.Value > d.Limit }
+
+// String has the precision of an estimate, or is "?".
+func (d Delay) String() string {
+	switch {
+	case !d.Known:
+		return "?"
+	case d.Value < 100*time.Second:
+		return fmt.Sprintf("%.0fs", d.Value.Seconds())
+	case d.Value < 100*time.Minute:
+		return fmt.Sprintf("%.0fm", d.Value.Minutes())
+	}
+
+	return fmt.Sprintf("%.1fh", d.Value.Hours())
+}
+
+// Advice says how far a consumer is Behind, and what helps.
+func (d Delay) Advice() advice.Text {
+	return advice.Textf("about %s behind, with %s at %.0f a minute, and a MaxDelay of %s: find what slows its handler, or add "+
+		"instances or Concurrency. To follow it: %s", d.String(), advice.Plural(d.Waiting, "message"), d.PerMinute, d.Limit,
+		advice.Status.Flags("--watch"))
 }
 
 // Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues

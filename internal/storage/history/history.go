@@ -116,6 +116,10 @@ type Report struct {
 	Step time.Duration
 	// Consumers lacks those that had no messages. It can have names that are no longer registered.
 	Consumers map[string]Consumer
+	// Backlogs has the consumers whose instances have counted their queues within a day.
+	Backlogs map[string]Backlog
+	// Crashes has, by service, the last heartbeats of the instances that have died within CrashWindow.
+	Crashes map[string][]time.Time
 	// Instances are ordered by service and process. The last ones of a service that has stopped stay for a day.
 	Instances []Instance
 	// Unrecorded names, by consumer, running processes that write no history: they have an older release, or lack the

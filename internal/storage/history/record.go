@@ -19,6 +19,7 @@ const (
 type record struct {
 	buckets map[Span][]Bucket
 	errors  []Failure
+	backlog storedBacklog
 }
 
 var spans = [...]Span{Hour, Day}
@@ -46,12 +47,15 @@ func (r *record) add(c Consumer, skew time.Duration, now time.Time) {
 	r.errors = r.over(Day, now).Errors
 }
 
-// over returns what is in a span. Times far ahead are from a clock that was wrong.
-func (r *record) over(span Span, now time.Time) (c Consumer) {
-	within := func(t time.Time) bool { return now.Sub(t) < time.Duration(span) && t.Sub(now) < time.Minute }
+// has reports whether a time is in the span that ends now. Times far ahead are from a clock that was wrong.
+func (s Span) has(t, now time.Time) bool {
+	return now.Sub(t) < time.Duration(s) && t.Sub(now) < time.Minute
+}
 
-	c.Buckets = slices.DeleteFunc(slices.Clone(r.buckets[span]), func(b Bucket) bool { return !within(b.Start) })
-	c.Errors = slices.DeleteFunc(slices.Clone(r.errors), func(f Failure) bool { return !within(f.Last) })
+// over returns what is in a span.
+func (r *record) over(span Span, now time.Time) (c Consumer) {
+	c.Buckets = slices.DeleteFunc(slices.Clone(r.buckets[span]), func(b Bucket) bool { return !span.has(b.Start, now) })
+	c.Errors = slices.DeleteFunc(slices.Clone(r.errors), func(f Failure) bool { return !span.has(f.Last, now) })
 	return c
 }
 
@@ -72,7 +76,7 @@ func addFailure(all []Failure, f Failure) []Failure {
 }
 
 // encode writes the errors as JSON, and the buckets as unsigned varints: for each span their number, then for each
-// bucket the minutes since the one before (or since 1970) and its counts. Later releases may only append.
+// bucket the minutes since the one before (or since 1970) and its counts. A storedBacklog may follow.
 func (r *record) encode(consumer string) Row {
 	row := Row{Consumer: consumer}
 	row.Errors, _ = json.Marshal(r.errors) //nolint:errchkjson // it has only texts, numbers and times of today
@@ -87,6 +91,10 @@ func (r *record) encode(consumer string) Row {
 			}
 			before = minute
 		}
+	}
+	if !r.backlog.At.IsZero() {
+		backlog, _ := json.Marshal(r.backlog) //nolint:errchkjson // likewise
+		row.Buckets = append(row.Buckets, backlog...)
 	}
 	return row
 }
@@ -118,6 +126,9 @@ func decode(row Row) (r record, err error) {
 		r.buckets[span] = all
 	}
 
+	if len(rest) > 0 && json.Unmarshal(rest, &r.backlog) != nil {
+		r.backlog = storedBacklog{}
+	}
 	if err = errors.Join(err, json.Unmarshal(row.Errors, &r.errors)); err != nil {
 		clear(r.buckets)
 		r.errors = nil

@@ -30,7 +30,9 @@ type Recorder struct {
 	watches map[any]func() []Stall
 	stalls  map[stallID]*stalled
 	notices []Notice
-	due     time.Time // of the next write
+	// sampled has the latest Sample of each consumer, and samples those that are not written yet.
+	sampled, samples map[string]Sample
+	due              time.Time // of the next write
 
 	writing chan struct{}       // has a value during a Flush, and guards the rest
 	unsaved map[string]Consumer // by the clock of this process
@@ -53,7 +55,7 @@ func Of(box Linked) *Recorder { return box.historyLink().recorder }
 func New(store Store, service, process string, log *slog.Logger) Link {
 	r := &Recorder{
 		store: store, log: log, instance: InstanceRow{ID: rand.Text(), Service: service, Process: process},
-		writing: make(chan struct{}, 1),
+		writing: make(chan struct{}, 1), sampled: make(map[string]Sample), samples: make(map[string]Sample),
 		watches: make(map[any]func() []Stall), stalls: make(map[stallID]*stalled), unsaved: make(map[string]Consumer),
 	}
 	r.timer = time.AfterFunc(time.Hour, r.tick)
@@ -141,11 +143,19 @@ func (r *Recorder) Write(ctx context.Context, consumers map[string]Consumer) err
 		return errNoStore
 	}
 
-	return r.store.UpdateHistory(ctx, slices.Sorted(maps.Keys(consumers)), func(now time.Time, rows []Row) InstanceRow {
+	samples := r.takeSamples()
+	names := slices.AppendSeq(slices.Collect(maps.Keys(consumers)), maps.Keys(samples))
+	slices.Sort(names)
+
+	return r.store.UpdateHistory(ctx, slices.Compact(names), func(now time.Time, rows []Row) InstanceRow {
 		skew := now.Sub(time.Now().Round(0))
 		for i, row := range rows {
 			rec, _ := decode(row) // a damaged row starts anew
 			rec.add(consumers[row.Consumer], skew, now)
+			if s, ok := samples[row.Consumer]; ok {
+				s.At = s.At.Add(skew).UTC()
+				rec.backlog.add(s)
+			}
 			rows[i] = rec.encode(row.Consumer)
 		}
 

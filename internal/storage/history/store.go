@@ -15,6 +15,8 @@ const (
 	Every = 10 * time.Second
 	// SilentAfter is how long after its last heartbeat a process counts as gone.
 	SilentAfter = 3 * Every
+	// CrashWindow is how long the row of an instance stays that has ended without a shutdown.
+	CrashWindow = 15 * time.Minute
 )
 
 // Store is a store of an inbox that keeps the history. Its times are those of the database's clock.
@@ -76,10 +78,14 @@ func Read(ctx context.Context, box Linked, span Span) (Report, error) {
 	}
 
 	r := Report{Now: stored.Now, Step: span.Step(), Consumers: make(map[string]Consumer, len(stored.Rows))}
+	r.Backlogs, r.Crashes = make(map[string]Backlog), make(map[string][]time.Time)
 	for _, row := range stored.Rows {
 		rec, err := decode(row)
 		if err != nil {
 			return Report{}, fmt.Errorf("read the history of %q: %w: delete its row in sekali_history", row.Consumer, err)
+		}
+		if !rec.backlog.At.IsZero() {
+			r.Backlogs[row.Consumer] = rec.backlog.over(span, r.Now)
 		}
 		if c := rec.over(span, r.Now); len(c.Buckets)+len(c.Errors) > 0 {
 			r.Consumers[row.Consumer] = c
@@ -100,6 +106,9 @@ func (r *Report) addInstances(stored Stored) error {
 		}
 		in := &r.Instances[len(r.Instances)-1]
 		if in.Seen = row.Seen; r.Now.Sub(row.Seen) > SilentAfter {
+			if !row.Ended && r.Now.Sub(row.Seen) < CrashWindow {
+				r.Crashes[row.Service] = append(r.Crashes[row.Service], row.Seen)
+			}
 			continue
 		}
 

@@ -172,7 +172,8 @@ func (a *Admin) SweepHistory(ctx context.Context, service string) error {
 
 		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "DELETE FROM " + a.t.Instances + " WHERE " + a.silentFor(b, processAge) +
-				" OR service = " + b.Text(service) + " AND " + a.silentFor(b, history.SilentAfter)
+				" OR service = " + b.Text(service) + " AND (ended AND " + a.silentFor(b, history.SilentAfter) +
+				" OR " + a.silentFor(b, history.CrashWindow) + ")"
 		})
 		return err
 	}))

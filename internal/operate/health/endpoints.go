@@ -1,0 +1,34 @@
+package health
+
+import (
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Unused is the state of an endpoint that no process serves, and that has had no request for an hour. It is also that of
+// a job between its runs. It is no problem.
+const Unused dlq.ConsumerState = "unused"
+
+// addEndpoint gives a row to a consumer of HTTP requests, or of App.Once. A paused one is among the Queues.
+func (h *Health) addEndpoint(in inboxFacts, c inbox.Consumer) {
+	if c.KeyRule != identity.RequestRule || c.Paused() {
+		return
+	}
+
+	e := queues.Queue{Status: dlq.Status{Inbox: in.name, Consumer: c.Name, State: Unused}, Name: c.Name}
+	in.complete(&e, c, h.Span)
+	buckets := in.hour.Consumers[c.Name].Buckets
+
+	switch e.Processes = len(e.Instances); {
+	case e.Processes > 0 || isStarting(in.hour, c.Service, in.running):
+		e.State = dlq.Runs
+	case len(buckets) > 0 && !strings.HasPrefix(c.Name, identity.OncePrefix):
+		e.State, e.Since = dlq.Absent, buckets[len(buckets)-1].Start
+		e.Why = "no process reports that it serves requests: start its service, or see in its log why it cannot write to its database"
+	}
+	h.Endpoints = append(h.Endpoints, e)
+}

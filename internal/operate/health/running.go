@@ -1,0 +1,120 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+const (
+	// crashLoop deaths for each running instance are no accident, such as the loss of a machine.
+	crashLoop = 3
+	// stableAfter is how long after its last death a service that runs is no problem any more.
+	stableAfter = 2 * time.Minute
+)
+
+// Restarts are the instances of a service that have ended without a shutdown within history.CrashWindow.
+type Restarts struct {
+	Database string    `json:"inbox"`
+	Service  string    `json:"restarting"`
+	Count    int       `json:"deaths"`
+	Last     time.Time `json:"last"`
+}
+
+// Advice names the likely causes.
+func (r Restarts) Advice() advice.Text {
+	return advice.Textf("service %s has died %s within %.0f minutes, last at %s: see the end of its log, and its memory limit. "+
+		"If a message crashes it, that may be a dead letter by now: %s",
+		r.Service, advice.Plural(r.Count, "time"), history.CrashWindow.Minutes(), utc(r.Last), advice.DLQKinds)
+}
+
+// addRestarts comes after the instances and queues of an inbox.
+func (h *Health) addRestarts(database string, r history.Report) {
+	for _, service := range slices.Sorted(maps.Keys(r.Crashes)) {
+		var running int
+		for _, in := range r.Instances {
+			if in.Service == service && in.Running && r.Now.Sub(in.Seen) <= history.Every {
+				running++
+			}
+		}
+		down := slices.ContainsFunc(h.Queues, func(q queues.Queue) bool {
+			return q.Inbox == database && q.Service == service && q.State == dlq.Absent
+		})
+
+		deaths := r.Crashes[service]
+		found := Restarts{database, service, len(deaths), slices.MaxFunc(deaths, time.Time.Compare)}
+		if down { // those that look alive have died, too
+			running = 0
+		}
+		if found.Count < crashLoop*max(1, running) || !down && r.Now.Sub(found.Last) > stableAfter {
+			continue
+		}
+
+		h.Restarts = append(h.Restarts, found)
+		for i, q := range h.Queues {
+			if q.Inbox == database && q.Service == service && q.State == dlq.Absent && (q.Broker == nil || !q.Broker.Missing) {
+				h.Queues[i].Why = "its service has died " + advice.Plural(found.Count, "time")
+			}
+		}
+	}
+}
+
+// isStarting reports that an instance of a service has just written. Its consumers' heartbeats begin a moment later.
+func isStarting(r history.Report, service string, consuming map[string][]queues.Instance) bool {
+	return slices.ContainsFunc(r.Instances, func(in history.Instance) bool {
+		for _, others := range consuming {
+			if slices.ContainsFunc(others, func(o queues.Instance) bool { return o.Process == in.Process }) {
+				return false
+			}
+		}
+		return in.Service == service && in.Running && r.Now.Sub(in.Seen) < history.Every/2
+	})
+}
+
+// explainSilence says why consumers that are connected to the broker send no heartbeat.
+func (h *Health) explainSilence(ctx context.Context, d system.Database) {
+	var why string
+	for i, q := range h.Queues {
+		if q.Inbox != d.Name || q.State != dlq.Silent || q.Broker == nil || q.Broker.Consumers == 0 {
+			continue
+		}
+		if why == "" {
+			why = "connected to the broker, but cannot write to its database: " + writeObstacle(ctx, d)
+		}
+		h.Queues[i].Why = why
+	}
+}
+
+// writeObstacle returns the cause, as far as an operator's connection shows it.
+func writeObstacle(ctx context.Context, d system.Database) string {
+	var readOnly bool
+	var expired string
+	if d.Link != nil && d.Link.Outbox.Dialect != sqldb.SQLite {
+		query := "SELECT pg_is_in_recovery() OR EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only' " +
+			"AND setting = 'on' AND source IN ('database', 'configuration file')), coalesce((SELECT string_agg(rolname, ', ') " +
+			"FROM pg_roles WHERE rolvaliduntil < now() AND has_table_privilege(oid, 'sekali_outbox', 'INSERT')), '')"
+		if d.Link.MySQL {
+			query = "SELECT @@global.read_only + 0 <> 0, ''"
+		}
+		_ = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) { q.One([]any{&readOnly, &expired}, query) }) // or it stays unknown
+	}
+
+	switch {
+	case readOnly:
+		return "that is read-only: make it writable, or connect the service to the primary"
+	case expired != "":
+		return fmt.Sprintf("the password of %s has expired: renew it with ALTER ROLE", strings.ToValidUTF8(expired, "?"))
+	}
+
+	return "its log says why. It may also be frozen, or the connected client may be another program"
+}

@@ -1,0 +1,106 @@
+package history
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	// SampleEvery is how often an instance counts the messages in its queues.
+	SampleEvery = 2 * Every
+	// emptyEvery is how often it writes that a queue is still empty, and sampleAge how long a count says something.
+	emptyEvery, sampleAge = time.Minute, 2 * time.Minute
+)
+
+// Backlog is what the instances of a consumer have counted in its queue.
+type Backlog struct {
+	// Current says that an instance still counts. Otherwise only MaxDelay and Points say something.
+	Current bool
+	Waiting int64
+	// Since is when the queue was first found with messages after it was last found empty, or zero.
+	Since time.Time
+	// MaxDelay is router.HandlerConfig.MaxDelay.
+	MaxDelay time.Duration
+	// Points are the steps of the span in which messages waited, the oldest first.
+	Points []Point
+}
+
+// Point is the highest count of one step.
+type Point struct {
+	Start   time.Time
+	Waiting int64
+}
+
+// Sample is one count of a queue.
+type Sample struct {
+	// Waiting is negative if the broker has not counted.
+	Waiting  int64         `json:"waiting"`
+	MaxDelay time.Duration `json:"max_delay,omitempty"`
+	At       time.Time     `json:"at"`
+}
+
+// storedBacklog follows the buckets of a row, as JSON. Older releases drop it when they write.
+type storedBacklog struct {
+	Sample
+
+	Since time.Time `json:"since,omitzero"`
+	// Peaks has the Points of each of spans, by minutes since 1970.
+	Peaks [len(spans)]map[int64]int64 `json:"peaks"`
+}
+
+// Sample adds a count to the next heartbeat.
+func (r *Recorder) Sample(consumer string, s Sample) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if last := r.sampled[consumer]; s.Waiting > 0 || s.Waiting != last.Waiting || s.At.Sub(last.At) >= emptyEvery {
+		r.sampled[consumer], r.samples[consumer] = s, s
+	}
+}
+
+// takeSamples loses them if the write fails. The next ones replace them.
+func (r *Recorder) takeSamples() (taken map[string]Sample) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	taken, r.samples = r.samples, make(map[string]Sample)
+
+	return taken
+}
+
+func (b *storedBacklog) add(s Sample) {
+	switch age := s.At.Sub(b.At); {
+	case age < 0 && age > -sampleAge: // another instance has counted since
+		return
+	case s.Waiting <= 0:
+		b.Since = time.Time{}
+	case b.Since.IsZero(), age.Abs() > 3*SampleEvery: // no instance has worked on it meanwhile
+		b.Since = s.At
+	}
+	b.Sample = s
+
+	for i, span := range spans {
+		if b.Peaks[i] == nil {
+			b.Peaks[i] = make(map[int64]int64)
+		}
+		step := s.At.Truncate(span.Step()).Unix() / 60
+		b.Peaks[i][step] = max(b.Peaks[i][step], s.Waiting)
+		maps.DeleteFunc(b.Peaks[i], func(minute, n int64) bool { return n == 0 || !span.has(time.Unix(minute*60, 0), s.At) })
+	}
+}
+
+func (b *storedBacklog) over(span Span, now time.Time) Backlog {
+	found := Backlog{MaxDelay: b.MaxDelay}
+	if found.Current = b.Waiting >= 0 && now.Sub(b.At) < sampleAge; found.Current {
+		found.Waiting, found.Since = b.Waiting, b.Since
+	}
+
+	peaks := b.Peaks[slices.Index(spans[:], span)]
+	for _, minute := range slices.Sorted(maps.Keys(peaks)) {
+		if start := time.Unix(minute*60, 0); span.has(start, now) {
+			found.Points = append(found.Points, Point{start, peaks[minute]})
+		}
+	}
+
+	return found
+}

@@ -1,0 +1,58 @@
+package router
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// firstHeartbeat writes the first heartbeat before the first message, which may kill the process. It waits briefly at most.
+func (r *Router) firstHeartbeat(ctx context.Context) {
+	r.sampleQueues(ctx, nil) // for the limits
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+
+	done := make(chan struct{})
+	go func() { defer close(done); r.history.Flush(context.WithoutCancel(ctx)) }()
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
+}
+
+// watchQueues records the depths of the handlers' queues until ctx ends.
+func (r *Router) watchQueues(ctx context.Context) {
+	counter, _ := r.broker.(broker.Counter)
+	for pause := history.Every / 2; backoff.Sleep(ctx, pause) == nil; pause = history.SampleEvery {
+		if err := r.sampleQueues(ctx, counter); errors.Is(err, errors.ErrUnsupported) {
+			counter = nil
+		}
+	}
+}
+
+// sampleQueues returns the last error of the counter, which may be nil.
+func (r *Router) sampleQueues(ctx context.Context, counter broker.Counter) (last error) {
+	ctx, cancel := context.WithTimeout(ctx, history.Every)
+	defer cancel()
+
+	for _, h := range r.handlers {
+		queue := r.broker.Queue(h.topic)
+		s := history.Sample{Waiting: -1, MaxDelay: h.config.MaxDelay}
+		if counter != nil {
+			n, err := counter.Count(ctx, queue)
+			if last = err; err == nil {
+				s.Waiting = int64(n.Waiting)
+			}
+		}
+		if s.At = time.Now(); s.Waiting >= 0 || s.MaxDelay != 0 {
+			r.history.Sample(cmp.Or(r.stackConfig(queue).Consumer, queue), s)
+		}
+	}
+
+	return last
+}
