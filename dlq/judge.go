@@ -164,7 +164,7 @@ func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdi
 		return Processed, false, "processed at " + at + ", but the fingerprint of its claim has another version, so the content was not compared"
 	case result == identity.Same:
 		return Processed, true, "processed at " + at + " with the same content"
-	case l.Message.header(wire.HeaderRepeated) != "":
+	case l.Message != nil && l.Message.header(wire.HeaderRepeated) != "":
 		return Conflict, true, "its key was processed at " + at + ", and its producer has published it again after a restore, " +
 			"with other content: if it is the same event, discard it, because sending it as new would double its effect"
 	case result == identity.OtherTopic:
