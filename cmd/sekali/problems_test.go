@@ -10,6 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -38,7 +39,7 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 		{"no queue", "$Q: the consumer is absent", func(s *situation) { s.remove("$Q") }},
 		{"paused", "$Q: the consumer is paused", pause},
 		{"stopped", "$Q: the consumer is stopped", func(s *situation) { s.sql(process + "'all fail', 1, 9e12)") }},
-		{"silent", "$Q: the consumer is silent", func(s *situation) { s.sql(process + "'', 1, 1)") }},
+		{"silent", "$Q: the consumer is silent", func(s *situation) { s.mute(); s.sql(process + "'', 1, 1)") }},
 		{"retired", "", func(s *situation) { pause(s); s.remove("$Q"); s.remove("$Q.dlq") }},
 		{"retired with dead letters", "$Q: 1 dead letter", func(s *situation) { pause(s); s.remove("$Q"); s.fill("$Q.dlq", 1) }},
 		{"retrying", "", func(s *situation) { s.fill("$Q.retry.1h", 1) }},
@@ -191,7 +192,7 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 			s.instance()
 			s.sql("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +
 				"SELECT consumer, 'old/1', stopped, since, seen FROM sekali_processes")
-			s.run("status").wants(exitDone, "2 instances", "1 instance (old/1) in inbox stock: upgrade")
+			s.run("status").wants(exitDone, "2 instances", "1 instance (old/1) in inbox", "or upgrade them")
 		}},
 		{"hanging handlers", false, "$Q: stalled in 1 of 1 instance since * " + hanging, "1 problem", func(s *situation) {
 			s.instance(history.Stall{Part: history.Handlers, Consumer: s.queue, Text: hanging})
@@ -212,6 +213,20 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 				s.publish(s.queue, fmt.Sprint(i), "x")
 			}
 			s.until("one is held", func() bool { return s.depth(s.queue) == 4 })
+		}},
+		{"no first heartbeat", false, "$Q: the consumer is silent: connected to the broker, but cannot write", "1 consumer not running",
+			func(s *situation) {
+				s.sql("UPDATE sekali_consumers SET horizon = (SELECT seen FROM sekali_processes)") // it has not just registered
+				s.mute()
+			}},
+		{"an endpoint fails", true, "api: 30 of 90 requests failed", "1 consumer failing", func(s *situation) {
+			s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode, horizon, former_names) " +
+				"SELECT 'api', service, '', '" + identity.RequestRule + "', mode, horizon, former_names FROM sekali_consumers")
+			s.sql("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +
+				"SELECT 'api', process, stopped, since, seen FROM sekali_processes")
+			s.queue = "api"
+			s.did(0, third)
+			s.run("status").wants(exitLeft, "api running - - -", "no such item")
 		}},
 		{"a stuck outbox", false, `outbox $DB: 1 unsent message since *, topic "shipped": the queue is full`, "1 problem",
 			func(s *situation) { s.write("shipped", "a"); s.relayFails("the queue is full") }},

@@ -58,13 +58,15 @@ func situationMaker(t *testing.T) func(*testing.T, place) *situation {
 
 		s.consume("$Q")
 		s.fill("$Q.dlq", 0)
-		now := "CURRENT_TIMESTAMP"
+		now, later := "CURRENT_TIMESTAMP", "CURRENT_TIMESTAMP + INTERVAL '1' DAY"
 		if p.name == "SQLite" {
-			now = fmt.Sprint(time.Now().UnixMilli())
+			now, later = fmt.Sprint(time.Now().UnixMilli()), fmt.Sprint(time.Now().Add(time.Hour).UnixMilli())
 		}
 		s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode, horizon, former_names) " +
 			"VALUES ('$Q', 'sekali', '" +
 			wire.QueueName(conn.VirtualHost(), s.queue) + "', '" + inbox.DefaultKey.String() + "', 'enforce', " + now + ", '[]')")
+		s.sql("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) VALUES ('$Q', 'raw/1', '', " + now + ", " + later + ")")
+		s.sql("INSERT INTO sekali_instances (id, service, process, ended, stalls, seen) VALUES ('1', 'sekali', 'raw/1', FALSE, '[]', " + later + ")")
 
 		return s
 	}
@@ -76,6 +78,12 @@ func (s *situation) name(text string) string { return strings.ReplaceAll(text, "
 func (s *situation) sql(statement string)    { s.exec(s.name(statement)) }
 func (s *situation) run(line string) result  { return s.call(strings.Fields(s.name(line))...) }
 func (s *situation) disconnect()             { s.must(s.channel.Cancel(s.queue, false)) }
+
+// mute removes the heartbeat of the connected consumer.
+func (s *situation) mute() {
+	s.sql("DELETE FROM sekali_processes")
+	s.sql("DELETE FROM sekali_instances")
+}
 
 // fill creates a queue with n messages. headers are names and values in turn.
 func (s *situation) fill(queue string, n int, headers ...string) {
@@ -144,6 +152,7 @@ func (s *situation) did(ago time.Duration, c history.Counts) {
 
 // instance makes this process a running one with these stalls.
 func (s *situation) instance(stalls ...history.Stall) {
+	s.mute()
 	s.deploy("$Q", "$Q.dlq")
 	history.Of(s.box).Watch(s, func() []history.Stall { return stalls })
 	s.t.Cleanup(func() {

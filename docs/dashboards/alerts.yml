@@ -43,27 +43,6 @@ groups:
         annotations:
           summary: Handlers or the relay of {{ $labels.instance }} make no progress
           description: '"sekali status" and the error of Ready name the cause. Check the broker and the database.'
-      - alert: SekaliBehind
-        expr: kind:sekali_problems:max{kind="behind"}
-        for: 2m
-        labels: { severity: critical, source: health }
-        annotations:
-          summary: '{{ $labels.queue }} is behind: its messages wait longer than its MaxDelay'
-          description: '"sekali status" shows the delay and the rate. Find what slows the handler, or add instances.'
-      - alert: SekaliRestarting
-        expr: kind:sekali_problems:max{kind="restarting"}
-        for: 2m
-        labels: { severity: critical, source: health }
-        annotations:
-          summary: 'The instances of {{ $labels.service }} keep dying'
-          description: 'See the end of its log. A message may crash the process.'
-      - alert: SekaliUnread
-        expr: kind:sekali_problems:max{kind="unread"}
-        for: 2m
-        labels: { severity: critical, source: health }
-        annotations:
-          summary: 'No consumer reads {{ $labels.queue }}'
-          description: '"sekali status" names the topic and the repair.'
       - alert: SekaliPauseForgotten
         expr: sum by (job, consumer) (sekali_paused{cause="operator"}) > 0
         for: 4h
@@ -206,6 +185,27 @@ groups:
         annotations:
           summary: '{{ $labels.queue }} has a backlog, and its running consumer takes no messages'
           description: Look for another client that holds the queue, or restart the service.
+      - alert: SekaliBehind
+        expr: kind:sekali_problems:max{kind="behind"}
+        for: 2m
+        labels: { severity: critical, source: health }
+        annotations:
+          summary: '{{ $labels.queue }} is behind: its messages wait longer than its MaxDelay'
+          description: '"sekali status" shows the delay and the rate. Find what slows the handler, or add instances.'
+      - alert: SekaliRestarting
+        expr: kind:sekali_problems:max{kind="restarting"}
+        for: 2m
+        labels: { severity: critical, source: health }
+        annotations:
+          summary: 'The instances of {{ $labels.service }} keep dying'
+          description: 'See the end of its log. A message may crash the process.'
+      - alert: SekaliUnread
+        expr: kind:sekali_problems:max{kind="unread"}
+        for: 2m
+        labels: { severity: critical, source: health }
+        annotations:
+          summary: 'No consumer reads {{ $labels.queue }}'
+          description: '"sekali status" names the topic and the repair.'
       - alert: SekaliPauseForgotten
         expr: kind:sekali_problems:max{kind="paused"}
         for: 4h
