@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"slices"
@@ -69,7 +70,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	}
 	a.warnUnknown(sys.Unknown)
 
-	config := console.Config{Logger: a.logger()}
+	config := console.Config{Name: a.consoleName(), Logger: a.logger()}
 	if b != nil {
 		if err := b.connect(ctx); err != nil { // its port keeps trying
 			a.warnUnknown([]system.Unknown{{Kind: system.TheBroker, Err: err}})
@@ -104,6 +105,19 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 		v.System, v.Memory = served.system, &served.memory
 		return visit.Console(page, v)
 	})
+}
+
+// consoleName returns the name of the chosen system, or else the address of the first database. The names of the
+// inboxes would be the same in staging and in production.
+func (a *app) consoleName() string {
+	switch inboxes, err := a.sources(); {
+	case a.flags.system != "", err != nil:
+		return a.flags.system
+	case len(inboxes) > 1:
+		return fmt.Sprintf("%s and %d more", inboxes[0].source.Address, len(inboxes)-1)
+	default:
+		return inboxes[0].source.Address
+	}
 }
 
 func onOtherBroker(s dlq.Status) bool { return s.BrokerName != "" }

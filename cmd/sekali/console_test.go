@@ -6,9 +6,30 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
+
+func TestEveryPageOfTheConsoleNamesItsSystem(t *testing.T) {
+	t.Parallel()
+	dsn, config := testkit.NewPostgresDatabase(t), filepath.Join(t.TempDir(), "config.yaml")
+	testkit.Must(t, os.WriteFile(config, []byte("systems:\n  staging:\n    inboxes:\n      shop: "+dsn+"\n"), 0o600))
+	_, address, _ := strings.Cut(dsn, "@")
+	address, _, _ = strings.Cut(address, "?")
+
+	for name, env := range map[string][]string{
+		"staging": {"SEKALI_CONFIG=" + config, "SEKALI_SYSTEM=staging"},
+		address:   {"SEKALI_INBOX=" + dsn},
+	} {
+		ada := caller{t: t, env: env}.asOperator("ada")
+		ada.sees("", http.StatusOK, "<title>"+name+": ", `"system">`+name+"<")
+		ada.sees("nowhere", http.StatusNotFound, "<title>"+name+": ", `"system">`+name+"<")
+	}
+}
 
 func TestTheConsoleIsOnlyForThoseWithItsLink(t *testing.T) {
 	t.Parallel()

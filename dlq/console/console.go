@@ -8,6 +8,7 @@ import (
 	"errors"
 	"html/template"
 	"log/slog"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -52,6 +53,9 @@ type Config struct {
 	Outboxes []Outbox
 	// Order has the stores of ordered consumers. The first page shows their waiting groups. Defaults to none.
 	Order []*order.Store
+	// Name of the system, such as "staging", for the header and the title of every page. Defaults to the names of
+	// the inboxes in dlq.Config.
+	Name string
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 }
@@ -111,6 +115,7 @@ func New(l *dlq.Letters, c Config) (*Handler, error) {
 		return nil, errors.New("new console: letters is nil: open them first")
 	}
 	c.Logger = secret.Logger(c.Logger)
+	c.Name = cmp.Or(c.Name, strings.Join(slices.Sorted(maps.Keys(l.Inboxes())), ", "))
 	h := &Handler{system: newSystem(l, c), config: c, readers: make(chan struct{}, maxReaders), live: newLive()}
 	h.entry, h.memory = h.forVisit, new(health.Memory)
 	h.mu, h.runs, h.reading = new(sync.Mutex), new(sync.WaitGroup), new(reading)
@@ -189,6 +194,7 @@ type view struct {
 	Name                string // of the template
 	Status              int    // defaults to 200
 	Title               string
+	System              string // Config.Name
 	In                  string // the table that the page is about, if there are several
 	Operator            string // who may make changes; "" if this person may not
 	Viewer              string // who has logged in, and may not
@@ -256,6 +262,7 @@ func (h *Handler) write(w http.ResponseWriter, r *http.Request, status int, v vi
 	if strings.HasSuffix(r.URL.Path, "/") {
 		v.Base = h.base
 	}
+	v.System = h.config.Name
 	v.several = !h.system.Embedded && (len(h.system.Databases) > 1 || h.system.Several())
 	if status == http.StatusOK {
 		for _, u := range h.system.Unknown {

@@ -24,6 +24,7 @@ const overview = document.querySelector("[data-refresh]");
 if (overview) {
   const every = 5000, staleAfter = 20000, timeout = 35000;
   const warning = document.getElementById("stale");
+  const system = document.querySelector(".system")?.textContent;
   let updated = Date.now(), title = document.title, timer, asking = false;
 
   const setStale = (cause) => {
@@ -31,7 +32,7 @@ if (overview) {
     const text = cause ? `This page is stale: nothing has been updated since ${since}. ${cause}` : "";
     if (warning.textContent !== text) warning.textContent = text;
     document.documentElement.classList.toggle("stale", Boolean(cause));
-    document.title = cause ? "Stale – Sekali" : title;
+    document.title = cause ? `${system ? system + ": " : ""}Stale – Sekali` : title;
   };
 
   const checkAge = () => {
