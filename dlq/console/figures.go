@@ -31,15 +31,62 @@ func (f figure) String() string {
 	}
 }
 
+// longestDelay is the maximum of delays, of which some can be unknown.
+type longestDelay struct {
+	// Behind reports that one of the delays is a problem.
+	Behind bool
+
+	longest queues.Delay
+	partly  bool
+}
+
+func (l *longestDelay) add(d queues.Delay) {
+	if d.Known && d.Value >= l.longest.Value {
+		l.longest = d
+	}
+	l.Behind, l.partly = l.Behind || d.Behind, l.partly || !d.Known
+}
+
+// String marks what was not read, as a figure does.
+func (l longestDelay) String() string {
+	if l.partly && l.longest.Known {
+		return l.longest.String() + "+?"
+	}
+
+	return l.longest.String()
+}
+
 // figures of one queue, or the sums of several.
 type figures struct {
 	Processed, Duplicate, Failed       figure // per minute
 	Backlog, Retrying, Dead, Instances figure
+	Delay                              longestDelay
 	// Graph is nil if no history is known. Unrecorded counts the queues that it lacks, in whole or in part.
 	Graph      *graph
 	Unrecorded int
 	// Failing reports that the failures are a problem. A few are not.
 	Failing bool
+	// Endpoint reports that the figures count only requests, which have no backlog, delay, retries or dead letters.
+	Endpoint bool
+}
+
+// withEndpoints adds the rates and instances of endpoints to the figures of queues.
+func (s *snapshot) withEndpoints(statuses []queues.Queue, endpoints ...queues.Queue) figures {
+	queued := s.figures(statuses...)
+	if len(endpoints) == 0 {
+		return queued
+	}
+
+	f, unit := s.figures(slices.Concat(statuses, endpoints)...), "Messages and requests"
+	f.Backlog, f.Delay, f.Retrying, f.Dead = queued.Backlog, queued.Delay, queued.Retrying, queued.Dead
+	if len(statuses) == 0 {
+		f.Endpoint, unit = true, "Requests"
+	}
+	if f.Graph != nil {
+		f.Graph.Unit = unit
+	}
+
+	return f
 }
 
 func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
@@ -58,6 +105,9 @@ func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
 			f.Duplicate.add(q.Rate.Duplicate, recorded)
 			f.Failed.add(q.Rate.Failed, recorded)
 			f.Instances.add(0, q.Consumer != "")
+			if !q.Retired() {
+				f.Delay.add(q.Delay)
+			}
 			if !recorded {
 				f.Unrecorded++
 			}
@@ -106,4 +156,5 @@ func (f *figures) incomplete() {
 	for _, sum := range []*figure{&f.Processed, &f.Duplicate, &f.Failed, &f.Backlog, &f.Retrying, &f.Dead, &f.Instances} {
 		sum.partly = true
 	}
+	f.Delay.partly = true
 }

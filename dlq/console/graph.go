@@ -23,6 +23,8 @@ type graph struct {
 	From, To int
 	// Top of the scale.
 	Top float64
+	// Unit names what is counted, such as "Messages".
+	Unit string
 }
 
 type series struct {
@@ -39,7 +41,7 @@ type series struct {
 // So is what follows the last one, unless they are complete: all processes record theirs.
 func newGraph(span history.Span, now time.Time, complete bool, histories ...[]history.Bucket) *graph {
 	step := span.Step()
-	g := &graph{Span: span, Steps: make([]history.Bucket, time.Duration(span)/step)}
+	g := &graph{Span: span, Unit: "Messages", Steps: make([]history.Bucket, time.Duration(span)/step)}
 	start := now.UTC().Truncate(step).Add(step - time.Duration(span))
 	for i := range g.Steps {
 		g.Steps[i].Start = start.Add(time.Duration(i) * step)
@@ -48,8 +50,7 @@ func newGraph(span history.Span, now time.Time, complete bool, histories ...[]hi
 	g.From = len(g.Steps)
 	for _, buckets := range histories {
 		for _, b := range buckets {
-			if !b.Start.Before(start) {
-				i := min(int(b.Start.Sub(start)/step), len(g.Steps)-1) // clocks of databases differ
+			if i, ok := g.stepAt(b.Start); ok {
 				g.Steps[i].Add(b.Counts)
 				g.From, g.To = min(g.From, i), max(g.To, i+1)
 			}
@@ -76,6 +77,12 @@ func newGraph(span history.Span, now time.Time, complete bool, histories ...[]hi
 	}
 
 	return g
+}
+
+// stepAt returns the step of a time, unless that precedes the graph.
+func (g *graph) stepAt(t time.Time) (step int, ok bool) {
+	offset := t.Sub(g.Steps[0].Start)
+	return min(int(offset/g.Span.Step()), g.Last()), offset >= 0 // clocks of databases differ
 }
 
 // roundUp returns the top of a scale whose half is a round number, too.
@@ -161,7 +168,7 @@ func (g *graph) Period() string {
 // Summary is the text alternative.
 func (g *graph) Summary() string {
 	if g.From == g.To {
-		return "No messages were recorded in the last " + g.Period() + "."
+		return "Nothing was recorded in the last " + g.Period() + "."
 	}
 
 	var text strings.Builder

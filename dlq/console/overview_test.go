@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -104,6 +106,7 @@ func busy(span history.Span, services, queuesEach int) *snapshot {
 				Status: dlq.Status{Queue: name, Inbox: "db", Consumer: name, State: dlq.Runs, Broker: &dlq.Depth{Consumers: 1}},
 				Name:   name, Service: in.Service, Instances: []queues.Instance{in},
 				History: &history.Consumer{Buckets: buckets}, Retries: queues.Retries{Known: true},
+				Delay: queues.Delay{Known: true},
 			})
 		}
 	}
@@ -151,6 +154,7 @@ func TestWhatWasNotReadIsNeitherZeroNorGreen(t *testing.T) {
 		`"Processed">?<`: func(s *snapshot) { s.Queues[0].History = nil },
 		`"Failed">?<`:    func(s *snapshot) { s.Queues[0].Instances[0].Unrecorded = true },
 		`"Backlog">?<`:   func(s *snapshot) { s.Queues[0].Broker = nil },
+		`"Delay">?<`:     func(s *snapshot) { s.Queues[0].Delay.Known = false },
 		`"Retrying">?<`:  func(s *snapshot) { s.Queues[0].Retries.Known = false },
 		`"Dead letters">?<`: func(s *snapshot) {
 			s.Unknown = []system.Unknown{{Kind: system.OwnLetters, Name: "db", Err: errors.New("down")}}
@@ -181,6 +185,67 @@ func TestNamesAndErrorsStayText(t *testing.T) {
 		if page := render(t, s, address); strings.Contains(page, "<x-evil") || !strings.Contains(page, "retrying since") {
 			t.Errorf("%s:\n%s", address, page)
 		}
+	}
+}
+
+// troubled returns a system with a queue that is behind, two bad endpoints, restarts and an unread topic.
+func troubled() *snapshot {
+	s := busy(history.Hour, 2, 2)
+	s.Queues, s.Endpoints = s.Queues[:2], s.Queues[2:]
+	s.Queues[0].Broker.Waiting = 4981
+	s.Queues[0].Delay = queues.Delay{
+		Known: true, Behind: true, Value: 332 * time.Minute, Limit: 5 * time.Minute, Waiting: 4981, PerMinute: 15,
+	}
+	s.Endpoints[0].Failing = &queues.Failing{Failed: 9, Of: 9}
+	s.Endpoints[0].History.Errors = []history.Failure{{Text: "status 500", Count: 9, First: noon, Last: noon}}
+	s.Endpoints[1].State, s.Endpoints[1].Why = dlq.Absent, "start its service"
+	s.Restarts = []health.Restarts{{Database: "db", Service: "dying", Count: 20, Last: noon}}
+	s.Unread = []health.UnreadTopic{{
+		Database: "db", Service: "service-0", Topic: "ship.requests", Queue: "ship.requests", Waiting: 1060,
+		Repair: advice.Textf("correct the topic"),
+	}}
+	return s
+}
+
+func TestTheLinkOfAProblemLeadsToItsExplanation(t *testing.T) {
+	s := troubled()
+	want := map[problem.Kind][]string{
+		problem.KindBehind:     {"Delay</dt><dd><b>5.5h", "at 15 a minute", `class="bars"`},
+		problem.KindFailing:    {"Requests per minute", "status 500"},
+		problem.KindAbsent:     {"Requests per minute", "start its service"},
+		problem.KindRestarting: {"20 instances ended"},
+		problem.KindUnread:     {"ship.requests", count(1060), "correct the topic"},
+	}
+	for _, p := range s.Problems() {
+		address, anchor, _ := strings.Cut(scope{}.ToProblem(p), "#")
+		_, page, _ := strings.Cut(render(t, s, address), `class="remarks"`) // below the problems
+		if !strings.HasPrefix(address, "./") || anchor != "" && !strings.Contains(page, `id="`+anchor+`"`) {
+			t.Errorf("%s leads to %s#%s", p.Kind, address, anchor)
+		}
+		testkit.Says(t, page, want[p.Kind]...)
+		delete(want, p.Kind)
+	}
+	if len(want) > 0 {
+		t.Errorf("problems are missing: %v", want)
+	}
+}
+
+func TestTheBacklogCountsEachQueueOnceAndEndsWithThePresent(t *testing.T) {
+	s := busy(history.Hour, 1, 3)
+	s.Queues[1].Queue = s.Queues[0].Queue
+	for i := range s.Queues {
+		s.Queues[i].Broker.Waiting = 3
+		s.Queues[i].Backlog.Points = []history.Point{
+			{Start: noon.Add(-time.Hour), Waiting: 99}, {Start: noon.Add(-2 * time.Minute), Waiting: 10},
+			{Start: noon, Waiting: 7},
+		}
+	}
+
+	if got := s.backlogGraph(s.Queues).Waiting; !slices.Equal(got, append(make([]int64, 57), 20, 0, 6)) {
+		t.Errorf("the steps have %v", got)
+	}
+	if s.backlogGraph([]queues.Queue{{Name: "uncounted"}}) != nil {
+		t.Error("a queue that was never counted has a graph")
 	}
 }
 

@@ -49,11 +49,12 @@ func urgencyOf(p problem.Problem) urgency {
 	}
 }
 
-// overviewPage shows the system, one service, or one queue.
+// overviewPage shows the system, one service, or one queue or endpoint.
 type overviewPage struct {
 	*snapshot
 
 	Sum              figures
+	Backlog          *backlogGraph
 	Scope            scope
 	Problems, Folded []problem.Problem
 	Services         []serviceRows
@@ -108,12 +109,14 @@ func overview(s *snapshot, query url.Values) view {
 	shown := min(len(problems), shownProblems)
 	p.Problems, p.Folded = problems[:shown], problems[shown:]
 
-	var statuses []queues.Queue
+	var statuses, endpoints []queues.Queue
+	outside := func(q queues.Queue) bool { return !p.Scope.hasQueue(q) }
 	for _, service := range s.Services() {
-		service.Queues = slices.DeleteFunc(service.Queues, func(q queues.Queue) bool { return !p.Scope.hasQueue(q) })
-		if len(service.Queues) > 0 || p.Scope.Queue == "" && p.Scope.hasService(service.Name, service.Database) {
+		service.Queues = slices.DeleteFunc(service.Queues, outside)
+		service.Endpoints = slices.DeleteFunc(service.Endpoints, outside)
+		if len(service.Queues)+len(service.Endpoints) > 0 || p.Scope.Covers(service.Name, service.Database) {
 			p.Services = append(p.Services, s.rows(service, problems, p.Scope.All() && len(s.Queues) > shownQueues))
-			statuses = append(statuses, service.Queues...)
+			statuses, endpoints = append(statuses, service.Queues...), append(endpoints, service.Endpoints...)
 		}
 	}
 	slices.SortStableFunc(p.Services, func(x, y serviceRows) int { return cmp.Compare(x.urgency, y.urgency) })
@@ -122,7 +125,7 @@ func overview(s *snapshot, query url.Values) view {
 		p.limitGraphs()
 	}
 
-	p.Sum = s.figures(statuses...)
+	p.Sum, p.Backlog = s.withEndpoints(statuses, endpoints...), s.backlogGraph(statuses)
 	if p.Scope.Queue == "" { // also those that only publish
 		p.Sum.Instances.N = 0
 		for _, service := range p.Services {
@@ -164,7 +167,7 @@ func (p *overviewPage) addKinds(queues []queues.Queue) {
 	p.Kinds = p.Kinds[:len(p.Kinds)-p.MoreKinds]
 }
 
-// rows puts the queues first that need an operator.
+// rows puts the queues and endpoints first that need an operator.
 func (s *snapshot) rows(service health.Service, problems []problem.Problem, fold bool) serviceRows {
 	all := serviceRows{Service: service, urgency: calm}
 	for _, p := range problems {
@@ -180,15 +183,22 @@ func (s *snapshot) rows(service health.Service, problems []problem.Problem, fold
 			rest = append(rest, q)
 			continue
 		}
-		if row.Sum = s.figures(q); row.urgency >= retrying && row.Sum.Unrecorded == 0 && q.State == dlq.Runs {
-			row.Tone = "good"
-		}
-		all.Rows, all.urgency = append(all.Rows, row), min(all.urgency, row.urgency)
+		all.add(row, s.figures(q))
+	}
+	for _, e := range service.Endpoints {
+		all.add(newRow(e, problems), s.withEndpoints(nil, e))
 	}
 	slices.SortStableFunc(all.Rows, func(x, y queueRow) int { return cmp.Compare(x.urgency, y.urgency) })
 	all.Rest, all.Folded = s.figures(rest...), len(rest)
 
 	return all
+}
+
+func (s *serviceRows) add(row queueRow, sum figures) {
+	if row.Sum = sum; row.urgency >= retrying && sum.Unrecorded == 0 && row.State == dlq.Runs {
+		row.Tone = "good"
+	}
+	s.Rows, s.urgency = append(s.Rows, row), min(s.urgency, row.urgency)
 }
 
 func newRow(q queues.Queue, problems []problem.Problem) queueRow {

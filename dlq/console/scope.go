@@ -32,13 +32,14 @@ func (s scope) All() bool { return s.Service == "" && s.Queue == "" }
 // Day reports whether that is its span.
 func (s scope) Day() bool { return s.Span == history.Day }
 
-func (s scope) hasService(name, inbox string) bool {
-	return s.All() || s.Service == name && s.Inbox == inbox
+// Covers reports whether the scope has the whole of a service.
+func (s scope) Covers(service, inbox string) bool {
+	return s.All() || s.Queue == "" && s.Service == service && s.Inbox == inbox
 }
 
 func (s scope) hasQueue(q queues.Queue) bool {
 	if s.Queue == "" {
-		return s.hasService(q.Service, q.Inbox)
+		return s.Covers(q.Service, q.Inbox)
 	}
 
 	return s.Queue == q.Label() && s.Inbox == q.Inbox && s.Consumer == q.Consumer
@@ -46,6 +47,9 @@ func (s scope) hasQueue(q queues.Queue) bool {
 
 // concerns keeps what is not known to be about another service or consumer.
 func (s scope) concerns(p problem.Problem) bool {
+	if p.Kind == problem.KindUnread {
+		return s.Covers(p.Service, p.Database)
+	}
 	differs := func(x, y string) bool { return x != "" && y != "" && x != y }
 
 	return s.All() || !differs(s.Inbox, p.Database) && !differs(s.Service, p.Service) &&
@@ -94,6 +98,10 @@ func (s scope) ToProblem(p problem.Problem) string {
 	switch {
 	case p.Area == problem.Unreachable:
 		return ""
+	case p.Kind == problem.KindUnread:
+		return "./" + scope{Span: s.Span}.Query() + "#unread"
+	case p.Kind == problem.KindRestarting:
+		return s.ToService(p.Service, p.Database) + "#restarts"
 	case p.Area == problem.InOrder:
 		return "./#order"
 	case p.Area != problem.InConsumer && (p.Area != problem.InLetters || p.Consumer == "" || s.Queue != ""):

@@ -78,6 +78,7 @@ func TestAPageThatCannotRefreshSaysSo(t *testing.T) {
 		s.fault.Store(&c.fault)
 		s.hurry("it says "+c.says, shows(c.says))
 		s.is("it says since when", `/stale.* since \d+ \w+ [\d:]+ UTC/.test(document.body.innerText) && !document.title.includes("healthy")`)
+		s.is("the title names the service", `document.title.startsWith("shop: ")`)
 		if green := s.green(); len(green) > 0 {
 			s.Errorf("a stale page has green: %q", green)
 		}

@@ -2,6 +2,7 @@ package consoletest
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,8 +13,10 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // TestAGraphFollowsABadDeployByItself has the real waits.
@@ -30,6 +33,46 @@ func TestTheOverviewIsLiveBehindAProxy(t *testing.T) {
 	s.accessible("the overview")
 
 	s.refusesAViewer()
+}
+
+func TestAFailingEndpointAndABacklogHaveTheirPages(t *testing.T) {
+	s := newSite(t)
+	var api http.Handler
+	s.deploy(func(int) error { return nil }, func(app *service.App) {
+		config := service.EndpointConfig{Name: "checkout", Caller: func(*http.Request) string { return "ada" }}
+		api = app.Idempotent(config)(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusInternalServerError)
+		}))
+	})
+	for i := range 20 {
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/orders", http.NoBody)
+		r.Header.Set("Idempotency-Key", fmt.Sprint("order-", i))
+		api.ServeHTTP(httptest.NewRecorder(), r)
+	}
+	history.Of(s.app.Load().Inbox()).Flush(t.Context())
+
+	s.open("")
+	s.hurry("the endpoint is failing", shows("20 of 20 requests failed")+` && document.querySelector("td .failing")`)
+	s.is("the service is named", `document.title.startsWith("shop: ") && document.querySelector("header .system")`)
+	s.is("the queue has a delay", `document.querySelector("[data-label=Delay]").textContent === "0s"`)
+	s.is("the totals have the requests", drawn("failed")+` && !document.querySelector(".tiles").innerText.includes("?")`)
+	s.fits("overview-endpoint")
+	s.accessible("the overview")
+
+	s.click("requests failed")
+	s.sees("Requests per minute")
+	testkit.Says(t, evaluate[string](s.tab, `document.querySelector(".errors").innerText`), "a server error")
+	s.fits("endpoint")
+	s.accessible("the endpoint")
+
+	held, release := context.WithCancel(t.Context())
+	defer release()
+	s.deploy(func(int) error { <-held.Done(); return nil })
+	s.must(s.order(200))
+	s.open("?inbox=shop&queue=" + queue + "&consumer=" + queue)
+	s.hurry("the backlog is drawn", `document.querySelector(".backlog .bars")?.getBBox().height`)
+	s.fits("backlog")
+	s.accessible("the queue")
 }
 
 // countingBroker counts how often it is asked for the shop's queue, which is once for each reading of the health.

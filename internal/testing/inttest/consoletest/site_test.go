@@ -98,7 +98,7 @@ func (s *site) proxy(address string) http.Handler {
 }
 
 // deploy replaces the running release. The old one writes its history as it ends.
-func (s *site) deploy(handle func(order int) error) {
+func (s *site) deploy(handle func(order int) error, setups ...func(*service.App)) {
 	s.Helper()
 	app, err := service.Open(s.Context(), pginbox.Database(s.db, pginbox.Config{}), s.broker,
 		service.Config{Name: "shop", Migrate: true, Logger: silent})
@@ -108,6 +108,9 @@ func (s *site) deploy(handle func(order int) error) {
 		defer s.handled.Add(1)
 		return handle(order)
 	}, service.Options{})
+	for _, setup := range setups {
+		setup(app)
+	}
 
 	s.app.Store(app)
 	s.stop()
