@@ -20,8 +20,11 @@ func TestARequestThatIsNotAdmittedIsLoggedOnlyInAnOutage(t *testing.T) {
 		t.Errorf("the log is not empty:\n%s", r.log)
 	}
 
+	r.failed("")
+
 	refusal = &driver.Error{Op: "read", Class: driver.Down, Err: errors.New("no connection")}
 	wantProblem(t, send(shop, request("a", "{}")), http.StatusServiceUnavailable)
 	r.logged("no connection")
+	r.failed("no connection")
 	r.has(0, 0)
 }

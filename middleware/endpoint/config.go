@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Config of one middleware. Only Caller is required.
@@ -21,6 +23,19 @@ type Config struct {
 	// Name of the consumer that owns the keys. Keep it the same in all releases. Endpoints with one name share their
 	// keys. Services that share a database must set it. Defaults to the name of the service, followed by ".http".
 	Name string
+	// FinishWithin is how long a running handler may go on after its client has left, so that the retry gets its
+	// response. Set it above the time of your slowest handler. It covers 100 requests at once, and only requests with a
+	// key. Deadlines still roll back. Defaults to 0: a handler that is slower than its client's timeout never commits.
+	FinishWithin time.Duration
+	// Key is the rule for the idempotency key, such as "header:Webhook-Id" or "json:/id", see docs/guides/keys.md.
+	// Defaults to the header Idempotency-Key.
+	Key string
+	// KeyFunc is a rule in code, in place of Key: see [inbox.KeyFunc]. For inbox.Skip, the request gets status 204,
+	// and for inbox.Permanent 400. Defaults to none.
+	KeyFunc inbox.Key
+	// Fingerprint returns what a retry must repeat besides the method and the path, or nil for nothing more. It must
+	// not change its arguments. Defaults to the query, the media type and the body.
+	Fingerprint func(r *http.Request, body []byte) []byte
 	// Optional lets requests without a key run in a transaction that is not deduplicated. Defaults to false: they get
 	// status 400.
 	Optional bool
@@ -53,6 +68,17 @@ func (c Config) withDefaults(service string) (Config, error) {
 	if c.MaxResponse < 0 {
 		errs = append(errs, fmt.Errorf("MaxResponse is %d: must not be negative", c.MaxResponse))
 	}
+	if c.FinishWithin < 0 {
+		errs = append(errs, fmt.Errorf("FinishWithin is %s: must not be negative", c.FinishWithin))
+	}
+
+	err := inbox.CheckKey(c.KeyFunc)
+	if c.Key != "" && c.KeyFunc != nil {
+		err = errors.New("Key and KeyFunc are both set: keep one")
+	} else if c.Key != "" {
+		c.KeyFunc, err = inbox.ParseKey(c.Key)
+	}
+	errs = append(errs, err)
 
 	c.Name = cmp.Or(c.Name, identity.EndpointName(service))
 	c.MaxBody, c.MaxResponse = cmp.Or(c.MaxBody, defaultLimit), cmp.Or(c.MaxResponse, defaultLimit)

@@ -1,14 +1,16 @@
 // Package endpoint is net/http middleware for the header Idempotency-Key. It is for every user with an HTTP API. Most
 // programs reach it through App.Idempotent of package [github.com/sekali-mq/sekali/router/service], and import it for
-// [Config] and [KeepRefusal].
+// [Config], [KeepRefusal] and [Rollback].
 //
 // # Guarantee
 //
 // The key, the handler's writes, its outbox messages and the response commit in one transaction, and nothing reaches
 // the client before that. A retry gets the stored response, and the handler does not run.
 //
-// A status of 400 or above, or a panic, rolls back and frees the key, unless [KeepRefusal] makes a 4xx final. The
-// handler can run more than once before a commit, so it must have no effect outside of the transaction.
+// A status of 400 or above, or a panic, rolls back and frees the key, unless [KeepRefusal] makes a 4xx final. So do
+// a gRPC error, status 307 or 308 within the service, and [Rollback].
+//
+// The handler can run more than once before a commit, so it must have no effect outside of the transaction.
 //
 // # Use without package service
 //
@@ -16,7 +18,7 @@
 //
 //	responses, err := endpoint.Open(ctx, db) // after endpoint.Migrate
 //	...
-//	idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID})
+//	idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second})
 //	...
 //	mux.Handle("POST /orders", authenticate(idempotent(createOrder)))
 //

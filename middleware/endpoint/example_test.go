@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -51,7 +52,7 @@ func (s Shop) Create(w http.ResponseWriter, r *http.Request) {
 
 func Example() {
 	mux := http.NewServeMux()
-	idempotent := app.Idempotent(service.EndpointConfig{Caller: accountID})
+	idempotent := app.Idempotent(service.EndpointConfig{Caller: accountID, FinishWithin: 30 * time.Second})
 	mux.Handle("POST /orders", authenticate(idempotent(http.HandlerFunc(shop.Create))))
 }
 
@@ -61,7 +62,7 @@ func ExampleStore_Middleware() {
 		if err != nil {
 			return err
 		}
-		idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID})
+		idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second})
 		if err != nil {
 			return err
 		}

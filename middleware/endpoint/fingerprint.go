@@ -18,38 +18,57 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
-// fingerprint identifies a request by method, path, query, media type and body. It ignores what clients change when they
-// encode a request again. Fingerprints are stored, so the result must never change.
-func fingerprint(r *http.Request, body []byte) ([]byte, error) {
-	target := r.URL
-	if sent, err := url.ParseRequestURI(r.RequestURI); err == nil { // a router may have stripped a prefix
-		target = sent
-	}
-	mediaType, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+var errBodyRead = errors.New("outer middleware has read the request's body, so requests cannot be compared: " +
+	"restore r.Body there, or put it inside")
+
+// requestHash identifies a request by method, path, query, media type and body. It ignores what clients change when
+// they encode a request again. addParts hashes a multipart body. The result is stored, so it must never change.
+func requestHash(r *http.Request, path string, body []byte, addParts func(digest, []byte, string)) ([]byte, error) {
+	mediaType, boundary := mediaTypeOf(r.Header.Get("Content-Type"))
 
 	d := newDigest()
-	d.text(r.Method, target.EscapedPath(), sortedForm(target.RawQuery), mediaType)
+	d.text(r.Method, path, sortedForm(sentURL(r).RawQuery), mediaType)
 
 	switch {
-	case len(body) == 0 && (len(r.PostForm) > 0 || r.MultipartForm != nil): // outer middleware has parsed it
+	case len(body) == 0 && hasParsedForm(r):
 		if err := d.parsedForm(r); err != nil {
 			return nil, err
 		}
 	case len(body) == 0 && r.ContentLength > 0:
-		return nil, errors.New("outer middleware has read the request's body, so requests cannot be compared: " +
-			"restore r.Body there, or put it inside")
-	case mediaType == "application/json" || strings.HasSuffix(mediaType, "+json"):
+		return nil, errBodyRead
+	case isJSON(mediaType):
 		d.field(identity.JSONHash(body))
 	case mediaType == "application/x-www-form-urlencoded":
 		d.text(sortedForm(string(body)))
 	case strings.HasPrefix(mediaType, "multipart/"):
-		d.multipart(body, params["boundary"])
+		addParts(d, body, boundary)
 	default:
 		d.field(body)
 	}
 
-	return identity.Fingerprint(d.hash.Sum(nil)), nil
+	return d.hash.Sum(nil), nil
 }
+
+// sentURL returns the URL as the client sent it. A router may have stripped a prefix from r.URL.
+func sentURL(r *http.Request) *url.URL {
+	if sent, err := url.ParseRequestURI(r.RequestURI); err == nil {
+		return sent
+	}
+
+	return r.URL
+}
+
+func mediaTypeOf(contentType string) (mediaType, boundary string) {
+	mediaType, params, _ := mime.ParseMediaType(contentType)
+	return mediaType, params["boundary"]
+}
+
+func isJSON(mediaType string) bool {
+	return mediaType == "application/json" || strings.HasSuffix(mediaType, "+json")
+}
+
+// hasParsedForm reports whether outer middleware has parsed the body.
+func hasParsedForm(r *http.Request) bool { return len(r.PostForm) > 0 || r.MultipartForm != nil }
 
 // sortedForm orders the fields of a query by name. The values of one name keep their order.
 func sortedForm(query string) string {

@@ -38,7 +38,7 @@ func TestInsideAFrameworkARunWithoutAResponseIsNotCommitted(t *testing.T) {
 		wantProblem(t, w, 500)
 	}
 	r.has(0, 0)
-	r.logged("around the whole engine")
+	r.logged("a recipe of docs/guides/http.md")
 
 	want(t, send(h, request("k", "{}")), 200, "", false)
 	kept.WriteHeader(http.StatusUnprocessableEntity) // as a framework does that is not known

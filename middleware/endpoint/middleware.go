@@ -19,6 +19,9 @@ type middleware struct {
 
 	store *Store
 	inbox *inbox.Inbox
+
+	abandoned                chan struct{} // has an element for each abandoned request that is running
+	keyWarning, endedWarning throttle
 }
 
 // Middleware registers the consumer Config.Name in box, and returns middleware that makes requests idempotent.
@@ -32,7 +35,8 @@ type middleware struct {
 //
 // A retry must have the same method, path, query, media type and body. JSON is compared by value. The order of
 // differently named query and form fields does not count, nor do the boundary of a multipart body, other headers and
-// the host. After a rollback, the key is free for any content.
+// the host, compression with gzip or deflate, and percent-encoding. Config.Key and Config.Fingerprint declare other
+// rules. After a rollback, the key is free for any content.
 //
 // A copy of a request in flight waits 250 ms, without a connection, before it gets status 409. If the first request is
 // in another process, one copy at a time waits in the database: 250 ms on PostgreSQL, 1 s on MySQL and MariaDB, and up
@@ -51,13 +55,14 @@ type middleware struct {
 //
 // Inside Echo and Gin, a handler that writes nothing is rolled back with status 500. Inside another framework it
 // commits, and an error that is written afterwards is logged. A recoverer inside the middleware would hide a panic that
-// follows a status of success. If a route is wrapped twice with the same Caller, the outer middleware stores the response.
+// follows a status of success. If a route is wrapped twice with the same Caller, the outer middleware stores the response,
+// and its Fingerprint and FinishWithin apply. Behind Fiber's adaptor.HTTPMiddleware, requests get status 500.
 //
 // # Operations
 //
 // Hooks see each transaction as processed, duplicate, conflict (422), later (409), failed, or unclaimed (a 4xx that
-// rolled back, or a request without a key). Requests do not affect readiness, and "sekali status" shows the consumer
-// only while it is paused.
+// rolled back, or a request without a key). Requests do not affect readiness. In the history, a request that ends with
+// a server error, a panic or the end of its context is one failure. A pause and a refusal by Config.Admit are none.
 func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (func(http.Handler) http.Handler, error) {
 	const op = "make an idempotent endpoint"
 	if box == nil {
@@ -78,9 +83,10 @@ func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (fun
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 
-	m := &middleware{Config: c, store: s, inbox: box}
+	m := &middleware{Config: c, store: s, inbox: box, abandoned: make(chan struct{}, maxAbandoned)}
 	return func(next http.Handler) http.Handler {
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { m.serve(w, r, next) })
+		inFiber := wrappedByFiber()
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { m.serveHTTP(w, r, next, inFiber) })
 	}, nil
 }
 
@@ -101,62 +107,71 @@ func checkDefaultName(ctx context.Context, op string, box *inbox.Inbox, name str
 		"constant %[3]q", consumers[i].Service, box.Service(), name)
 }
 
-func (m *middleware) serve(w http.ResponseWriter, r *http.Request, next http.Handler) {
+func (m *middleware) serveHTTP(w http.ResponseWriter, r *http.Request, next http.Handler, inFiber bool) {
 	switch r.Method {
 	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace:
 		next.ServeHTTP(w, r)
 		return
 	}
 
-	key, ok := m.claimKey(w, r)
-	if !ok {
-		return
-	}
+	x := &exchange{middleware: m, w: w, r: r, next: next, claim: inbox.Claim{Consumer: m.Name}, inFiber: inFiber}
 	if outer := runOf(r.Context()); outer != nil && outer.inbox == m.inbox {
-		m.serveNested(w, r, next, outer, key)
+		x.serveNested(outer)
+	} else {
+		x.serveAndCount()
+	}
+}
+
+func (x *exchange) serve() {
+	if x.inFiber {
+		x.fail(broken, errFiber)
 		return
 	}
 
-	x := &exchange{middleware: m, w: w, r: r, next: next, claim: inbox.Claim{Consumer: m.Name, Key: key}}
-	if x.body, ok = m.readBody(w, r); !ok {
+	// Only a rule can need the body. Without one, a request that has no key is refused before its upload.
+	if x.KeyFunc == nil && !x.setKey() {
 		return
 	}
-	if key != "" {
-		var err error
-		if x.claim.Fingerprint, err = fingerprint(r, x.body); err != nil {
-			m.fail(w, r, broken, err)
+	var ok bool
+	if x.body, ok = x.readBody(x.w, x.r); !ok || x.KeyFunc != nil && !x.setKey() {
+		return
+	}
+	if x.claim.Key != "" {
+		if err := x.identify(); err != nil {
+			x.fail(broken, err)
 			return
 		}
 	}
 
+	release := x.outliveClient()
+	defer release()
 	x.answer(x.commit())
 }
 
-// claimKey returns the Key of a request, or "" if it needs none. Unless ok, it has answered.
-func (m *middleware) claimKey(w http.ResponseWriter, r *http.Request) (key string, ok bool) {
-	switch key, ok = readKey(r.Header); {
-	case !ok:
-		m.refuse(w, badKey)
-		return "", false
-	case key == "" && !m.Optional:
-		m.refuse(w, noKey)
-		return "", false
-	case key == "":
-		return "", true
+// setKey gives the claim its Key, unless the request needs none. Unless ok, it has answered.
+func (x *exchange) setKey() (ok bool) {
+	read := x.headerKey
+	if x.KeyFunc != nil {
+		read = x.ruleKey
+	}
+	key, ok := read()
+	if key == "" {
+		return ok
 	}
 
-	caller := m.Caller(r)
+	caller := x.Caller(x.r)
 	switch {
 	case strings.TrimSpace(caller) == "":
-		m.refuse(w, noCaller)
-		return "", false
-	case caller == r.Header.Get("Authorization") && strings.Contains(caller, " "):
-		m.fail(w, r, broken, errors.New("Caller returned the Authorization header, which would be stored, and changes "+
+		x.refuse(x.w, noCaller)
+		return false
+	case caller == x.r.Header.Get("Authorization") && strings.Contains(caller, " "):
+		x.fail(broken, errors.New("Caller returned the Authorization header, which would be stored, and changes "+
 			"with each new token: return the ID of the account"))
-		return "", false
+		return false
 	}
 
-	return Key(caller, key), true
+	x.claim.Key = Key(caller, key)
+	return true
 }
 
 // readBody reads the body before the transaction, so that a slow client holds no connection. Unless ok, it has answered.
@@ -180,14 +195,19 @@ func (m *middleware) readBody(w http.ResponseWriter, r *http.Request) (body []by
 }
 
 // serveNested serves a request whose transaction an outer middleware has begun. That one stores and replays the response.
-func (m *middleware) serveNested(w http.ResponseWriter, r *http.Request, next http.Handler, outer *run, key string) {
-	switch {
-	case key != outer.claim.Key:
-		m.fail(w, r, broken, errors.New("the request is inside another idempotent middleware, with another caller "+
+func (x *exchange) serveNested(outer *run) {
+	switch x.body = outer.body; {
+	case !x.setKey():
+	case x.claim.Key != outer.claim.Key:
+		x.fail(broken, errors.New("the request is inside another idempotent middleware, with another caller "+
 			"or key: wrap each route once, or give both the same Caller"))
-	case int64(len(outer.body)) > m.MaxBody:
-		m.refuse(w, tooLarge)
+	case int64(len(x.body)) > x.MaxBody:
+		x.refuse(x.w, tooLarge)
 	default:
-		next.ServeHTTP(w, r)
+		x.next.ServeHTTP(x.w, x.r)
+	}
+
+	if x.failure != nil {
+		Rollback(x.r.Context(), x.failure) // the outer middleware counts it
 	}
 }

@@ -53,16 +53,3 @@ func (m *middleware) refuse(w http.ResponseWriter, p *problem) {
 	typed.Type = m.ProblemType
 	_ = json.NewEncoder(w).Encode(typed) //nolint:errchkjson // the client is gone
 }
-
-// fail is refuse for a fault of the server. The cause goes only to the log.
-func (m *middleware) fail(w http.ResponseWriter, r *http.Request, p *problem, err error) {
-	m.log(r, p.Status, err)
-	m.refuse(w, p)
-}
-
-func (m *middleware) log(r *http.Request, status int, err error) {
-	if r.Context().Err() == nil {
-		m.Logger.ErrorContext(r.Context(), "an idempotent request failed",
-			"consumer", m.Name, "method", r.Method, "path", r.URL.Path, "err", err, "status", status)
-	}
-}

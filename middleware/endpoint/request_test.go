@@ -2,6 +2,7 @@ package endpoint_test
 
 import (
 	"bytes"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -85,6 +86,10 @@ func TestARetryMayBeEncodedAnew(t *testing.T) {
 		kind, body := upload(content)
 		return sent{"POST /a", kind, body}
 	}
+	fields := func(pairs ...any) sent {
+		const part = "--b\r\nContent-Disposition: form-data; name=%q\r\nContent-Type: application/json\r\n\r\n%s\r\n"
+		return sent{"POST /a", "multipart/form-data; boundary=b", fmt.Sprintf(part+part+"--b--", pairs...)}
+	}
 	cut := func(s sent, tail string) sent {
 		s.body = s.body[:len(s.body)-len("--\r\n")] + tail
 		return s
@@ -112,6 +117,8 @@ func TestARetryMayBeEncodedAnew(t *testing.T) {
 		{sent{"POST /a?x=1&y=a+b", "", ""}, sent{"POST http://shop/a?y=a%20b&x=1", "", ""}, true},
 		{sent{"POST /a", form, "x=1&y=2"}, sent{"POST /a", form, "y=2&x=1"}, true},
 		{lamp, file("lamp"), true},
+		{sent{"POST /~a%2fb", "", ""}, sent{"POST /%7Ea%2Fb", "", ""}, true},
+		{fields("x", "1", "y", "[1,2]"), fields("y", "[1, 2]", "x", "1"), true},
 		{parsed(lamp), parsed(file("lamp")), true},
 
 		{sent{"POST /a", "", ""}, sent{"PUT /a", "", ""}, false},
@@ -126,6 +133,8 @@ func TestARetryMayBeEncodedAnew(t *testing.T) {
 		{sent{"POST /a", json, `{}`}, sent{"POST /a", "application/merge-patch+json", `{}`}, false},
 		{sent{"POST /a", text, `[1,2]`}, sent{"POST /a", text, `[1, 2]`}, false},
 		{lamp, file("desk"), false},
+		{fields("x", "1", "x", "2"), fields("x", "2", "x", "1"), false},
+		{fields("x", "1", "y", "2"), fields("y", "1", "x", "2"), false},
 		{cut(lamp, "\r\nx"), cut(lamp, "\r\ny"), false},
 		{parsed(lamp), parsed(file("desk")), false},
 		{sent{"POST /parsed", form, "x=1"}, sent{"POST /parsed", form, "x=2"}, false},
@@ -141,6 +150,25 @@ func TestARetryMayBeEncodedAnew(t *testing.T) {
 			t.Errorf("%q, then %q: %v, want %d", c.first, c.second, statuses, want)
 		}
 	}
+}
+
+func TestARetryMayBeCompressedAnew(t *testing.T) {
+	h := sqliteRig(t).serve(endpoint.Config{MaxBody: 100}, func(http.ResponseWriter, *http.Request) {})
+	post := func(key, body string, at int64) *httptest.ResponseRecorder {
+		var b strings.Builder
+		w := gzip.NewWriter(&b)
+		w.ModTime = time.Unix(at, 0)
+		io.WriteString(w, body)
+		w.Close()
+		return send(h, request(key, b.String(), "Content-Encoding", "gzip"))
+	}
+
+	key, large := strings.Repeat("k", 255), strings.Repeat("a", 200)
+	want(t, post(key, "[1,2]", 1), 200, "", false)
+	want(t, post(key, "[1, 2]", 2), 200, "", true)
+	wantProblem(t, post(key, "[2,1]", 1), 422)
+	want(t, post("large", large+"1", 1), 200, "", false)
+	wantProblem(t, post("large", large+"2", 1), 422)
 }
 
 // A retry during a deploy is compared with what the old release has stored.
@@ -173,6 +201,7 @@ func TestABodyThatWasReadOutsideIsRefused(t *testing.T) {
 	io.ReadAll(req.Body)
 	wantProblem(t, send(r.shop(), req), 500)
 	r.logged("restore r.Body")
+	r.failed("outer middleware has read")
 }
 
 func TestUploadsLeaveNoFiles(t *testing.T) {
@@ -250,6 +279,7 @@ func TestNestedMiddlewareSharesTheClaim(t *testing.T) {
 	narrower := r.serve(endpoint.Config{Caller: func(*http.Request) string { return "alice's clerk" }}, r.created)
 	wantProblem(t, send(outer(narrower), request("other", "{}")), 500)
 	r.logged("wrap each route once")
+	r.failed("another idempotent middleware")
 	r.has(1, 1)
 }
 
@@ -261,6 +291,7 @@ func TestAPausedEndpointIsUnavailable(t *testing.T) {
 
 	wantProblem(t, send(r.shop(), request("k", "{}")), 503)
 	r.logged("an operator paused")
+	r.failed("")
 	r.has(0, 0)
 }
 

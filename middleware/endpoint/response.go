@@ -26,6 +26,10 @@ func (r *response) send(w http.ResponseWriter) {
 			h[e.name] = nil
 		case opDelete:
 			delete(h, e.name)
+		case opClearTrailer:
+			if strings.HasPrefix(e.name, http.TrailerPrefix) {
+				h[e.name] = nil // or net/http sets Content-Length, after which HTTP/1.1 has no trailers
+			}
 		}
 	}
 
@@ -103,6 +107,17 @@ func trailerEdits(sent, final http.Header) (all edits) {
 	}
 
 	return all
+}
+
+// value returns the last value that the handler gave a header or trailer, or "".
+func (all edits) value(name string) string {
+	for _, e := range slices.Backward(all) {
+		if e.value != "" && strings.EqualFold(strings.TrimPrefix(e.name, http.TrailerPrefix), name) {
+			return strings.TrimSpace(e.value)
+		}
+	}
+
+	return ""
 }
 
 func (all edits) size() (n int64) {

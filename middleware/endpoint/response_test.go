@@ -148,3 +148,17 @@ func TestAReplayIsReadableWithoutCompression(t *testing.T) {
 		t.Errorf("outer middleware sees Accept-Encoding %q", got)
 	}
 }
+
+func TestAnUndeclaredTrailerArrives(t *testing.T) {
+	h := sqliteRig(t).serve(endpoint.Config{}, func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, "done")
+		w.(http.Flusher).Flush()
+		w.Header().Set(http.TrailerPrefix+"Sum", "4")
+	})
+	for range 2 {
+		res, _ := overTCP(t, h, request("k", "{}")) //nolint:bodyclose // overTCP closes it
+		if got := fmt.Sprint(res.Trailer); got != "map[Sum:[4]]" {
+			t.Errorf("the trailers are %s", got)
+		}
+	}
+}

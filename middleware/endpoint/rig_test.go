@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -210,6 +211,24 @@ func (r *rig) has(effects, claims int) {
 	count := func(table string) int { return testkit.Count(r.t, r.pool, "SELECT count(*) FROM "+table) }
 	if e, c, s := count("effects"), count("processed_messages"), count("sekali_responses"); e != effects || c != claims || s != claims {
 		r.t.Errorf("%d effects, %d claims and %d responses; want %d effects and %d of the others", e, c, s, effects, claims)
+	}
+}
+
+// failed requires exactly one failure with this text in the history, or none for "".
+func (r *rig) failed(text string) {
+	r.t.Helper()
+	history.Of(r.box).Flush(r.t.Context())
+	report, err := history.Read(r.t.Context(), r.box, history.Hour)
+	testkit.Must(r.t, err)
+
+	var sum history.Counts
+	past := report.Consumers["shop.http"]
+	for _, b := range past.Buckets {
+		sum.Add(b.Counts)
+	}
+	if int(sum.Failed) != min(len(text), 1) || sum.FirstFailed != sum.Failed ||
+		!strings.Contains(fmt.Sprint(past.Errors), text) {
+		r.t.Errorf("the history has %+v with %+v, want the failure %q", sum, past.Errors, text)
 	}
 }
 

@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +19,8 @@ type run struct {
 	*exchange
 
 	keepRefusal atomic.Bool
-	pattern     string // of the request, as a router inside has left it
+	rollback    atomic.Pointer[error] // the argument of Rollback; nil if it was not called
+	pattern     string                // of the request, as a router inside has left it
 }
 
 type runKey struct{}
@@ -30,11 +32,23 @@ func runOf(ctx context.Context) *run {
 
 // KeepRefusal makes a status from 400 to 499 final, as for a declined payment: the response is replayed, and the
 // handler's writes and events are committed. Use [inbox.Savepoint] to undo some of them. A status of 500 or above still
-// rolls back. Outside of the middleware, KeepRefusal does nothing.
+// rolls back. It also keeps status 307 or 308, and a gRPC code that blames the client. Outside of the middleware,
+// KeepRefusal does nothing.
 func KeepRefusal(ctx context.Context) {
 	if r := runOf(ctx); r != nil {
 		r.keepRefusal.Store(true)
 		inbox.NoWrites(ctx)
+	}
+}
+
+// Rollback discards the handler's writes and events when it returns, whatever its status, and frees the key. The client
+// gets the response, which is not stored. Call it where a failure has status 200, as in GraphQL and JSON-RPC.
+//
+// With a cause, the request counts as failed unless its status is a 4xx, and "sekali status" shows the cause. Pass nil
+// for a mistake of the client. Rollback overrides [KeepRefusal], and does nothing outside of the middleware.
+func Rollback(ctx context.Context, cause error) {
+	if r := runOf(ctx); r != nil && !r.rollback.CompareAndSwap(nil, &cause) && cause != nil {
+		r.rollback.Store(&cause)
 	}
 }
 
@@ -49,9 +63,20 @@ var (
 )
 
 // handle calls the handler in the transaction of ctx, and stores the response. An error rolls back.
-func (x *exchange) handle(ctx context.Context) (err error) {
+func (x *exchange) handle(ctx context.Context) error {
+	if err := x.call(ctx); err != nil || x.claim.Key == "" {
+		return err
+	}
+
+	return x.store.save(ctx, x.claim, x.response)
+}
+
+// call runs the handler once. It returns nil if the response is final.
+func (x *exchange) call(ctx context.Context) (err error) {
+	x.started.Store(true)
 	txn.From(ctx).AllowIdle()
 	current := &run{exchange: x}
+	x.attempt = attempt{}
 	x.response, err = current.record(ctx)
 	txn.From(ctx).Handler = current.pattern
 	if x.first == nil {
@@ -67,18 +92,42 @@ func (x *exchange) handle(ctx context.Context) (err error) {
 		return err
 	}
 
-	switch status := x.response.status; {
-	case current != x.first && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
+	status := x.response.status
+	if current != x.first && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed) {
 		return errNoRoute
-	case status >= http.StatusInternalServerError:
-		return fmt.Errorf("%w: status %d", errServerError, status)
-	case status >= http.StatusBadRequest && !current.keepRefusal.Load():
-		return inbox.Skip
-	case x.claim.Key == "":
-		return nil
+	}
+	if what := current.serverError(); what != "" {
+		x.reportsError = true
+		return fmt.Errorf("%w: %s", errServerError, what)
 	}
 
-	return x.store.save(ctx, x.claim, x.response)
+	keep, code := current.keepRefusal.Load(), x.response.grpcStatus()
+	refused := status >= http.StatusBadRequest || code != "" && code != "0"
+	x.redirected = !keep && x.claim.Key != "" && x.response.redirectsHere(x.r)
+	if x.redirected || refused && !keep || current.rollback.Load() != nil {
+		return inbox.Skip
+	}
+
+	return nil
+}
+
+// serverError describes the failure that the handler has reported, or returns "".
+func (r *run) serverError() (what string) {
+	status, cause := r.response.status, r.rollback.Load()
+	switch grpcError := grpcServerErrors[r.response.grpcStatus()]; {
+	case status >= http.StatusBadRequest && status < http.StatusInternalServerError:
+		return ""
+	case cause != nil && *cause != nil:
+		what = fmt.Sprint(*cause)
+	case status >= http.StatusInternalServerError:
+		what = fmt.Sprintf("status %d %s", status, http.StatusText(status))
+	case grpcError != "":
+		what = "gRPC status " + grpcError
+	default:
+		return ""
+	}
+
+	return fmt.Sprintf("%s (%s)", what, cmp.Or(r.pattern, r.r.Method))
 }
 
 // record gives the handler a copy of the request, so that nothing remains of an earlier run.

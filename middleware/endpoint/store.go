@@ -64,8 +64,8 @@ func Schema(dialect string) (string, error) {
 	return text, nil
 }
 
-// save writes a response in the transaction of ctx. It replaces one whose claim was forgotten.
-func (s *Store) save(ctx context.Context, c inbox.Claim, r *response) error {
+// upsert returns the statement that writes a response. It replaces one whose claim was forgotten.
+func (s *Store) upsert(c inbox.Claim, r *response) (statement string, args []any) {
 	replace := "ON CONFLICT (message_key, consumer) DO UPDATE SET fingerprint = excluded.fingerprint, " +
 		"status = excluded.status, header = excluded.header, body = excluded.body, stored_at = excluded.stored_at"
 	if s.db.MySQL() {
@@ -73,9 +73,31 @@ func (s *Store) save(ctx context.Context, c inbox.Claim, r *response) error {
 			"status = VALUES(status), header = VALUES(header), body = VALUES(body), stored_at = VALUES(stored_at)"
 	}
 
-	text, args := s.db.Compose("INSERT INTO "+s.table+" (message_key, consumer, fingerprint, status, header, body, stored_at) "+
-		"VALUES (?, ?, ?, ?, ?, ?, now()) "+replace,
-		sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint, r.status, r.edits.encode(), r.body)
+	statement = "INSERT INTO " + s.table + " (message_key, consumer, fingerprint, status, header, body, stored_at) " +
+		"VALUES (?, ?, ?, ?, ?, ?, now()) " + replace
+	return statement, []any{
+		sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint, r.status, r.edits.encode(), r.body,
+	}
+}
+
+// saveAlone writes a response in a transaction of its own.
+func (s *Store) saveAlone(ctx context.Context, c inbox.Claim, r *response) error {
+	statement, args := s.upsert(c, r)
+	err := s.db.Write(ctx, func(q *sqldb.Tx) error {
+		q.Exec(statement, args...)
+		return q.Err
+	})
+	if err != nil {
+		return fmt.Errorf("store the response: %w", err)
+	}
+
+	return nil
+}
+
+// save writes a response in the transaction of ctx.
+func (s *Store) save(ctx context.Context, c inbox.Claim, r *response) error {
+	statement, args := s.upsert(c, r)
+	text, args := s.db.Compose(statement, args...)
 
 	tx := txn.From(ctx)
 	w := txn.Pending{SQL: text, Args: args, Explain: func(err error) error { return fmt.Errorf("store the response: %w", err) }}

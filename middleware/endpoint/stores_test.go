@@ -29,6 +29,8 @@ func TestOnEveryStore(t *testing.T) {
 		"errors and panics free the key":             errorsFreeTheKey,
 		"a kept refusal commits":                     keptRefusal,
 		"a request that ends rolls back":             requestEnds,
+		"redirect":                                   redirectIsFollowed,
+		"abandoned":                                  abandonedRequestCommits,
 		"a deadlock behind a status is retried":      deadlockIsRetried,
 		"a violated constraint is the handler's":     constraintViolation,
 		"the handler's locks wait longer":            handlerLocksWait,
@@ -176,6 +178,47 @@ func keptRefusal(t *testing.T, r *rig) {
 	r.has(1, 1)
 }
 
+func redirectIsFollowed(t *testing.T, r *rig) {
+	mux := http.NewServeMux()
+	mux.Handle("POST /orders/", r.shop())
+	mux.Handle("POST /v1/orders", http.RedirectHandler("/orders", http.StatusPermanentRedirect))
+	h := r.middleware(endpoint.Config{})(mux)
+	post := func(path, body string) *httptest.ResponseRecorder {
+		req := request("k", body)
+		req.URL.Path, req.RequestURI = path, path
+		return send(h, req)
+	}
+
+	for _, replayed := range []bool{false, true} {
+		want(t, post("/v1/orders", "{}"), 308, "", false)
+		want(t, post("/orders", "{}"), 307, "", false)
+		want(t, post("/orders/", "{}"), 201, "1 alice {}", replayed)
+	}
+	wantProblem(t, post("/orders", "[]"), 422)
+	wantProblem(t, post("/orders/2", "{}"), 422)
+	if r.runs.Load() != 1 {
+		t.Errorf("the handler ran %d times", r.runs.Load())
+	}
+
+	h = r.shop() // a deploy has removed the redirect
+	wantProblem(t, post("/orders", "{}"), 422)
+	if n := testkit.Count(t, r.pool, "SELECT count(*) FROM effects"); n != 1 {
+		t.Errorf("%d effects", n)
+	}
+}
+
+func abandonedRequestCommits(t *testing.T, r *rig) {
+	ctx, leave := context.WithCancel(t.Context())
+	h := r.serve(endpoint.Config{FinishWithin: time.Hour}, func(w http.ResponseWriter, req *http.Request) {
+		leave()
+		testkit.Must(t, r.joined(req.Context(), "INSERT INTO effects VALUES ('desk')"))
+		r.created(w, req)
+	})
+	send(h, request("k", "{}").WithContext(ctx))
+	want(t, send(h, request("k", "\ufeff{}")), 201, "1 alice {}", true) // which only the content print recognises
+	r.has(2, 1)
+}
+
 func requestEnds(t *testing.T, r *rig) {
 	ctx, cancel := context.WithCancel(t.Context())
 	h := r.serve(endpoint.Config{}, func(w http.ResponseWriter, req *http.Request) {
@@ -188,6 +231,7 @@ func requestEnds(t *testing.T, r *rig) {
 	ctx, cancel = context.WithCancel(t.Context())
 	h = r.serve(endpoint.Config{}, func(http.ResponseWriter, *http.Request) { cancel() }) // it does not wait
 	wantProblem(t, send(h, request("k", "{}").WithContext(ctx)), 503)
+	r.logged("set FinishWithin")
 	r.has(0, 0)
 }
 

@@ -26,5 +26,6 @@ func TestAnUnknownCommitOfTheLastAttemptIsNoSuccess(t *testing.T) {
 		return errors.Join(faultdb.ErrLost, tx.Rollback())
 	}})
 	wantProblem(t, send(shop, req.WithContext(ctx)), http.StatusServiceUnavailable)
+	r.failed("lost")
 	r.has(0, 0)
 }

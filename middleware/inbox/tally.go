@@ -18,7 +18,7 @@ func (r *run) count(out Outcome, err error) {
 		t.Count(history.Counts{Processed: 1})
 	case out == Duplicate:
 		t.Count(history.Counts{Duplicate: 1})
-	case t.Settled.Load():
+	case t.Settled.Load(): // by a retry policy, or by package endpoint
 	case out == Unclaimed:
 		t.Count(history.Counts{Processed: 1})
 	case r.isFailure(out, err):
@@ -26,7 +26,7 @@ func (r *run) count(out Outcome, err error) {
 	}
 }
 
-// isFailure is false for a wait, a rollback by the database, a pause, a shutdown, and an HTTP client that reuses a key.
+// isFailure is false for a wait, a rollback by the database, a pause, a shutdown, and a job that reuses a key.
 func (r *run) isFailure(out Outcome, err error) bool {
 	if out == Conflict {
 		return !r.request

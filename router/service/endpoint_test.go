@@ -64,6 +64,21 @@ func TestEndpointCommitsItsEventsWithTheResponse(t *testing.T) {
 	}
 }
 
+func TestAnEndpointTakesTheKeyRuleOfATopic(t *testing.T) {
+	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", Logger: new(testkit.Log).Logger()})
+	c := asAlice
+	c.KeyFunc = placed.KeyBy("order", func(o Order) string { return o.ID })
+	h := app.Idempotent(c)(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+
+	for _, step := range [][2]string{{`{"id":"7"}`, "200 "}, {`{"id":"7"}`, "200 true"}, {`{"id":`, "400 "}} {
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", strings.NewReader(step[0])))
+		if got := fmt.Sprint(w.Code, " ", w.Header().Get("Idempotent-Replayed")); got != step[1] {
+			t.Errorf("%s: got %q, want %q", step[0], got, step[1])
+		}
+	}
+}
+
 func TestServiceWithOnlyEndpointsPurges(t *testing.T) {
 	db, log, purged := sqlite(t), &testkit.Log{Level: slog.LevelWarn}, make(chan error, 1)
 	app := open(t, db, service.InProcess, service.Config{
