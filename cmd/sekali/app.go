@@ -154,7 +154,7 @@ func (a *app) begin(c *cobra.Command, operands []string) error {
 		}
 	}
 	a.out, a.started = report.New(a.stdout, a.flags.json), true
-	a.out.Scope = a.scope()
+	a.out.Scope, a.out.Whole = a.scope(), !a.onTerminal()
 	a.nameSystem(c)
 	a.tolerant = slices.Contains(tolerantCommands, pathOf(c))
 	return nil

@@ -144,7 +144,7 @@ It never changes anything.`,
 		}
 		for _, call := range a.describeCalls(c.Context(), uncertain...) {
 			callRow(table, call, call.Call, call.In)
-			table.Notef("%s", report.Short(string(call.Excerpt), report.Width-2))
+			table.Notef("%s", a.out.Short(string(call.Excerpt), report.Width-2))
 		}
 		if rows > 0 || len(s.unread) == 0 {
 			table.End("No call is " + state + ".")

@@ -139,7 +139,7 @@ show". It never changes anything.`,
 		for _, action := range actions {
 			shown := action.Action
 			shown.Action += inTable(action.In)
-			actionRow(table, action, shown)
+			a.actionRow(table, action, shown)
 		}
 		if len(actions) > 0 || len(unread) == 0 {
 			table.End("No operator has changed anything yet.")
@@ -151,9 +151,9 @@ show". It never changes anything.`,
 
 func (a *app) actions() *report.Table { return a.out.Table("AT", "WHO", "ACTION", "CONSUMER") }
 
-func actionRow(table *report.Table, object any, action inbox.Action) {
+func (a *app) actionRow(table *report.Table, object any, action inbox.Action) {
 	table.Row(object, action.At, action.Who, action.Action, action.Consumer)
-	what := strings.TrimSpace(action.Key + " " + report.Short(action.Detail, 200))
+	what := strings.TrimSpace(action.Key + " " + a.out.Short(action.Detail, 200))
 	if what != "" {
 		what = " (" + what + ")"
 	}

@@ -104,7 +104,7 @@ func (a *app) inboxAudit() *cobra.Command {
 				return o.source.Explain(err)
 			}
 			for _, action := range actions {
-				actionRow(table, struct {
+				a.actionRow(table, struct {
 					inbox.Action
 					Inbox string `json:"inbox"`
 					Act   string `json:"act"`

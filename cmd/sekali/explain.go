@@ -227,7 +227,7 @@ func (a *app) explainActions(all []inbox.Action) {
 	a.out.Linef("\nChanges by operators")
 	table := a.actions()
 	for _, action := range all {
-		actionRow(table, explained{Kind: "action", Action: &action}, action)
+		a.actionRow(table, explained{Kind: "action", Action: &action}, action)
 	}
 	table.End("")
 }
@@ -239,7 +239,7 @@ func (a *app) explainLetters(ctx context.Context, sys *system.System, all []trac
 		}
 		a.out.Object(explained{Kind: "letter", Letter: new(a.letterOut(l.Judged, l.In)), In: l.In}, func() {
 			a.out.Wrap(system.Ref(l.In, l.ID)+"  ", report.PrintableText(advice.Textf("%s, died in %s: %s",
-				l.State, l.Queue, advice.Read(report.Short(l.Error, 200)))))
+				l.State, l.Queue, a.shortError(l.Error))))
 			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != nil {
 				a.out.Wrap("   ", report.PrintableText(text))
 			}

@@ -305,3 +305,13 @@ func TestAQueueThatReplacesAnotherSkipsWhatWasProcessed(t *testing.T) {
 		t.Errorf("order-1 ran %d times", n)
 	}
 }
+
+func TestOnlyATerminalGetsCutNames(t *testing.T) {
+	t.Parallel()
+	s, name := newShop(t, places[0]), strings.Repeat("courier.", 8)+"book"
+	s.register(name)
+	s.call("inbox", "stats").wants(exitDone, name)
+
+	s.terminal = true
+	s.call("inbox", "stats").wants(exitDone, "…")
+}

@@ -79,7 +79,20 @@ func cause(reason dlq.Reason, text string) advice.Text {
 	if text == "" {
 		return advice.Prose(string(reason))
 	}
-	return advice.Textf("%s: %s", reason, advice.Read(report.Short(text, 200)))
+	return advice.Textf("%s: %s", reason, advice.Read(text))
+}
+
+// shownError is how many runes of an error a list shows on a terminal.
+const shownError = 200
+
+// shortError returns a stored error for a list.
+func (a *app) shortError(text string) advice.Text {
+	return a.out.ShortText(advice.Read(text), shownError)
+}
+
+// shortCause returns the cause of a death for a list.
+func (a *app) shortCause(reason dlq.Reason, text string) advice.Text {
+	return cause(reason, a.shortError(text).String())
 }
 
 // none prints that no letter was found. A name that does not exist is an error, or a typing mistake would
@@ -131,7 +144,7 @@ It never changes a letter.`,
 		table := a.out.Table("KIND", "LETTERS", "QUEUE", "SINCE", "NEWEST")
 		for _, k := range kinds {
 			table.Row(k, k.ID, k.Count, queues.Label(k.Queue, k.Broker), k.Since, idCell(k.In, k.Example))
-			table.Notef("%s", cause(k.Reason, k.Shape))
+			table.Notef("%s", a.shortCause(k.Reason, k.Shape))
 		}
 		if len(kinds) > 0 {
 			table.End("")
@@ -329,7 +342,7 @@ func (a *app) listRow(
 	if letter.Redrives > 0 {
 		back = " (sent again " + plural(letter.Redrives, "time") + ")"
 	}
-	table.Notef("%s%s", cause(letter.Reason, letter.Error), back)
+	table.Notef("%s%s", a.shortCause(letter.Reason, letter.Error), back)
 	if out.bodyOut != nil {
 		table.Notef("%s", report.Short(cmp.Or(out.Text, hex.EncodeToString(out.Bytes), "(empty)"), shown))
 	}

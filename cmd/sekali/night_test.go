@@ -298,6 +298,7 @@ func TestTablesFitIntoASmallTerminal(t *testing.T) {
 	d.call("dlq", "discard", "1", "--why", "test").wants(exitDone)
 	d.fix()
 	d.call("dlq", "redrive", "--queue", d.queue, "--why", "fixed").wants(exitDone)
+	d.terminal = true
 	for _, args := range []string{"status", "dlq kinds --state all", "dlq list --state all", "dlq runs", "dlq show 1", "actions", "inbox stats"} {
 		for line := range strings.Lines(d.call(strings.Fields(args)...).out) {
 			if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 80 {

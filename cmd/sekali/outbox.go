@@ -185,8 +185,9 @@ It never changes or sends a message.`,
 				if rows == 0 {
 					a.out.Linef("ID      SINCE                 EVENT ID")
 				}
-				a.out.Linef("%-6s  %s  %s", system.Ref(out.In, out.ID), report.Time(out.RefusedAt), report.Short(report.Printable(out.EventID), 50))
-				a.out.Linef("        %s", advice.Read(report.Short(out.cause(), 72)))
+				a.out.Linef("%-6s  %s  %s", system.Ref(out.In, out.ID), report.Time(out.RefusedAt),
+					a.out.Short(report.Printable(out.EventID), 50))
+				a.out.Linef("        %s", a.out.ShortText(advice.Read(out.cause()), 72))
 			})
 			rows++
 		}

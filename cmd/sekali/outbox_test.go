@@ -84,12 +84,14 @@ func TestMessagesThatTheBrokerRefused(t *testing.T) {
 		d.call("outbox", "list").wants(exitDone, "Waiting to be sent: 4 messages, the oldest since 20")
 		d.refused(4)
 
+		d.terminal = true
 		r := d.call("outbox", "list").wants(exitDone, long, "orders.shipped: no queue is bound for it", "Waiting to be sent: none")
 		for line := range strings.Lines(r.both) {
 			if utf8.RuneCountInString(line) > 81 {
 				t.Errorf("a line is longer than a terminal: %s", line)
 			}
 		}
+		d.terminal = false
 		d.call("outbox", "list", "--topic", "mails").wants(exitDone, "mails: no queue")
 		d.call("outbox", "list", "--limit", "1").wants(exitDone, "--limit 0 lists all")
 		ids := d.aside()

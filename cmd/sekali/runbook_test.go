@@ -44,7 +44,7 @@ func TestTheRunbookIsTrue(t *testing.T) {
 			if d == nil {
 				t.Log(heading)
 				d = newDesk(t, places[0])
-				d.env = append(d.env, "SEKALI_MANAGEMENT_URL=")
+				d.env, d.terminal = append(d.env, "SEKALI_MANAGEMENT_URL="), true
 				setup, ok := situations[heading]
 				if !ok {
 					t.Fatalf("no situation for %q", heading)

@@ -179,7 +179,7 @@ func (a *app) history(events []dlq.Event) {
 	table := a.out.Table("AT", "WHAT", "STATE", "WHO")
 	for _, e := range events {
 		table.Row(e, e.At, e.What, e.State, e.Who)
-		texts := []advice.Text{advice.Prose(e.Run), advice.Prose(e.Why), advice.Read(report.Short(e.Text, 200))}
+		texts := []advice.Text{advice.Prose(e.Run), advice.Prose(e.Why), a.shortError(e.Text)}
 		table.Notef("%s", advice.Join(slices.DeleteFunc(texts, func(t advice.Text) bool { return t == nil }), ": "))
 	}
 	table.End("nothing")

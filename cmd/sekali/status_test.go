@@ -27,6 +27,7 @@ func TestStatusHasTheFactsOfTheOverviewIn80Columns(t *testing.T) {
 	s.did(0, history.Counts{Processed: 6000, Duplicate: 3, Failed: 20, FirstFailed: 20})
 	s.fill("$Q.retry.1h", 20)
 
+	s.terminal = true
 	r := s.run("status").wants(exitDone, "Service sekali (inbox stock)", long+"east running 0 0 0 0 0 0", long+"west running",
 		s.name("$Q running 0 20 0"), "Failed, tried again later: 20 messages, since 20", "Error (20 times): no such item")
 	for line := range strings.Lines(r.out) {

@@ -74,10 +74,10 @@ func (c Command) String() string { return c.Advice().String() }
 // Format implements fmt.Formatter, see Text.Format.
 func (c Command) Format(f fmt.State, verb rune) { c.Advice().Format(f, verb) }
 
-// words renders the command in the pieces between which a line may end. The first piece reaches to the last flag or
-// quoted word: a shell would run each line, and the first one could lack a filter.
-func (c Command) words(s Scope) []string {
-	words, whole := []string{"sekali"}, 1
+// render returns the command as one line. A shell would run each part of a wrapped command, and the first part could
+// lack a filter.
+func (c Command) render(s Scope) string {
+	words := []string{"sekali"}
 	if s.Config != "" {
 		words = append(words, "--config", shell.Word(s.Config))
 	}
@@ -87,9 +87,6 @@ func (c Command) words(s Scope) []string {
 	if c.inbox != "" || s.Inbox != "" && !slices.Contains(forAllInboxes, c.path[0]) {
 		words = append(words, "--in", cmp.Or(c.inbox, shell.Word(s.Inbox)))
 	}
-	if s.Config != "" || s.System != "" {
-		whole = len(words) + 1
-	}
 
 	if slices.ContainsFunc(c.operands, func(word string) bool { return strings.HasPrefix(word, "'-") }) {
 		words = slices.Concat(words, c.path, c.flags, []string{"--"}, c.operands)
@@ -97,10 +94,5 @@ func (c Command) words(s Scope) []string {
 		words = slices.Concat(words, c.path, c.operands, c.flags)
 	}
 
-	for i, word := range words {
-		if strings.HasPrefix(word, "--") || strings.HasPrefix(word, "'") || word == "..." {
-			whole = max(whole, i+1)
-		}
-	}
-	return slices.Replace(words, 0, whole, strings.Join(words[:whole], " "))
+	return strings.Join(words, " ")
 }

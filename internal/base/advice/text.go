@@ -133,12 +133,24 @@ func (t Text) Lines() []Text {
 	return lines
 }
 
-// Short cuts a text that has more runes than this without a Scope. What is left of a command still gets its Scope.
-func (t Text) Short(runes int) Text {
-	if all := []rune(t.String()); len(all) > runes {
-		return Read(string(all[:runes-1]) + "…")
+// Short cuts a text that has more runes than this without a Scope. A command that begins before the cut stays whole.
+func (t Text) Short(runes int) (short Text) {
+	if len([]rune(t.String())) <= runes {
+		return t
 	}
-	return t
+
+	left := runes - 1
+	for i, p := range t {
+		all := []rune(Text{p}.String())
+		switch {
+		case left <= 0 && i > 0 && t[i-1].command != nil:
+			return short.add(part{prose: " …"})
+		case len(all) >= left && p.command == nil:
+			return short.add(part{prose: string(all[:left]) + "…"})
+		}
+		short, left = short.add(p), left-len(all)
+	}
+	return short
 }
 
 // EndsSentence reports whether the text ends with a full stop, or with the dots of Command.Why.
@@ -154,10 +166,7 @@ func (t Text) Words(s Scope) []string {
 	for _, p := range t {
 		words := strings.Split(p.prose, " ")
 		if p.command != nil {
-			words = p.command.words(s)
-		}
-		if s == (Scope{}) && all[len(all)-1] == `"` { // a quotation, as in help texts, wraps like prose
-			words = strings.Split(strings.Join(words, " "), " ")
+			words = []string{p.command.render(s)}
 		}
 		all[len(all)-1] += words[0]
 		all = append(all, words[1:]...)

@@ -20,6 +20,8 @@ import (
 type Printer struct {
 	// Scope is added to the commands in texts for people.
 	Scope advice.Scope
+	// Whole keeps cells and texts from being cut, for a pipe or a file.
+	Whole bool
 
 	w    io.Writer
 	json bool
@@ -105,11 +107,27 @@ func (p *Printer) Fields(pairs ...any) {
 	}
 }
 
+// Short cuts a text for a terminal.
+func (p *Printer) Short(text string, runes int) string {
+	if p.Whole {
+		return text
+	}
+	return Short(text, runes)
+}
+
+// ShortText is Short for advice.
+func (p *Printer) ShortText(text advice.Text, runes int) advice.Text {
+	if p.Whole {
+		return text
+	}
+	return text.Short(runes)
+}
+
 // Width is how many columns a table may have: that of a small terminal.
 const Width = 80
 
 // Table prints rows as they come: JSON at once, lines for people in portions. Lines are at most
-// Width wide.
+// Width wide, unless the Printer is Whole.
 type Table struct {
 	// WholeNames keeps the first cells from being cut. One that does not fit gets a line of its own.
 	WholeNames bool
@@ -209,7 +227,7 @@ func (t *Table) flush() {
 	for _, w := range widths {
 		total += w + 2
 	}
-	for ; total > Width; total-- {
+	for ; total > Width && !t.p.Whole; total-- {
 		widest := -1
 		for i, w := range widths {
 			if w > least[i] && (widest < 0 || w > widths[widest] && !t.WholeNames) {
