@@ -34,6 +34,8 @@ type Kind struct {
 	Last  time.Time `json:"last"`
 	// Example is the ID of the newest letter.
 	Example int64 `json:"example"`
+	// Error is the whole error of the newest letter, without secrets.
+	Error string `json:"error,omitempty"`
 
 	virtualHost string
 	amqp        bool
@@ -67,7 +69,7 @@ func (l *Letters) Kinds(ctx context.Context, f Filter) (kinds []Kind, err error)
 			var k Kind
 			var text, key string
 			scan(&k.ID, &k.Queue, &k.virtualHost, &k.amqp, &k.Reason, &k.Shape, &k.Count, sqldb.Micros{Into: &k.Since}, sqldb.Micros{Into: &k.Last}, &k.Example, &text, &key)
-			_, k.Shape = masked(text, k.Shape, key)
+			k.Error, k.Shape = masked(text, k.Shape, key)
 			if !k.amqp {
 				k.Broker = k.virtualHost
 			}
@@ -92,7 +94,7 @@ func (k *Kind) add(more Kind) {
 		k.Since = more.Since
 	}
 	if more.Last.After(k.Last) {
-		k.Last, k.Example = more.Last, more.Example
+		k.Last, k.Example, k.Error = more.Last, more.Example, more.Error
 	}
 }
 

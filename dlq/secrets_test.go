@@ -20,7 +20,7 @@ func TestALetterOfAnOlderReleaseIsReadMaskedAndKeepsItsKindAndHeaders(t *testing
 		kinds, err := r.letters.Kinds(r.Context(), only)
 		r.must(err)
 		read := r.get(l.ID)
-		if text := fmt.Sprint(l.Error, read.Error, read.Shape, kinds[0].Shape); strings.Contains(text, "hush") {
+		if text := fmt.Sprint(l.Error, read.Error, read.Shape, kinds[0].Shape, kinds[0].Error); strings.Contains(text, "hush") {
 			r.Error(text)
 		}
 		for text, want := range map[string]int{"hush": 0, "db.test": 1} {

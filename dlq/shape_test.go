@@ -30,6 +30,10 @@ func TestDataIsNoPartOfAKindButCausesAre(t *testing.T) {
 		t.Errorf("%d kinds, want %d", len(kinds), len(formats))
 	}
 	for _, k := range kinds {
+		newest, err := r.letters.Get(t.Context(), k.Example)
+		if r.must(err); k.Error != newest.Error {
+			t.Errorf("the example is %q, want %q", k.Error, newest.Error)
+		}
 		if k.Count != 3 {
 			t.Errorf("%s has %d letters, want 3", k.Shape, k.Count)
 		}

@@ -174,7 +174,7 @@ func (a *app) namesIn(ctx context.Context, dsn, what string) (all []string) {
 		if what == "queue" {
 			all = append(all, k.Queue)
 		} else {
-			all = append(all, k.ID+"\t"+report.Printable(k.Queue+": "+report.Short(secret.Mask(k.Shape), 50)))
+			all = append(all, k.ID+"\t"+report.Printable(k.Queue+": "+report.Short(secret.Mask(k.Error), 50)))
 		}
 	}
 

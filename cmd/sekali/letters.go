@@ -135,7 +135,7 @@ func (a *app) dlqKinds() *cobra.Command {
 		Long: `Groups the letters that need an operator by the queue they died in, the reason, and
 the error without ids and numbers. The largest group comes first. Use KIND with
 --kind of list, redrive, park and discard. SINCE is the first failure, and NEWEST is
-the id of the newest letter.
+the id of the newest letter, whose error is shown.
 
 It never changes a letter.`,
 		Example: "  sekali dlq kinds\n  sekali dlq kinds --queue orders.stock --max-age 24h",
@@ -144,7 +144,7 @@ It never changes a letter.`,
 		table := a.out.Table("KIND", "LETTERS", "QUEUE", "SINCE", "NEWEST")
 		for _, k := range kinds {
 			table.Row(k, k.ID, k.Count, queues.Label(k.Queue, k.Broker), k.Since, idCell(k.In, k.Example))
-			table.Notef("%s", a.shortCause(k.Reason, k.Shape))
+			table.Notef("%s", a.shortCause(k.Reason, k.Error))
 		}
 		if len(kinds) > 0 {
 			table.End("")

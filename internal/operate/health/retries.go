@@ -110,10 +110,15 @@ func addRetry(r *queues.Retries, metadata string, failed time.Time) {
 		r.Since = first
 	}
 
-	text := errorkind.Error(secret.Mask(stored.Get(wire.HeaderLastError)), stored.Get(outboxrow.RetryKey))
+	example := secret.Mask(stored.Get(wire.HeaderLastError))
+	if example == "" { // the row must not outnumber the rows that name a cause
+		return
+	}
+
+	text := errorkind.Error(example, stored.Get(outboxrow.RetryKey))
 	i := slices.IndexFunc(r.Errors, func(f history.Failure) bool { return f.Text == text })
 	if i < 0 {
-		i, r.Errors = len(r.Errors), append(r.Errors, history.Failure{Text: text, First: first})
+		i, r.Errors = len(r.Errors), append(r.Errors, history.Failure{Text: text, Example: example, First: first})
 	}
 
 	f := &r.Errors[i]

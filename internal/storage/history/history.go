@@ -2,7 +2,11 @@
 // stalls. The heartbeat of each process writes them to the inbox's database. No message waits for that.
 package history
 
-import "time"
+import (
+	"cmp"
+	"strings"
+	"time"
+)
 
 // Counts of one consumer, over all of its instances.
 type Counts struct {
@@ -36,11 +40,19 @@ type Bucket struct {
 type Failure struct {
 	// Text is the shape: the error without secrets, numbers, IDs and quoted values.
 	Text string `json:"text"`
+	// Example is one of the errors, if it says more than Text. The history keeps only its codes, see
+	// errorkind.WithCodes. A retry in an outbox has the whole error.
+	Example string `json:"example,omitempty"`
 	// Cause is a word of inbox.Event.Cause, such as "handler".
 	Cause string    `json:"cause"`
 	Count int64     `json:"count"`
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
+}
+
+// Shown returns the text for operators. It is never empty.
+func (f Failure) Shown() string {
+	return cmp.Or(f.Example, strings.TrimSpace(f.Text), "no error text was recorded, see the service's log")
 }
 
 // Consumer is the history of one consumer.

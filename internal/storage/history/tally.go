@@ -41,8 +41,8 @@ func (t *Tally) Count(c Counts) {
 	}
 }
 
-// Fail counts a failed attempt of the message with this key, which may be its first. Only the shape of its error is
-// kept: an erase could not find a customer's data here.
+// Fail counts a failed attempt of the message with this key, which may be its first. Only the shape and the codes of its
+// error are kept: an erase could not find a customer's data here.
 func (t *Tally) Fail(key string, first bool, cause string, err error) {
 	if e, ok := err.(*driver.Error); ok && e.Err != nil { //nolint:errorlint // only the outermost repeats the claim
 		err = e.Err
@@ -51,10 +51,12 @@ func (t *Tally) Fail(key string, first bool, cause string, err error) {
 	if len(text) > maxRead {
 		text = text[:maxRead] + `"` // a quoted value stays one
 	}
-	text, now := errorkind.Error(text, key), time.Now()
+	now := time.Now()
+	f := Failure{Cause: cause, Count: 1, First: now, Last: now}
+	f.Text, f.Example = errorkind.Error(text, key), errorkind.WithCodes(text, key)
 
 	t.mu.Lock()
-	t.errors = addFailure(t.errors, Failure{Text: text, Cause: cause, Count: 1, First: now, Last: now})
+	t.errors = addFailure(t.errors, f)
 	t.mu.Unlock()
 
 	c := Counts{Failed: 1}

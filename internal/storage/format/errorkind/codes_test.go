@@ -1,0 +1,22 @@
+package errorkind
+
+import "testing"
+
+func TestCodesStayAndDataGoes(t *testing.T) {
+	for _, c := range [][2]string{
+		{"order 4711: 503 Service Unavailable", "order #: 503 Service Unavailable"},
+		{"Error 1213 (40001): Deadlock", "Error 1213 (40001): Deadlock"},
+		{`no "Ada" (SQLSTATE 40P01)`, `no "#" (SQLSTATE 40P01)`},
+		{`Post "http://10.0.0.7:8080/users/ada": EOF`, `Post "http://10.0.0.7:8080/#": EOF`},
+		{"dial tcp 203.0.113.9:443: refused", "dial tcp #:443: refused"},
+		{"ada@example.com: status code: 429", "#: status code: 429"},
+		{"run sekali calls resolve 17", "run sekali calls resolve 17"},
+		{`note "Ada has status 404 now"`, `note "#"`},
+		{"status 404@example.com, status 404-555-1234, status 404.50, code 1234", ""},
+		{"key ada status 410 failed", ""},
+	} {
+		if got := WithCodes(c[0], "ada status 410"); got != c[1] {
+			t.Errorf("%s: got %q, want %q", c[0], got, c[1])
+		}
+	}
+}
