@@ -222,3 +222,13 @@ func TestALoggerMasksEveryPartOfALine(t *testing.T) {
 		t.Error("a logger masks twice")
 	}
 }
+
+func TestTheNameOfASharedQueueIsNoSecret(t *testing.T) {
+	for _, want := range []string{
+		"collect 'ActiveMQ.DLQ?from=orders'", "DLQ?from=orders&sig=xxxxx", "GET /pay?from=xxxxx", "http://a:1?from=xxxxx",
+	} {
+		if got := Mask(strings.ReplaceAll(want, Masked, "s3cr3t")); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -76,7 +76,9 @@ func (f *finder) parameters() {
 		name := i + 1
 		switch c := f.text[i]; {
 		case c == '?' && (isName(f.at(i-1)) || f.at(i-1) == '/'):
-			inQuery = true
+			if inQuery = true; f.isSharedQueue(i) {
+				continue
+			}
 		case c == '&' && inQuery:
 		case c == '\\' && inQuery && strings.HasPrefix(f.text[name:], ampersand):
 			name += len(ampersand)
@@ -89,6 +91,11 @@ func (f *finder) parameters() {
 			i = end - 1
 		}
 	}
+}
+
+// isSharedQueue reports whether the ? at i is in a name such as ActiveMQ.DLQ?from=orders, and not behind a path.
+func (f *finder) isSharedQueue(i int) bool {
+	return strings.HasPrefix(f.text[i:], "?from=") && f.at(f.back(i, isName)-1) != '/'
 }
 
 // ampersand is how JSON writes one, after a backslash.
