@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -224,13 +225,20 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 	if err != nil {
 		return o.source.Explain(err)
 	}
+	setbacks, err := history.SetbacksOf(o.table)(ctx)
+	if err != nil {
+		return o.source.Explain(err)
+	}
+	why := health.OutboxHealth{Unrouted: unrouted, Setbacks: setbacks}.Cause()
+
 	a.out.Object(struct {
-		Waiting  int64     `json:"waiting"`
-		Oldest   time.Time `json:"oldest,omitzero"`
-		Relay    string    `json:"relay"`
-		Unrouted []string  `json:"unrouted,omitempty"`
-		In       string    `json:"in,omitempty"`
-	}{n, oldest, target, unrouted, o.label}, func() {
+		Waiting  int64             `json:"waiting"`
+		Oldest   time.Time         `json:"oldest,omitzero"`
+		Relay    string            `json:"relay"`
+		Unrouted []string          `json:"unrouted,omitempty"`
+		Setbacks []history.Setback `json:"setbacks,omitempty"`
+		In       string            `json:"in,omitempty"`
+	}{n, oldest, target, unrouted, setbacks, o.label}, func() {
 		a.out.Linef("")
 		if n == 0 {
 			a.out.Linef("Waiting to be sent%s: none.", inTable(o.label))
@@ -243,10 +251,12 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 				a.forInbox(o.label, advice.OutboxRelay))
 		case n == 0:
 			a.out.Linef("A relay runs. It sends to %s.", report.Printable(target))
-		case len(unrouted) > 0:
-			a.out.Linef("A relay runs. It sends to %s.\nBut %s.", report.Printable(target), health.UnroutedText(unrouted))
+		case why != "":
+			a.out.Linef("A relay runs. It sends to %s.", report.Printable(target))
+			a.out.Linef("It cannot send: %s", report.PrintableText(advice.Read(why)))
 		default:
-			a.out.Linef("A relay runs. It sends to %s.\nIf the messages stay, its log says why.", report.Printable(target))
+			a.out.Linef("A relay runs. It sends to %s.\nIt reports no error. If the messages stay, see %s",
+				report.Printable(target), advice.Status)
 		}
 	})
 	return nil

@@ -181,3 +181,12 @@ func TestADatabaseWithoutOutbox(t *testing.T) {
 		s.call("outbox", "retry", "1").sentence(exitFailed, "there is no table sekali_outbox in", `run "sekali outbox migrate"`)
 	})
 }
+
+func TestOutboxListSaysWhyTheRelayCannotSend(t *testing.T) {
+	t.Parallel()
+	s := &situation{desk: newDesk(t, places[0])}
+	s.call("outbox", "migrate").wants(exitDone)
+	s.write("shipped", "a")
+	s.relayFails("the queue is full")
+	s.call("outbox", "list").wants(exitDone, `topic "shipped": the queue is full`)
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
@@ -75,6 +76,12 @@ func (p prober) refusal(ctx context.Context) error {
 		err = p.outbox.db.Rehearse(ctx, func(q *sqldb.Tx) {
 			q.Exec("INSERT INTO "+table.Name+" ("+table.Inserted+") VALUES ("+values+")", sample.values()...)
 		})
+	}
+	if sqldb.HasCode(err, "23505") && strings.Contains(err.Error(), table.Name+"_pkey") { // the database chose the ID
+		return &sqldb.UnwritableError{Err: fmt.Errorf(
+			"the sequence of table %[1]s is behind its rows, as after logical replication: "+
+				"run SELECT setval(pg_get_serial_sequence('%[1]s', 'id'), max(id)) FROM %[1]s, "+
+				"and check the sequences of the other tables", p.outbox.db.Schema+table.Name)}
 	}
 	if err != nil {
 		p.outbox.config.Logger.DebugContext(ctx, "outbox: a sample row was refused", "table", table.Name, "err", err)

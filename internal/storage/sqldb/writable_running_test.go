@@ -30,6 +30,7 @@ func TestTableBecomesUnwritable(t *testing.T) {
 		r.badMessageFails(out)
 		r.publishersWait(out)
 		r.timersWait(out)
+		r.sequenceIsBehind(out)
 		r.repairBeforeProbe(out)
 		r.callKeepsItsAnswer()
 		r.lettersStayInTheirQueue()
@@ -113,6 +114,25 @@ func (r rig) timersWait(out *outbox.Outbox) {
 	if _, err := out.Delay(r.Context(), retry, time.Second); err == nil || !strings.Contains(err.Error(), "accepts no write") {
 		r.Errorf("a delayed retry would not wait: %v", err)
 	}
+}
+
+// sequenceIsBehind also runs the statement that the error recommends.
+func (r rig) sequenceIsBehind(out *outbox.Outbox) {
+	if r.kind != "pgx" && r.kind != "lib/pq" {
+		return
+	}
+
+	publish := publishing(out, "paid")
+	const columns = "event_id, topic, uuid, metadata, payload"
+	r.exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+" FROM sekali_outbox, generate_series(1, 100)",
+		"SELECT setval('sekali_outbox_id_seq', max(id) - 100) FROM sekali_outbox")
+
+	err := r.do("behind", publish)
+	r.wantConfigError(err, "is behind its rows")
+	_, fix, _ := strings.Cut(err.Error(), ": run ")
+	fix, _, _ = strings.Cut(fix, ", and check")
+	r.text(fix)
+	r.must(r.do("behind", publish))
 }
 
 // repairBeforeProbe checks that the last write which a broken table refuses is not blamed on its message.
