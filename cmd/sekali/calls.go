@@ -107,7 +107,7 @@ marks the calls whose requests a restore may have lost.
 
 It never changes anything.`,
 		Example: "  sekali calls list\n  sekali calls list --state open",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	c.Flags().IntVar(&limit, "limit", limit, "at most this number; 0 means no limit")
 	c.Flags().StringVar(&state, "state", state, "calls in this `state`: uncertain, open, made, done, or all")

@@ -32,7 +32,7 @@ It exits with status 3 if something can lose messages or process them twice. Eac
 one sentence with the fix. It never changes anything, and takes no message.`,
 		Example: `  sekali inbox check
   sekali inbox check --amqp amqp://rabbit/ --management http://rabbit:15672`,
-		Args: cobra.NoArgs,
+		Args: noOperands,
 	}
 	c.Flags().StringVar(&management, "management", "", "`URL` of RabbitMQ's management API ($SEKALI_MANAGEMENT_URL)")
 	c.Flags().BoolVar(&allowLoss, "allow-loss-on-crash", false, "accept a database that reports that it can lose commits in a crash")

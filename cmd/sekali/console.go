@@ -43,7 +43,7 @@ Any client at a --trusted-proxy address can claim any name.
 A redrive that was begun in the console pauses when the console ends, and never loses or doubles a letter.`,
 		Example: "  sekali console\n  sekali console --listen 127.0.0.1:8080 --url https://example.com/sekali/ \\\n" +
 			"    --user-header Remote-User --operator ada",
-		Args: cobra.NoArgs,
+		Args: noOperands,
 		RunE: func(c *cobra.Command, _ []string) error { return a.console(c.Context(), f) },
 	}
 	c.Flags().StringVar(&f.listen, "listen", "127.0.0.1:0", "the `address` of the console; port 0 means any free port")

@@ -126,7 +126,7 @@ func (a *app) actionsCommand() *cobra.Command {
 of an outbox, the newest first. The history of one dead letter is in "sekali dlq
 show". It never changes anything.`,
 		Example: "  sekali actions --limit 10",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	c.Flags().IntVar(&limit, "limit", limit, "how many to list")
 	c.RunE = func(c *cobra.Command, _ []string) error {

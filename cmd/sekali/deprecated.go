@@ -87,7 +87,7 @@ func (a *app) inboxAudit() *cobra.Command {
 		Short:   "Changes of consumers and claims",
 		Long:    "Lists the changes in each inbox, the newest first. It never changes anything.",
 		Example: "  sekali inbox audit --limit 10",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	limit := c.Flags().Int("limit", 50, "how many to list")
 

@@ -54,6 +54,7 @@ nothing from the broker.`,
 			}
 			a.explainClaims(e.Claims)
 			a.explainGaps(e.Gaps)
+			a.explainGroups(e.Groups)
 			a.explainCalls(e.Calls)
 			a.explainOutbox(e.Unsent)
 			a.explainSent(e.Sent)
@@ -84,6 +85,7 @@ type explained struct {
 	Event  *dlq.Event         `json:"event,omitempty"`
 	Step   *trace.Step        `json:"step,omitempty"`
 	Gap    *groups.Gap        `json:"gap,omitempty"`
+	Group  *trace.Group       `json:"group,omitempty"`
 	// In names the inbox in whose own table a letter or an event is.
 	In string `json:"in,omitempty"`
 }
@@ -160,6 +162,17 @@ func (a *app) explainClaims(claims []trace.Claim) {
 	}
 	if found && len(without) > 0 {
 		a.out.Linef("Messages that a handler returned have keys of their own. A missing claim says nothing about them.")
+	}
+}
+
+func (a *app) explainGroups(all []trace.Group) {
+	if len(all) > 0 {
+		a.out.Linef("\nOrdered group")
+	}
+	for _, g := range all {
+		a.out.Object(explained{Kind: "group", Group: &g}, func() {
+			a.out.Wrap("", report.PrintableText(advice.Textf("%s (%s): %s", g.Consumer, g.Database, g.State())))
+		})
 	}
 }
 

@@ -131,7 +131,7 @@ messages and their history. Run it once a day.
 
 It never deletes letters that are waiting, sending, sent or parked.`,
 		Example: "  sekali dlq purge --keep 30d --why \"daily\"",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	c.Flags().Var((*duration)(&keep), "keep", "keep letters for this long after they were resolved or discarded")
 	c.RunE = func(c *cobra.Command, _ []string) error {

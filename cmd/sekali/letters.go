@@ -52,7 +52,7 @@ several tables, an id has the name of its table, as in mail:7 or shared:7.`,
 func (a *app) filtered(c *cobra.Command, limit int, run func(ctx context.Context, l *openLetters, f dlq.Filter) error) *cobra.Command {
 	var f filter
 	f.register(c, limit)
-	c.Args = cobra.NoArgs
+	c.Args = noOperands
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if err := f.read(nil, open...); err != nil {
 			return err

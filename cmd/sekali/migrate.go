@@ -106,7 +106,7 @@ func (a *app) migrateCommand(
 	migrate func(context.Context, openInbox) error, next advice.Text,
 ) *cobra.Command {
 	var printOnly bool
-	c.Use, c.Args = "migrate", cobra.NoArgs
+	c.Use, c.Args = "migrate", noOperands
 	c.Flags().BoolVar(&printOnly, "print", false, "print the statements instead of running them")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		all, err := sources()

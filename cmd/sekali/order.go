@@ -38,7 +38,7 @@ func (a *app) orderList() *cobra.Command {
 		Long: `Lists the groups that hold messages, the oldest first. To find one group, or the
 group that holds a message, use sekali explain. It never changes anything.`,
 		Example: "  sekali order list --consumer orders.stock",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	c.Flags().StringVar(&f.Consumer, "consumer", "", "only the groups of the consumer with this `name`")
 	c.Flags().IntVar(&f.Limit, "limit", 50, "how many to list of each inbox")

@@ -256,3 +256,12 @@ func TestOnlyAnOldGapIsAProblem(t *testing.T) {
 	o.call("status").wants(exitLeft, "problem: orders.changes holds 1 message in 1 group")
 	o.browse("", nil, http.StatusOK, `data-problem="order"`)
 }
+
+func TestExplainKnowsAGroupThatHoldsNothing(t *testing.T) {
+	t.Parallel()
+	o := newDesk(t, places[0]).ordered()
+	o.send("smooth", 1)
+	o.applied("smooth", 1)
+	o.call("explain", "smooth").wants(exitDone, orderedConsumer, "expects number 2 next")
+	o.call("explain", "unseen").wants(exitFailed, "nothing is known")
+}

@@ -161,7 +161,7 @@ relay runs. With --json, that is the last line, or one for each outbox.
 
 It never changes or sends a message.`,
 		Example: "  sekali outbox list\n  sekali outbox list --topic orders.shipped --limit 0",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	c.Flags().IntVar(&limit, "limit", limit, "at most this number; 0 means no limit")
 	topicFlag(c, &topic)

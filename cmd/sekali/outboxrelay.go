@@ -38,7 +38,7 @@ it needs --pubsub or --pubsub=false. On other brokers, only a service can relay.
 It never loses a message: it deletes a row after the broker has stored the message.`,
 		Example: `  sekali outbox relay
   sekali outbox relay --topic-exchange events`,
-		Args: cobra.NoArgs,
+		Args: noOperands,
 	}
 	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is the name of a fanout exchange, as with rabbit.PubSub, or of a virtual topic")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")

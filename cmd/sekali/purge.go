@@ -61,7 +61,7 @@ func (a *app) callsPurge() *cobra.Command {
 open or uncertain. Keep calls as long as claims, or longer: if a dead letter
 comes back when both are gone, its call is made again.`,
 		Example: `  sekali calls purge --keep 90d --why "monthly"`,
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	c.Flags().Var(goDuration{(*duration)(&keep)}, "keep", "how long calls are kept, for example 90d")
 

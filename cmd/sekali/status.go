@@ -47,7 +47,7 @@ With --watch, it repeats until Ctrl-C, also while servers are unreachable, and
 exits with status 0. It redraws a terminal, and otherwise appends. With --json,
 each round ends with an object that has "headline" and "problems".`,
 		Example: "  sekali status\n  sekali status --watch\n  sekali status --json",
-		Args:    cobra.NoArgs,
+		Args:    noOperands,
 	}
 	watch := c.Flags().BoolP("watch", "w", false, "repeat until Ctrl-C")
 	interval := c.Flags().Duration("interval", 5*time.Second, "the pause between two rounds of --watch")

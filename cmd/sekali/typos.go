@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
 )
 
 // synonyms has the words of other tools for our commands and flags.
@@ -19,19 +20,23 @@ var synonyms = map[string]string{
 	"redrive": "replay retry requeue resend republish move",
 	"retry":   "redrive replay requeue resend",
 	"list":    "ls get search find",
-	"stats":   "ls list",
+	"stats":   "ls list consumers",
 	"show":    "get describe inspect view peek cat",
 	"discard": "rm delete remove drop",
 	"pause":   "stop suspend",
 	"resume":  "unpause continue",
-	"status":  "health ps top queues",
+	"status":  "health ps top queues consumers",
+	"explain": "trace",
+	"recover": "restore",
+	"reopen":  "restore",
+	"check":   "doctor diagnose",
 	"console": "ui web dashboard serve",
 	"actions": "audit log logs history",
 	"dlq":     "dead letters dead-letters",
 
 	"--system": "--context --profile --env --cluster",
 	"--why":    "--reason --message --comment",
-	"--json":   "--output --format",
+	"--json":   "--output --format --o --ojson --o=json", // flagError gives -o a second dash
 	"--yes":    "--force",
 	"--state":  "--status",
 }
@@ -70,6 +75,25 @@ func subcommand(c *cobra.Command, args []string) error {
 	}
 
 	return usagef("unknown command %q for %s", args[0], advice.Read(strconv.Quote(c.CommandPath())+didYouMean(meant)))
+}
+
+// noOperands is the Args of a command that takes only flags. Cobra's NoArgs calls an operand an unknown command.
+func noOperands(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+
+	var meant []string
+	for _, name := range []string{"queue", "consumer", "topic", "in"} {
+		if f := c.Flag(name); f != nil && !f.Hidden {
+			meant = append(meant, "--"+name+" "+args[0])
+		}
+	}
+	if shell.Word(args[0]) != args[0] { // quoting could keep a password in a misplaced DSN from being masked
+		meant = nil
+	}
+
+	return usagef("unexpected argument %q%s", args[0], didYouMean(meant))
 }
 
 // flagError explains why the flags cannot be parsed.

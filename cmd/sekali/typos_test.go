@@ -27,6 +27,14 @@ func TestATypoGetsASuggestion(t *testing.T) {
 		"dlq list -queue q":     "--queue",
 		"dlq redrive --dryrun":  "--dry-run",
 		"status --context prod": "--system",
+		"restore":               "sekali recover",
+		"dlq restore 1":         "sekali dlq reopen",
+		"trace order-1":         "sekali explain",
+		"consumers":             "sekali status",
+		"doctor":                "sekali inbox check",
+		"status -o json":        "--json",
+		"-o json status":        "--json",
+		"dlq list -ojson":       "--json",
 		"bogus":                 "",
 		"dlq histroy":           "", // deprecated
 		"status --bogus":        "",
@@ -38,6 +46,14 @@ func TestATypoGetsASuggestion(t *testing.T) {
 			t.Errorf("sekali %s suggests %q, want %q", line, got, meant)
 		}
 	}
+}
+
+func TestANameWithoutItsFlagGetsASuggestion(t *testing.T) {
+	t.Parallel()
+	c := caller{t: t}
+	c.call("status", "stock").wants(exitUsage, `unexpected argument "stock": did you mean --in stock?`)
+	c.call("dlq", "list", "orders").wants(exitUsage, "--queue orders")
+	c.call("status", "postgres://ada:hunter22@db/pay").wants(exitUsage) // call looks for the password
 }
 
 func TestTheRootHelpSaysWhatSekaliIs(t *testing.T) {

@@ -33,6 +33,8 @@ type Explanation struct {
 	Journey Journey
 	// Gaps are the waiting groups that have this name, or hold a message of the journey.
 	Gaps []groups.Gap
+	// Groups have this name, and hold no message.
+	Groups []Group
 }
 
 // Trace is what came of a message.
@@ -71,7 +73,7 @@ type Letter struct {
 
 // Known reports whether anything was found.
 func (e *Explanation) Known() bool {
-	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps) > 0 ||
+	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps)+len(e.Groups) > 0 ||
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 

@@ -65,7 +65,7 @@ func (e *Explanation) readOrder(ctx context.Context, d system.Database, key stri
 		}
 	}
 
-	return nil
+	return e.readGroups(ctx, d, key)
 }
 
 // heldKeys are the keys under which the erased message, or one that it caused, can be held.
