@@ -252,7 +252,7 @@ func (a *app) explainLetters(ctx context.Context, sys *system.System, all []trac
 		}
 		a.out.Object(explained{Kind: "letter", Letter: new(a.letterOut(l.Judged, l.In)), In: l.In}, func() {
 			a.out.Wrap(system.Ref(l.In, l.ID)+"  ", report.PrintableText(advice.Textf("%s, died in %s: %s",
-				l.State, l.Queue, a.shortError(l.Error))))
+				l.State, l.Queue, a.shortError(cmp.Or(l.Error, letters.Reason(l.Reason))))))
 			if text := verdict(l.Letter, l.Judgement, ": "+l.Why); text != nil {
 				a.out.Wrap("   ", report.PrintableText(text))
 			}

@@ -74,12 +74,12 @@ func idCell(label string, id int64) any {
 	return system.Ref(label, id)
 }
 
-// cause of a death: the reason in one word, and the error if there is one.
+// cause of a death: the reason, and the error if there is one.
 func cause(reason dlq.Reason, text string) advice.Text {
 	if text == "" {
-		return advice.Prose(string(reason))
+		return advice.Prose(letters.Reason(reason))
 	}
-	return advice.Textf("%s: %s", reason, advice.Read(text))
+	return advice.Textf("%s: %s", letters.Reason(reason), advice.Read(text))
 }
 
 // shownError is how many runes of an error a list shows on a terminal.

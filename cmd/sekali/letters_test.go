@@ -137,3 +137,14 @@ func TestLettersThatDieDuringTheQuestionAreNotPartOfIt(t *testing.T) {
 		})
 	}
 }
+
+func TestALetterAtTheDeliveryLimitWarnsOfACrash(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.letters(1)
+	d.exec("UPDATE sekali_dead_letters SET reason = 'delivery_limit', error_text = '', attempts = 0")
+	for _, line := range []string{"dlq kinds", "dlq list", "dlq show 1", "explain order-1"} {
+		d.call(strings.Fields(line)...).wants(exitDone, "it may crash the process)")
+	}
+	d.call("dlq", "show", "1").wants(exitDone, "fix that first")
+}

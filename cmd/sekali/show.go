@@ -162,7 +162,8 @@ func (a *app) show(letter letterOut, events []dlq.Event, next advice.Text) {
 		}
 		a.out.Fields("Letter", ref(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
 			"Died in", l.Queue, "Collected from", l.Source, "Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
-			"Reason", string(l.Reason), "Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),
+			"Reason", letters.Reason(l.Reason),
+			"Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Claim held at", moment(l.ClaimedAt),
 			"Collected at", moment(l.CollectedAt), "Seen", number(l.Seen), "Redrives", strconv.Itoa(l.Redrives), "Last run", l.Run,
 			"Copy of", ref(l.CopyOf), "Merged into", ref(l.MergedInto))

@@ -39,6 +39,22 @@ func List(ctx context.Context, s *system.System, f dlq.Filter) (all []Judged, er
 	return all, err
 }
 
+// meanings explain the reasons that a broker gives without an error.
+var meanings = map[dlq.Reason]string{
+	dlq.DeliveryLimit: "delivered too often without an acknowledgement: it may crash the process",
+	dlq.Rejected:      "a consumer rejected it without requeueing",
+	dlq.Expired:       "its TTL ran out in the queue",
+	dlq.MaxLen:        "its queue was full",
+}
+
+// Reason returns a letter's reason, with its meaning if the broker gave it.
+func Reason(r dlq.Reason) string {
+	if meaning, ok := meanings[r]; ok {
+		return string(r) + " (" + meaning + ")"
+	}
+	return string(r)
+}
+
 // Next says what to do with a letter of s.Letters. If its ordered group cannot be looked up, it says what applies to any letter.
 func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement) advice.Text {
 	id := s.Ref("", l.ID)
@@ -68,6 +84,10 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		if errortext.Failure(l.Error).Uncertain() {
 			return advice.Textf("decide whether its call took effect, see %s; then %s",
 				advice.CallsList, advice.DLQRedrive.ID(id).Why())
+		}
+		if l.Reason == dlq.DeliveryLimit {
+			return advice.Textf("it may crash the process again: look for a panic or an out-of-memory kill of its "+
+				"service, and fix that first; then %s", advice.DLQRedrive.ID(id).Why())
 		}
 		return advice.Textf("%s sends it", advice.DLQRedrive.ID(id).Why())
 	case dlq.Processed:
