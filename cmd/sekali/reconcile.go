@@ -27,7 +27,8 @@ Give the databases of producers and consumers with --inbox, and the broker's URL
 it can count the queues. --in chooses the consumers of one database.
 
 A message that may still be on its way counts as possibly queued, with the reason. If a
-consumer runs, a message is missing once the consumer has been past it for --grace. If it
+consumer runs, a message is missing once --grace has passed since the consumer
+handled a later message, or became idle. If it
 is stopped, the broker's count decides at once. A crash returns older messages to the
 queue: --peek tells them from lost ones. Give it more than the consumer had prefetched.
 The number of missing messages is exact without it. A broker that cannot count shows a
@@ -300,7 +301,7 @@ func (a *app) printProducers(all []restore.Producer) {
 	for _, p := range all {
 		a.out.Object(p, func() {
 			if name := report.Printable(p.Database); p.Oldest.IsZero() {
-				a.out.Linef("%s keeps no sent message", name)
+				a.out.Linef("%s has no sent message on record: it has sent none lately, or lacks KeepSent", name)
 			} else {
 				a.out.Linef("%s keeps what it has sent since %s", name, report.Time(p.Oldest))
 			}

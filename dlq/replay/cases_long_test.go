@@ -128,7 +128,7 @@ func TestLostQueuesAreFoundWithAndWithoutLaterTraffic(t *testing.T) {
 	r.lists(lost, 0)
 
 	r.stock.start()
-	r.lists(nil, 5, "has not been past them for 2m") // they may be prefetched
+	r.lists(nil, 5, "compare again in 2m") // they may be prefetched
 	r.pass(long)
 	r.lists(lost, 0)
 

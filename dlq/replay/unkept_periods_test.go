@@ -119,12 +119,12 @@ func TestReconcileNamesADatabaseThatKeepsNothing(t *testing.T) {
 		legacy := r.node("legacy")
 		legacy.config.KeepSent, r.others = 0, append(r.others, legacy)
 		legacy.start()
-		r.lists(nil, 0, "legacy keeps no sent messages")
+		r.lists(nil, 0, "legacy has no sent message on record")
 
 		testkit.Must(t, replay.Migrate(t.Context(), legacy.db))
-		r.lists(nil, 0, "legacy keeps no sent messages")
+		r.lists(nil, 0, "legacy has no sent message on record")
 		log := r.recoveryLog(replay.Recovery{LostBroker: true, Skip: []string{"start"}}, false)
-		log.Line(t, "WARN", "legacy keeps no sent messages")
+		log.Line(t, "WARN", "legacy has no sent message on record")
 		log.Line(t, "INFO", "Not seen", "what legacy sent without KeepSent")
 	})
 }

@@ -81,18 +81,18 @@ func (q *queueState) decide(ctx context.Context) error {
 
 	switch {
 	case q.sub == nil && (q.depth == nil || d.RetriesUnknown):
-		q.doubt = "its retries cannot be counted, and it records them only with KeepSent"
+		q.doubt = "they may wait for a retry, which cannot be counted: set KeepSent in the consumer's service"
 	case q.unattended():
 		q.spare += delayed
-		q.doubt = "its queue has " + advice.Plural(d.Waiting, "message")
+		q.doubt = "its queue has " + advice.Plural(d.Waiting, "message") + ": start the consumer, and compare again"
 		if len(q.newest) > q.unseen() {
 			q.limit = q.newest[0]
 			q.nameless = q.unseen() > 0 && q.replayed().UnixMicro() > q.limit.micros // copies of old ones are among them
 		}
 	case q.stopped != "":
-		q.doubt = q.stopped + ", and it may hold messages that no broker counts"
+		q.doubt = q.stopped + ", and it may have prefetched them: compare again when the consumer runs"
 	case q.site.restore.Phase != recovery.Done:
-		q.doubt = "its database is being recovered, and it may hold messages that no broker counts"
+		q.doubt = "its database is being recovered, and it may have prefetched them: compare again after the recovery"
 	default:
 		switch {
 		case q.sub == nil: // its retries leave no receipt, and come back at the end of the queue
@@ -138,13 +138,14 @@ func (q *queueState) retriesLost(ctx context.Context) (lost bool, err error) {
 func (q *queueState) decideRunning(ctx context.Context) error {
 	slack, idle := q.sel.Grace/10, q.now.Add(-q.sel.Grace) // slack: a relay notes the time after it has published
 	limit := q.newestHandled.Add(-slack)
-	q.doubt = fmt.Sprintf("it has not been past them for %s", q.sel.Grace)
+	q.doubt = fmt.Sprintf("the consumer may not have reached them yet: compare again %s after it has caught up",
+		q.sel.Grace)
 
 	switch {
 	case !q.oldestRecent.IsZero():
 		limit = q.oldestRecent.Add(-slack)
 	case q.depth == nil:
-		q.doubt += ", and " + q.why
+		q.doubt += "; " + q.why
 	case q.depth.Waiting == 0 && idle.After(q.requeued):
 		stats, err := q.site.Inbox.Stats(ctx, q.Consumer) // it may be busy with messages that are not compared
 		if err != nil {
@@ -155,7 +156,7 @@ func (q *queueState) decideRunning(ctx context.Context) error {
 		}
 	}
 	if q.depth != nil && q.depth.Waiting == 0 {
-		q.doubt += "; its queue is empty, so they are prefetched or lost: look again then"
+		q.doubt = fmt.Sprintf("the queue is empty, so they are prefetched or lost: compare again in %s", q.sel.Grace)
 	}
 	if limit.After(idle) {
 		limit = idle
@@ -177,7 +178,8 @@ func (q *queueState) judge(m *sent, counts bool) {
 	case m.failed && q.depth == nil:
 		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why
 	case q.rule == nil && !q.derivedFor(m):
-		q.doubt = "a func makes its keys, which it has recorded only since it has KeepSent"
+		q.doubt = "the consumer's key func ran before KeepSent was set, so their claims cannot be found: " +
+			"check their effects in its database"
 	case q.spare == 0 && !q.nameless:
 		m.fate = missing
 	case counts:
@@ -197,8 +199,8 @@ func (q *queueState) reason() advice.Text {
 		return advice.Textf("it has %s: %s",
 			advice.Plural(q.depth.Dead, "uncollected dead letter"), advice.CollectAll.With(q.depth.DeadLetterQueue))
 	case q.spare == 0:
-		return advice.Prose("its queue may have replayed messages")
+		return advice.Prose("its queue may have replayed messages: compare again when they are processed")
 	}
 
-	return advice.Prose("retries or replayed messages are on their way, and it is not known which")
+	return advice.Prose("retries or replayed messages are on their way: compare again when they are processed")
 }

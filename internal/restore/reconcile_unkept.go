@@ -51,7 +51,7 @@ func (c *comparison) unkept(ctx context.Context, since, until time.Time) (all []
 // noteUnkept names the messages that the comparison could not see. unseen is the result of keepingNothing.
 func (c *comparison) noteUnkept(ctx context.Context, unseen []string) error {
 	for _, name := range unseen {
-		c.notef("%s keeps no sent messages: if it sends to this consumer, it is unknown whether they arrived", name)
+		c.notef("%s has no sent message on record: if it sends to this consumer, check that it sets KeepSent", name)
 	}
 	if c.sel.periodsReported {
 		return nil
