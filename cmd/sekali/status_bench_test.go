@@ -128,3 +128,38 @@ func processorTime() time.Duration {
 
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
+
+// BenchmarkStatus runs the whole command for 50 consumers, with a million claims and a million kept messages.
+func BenchmarkStatus(b *testing.B) {
+	const consumers, messages = 50, 1_000_000
+	broker, dsn := testkit.NewVirtualHost(b), testkit.NewPostgresDatabase(b)
+	db := testkit.PoolOf(b, 20, "pgx", dsn)
+
+	config := service.Config{Name: "shop", KeepSent: time.Hour, Concurrency: 1}
+	config.Router.StartTimeout = 10 * time.Minute
+	runService(b, pginbox.Database(db, pginbox.Config{}), broker, config, func(app *service.App) {
+		for i := range consumers {
+			topic := service.Topic[int]{Name: fmt.Sprint("topic-", i)}
+			service.Handle(app, topic, func(context.Context, int) error { return nil }, service.Options{})
+		}
+	})
+	testkit.Exec(b, db, fmt.Sprintf(`INSERT INTO sekali_sent
+		(event_id, topic, uuid, metadata, payload, broker, sent_at, keep_until)
+		SELECT n, 'topic-' || n %% %d, n, '', '1', '', now(), now() + INTERVAL '1 hour'
+		FROM generate_series(1, %d) n`, consumers, messages))
+	testkit.Exec(b, db, "INSERT INTO processed_messages (consumer_name, message_key) "+
+		"SELECT topic, event_id FROM sekali_sent")
+	testkit.Exec(b, db, "ANALYZE")
+
+	before, cutShort := processorTime(), 0
+	for b.Loop() {
+		var out strings.Builder
+		a := newApp(strings.NewReader(""), &out, &out, []string{"SEKALI_INBOX=shop=" + dsn, "SEKALI_AMQP_URL=" + broker})
+		if exit := a.run(b.Context(), []string{"status"}); exit != exitDone {
+			b.Fatal(out.String())
+		}
+		cutShort += strings.Count(out.String(), "sekali reconcile")
+	}
+	b.ReportMetric(float64((processorTime()-before).Milliseconds())/float64(b.N), "cpu-ms/op")
+	b.ReportMetric(float64(cutShort)/float64(b.N), "cut-short/op")
+}

@@ -63,6 +63,12 @@ func (c *comparison) run(ctx context.Context, visit func(*sent) error) error {
 		return nil
 	}
 
+	if c.sel.Newest > 0 {
+		if done, err := c.allAccounted(ctx); done || err != nil {
+			return err
+		}
+	}
+
 	q, err := c.readQueue(ctx)
 	if err != nil {
 		return err
@@ -97,6 +103,23 @@ func (c *comparison) run(ctx context.Context, visit func(*sent) error) error {
 	c.conclude(q)
 
 	return err
+}
+
+// allAccounted tries the first pass without the broker's counts, which take most of a sample's time. It changes c only
+// if every message is accounted for.
+func (c *comparison) allAccounted(ctx context.Context) (bool, error) {
+	trial := *c
+	if _, err := trial.survey(ctx, &queueState{comparison: &trial, postponed: make(map[place]bool)}); err != nil {
+		return false, err
+	}
+	if trial.rest != nil || trial.earlier > 0 { // the clocks are not compared yet, so earlier may be wrong
+		return false, nil
+	}
+
+	*c = trial
+	c.noteTopics()
+
+	return true, nil
 }
 
 // survey is the first pass. It counts the messages before c.rest, and returns the last copy of each of the others.

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"container/heap"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -66,6 +68,9 @@ func (q *queueState) observe(m *sent) {
 
 // decide sets the limit, after the first pass.
 func (q *queueState) decide(ctx context.Context) error {
+	if err := q.noteHanging(ctx); err != nil {
+		return err
+	}
 	if lost, err := q.retriesLost(ctx); err != nil {
 		return err
 	} else if !lost {
@@ -107,6 +112,37 @@ func (q *queueState) decide(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// noteHanging sets stopped if a handler hangs. It holds its message for any time, while later ones are processed.
+func (q *queueState) noteHanging(ctx context.Context) error {
+	if q.stopped != "" {
+		return nil
+	}
+
+	report, err := q.site.report(ctx)
+	for _, in := range report.Instances {
+		for _, stall := range in.Stalls {
+			if stall.Part == history.Handlers && stall.Consumer == q.Consumer {
+				q.stopped = "a handler hangs in " + in.Process
+			}
+		}
+	}
+
+	return err
+}
+
+// report returns the history of the site's inbox, if it keeps one. Its consumers share a read for a second.
+func (at *site) report(ctx context.Context) (history.Report, error) {
+	if time.Since(at.historyRead) > time.Second {
+		report, err := history.Read(ctx, at.Inbox, history.Hour)
+		if err != nil && !errors.Is(err, history.ErrNoTable) {
+			return report, err
+		}
+		at.history, at.historyRead = report, time.Now()
+	}
+
+	return at.history, nil
 }
 
 // retriesLost reports that no queue has the postponed messages. It counts again, because they may have failed since the

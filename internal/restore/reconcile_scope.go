@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"hash/maphash"
 	"slices"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -33,6 +35,9 @@ type site struct {
 	audit   *recovery.Audit // nil without a pool
 	restore recovery.Restore
 	calls   bool // one of its consumers makes them, perhaps for the events of another
+
+	history     history.Report // see report
+	historyRead time.Time
 }
 
 func (sel Selection) check() error {

@@ -23,7 +23,7 @@ const (
 
 // Memory is what a program that reads Health again and again remembers. The zero value is ready.
 type Memory struct {
-	// Patient makes Read wait for each comparison with sent messages, also in a large system.
+	// Patient makes Read compare sent messages itself, within compareBudget, and never in the background.
 	Patient bool
 
 	mu         sync.Mutex
@@ -70,6 +70,14 @@ func (m *Memory) lacks(queue string) bool {
 	until, _ := found.(time.Time)
 
 	return m.queues > smallSystem && time.Now().Before(until)
+}
+
+// comparesSlowly reports whether a comparison runs in the background, or the last one there has exceeded a budget.
+func (m *Memory) comparesSlowly(budget time.Duration) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	return m.comparing != nil || m.compared.took > budget
 }
 
 // latest returns the last comparison, unless it is long past. If it is due, the next one starts in the background.

@@ -65,6 +65,7 @@ func (h Health) Caution(q queues.Queue) advice.Text {
 // sample is the result of comparing the latest sent messages.
 type sample struct {
 	at      time.Time
+	took    time.Duration
 	missing []restore.Compared
 	unknown []system.Unknown
 	late    bool // its time ran out
@@ -77,28 +78,41 @@ func (h *Health) readMissing(ctx context.Context, s *system.System, memory *Memo
 	}
 
 	var found sample
-	patient := memory == nil || memory.Patient
-	if patient || len(h.Queues) <= smallSystem {
-		found = compare(ctx, s, s.Timeout*time.Duration(1+len(h.Queues)/smallSystem))
+	oneOff := memory == nil || memory.Patient
+	if oneOff || len(h.Queues) <= smallSystem && !memory.comparesSlowly(compareBudget(s)) {
+		found = compare(ctx, s, max(compareBudget(s)-time.Since(h.At), compareBudget(s)/3))
 	}
-	if !patient && (found.at.IsZero() || found.late) { // a slow comparison is no outage: it goes on in the background
-		if found = memory.latest(ctx, s); found.at.IsZero() {
-			h.caveatf("", "whether sent messages are missing: they are being compared")
+	if !oneOff && (found.at.IsZero() || found.late) {
+		if last := memory.latest(ctx, s); !last.at.IsZero() {
+			found = last
 		}
+	}
+
+	if found.at.IsZero() || found.late { // a slow comparison is no outage
+		h.caveatf("", "whether every sent message has arrived: the comparison takes longer. To wait for it: %s",
+			advice.Reconcile)
 	}
 	h.ComparedAt, h.Missing, h.Unknown = found.at, found.missing, append(h.Unknown, found.unknown...)
 }
 
+// compareBudget is how long after its start Read waits for the comparison: 1.5 s with the CLI's default timeout.
+func compareBudget(s *system.System) time.Duration { return max(s.Timeout*3/20, 1500*time.Millisecond) }
+
+// compare keeps what it has found when its time runs out.
 func compare(ctx context.Context, s *system.System, limit time.Duration) sample {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
 	result := sample{at: time.Now()}
 	found, err := restore.Reconcile(ctx, s, restore.Selection{Newest: Sample}, nil)
-	if err != nil {
-		result.unknown = []system.Unknown{{Kind: system.TheComparison, Err: err}}
+	deadline, _ := ctx.Deadline() // a driver can notice it before ctx does
+	result.took, result.late = time.Since(result.at), !time.Now().Before(deadline)
+	if !result.late {
+		if err != nil {
+			result.unknown = []system.Unknown{{Kind: system.TheComparison, Err: err}}
+		}
+		result.unknown = append(result.unknown, found.Unknown...)
 	}
-	result.unknown, result.late = append(result.unknown, found.Unknown...), ctx.Err() != nil
 
 	for _, c := range found.Consumers {
 		if c.Missing, c.Unnamed = c.Missing+c.Unnamed, 0; c.Missing > 0 {
