@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/unread"
 )
 
 // readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.
@@ -36,7 +37,9 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 			return
 		}
 
+		stopWatching := unread.Watch(ctx, r.config.Outbox, r.broker, r.inbox)
 		err := r.config.Outbox.Relay(port.WithService(relaying, r.inbox.Service()), port.Topics(r.broker, r.inbox))
+		stopWatching()
 		if err != nil {
 			err = fmt.Errorf("run: outbox: %w", err)
 			go func() { _ = closeRouter() }() // Run waits for it, too

@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -53,6 +54,9 @@ type Config struct {
 	// AllowUnroutable lets the relay of another service drop this one's messages if no queue is bound, provided that
 	// relay allows it, too. Defaults to the setting of this outbox's own relay, once it runs.
 	AllowUnroutable bool
+	// AllowUnread names topics or queues whose messages may wait without a consumer, as for a nightly job. Services
+	// that share a relay need the same list. Defaults to none: sekali status reports such a queue after a minute.
+	AllowUnread []string
 	// UnroutableWait is how long the relay retries a message that no queue takes, as before the first start of its
 	// consumer. The message is set aside when it is that old, and one relay has tried its topic for as long. It is set
 	// aside at once if this is negative, if the broker takes later messages of its topic (as a headers exchange may), if
@@ -85,6 +89,7 @@ type Hooks struct {
 type Outbox struct {
 	recoveryLink
 	relayLink
+	unreadLink
 
 	db     *sqldb.DB
 	link   *recovery.Link // other packages get it from recoveryLink
@@ -93,6 +98,7 @@ type Outbox struct {
 	sent   atomic.Int64
 	name   string // of the database, see Tx.checkDatabase
 	owner  owner
+	sends  unread.Sends
 
 	progress stall.Meter            // of the relay
 	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
@@ -103,7 +109,10 @@ type Outbox struct {
 	warned   sync.Map    // see warnOnce
 }
 
-type recoveryLink = recovery.Linked
+type (
+	recoveryLink = recovery.Linked
+	unreadLink   = unread.OutboxLink
+)
 
 // warnOnce logs a text the first time that it comes with a subject.
 func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any) {
@@ -141,6 +150,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	}
 	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1), maxPacket: math.MaxInt}
 	o.relayLink = history.LinkRelay(o.setbacks)
+	o.sends.Allowed, o.unreadLink = c.AllowUnread, unread.LinkOutbox(&o.sends)
 	if err := o.checkWritable(ctx, op); err != nil {
 		return nil, err
 	}

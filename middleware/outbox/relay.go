@@ -77,6 +77,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.wrapped = !direct
 	r.expiry.needed = o.config.KeepSent > 0 || o.db.Catalog.Table(sentTable.Name)
 	defer r.release(ctx)
+	defer o.sends.Leads.Store(false)
 	defer r.flushReceipts(ctx)
 	defer r.expiry.follow(ctx, o, false)
 	waits := backoff.New(failFirst, failLimit)
@@ -85,6 +86,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 		r.causes.clear("", time.Now())
 		r.causes.note("", err)
 		r.expiry.follow(ctx, o, !r.renewed.IsZero())
+		o.sends.Leads.Store(!r.renewed.IsZero())
 		switch {
 		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
 			return fmt.Errorf("relay: %w", err)
@@ -273,7 +275,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.outbox.config.Logger.WarnContext(ctx,
 			"outbox: a topic waits for a full queue: start its consumers, or raise its length limit", "err", full)
 	}
-	r.outbox.sent.Add(int64(len(sent)))
+	r.noteSent(sent)
 	if err := r.remove(ctx, sent); err != nil {
 		r.table.restart()
 		r.failover.undeleted = sent
@@ -297,6 +299,18 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.waits.Reset()
 	}
 	return nil
+}
+
+// noteSent counts rows, and has the queues of their topics watched. Retries, replays and replies have no topic.
+func (r *relay) noteSent(rows []*row) {
+	last := ""
+	for _, row := range rows {
+		if row.keepable && row.topic != last {
+			r.outbox.sends.Note(decode(row.topic))
+			last = row.topic
+		}
+	}
+	r.outbox.sent.Add(int64(len(rows)))
 }
 
 // protect runs a hook. If it panicked for one message, that message would end the process again and again.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
+	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -30,6 +31,7 @@ var (
 type Broker struct {
 	location
 	leftovers
+	unreadLink
 
 	config         Config
 	closing        context.Context
@@ -52,6 +54,7 @@ func New(url string, c Config) (*Broker, error) {
 	b := &Broker{location: l, config: c, faults: make(map[*fault]string)}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.topics, b.queues = newLink(b, "publishing events"), newLink(b, "publishing to queues")
+	b.unreadLink = unread.LinkBroker(unreadProbe{b})
 
 	return b, nil
 }

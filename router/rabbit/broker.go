@@ -8,12 +8,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Broker is RabbitMQ as a broker.Broker, with all optional abilities. router.New and service.Open make their own.
 type Broker struct {
 	*Connection
+	unreadLink
 
 	publisher *Publisher
 }
@@ -34,7 +36,10 @@ func NewBroker(conn *Connection, c PublisherConfig) (*Broker, error) {
 		return nil, err
 	}
 
-	return &Broker{Connection: conn, publisher: publisher}, nil
+	b := &Broker{Connection: conn, publisher: publisher}
+	b.unreadLink = unread.LinkBroker(unreadProbe{b})
+
+	return b, nil
 }
 
 // Name returns the virtual host.

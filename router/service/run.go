@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -67,6 +68,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
 	defer a.relaying.Store(false)
 	defer a.watchRelay()()
+	defer unread.Watch(ctx, a.outbox, a.broker, a.inbox)()
 
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })

@@ -159,11 +159,17 @@ func (r *Recorder) Write(ctx context.Context, consumers map[string]Consumer) err
 			rows[i] = rec.encode(row.Consumer)
 		}
 
-		instance := r.instance
-		stalls, running := r.state(skew)
-		instance.Ended = !running
-		instance.Stalls, _ = json.Marshal(stalls) // it has only texts and times of today
-		instance.Notices = r.encodeNotices()
-		return instance
+		return r.instanceRow(skew)
 	})
+}
+
+// instanceRow returns the row of this instance, by a clock that is ahead by skew.
+func (r *Recorder) instanceRow(skew time.Duration) InstanceRow {
+	instance := r.instance
+	stalls, running := r.state(skew)
+	instance.Ended = !running
+	instance.Stalls, _ = json.Marshal(stalls) // it has only texts and times of today
+	instance.Notices = r.encodeNotices()
+
+	return instance
 }
