@@ -206,7 +206,8 @@ func (sc *scope) addConsumers(ctx context.Context, at *site) (names []string, er
 			}
 		}
 
-		if c.subscribe(subscriptions); c.sub != nil {
+		// A sample is never replayed, so only a key func makes it need DerivesSince, which takes three queries.
+		if c.subscribe(subscriptions); c.sub != nil && (sc.sel.Newest == 0 || c.rule == nil) {
 			if c.sub.DerivesSince, err = at.store.DerivesSince(ctx, at.Inbox, row, *c.sub); err != nil {
 				return nil, err
 			}
