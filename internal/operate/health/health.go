@@ -125,6 +125,8 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		if err := h.readConsumers(limited, d); err != nil {
 			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
+		} else if err := h.readUnread(limited, d, b); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
 		}
 		cancel()
 	}
