@@ -2,10 +2,12 @@ package health
 
 import (
 	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -22,6 +24,9 @@ func (h *Health) addEndpoint(in inboxFacts, c inbox.Consumer) {
 	e := queues.Queue{Status: dlq.Status{Inbox: in.name, Consumer: c.Name, State: Unused}, Name: c.Name}
 	in.complete(&e, c, h.Span)
 	buckets := in.hour.Consumers[c.Name].Buckets
+	if hasRecovered(in.hour.Consumers[c.Name], in.hour.Now) {
+		e.Failing = nil
+	}
 
 	switch e.Processes = len(e.Instances); {
 	case e.Processes > 0 || isStarting(in.hour, c.Service, in.running):
@@ -31,4 +36,11 @@ func (h *Health) addEndpoint(in inboxFacts, c inbox.Consumer) {
 		e.Why = "no process reports that it serves requests: start its service, or see in its log why it cannot write to its database"
 	}
 	h.Endpoints = append(h.Endpoints, e)
+}
+
+// hasRecovered reports that no request has failed for RecoveredAfter, and that the latest requests include a success.
+// Silence alone proves nothing, because an endpoint's retries wait in its clients.
+func hasRecovered(c history.Consumer, now time.Time) bool {
+	return len(c.Errors) > 0 && now.Sub(c.Errors[0].Last) >= RecoveredAfter &&
+		len(c.Buckets) > 0 && c.Buckets[len(c.Buckets)-1].Processed > 0
 }
