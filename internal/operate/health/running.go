@@ -114,6 +114,8 @@ func writeObstacle(ctx context.Context, d system.Database) string {
 		return "that is read-only: make it writable, or connect the service to the primary"
 	case expired != "":
 		return fmt.Sprintf("the password of %s has expired: renew it with ALTER ROLE", strings.ToValidUTF8(expired, "?"))
+	case d.Link != nil && d.Link.Outbox.Dialect == sqldb.SQLite:
+		return "its log says why. A handler that hangs may hold SQLite's write lock, or the process may be frozen"
 	}
 
 	return "its log says why. It may also be frozen, or the connected client may be another program"
