@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -18,6 +19,7 @@ type brokerServer struct {
 	world     *world
 	delays    bool // it can delay retries; otherwise they wait in the outbox
 	onPublish func(topic string, msg *message.Message)
+	refusing  atomic.Bool // publishes to topics fail
 
 	mu        sync.Mutex // never held while time passes
 	queues    map[string]*queue
@@ -33,6 +35,7 @@ type queue struct {
 	name          string
 	ready         []entry
 	arriving      int
+	blocked       bool // its subscriptions get nothing
 	subscriptions []*subscription
 }
 
@@ -95,6 +98,9 @@ func (b *brokerServer) storeInQueue(name string, msg *message.Message, delay tim
 func (b *brokerServer) storeInTopic(topic string, msg *message.Message, delay time.Duration) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.refusing.Load() {
+		return errBrokerDown
+	}
 	if len(b.bindings[topic]) == 0 {
 		return fmt.Errorf("topic %q: %w", topic, broker.ErrNoRoute)
 	}
@@ -171,7 +177,7 @@ func (b *brokerServer) enqueue(q *queue, e entry) {
 }
 
 func (b *brokerServer) dispatch(q *queue) {
-	for len(q.ready) > 0 && !b.isDown() {
+	for len(q.ready) > 0 && !b.isDown() && !q.blocked {
 		free := slices.DeleteFunc(slices.Clone(q.subscriptions), func(s *subscription) bool {
 			return s.credit == 0 || s.stopping.Err() != nil || !s.process.alive()
 		})

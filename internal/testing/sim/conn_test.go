@@ -84,6 +84,9 @@ func (c *conn) roundTrip(ctx context.Context, s site, q query) reply {
 	}
 
 	c.wait(ctx, before)
+	if isWrite(q.text) && c.session.db.readOnly.Load() {
+		return reply{err: errReadOnly}
+	}
 	if isWrite(q.text) && !c.session.holdsLock() {
 		c.lock(ctx, r)
 	}

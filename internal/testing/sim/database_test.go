@@ -7,14 +7,16 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"modernc.org/sqlite"
 )
 
 var (
-	errRefused = &net.OpError{Op: "dial", Net: "sim", Err: errors.New("connection refused")}
-	errCut     = fmt.Errorf("the connection was cut: %w", io.ErrUnexpectedEOF)
+	errRefused  = &net.OpError{Op: "dial", Net: "sim", Err: errors.New("connection refused")}
+	errCut      = fmt.Errorf("the connection was cut: %w", io.ErrUnexpectedEOF)
+	errReadOnly = errors.New("attempt to write a readonly database")
 )
 
 // database makes a server of a SQLite file.
@@ -23,6 +25,7 @@ type database struct {
 
 	world     *world
 	writeLock chan struct{} // mirrors SQLite's lock, so that writers wait in order and do not poll
+	readOnly  atomic.Bool
 
 	mu        sync.Mutex
 	up        context.Context // ends with the next outage

@@ -54,8 +54,18 @@
 //
 // The test prints how many seeds had each ending. A run of 300 or more seeds fails if an ending never occurred.
 //
+// # Health
+//
+// The files health_*_test.go are a third scenario. Each seed runs one episode of health_episodes_test.go under traffic:
+// a routine, such as a rolling deploy, or an incident that lasts for minutes. Operators read the health as the console
+// does, and as "sekali status" does. The customers and the services' own tables say which work is due:
+//   - Whenever work has been due for five minutes, there is a problem. One has the kind that names the incident.
+//   - Before an incident, and throughout rolling deploys, bursts and idle periods, the headline is "Healthy".
+//   - It is "Healthy" again 30 s after a restart of 3 s, and 150 s after an incident's work is done.
+//
 // # What it cannot see
 //
+//   - Health is checked with one incident at a time, with retries in the outbox, and without unread topics.
 //   - SQLite has one writer, so there are no row locks, deadlocks, isolation levels or commits out of ID order.
 //   - The other stores and the real transports do not run.
 //   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
@@ -65,11 +75,12 @@
 //
 // # Running and repeating seeds
 //
-//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills
-//	go test ./internal/testing/sim -tags long                                            # 300 seeds, 1,000 drills
+//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills, 4 episodes
+//	go test ./internal/testing/sim -tags long                                            # 300, 1,000 and 100
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 301 -sim.seeds 500 -sim.counts
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 7 -sim.seeds 1 -sim.trace
 //	go test ./internal/testing/sim -run Truth -v -sim.seed 101 -sim.seeds 100            # only drills
+//	go test ./internal/testing/sim -run Health -v -sim.seeds 19 -sim.counts              # each episode once
 //
 // A process uses one core, so give each core its own range. A failure prints the command that repeats it. In the trace,
 // search for VIOLATION, FAULT and the order's ID.

@@ -10,20 +10,20 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// drillSeeds returns -sim.seeds, with another default.
-func drillSeeds() uint64 {
+// seedsOr returns -sim.seeds, with another default.
+func seedsOr(short, long uint64) uint64 {
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "sim.seeds" })
 	if given || raceEnabled() {
 		return *seedCount
 	}
 
-	return testkit.Size[uint64](6, 1000)
+	return testkit.Size(short, long)
 }
 
 func TestRecoverTellsTheTruthAboutTheBooks(t *testing.T) {
 	files, counts, ran := newFiles(t, drillSchema, "shop", "billing", "ledger"), map[ending]int{}, 0
-	for i := range drillSeeds() {
+	for i := range seedsOr(6, 1000) {
 		seed := *firstSeed + i
 		repeat := command(t.Name(), seed)
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
