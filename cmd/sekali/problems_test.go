@@ -106,7 +106,10 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 			s.fill("$Q.errors", 2, spring[:2]...)
 		}},
 		{"outbox at work", "", func(s *situation) { s.write("t", "a"); s.sql(relay) }},
-		{"no relay", "outbox stock: 1 unsent message, and no relay", func(s *situation) { s.write("t", "a") }},
+		{"no relay", "outbox stock: 1 unsent message, and no relay", func(s *situation) {
+			s.write("t", "a")
+			s.sql("UPDATE sekali_outbox SET created_at = created_at - 20 * 1000") // no takeover lasts so long
+		}},
 		{"outbox backlog", "outbox stock: 2 unsent messages since", func(s *situation) {
 			s.write("t", "a", "b")
 			s.sql(relay)
@@ -219,7 +222,7 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 				s.sql("UPDATE sekali_consumers SET horizon = (SELECT seen FROM sekali_processes)") // it has not just registered
 				s.mute()
 			}},
-		{"an endpoint fails", true, "api: 30 of 90 requests failed", "1 consumer failing", func(s *situation) {
+		{"an endpoint fails", true, "api: 30 of 90 requests failed", "1 endpoint failing", func(s *situation) {
 			s.sql("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode, horizon, former_names) " +
 				"SELECT 'api', service, '', '" + identity.RequestRule + "', mode, horizon, former_names FROM sekali_consumers")
 			s.sql("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +

@@ -233,10 +233,10 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]
 	for _, f := range shown {
-		table.Notef("Error (%s): %s", plural(f.Count, "time"), advice.Read(f.Text))
+		table.Notef("Error (%s): %s", plural(f.Count, "time"), advice.Read(f.Shown()))
 	}
 	if last := q.LastError; last != nil && !slices.ContainsFunc(shown, func(f history.Failure) bool { return f.Text == last.Text }) {
-		table.Notef("Last error, at %s: %s", report.Time(last.Last), advice.Read(last.Text))
+		table.Notef("Last error, at %s: %s", report.Time(last.Last), advice.Read(last.Shown()))
 	}
 
 	if q.Broker != nil && q.Broker.Retrying > 0 {
@@ -254,7 +254,7 @@ func (a *app) letterNotes(table *report.Table, s queues.Share) {
 	if s.Uncollected() > 0 {
 		last = "the last collected one"
 	}
-	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, cause(s.Top.Reason, s.Top.Shape))
+	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, a.shortCause(s.Top.Reason, s.Top.Error))
 	table.Notef("Next: %s", advice.DLQShow.ID(system.Ref(s.In, s.Top.Example)))
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))

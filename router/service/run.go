@@ -99,6 +99,7 @@ func (a *App) watchRelay() (stop func()) {
 	recorder.Watch(a, func() []history.Stall {
 		return append(history.Stalled(history.Broker, "", a.broker.Ready()), history.Stalled(history.Relay, "", a.outbox.Ready())...)
 	})
+	go recorder.Flush(context.Background()) // a rolling deploy may end the other instances before the first heartbeat
 
 	return func() {
 		recorder.Unwatch(a)

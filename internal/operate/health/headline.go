@@ -99,6 +99,13 @@ func (h Health) summary(all []problem.Problem) string {
 	}
 
 	var parts []string
+	for _, kind := range []problem.Kind{problem.KindAbsent, problem.KindFailing} {
+		n := len(all)
+		all = slices.DeleteFunc(all, func(p problem.Problem) bool { return p.Kind == kind && h.isOfEndpoint(p) })
+		if n > len(all) {
+			parts = append(parts, advice.Plural(n-len(all), "endpoint")+" "+string(kind))
+		}
+	}
 	if n := take(problem.KindAbsent, problem.KindSilent, problem.KindPaused, problem.KindStopped); n > 0 {
 		parts = append(parts, advice.Plural(n, "consumer")+" not running")
 	}
@@ -120,4 +127,8 @@ func (h Health) summary(all []problem.Problem) string {
 	}
 
 	return strings.Join(parts, ", ")
+}
+
+func (h Health) isOfEndpoint(p problem.Problem) bool {
+	return slices.ContainsFunc(h.Endpoints, func(e queues.Queue) bool { return e.Inbox == p.Database && e.Consumer == p.Consumer })
 }

@@ -91,7 +91,7 @@ func (h Health) keepsUp(p *problem.List) {
 		}
 	}
 	for _, o := range h.Outboxes {
-		addStuck(p, o)
+		addStuck(p, h, o)
 	}
 }
 
@@ -148,9 +148,9 @@ func oldestStall(q queues.Queue) (oldest history.Stall, instances int) {
 func causeOf(q queues.Queue) string {
 	switch {
 	case len(q.Retries.Errors) > 0:
-		return q.Retries.Errors[0].Text
+		return q.Retries.Errors[0].Shown()
 	case q.LastError != nil:
-		return q.LastError.Text
+		return q.LastError.Shown()
 	}
 
 	return "the log of its service has the error"
@@ -183,11 +183,13 @@ func addAside(p *problem.List, o OutboxHealth) {
 	}
 }
 
-func addStuck(p *problem.List, o OutboxHealth) {
+func addStuck(p *problem.List, h Health, o OutboxHealth) {
 	name, waiting := strings.TrimSpace("outbox "+o.Database), advice.Plural(o.Waiting, "unsent message")
 	stuck := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: o.Database}
+	runs := slices.ContainsFunc(h.Instances, func(in queues.Instance) bool { return in.Database == o.Database })
 	switch age := time.Since(o.Oldest); {
 	case o.Waiting == 0:
+	case o.Relay == "" && runs && age < history.Every: // another instance is about to take over the relay
 	case o.Relay == "":
 		p.Addf(stuck, "%s: %s, and no relay runs", name, waiting)
 	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":
