@@ -62,7 +62,8 @@ func ExampleStore_Middleware() {
 		if err != nil {
 			return err
 		}
-		idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second})
+		config := endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second}
+		idempotent, err := responses.Middleware(ctx, box, config)
 		if err != nil {
 			return err
 		}

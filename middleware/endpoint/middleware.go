@@ -55,8 +55,8 @@ type middleware struct {
 //
 // Inside Echo and Gin, a handler that writes nothing is rolled back with status 500. Inside another framework it
 // commits, and an error that is written afterwards is logged. A recoverer inside the middleware would hide a panic that
-// follows a status of success. If a route is wrapped twice with the same Caller, the outer middleware stores the response,
-// and its Fingerprint and FinishWithin apply. Behind Fiber's adaptor.HTTPMiddleware, requests get status 500.
+// follows a status of success. If a route is wrapped twice with the same Caller, the outer middleware stores the
+// response, and its Fingerprint and FinishWithin apply. Behind Fiber's adaptor.HTTPMiddleware, requests get status 500.
 //
 // # Operations
 //

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -33,6 +34,7 @@ func (r *response) redirectsHere(request *http.Request) bool {
 // redirectMarker returns the place of a request's marker, which is stored. Its key has no slash, unlike each [Key], and
 // it holds nothing that an erase would have to find.
 func redirectMarker(c inbox.Claim) inbox.Claim {
+	c.Fingerprint = identity.Prints{Fingerprint: c.Fingerprint, Content: c.Content}.Value() // a retry may be rebuilt
 	c.Key = fmt.Sprintf("redirect:%x", inbox.Fingerprint(fmt.Appendf(nil, "%x %s", c.Fingerprint, c.Key)))
 	return c
 }

@@ -194,6 +194,7 @@ func redirectIsFollowed(t *testing.T, r *rig) {
 		want(t, post("/orders", "{}"), 307, "", false)
 		want(t, post("/orders/", "{}"), 201, "1 alice {}", replayed)
 	}
+	want(t, post("/orders", "\ufeff{}"), 307, "", false)
 	wantProblem(t, post("/orders", "[]"), 422)
 	wantProblem(t, post("/orders/2", "{}"), 422)
 	if r.runs.Load() != 1 {
