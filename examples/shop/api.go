@@ -9,6 +9,7 @@ import (
 	"log"
 	"net/http"
 	netmail "net/mail"
+	"time"
 
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -22,7 +23,10 @@ type status struct {
 }
 
 func (s *shop) routes() http.Handler {
-	once := s.app.Idempotent(service.EndpointConfig{Caller: func(r *http.Request) string { return tenant(r.Context()) }})
+	once := s.app.Idempotent(service.EndpointConfig{
+		Caller:       func(r *http.Request) string { return tenant(r.Context()) },
+		FinishWithin: 30 * time.Second,
+	})
 
 	mux := http.NewServeMux()
 	mux.Handle("POST /orders", once(http.HandlerFunc(s.postOrder)))

@@ -101,7 +101,7 @@ func ExampleAllowPool() {
 			next.ServeHTTP(w, r.WithContext(service.AllowPool(r.Context())))
 		})
 	}
-	api := allowPool(app.Idempotent(service.EndpointConfig{Caller: accountID})(mux))
+	api := allowPool(app.Idempotent(service.EndpointConfig{Caller: accountID, FinishWithin: 30 * time.Second})(mux))
 
 	for _, method := range []string{"POST", "POST", "POST", "GET"} {
 		w, r := httptest.NewRecorder(), httptest.NewRequest(method, "/lamps", http.NoBody)

@@ -66,7 +66,10 @@ func setUp(app *service.App, _ *sql.DB) http.Handler {
 		return err
 	}, service.Options{})
 
-	return app.Idempotent(endpoint.Config{Caller: func(*http.Request) string { return "ann" }})(placeOrder(func(ctx context.Context, o Order) error {
+	return app.Idempotent(endpoint.Config{
+		Caller:       func(*http.Request) string { return "ann" },
+		FinishWithin: 30 * time.Second,
+	})(placeOrder(func(ctx context.Context, o Order) error {
 		return placed.Publish(ctx, app, o)
 	}))
 }
