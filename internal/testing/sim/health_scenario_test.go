@@ -134,6 +134,11 @@ func (s *shift) runIncident(e episode, console func() health.Health) {
 
 	s.tracef("scenario", "REPAIR")
 	repair()
+	for w := range s.due.Range {
+		if w.(work).kind == "placed" { // a request now waits for its customer's retry, not for the shop
+			s.due.Store(w, time.Now())
+		}
+	}
 	operator := &scenario{world: s.world, provider: newProvider(s.world, plan{})}
 	s.tasks.Go(func() { operator.operate(s.billing) }) // crashes leave uncertain calls
 	s.await("all work is done", time.Second, func() bool { return s.longestWait() == 0 && s.broker.backlog() == 0 })
