@@ -14,6 +14,8 @@ const (
 	DefaultMaxDelay = 5 * time.Minute
 	// measuredAfter is how long a consumer must have had a backlog. Until then, its rate is that of the arrivals.
 	measuredAfter = 45 * time.Second
+	// stuckAfter is how long a backlog must last without a delivery until its age counts as the delay.
+	stuckAfter = 2 * time.Minute
 	// longestDelay keeps an estimate within a time.Duration.
 	longestDelay = 365 * 24 * time.Hour
 )
@@ -39,6 +41,10 @@ func judgeDelay(q *queues.Queue, p past) {
 		d.Value = time.Duration(min(float64(d.Waiting)/d.PerMinute*float64(time.Minute), float64(longestDelay)))
 	} else if d.Known = !since.IsZero(); d.Known {
 		d.Value = p.now.Sub(since)
+	}
+	if !since.IsZero() && p.now.Sub(since) > stuckAfter && len(p.since(p.now.Sub(since)-history.Hour.Step())) == 0 {
+		// The counts of the backlog's first minute may precede it, and its first message came before the sample.
+		d.Value = max(d.Value, p.now.Sub(since)+history.SampleEvery)
 	}
 	d.Behind = q.Backlog.Current && d.Exceeded()
 }
