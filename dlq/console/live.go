@@ -93,7 +93,7 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 		if err != nil {
 			return nil, err
 		}
-		p.Kind = &dlq.Kind{ID: l.Kind, Queue: l.Queue, Reason: l.Reason, Shape: l.Shape}
+		p.Kind = &dlq.Kind{ID: l.Kind, Queue: l.Queue, Reason: l.Reason, Shape: l.Shape, Error: l.Error}
 		if p.Waiting, err = h.letters.Count(ctx, dlq.Filter{Kind: l.Kind, States: []dlq.State{dlq.Waiting}}); err != nil {
 			return nil, err
 		}

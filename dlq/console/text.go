@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
@@ -69,7 +70,7 @@ func plural(n any, noun string) string {
 func cause(reason dlq.Reason, text string) string {
 	text = errortext.Failure(text).WithoutClaim() // the page shows the claim elsewhere
 	if text == "" {
-		return string(reason)
+		return letters.Reason(reason)
 	}
 	const shown = 300
 	if runes := []rune(text); len(runes) > shown {

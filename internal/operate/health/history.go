@@ -202,7 +202,9 @@ func judge(q *queues.Queue, p past, span history.Span) {
 
 // estimate takes the errors and the beginning from the history, because a retry queue cannot be read.
 func estimate(r *queues.Retries, p past) {
-	_, r.Since = p.origin(r.Count)
+	if r.Since.IsZero() {
+		_, r.Since = p.origin(r.Count)
+	}
 
 	all := p.hour.Errors
 	if p.now.Sub(r.Since) >= history.Hour.Step()*59 {

@@ -38,7 +38,7 @@ var messagePath = [][]string{
 	// One delivery, from its arrival to its ack.
 	{"internal/core/settle"},
 	{"middleware"},
-	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp"),
+	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp", "unread"),
 
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},

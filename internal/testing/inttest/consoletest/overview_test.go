@@ -61,7 +61,7 @@ func TestAFailingEndpointAndABacklogHaveTheirPages(t *testing.T) {
 
 	s.click("requests failed")
 	s.sees("Requests per minute")
-	testkit.Says(t, evaluate[string](s.tab, `document.querySelector(".errors").innerText`), "a server error")
+	testkit.Says(t, evaluate[string](s.tab, `document.querySelector(".errors").innerText`), "a server error", "500")
 	s.fits("endpoint")
 	s.accessible("the endpoint")
 
