@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
@@ -77,7 +76,7 @@ func (p prober) refusal(ctx context.Context) error {
 			q.Exec("INSERT INTO "+table.Name+" ("+table.Inserted+") VALUES ("+values+")", sample.values()...)
 		})
 	}
-	if sqldb.HasCode(err, "23505") && strings.Contains(err.Error(), table.Name+"_pkey") { // the database chose the ID
+	if sqldb.ViolatesPrimaryKey(err, table.Name) { // the database chose the ID
 		return &sqldb.UnwritableError{Err: fmt.Errorf(
 			"the sequence of table %[1]s is behind its rows, as after logical replication: "+
 				"run SELECT setval(pg_get_serial_sequence('%[1]s', 'id'), max(id)) FROM %[1]s, "+

@@ -20,8 +20,8 @@ const (
 
 // Tally counts for one consumer until the next heartbeat. It is safe for concurrent use.
 type Tally struct {
-	// Settled says that a retry policy settles the consumer's messages. It then counts failures and skipped messages in
-	// place of the inbox, because only it knows a failure from a wait.
+	// Settled says that a retry policy or an endpoint settles the consumer's messages. It then counts failures and
+	// skipped messages in place of the inbox, because only it knows a failure from a wait.
 	Settled atomic.Bool
 
 	recorder *Recorder

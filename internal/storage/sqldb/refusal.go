@@ -80,3 +80,8 @@ func escapedSize(value []byte) int {
 	}
 	return size
 }
+
+// ViolatesPrimaryKey reports that PostgreSQL has refused a row whose primary key exists in a table.
+func ViolatesPrimaryKey(err error, table string) bool {
+	return HasCode(err, "23505") && strings.Contains(err.Error(), table+"_pkey")
+}
