@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -268,4 +269,22 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 		}
 	})
 	views.checkAlerts(t)
+}
+
+func TestStatusNamesTheSessionThatLocksATable(t *testing.T) {
+	if testkit.Size(true, false) {
+		t.Skip("the lock must be 10 s old: use the tag long")
+	}
+	t.Parallel()
+	s := situationMaker(t)(t, places[slices.IndexFunc(places, func(p place) bool { return p.name == "PostgreSQL" })])
+	s.did(0, history.Counts{Failed: 30, FirstFailed: 30})
+	s.fill("$Q.retry.1h", 30)
+	s.sql("CREATE TABLE prices (n INT)")
+	tx, err := s.db.BeginTx(t.Context(), nil)
+	s.must(err)
+	defer tx.Rollback()
+	_, err = tx.ExecContext(t.Context(), "LOCK TABLE prices; SELECT pg_sleep(10)")
+	s.must(err)
+
+	s.run("status").wants(exitLeft, "holds a lock on prices", "pg_terminate_backend(")
 }

@@ -182,7 +182,9 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	case dlq.Absent:
 		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
-		if s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
+		restarts := slices.ContainsFunc(h.Restarts, func(r health.Restarts) bool { return r.Service == s.Service })
+		gone := len(s.Instances) == 0 && !restarts
+		if gone && s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
 				advice.Pause.With(s.Consumer).Why())
 		}
@@ -216,6 +218,9 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 			table.Notef("They may wait in the retry queues of its former queue %s, which are not counted here.", q.Former)
 		} else if q.Retries.Known && q.Retries.Count == 0 && q.Dead() == 0 {
 			table.Notef("Nothing waits for a retry, so this ends a minute after the last failure.")
+		}
+		if q.State == dlq.Runs {
+			table.Notef("To let its work wait while you fix the cause: %s", advice.Pause.With(q.Consumer).Why())
 		}
 	}
 

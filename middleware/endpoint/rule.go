@@ -64,7 +64,7 @@ func (x *exchange) headerKey() (key string, ok bool) {
 	return "", x.Optional
 }
 
-// ruleKey is headerKey for a declared rule. It logs a refusal, because the sender of a webhook tells no one.
+// ruleKey is headerKey for a declared rule. It logs and counts a refusal, because the sender of a webhook tells no one.
 func (x *exchange) ruleKey() (key string, ok bool) {
 	if len(x.body) == 0 && x.r.ContentLength > 0 && !hasParsedForm(x.r) {
 		x.fail(broken, errBodyRead)
@@ -91,6 +91,7 @@ func (x *exchange) ruleKey() (key string, ok bool) {
 		x.warnOfUndeclaredKey()
 		return "", true
 	default:
+		x.failure = err
 		x.warn(&x.keyWarning, keylessWarning, err)
 		x.refuse(x.w, newProblem(http.StatusBadRequest, "Missing or malformed idempotency key",
 			fmt.Sprintf("Send one unique value in %s. Send the same value with each retry.", x.KeyFunc)))

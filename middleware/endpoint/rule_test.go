@@ -36,12 +36,12 @@ func TestAnUnreadableKeyIsRefusedEvenIfOptional(t *testing.T) {
 	twice := request("", "{}")
 	twice.Header["Id"] = []string{"1", "2"}
 	wantProblem(t, send(h, twice), 400)
+	r.failed("malformed or repeated")
 	wantProblem(t, send(h, request("", `{"id":1,"id":2}`)), 400)
 	r.logged("no usable idempotency key")
 
 	want(t, send(h, request("", "{}")), 201, "1 alice {}", false)
 	r.has(1, 0)
-	r.failed("")
 }
 
 func TestAKeyFuncSeesAParsedFormAndCanSkip(t *testing.T) {

@@ -131,11 +131,13 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 		cancel()
 	}
 	h.explainOutboxes()
+	h.explainAbsence()
 	h.noteUncounted()
 	h.confirmSuspicions(memory)
 	for _, d := range s.Databases {
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		h.explainSilence(limited, d)
+		h.noteBlocker(limited, d)
 		cancel()
 	}
 	h.readMissing(ctx, s, memory)

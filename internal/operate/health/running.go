@@ -21,6 +21,8 @@ const (
 	crashLoop = 3
 	// stableAfter is how long after its last death a service that runs is no problem any more.
 	stableAfter = 2 * time.Minute
+	// overdue is when the next heartbeat of a live instance has come.
+	overdue = history.Every + 2*time.Second
 )
 
 // Restarts are the instances of a service that have ended without a shutdown within history.CrashWindow.
@@ -40,22 +42,27 @@ func (r Restarts) Advice() advice.Text {
 
 // addRestarts comes after the instances and queues of an inbox.
 func (h *Health) addRestarts(database string, r history.Report) {
-	for _, service := range slices.Sorted(maps.Keys(r.Crashes)) {
-		var running int
+	services := make(map[string]bool)
+	for _, in := range r.Instances {
+		services[in.Service] = true
+	}
+
+	for _, service := range slices.Sorted(maps.Keys(services)) {
+		deaths, running, down := slices.Clone(r.Crashes[service]), 0, h.isDisconnected(database, service)
 		for _, in := range r.Instances {
-			if in.Service == service && in.Running && r.Now.Sub(in.Seen) <= history.Every {
+			switch {
+			case in.Service != service || !in.Running:
+			case down && len(in.Stalls) == 0 && r.Now.Sub(in.Seen) > overdue: // it has not been silent for long yet
+				deaths = append(deaths, in.Seen)
+			case !down && r.Now.Sub(in.Seen) <= history.Every:
 				running++
 			}
 		}
-		down := slices.ContainsFunc(h.Queues, func(q queues.Queue) bool {
-			return q.Inbox == database && q.Service == service && q.State == dlq.Absent
-		})
-
-		deaths := r.Crashes[service]
-		found := Restarts{database, service, len(deaths), slices.MaxFunc(deaths, time.Time.Compare)}
-		if down { // those that look alive have died, too
-			running = 0
+		if len(deaths) == 0 {
+			continue
 		}
+
+		found := Restarts{database, service, len(deaths), slices.MaxFunc(deaths, time.Time.Compare)}
 		if found.Count < crashLoop*max(1, running) || !down && r.Now.Sub(found.Last) > stableAfter {
 			continue
 		}
@@ -69,6 +76,12 @@ func (h *Health) addRestarts(database string, r history.Report) {
 	}
 }
 
+func (h *Health) isDisconnected(database, service string) bool {
+	return slices.ContainsFunc(h.Queues, func(q queues.Queue) bool {
+		return q.Inbox == database && q.Service == service && q.State == dlq.Absent
+	})
+}
+
 // isStarting reports that an instance of a service has just written. Its consumers' heartbeats begin a moment later.
 func isStarting(r history.Report, service string, consuming map[string][]queues.Instance) bool {
 	return slices.ContainsFunc(r.Instances, func(in history.Instance) bool {
@@ -79,6 +92,19 @@ func isStarting(r history.Report, service string, consuming map[string][]queues.
 		}
 		return in.Service == service && in.Running && r.Now.Sub(in.Seen) < history.Every/2
 	})
+}
+
+// explainAbsence gives the cause to the absent consumers of instances that run, but cannot reach the broker.
+func (h *Health) explainAbsence() {
+	for _, in := range h.Instances {
+		at := slices.IndexFunc(in.Stalls, func(s history.Stall) bool { return s.Part == history.Broker })
+		for i, q := range h.Queues {
+			own := at >= 0 && q.Inbox == in.Database && q.Service == in.Service
+			if _, stalls := oldestStall(q); own && stalls == 0 && q.State == dlq.Absent && q.Broker != nil && !q.Broker.Missing {
+				h.Queues[i].Why, h.Queues[i].Since = in.Stalls[at].Text, in.Stalls[at].Since
+			}
+		}
+	}
 }
 
 // explainSilence says why consumers that are connected to the broker send no heartbeat.
@@ -111,12 +137,13 @@ func writeObstacle(ctx context.Context, d system.Database) string {
 
 	switch {
 	case readOnly:
-		return "that is read-only: make it writable, or connect the service to the primary"
+		return "that is read-only: connect the service to the primary, or make it writable. See: " + advice.InboxCheck.In(d.Name).String()
 	case expired != "":
 		return fmt.Sprintf("the password of %s has expired: renew it with ALTER ROLE", strings.ToValidUTF8(expired, "?"))
 	case d.Link != nil && d.Link.Outbox.Dialect == sqldb.SQLite:
 		return "its log says why. A handler that hangs may hold SQLite's write lock, or the process may be frozen"
 	}
 
-	return "its log says why. It may also be frozen, or the connected client may be another program"
+	return "its pool may have no free connection, as after unclosed rows or transactions. Or its login is refused, it is " +
+		"frozen, or the connected client is another program. See its log, and: " + advice.InboxCheck.In(d.Name).String()
 }

@@ -78,9 +78,9 @@ func (h *Health) readMissing(ctx context.Context, s *system.System, memory *Memo
 	}
 
 	var found sample
-	oneOff := memory == nil || memory.Patient
-	if oneOff || len(h.Queues) <= smallSystem && !memory.comparesSlowly(compareBudget(s)) {
-		found = compare(ctx, s, max(compareBudget(s)-time.Since(h.At), compareBudget(s)/3))
+	oneOff, budget := memory == nil || memory.Patient, compareBudget(s, len(h.Queues))
+	if oneOff || len(h.Queues) <= smallSystem && !memory.comparesSlowly(budget) {
+		found = compare(ctx, s, max(budget-time.Since(h.At), budget/3))
 	}
 	if !oneOff && (found.at.IsZero() || found.late) {
 		if last := memory.latest(ctx, s); !last.at.IsZero() {
@@ -95,8 +95,15 @@ func (h *Health) readMissing(ctx context.Context, s *system.System, memory *Memo
 	h.ComparedAt, h.Missing, h.Unknown = found.at, found.missing, append(h.Unknown, found.unknown...)
 }
 
-// compareBudget is how long after its start Read waits for the comparison: 1.5 s with the CLI's default timeout.
-func compareBudget(s *system.System) time.Duration { return max(s.Timeout*3/20, 1500*time.Millisecond) }
+// compareBudget is how long after its start Read waits for the comparison. A small system takes long only if messages
+// are unaccounted for, which is worth the wait. A large one gets 1.5 s with the CLI's default timeout.
+func compareBudget(s *system.System, queues int) time.Duration {
+	if queues <= smallSystem {
+		return s.Timeout
+	}
+
+	return max(s.Timeout*3/20, 1500*time.Millisecond)
+}
 
 // compare keeps what it has found when its time runs out.
 func compare(ctx context.Context, s *system.System, limit time.Duration) sample {

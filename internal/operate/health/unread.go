@@ -120,7 +120,7 @@ func (h *Health) repairUnread(u history.UnreadQueue) advice.Text {
 		redrive = redrive.Flags("--accept-unknown")
 	}
 
-	return advice.Textf(usual+"If they were meant for %s, correct the producer, and move them: %s && %s", label,
+	return advice.Textf(usual+"If they were meant for %s, correct the producer, and move them: %s and then %s", label,
 		advice.CollectAll.With(u.Queue).Flag("--died-in", meant), redrive.Flag("--why", "misrouted"))
 }
 

@@ -14,6 +14,7 @@ var codes = regexp.MustCompile(strings.Join([]string{
 		`Precondition |Unsupported |Unprocessable |Locked|Too |Internal Server|Service Unavailable|Gateway Timeout)`,
 	`\b(?i:http(?:/[\d.]+)?|status(?:[ _]?code)?|answered|responded)"?[:= ]+([1-5]\d\d)` + codeEnd,
 	`\bSQLSTATE ([0-9A-Z]{5})` + codeEnd,
+	`\bpq: .*?\(([0-9][0-9A-Z]{4})\)(?::|$)`,
 	`\bError (\d{4})(?: \(([0-9A-Z]{5})\))?: `, // MySQL
 	`\bException \((\d{3})\)`,                  // AMQP
 	`(?:://|dial tcp |->)(?:((?:10\.\d+|127\.\d+|192\.168|172\.(?:1[6-9]|2\d|3[01]))\.\d+\.\d+)|[\w.-]+)` +

@@ -6,6 +6,7 @@ func TestCodesStayAndDataGoes(t *testing.T) {
 	for _, c := range [][2]string{
 		{"order 4711: 503 Service Unavailable", "order #: 503 Service Unavailable"},
 		{"Error 1213 (40001): Deadlock", "Error 1213 (40001): Deadlock"},
+		{`pq: lock timeout at column 13 (55P03)`, `pq: lock timeout at column # (55P03)`},
 		{`no "Ada" (SQLSTATE 40P01)`, `no "#" (SQLSTATE 40P01)`},
 		{`Post "http://10.0.0.7:8080/users/ada": EOF`, `Post "http://10.0.0.7:8080/#": EOF`},
 		{"dial tcp 203.0.113.9:443: refused", "dial tcp #:443: refused"},
