@@ -13,7 +13,7 @@ import (
 
 // firstHeartbeat writes the first heartbeat before the first message, which may kill the process. It waits briefly at most.
 func (r *Router) firstHeartbeat(ctx context.Context) {
-	r.sampleQueues(ctx, nil) // for the limits
+	_ = r.sampleQueues(ctx, nil) // for the limits; only a counter can fail
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 

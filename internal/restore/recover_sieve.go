@@ -131,7 +131,7 @@ func (d *restored) readDecided(ctx context.Context) (err error) {
 	}
 	discarded, err := d.audit.Keys(ctx, []string{""}, audit.ActionOutboxDiscard, d.restore.At)
 	matched, matchedErr := d.audit.Keys(ctx, []string{""}, audit.ActionMatched, d.restore.At)
-	d.decided = append(discarded, matched...)
+	d.decided = slices.Concat(discarded, matched)
 
 	return errors.Join(err, matchedErr)
 }

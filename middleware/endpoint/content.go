@@ -92,7 +92,7 @@ func (d digest) formParts(body []byte, boundary string) {
 	var content bytes.Buffer
 	for {
 		part, err := reader.NextRawPart()
-		if err == io.EOF { // a truncated body gives an error that wraps it
+		if err == io.EOF { //nolint:errorlint // a truncated body gives an error that wraps it
 			d.text("fields", fields.Encode())
 			return
 		}

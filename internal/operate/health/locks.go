@@ -32,7 +32,7 @@ func (h *Health) noteBlocker(ctx context.Context, d system.Database) {
 	var locked string
 	if d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) { q.One([]any{&session, &locked}, selectBlocker) }) == nil && locked != "" {
 		h.Notices = append(h.Notices, Notice{Database: d.Name, Service: all[i].Service, Text: fmt.Sprintf(
-			"session %d holds a lock on %s. See it with SELECT * FROM pg_stat_activity WHERE pid = %[1]d; and, if it may be "+
+			"session %d holds a lock on %s. See it with SELECT usename, query FROM pg_stat_activity WHERE pid = %[1]d; and, if it may be "+
 				"rolled back, end it with SELECT pg_terminate_backend(%[1]d)", session, locked)})
 	}
 }

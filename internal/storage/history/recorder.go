@@ -168,7 +168,7 @@ func (r *Recorder) instanceRow(skew time.Duration) InstanceRow {
 	instance := r.instance
 	stalls, running := r.state(skew)
 	instance.Ended = !running
-	instance.Stalls, _ = json.Marshal(stalls) // it has only texts and times of today
+	instance.Stalls, _ = json.Marshal(stalls) //nolint:errchkjson // it has only texts and times of today
 	instance.Notices = r.encodeNotices()
 
 	return instance
