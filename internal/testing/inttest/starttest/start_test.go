@@ -150,12 +150,13 @@ func TestASubscriptionIsTriedAgainAfterStartTimeout(t *testing.T) {
 	onEachBroker(t, func(t *testing.T, r *rig) {
 		subscribe := map[string]string{"amqp": "\x00\x3c\x00\x14", "stomp": "SUBSCRIBE"}[r.url.Scheme] // basic.consume
 		fault := r.proxy.LoseRequest(subscribe, 1)
-		go func() { <-fault.Struck(); r.proxy.BlackHole() }()
+		silent := make(chan struct{})
+		go func() { <-fault.Struck(); r.proxy.BlackHole(); close(silent) }()
 		r.timeout = 2 * time.Second
 		app := r.open()
 		testkit.Must(t, r.start(app, time.Minute))
 
-		<-fault.Struck()
+		<-silent // Start can return before the subscription, if an earlier step has timed out
 		r.proxy.Heal()
 		r.proxy.Cut()
 		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return r.topic.Publish(ctx, app, "placed") }))
