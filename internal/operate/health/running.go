@@ -101,7 +101,9 @@ func (h *Health) explainAbsence() {
 		for i, q := range h.Queues {
 			own := at >= 0 && q.Inbox == in.Database && q.Service == in.Service
 			if _, stalls := oldestStall(q); own && stalls == 0 && q.State == dlq.Absent && q.Broker != nil && !q.Broker.Missing {
-				h.Queues[i].Why, h.Queues[i].Since = in.Stalls[at].Text, in.Stalls[at].Since
+				cause, _, _ := strings.Cut(in.Stalls[at].Text, "\n") // the other lines repeat it for each queue
+				h.Queues[i].Why = cause + ". To check the broker from here: " + advice.InboxCheck.String()
+				h.Queues[i].Since = in.Stalls[at].Since
 			}
 		}
 	}
