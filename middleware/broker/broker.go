@@ -73,6 +73,8 @@ type SubscriberConfig struct {
 	// OrderBy names the lane of a message. A lane must have at most one unsettled message: a transport without lanes
 	// must then deliver one message at a time. Defaults to nil: no lanes.
 	OrderBy func(msg *message.Message) string
+	// Selector is a JMS message selector, see Capabilities. Defaults to "": all messages.
+	Selector string
 	// StartTimeout limits Subscribe. Defaults to the transport's choice.
 	StartTimeout time.Duration
 	// CloseTimeout is how long delivered messages may stay unsettled at the end. Defaults to the transport's choice.

@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"maps"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -23,6 +24,12 @@ type Delivery struct {
 	Headers map[string]any
 	// Redelivered reports that the broker may have delivered this copy before.
 	Redelivered bool
+	// Lane is the group whose order the broker keeps, such as JMSXGroupID or Kafka's record key. The subscriber must
+	// deliver a lane's messages in order, each after the ack of the one before. Empty if the message has no group.
+	Lane string
+	// Received is when this process got the message from the broker. It lets the messages of one fetch share a lookup
+	// of their lanes. Zero if that is not known.
+	Received time.Time
 	// Stopping ends when the subscriber stops, or can no longer settle the message. A running handler may finish,
 	// but nothing waits with the message any longer. Required.
 	Stopping context.Context

@@ -49,12 +49,13 @@ type Count struct {
 	Missing bool
 }
 
-// Capable is a Broker that can do more with an event than deliver it to its topic.
+// Capable is a Broker that declares Capabilities.
 type Capable interface {
 	Capabilities() Capabilities
 }
 
-// Capabilities say on which metadata ToTopics acts. ToQueues must act on none: a copy neither expires nor is a reply.
+// Capabilities are the optional features of a transport. Only ToTopics acts on metadata: a copy that ToQueues sends
+// neither expires nor is a reply.
 type Capabilities struct {
 	// Expiration: an event is not delivered after the milliseconds in "sekali-send-expiration". Without it, the outbox
 	// sets such an event aside.
@@ -62,4 +63,10 @@ type Capabilities struct {
 	// Replies: if "sekali-reply" equals the topic, that is the address from a request's "amqp-reply-to", and the event
 	// goes there. Without it, a reply address must be a topic.
 	Replies bool
+	// Selectors: the subscriber obeys SubscriberConfig.Selector. Without it, a handler with a selector is refused.
+	Selectors bool
+	// DatabaseQueues: retries, redrives and Sekali's dead letters wait in the service's database, see package sqlqueue.
+	// ToQueues may then refuse every message. For a queue that the broker cannot have, Subscribe must return
+	// errors.ErrUnsupported, and Count must report it as Missing.
+	DatabaseQueues bool
 }

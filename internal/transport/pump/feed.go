@@ -43,22 +43,29 @@ type Feed struct {
 	workers sync.WaitGroup
 
 	mu        sync.Mutex
-	ready     []entry
-	lanes     map[string][]entry // behind the one that is ready or unsettled; the key exists while there is one
+	ready     []*entry
+	lanes     map[lane][]*entry // the entries that are not done, in their order
 	unsettled int
 	stopped   bool
+}
+
+// lane is a group of the broker, or a result of OrderBy. A message can be in one of each.
+type lane struct {
+	name     string
+	ofBroker bool
 }
 
 type entry struct {
 	Item
 
-	lane string
+	lanes  []lane
+	behind int // the number of its lanes in which another entry comes first
 }
 
 func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.Logger) *Feed {
 	f := &Feed{
 		Stopping: stopping, config: c, logger: logger,
-		out: make(chan *message.Message), wake: make(chan struct{}, 1), lanes: make(map[string][]entry),
+		out: make(chan *message.Message), wake: make(chan struct{}, 1), lanes: make(map[lane][]*entry),
 	}
 	f.alive, f.abandon = context.WithCancel(context.WithoutCancel(stopping))
 	f.workers.Go(f.dispatch)
@@ -68,19 +75,18 @@ func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.L
 
 // Push never blocks, so the transport must limit how many items are not done.
 func (f *Feed) Push(it Item) {
-	e := entry{it, f.laneOf(it)}
+	e := &entry{Item: it}
+	if f.config.OrderBy != nil {
+		e.lanes = append(e.lanes, lane{name: LaneOf(it.copyIn(f.alive), f.config.OrderBy, f.logger)})
+	}
+	if it.Delivery.Lane != "" {
+		e.lanes, e.Delivery.Received = append(e.lanes, lane{it.Delivery.Lane, true}), time.Now()
+	}
 
 	f.mu.Lock()
-	behind, busy := f.lanes[e.lane]
 	stopped := f.stopped
-	switch {
-	case stopped:
-	case busy:
-		f.lanes[e.lane] = append(behind, e)
-	default:
-		if f.ready = append(f.ready, e); f.config.OrderBy != nil {
-			f.lanes[e.lane] = nil
-		}
+	if !stopped {
+		f.enqueue(e)
 	}
 	f.mu.Unlock()
 
@@ -90,19 +96,43 @@ func (f *Feed) Push(it Item) {
 	f.signal()
 }
 
-// laneOf survives a panic, which would otherwise end the process at each delivery of the message.
-func (f *Feed) laneOf(it Item) string {
-	if f.config.OrderBy == nil {
-		return ""
+// enqueue puts an entry at the end of its lanes. The caller holds mu.
+func (f *Feed) enqueue(e *entry) {
+	for _, l := range e.lanes {
+		if f.lanes[l] = append(f.lanes[l], e); len(f.lanes[l]) > 1 {
+			e.behind++
+		}
 	}
+	if e.behind == 0 {
+		f.ready = append(f.ready, e)
+	}
+}
 
+// dequeue takes a finished entry from the front of its lanes. The caller holds mu.
+func (f *Feed) dequeue(e *entry) {
+	for _, l := range e.lanes {
+		entries := f.lanes[l]
+		if len(entries) <= 1 {
+			delete(f.lanes, l)
+			continue
+		}
+
+		entries[0], f.lanes[l] = nil, entries[1:]
+		if entries[1].behind--; entries[1].behind == 0 {
+			f.ready = append(f.ready, entries[1])
+		}
+	}
+}
+
+// LaneOf calls orderBy. It survives a panic, which would otherwise end the process at each delivery of the message.
+func LaneOf(msg *message.Message, orderBy func(*message.Message) string, logger *slog.Logger) string {
 	defer func() {
 		if v := recover(); v != nil {
-			f.logger.Error("OrderBy failed, so the message goes into the lane without a name", "panic", v)
+			logger.Error("OrderBy failed, so the message goes into the lane without a name", "panic", v)
 		}
 	}()
 
-	return f.config.OrderBy(it.copyIn(f.alive))
+	return orderBy(msg)
 }
 
 func (it Item) copyIn(ctx context.Context) *message.Message {
@@ -145,14 +175,14 @@ func (f *Feed) dispatch() {
 	}
 }
 
-func (f *Feed) next() (e entry, ok bool) {
+func (f *Feed) next() (e *entry, ok bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.ready) == 0 || f.unsettled == f.config.Concurrency {
 		return e, false
 	}
 
-	e, f.ready[0] = f.ready[0], entry{}
+	e, f.ready[0] = f.ready[0], nil
 	f.ready = f.ready[1:]
 	f.unsettled++
 
@@ -160,13 +190,17 @@ func (f *Feed) next() (e entry, ok bool) {
 }
 
 // stop returns the items that were not delivered.
-func (f *Feed) stop() []entry {
+func (f *Feed) stop() []*entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	left := f.ready
-	for _, behind := range f.lanes {
-		left = append(left, behind...)
+	for _, entries := range f.lanes {
+		for _, e := range entries[1:] {
+			if e.behind--; e.behind == 0 {
+				left = append(left, e)
+			}
+		}
 	}
 	f.stopped, f.ready, f.lanes = true, nil, nil
 
@@ -203,7 +237,7 @@ func (f *Feed) deliver(it Item) (await func() (acked bool)) {
 }
 
 // follow delivers a nacked message again. It does not go back to the broker, where a nack can mean a dead letter.
-func (f *Feed) follow(e entry, await func() bool) {
+func (f *Feed) follow(e *entry, await func() bool) {
 	acked := await()
 	if !acked {
 		e.Delivery.Redelivered = true
@@ -215,11 +249,7 @@ func (f *Feed) follow(e entry, await func() bool) {
 
 	f.mu.Lock()
 	f.unsettled--
-	if behind := f.lanes[e.lane]; len(behind) > 0 {
-		f.ready, f.lanes[e.lane] = append(f.ready, behind[0]), behind[1:]
-	} else {
-		delete(f.lanes, e.lane)
-	}
+	f.dequeue(e)
 	f.mu.Unlock()
 	f.signal()
 }
