@@ -147,8 +147,9 @@ func (w *world) awaitKept(orders []string) {
 }
 
 // auditKeeping wants no tables without KeepSent. If both builds have it, all messages are kept. If only the new build
-// has it, only its own messages are kept, and the old relay was named.
-func (w *world) auditKeeping() {
+// has it, its relay also keeps the old build's messages, the old build alone keeps none, and the old relay was named.
+// The orders are those of the time when every new instance had KeepSent, and of the time after the last one stopped.
+func (w *world) auditKeeping(besideNew, oldOnly []string) {
 	if !w.keeps {
 		if _, err := w.db.Exec("SELECT COUNT(*) FROM sekali_sent"); err == nil {
 			w.t.Error("sekali_sent exists without KeepSent")
@@ -167,8 +168,20 @@ func (w *world) auditKeeping() {
 		return
 	}
 
-	if n := w.count("SELECT COUNT(*) FROM sekali_sent WHERE metadata NOT LIKE '%writer=new%'"); n > 0 {
-		w.t.Errorf("%d messages of the old build were kept", n)
+	const countKept = "SELECT COUNT(*) FROM sekali_sent WHERE payload IN ('%s') AND metadata LIKE '%%%s%%'"
+	relayed := 0
+	for e, by := range w.effects {
+		if by.writer == "old" && by.relay == "new" && slices.Contains(besideNew, e.order) {
+			if relayed++; w.count(fmt.Sprintf(countKept, e.order, "step="+e.step)) == 0 {
+				w.t.Errorf("the new relay has not kept %v of the old build", e)
+			}
+		}
+	}
+	if n := w.count(fmt.Sprintf(countKept, strings.Join(oldOnly, "', '"), "")); n > 0 {
+		w.t.Errorf("%d messages of the old build alone were kept", n)
+	}
+	if relayed == 0 || len(oldOnly) == 0 {
+		w.t.Errorf("too little to check: %d relayed messages, %d orders of the old build alone", relayed, len(oldOnly))
 	}
 	if !warned {
 		w.t.Error("no instance has warned of the old relay")

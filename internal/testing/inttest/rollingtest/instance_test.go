@@ -37,7 +37,11 @@ func (o *output) has(line string) bool {
 }
 
 func (w *world) launch(b build, flags []string) *instance {
-	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(w.fixes)})
+	fixes := w.fixes
+	if b.name == "new" { // the second fix comes with the rollback, so only the old build can finish what waits for it
+		fixes = min(fixes, 1)
+	}
+	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(fixes)})
 	if w.keeps && (w.sinceFormat4() || b.name == "new" && slices.Contains(flags, "-migrate")) {
 		args = append(args, "-keep")
 	}

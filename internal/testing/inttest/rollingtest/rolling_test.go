@@ -124,6 +124,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 
 	w.stage("old only, on the new tables")
 	w.stop(lastNew)
+	rolledBack := len(w.orders)
 	w.takeOver(old)
 
 	w.stage("drain")
@@ -131,7 +132,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.run(head, "-migrate", "-redrive") // a second upgrade is possible, and finds every letter processed
 	w.audit()
 	w.auditRefusedCalls(old)
-	w.auditKeeping()
+	w.auditKeeping(w.orders[earlier:rolledBack], w.orders[rolledBack:])
 }
 
 // interrupt leaves the other build half a call, and an ordered message whose handler has run.
