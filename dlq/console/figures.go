@@ -33,7 +33,7 @@ func (f figure) String() string {
 
 // longestDelay is the maximum of delays, of which some can be unknown.
 type longestDelay struct {
-	// Behind reports that one of the delays is a problem.
+	// Behind reports that the consumer of at least one queue exceeds its MaxDelay.
 	Behind bool
 
 	longest queues.Delay

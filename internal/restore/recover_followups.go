@@ -33,7 +33,7 @@ func (r *recoverer) isFollowUp(m *sent) bool {
 func newFollower(ctx context.Context, d *restored) (*follower, error) {
 	bounds, err := d.store.Bounds(ctx)
 	if err != nil {
-		return nil, d.Unreachable(system.PartDatabase, err)
+		return nil, d.failed(err)
 	}
 
 	return &follower{
@@ -81,7 +81,7 @@ func (d *restored) eachPage(
 	for f.Limit = lookupRows; ; {
 		page, err := rows.SentPage(ctx, *f)
 		if err != nil {
-			return d.Unreachable(system.PartDatabase, err)
+			return d.failed(err)
 		}
 		if len(page) == 0 {
 			return nil
@@ -168,7 +168,7 @@ func (r *recoverer) repeatedWorkOf(ctx context.Context, d *restored, end time.Ti
 	timers, wait, err := d.store.RepeatedTimers(ctx, d.restore)
 	switch d.timersUntil = (time.Time{}); {
 	case err != nil:
-		return nil, d.Unreachable(system.PartDatabase, err)
+		return nil, d.failed(err)
 	case timers > 0 && wait <= max(0, time.Until(end)):
 		return advice.Textf("%s has %s of the lost period to fire again, within %s.",
 			d.Name, advice.Plural(timers, "timer"), wait.Round(time.Second)), nil

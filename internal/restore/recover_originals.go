@@ -95,7 +95,7 @@ func (r *recoverer) sortByKnown(
 		return nil
 	}
 	for _, producer := range r.sites {
-		for _, rows := range append(producer.store.Pending(), producer.store) {
+		for _, rows := range producer.store.Published() {
 			if err == nil && len(ids) > 0 {
 				err = producer.eachPage(ctx, rows, &recovery.SentFilter{Topics: d.topics}, strike)
 			}

@@ -81,7 +81,7 @@ func (r *recoverer) witnesses(ctx context.Context) (all []*witness, err error) {
 
 // publishes reports whether the database has a message for one of the topics, sent or not.
 func (p *producer) publishes(ctx context.Context, topics []string) (bool, error) {
-	for _, rows := range append(p.rows.Pending(), p.rows) {
+	for _, rows := range p.rows.Published() {
 		page, err := rows.SentPage(ctx, recovery.SentFilter{Topics: topics, Limit: 1})
 		if err != nil {
 			return false, p.site.Unreachable(system.PartDatabase, err)
@@ -100,7 +100,7 @@ func (d *restored) lostSince(ctx context.Context) (time.Time, error) {
 	period, periodErr := d.store.Period(ctx)
 	bounds, boundsErr := d.store.Bounds(ctx)
 	if err := errors.Join(err, periodErr, boundsErr); err != nil {
-		return from, d.Unreachable(system.PartDatabase, err)
+		return from, d.failed(err)
 	}
 
 	if d.startedEarly && !from.IsZero() { // its last rows are not of the backup
@@ -213,7 +213,7 @@ func (w *witness) knownKeys(ctx context.Context, since time.Time) (known func(ke
 		}
 	}
 	for _, p := range w.producers {
-		for _, rows := range append(p.rows.Pending(), p.rows) { // a relay keeps a row only after it was delivered
+		for _, rows := range p.rows.Published() { // a relay keeps a row only after it was delivered
 			if err := w.walkAll(ctx, *p, rows, visit); err != nil {
 				return nil, err
 			}

@@ -12,7 +12,7 @@ import (
 const (
 	// DefaultMaxDelay is the default of router.HandlerConfig.MaxDelay.
 	DefaultMaxDelay = 5 * time.Minute
-	// measuredAfter is how long a consumer must have had a backlog. Until then, its rate is that of the arrivals.
+	// measuredAfter is how long a backlog must last until the consumer's rate shows its capacity, not the arrival rate.
 	measuredAfter = 45 * time.Second
 	// stuckAfter is how long a backlog must last without a delivery until its age counts as the delay.
 	stuckAfter = 2 * time.Minute

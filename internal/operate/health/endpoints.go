@@ -11,8 +11,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Unused is the state of an endpoint that no process serves, and that has had no request for an hour. It is also that of
-// a job between its runs. It is no problem.
+// Unused is the state of an endpoint that no process serves, and that has had no request for an hour. A job has
+// this state between its runs. The state is healthy.
 const Unused dlq.ConsumerState = "unused"
 
 // addEndpoint gives a row to a consumer of HTTP requests, or of App.Once. A paused one is among the Queues.

@@ -30,10 +30,10 @@ func (s *Store) WithheldDeferred() *Store {
 	return s.viewOf("sekali_outbox_aside", isWithheld+" AND "+isDeferred)
 }
 
-// Pending returns views of all events that are not sent yet, in the order in which a relay moves them.
-func (s *Store) Pending() []*Store {
+// Published returns views of all events, sent or not, in the order in which a relay moves them.
+func (s *Store) Published() []*Store {
 	return []*Store{
-		s.viewOf("sekali_outbox_later", isEvent), s.viewOf("sekali_outbox", isEvent), s.viewOf("sekali_outbox_aside", isEvent),
+		s.viewOf("sekali_outbox_later", isEvent), s.viewOf("sekali_outbox", isEvent), s.viewOf("sekali_outbox_aside", isEvent), s,
 	}
 }
 
