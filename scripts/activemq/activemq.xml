@@ -1,4 +1,4 @@
-<!-- The broker for tests, local or in a container. Address, ports and password come from the environment. -->
+<!-- The broker for tests, local or in a container. Address, ports, limits and password come from the environment. -->
 <beans xmlns="http://www.springframework.org/schema/beans" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
   xsi:schemaLocation="http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
     http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
@@ -57,9 +57,9 @@
 
     <!-- They open in this order, so the broker is ready when the last one answers. -->
     <transportConnectors>
-      <transportConnector name="openwire" uri="tcp://${ADDRESS}:${OPENWIRE_PORT}"/>
-      <transportConnector name="tls" uri="stomp+ssl://${ADDRESS}:${TLS_PORT}"/>
-      <transportConnector name="stomp" uri="stomp://${ADDRESS}:${STOMP_PORT}"/>
+      <transportConnector name="openwire" uri="tcp://${ADDRESS}:${OPENWIRE_PORT}${LIMITS:}"/>
+      <transportConnector name="tls" uri="stomp+ssl://${ADDRESS}:${TLS_PORT}${LIMITS:}"/>
+      <transportConnector name="stomp" uri="stomp://${ADDRESS}:${STOMP_PORT}${LIMITS:}"/>
     </transportConnectors>
   </broker>
 </beans>

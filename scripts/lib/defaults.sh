@@ -9,6 +9,8 @@
 #   server_locate   sets $bin with find_programs, or fails if the server is not installed
 #   server_run      starts the server on its data, with launch
 #   server_ready    reports whether process $pid takes connections. It is polled, so it should start no program
+#
+# For a server from Maven artifacts, maven_server of java.sh defines server_locate and server_run.
 unset -f server_values server_locate server_run server_ready
 
 variables=''            # what env exports. If the user sets the first, the server is given

@@ -10,20 +10,16 @@ packages="activemq libxstream-java libjettison-java"
 has javac || packages+=" default-jdk-headless" # for Forbidden.java and the tests' JMS client
 port_names="port openwire_port tls_port"
 
-# Outside the data folder, which only the server may enter.
-activemq_certificate=$dir.pem
 activemq_home=/usr/share/activemq
 # Without them, the broker cannot give a MapMessage to a STOMP client.
 activemq_xstream=(/usr/share/java/xstream.jar /usr/share/java/jettison.jar)
-# A quick start matters more than peak speed.
-java_quickly=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData)
 
 # activemq_stock: is the instance to be as Debian ships the broker, without the statistics plug-in and XStream?
 activemq_stock() { [[ $instance = stock* ]]; }
 
 server_values() {
   local login=sekali:$password@127.0.0.1
-  values=("stomp://$login:$port" "tcp://$login:$openwire_port" "stomp+ssl://$login:$tls_port" "$activemq_certificate")
+  values=("stomp://$login:$port" "tcp://$login:$openwire_port" "stomp+ssl://$login:$tls_port" "$dir.pem")
 }
 
 server_locate() {
@@ -44,22 +40,17 @@ server_configure() {
   "$bin/javac" "${java_quickly[@]/#/-J}" -proc:none -cp "$activemq_home/lib/*" -d "$dir" \
     "$root/scripts/activemq/Forbidden.java" &
   compiler=$!
-  local keytool=("$bin/keytool" "${java_quickly[@]/#/-J}" -keystore "$dir/keystore.p12" -storepass:env PASSWORD -alias sekali)
-  PASSWORD=$password "${keytool[@]}" -genkeypair -keyalg EC -dname CN=127.0.0.1 -ext san=ip:127.0.0.1 -validity 3650 &&
-    PASSWORD=$password "${keytool[@]}" -exportcert -rfc >"$activemq_certificate" &&
-    wait "$compiler"
+  create_keystore && wait "$compiler"
 } >>"$log" 2>&1 </dev/null
 
 server_run() {
   local path="$dir:$activemq_home/lib/*:$activemq_home/lib/optional/*"
   activemq_stock || path+=$(printf :%s "${activemq_xstream[@]}")
-  # Without localport, the broker opens a port on all addresses to make its message IDs unique.
-  launch activemq "$bin/java" "${java_quickly[@]}" -Xmx512m -Djava.io.tmpdir="$dir/tmp" -cp "$path" \
-    -Dactivemq.idgenerator.localport="$port" org.apache.activemq.console.command.ShellCommand start xbean:file:activemq.xml
+  launch_java "$path" org.apache.activemq.console.command.ShellCommand start xbean:file:activemq.xml
 }
 
-server_ready() { greets "$port" CONNECT "CONNECT\nlogin:sekali\npasscode:$password\n\n\0DISCONNECT\n\n\0"; }
+server_ready() { stomp_ready; }
 
 server_compose_env() { if activemq_stock; then echo SEKALI_ACTIVEMQ_STOCK=yes; fi; }
 
-server_container_ready() { docker_exec cat certificate.pem >"$activemq_certificate"; }
+server_container_ready() { docker_exec cat certificate.pem >"$dir.pem"; }

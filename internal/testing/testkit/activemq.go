@@ -1,6 +1,7 @@
 package testkit
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 const (
 	openWireVariable    = "SEKALI_ACTIVEMQ_OPENWIRE_URL"
+	openWire6Variable   = "SEKALI_ACTIVEMQ6_OPENWIRE_URL"
 	activeMQTLSVariable = "SEKALI_ACTIVEMQ_TLS_URL"
 	activeMQCAVariable  = "SEKALI_ACTIVEMQ_CA"
 )
@@ -47,13 +49,19 @@ func ActiveMQCA(t testing.TB) string {
 // ActiveMQTLS returns a configuration that trusts only the certificate of [ActiveMQCA], or skips the test.
 func ActiveMQTLS(t testing.TB) *tls.Config {
 	t.Helper()
-	pem, err := os.ReadFile(ActiveMQCA(t))
+	return trusting(t, ActiveMQCA(t))
+}
+
+// trusting returns a configuration that trusts only the certificate in a PEM file.
+func trusting(t testing.TB, file string) *tls.Config {
+	t.Helper()
+	pem, err := os.ReadFile(file)
 	if err != nil {
-		t.Fatalf("read the certificate of ActiveMQ: %v", err)
+		t.Fatalf("read the broker's certificate: %v", err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(pem) {
-		t.Fatalf("%s holds no certificate", ActiveMQCA(t))
+		t.Fatalf("%s holds no certificate", file)
 	}
 	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 }
@@ -66,4 +74,18 @@ func StartStockActiveMQ(t testing.TB) *Server {
 }
 
 // OpenWireURL returns an ActiveMQ's URL for JMS clients, with the credentials in it.
-func (s *Server) OpenWireURL() string { return s.env[openWireVariable] }
+func (s *Server) OpenWireURL() string {
+	return cmp.Or(s.env[openWireVariable], s.env[openWire6Variable])
+}
+
+// ActiveMQ6URL is [ActiveMQURL] for ActiveMQ 6, whose frames have at most 10 MiB. It skips the test under -short.
+func ActiveMQ6URL(t testing.TB) string {
+	t.Helper()
+	return needInFullMatrix(t, activeMQ6, variables[activeMQ6])
+}
+
+// ActiveMQ6OpenWireURL is [ActiveMQOpenWireURL] for ActiveMQ 6. It skips the test under -short.
+func ActiveMQ6OpenWireURL(t testing.TB) string {
+	t.Helper()
+	return needInFullMatrix(t, activeMQ6, openWire6Variable)
+}

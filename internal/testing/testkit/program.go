@@ -40,6 +40,35 @@ func Install(t testing.TB, packages ...string) {
 	}
 }
 
+// Jars returns the result of scripts/jars for a folder, given from the root of the checkout: a folder with the
+// dependencies of its pom.xml and the classes of its Java files. If the cache lacks it, Jars skips as [Install] does.
+func Jars(t testing.TB, folder string) string {
+	t.Helper()
+	services, err := find()
+	Must(t, err)
+	run := func(args ...string) string {
+		var diagnostics strings.Builder
+		command := exec.Command(filepath.Join(filepath.Dir(services), "jars"), args...)
+		command.Dir, command.Stderr = filepath.Dir(filepath.Dir(services)), &diagnostics
+		out, err := command.Output()
+		if err != nil {
+			t.Fatalf("scripts/jars %s: %v\n%s", folder, err, &diagnostics)
+		}
+		return strings.TrimSpace(string(out))
+	}
+
+	jars := run("--path", folder)
+	if _, err := os.Stat(jars); err == nil {
+		return jars
+	}
+
+	SkipUnlessInstalling(t, "the jars of "+folder)
+	if _, err := exec.LookPath("mvn"); err != nil {
+		Install(t, "maven")
+	}
+	return run(folder)
+}
+
 // SkipUnlessInstalling comes before every installation or download: a plain "go test" installs nothing. Only
 // SEKALI_SERVICES=required, which "make test" sets, allows it.
 func SkipUnlessInstalling(t testing.TB, what string) {

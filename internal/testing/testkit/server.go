@@ -23,6 +23,7 @@ type Server struct {
 // Start starts a private "postgres", "mariadb", "rabbitmq", "activemq" or "redis" and ends it, with its data, at the end
 // of the test. A PostgreSQL or MariaDB takes one to three seconds, an ActiveMQ four, a RabbitMQ eight. It skips the test
 // when the environment does not name a shared server of the kind: without services no test starts one.
+// Without -short, there are also "artemis" and "activemq6".
 func Start(t testing.TB, service string) *Server {
 	t.Helper()
 	return start(t, service, "t"+token())
@@ -32,12 +33,16 @@ func start(t testing.TB, service, instance string) *Server {
 	t.Helper()
 	variable, known := variables[service]
 	if !known {
-		t.Fatalf("start a private %q: there are postgres, mariadb, rabbitmq, activemq and redis", service)
+		t.Fatalf("start a private %q: scripts/services help lists the servers", service)
 	}
-	if service == redis { // it starts in no time, so there is no shared one
-		variable = variables[postgres]
+	switch service {
+	case redis: // it starts in no time, so there is no shared one
+		need(t, variables[postgres])
+	case artemis, activeMQ6:
+		needInFullMatrix(t, service, variable)
+	default:
+		need(t, variable)
 	}
-	need(t, variable)
 	s := &Server{t: t, service: service, instance: instance, env: map[string]string{}}
 	t.Cleanup(func() { s.script("down") })
 	// Should this process die before its cleanup, "scripts/services down" ends the server all the same.

@@ -15,6 +15,10 @@ const (
 	rabbitMQ = "rabbitmq"
 	redis    = "redis"
 	activeMQ = "activemq"
+
+	// Only the full matrix has these.
+	activeMQ6 = "activemq6"
+	artemis   = "artemis"
 )
 
 // variables name the URLs in the environment.
@@ -24,6 +28,9 @@ var variables = map[string]string{
 	rabbitMQ: "SEKALI_RABBITMQ_URL",
 	redis:    "SEKALI_REDIS_URL",
 	activeMQ: "SEKALI_ACTIVEMQ_URL",
+
+	activeMQ6: "SEKALI_ACTIVEMQ6_URL",
+	artemis:   "SEKALI_ARTEMIS_URL",
 }
 
 // managementVariable holds the URL of RabbitMQ's management API, with the credentials in it.
@@ -62,6 +69,18 @@ func need(t testing.TB, variable string) string {
 	value := os.Getenv(variable)
 	if value == "" {
 		Missingf(t, `%s is not set: run "make test", or scripts/services up && eval "$(scripts/services env)"`, variable)
+	}
+	return value
+}
+
+// needInFullMatrix is need for a server that "make test" does not start.
+func needInFullMatrix(t testing.TB, service, variable string) string {
+	t.Helper()
+	FullOnly(t)
+	value := os.Getenv(variable)
+	if value == "" {
+		Missingf(t, `%s is not set: run "make test-full", or scripts/services up %s && eval "$(scripts/services env)"`,
+			variable, service)
 	}
 	return value
 }

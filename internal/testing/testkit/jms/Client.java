@@ -9,9 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.jms.*;
-import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.command.ActiveMQDestination;
 
 /**
  * A JMS client that package jms drives: a JSON request a line on standard input, a JSON answer a line on standard output.
@@ -56,11 +53,7 @@ public class Client {
             case "close": consumers.remove(subscription); connections.remove(subscription).close(); return;
         }
 
-        ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(request.get("Broker").asText());
-        factory.setTrustedPackages(List.of("java.lang", "sekali"));
-        factory.setWatchTopicAdvisories(false);
-        factory.setAlwaysSyncSend(true);
-        factory.getPrefetchPolicy().setQueuePrefetch(0); // leaves the other messages untouched
+        ConnectionFactory factory = Provider.factory(request.get("Broker").asText());
         Connection connection = factory.createConnection(request.get("User").asText(), request.get("Password").asText());
         try {
             connection.start();
@@ -70,7 +63,7 @@ public class Client {
                 case "send":
                     MessageProducer producer = session.createProducer(destination);
                     for (JsonNode m : request.get("Messages")) {
-                        ((ActiveMQConnection) connection).setUseCompression(m.get("Compress").asBoolean());
+                        Provider.compress(connection, m.get("Compress").asBoolean());
                         Message message = write(session, m);
                         int mode = m.get("NonPersistent").asBoolean() ? DeliveryMode.NON_PERSISTENT : DeliveryMode.PERSISTENT;
                         producer.send(message, mode, m.get("Priority").asInt(), m.get("TimeToLive").asLong() / 1_000_000);
@@ -98,7 +91,7 @@ public class Client {
     }
 
     static Destination destination(String name) {
-        return name.isEmpty() ? null : ActiveMQDestination.createDestination(name, ActiveMQDestination.QUEUE_TYPE);
+        return name.isEmpty() ? null : Provider.destination(name);
     }
 
     static Message write(Session session, JsonNode m) throws Exception {
@@ -137,7 +130,7 @@ public class Client {
     static void add(ArrayNode results, Message message) throws Exception {
         if (message == null) return;
         ObjectNode m = results.addObject();
-        m.put("Compress", ((org.apache.activemq.command.Message) message).isCompressed()); // reading resets it
+        m.put("Compress", Provider.compressed(message)); // reading resets it
         m.set("Body", encode(body(message, m)));
 
         Map<String, Object> properties = new HashMap<>();
@@ -149,7 +142,7 @@ public class Client {
         m.set("Properties", encode(properties));
 
         m.put("ID", message.getJMSMessageID()).put("Type", message.getJMSType());
-        m.put("CorrelationID", message.getJMSCorrelationID()).put("ReplyTo", Objects.toString(message.getJMSReplyTo(), ""));
+        m.put("CorrelationID", message.getJMSCorrelationID()).put("ReplyTo", Provider.name(message.getJMSReplyTo()));
         m.put("Priority", message.getJMSPriority()).put("Expiration", message.getJMSExpiration());
         m.put("NonPersistent", message.getJMSDeliveryMode() == DeliveryMode.NON_PERSISTENT);
         m.put("Redelivered", message.getJMSRedelivered());
@@ -226,7 +219,7 @@ public class Client {
 
     static ObjectNode encode(Object value) {
         ObjectNode node = JSON.createObjectNode();
-        if (value instanceof org.fusesource.hawtbuf.UTF8Buffer) value = value.toString(); // a string in a nested map or list
+        value = Provider.plain(value);
         if (value == null) return node.put("Class", "null");
         if (value instanceof Map) {
             ObjectNode map = node.put("Class", "Map").putObject("Map");

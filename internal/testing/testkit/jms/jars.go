@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -20,6 +21,9 @@ const debianJars = "/usr/share/activemq/lib"
 //
 //go:embed jars.txt
 var pinnedJars string
+
+// downloading keeps parallel tests from running Maven once each.
+var downloading sync.Mutex
 
 const pom = `<project>
 <modelVersion>4.0.0</modelVersion><groupId>sekali</groupId><artifactId>jms</artifactId><version>0</version>
@@ -37,19 +41,24 @@ func jarFolder() (string, error) {
 	return cacheFolder([]byte(pinnedJars))
 }
 
-// needJars skips the test if the jars are missing and cannot be downloaded.
-func needJars(t testing.TB) {
+// classicJars returns the folder of ActiveMQ's jars. It skips the test if they are missing and cannot be downloaded.
+func classicJars(t testing.TB) string {
 	t.Helper()
 	folder, err := jarFolder()
 	testkit.Must(t, err)
 	if _, err := os.Stat(folder); err == nil {
-		return
+		return folder
 	}
 
 	testkit.SkipUnlessInstalling(t, "the jars of ActiveMQ's JMS client")
 	if _, err := exec.LookPath("mvn"); err != nil {
 		testkit.Install(t, "maven")
 	}
+
+	downloading.Lock()
+	defer downloading.Unlock()
+	testkit.Must(t, createOnce(folder, func(draft string) error { return download(draft, pinnedJars) }))
+	return folder
 }
 
 // download lets Maven, which knows the user's mirrors and proxies, put the pinned jars into the folder.

@@ -1,4 +1,4 @@
-// Package jms lets tests send and receive with ActiveMQ's own Java client:
+// Package jms lets tests send and receive with the Java clients of ActiveMQ and Artemis:
 //
 //	java := jms.New(t, testkit.ActiveMQOpenWireURL(t))
 //	id := java.Send("queue://orders", jms.Message{Kind: jms.Map, Body: map[string]any{"amount": int64(7)}})
@@ -10,7 +10,7 @@
 // float64, bool, [Char], []byte, nil, and nested map[string]any and []any. The Java client garbles NUL and characters
 // above U+FFFF in the values of properties and map entries, also between two Java programs; text bodies keep them.
 //
-// All tests of a process share one JVM, which ends with the process.
+// All tests of a process share one JVM for each client, which ends with the process.
 package jms
 
 import (
@@ -72,18 +72,23 @@ type Client struct {
 
 // New returns a client for an OpenWire URL, tcp://user:password@host:port. Without a JDK it skips the test. Without Debian's
 // package of ActiveMQ, "make test" downloads the client's jars with Maven; until then, the test is skipped, too.
-func New(t testing.TB, openWireURL string) *Client {
+//
+// For artemis://user:password@host:port, the client is Artemis's own, which speaks Core and ignores Compress.
+func New(t testing.TB, brokerURL string) *Client {
 	t.Helper()
 	if err := findJDK(); err != nil {
 		t.Skipf("the JMS client needs a JDK, version 11 or later: %v", err)
 	}
-	needJars(t)
 
-	broker, err := url.Parse(openWireURL)
+	broker, err := url.Parse(brokerURL)
 	if err != nil {
-		t.Fatalf("parse the URL of ActiveMQ: %v", err)
+		t.Fatalf("parse the URL of the broker: %v", err)
 	}
-	jvm, err := shared()
+	provider := classic
+	if broker.Scheme == "artemis" {
+		provider, broker.Scheme = artemis, "tcp"
+	}
+	jvm, err := provider.shared(provider.jars(t))
 	if err != nil {
 		t.Fatalf("start the JMS client: %v", err)
 	}

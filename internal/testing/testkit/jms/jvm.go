@@ -1,20 +1,15 @@
 package jms
 
 import (
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"strconv"
 	"sync"
 )
-
-//go:embed Client.java
-var source []byte
 
 type request struct {
 	ID                     int
@@ -57,12 +52,8 @@ var findJDK = sync.OnceValue(func() error {
 	return err
 })
 
-var shared = sync.OnceValues(func() (*jvm, error) {
-	path, err := classPath()
-	if err != nil {
-		return nil, err
-	}
-
+// startJVM runs Client.java from a class path.
+func startJVM(path string) (*jvm, error) {
 	// Without localport, the client opens a port on all addresses to make its message IDs unique.
 	java := exec.Command("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx512m",
 		"-Dactivemq.idgenerator.localport="+strconv.Itoa(os.Getpid()), "-cp", path, "sekali.Client")
@@ -79,36 +70,6 @@ var shared = sync.OnceValues(func() (*jvm, error) {
 		reading: make(chan struct{}, 1), answers: json.NewDecoder(out),
 		requests: json.NewEncoder(in), waiting: map[int]chan answer{},
 	}, java.Start()
-})
-
-// classPath returns the class path of Client.java. It downloads and compiles what the user's cache lacks.
-func classPath() (string, error) {
-	jars, err := jarFolder()
-	if err != nil {
-		return "", err
-	}
-	if err := createOnce(jars, func(draft string) error { return download(draft, pinnedJars) }); err != nil {
-		return "", err
-	}
-
-	classes, err := cacheFolder(append([]byte(jars), source...))
-	if err != nil {
-		return "", err
-	}
-	return classes + ":" + jars + "/*", createOnce(classes, func(draft string) error { return compile(draft, jars) })
-}
-
-func compile(folder, jars string) error {
-	file := filepath.Join(folder, "Client.java")
-	if err := os.WriteFile(file, source, 0o600); err != nil {
-		return err
-	}
-	javac := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "--release", "11", "-proc:none",
-		"-cp", jars+"/*", "-d", folder, file)
-	if out, err := javac.CombinedOutput(); err != nil {
-		return fmt.Errorf("javac: %w\n%s", err, out)
-	}
-	return nil
 }
 
 func (j *jvm) call(r request) ([]wireMessage, error) {
