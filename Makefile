@@ -57,7 +57,8 @@ TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 # What the quick tests leave out: tools, and examples whose libraries take long to compile.
 FULL_ONLY := ./examples/more/... ./internal/testing/apicheck/... ./tools/...
 
-# A target can set build tags, packages to leave out, and further flags.
+# A target can set servers, build tags, packages to leave out, and further flags.
+SERVERS := postgres pgbouncer mariadb rabbitmq activemq
 TAGS :=
 EXCEPT :=
 MODE :=
@@ -111,9 +112,12 @@ $(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion
 test-delivery: MODE += $(RACE)
 test-million: MODE := -count 1 -v -run AMillion
 
+# The quick tests do without the servers that come from Maven.
+test-full test-race $(LONG_PARTS): SERVERS += activemq6 artemis
+
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
 test test-full test-race $(LONG_PARTS): chromium prometheus
-	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run -- \
+	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run $(SERVERS) -- \
 		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(MODE) $(TESTFLAGS)
 
 .PHONY: test-sim
@@ -172,7 +176,7 @@ sync: ## Give all modules the same versions of their dependencies: then they sha
 
 .PHONY: bench
 bench: ## Measure Sekali beside its peers; BENCHFLAGS='-h' lists the choices
-	scripts/services run --instance bench postgres mariadb rabbitmq activemq -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
+	scripts/services run --instance bench postgres mariadb rabbitmq activemq artemis -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
 
 .PHONY: services-up
 services-up: ## Start PostgreSQL, PgBouncer, MariaDB, RabbitMQ and ActiveMQ for tests: then eval "$(scripts/services env)"

@@ -12,6 +12,15 @@
 #   SEKALI_ACTIVEMQ_TLS_URL='stomp+ssl://sekali:sekali@127.0.0.1:21612'
 #   SEKALI_ACTIVEMQ_CA=/tmp/activemq.pem   after: docker compose cp activemq:/sekali/certificate.pem /tmp/activemq.pem
 #
+# These start only when they are named, as in "docker compose up --wait artemis". Copy their certificates in the same way.
+#
+#   SEKALI_ACTIVEMQ6_URL='stomp://sekali:sekali@127.0.0.1:22613'
+#   SEKALI_ACTIVEMQ6_OPENWIRE_URL='tcp://sekali:sekali@127.0.0.1:22616'
+#   SEKALI_ACTIVEMQ6_TLS_URL='stomp+ssl://sekali:sekali@127.0.0.1:22612'
+#   SEKALI_ARTEMIS_URL='artemis://sekali:sekali@127.0.0.1:23616'
+#   SEKALI_ARTEMIS_TLS_URL='artemis+ssl://sekali:sekali@127.0.0.1:23617'
+#   SEKALI_ARTEMIS_CA=/tmp/artemis.pem
+#
 # No server keeps data of its own: the volumes are anonymous and go with the container.
 services:
   postgres:
@@ -86,7 +95,7 @@ services:
       timeout: 20s
       retries: 40
 
-  # Not tested with a Docker engine yet.
+  # The next three are not tested with a Docker engine yet.
   activemq:
     build:
       context: scripts/activemq
@@ -103,6 +112,45 @@ services:
     healthcheck:
       # The STOMP port opens last.
       test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/61613"]
+      interval: 1s
+      timeout: 5s
+      retries: 60
+
+  activemq6:
+    build: { context: scripts, dockerfile: maven/Dockerfile, args: { FOLDER: activemq } }
+    profiles: ["activemq6"]
+    command: ["ActiveMQ6"]
+    environment:
+      PASSWORD: ${SEKALI_ACTIVEMQ6_PASSWORD:-sekali}
+      ADDRESS: 0.0.0.0
+      STOMP_PORT: "61613"
+      OPENWIRE_PORT: "61616"
+      TLS_PORT: "61612"
+      LIMITS: "?maximumConnections=1000&wireFormat.maxFrameSize=10485760"
+    ports:
+      - "127.0.0.1:${SEKALI_ACTIVEMQ6_PORT:-22613}:61613"
+      - "127.0.0.1:${SEKALI_ACTIVEMQ6_OPENWIRE_PORT:-22616}:61616"
+      - "127.0.0.1:${SEKALI_ACTIVEMQ6_TLS_PORT:-22612}:61612"
+    healthcheck:
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/61613"]
+      interval: 1s
+      timeout: 5s
+      retries: 60
+
+  artemis:
+    build: { context: scripts, dockerfile: maven/Dockerfile, args: { FOLDER: artemis } }
+    profiles: ["artemis"]
+    command: ["Artemis"]
+    environment:
+      PASSWORD: ${SEKALI_ARTEMIS_PASSWORD:-sekali}
+      ADDRESS: 0.0.0.0
+      PORT: "61616"
+      TLS_PORT: "61617"
+    ports:
+      - "127.0.0.1:${SEKALI_ARTEMIS_PORT:-23616}:61616"
+      - "127.0.0.1:${SEKALI_ARTEMIS_TLS_PORT:-23617}:61617"
+    healthcheck:
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/61616 4<>/dev/tcp/127.0.0.1/61617"]
       interval: 1s
       timeout: 5s
       retries: 60

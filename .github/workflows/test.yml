@@ -13,7 +13,7 @@ jobs:
   # docs/reference/versions.md lists the versions of all jobs.
   #
   # The same as on a new Debian machine: the quick tests, the full matrix with -race, then the linters. It has the oldest servers: PostgreSQL 15,
-  # MariaDB 10.11, RabbitMQ 3.10.
+  # MariaDB 10.11, RabbitMQ 3.10. In all jobs, the full matrix also runs on Artemis and ActiveMQ 6.
   debian:
     runs-on: ubuntu-latest
     container: golang:1.26-bookworm
@@ -41,6 +41,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: "**/go.sum" }
+      - uses: actions/setup-java@v5 # for the JMS clients
+        with: { distribution: temurin, java-version: "17" }
       - run: sudo make prometheus
       - run: make test-race
 
@@ -57,6 +59,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: "**/go.sum" }
+      - uses: actions/setup-java@v5 # for the JMS clients
+        with: { distribution: temurin, java-version: "17" }
       # Tests break many connections: the server must not block their host.
       - run: |
           docker run --detach --name mysql --publish 127.0.0.1:3306:3306 --env MYSQL_ROOT_PASSWORD=sekali --env MYSQL_DATABASE=sekali \

@@ -10,7 +10,11 @@ import (
 	"github.com/sekali-mq/sekali/router/activemq"
 )
 
-func TestConformance(t *testing.T) {
+func TestConformance(t *testing.T) { runConformance(t, "activemq", testkit.ActiveMQURL) }
+
+func TestConformanceOnActiveMQ6(t *testing.T) { runConformance(t, "activemq6", testkit.ActiveMQ6URL) }
+
+func runConformance(t *testing.T, serverName string, sharedURL func(testing.TB) string) {
 	for name, pubSub := range map[string]bool{"queues": false, "virtual topics": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -18,10 +22,10 @@ func TestConformance(t *testing.T) {
 			switch {
 			case c.Address != "":
 			case testkit.Size(false, true):
-				server := testkit.Start(t, "activemq")
+				server := testkit.Start(t, serverName)
 				c.Address, c.Stop, c.Start = server.URL(), server.Kill, server.Start
 			default:
-				c.Address = testkit.ActiveMQURL(t)
+				c.Address = sharedURL(t)
 			}
 
 			brokertest.Run(t, func(t *testing.T, service string) broker.Broker {
