@@ -11,6 +11,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -57,6 +59,9 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 	if on == nil {
 		err = errors.Join(err, errors.New("broker is nil: pass that of a transport"))
 	}
+	if port.CapabilitiesOf(on).DatabaseQueues {
+		err = errors.Join(err, errors.New("this broker has no queues for retries: pass the result of sqlqueue.Open"))
+	}
 
 	r := &Router{config: c, inbox: b}
 	if err == nil {
@@ -73,7 +78,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
-	r.history, r.leftovers = history.Of(r.inbox), history.LeftoversOf(on)
+	r.history, r.leftovers = history.Of(r.inbox), history.LeftoversOf(tablequeue.Transport(on))
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -164,12 +165,20 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err := stack.Register(ctx, queue); err != nil {
 		return nil, err
 	}
+	if err := r.prepareTable(ctx, queue, c); err != nil {
+		return nil, err
+	}
 	box.SetConcurrency(cmp.Or(c.Consumer, queue), r.concurrency(queue), r.config.OrderBy != nil)
 	return stack, stack.StartOrder(r.lifetime, queue)
 }
 
 // delay chooses where retries wait, unless the user has: in the broker if it can delay, or else in the outbox.
 func (r *Router) delay(ctx context.Context, queue string, c *middleware.StackConfig) (err error) {
+	if table, ok := r.broker.(*tablequeue.Broker); ok {
+		if _, outbox := c.Delayer.(middleware.Outbox); outbox || c.Delayer == nil { // the outbox knows no lanes
+			c.Delayer = tablequeue.Delayer{Broker: table, Queue: queue}
+		}
+	}
 	if c.Delayer != nil {
 		return nil
 	}

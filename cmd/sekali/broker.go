@@ -14,17 +14,19 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// broker is the RabbitMQ or ActiveMQ that the operator named.
+// broker is the broker that the operator named.
 type broker struct {
 	port interface {
 		transport.Broker
 		transport.Counter
 	}
-	rabbit *rabbit.Connection // for RabbitMQ's own checks and messages; nil on ActiveMQ
+	rabbit *rabbit.Connection // for RabbitMQ's own checks and messages; nil on other brokers
 	// probe finds what is wrong with the server, because the port would try again and again.
 	probe func(context.Context) error
 
@@ -67,13 +69,17 @@ func (a *app) namedBroker() (*broker, error) {
 	}
 
 	open := a.rabbitMQ
-	switch {
+	switch registered, err := scheme.Opener(url); {
 	case a.flags.broker != "" && a.flags.amqp != "":
 		return nil, usagef("--broker and --amqp: choose one")
+	case registered != nil:
+		open = func(b *broker, url string) error { return a.registeredBroker(b, url, registered) }
 	case isSTOMP(url):
 		open = a.activeMQ
+	case errors.Is(err, scheme.ErrOtherURL):
+		return nil, usagef("%s: %s", from, err)
 	case !strings.HasPrefix(url, "amqp") && !strings.Contains(strings.ToLower(from), "amqp"):
-		return nil, usagef("%s: give an amqp:// URL of RabbitMQ, or a stomp:// URL of ActiveMQ; "+
+		return nil, usagef("%s: give an amqp:// URL of RabbitMQ, a stomp:// URL of ActiveMQ, or an artemis:// URL; "+
 			"for another broker give none, because its service sends the redrives", from)
 	}
 
@@ -93,6 +99,9 @@ func (b *broker) name() string {
 
 	return b.port.Name()
 }
+
+// sendsCopies reports whether this process can publish to a consumer's queue. If not, its service sends the redrives.
+func (b *broker) sendsCopies() bool { return b != nil && !port.CapabilitiesOf(b.port).DatabaseQueues }
 
 func (b *broker) String() string { return b.product + " at " + b.address }
 
@@ -146,8 +155,9 @@ func (a *app) lacksAMQP(u queues.Unasked) bool {
 func (a *app) warnUnasked(u queues.Unasked, lack string, amqpFix advice.Text) {
 	if url, _ := a.brokerURL(); a.lacksAMQP(u) {
 		a.stderr.Linef("sekali: %s%s", lack, amqpFix)
-	} else if n := u.OnRabbitMQ(); n > 0 && isSTOMP(url) {
-		a.stderr.Linef("sekali: %s for %s on RabbitMQ: run this again with --amqp in place of ActiveMQ's URL", lack, plural(n, "queue"))
+	} else if n := u.OnRabbitMQ(); n > 0 && !strings.HasPrefix(url, "amqp") {
+		a.stderr.Linef("sekali: %s for %s on RabbitMQ: run this again with --amqp in place of %s's URL",
+			lack, plural(n, "queue"), productOf(url))
 	}
 	for _, b := range u.Others() {
 		a.stderr.Linef("sekali: %s for %s", lack, b.Advice())

@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/activemq"
 )
@@ -26,14 +24,7 @@ func (a *app) activeMQ(b *broker, list string) error {
 	}
 	a.opened = append(a.opened, mq)
 
-	var hosts []string
-	for _, node := range hostlist.Split(list) {
-		if u, err := url.Parse(node); err == nil {
-			hosts = append(hosts, u.Host)
-		}
-	}
-
-	b.product, b.address, b.port = "ActiveMQ", strings.Join(hosts, ", "), mq
+	b.product, b.address, b.port = "ActiveMQ", hostsOf(list), mq
 	b.probe = func(ctx context.Context) error {
 		if _, err := mq.Count(ctx, "sekali"); transport.ResultOf(err) == transport.NotSent { // any answer will do
 			return err

@@ -81,6 +81,9 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 		}
 		defer func() { _ = sub.Close() }()
 		config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
+		if !b.sendsCopies() {
+			config.Publisher = port.Service{}
+		}
 	} else if queues, _ := sys.Letters.Queues(ctx, nil); len(sys.Unknown) > 0 || slices.ContainsFunc(queues, onOtherBroker) {
 		config.Publisher = port.Service{} // the console finds out which one
 	}

@@ -25,6 +25,10 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 		return sender{}, err
 	}
 
+	if !b.sendsCopies() {
+		b = nil
+	}
+
 	name, err := letters.HandOver(ctx, a.lettersSystem(l, nil), f, b.name())
 	if err != nil {
 		return sender{}, l.explain(err)
@@ -39,9 +43,9 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 // senderOn returns the service on the broker of this name, unless that is b. "" stands for RabbitMQ.
 func (a *app) senderOn(ctx context.Context, name string, b *broker) (sender, error) {
 	switch {
-	case name != "" && name != b.name():
+	case name != "" && (name != b.name() || !b.sendsCopies()):
 		return sender{service: port.Service{Broker: name, Wait: a.flags.timeout}}, nil
-	case b == nil:
+	case !b.sendsCopies():
 		return sender{}, errWhichBroker
 	}
 

@@ -9,12 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // components have tables, each with a schema version of its own.
-var components = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint", recovery.Component}
+var components = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint", recovery.Component, queued.Component}
 
 // migration is what "sekali migrate" was asked to do.
 type migration struct {
@@ -43,7 +44,8 @@ func (a *app) migrateAll() *cobra.Command {
 		Short: "Show, print or apply the schema migrations that are due",
 		Long: `Shows the schema version of each component (` + strings.Join(components, ", ") + `) that has tables in
 the databases of --inbox and --db, and exits with status 3 if a migration is due. Name a component to
-include it although it has no tables yet. Only KeepSent needs replay, so --dialect prints it only by name.
+include it although it has no tables yet. --dialect prints two components only by name: replay, for
+KeepSent, and queues, for brokers whose retries wait in the database.
 
 --apply is safe beside running services, from several places at once, and after a crash. Only the
 upgrade from version 1 needs the services stopped, and cannot be rolled back. It never touches your own tables.`,
@@ -62,7 +64,9 @@ upgrade from version 1 needs the services stopped, and cannot be rolled back. It
 		m.offline = c.Flags().Changed("from") || m.dialect != ""
 		if m.dialect != "" && m.from == 0 && len(named) == 0 {
 			// With these tables, every role needs more privileges, so they are never created unasked.
-			named = slices.DeleteFunc(slices.Clone(components), func(c string) bool { return c == recovery.Component })
+			named = slices.DeleteFunc(slices.Clone(components), func(c string) bool {
+				return c == recovery.Component || c == queued.Component
+			})
 		}
 		if err := m.check(named); err != nil {
 			return err

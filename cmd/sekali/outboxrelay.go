@@ -59,9 +59,9 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		if err != nil {
 			return err
 		}
-		if url, _ := a.brokerURL(); isSTOMP(url) && (exchange != "" || unroutable || !c.Flags().Changed("pubsub")) {
-			return usagef("on ActiveMQ, give --pubsub or --pubsub=false as the services have PubSub, " +
-				"and neither --topic-exchange nor --allow-unroutable")
+		if url, _ := a.brokerURL(); isJMS(url) && (exchange != "" || unroutable || !c.Flags().Changed("pubsub")) {
+			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, "+
+				"and neither --topic-exchange nor --allow-unroutable", productOf(url))
 		}
 		a.virtualTopics = pubSub
 		b, err := a.broker(c.Context())
@@ -75,7 +75,11 @@ It never loses a message: it deletes a row after the broker has stored the messa
 
 		var sent counter
 		if b.rabbit == nil {
-			return a.relay(c.Context(), o, b, port.Named{Publisher: countedTopics{port.Topics(b.port, registry.box), &sent}, Name: b.name()}, &sent)
+			to, err := a.withQueues(c.Context(), b, registry.db)
+			if err != nil {
+				return err
+			}
+			return a.relay(c.Context(), o, b, port.Named{Publisher: countedTopics{port.Topics(to, registry.box), &sent}, Name: b.name()}, &sent)
 		}
 		pub, err := rabbit.NewPublisher(b.rabbit, config)
 		if err != nil {

@@ -74,7 +74,7 @@ func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.
 		return err
 	}
 	sel.Database, sel.From = a.firstNames(sel.Database)[0], a.firstNames(sel.From...)
-	if b != nil {
+	if b.sendsCopies() {
 		config.Queues = b.port.ToQueues()
 	}
 

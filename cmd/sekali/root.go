@@ -131,7 +131,7 @@ func (f *flags) register(root *cobra.Command) {
 	fs.StringVar(&f.in, "in", "", "use only the inbox with this `name`; \"shared\" is the table of --db")
 	fs.StringVar(&f.db, "db", "", "`DSN` of a shared table of dead letters, beside the inboxes' own ($SEKALI_DB)")
 	fs.StringVar(&f.amqp, "amqp", "", "`URL` of RabbitMQ ($SEKALI_AMQP_URL)")
-	fs.StringVar(&f.broker, "broker", "", "`URL` of RabbitMQ (amqp://) or ActiveMQ (stomp://), instead of --amqp ($SEKALI_BROKER_URL)")
+	fs.StringVar(&f.broker, "broker", "", "`URL` of RabbitMQ (amqp://), ActiveMQ (stomp://) or Artemis (artemis://), instead of --amqp ($SEKALI_BROKER_URL)")
 	fs.StringVar(&f.table, "table", "", "`name` of the claims table ($SEKALI_TABLE); defaults to processed_messages")
 	fs.StringVar(&f.who, "who", "", "your `name` for the list of changes ($SEKALI_WHO); defaults to your user name")
 	fs.StringVar(&f.why, "why", "", "the `reason` of a change, for the list of changes")

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -55,23 +54,17 @@ type App struct {
 	relaying  atomic.Bool                   // without handlers
 }
 
-// Open opens the inbox, the outbox, the calls and the dead letters in db. broker is the URL of RabbitMQ (amqp) or
-// of ActiveMQ (stomp, see package activemq), or [InProcess]. Open does not connect to it yet.
+// Open opens the inbox, the outbox, the calls and the dead letters in db. broker is [InProcess], or the URL of RabbitMQ
+// (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
+// artemis. Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
-	switch {
-	case broker == InProcess:
-		return open(ctx, db, c, (*App).inProcess)
-	case strings.HasPrefix(broker, "stomp"):
-		return open(ctx, db, c, func(a *App) error { return a.onActiveMQ(broker) })
-	}
-
-	return open(ctx, db, c, func(a *App) error { return a.onRabbitMQ(broker) })
+	return open(ctx, db, c, func(a *App) error { return a.onURL(ctx, broker) })
 }
 
 // OpenOn is Open on any transport. Close the broker after the App. NoDeclare and RabbitMQ's settings in Config.Router
 // are refused: configure the broker itself.
 func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (*App, error) {
-	return open(ctx, db, c, func(a *App) error { return a.onBroker(b) })
+	return open(ctx, db, c, func(a *App) error { return a.onBroker(ctx, b) })
 }
 
 func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) error) (*App, error) {

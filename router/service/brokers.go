@@ -2,13 +2,17 @@ package service
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
@@ -22,6 +26,22 @@ import (
 // a handler is set aside in the outbox. Settings that RabbitMQ refuses cause a warning, and fail a test of package
 // servicetest. Give it a database of its own.
 const InProcess = "in-process"
+
+// onURL chooses the transport.
+func (a *App) onURL(ctx context.Context, url string) error {
+	switch open, err := scheme.Opener(url); {
+	case url == InProcess:
+		return a.inProcess()
+	case err != nil:
+		return err
+	case open != nil:
+		return a.onTransport(ctx, url, open)
+	case strings.HasPrefix(url, "stomp"):
+		return a.onTransport(ctx, url, openActiveMQ)
+	}
+
+	return a.onRabbitMQ(url)
+}
 
 // onRabbitMQ gives the router a connection of its own, so that collectors and the console do not affect its readiness.
 func (a *App) onRabbitMQ(url string) error {
@@ -57,9 +77,19 @@ func (a *App) rabbitConfig() router.Config {
 	return c
 }
 
-func (a *App) onActiveMQ(url string) error {
+var errNoDeclare = errors.New("NoDeclare applies only to an AMQP URL: remove it, and configure the broker itself")
+
+func openActiveMQ(url string, c broker.URLConfig) (broker.Broker, error) {
+	if c.NoDeclare {
+		return nil, errNoDeclare
+	}
+
+	return activemq.New(url, activemq.Config{Service: c.Service, PubSub: c.PubSub, Logger: c.Logger})
+}
+
+func (a *App) onTransport(ctx context.Context, url string, open broker.Opener) error {
 	c := &a.config
-	b, err := activemq.New(url, activemq.Config{Service: c.Name, PubSub: c.PubSub, Logger: c.Logger})
+	b, err := open(url, broker.URLConfig{Service: c.Name, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger})
 	if err != nil {
 		return err
 	}
@@ -69,10 +99,10 @@ func (a *App) onActiveMQ(url string) error {
 		c.Router.Topics = rabbit.Topics{}
 	}
 
-	return a.route(b)
+	return a.route(ctx, b)
 }
 
-func (a *App) onBroker(b broker.Broker) error {
+func (a *App) onBroker(ctx context.Context, b broker.Broker) error {
 	if h, ok := b.(*harness.Connection); ok {
 		return a.onHarness(h)
 	}
@@ -80,14 +110,19 @@ func (a *App) onBroker(b broker.Broker) error {
 	if a.config.PubSub {
 		return errors.New("PubSub applies only to a URL: remove it, and configure the broker itself")
 	}
+	if a.config.NoDeclare {
+		return errNoDeclare
+	}
 
-	return a.route(b)
+	return a.route(ctx, b)
 }
 
 // route puts the router on another broker than RabbitMQ.
-func (a *App) route(b broker.Broker) error {
-	if a.config.NoDeclare {
-		return errors.New("NoDeclare applies only to an AMQP URL: remove it, and configure the broker itself")
+func (a *App) route(ctx context.Context, b broker.Broker) (err error) {
+	if port.CapabilitiesOf(b).DatabaseQueues {
+		if b, err = a.openQueues(ctx, b); err != nil {
+			return err
+		}
 	}
 
 	r, err := router.NewOn(b, a.inbox, a.config.Router)

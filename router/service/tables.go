@@ -10,6 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -68,4 +70,17 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	})
 
 	return err
+}
+
+// openQueues gives a transport its private queues in the database.
+func (a *App) openQueues(ctx context.Context, transport broker.Broker) (broker.Broker, error) {
+	if a.config.Migrate {
+		if err := sqlqueue.Migrate(ctx, a.pool); err != nil {
+			return nil, err
+		}
+	}
+
+	return sqlqueue.Open(ctx, a.pool, transport, sqlqueue.Config{
+		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash, Logger: a.config.Logger,
+	})
 }

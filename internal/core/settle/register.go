@@ -65,6 +65,9 @@ func (s *Settler) rule(consumer string) inbox.Key {
 // Stepper is a delayer that has a retry queue for each of its steps.
 type Stepper interface{ Steps() []time.Duration }
 
+// LaneKeeper is a delayer that can make the later messages of a broker's lane wait behind a retry.
+type LaneKeeper interface{ KeepsLanes() bool }
+
 // Describer is the publisher of another broker than RabbitMQ. It returns the broker's name, and where it has the dead
 // letters of a queue.
 type Describer interface {

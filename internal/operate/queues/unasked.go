@@ -67,13 +67,14 @@ func (u Unasked) Others() (all []UnaskedBroker) {
 func (b UnaskedBroker) Advice() advice.Text {
 	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
 	setURL := advice.SetBroker("set SEKALI_BROKER_URL")
-	switch path, named := strings.CutPrefix(b.Name, "activemq:"); {
+	product, path, named := strings.Cut(b.Name, ":")
+	switch scheme := map[string]string{"activemq": "stomp", "artemis": "artemis"}[product]; {
 	case b.Why != "":
 		return advice.Textf("%s: %s", what, advice.Read(b.Why))
-	case named:
-		return advice.Textf("%s: %s to its stomp:// URL, with the path /%s", what, setURL, path)
-	case b.Name == "activemq":
-		return advice.Textf("%s: %s to its stomp:// URL", what, setURL)
+	case scheme != "" && named:
+		return advice.Textf("%s: %s to its %s:// URL, with the path /%s", what, setURL, scheme, path)
+	case scheme != "":
+		return advice.Textf("%s: %s to its %s:// URL", what, setURL, scheme)
 	}
 
 	return advice.Textf("%s, which the CLI cannot ask; a running service collects their dead letters", what)

@@ -32,13 +32,16 @@ var messagePath = [][]string{
 
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
-	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
+	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck"},
+	{"internal/storage/queued"},
 	in("internal/storage", "format/numbering", "recovery"),
 
 	// One delivery, from its arrival to its ack.
 	{"internal/core/settle"},
-	{"middleware"},
-	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp", "unread"),
+	{"middleware", "internal/transport/scheme"},
+	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp"),
+	{"internal/transport/tablequeue"},
+	{"internal/transport/unread", "middleware/broker/sqlqueue", "middleware/broker/brokertest"},
 
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},

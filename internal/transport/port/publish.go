@@ -39,15 +39,21 @@ func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
 		return topics
 	}
 
-	target := relayed{topics: topics, queues: b.ToQueues(), broker: b.Name(), registry: registry}
-	if c, ok := b.(broker.Capable); ok {
-		target.can = c.Capabilities()
-	}
+	target := relayed{topics: topics, queues: b.ToQueues(), can: CapabilitiesOf(b), broker: b.Name(), registry: registry}
 	if name := b.Name(); name != "" {
 		return Named{target, name}
 	}
 
 	return target
+}
+
+// CapabilitiesOf returns the zero value for a broker that declares none.
+func CapabilitiesOf(b broker.Broker) broker.Capabilities {
+	if c, ok := b.(broker.Capable); ok {
+		return c.Capabilities()
+	}
+
+	return broker.Capabilities{}
 }
 
 // Queues returns the publisher for retries, dead letters and redrives.

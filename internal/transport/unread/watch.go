@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -35,7 +36,7 @@ type record interface {
 // nothing unless the outbox has an OutboxLink and the broker a BrokerLink.
 func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *inbox.Inbox) (stop func()) {
 	from, notes := outbox.(linkedOutbox)
-	to, counts := b.(linkedBroker)
+	to, counts := tablequeue.Transport(b).(linkedBroker)
 	if !notes || !counts {
 		return func() {}
 	}

@@ -27,7 +27,8 @@ type Config struct {
 }
 
 // Run tests a transport. open returns a new connection to the same broker, as an instance of the named service would
-// make it. It must create missing queues. The suite closes it.
+// make it. It must create missing queues. The suite closes it. Wrap a transport that has
+// broker.Capabilities.DatabaseQueues with sqlqueue.Open, on one database for all connections.
 //
 // The tests that stop the server run first, one at a time. The others run in parallel after your test function has
 // returned, so end the server with t.Cleanup. Each test uses new topics with random names, and does not delete them.
@@ -58,6 +59,8 @@ var tests = []struct {
 	{name: "HandlerFinishesAfterStop", run: handlerFinishesAfterStop},
 	{name: "ConcurrencyIsLimited", run: concurrencyIsLimited},
 	{name: "LaneHasOneMessageAtATime", run: laneHasOneMessageAtATime},
+	{name: "GroupsKeepTheirOrder", run: groupsKeepTheirOrder},
+	{name: "GroupWaitsBehindItsRetry", run: groupWaitsBehindItsRetry},
 	{name: "CopiesReachTheirQueues", run: copiesReachTheirQueues},
 	{name: "EventsMayShareAUUID", run: eventsMayShareAUUID},
 	{name: "EmptyUUIDIsNotInvented", run: emptyUUIDIsNotInvented},

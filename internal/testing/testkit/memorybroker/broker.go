@@ -2,6 +2,7 @@ package memorybroker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -60,7 +62,7 @@ func (b *Broker) ToQueues() broker.Publisher { return publisher{b, true} }
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: b.server.faults.ClaimsExpiration}
+	return broker.Capabilities{Expiration: b.server.faults.ClaimsExpiration, DatabaseQueues: b.server.faults.Groups}
 }
 
 // Ready implements broker.Broker.
@@ -108,6 +110,8 @@ func (p publisher) publish(name string, msg *message.Message) (result error) {
 		if !f.Buffers {
 			return result
 		}
+	case f.Groups && p.toQueue:
+		return broker.Refused.Errorf("there are no private queues")
 	case f.Change != nil:
 		if err := f.Change(msg, p.toQueue); err != nil {
 			return err
@@ -137,6 +141,9 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 	s := b.server
 
 	return pump.New(b.open, c, slog.Default(), func(_ context.Context, queue string, feed *pump.Feed) (func(), error) {
+		if c.Queues && s.faults.Groups {
+			return nil, errors.ErrUnsupported
+		}
 		if topic := s.escape(queue); !c.Queues {
 			queue = b.Queue(queue)
 			s.change(func() {
@@ -198,9 +205,9 @@ func (b *Broker) push(queue string, e *entry, feed *pump.Feed, done func()) {
 		time.AfterFunc(d, func() { settle(true) })
 	}
 
-	feed.Push(pump.Item{
-		Message:  msg,
-		Delivery: broker.Delivery{Broker: Name, Queue: queue, Route: e.topic, Headers: headers, Stopping: stopping},
-		Done:     func(acked bool) { settle(acked); done() },
-	})
+	d := broker.Delivery{Broker: Name, Queue: queue, Route: e.topic, Headers: headers, Stopping: stopping}
+	if s.faults.Groups {
+		d.Lane = msg.Metadata[wire.HeaderGroup]
+	}
+	feed.Push(pump.Item{Message: msg, Delivery: d, Done: func(acked bool) { settle(acked); done() }})
 }

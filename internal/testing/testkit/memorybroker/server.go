@@ -22,6 +22,8 @@ type Faults struct {
 	Escape func(name string) string
 	// InventsUUIDs gives each delivery of a message without a UUID a new one.
 	InventsUUIDs bool
+	// Groups makes a lane of each ordered group, and has no private queues, as Kafka. Transports may do that.
+	Groups bool
 	// ClaimsExpiration declares an ability that the server lacks.
 	ClaimsExpiration bool
 

@@ -1,0 +1,96 @@
+package queued
+
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// fronts continues a SELECT of the front rows of all lanes.
+func (u Queue) fronts() string { return u.rows() + " AND behind = 0 AND lane > '' ORDER BY lane" }
+
+// front selects the ID of one front row of a lane.
+func (u Queue) front(lane LaneID) string {
+	return "SELECT id" + u.rows() + " AND behind = 0 AND lane = '" + string(lane) + "' LIMIT 1"
+}
+
+// HasNoLanes takes one round trip. It is false after an error.
+func (u Queue) HasNoLanes(ctx context.Context) bool {
+	return u.db.Confirms(ctx, "(SELECT id"+u.fronts()+" LIMIT 1) IS NULL")
+}
+
+// Lanes returns the lane of each front row, but at most limit.
+func (u Queue) Lanes(ctx context.Context, limit int) (lanes []LaneID, err error) {
+	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
+		q.Each(func(scan func(...any)) {
+			var lane LaneID
+			scan(&lane)
+			lanes = append(lanes, lane)
+		}, "SELECT lane"+u.fronts()+" LIMIT ?", limit)
+	})
+
+	return lanes, err
+}
+
+// PutBehind adds a row to the end of its lane. If the lane is empty, it adds nothing.
+func (u Queue) PutBehind(ctx context.Context, r Row) (stored bool, err error) {
+	lane := r.LaneID()
+	if u.db.Confirms(ctx, "("+u.front(lane)+") IS NULL") {
+		return false, nil
+	}
+
+	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
+		if stored = u.lockFront(q, lane); stored {
+			u.insert(q, r, "1, NULL")
+		}
+		return nil
+	})
+
+	return stored, err
+}
+
+// lockFront keeps one front row of a lane from being deleted, and reports whether there is one. A locking read could miss
+// the row that replaces a deleted one, and would lock nothing on other nodes of a Galera cluster.
+func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) bool {
+	for id := int64(0); q.One([]any{&id}, u.front(lane)); {
+		if q.Affected("UPDATE "+Table+" SET version = version + 1 WHERE id = ?", id) == 1 {
+			return true
+		}
+	}
+
+	return false
+}
+
+// advance gives a lane a front row, unless it has one or is empty.
+func (u Queue) advance(q *sqldb.Tx, lane LaneID) {
+	// The range keeps PostgreSQL from walking the primary key through the rows of all lanes.
+	next := "SELECT id" + u.rows() + " AND behind = 1 AND lane BETWEEN ? AND ? ORDER BY lane, id LIMIT 1"
+	if u.db.MySQL() || u.db.Dialect == sqldb.SQLite {
+		next = "SELECT id" + u.rows() + " AND behind = 1 AND lane = ? ORDER BY id LIMIT 1"
+	}
+
+	for id := int64(0); q.One([]any{&id}, next, lane, lane) && !u.lockFront(q, lane); {
+		if q.Affected("UPDATE "+Table+" SET behind = 0, due_at = now() WHERE id = ? AND behind = 1", id) == 1 {
+			return
+		}
+	}
+}
+
+// Repair advances the lanes of all queues whose front rows were deleted without Finish, as by an erase.
+func Repair(db *sqldb.DB, q *sqldb.Tx) {
+	type orphan struct {
+		queue Queue
+		lane  LaneID
+	}
+
+	var all []orphan
+	q.Each(func(scan func(...any)) {
+		o := orphan{queue: Queue{db: db}}
+		scan(&o.queue.broker, &o.queue.topic, &o.lane)
+		all = append(all, o)
+	}, "SELECT broker, topic, lane FROM "+Table+" GROUP BY broker, topic, lane HAVING min(behind) = 1")
+
+	for _, o := range all {
+		o.queue.advance(q, o.lane)
+	}
+}

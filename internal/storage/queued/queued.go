@@ -1,0 +1,101 @@
+// Package queued is the table sekali_queued: private queues for brokers that only deliver topics.
+//
+// A row is either in front, where it has a due time, or behind the other rows of its lane. A retry always goes to the
+// front, because its message has run, so all earlier messages of its lane are done. When the last front row of a lane is
+// deleted, the same transaction moves the oldest remaining row to the front. So a lane without a front row is empty.
+package queued
+
+import (
+	"context"
+	"database/sql"
+	"embed"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+const (
+	// Component is the name for "sekali migrate".
+	Component = "queues"
+	// Table has the columns event_id, topic, uuid, metadata and payload in the encoding of package outboxrow.
+	Table = "sekali_queued"
+
+	inserted = "broker, topic, lane, lane_name, behind, due_at, event_id, uuid, metadata, payload, created_at"
+)
+
+//go:embed schema
+var schema embed.FS
+
+// Tables are the migrations.
+var Tables = sqldb.NewTables(Component, schema, nil)
+
+// Open checks that the table exists, and that this user can write it.
+func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*sqldb.DB, error) {
+	db, err := Tables.Open(ctx, pool, Table, log)
+	if err != nil {
+		return nil, err
+	}
+
+	report, err := db.Writable(ctx, sqldb.TableSpec{
+		Name: Table, Inserted: inserted, Nullable: "due_at", Defaulted: "id, holder, version", Updated: true,
+	})
+
+	return db.WithTimeout(sqldb.ServiceTimeout), errors.Join(err, report.Broken, report.Denied)
+}
+
+// Beside reports whether the database of another component has the table, too.
+func Beside(ctx context.Context, db *sqldb.DB) (bool, error) {
+	_, err := db.Beside(ctx, Table)
+	if errors.Is(err, sqldb.ErrNoTable) {
+		return false, nil
+	}
+
+	return err == nil, err
+}
+
+// Queue is one queue in the table.
+type Queue struct {
+	db            *sqldb.DB
+	broker, topic string // percent-encoded, so they can stand in a statement
+}
+
+// NewQueue returns a queue of the named broker.
+func NewQueue(db *sqldb.DB, broker, name string) Queue {
+	return Queue{db, url.QueryEscape(broker), url.QueryEscape(name)}
+}
+
+// rows continues a SELECT, and ends inside its condition.
+func (u Queue) rows() string {
+	return fmt.Sprintf(" FROM %s%s WHERE topic = '%s' AND broker = '%s'", u.db.Schema, Table, u.topic, u.broker)
+}
+
+// NoneDue returns the condition that no row of the queues can be taken.
+func NoneDue(queues []Queue) string {
+	parts := make([]string, len(queues))
+	for i, u := range queues { // ORDER BY makes the database use the index
+		parts[i] = "(SELECT id" + u.rows() + " AND due_at <= now() ORDER BY due_at LIMIT 1) IS NULL"
+	}
+
+	return strings.Join(parts, " AND ")
+}
+
+// Ready counts the rows that are due, or that a process holds.
+func (u Queue) Ready(ctx context.Context) (n int, err error) {
+	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&n}, "SELECT count(*)"+u.rows()+" AND due_at <= ? AND (due_at <= now() OR holder <> '')", Lease)
+	})
+
+	return n, err
+}
+
+// Adopt moves the rows of a renamed queue into this queue.
+func (u Queue) Adopt(ctx context.Context, formerName string) error {
+	return u.db.Write(ctx, func(q *sqldb.Tx) error {
+		q.Exec("UPDATE "+Table+" SET broker = ?, topic = ? WHERE topic = ?", u.broker, u.topic, url.QueryEscape(formerName))
+		return nil
+	})
+}

@@ -1,0 +1,87 @@
+// Package scheme finds the transport of a broker's URL, and explains a URL that has none.
+package scheme
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// ImportArtemis is the line that registers the scheme artemis.
+const ImportArtemis = `import _ "github.com/sekali-mq/sekali/router/artemis"`
+
+// ErrOtherURL means that the broker is supported under another URL, which the error names.
+var ErrOtherURL = errors.New("the broker needs another URL")
+
+var (
+	// prefix also takes Artemis' list "(tcp://a,tcp://b)".
+	prefix = regexp.MustCompile(`^\(?([A-Za-z][A-Za-z0-9+.-]*):`)
+	// javaNode finds the scheme, host and port of each node in the URL of a Java client.
+	javaNode = regexp.MustCompile(`([a-z+]+)://([\w.-]+|\[[0-9a-fA-F:]+\])(:\d+)?`)
+)
+
+// Of returns the scheme of a URL in lower case, or "".
+func Of(url string) string {
+	if m := prefix.FindStringSubmatch(url); m != nil {
+		return strings.ToLower(m[1])
+	}
+
+	return ""
+}
+
+// Opener returns the registered transport of a URL. The error names the import or the URL to use instead. Both results are
+// nil if the URL is for RabbitMQ or ActiveMQ to judge.
+func Opener(url string) (broker.Opener, error) {
+	name := Of(url)
+	if open := broker.Registered(name); open != nil {
+		return open, nil
+	}
+
+	switch base, _, _ := strings.Cut(name, "+"); base {
+	case "artemis":
+		if broker.Registered(base) != nil {
+			return nil, fmt.Errorf("%w: use %s://, or %[2]s+ssl:// for TLS", ErrOtherURL, base)
+		}
+		return nil, fmt.Errorf("the program lacks the transport for %s://: add %s", name, ImportArtemis)
+	case "failover", "tcp", "ssl", "nio", "auto":
+		return nil, explainJava(url)
+	case "", "amqp", "amqps", "stomp":
+		return nil, nil
+	}
+
+	if !strings.Contains(url, "://") { // what looks like a scheme may be a host or a user
+		return nil, nil
+	}
+
+	return nil, fmt.Errorf("no transport takes %s://: use amqp:// for RabbitMQ, stomp:// for ActiveMQ Classic or "+
+		"artemis:// for Artemis; other brokers run through package pubsub and service.OpenOn", name)
+}
+
+// explainJava translates the URL of a JMS client. It quotes hosts only if the URL has no login.
+func explainJava(url string) error {
+	tls, stompPort := "", ":61613"
+	if strings.Contains(url, "ssl://") || strings.Contains(url, "amqps://") || strings.Contains(url, "sslEnabled=true") {
+		tls, stompPort = "+ssl", ":61614"
+	}
+
+	nodes := javaNode.FindAllStringSubmatch(url, -1)
+	if len(nodes) == 0 || strings.Contains(url, "@") {
+		nodes = [][]string{{"", "", "HOST", ":PORT"}}
+	}
+
+	var classic, artemis []string
+	for _, node := range nodes {
+		host, port := node[2], node[3]
+		if artemis = append(artemis, host+port); !strings.HasPrefix(node[1], "stomp") {
+			port = stompPort
+		}
+		classic = append(classic, host+port)
+	}
+
+	return fmt.Errorf("%w than a Java client: for ActiveMQ Classic, use the port of its STOMP connector, "+
+		"as in stomp%s://USER:PASSWORD@%s; for Artemis, use artemis%[2]s://USER:PASSWORD@%[4]s, and %s",
+		ErrOtherURL, tls, strings.Join(classic, ","), strings.Join(artemis, ","), ImportArtemis)
+}

@@ -1,0 +1,144 @@
+// Package tablequeue gives a transport private queues in the service's database. Package sqlqueue is its public face.
+package tablequeue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Broker is a transport whose queues also have rows in table sekali_queued. It runs goroutines only for subscriptions.
+type Broker struct {
+	broker.Broker
+
+	db       *sqldb.DB
+	logger   *slog.Logger
+	lifetime context.Context //nolint:containedctx // ends at Close
+	end      context.CancelFunc
+	poller   poller
+
+	mu     sync.Mutex
+	queues map[string]*queue
+}
+
+// New wraps a transport. db is the result of queued.Open.
+func New(transport broker.Broker, db *sqldb.DB, logger *slog.Logger) *Broker {
+	b := &Broker{Broker: transport, db: db, logger: logger, queues: make(map[string]*queue)}
+	b.lifetime, b.end = context.WithCancel(context.Background())
+
+	return b
+}
+
+// Transport returns the transport inside a Broker. It returns any other broker as it is.
+func Transport(b broker.Broker) broker.Broker {
+	if wrapper, ok := b.(*Broker); ok {
+		return wrapper.Broker
+	}
+
+	return b
+}
+
+// Consumer is what the router knows about the consumer of a queue.
+type Consumer struct {
+	// Numbered says that the consumer has an Order, which holds early messages itself.
+	Numbered bool
+	// FormerNames are the queues whose rows the consumer takes along.
+	FormerNames []string
+	// Recovering reports that only replayed messages may run. It may be nil.
+	Recovering func(ctx context.Context) bool
+	// Key is the consumer's rule. Defaults to inbox.DefaultKey.
+	Key inbox.Key
+}
+
+// Prepare describes the consumer of a queue. Call it before Subscribe.
+func (b *Broker) Prepare(ctx context.Context, name string, c Consumer) error {
+	u := b.queue(name)
+	u.consumer = c
+	for _, former := range c.FormerNames {
+		if err := u.Adopt(ctx, former); err != nil {
+			return fmt.Errorf("move the retries of queue %q: %w", former, err)
+		}
+	}
+
+	return nil
+}
+
+// queue is the state of one queue in this process.
+type queue struct {
+	queued.Queue
+
+	name     string
+	consumer Consumer
+	lanes    laneCache
+	wake     chan struct{}
+
+	// Broker.mu guards these fields.
+	readers  int
+	failure  error
+	failedAt time.Time
+}
+
+func (b *Broker) queue(name string) *queue {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	u := b.queues[name]
+	if u == nil {
+		u = &queue{Queue: queued.NewQueue(b.db, b.Name(), name), name: name, wake: make(chan struct{}, 1)}
+		b.queues[name] = u
+	}
+
+	return u
+}
+
+// signal makes a reader of the queue look for rows.
+func (u *queue) signal() {
+	select {
+	case u.wake <- struct{}{}:
+	default:
+	}
+}
+
+// failureLasts is how long Ready reports a failed statement. Work that fails is repeated sooner than that.
+const failureLasts = 3 * pollEvery
+
+// fail records an error of the table, and logs the first error of a series.
+func (b *Broker) fail(u *queue, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if time.Since(u.failedAt) > time.Minute {
+		b.logger.Error("cannot use table "+queued.Table+", so retries and groups wait", "queue", u.name, "err", err)
+	}
+	u.failure, u.failedAt = err, time.Now()
+}
+
+// Ready implements broker.Broker.
+func (b *Broker) Ready() error {
+	err := b.Broker.Ready()
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, u := range b.queues {
+		if time.Since(u.failedAt) < failureLasts {
+			return errors.Join(err, fmt.Errorf("use table %s: %w", queued.Table, secret.Error(u.failure)))
+		}
+	}
+
+	return err
+}
+
+// Close closes the transport.
+func (b *Broker) Close() error {
+	b.end()
+	return b.Broker.Close()
+}

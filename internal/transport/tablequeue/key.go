@@ -1,0 +1,30 @@
+package tablequeue
+
+import (
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// keyOf returns the idempotency key by which operators find a stored message, or "". If the rule fails or panics, the
+// consumer reports that when the message runs.
+func keyOf(rule inbox.Key, msg *message.Message) string {
+	if rule == nil {
+		rule = inbox.DefaultKey
+	}
+	defer func() { _ = recover() }()
+	found, _ := inbox.ReadKey(rule, keyed{msg})
+
+	return found.Key
+}
+
+// keyed is an inbox.Message.
+type keyed struct{ msg *message.Message }
+
+func (k keyed) MessageID() string { return k.msg.UUID }
+func (k keyed) Body() []byte      { return k.msg.Payload }
+
+func (k keyed) Header(name string) (any, bool) {
+	text, ok := k.msg.Metadata[name]
+	return text, ok
+}

@@ -1,0 +1,62 @@
+package tablequeue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+var (
+	_ broker.Capable   = (*Broker)(nil)
+	_ broker.Connector = (*Broker)(nil)
+	_ broker.Counter   = (*Broker)(nil)
+	_ broker.Declarer  = (*Broker)(nil)
+	_ broker.Delayer   = (*Broker)(nil)
+)
+
+// Capabilities implements broker.Capable. The Broker needs no further queues.
+func (b *Broker) Capabilities() broker.Capabilities {
+	can := port.CapabilitiesOf(b.Broker)
+	can.DatabaseQueues = false
+
+	return can
+}
+
+// Connect implements broker.Connector.
+func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+	if c, ok := b.Broker.(broker.Connector); ok {
+		return c.Connect(ctx)
+	}
+
+	return false, nil
+}
+
+// Declare implements broker.Declarer. A queue without a topic exists only in the table.
+func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
+	if d, ok := b.Broker.(broker.Declarer); ok && topic != "" {
+		return d.Declare(ctx, topic, queue)
+	}
+
+	return nil
+}
+
+// Count implements broker.Counter. It adds the rows that are due, and leaves out retries that wait.
+func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
+	c, ok := b.Broker.(broker.Counter)
+	if !ok {
+		return broker.Count{}, fmt.Errorf("count queue %q: %w", queue, errors.ErrUnsupported)
+	}
+
+	n, err := c.Count(ctx, queue)
+	if err != nil {
+		return n, err
+	}
+
+	rows, err := b.queue(queue).Ready(ctx)
+	n.Waiting, n.Missing = n.Waiting+rows, n.Missing && rows == 0
+
+	return n, err
+}
