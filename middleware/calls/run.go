@@ -153,7 +153,7 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 		return inbox.Later, r.failure(driver.Transient, res.err)
 	}
 
-	r.result.Failed, r.result.LastError = true, res.err.Error()
+	r.result.Failed, r.result.LastError = !errors.Is(res.err, txn.ErrNotDue), res.err.Error()
 	return inbox.Failed, r.failure(driver.Plain, res.err)
 }
 

@@ -18,6 +18,7 @@ const (
 	contentType = rabbit.MetadataContentType
 	lampJSON    = `{"id":"o-1","item":"lamp"}`
 	misread     = "a handler may not get the value that was sent"
+	unmet       = "a message asks for something that Sekali does not do"
 )
 
 // reading is a message, its handler, and what comes of it.
@@ -83,7 +84,7 @@ func checkReadings(t *testing.T, readings []reading) {
 		var got, warning string
 		e.db.QueryRow("SELECT substr(line, 7) FROM effects WHERE line LIKE ?", topic(i)+" %").Scan(&got)
 		for line := range strings.Lines(log.String()) {
-			if strings.Contains(line, misread) && strings.Contains(line, topic(i)) {
+			if (strings.Contains(line, misread) || strings.Contains(line, unmet)) && strings.Contains(line, topic(i)) {
 				warning += line
 			}
 		}

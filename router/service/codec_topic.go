@@ -67,19 +67,31 @@ func (t Topic[T]) decode(msg *message.Message) (T, error) {
 	return v, err
 }
 
-// receive decodes a message for a handler. It logs the first warning of each topic and type.
+// receive decodes a message for a handler, and checks what its envelope asks for. Keys and fingerprints skip that
+// check, because they must not depend on the time.
 func (t Topic[T]) receive(app *App, msg *message.Message) (T, error) {
 	v, warning, err := t.read(msg)
-	if warning == "" || err != nil {
+	if err != nil {
 		return v, err
 	}
+	t.warnOnce(msg.Context(), app, "a handler may not get the value that was sent", warning)
 
-	if _, logged := app.misread.LoadOrStore([2]string{t.Name, t.declaredType()}, true); !logged {
-		app.config.Logger.WarnContext(msg.Context(), "a handler may not get the value that was sent",
-			"topic", t.Name, "why", warning)
+	if codec, ok := t.codec().(jsonCodec[T]); ok {
+		warning, err = codec.checkDemands(msg)
+		t.warnOnce(msg.Context(), app, "a message asks for something that Sekali does not do", warning)
 	}
 
-	return v, nil
+	return v, err
+}
+
+// warnOnce logs a text once for each topic and type, unless why is empty.
+func (t Topic[T]) warnOnce(ctx context.Context, app *App, text, why string) {
+	if why == "" {
+		return
+	}
+	if _, logged := app.misread.LoadOrStore([3]string{t.Name, t.declaredType(), text}, true); !logged {
+		app.config.Logger.WarnContext(ctx, text, "topic", t.Name, "why", why)
+	}
 }
 
 // read fails permanently, because a retry would get the same body.

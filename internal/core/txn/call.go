@@ -46,3 +46,6 @@ func CallOf(err error) Call {
 	}
 	return nil
 }
+
+// ErrNotDue means that a message asks to run later. That says nothing about the provider of a call.
+var ErrNotDue = errors.New("not due")

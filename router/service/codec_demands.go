@@ -1,0 +1,71 @@
+package service
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// unavailableValue is Debezium's placeholder for a large column that an update did not change.
+const unavailableValue = "__debezium_unavailable_value"
+
+// demandingPayloads are the first steps of pointers into the envelopes that checkDemands knows by their bodies.
+var demandingPayloads = []string{"args", "kwargs", "message", "after", "payload"}
+
+// checkDemands looks at what a well-known envelope asks for besides the handling of its value. After an error, the
+// handler must not run, or not yet. After a warning, it may still be right.
+func (c jsonCodec[T]) checkDemands(msg *message.Message) (warning string, err error) {
+	var path []string
+	if c.declared {
+		path = *c.path
+	}
+
+	h := headers(msg.Metadata)
+	if !hasCeleryHeaders(h) && (len(path) == 0 || !slices.Contains(demandingPayloads, path[0])) {
+		return "", nil
+	}
+
+	text, err := jsonText(rabbit.Body(msg), h)
+	if err != nil {
+		return "", err
+	}
+
+	if task, ok := parseCeleryTask(text, h); ok {
+		return task.check(path)
+	}
+
+	switch {
+	case isSet(text, "responseAddress") && isSet(text, "requestId") && isSet(text, "messageType"):
+		return `a MassTransit request waits for a response: read its responseAddress with the pointer "", ` +
+			"or let the producer use Send or Publish", nil
+	case bytes.Contains(valueAt(text, path...), []byte(unavailableValue)):
+		return "Debezium sent " + unavailableValue + " for an unchanged column: keep the column's old value, " +
+			"or set REPLICA IDENTITY FULL on the table", nil
+	}
+
+	return "", nil
+}
+
+// valueAt returns the value at a path in valid JSON, or nil. text may be nil.
+func valueAt(text []byte, path ...string) []byte {
+	if text == nil {
+		return nil
+	}
+
+	value, _ := identity.Find(text, path)
+	return value
+}
+
+// isSet reports whether a path leads to a value that is neither null nor an empty array or object.
+func isSet(text []byte, path ...string) bool {
+	value := valueAt(text, path...)
+	if value == nil || string(value) == "null" {
+		return false
+	}
+
+	return value[0] != '[' && value[0] != '{' || len(bytes.TrimSpace(value[1:len(value)-1])) > 0
+}
