@@ -73,7 +73,7 @@ func TestReplyAddresses(t *testing.T) {
 
 			request := func(address string) {
 				p := event(address, address)
-				p.ReplyTo = address
+				p.ReplyTo, p.CorrelationId = address, "c-7"
 				s.must(s.raw.Publish("", topics.Queue(queue), false, false, p))
 			}
 			answered := func(address, from string) {
@@ -86,6 +86,7 @@ func TestReplyAddresses(t *testing.T) {
 				select {
 				case d := <-replies:
 					s.says(string(d.Body), address)
+					s.says(d.CorrelationId, "c-7")
 				case <-ctx.Done():
 					t.Fatalf("no reply at %q", address)
 				}
@@ -96,6 +97,15 @@ func TestReplyAddresses(t *testing.T) {
 				q, err := s.raw.QueueDeclare(name, name == "durable", false, name != "durable", false, nil)
 				s.must(err)
 				answered(q.Name, q.Name)
+			}
+
+			for address, name := range map[string]string{"amq.direct/a/b": "bound", "/plain": "plain"} { // as in Spring
+				_, err := s.raw.QueueDeclare(name, true, false, false, false, nil)
+				s.must(err)
+				if name == "bound" {
+					s.must(s.raw.QueueBind(name, "a/b", "amq.direct", false, nil))
+				}
+				answered(address, name)
 			}
 
 			// A requester with the same Topics names a topic.
@@ -112,7 +122,7 @@ func TestReplyAddresses(t *testing.T) {
 
 			request("amq.gen-gone")
 			request("missing")
-			s.eventually("all requests", func() bool { return s.count("SELECT count(*) FROM effects") == 7 })
+			s.eventually("all requests", func() bool { return s.count("SELECT count(*) FROM effects") == 9 })
 			s.sentAll(1)
 
 			for _, name := range []string{"exclusive.dlq", "durable.dlq", "missing"} {

@@ -57,7 +57,8 @@ func SetDelivery(msg *message.Message, d Delivery) {
 		d.Route = msg.Metadata[firstRoute]
 	}
 
-	msg.SetContext(inbound.With(msg.Context(), inbound.Message{Delivery: &d, Redelivered: d.Redelivered, Metadata: msg.Metadata}))
+	in := inbound.Message{Delivery: &d, Redelivered: d.Redelivered, UUID: msg.UUID, Metadata: msg.Metadata}
+	msg.SetContext(inbound.With(msg.Context(), in))
 }
 
 // DeliveryOf returns the Delivery in the context of a message or a handler. ok is false if its subscriber sets none.

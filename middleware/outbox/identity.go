@@ -277,6 +277,10 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 		switch name {
 		case eventID, identity.TopicsHeader, wire.HeaderInherited, wire.HeaderRepeated:
 		case wire.HeaderCauseConsumer, wire.HeaderCauseKey, wire.HeaderCausePath:
+		case wire.HeaderConsumerDeclares:
+			if value == topic {
+				metadata.Set(name, value)
+			}
 		default:
 			if !wire.Ours(name) && !wire.Broker(name) {
 				metadata.Set(name, value)

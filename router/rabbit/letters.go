@@ -74,7 +74,7 @@ func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Messag
 	}
 
 	// Its reader expects the format of the user's Marshaler.
-	out, err := p.marshal(topic, direct, msg)
+	out, err := p.marshal(recipient{topic: topic}, destination{direct: direct}, msg)
 	if err != nil {
 		return out, err
 	}

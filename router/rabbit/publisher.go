@@ -154,7 +154,7 @@ func (p *Publisher) send(ctx context.Context, topics []string, msgs []*message.M
 		case ours:
 			out[i], errs[i] = p.marshalLetter(a.topic, to.direct, msg)
 		default:
-			out[i], errs[i] = p.marshal(a.topic, to.direct, msg)
+			out[i], errs[i] = p.marshal(a, to, msg)
 		}
 	}
 
@@ -176,21 +176,27 @@ func (p *Publisher) send(ctx context.Context, topics []string, msgs []*message.M
 	return errs
 }
 
-func (p *Publisher) marshal(topic string, direct bool, msg *message.Message) (outgoing, error) {
+func (p *Publisher) marshal(a recipient, to destination, msg *message.Message) (outgoing, error) {
 	var publishing amqp.Publishing
 	err := protect(func() (err error) { publishing, err = p.config.Marshaler.Marshal(msg); return err })
 	if err != nil {
 		return outgoing{}, fmt.Errorf("marshal: %w: %w", ErrNotSent, err)
 	}
-	optional := p.config.AllowUnroutable && msg.Metadata.Get(wire.HeaderMandatory) == ""
-	if direct {
-		// A server-named address ends with its client, and RabbitMQ 3 returns even a direct reply that it delivered.
-		out, err := prepareMessage("", topic, publishing)
-		out.optional = optional || serverNamed(topic)
-		return out, err
+	if a.reply && publishing.CorrelationId == "" {
+		publishing.CorrelationId = replyCorrelation(msg)
 	}
-	out, err := prepareMessage(p.config.Topics.Exchange(topic), p.config.Topics.RoutingKey(topic), publishing)
-	out.optional = optional
+
+	exchange, key := "", a.topic
+	if to.route != nil {
+		exchange, key = to.route.exchange, to.route.key
+	} else if !to.direct {
+		exchange, key = p.config.Topics.Exchange(a.topic), p.config.Topics.RoutingKey(a.topic)
+	}
+	out, err := prepareMessage(exchange, key, publishing)
+
+	// A server-named address ends with its client, and RabbitMQ 3 returns even a direct reply that it delivered.
+	mandatory := a.consumerDeclares || msg.Metadata.Get(wire.HeaderMandatory) != ""
+	out.optional = p.config.AllowUnroutable && !mandatory || to.direct && serverNamed(a.topic)
 	return out, err
 }
 

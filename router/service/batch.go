@@ -8,13 +8,15 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // batchPart is what one call of a batch handler gets: consecutive messages of one type.
 type batchPart struct {
 	handler *handler
 	msgs    []*message.Message
-	first   int // index in the whole batch
+	first   int  // index in the whole batch
+	single  bool // the part has one message, and runs with the context of that message
 }
 
 // handleBatch runs the parts of a batch, in its one transaction.
@@ -47,8 +49,9 @@ func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
 			continue
 		}
 
-		if len(parts) == 0 || parts[len(parts)-1].handler != h || h.middleware.oneByOne() {
-			parts = append(parts, batchPart{handler: h, first: i})
+		single := h.middleware.oneByOne() || isRequest(msg)
+		if n := len(parts); single || n == 0 || parts[n-1].single || parts[n-1].handler != h {
+			parts = append(parts, batchPart{handler: h, first: i, single: single})
 		}
 		last := &parts[len(parts)-1]
 		last.msgs = msgs[last.first : i+1 : i+1]
@@ -60,10 +63,16 @@ func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
 	return parts, nil
 }
 
+// isRequest reports whether the sender waits for a reply. Celery and NServiceBus give every message a reply address.
+func isRequest(msg *message.Message) bool {
+	h := headers(msg.Metadata)
+	return h[rabbit.MetadataReplyTo] != "" && !hasCeleryHeaders(h) && h["NServiceBus.MessageId"] == ""
+}
+
 // contextOf adds the propagated headers, in which all messages of a batch agree.
 func (q *queue) contextOf(batch context.Context, p batchPart) context.Context {
 	first := p.msgs[0].Context()
-	if p.handler.middleware.oneByOne() {
+	if p.single {
 		return first
 	}
 

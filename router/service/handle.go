@@ -84,7 +84,7 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 
 // HandleBatch is Handle for many messages in one transaction, see docs/guides/batches.md. fn can name those that fail with
 // inbox.Failures. The messages of one transaction agree in the headers of Config.Propagate, so a header that differs in
-// each message ends batching.
+// each message ends batching. fn gets a request alone, so that it can reply.
 //
 // After a shutdown, RabbitMQ can redeliver a few hundred acknowledged messages, which are skipped.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {

@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -43,6 +44,10 @@ type Topic[T any] struct {
 	// rabbit.MetadataExpiration starts when the relay sends. Only RabbitMQ and ActiveMQ have one: on other brokers the
 	// message is set aside, so send a deadline that the handler checks. Defaults to none.
 	Metadata map[string]string
+	// ConsumerDeclares leaves the topic's queue or exchange on RabbitMQ to its consumer, such as a Spring or Celery
+	// application. Publishing declares nothing, and events wait in the outbox, see outbox.Config.UnroutableWait.
+	// Defaults to false: publishing declares what is missing.
+	ConsumerDeclares bool
 }
 
 // Publish writes v to the outbox, in the transaction of a handler or of [App.InTx]. It is sent after the commit.
@@ -97,6 +102,9 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 	}
 	if t.Stream != "" {
 		msg.Metadata.Set(order.StreamHeader, t.Stream)
+	}
+	if t.ConsumerDeclares {
+		msg.Metadata.Set(wire.HeaderConsumerDeclares, t.Name)
 	}
 	t.showEncoded(msg, v)
 

@@ -335,3 +335,19 @@ func TestAServiceMovesToAnotherVirtualHost(t *testing.T) {
 	stopOld()
 	ships("3", newBroker, newBroker)
 }
+
+func TestEventsWaitForAQueueThatTheirConsumerDeclares(t *testing.T) {
+	t.Parallel()
+	url, c := testkit.NewVirtualHost(t), service.Config{}
+	c.Router.AllowUnroutable = true
+	between := betweenAttempts(t, &c)
+	e := openEffects(t, url, c)
+	start(t, e.App)
+	e.inTx(func(ctx context.Context) error { return forSpring.Publish(ctx, e.App, Order{ID: "o-1"}) })
+
+	ch := testkit.Channel(t, url)
+	between(func() { testkit.Declare(t, ch, amqp.Table{}, forSpring.Name) })
+	if d := testkit.Take(t, ch, forSpring.Name); d.Headers["__TypeId__"] != forSpring.Type {
+		t.Errorf("the event has the headers %v", d.Headers)
+	}
+}

@@ -18,6 +18,8 @@ type Message struct {
 	AMQP any
 	// Redelivered is that of the Delivery.
 	Redelivered bool
+	// UUID is the ID of the first delivery, also in a retry or redrive. Only broker.SetDelivery sets it.
+	UUID string
 	// Metadata as it arrived. It must not be changed. For a message of package rabbit it is nil until the handler runs.
 	Metadata map[string]string
 	// Editable is the handler's own copy of Metadata.

@@ -1,30 +1,62 @@
 package letter
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"strings"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
-// IsReply reports whether topic is the reply address of the message that ctx handles.
-func IsReply(ctx context.Context, topic string) bool {
-	if topic == "" {
-		return false
-	}
+// replyAddress returns where the sender of the message that ctx handles expects a reply, or "".
+func replyAddress(ctx context.Context) string {
 	if d, ok := FromContext(ctx); ok {
-		return d.Properties.ReplyTo == topic
+		return d.Properties.ReplyTo
 	}
-	return Incoming(ctx, "amqp-reply-to") == topic
+	return Incoming(ctx, "amqp-reply-to")
 }
 
-// MarkReply returns metadata, with HeaderReply if a message to topic is a reply. The relay no longer has the request.
+// IsReply reports whether topic is the reply address of the message that ctx handles.
+func IsReply(ctx context.Context, topic string) bool {
+	return topic != "" && replyAddress(ctx) == topic
+}
+
+// ReplyHeaders returns the headers by which the requester recognises a reply to the message that ctx handles. Each
+// convention that echoes a part of the request has its entry here. Values may be binary.
+func ReplyHeaders(ctx context.Context) map[string]string {
+	headers := map[string]string{
+		wire.MetadataCorrelation: replyCorrelation(ctx),
+	}
+
+	maps.DeleteFunc(headers, func(_, value string) bool { return value == "" })
+	return headers
+}
+
+// replyCorrelation returns the request's correlation ID, or else its message ID, as Spring's listeners do.
+func replyCorrelation(ctx context.Context) string {
+	if d, ok := FromContext(ctx); ok {
+		return cmp.Or(d.Properties.CorrelationID, d.MessageID())
+	}
+	return cmp.Or(Incoming(ctx, wire.MetadataCorrelation), inbound.From(ctx).UUID, Incoming(ctx, "amqp-message-id"))
+}
+
+// MarkReply returns metadata, with ReplyHeaders and HeaderReply if a message to topic is a reply. The relay no longer
+// has the request.
+//
+// A topic that is the last part of the address, such as "answers" for "/queue/answers", gets only ReplyHeaders, and is
+// routed like any topic.
 func MarkReply(ctx context.Context, topic string, metadata map[string]string) map[string]string {
-	if !IsReply(ctx, topic) {
+	prefix, found := strings.CutSuffix(replyAddress(ctx), topic)
+	if topic == "" || !found || prefix != "" && !strings.HasSuffix(prefix, "/") {
 		return metadata
 	}
 
-	marked := map[string]string{wire.HeaderReply: topic}
+	marked := ReplyHeaders(ctx)
+	if prefix == "" {
+		marked[wire.HeaderReply] = topic
+	}
 	maps.Copy(marked, metadata)
 	return marked
 }

@@ -19,6 +19,10 @@ const HeaderSendExpiration = Prefix + "send-expiration"
 // HeaderMandatory tells the publisher that AllowUnroutable does not apply to this message.
 const HeaderMandatory = Prefix + "mandatory"
 
+// HeaderConsumerDeclares tells the publisher to create nothing for a topic, and to return broker.ErrNoRoute while the
+// topic is missing. Its value is the topic, so it does not apply to a copy for another topic.
+const HeaderConsumerDeclares = Prefix + "consumer-declares"
+
 // Headers of ordered messages. Producers write them, so they do not have the Prefix.
 const (
 	HeaderGroup  = "sekali_group"

@@ -1,0 +1,21 @@
+package rabbit
+
+import (
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+)
+
+func TestAReplyWithoutAnOutboxHasACorrelationID(t *testing.T) {
+	p := Publisher{config: PublisherConfig{Topics: Queues(), Marshaler: DefaultMarshaler{}}}
+	request := letter.Delivery{Properties: letter.Properties{ReplyTo: "answers", MessageID: "m-1"}}
+	msg := message.NewMessageWithContext(letter.WithDelivery(t.Context(), &request), "", nil)
+
+	for topic, want := range map[string]string{"answers": "m-1", "events": ""} {
+		if out, err := p.marshal(recipientOf(topic, msg), destination{}, msg); err != nil || out.CorrelationId != want {
+			t.Errorf("a message to %q has the correlation ID %q (%v), want %q", topic, out.CorrelationId, err, want)
+		}
+	}
+}
