@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
+	_ "github.com/sekali-mq/sekali/router/artemis" // registers artemis://
 )
 
 // linkedTransport is what the CLI needs of the transports that it imports.

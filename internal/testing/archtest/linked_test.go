@@ -42,6 +42,7 @@ var linked = map[string][]string{
 	"middleware":                  and(watermill, "github.com/cenkalti/backoff/v5"),
 	"router/pubsub":               and(watermill, "github.com/cenkalti/backoff/v5"),
 	"router/activemq":             and(watermill, "github.com/cenkalti/backoff/v5"),
+	"router/artemis":              and(watermill, "github.com/cenkalti/backoff/v5", "github.com/Azure/go-amqp"),
 	"router/rabbit":               and(watermill, "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 	"router/service": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",

@@ -40,13 +40,14 @@ var messagePath = [][]string{
 	{"internal/core/settle"},
 	{"middleware", "internal/transport/scheme"},
 	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp"),
+	in("internal/transport", "amqpraw", "jmsmeta", "redial"),
 	{"internal/transport/tablequeue"},
 	{"internal/transport/unread", "middleware/broker/sqlqueue", "middleware/broker/brokertest"},
 
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},
 	{"middleware/order", "router/internal/direct", "router/internal/startup"},
-	in("router", "activemq", "pubsub", "rabbit"),
+	in("router", "activemq", "artemis", "pubsub", "rabbit"),
 	{"router"},
 }
 

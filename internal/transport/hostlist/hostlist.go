@@ -7,8 +7,8 @@ import (
 )
 
 var (
-	nextURL   = regexp.MustCompile(`,\s*((?:amqps?|stomp|stomp\+ssl)://)`)
-	authority = regexp.MustCompile(`^((?:amqps?|stomp|stomp\+ssl)://(?:[^/?#]*@)?)([^/?#@,]+(?:,[^/?#@,]+)+)([/?][^@]*)?$`)
+	nextURL   = regexp.MustCompile(`,\s*((?:amqps?|(?:stomp|artemis)(?:\+ssl)?)://)`)
+	authority = regexp.MustCompile(`^((?:amqps?|(?:stomp|artemis)(?:\+ssl)?)://(?:[^/?#]*@)?)([^/?#@,]+(?:,[^/?#@,]+)+)([/?][^@]*)?$`)
 )
 
 // Split returns one URL for each node, and at least one. It takes amqp://user@a,b/vhost, and whole URLs separated by

@@ -1,0 +1,139 @@
+package artemis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/internal/transport/redial"
+	"github.com/sekali-mq/sekali/internal/transport/unread"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+const (
+	scheme    = "artemis"
+	schemeTLS = "artemis+ssl"
+)
+
+var (
+	_ broker.Broker    = (*Broker)(nil)
+	_ broker.Connector = (*Broker)(nil)
+	_ broker.Declarer  = (*Broker)(nil)
+	_ broker.Counter   = (*Broker)(nil)
+	_ broker.Capable   = (*Broker)(nil)
+)
+
+func init() {
+	open := func(url string, c broker.URLConfig) (broker.Broker, error) {
+		b, err := New(url, Config{Service: c.Service, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger})
+		if err != nil {
+			return nil, err
+		}
+
+		return b, nil
+	}
+	broker.Register(scheme, open)
+	broker.Register(schemeTLS, open)
+}
+
+type (
+	leftovers  = history.Leftovers
+	unreadLink = unread.BrokerLink
+)
+
+// Broker is a service's access to Artemis. It has one connection for events and counts, and one for each subscription.
+// Each reconnects by itself.
+type Broker struct {
+	settings
+	leftovers
+	unreadLink
+
+	config   Config
+	nodes    []node
+	lastNode atomic.Int64 // the index of the node that answered last
+	closing  context.Context
+	close    context.CancelFunc
+	faults   *redial.Faults
+	shared   *redial.Link[*connection]
+}
+
+// New checks the URL and the configuration. It does not connect yet.
+func New(url string, c Config) (*Broker, error) {
+	c, err := c.withDefaults()
+	nodes, s, urlErr := parseURL(url, c)
+	if err := errors.Join(urlErr, err); err != nil {
+		return nil, fmt.Errorf("new Artemis broker: %w", err)
+	}
+
+	b := &Broker{settings: s, config: c, nodes: nodes, faults: &redial.Faults{Product: "Artemis", Logger: c.Logger}}
+	b.closing, b.close = context.WithCancel(context.Background())
+	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "publishing events"}, b.dial)
+	b.unreadLink = unread.LinkBroker(unreadProbe{b})
+
+	return b, nil
+}
+
+// Name implements broker.Broker: "artemis", and after a colon the path of the URL, if it has one.
+func (b *Broker) Name() string { return b.name }
+
+// Capabilities implements broker.Capable.
+func (b *Broker) Capabilities() broker.Capabilities {
+	return broker.Capabilities{Expiration: true, Replies: true, Selectors: true, DatabaseQueues: true}
+}
+
+// Subscriber implements broker.Broker.
+func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	subscribe := func(ctx context.Context, name string, feed *pump.Feed) (func(), error) {
+		return b.subscribe(ctx, name, c, feed)
+	}
+
+	return pump.New(b.closing, c, b.config.Logger, subscribe), nil
+}
+
+// ToTopics implements broker.Broker.
+func (b *Broker) ToTopics() broker.Publisher { return publisher{b} }
+
+// ToQueues implements broker.Broker. It refuses every message, see broker.Capabilities.DatabaseQueues.
+func (b *Broker) ToQueues() broker.Publisher { return noCopies{} }
+
+type noCopies struct{}
+
+func (noCopies) PublishEach(_ context.Context, queue string, msgs ...*message.Message) []error {
+	err := broker.Refused.Errorf("publish to %q: on Artemis, retries and dead letters wait in the database: "+
+		"wrap the broker with sqlqueue.Open", queue)
+
+	return slices.Repeat([]error{err}, len(msgs))
+}
+
+// Connect implements broker.Connector, with the connection for events.
+func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+	c, err := b.shared.Get(ctx)
+	if err == nil {
+		err = context.Cause(c.Ended())
+	}
+
+	return err != nil && !needsOperator(err) && b.closing.Err() == nil, err
+}
+
+// Ready implements broker.Broker.
+func (b *Broker) Ready() error {
+	if b.closing.Err() != nil {
+		return fmt.Errorf("the connection to Artemis is %w", broker.ErrClosed)
+	}
+
+	return b.faults.Err()
+}
+
+// Close implements broker.Broker.
+func (b *Broker) Close() error {
+	b.close()
+	b.shared.Wait()
+
+	return nil
+}

@@ -1,0 +1,126 @@
+package artemis
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/Azure/go-amqp"
+
+	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
+)
+
+// goodbye limits the wait for the broker when a link or a connection is closed.
+const goodbye = 3 * time.Second
+
+// connection is a connection to one node, with one AMQP session.
+type connection struct {
+	socket  net.Conn
+	conn    *amqp.Conn
+	session *amqp.Session
+	ended   context.Context
+	manager *manager
+	senders senderPool
+}
+
+// dial tries each node once, beginning with the node that answered last. A backup does not listen.
+func (b *Broker) dial(ctx context.Context) (*connection, error) {
+	var errs []error
+	first := int(b.lastNode.Load())
+	for i := range b.nodes {
+		i = (first + i) % len(b.nodes)
+		c, err := b.nodes[i].connect(ctx, b.config)
+		if err == nil {
+			b.lastNode.Store(int64(i))
+			return c, nil
+		}
+		errs = append(errs, fmt.Errorf("connect to Artemis at %s: %w", b.nodes[i].address, err))
+	}
+
+	return nil, errors.Join(errs...)
+}
+
+func (n node) openSocket(ctx context.Context) (net.Conn, error) {
+	if n.tls == nil {
+		return new(net.Dialer).DialContext(ctx, "tcp", n.address)
+	}
+	socket, err := (&tls.Dialer{Config: n.tls}).DialContext(ctx, "tcp", n.address)
+
+	return socket, explainTLS(err)
+}
+
+func (n node) connect(ctx context.Context, config Config) (*connection, error) {
+	ctx, cancel := context.WithTimeout(ctx, config.Timeout)
+	defer cancel()
+
+	socket, err := n.openSocket(ctx)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := amqp.NewConn(ctx, amqpraw.NewConn(socket), &amqp.ConnOptions{
+		ContainerID: cmp.Or(config.Service, "sekali") + "-" + rand.Text(),
+		SASLType:    n.login, IdleTimeout: config.Timeout, WriteTimeout: config.Timeout,
+	})
+	if err != nil {
+		socket.Close()
+		return nil, explainLogin(err)
+	}
+
+	ended, end := context.WithCancelCause(context.Background())
+	go func() {
+		<-conn.Done()
+		end(cmp.Or(readable(conn.Err()), errors.New("the connection was closed")))
+	}()
+	c := &connection{socket: socket, conn: conn, ended: ended}
+
+	product, _ := conn.Properties()["product"].(string)
+	if product != "" && !strings.Contains(strings.ToLower(product), "artemis") {
+		c.Close()
+		return nil, setupErrorf("the server is %.40q, and not Artemis: %s", product, adviceFor(product))
+	}
+	if c.session, err = conn.NewSession(ctx, nil); err != nil {
+		c.Close()
+		return nil, explainLogin(readable(err))
+	}
+	c.manager = &manager{conn: c, timeout: config.Timeout, turn: make(chan struct{}, 1)}
+
+	return c, nil
+}
+
+// Ended implements redial.Conn.
+func (c *connection) Ended() context.Context { return c.ended }
+
+// Close implements redial.Conn.
+func (c *connection) Close() {
+	defer time.AfterFunc(goodbye, c.drop).Stop()
+	_ = c.conn.Close()
+	<-c.ended.Done()
+}
+
+// drop ends the connection at once. Nothing else interrupts a write of the library.
+func (c *connection) drop() { c.socket.Close() }
+
+// checkSession drops a connection whose session the broker has ended, so that a new one is made.
+func (c *connection) checkSession(err error) {
+	if _, ended := errors.AsType[*amqp.SessionError](err); ended {
+		c.drop()
+	}
+}
+
+// link is an *amqp.Sender or an *amqp.Receiver.
+type link interface {
+	Close(ctx context.Context) error
+}
+
+// detach closes a link, and waits a short time for the broker's answer.
+func detach(l link) {
+	ctx, cancel := context.WithTimeout(context.Background(), goodbye)
+	defer cancel()
+	_ = l.Close(ctx)
+}

@@ -1,0 +1,140 @@
+package artemis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/Azure/go-amqp"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/redial"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Declare implements broker.Declarer. A queue without a topic is in the database, and needs nothing.
+func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
+	if topic == "" {
+		return nil
+	}
+
+	s, err := b.sourceOfTopic(topic)
+	if err == nil {
+		err = persist(ctx, func() error {
+			c, err := b.shared.Get(ctx)
+			if err != nil {
+				return err
+			}
+			receiver, _, err := b.attach(ctx, c, s)
+			if err == nil {
+				detach(receiver)
+			}
+
+			return err
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("declare %q: %w", queue, err)
+	}
+
+	return nil
+}
+
+// persist tries until ctx ends, unless that cannot help.
+func persist(ctx context.Context, try func() error) error {
+	var last error
+	for waits := backoff.New(redial.FirstWait, redial.LongestWait); ; {
+		err := try()
+		if err == nil || needsOperator(err) || errors.Is(err, broker.ErrClosed) {
+			return err
+		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		if backoff.Sleep(ctx, waits.Next()) != nil {
+			return errors.Join(context.Cause(ctx), last)
+		}
+	}
+}
+
+// attach returns a receiver without credit, and reports whether it has created the queue.
+func (b *Broker) attach(ctx context.Context, c *connection, s source) (_ *amqp.Receiver, created bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, b.config.Timeout)
+	defer cancel()
+
+	if created, err = b.ensure(ctx, c.manager, s); err != nil {
+		return nil, false, err
+	}
+
+	options := &amqp.ReceiverOptions{
+		Credit: -1, SourceCapabilities: s.routing.capabilities(),
+		RequestedSenderSettleMode: amqp.SenderSettleModeUnsettled.Ptr(),
+	}
+	if s.selector != "" {
+		options.Filters = []amqp.LinkFilter{amqp.NewSelectorFilter(s.selector)}
+	}
+
+	receiver, err := c.session.NewReceiver(ctx, s.String(), options)
+	switch err = readable(err); {
+	case absent(err):
+		err = fmt.Errorf("%w (%w)", s.missing(), err)
+	case forbidden(err) && s.diedIn != "":
+		err = setupErrorf("%w: grant consume on %q, or add dlq=none to the URL", err, s.address)
+	case forbidden(err):
+		err = setupErrorf("%w: grant consume on %q", err, s.address)
+	case hasCondition(err, amqp.ErrCondInvalidField):
+		err = setupErrorf("%w: correct the selector %q", err, s.selector)
+	case mentions(err, "is not configured for", "Incorrect Routing Type"):
+		err = setupErrorf("%w: %s", err, s.otherType())
+	}
+
+	return receiver, created, err
+}
+
+// ensure looks for the queue before an attach, which would create a queue that the broker may delete again.
+func (b *Broker) ensure(ctx context.Context, m *manager, s source) (created bool, err error) {
+	mayCreate := !b.config.NoDeclare && s.topic != "" && s.routing != ""
+
+	queues, err := m.queues(ctx, s.address)
+	sibling := slices.IndexFunc(queues, func(q queueInfo) bool { return q.Routing == s.routing })
+	switch {
+	case err != nil, slices.ContainsFunc(queues, s.isQueue):
+	case s.topic != "" && s.routing != "" && len(queues) > 0 && sibling < 0:
+		err = setupErrorf("the queues of %q are %s: %s", s.address, queues[0].Routing, s.otherType())
+	case s.routing == anycast && sibling >= 0: // a second queue would take half of the messages
+		err = setupErrorf("the queue of %q has another name: write %q", s.address, s.address+"::"+queues[sibling].Name)
+	case !mayCreate:
+		err = s.missing()
+	default:
+		err = m.createQueue(ctx, s.destination)
+		created = err == nil
+	}
+
+	switch {
+	case !errors.Is(err, errNoManage):
+		return created, err
+	case mayCreate && s.routing == multicast:
+		return false, setupErrorf("%s; or create the multicast queue %q, and set NoDeclare", err.Error(), s.String())
+	}
+
+	return false, nil
+}
+
+func (s source) missing() error {
+	if s.diedIn != "" {
+		return setupErrorf("the queue %q %w: name the broker's dead letter queue in the URL's parameter dlq, or none",
+			s.String(), errNoQueue)
+	}
+
+	return setupErrorf("the queue %q %w: create it on the broker", s.String(), errNoQueue)
+}
+
+// otherType returns the fix for an address that has the other routing type.
+func (d destination) otherType() string {
+	if d.routing == multicast {
+		return fmt.Sprintf("remove PubSub, or name the topic %q", "queue://"+d.address)
+	}
+
+	return fmt.Sprintf("set PubSub, or name the topic %q", "topic://"+d.address)
+}

@@ -1,0 +1,144 @@
+package artemis
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/Azure/go-amqp"
+
+	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// suspectAfter is the number of failed deliveries from which a message is the only one that its session holds. A crash
+// counts against all messages that a process holds, so max-delivery-attempts would remove the neighbours of a poison
+// message with it.
+const suspectAfter = 2
+
+// session is one connection of a subscription. It only ever accepts messages. Closing its link returns the other
+// messages in their order, and counts no delivery attempt.
+type session struct {
+	*subscription
+
+	conn         *connection
+	receiver     *amqp.Receiver
+	createdQueue bool
+
+	stopping context.Context
+	stop     context.CancelFunc
+	pending  sync.WaitGroup // messages in the feed
+	accepted atomic.Uint32
+	retiring atomic.Bool // it takes no more messages
+	unpin    sync.Once
+}
+
+func (s *subscription) open(ctx context.Context) (*session, error) {
+	conn, err := s.broker.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	n := &session{subscription: s, conn: conn}
+	if n.receiver, n.createdQueue, err = s.broker.attach(ctx, conn, s.source); err != nil {
+		conn.Close()
+		return nil, err
+	}
+	conn.manager.release()
+
+	return n, nil
+}
+
+// run returns why the link broke, or nil after an orderly end. Only an orderly end waits for running handlers.
+func (n *session) run() error {
+	defer n.conn.Close()
+
+	n.stopping, n.stop = context.WithCancel(n.feed.Stopping)
+	err := n.receive()
+	n.stop()
+	if err == nil {
+		n.pending.Wait()
+		detach(n.receiver)
+	}
+
+	return readable(err)
+}
+
+// receive takes one message at a time until it meets one that is no suspect. At a later suspect, the session retires.
+func (n *session) receive() error {
+	n.grant(1)
+	for prefetches := false; ; {
+		received, err := n.receiver.Receive(n.stopping, nil)
+		switch {
+		case n.stopping.Err() != nil:
+			return nil //nolint:nilerr // this is the orderly end
+		case err != nil:
+			return err
+		case n.retiring.Load():
+			continue
+		}
+
+		m := amqpraw.Decode(received)
+		suspect := m.Header.DeliveryCount >= suspectAfter && n.topic != ""
+		if suspect && prefetches {
+			n.retire()
+			continue
+		}
+		if !suspect && !prefetches {
+			prefetches = true
+			n.grant(n.prefetch - 1)
+		}
+		n.push(received, m, suspect)
+	}
+}
+
+// retire ends the session when the messages in the feed are done.
+func (n *session) retire() {
+	n.retiring.Store(true)
+	go func() {
+		n.pending.Wait()
+		n.stop()
+	}()
+}
+
+func (n *session) grant(credit uint32) {
+	if n.stopping.Err() == nil && !n.retiring.Load() {
+		_ = n.receiver.IssueCredit(credit) // it fails only with automatic credit, or during a drain
+	}
+}
+
+func (n *session) push(received *amqp.Message, m *amqpraw.Message, suspect bool) {
+	msg := incoming(m, n.broker.config.MaxMessageSize)
+	if n.diedIn != "" {
+		noteDeath(m, n.source, msg.Metadata)
+	}
+
+	d := broker.Delivery{
+		Broker: n.broker.name, Queue: n.name, Route: n.topic, Stopping: n.stopping,
+		Redelivered: m.Header.DeliveryCount > 0 || n.inDoubt > 0,
+	}
+	n.inDoubt -= min(1, n.inDoubt)
+	group := m.Properties.GroupID
+	if group != nil && n.broker.groups && n.topic != "" {
+		d.Lane = *group
+	}
+
+	n.pending.Add(1)
+	n.feed.Push(pump.Item{Message: msg, Delivery: d, Done: func(acked bool) {
+		defer n.pending.Done()
+		if !acked || n.receiver.AcceptMessage(n.conn.ended, received) != nil {
+			return
+		}
+
+		if suspect {
+			n.grant(1)
+		} else if n.accepted.Add(1)%n.creditStep == 0 {
+			n.grant(n.creditStep)
+		}
+		if group != nil && n.diedIn != "" { // while this link has the group, no other queue's collector gets its letters
+			n.unpin.Do(func() { time.AfterFunc(time.Second, n.stop) })
+		}
+	}})
+}
