@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/jms"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/activemq"
+	"github.com/sekali-mq/sekali/router/artemis"
 	"github.com/sekali-mq/sekali/router/pubsub"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -29,6 +30,8 @@ type server struct {
 	oneAtATime    bool                                                 // its subscriber delivers the next message after the ack
 	connect       func(address, service string) (broker.Broker, error) // nil for a recipe
 
+	// lanes is whether the transport keeps the order of a JMSXGroupID, with its retries in sekali_queued.
+	lanes bool
 	// flags name the broker to the CLI. Without them, the service sends what the CLI has recorded.
 	flags []string
 	// foreign sends as a producer that knows nothing of Watermill. Nil if there is none.
@@ -63,11 +66,12 @@ type kind struct {
 }
 
 var (
-	activeMQQueues = kind{"activemq-queues", func(t *testing.T) *server { return startActiveMQ(t, false) }}
+	activeMQQueues = kind{"activemq-queues", func(t *testing.T) *server { return startActiveMQ(t, "activemq", false) }}
 
 	// pubSubs give each service every event of a topic.
 	pubSubs = []kind{
-		{"activemq-topics", func(t *testing.T) *server { return startActiveMQ(t, true) }},
+		{"activemq-topics", func(t *testing.T) *server { return startActiveMQ(t, "activemq", true) }},
+		{"artemis-topics", func(t *testing.T) *server { return startArtemis(t, true) }},
 		{"nats", startNATS},
 		{"watermill-sql", startPostgres},
 		{"kafka", startKafka},
@@ -90,8 +94,8 @@ func eachBroker(t *testing.T, kinds []kind, test func(t *testing.T, s *server, c
 }
 
 // startActiveMQ has a Java producer, whose messages have a JMSMessageID and no UUID.
-func startActiveMQ(t *testing.T, pubSub bool) *server {
-	private := testkit.Start(t, "activemq")
+func startActiveMQ(t *testing.T, name string, pubSub bool) *server {
+	private := testkit.Start(t, name)
 	prefix := "queue://"
 	if pubSub {
 		prefix = "topic://VirtualTopic."
@@ -102,16 +106,38 @@ func startActiveMQ(t *testing.T, pubSub bool) *server {
 		connect: func(url, service string) (broker.Broker, error) {
 			return activemq.New(url, activemq.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
 		},
-		foreign: func(t *testing.T, topic string, msgs []*message.Message) {
-			all := make([]jms.Message, len(msgs))
-			for i, msg := range msgs {
-				all[i] = jms.Message{Kind: jms.Text, Body: string(msg.Payload), Properties: map[string]any{}}
-				for name, value := range msg.Metadata {
-					all[i].Properties[name] = value
-				}
-			}
-			jms.New(t, private.OpenWireURL()).SendAll(prefix+topic, all)
+		foreign: javaProducer(private.OpenWireURL(), prefix),
+	}
+}
+
+// startArtemis has a Java producer, which speaks Core.
+func startArtemis(t *testing.T, pubSub bool) *server {
+	private := testkit.Start(t, "artemis")
+	prefix := "queue://"
+	if pubSub {
+		prefix = "topic://"
+	}
+
+	return &server{
+		address: private.URL(), pubSub: pubSub, lanes: true, flags: []string{"--broker", private.URL()},
+		down: private.Kill, up: private.Start, foreign: javaProducer(private.URL(), prefix),
+		connect: func(url, service string) (broker.Broker, error) {
+			return artemis.New(url, artemis.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
 		},
+	}
+}
+
+// javaProducer sends text messages. The prefix makes a JMS destination of a topic.
+func javaProducer(url, prefix string) func(*testing.T, string, []*message.Message) {
+	return func(t *testing.T, topic string, msgs []*message.Message) {
+		all := make([]jms.Message, len(msgs))
+		for i, msg := range msgs {
+			all[i] = jms.Message{Kind: jms.Text, Body: string(msg.Payload), Properties: map[string]any{}}
+			for name, value := range msg.Metadata {
+				all[i].Properties[name] = value
+			}
+		}
+		jms.New(t, url).SendAll(prefix+topic, all)
 	}
 }
 

@@ -76,7 +76,8 @@ func (s *shop) console() {
 	if r, status := s.status(jobs.Name); status != 3 || r.dead != s.dead(1) {
 		s.t.Errorf("sekali status exits with status %d for one dead letter:\n%s", status, r.text)
 	}
-	testkit.Says(s.t, s.must(0, "dlq", "show", id), queue, "broken", "the warehouse is closed")
+	shown := strings.Join(strings.Fields(s.must(0, "dlq", "show", id)), " ") // the CLI wraps long lines
+	testkit.Says(s.t, shown, queue, "broken", "the warehouse is closed")
 	testkit.Says(s.t, s.get("/sekali/"), "1 dead letter", queue, "the warehouse is closed")
 	testkit.Says(s.t, s.get("/sekali/letter?id="+id), "broken", "never processed", "after 3 attempts")
 	testkit.Says(s.t, s.get("/sekali/queue?name="+url.QueryEscape(queue)), "1 would be sent")

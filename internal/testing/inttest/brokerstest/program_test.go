@@ -4,6 +4,7 @@ package brokerstest
 
 import (
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"encoding/json"
 	"errors"
@@ -39,6 +40,9 @@ type settings struct {
 	Address  string        `json:"address"`
 	PubSub   bool          `json:"pub_sub"`
 	Delay    time.Duration `json:"delay"` // of a retry
+
+	// WithoutClaims gives each delivery a new key, so that no claim stops a copy.
+	WithoutClaims bool `json:"without_claims"`
 }
 
 func TestMain(m *testing.M) {
@@ -127,6 +131,9 @@ func serve(s settings) error {
 func (p *program) config(s settings) service.Config {
 	c := service.Config{Name: s.Service, Migrate: true, Keep: 30 * service.Day, Propagate: []string{"Tenant"}}
 	c.Router.Concurrency, c.Router.Stack.MaxAttempts, c.Router.Stack.Delays = 8, maxAttempts, []time.Duration{s.Delay}
+	if s.WithoutClaims {
+		c.Router.Stack.Key = inbox.KeyFunc("random", func(inbox.Message) (string, error) { return rand.Text(), nil })
+	}
 	if s.Broker == "rabbitmq" {
 		c.Router.Topology = &rabbit.Topology{RetrySteps: c.Router.Stack.Delays}
 	}

@@ -14,7 +14,7 @@ import (
 func (s *storm) drain() {
 	idle := func() bool {
 		return s.count(`(SELECT FROM sekali_outbox UNION ALL SELECT FROM sekali_outbox_later
-			UNION ALL SELECT FROM sekali_order_held) rows`) == 0
+			UNION ALL SELECT FROM sekali_order_held) rows`) == 0 && (!s.server.lanes || s.count("sekali_queued") == 0)
 	}
 	s.settle("the outbox is empty, and nothing is held", idle)
 	for _, in := range s.running() {
@@ -29,8 +29,8 @@ func (s *storm) drain() {
 	s.running()[0].stop(func() {})
 }
 
-func (s *storm) check() {
-	var lost, doubled int
+// checkEffects fails the test unless each job has one effect in each of its handlers.
+func (s *storm) checkEffects() (lost, doubled int) {
 	for handler, sent := range map[string][]job{
 		jobs.Name: s.jobs, done.Name: s.jobs, changes.Name: s.changes, changed.Name: s.changes,
 	} {
@@ -44,6 +44,11 @@ func (s *storm) check() {
 		}
 	}
 
+	return lost, doubled
+}
+
+func (s *storm) check() {
+	lost, doubled := s.checkEffects()
 	misordered := s.count(`(SELECT number, row_number() OVER (PARTITION BY handler, grp ORDER BY seq)
 		FROM effects WHERE grp <> '') e WHERE number <> row_number`)
 	if misordered > 0 {
@@ -64,20 +69,26 @@ func (s *storm) check() {
 		len(s.jobs)+len(s.changes), len(s.changes), s.twice, s.flaky+s.broken, s.killed(), s.outage.Seconds(), s.rebalances,
 		duplicates, retries, late, letters, redriven, time.Since(s.began).Seconds(), lost, doubled, misordered)
 
+	s.assert(map[string]bool{
+		"a tenth of the messages fails":                 s.flaky+s.broken == messages/10 && len(s.changes) == ordered,
+		"the instances were killed":                     s.killed() >= kills,
+		"the server was restarted or the group changed": s.outage > 0 || s.rebalances >= 4,
+		"copies were skipped":                           duplicates >= s.twice-s.broken,
+		"each flaky job passed at a delayed retry":      late >= s.flaky && retries >= s.flaky,
+		"each broken job was one letter, and redriven":  letters == s.broken && redriven+overtaken == s.broken,
+	})
+}
+
+// assert checks the statements, and what must be true after every storm.
+func (s *storm) assert(statements map[string]bool) {
 	failed := slices.ContainsFunc(s.instances, func(in *instance) bool {
 		return !in.alive() && in.cmd.ProcessState.ExitCode() > 0
 	})
 	open := s.count("sekali_dead_letters WHERE state NOT IN ('sent', 'resolved')") + s.count("sekali_outbox_aside")
-	for what, struck := range map[string]bool{
-		"no instance has ended by itself":                !failed,
-		"a tenth of the messages fails":                  s.flaky+s.broken == messages/10 && len(s.changes) == ordered,
-		"the instances were killed":                      s.killed() >= kills,
-		"the server was restarted or the group changed":  s.outage > 0 || s.rebalances >= 4,
-		"copies were skipped":                            duplicates >= s.twice-s.broken,
-		"each flaky job passed at a delayed retry":       late >= s.flaky && retries >= s.flaky,
-		"each broken job was one letter, and redriven":   letters == s.broken && redriven+overtaken == s.broken,
-		"no letter is open, and no message is set aside": open == 0,
-	} {
+	statements["no instance has ended by itself"] = !failed
+	statements["no letter is open, and no message is set aside"] = open == 0
+
+	for what, struck := range statements {
 		if !struck {
 			s.t.Errorf("it is not true that %s", what)
 		}

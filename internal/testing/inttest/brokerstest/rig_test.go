@@ -185,6 +185,7 @@ type outgoing struct {
 	eventID string // without one, the key is the UUID or the broker's message ID
 
 	firstTime time.Time
+	jmsGroup  bool // the group is a JMSXGroupID, and has no numbers
 }
 
 func (o outgoing) message(t *testing.T) *message.Message {
@@ -198,7 +199,9 @@ func (o outgoing) message(t *testing.T) *message.Message {
 	if !o.firstTime.IsZero() {
 		msg.Metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(o.firstTime))
 	}
-	if o.Group != "" {
+	if o.Group != "" && o.jmsGroup {
+		msg.Metadata.Set("JMSXGroupID", o.Group)
+	} else if o.Group != "" {
 		msg.Metadata.Set(order.GroupHeader, o.Group)
 		msg.Metadata.Set(order.NumberHeader, strconv.Itoa(o.Number))
 	}

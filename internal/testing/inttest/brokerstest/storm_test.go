@@ -27,6 +27,9 @@ const (
 type storm struct {
 	*rig
 
+	size   int    // the number of instances
+	verify func() // checks the result; settle calls it before it gives up
+
 	jobs, changes        []job
 	twice, flaky, broken int
 	rebalances           int
@@ -34,13 +37,27 @@ type storm struct {
 	began                time.Time
 }
 
+// points are where the kills strike, in turn.
+var points = []point{beforeCommit, afterCommit, afterRetry, afterDeadLetter, afterRelay}
+
+func newStorm(t *testing.T, server *server, cli string, size int) *storm {
+	s := &storm{rig: newRig(t, server, cli, "storm", 300*time.Millisecond), size: size, began: time.Now()}
+	s.verify = s.check
+
+	return s
+}
+
+func (s *storm) startAll() {
+	for range s.size {
+		s.start()
+	}
+}
+
 func TestStormLosesAndDoublesNothing(t *testing.T) {
 	eachBroker(t, append([]kind{activeMQQueues}, pubSubs...), func(t *testing.T, server *server, cli string) {
-		s := &storm{rig: newRig(t, server, cli, "storm", 300*time.Millisecond), began: time.Now()}
-		s.start()
-		s.start()
+		s := newStorm(t, server, cli, 2)
+		s.startAll()
 
-		points := []point{beforeCommit, afterCommit, afterRetry, afterDeadLetter, afterRelay}
 		for round := range kills {
 			s.settle("the instances have caught up", func() bool { // so that the kills are spread over all messages
 				return s.count("effects WHERE handler = $1", jobs.Name) >= s.sound()-3*perRound
@@ -129,7 +146,7 @@ func (s *storm) replace(victims ...*instance) {
 	for range victims {
 		s.launch()
 	}
-	if n := len(s.running()); n != 2 {
+	if n := len(s.running()); n != s.size {
 		s.t.Fatalf("%d instances run: one has ended by itself", n)
 	}
 }
@@ -147,7 +164,7 @@ func (s *storm) disturb() {
 	s.release()
 	testkit.Until(s.t, "an instance notices the outage", func() bool {
 		running := s.running()
-		return len(running) < 2 || !running[0].ready() || !running[1].ready()
+		return len(running) < s.size || slices.ContainsFunc(running, func(in *instance) bool { return !in.ready() })
 	})
 	time.Sleep(time.Until(began.Add(outage)))
 	s.server.up()
@@ -180,7 +197,7 @@ func (s *storm) settle(what string, reached func() bool) {
 				testkit.Must(s.t, in.cmd.Process.Signal(syscall.SIGQUIT))
 				<-in.ended
 			}
-			s.check()
+			s.verify()
 			s.t.FailNow()
 		}
 	}
