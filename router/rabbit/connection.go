@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 )
 
 // ConnectionConfig configures a Connection. The zero value works.
@@ -176,7 +177,8 @@ var (
 // lasting reports whether a dial failed because of the configuration. At the start of a
 // service, nothing waits for such an error to go away.
 func lasting(err error) bool {
-	return errors.Is(err, errRefused) || errors.Is(err, errCertificate) || errors.Is(err, amqpdial.ErrPasswordFile)
+	return errors.Is(err, errRefused) || errors.Is(err, errCertificate) || errors.Is(err, amqpdial.ErrPasswordFile) ||
+		errors.Is(err, scheme.ErrOtherURL)
 }
 
 // hint adds the likely fix to an error of the handshake.

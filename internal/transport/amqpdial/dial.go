@@ -115,15 +115,15 @@ func (d *Dialer) dialAddress(ctx context.Context, login, addr string) (*amqp.Con
 	}
 
 	release := context.AfterFunc(ctx, func() { _ = tcp.Close() })
-	config := d.Config()
-	config.Dial = func(string, string) (net.Conn, error) { return socket{tcp}, nil }
+	config, server := d.Config(), &greeted{Conn: tcp}
+	config.Dial = func(string, string) (net.Conn, error) { return socket{server}, nil }
 	conn, err := amqp.DialConfig(login, config)
 	if !release() {
 		err = fmt.Errorf("log in at %s: %w", addr, os.ErrDeadlineExceeded)
 	}
 	if err != nil {
 		_ = tcp.Close()
-		return nil, err
+		return nil, server.explain(err)
 	}
 
 	// The client clears its deadline after the login, and sets the next one only when a frame arrives.

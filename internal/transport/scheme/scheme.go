@@ -82,6 +82,6 @@ func explainJava(url string) error {
 	}
 
 	return fmt.Errorf("%w than a Java client: for ActiveMQ Classic, use the port of its STOMP connector, "+
-		"as in stomp%s://USER:PASSWORD@%s; for Artemis, use artemis%[2]s://USER:PASSWORD@%[4]s, and %s",
+		"as in stomp%s://user:xxxxx@%s; for Artemis, use artemis%[2]s://user:xxxxx@%[4]s, and %s",
 		ErrOtherURL, tls, strings.Join(classic, ","), strings.Join(artemis, ","), ImportArtemis)
 }
