@@ -52,6 +52,9 @@ func (r *Router) Run(ctx context.Context) error {
 		stopRelay = r.relay(ctx, closeRouter)
 		r.history.Watch(r, r.stalls)
 		r.firstHeartbeat(ctx)
+		if r.plan.Prepared != nil {
+			r.plan.Prepared()
+		}
 		go r.watchQueues(lifetime)
 		// Watermill's router must not wait for the subscriber before it waits for handlers.
 		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()

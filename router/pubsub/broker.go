@@ -27,9 +27,24 @@ type Config struct {
 	// an oversize message: the outbox then sets the message aside. Return broker.NotSent only if no attempt can have
 	// reached the broker. Errors of [broker.Result.Errorf] need no Classify. Defaults to broker.Unknown for all.
 	Classify func(err error) broker.Result
+	// Queues says where retries, redrives and dead letters wait. Defaults to InTopics.
+	Queues Queues
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 }
+
+// Queues is a place for the private queues of a service.
+type Queues uint8
+
+const (
+	// InTopics gives each queue two private topics, see PrivateName. A retry has 11 headers or more.
+	InTopics Queues = iota
+	// InDatabase keeps them in the service's database, see package sqlqueue. Use it if the Pub/Sub limits headers, as
+	// SQS and Google Cloud Pub/Sub do, or if the service may not create topics.
+	InDatabase
+	// MovingToDatabase is InDatabase for a service that has run with InTopics. It still reads the private topics.
+	MovingToDatabase
+)
 
 // Subscription says what a Watermill subscriber will read.
 type Subscription struct {
@@ -116,6 +131,11 @@ func (b *Broker) Queue(topic string) string { return topic + "." + b.config.Serv
 
 // DeadLetterQueues returns "<queue>.dlq".
 func (b *Broker) DeadLetterQueues(queue string) []string { return []string{queue + deadLetters} }
+
+// Capabilities implements broker.Capable.
+func (b *Broker) Capabilities() broker.Capabilities {
+	return broker.Capabilities{DatabaseQueues: b.config.Queues != InTopics}
+}
 
 // Ready reports a publish that has just failed, and subscriptions that have ended. It cannot see an outage during
 // which the Pub/Sub reconnects by itself and nothing is published.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -33,6 +34,11 @@ type publisher struct {
 
 // PublishEach publishes one message at a time: an error of Publish does not say which of several messages were sent.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
+	if p.private && p.broker.config.Queues == InDatabase {
+		err := broker.Refused.Errorf("publish to %q: the queue is in the database: use the result of sqlqueue.Open", name)
+		return slices.Repeat([]error{err}, len(msgs))
+	}
+
 	topic := name
 	if p.private {
 		topic = PrivateName(name)
@@ -49,6 +55,9 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 			msg = copyid.Distinct(topic, msg)
 		}
 		err := p.broker.publish(ctx, topic, msg)
+		if p.private && err != nil && ctx.Err() == nil && broker.ResultOf(err) != broker.NotSent {
+			err = fmt.Errorf("%w (if the Pub/Sub limits headers, set Queues in pubsub.Config to MovingToDatabase)", err)
+		}
 		if err != nil {
 			errs[i] = fmt.Errorf("publish to %q: %w", name, err)
 		}

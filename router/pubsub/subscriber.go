@@ -24,6 +24,10 @@ const (
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	return pump.New(b.lifetime, c, b.config.Logger, func(starting context.Context, name string, feed *pump.Feed) (func(), error) {
 		readers := b.readers(name, c, feed)
+		if len(readers) == 0 {
+			return nil, errors.ErrUnsupported
+		}
+
 		links := make([]*link, len(readers))
 		for i, r := range readers {
 			var err error
@@ -73,7 +77,9 @@ func (b *Broker) readers(name string, c broker.SubscriberConfig, feed *pump.Feed
 		d.Queue, d.Route = b.Queue(name), name
 		add(name, PrivateName(d.Queue))
 	}
-	add(PrivateName(d.Queue), PrivateName(d.Queue)+ownGroup)
+	if b.config.Queues != InDatabase {
+		add(PrivateName(d.Queue), PrivateName(d.Queue)+ownGroup)
+	}
 
 	return readers
 }

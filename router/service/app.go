@@ -42,6 +42,9 @@ type App struct {
 	console   *console.Handler
 	closers   []io.Closer
 
+	// mayDropLetters: a dead letter queue may exist only from its first subscription on, as on Google Cloud Pub/Sub.
+	mayDropLetters bool
+
 	routes    []route
 	endpoints []string // consumers of Idempotent
 	once      onceConsumers

@@ -113,6 +113,8 @@ func (a *App) onBroker(ctx context.Context, b broker.Broker) error {
 	if a.config.NoDeclare {
 		return errNoDeclare
 	}
+	_, declares := b.(broker.Declarer)
+	a.mayDropLetters = !declares
 
 	return a.route(ctx, b)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -49,6 +50,10 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)
+	collecting := sync.OnceValue(func() bool { return a.startCollectors(ctx, l, group) })
+	if a.mayDropLetters {
+		startup.PlanOf(r).Prepared = func() { collecting() }
+	}
 	group.Go(func() error { return r.Run(ctx) })
 
 	select {
@@ -56,7 +61,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	case queues := <-subscribed: // the queues exist now
 		group.Go(func() error { a.retain(ctx); return nil })
 		group.Go(func() error { a.serveRedrives(ctx); return nil })
-		if a.startCollectors(ctx, l, group) {
+		if collecting() {
 			a.started(ctx, l, queues)
 		}
 	}

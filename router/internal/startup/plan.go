@@ -6,6 +6,8 @@ package startup
 type Plan struct {
 	// Patience lets the start outlast an outage. Defaults to nil: each step has one try.
 	Patience *Patience
+	// Prepared is called when the consumers are registered, before the first subscription. Defaults to nil.
+	Prepared func()
 	// Started is called when every handler has its subscription, with a text about the queues. Defaults to nil: the
 	// router logs that text.
 	Started func(queues string)

@@ -1,0 +1,97 @@
+package pubsub_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/router/pubsub"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// runFailing runs a service whose handler fails twice for each order, and waits for its dead letters.
+func runFailing(t *testing.T, b broker.Broker, letters int) *sql.DB {
+	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	c := service.Config{Name: "stock", Migrate: true, Logger: new(testkit.Log).Logger()}
+	c.Router.Stack.Delays = []time.Duration{time.Millisecond}
+	app, err := service.OpenOn(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), b, c)
+	testkit.Must(t, err)
+	defer func() { testkit.Must(t, app.Close()) }()
+
+	service.Handle(app, service.Topic[int]{Name: "orders"}, func(context.Context, int) error {
+		return errors.New("out of stock")
+	}, service.Options{MaxAttempts: 2})
+	defer testkit.Run(t, app.Run, nil)()
+	testkit.Until(t, "the dead letters are stored", func() bool {
+		return testkit.Count(t, db, "SELECT count(*) FROM sekali_dead_letters") == letters
+	})
+
+	return db
+}
+
+func TestQueuesInTheDatabaseNeedOnlyTheRightToRead(t *testing.T) {
+	t.Parallel()
+	s := newServer()
+	testkit.Must(t, s.Publish("orders", message.NewMessage("1", []byte("1"))))
+	forbidden := publishing(func(topic string, _ *message.Message) error {
+		t.Errorf("published to %s", topic)
+		return nil
+	})
+
+	db := runFailing(t, open(t, forbidden, func(to pubsub.Subscription) (message.Subscriber, error) {
+		if to.Topic != "orders" {
+			t.Errorf("subscribed to %s", to.Topic)
+		}
+		return s.newSubscriber(to)
+	}, pubsub.Config{Queues: pubsub.InDatabase}), 1)
+
+	if n := testkit.Count(t, db, "SELECT attempts FROM sekali_dead_letters"); n != 2 {
+		t.Errorf("the letter has %d attempts, want 2", n)
+	}
+}
+
+func TestAMoveToTheDatabaseDrainsThePrivateTopics(t *testing.T) {
+	t.Parallel()
+	s, retries := newServer(), pubsub.PrivateName("orders.stock")
+	testkit.Must(t, s.Publish(retries, message.NewMessage("retry", []byte("1"))))
+	testkit.Must(t, s.Publish(pubsub.PrivateName("orders.stock.dlq"), message.NewMessage("letter", []byte("2"))))
+
+	runFailing(t, open(t, s, s.newSubscriber, pubsub.Config{Queues: pubsub.MovingToDatabase}), 2)
+	if n := len(s.topics[retries]); n != 1 {
+		t.Errorf("the private topic has %d messages, want only the old retry", n)
+	}
+}
+
+func TestARefusedCopyNamesTheOption(t *testing.T) {
+	limited := publishing(func(string, *message.Message) error { return errors.New("at most 10 attributes") })
+	b := open(t, limited, newServer().newSubscriber, pubsub.Config{})
+	err := b.ToQueues().PublishEach(t.Context(), "orders.stock", message.NewMessage("1", nil))[0]
+	testkit.Says(t, fmt.Sprint(err), "at most 10 attributes", "MovingToDatabase")
+}
+
+// Some Pub/Subs drop a message whose topic has no subscription yet.
+func TestTheCollectorSubscribesBeforeTheHandler(t *testing.T) {
+	t.Parallel()
+	s := newServer()
+	testkit.Must(t, s.Publish("orders", message.NewMessage("1", []byte("1"))))
+
+	var first sync.Once
+	runFailing(t, open(t, s, func(to pubsub.Subscription) (message.Subscriber, error) {
+		first.Do(func() {
+			if to.Topic != pubsub.PrivateName("orders.stock.dlq") {
+				t.Errorf("the first subscription is to %s", to.Topic)
+			}
+		})
+		return s.newSubscriber(to)
+	}, pubsub.Config{}), 1)
+}
