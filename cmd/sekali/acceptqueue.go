@@ -74,7 +74,7 @@ changes claims, and moves no messages on the broker.`,
 		a.out.Object(consumerOut{o.name, after}, func() {
 			a.out.Linef("Accepted: %s registers with the queue %s.", report.Printable(after.Name), report.Printable(after.Queue))
 			if moved > 0 {
-				a.out.Linef("%s for the old queue moved to it in the outbox.", plural(moved, "message"))
+				a.out.Linef("%s for the old queue moved to it in the database.", plural(moved, "message"))
 			}
 			a.out.Linef("Next: start the service with this queue. A service with the old queue is refused when it starts.")
 		})

@@ -204,6 +204,8 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 		switch {
 		case u.Aside != 0:
 			state = advice.Textf("set aside: %s", advice.OutboxShow.ID(a.storeRef(u.Database, u.Aside)))
+		case u.Behind:
+			state = advice.Prose("waits behind a retry of its group")
 		case !u.SendAt.IsZero():
 			state = advice.Textf("will be sent at %s", report.Time(u.SendAt))
 		}

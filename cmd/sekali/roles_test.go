@@ -92,7 +92,7 @@ func atServers(t *testing.T, test func(d *desk)) {
 			d := newDesk(t, p)
 			d.call("outbox", "migrate").wants(exitDone)
 			d.call("calls", "migrate").wants(exitDone)
-			d.call("migrate", "order", "endpoint", "replay", "--apply").wants(exitDone)
+			d.call("migrate", "order", "endpoint", "replay", "queues", "--apply").wants(exitDone)
 			d.letters(4)
 			d.fix()
 			test(d)

@@ -235,6 +235,9 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 		}
 		table.Notef("%s.", text)
 	}
+	if r.Behind > 0 {
+		table.Notef("Waiting behind earlier messages of their groups: %s.", plural(r.Behind, "message"))
+	}
 
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]
 	for _, f := range shown {

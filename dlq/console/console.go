@@ -72,6 +72,7 @@ type Outbox interface {
 //	EventID    string
 //	WrittenAt  time.Time
 //	SendAt     time.Time // when it will be sent, if it is scheduled
+//	Behind     bool      // it waits behind the retry of an earlier message of its group
 //	Aside      int64     // its ID, if it was set aside
 //	Key        string    // in stored form, if it waits for a retry
 //	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded

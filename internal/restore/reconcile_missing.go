@@ -49,6 +49,7 @@ func (h *places) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
 // observe takes note of a message in the first pass.
 func (q *queueState) observe(m *sent) {
 	switch {
+	case m.fate != processed && q.stored[m.eventID()]:
 	case m.fate == retrying:
 		if q.retrying++; m.failed && m.due.After(q.now.Add(q.sel.Grace)) && len(q.postponed) < maxRemembered {
 			q.postponed[m.place()] = true
@@ -210,6 +211,7 @@ func (q *queueState) judge(m *sent, counts bool) {
 	switch {
 	case m.fate == retrying && q.postponed[m.place()]:
 		m.fate = missing
+	case m.fate == queued && q.stored[m.eventID()]:
 	case m.fate != queued || q.head[m.eventID()] || m.place().compare(q.limit) > 0:
 	case m.failed && q.depth == nil:
 		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why

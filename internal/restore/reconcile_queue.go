@@ -32,6 +32,8 @@ type queueState struct {
 	depth  *dlq.Depth // nil if the broker has not counted
 	why    string     // it has not
 	outbox recovery.Queued
+	// stored has the event IDs in the consumer's table of private queues.
+	stored map[string]bool
 	// head has the event IDs of the messages that were peeked at.
 	head   map[string]bool
 	peeked int
@@ -69,6 +71,9 @@ func (c *comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 	}
 	if c.site.store != nil {
 		if q.outbox, err = c.site.store.Queued(ctx, c.queue); err != nil {
+			return nil, err
+		}
+		if q.stored, err = c.site.store.QueuedEvents(ctx, c.queue); err != nil {
 			return nil, err
 		}
 	}

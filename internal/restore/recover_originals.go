@@ -32,12 +32,18 @@ func (r *recoverer) withholdOriginals(ctx context.Context, all []*witness) error
 	}
 
 	for _, d := range r.consuming() {
-		_, unknown, err := r.sortByKnown(ctx, d, d.store.DeferredRows(), isOriginal)
-		if err == nil {
-			err = d.failed(d.store.WithholdDeferred(ctx, unknown))
-		}
+		views, err := d.store.DeferredViews(ctx)
 		if err != nil {
-			return err
+			return d.failed(err)
+		}
+		for _, view := range views {
+			_, unknown, err := r.sortByKnown(ctx, d, view.Store, isOriginal)
+			if err == nil {
+				err = d.failed(view.Withhold(ctx, unknown))
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 

@@ -166,6 +166,14 @@ func (w *witness) unclaimed(ctx context.Context, since time.Time) (map[string]st
 		}
 	}
 
+	stored, err := w.site.store.QueuedEvents(ctx, w.queue) // messages behind a retry have no receipt
+	if err != nil {
+		return nil, err
+	}
+	for id := range stored {
+		keys[inbox.StoredKey(id)] = ""
+	}
+
 	var held []order.Held
 	retrying, err := w.site.store.Retrying(ctx, w.names, w.now.Add(-w.sel.Grace))
 	if err == nil && w.ordered != nil {

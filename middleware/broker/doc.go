@@ -11,7 +11,7 @@
 //  2. Call [SetDelivery] for each message that your subscriber delivers.
 //  3. Classify the errors of your publishers, as below.
 //  4. Run the conformance suite of [github.com/sekali-mq/sekali/middleware/broker/brokertest] on a real server.
-//  5. Pass the Broker to service.OpenOn.
+//  5. Pass the Broker to service.OpenOn, or [Register] its URL scheme for service.Open.
 //
 // [This transport] is a small one to start from. It keeps its queues in memory.
 //
@@ -36,7 +36,7 @@
 //   - [Counter] counts waiting messages. Without it, the web console shows no queue depths, and the purge does not
 //     wait for uncollected dead letters.
 //   - [Capable] announces expiration and replies. Without it, the outbox sets aside events that expire, and a reply
-//     address must be a topic.
+//     address must be a topic. It also announces selectors, and that the broker has no queues for retries.
 //
 // The interfaces of this package never gain methods. Its structs may gain fields whose zero value changes nothing.
 //

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -33,10 +34,14 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 	if err != nil {
 		return 0, err
 	}
+	tables, err := queued.After(ctx, o.db, "sekali_outbox_aside", "sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside")
+	if err != nil {
+		return 0, fmt.Errorf("erase messages that are not sent: %w", err)
+	}
 	err = o.db.Write(ctx, func(q *sqldb.Tx) error {
 		deleted = 0
 		// A DELETE waits for a transaction that moves a message to another table. That table is looked at later.
-		for _, table := range []string{"sekali_outbox_aside", "sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside"} {
+		for _, table := range tables {
 			for ids := range slices.Chunk(ofKey(q, table, key, correlated), 1000) {
 				res := q.Exec(q.DeleteByID(table)+"id IN ?", ids)
 				if q.Err != nil {
@@ -48,6 +53,9 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 				}
 				deleted += n
 			}
+		}
+		if deleted > 0 && slices.Contains(tables, queued.Table) {
+			queued.Repair(o.db, q)
 		}
 		list.add(q, n, "erase", key, fmt.Sprintf("unsent messages: %d", deleted))
 		return nil

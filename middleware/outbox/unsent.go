@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -16,6 +17,7 @@ import (
 //	EventID    string
 //	WrittenAt  time.Time
 //	SendAt     time.Time // when it will be sent, if it is scheduled
+//	Behind     bool      // it waits behind the retry of an earlier message of its group
 //	Aside      int64     // its ID, if it was set aside
 //	Key        string    // in stored form, if it waits for a retry
 //	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded
@@ -26,12 +28,21 @@ type Unsent = letter.Unsent
 // this key caused. It reads the whole outbox.
 func (o *Outbox) Unsent(ctx context.Context, key string) (all []Unsent, err error) {
 	where, args := outboxrow.Mentions(key)
+	tables := map[string]string{
+		"sekali_outbox": "0, NULL, 0", "sekali_outbox_later": "0, " + o.db.Time("send_at") + ", 0", "sekali_outbox_aside": "id, NULL, 0",
+	}
+	if exists, err := queued.Beside(ctx, o.db); err != nil {
+		return nil, fmt.Errorf("look for messages that are not sent: %w", err)
+	} else if exists {
+		tables[queued.Table] = "0, " + o.db.Time("due_at") + ", behind"
+	}
+
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
-		for table, more := range map[string]string{"sekali_outbox": "0, NULL", "sekali_outbox_later": "0, " + q.Time("send_at"), "sekali_outbox_aside": "id, NULL"} {
+		for table, more := range tables {
 			q.Each(func(scan func(into ...any)) {
 				var r row
 				var u Unsent
-				scan(&r.eventID, &r.topic, &r.metadata, sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt})
+				scan(&r.eventID, &r.topic, &r.metadata, sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt}, &u.Behind)
 				if outboxrow.Relate(key, r.eventID, r.topic, r.metadata, &u) {
 					all = append(all, u)
 				}

@@ -47,6 +47,7 @@ type Health struct {
 	// Undecided says that a look after UntouchedAfter, with the same Memory, will know more.
 	Undecided bool
 
+	tableQueues         []tableQueue
 	losses              problem.List
 	embedded, keepsSent bool
 }

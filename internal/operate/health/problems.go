@@ -90,6 +90,7 @@ func (h Health) keepsUp(p *problem.List) {
 			p.Addf(q.Problem(problem.InConsumer, problem.KindBehind), "%s: %s", q.Label(), q.Delay.Advice())
 		}
 	}
+	h.addTableQueues(p)
 	for _, o := range h.Outboxes {
 		addStuck(p, h, o)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -30,16 +31,31 @@ func (h *Health) countRetryQueues() {
 	}
 }
 
-// readRetries adds the retries that wait in an outbox, as those of all other brokers do.
+// readRetries adds the retries that wait in a database, as they do for all other brokers.
 func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 	link := d.Link
 	if link == nil || link.Outbox == nil {
 		return nil
 	}
 
-	const retries = " FROM sekali_outbox_later WHERE name = ? AND instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
+	hasTable, err := queued.Beside(ctx, link.Outbox)
+	if err != nil {
+		return err
+	}
+
+	rows := "SELECT topic, metadata, created_at, send_at FROM sekali_outbox_later WHERE name = ?"
+	if hasTable {
+		rows += " UNION ALL SELECT topic, metadata, created_at, due_at FROM " + queued.Table + " WHERE behind = 0"
+	}
+	retries := " FROM (" + rows + ") AS retries WHERE instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
 	counts, found := make(map[string]int64), make(map[string]queues.Retries)
-	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+	err = link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+		if hasTable && d.Inbox != nil {
+			for _, s := range queued.Summarize(q) {
+				h.tableQueues = append(h.tableQueues, tableQueue{s, d.Name})
+			}
+		}
+
 		q.Each(func(scan func(...any)) {
 			var topic string
 			var n int64
@@ -71,6 +87,11 @@ func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 		}
 		if r, ok := found[q.Name]; ok {
 			q.Retries = queues.Retries{Known: q.Retries.Known, Count: q.Retries.Count + r.Count, Since: r.Since, Errors: r.Errors}
+		}
+		for _, t := range h.tableQueues {
+			if t.belongsTo(*q) {
+				q.Retries.Behind = t.Behind
+			}
 		}
 		q.Retries.Known = q.Retries.Known || q.BrokerName != ""
 	}

@@ -204,16 +204,26 @@ func MoveRetries(
 ) (int64, error) {
 	from, to := bare(c.Queue), bare(queue)
 	at := slices.IndexFunc(s.Databases, func(d system.Database) bool { return d.Name == database && d.Outbox != nil })
-	if at < 0 || from == to {
+	if at < 0 {
 		return 0, nil
 	}
 
-	d := s.Databases[at]
+	d, rows := s.Databases[at], int64(0)
+	if d.Link != nil {
+		var err error
+		if rows, err = moveQueued(ctx, d.Link.Outbox, c.Queue, queue); err != nil {
+			return 0, d.Explained(err)
+		}
+	}
+	if from == to {
+		return rows, nil
+	}
+
 	consumers, err := d.Inbox.Consumers(ctx)
 	if err != nil || slices.ContainsFunc(consumers, func(o inbox.Consumer) bool { return o.Name != c.Name && bare(o.Queue) == from }) {
-		return 0, d.Explained(err) // the rows may be those of the other consumer
+		return rows, d.Explained(err) // the rows may be those of the other consumer
 	}
 	moved, err := moveQueue(ctx, d.Link, from, to, n)
 
-	return moved, d.Explained(err)
+	return rows + moved, d.Explained(err)
 }

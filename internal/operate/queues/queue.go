@@ -156,6 +156,8 @@ type Retries struct {
 	// Known is false if they were not counted.
 	Known bool  `json:"known"`
 	Count int64 `json:"count"`
+	// Behind counts the later messages of their groups, which wait for them.
+	Behind int64 `json:"behind,omitempty"`
 	// Since is when the oldest of them first failed. For RabbitMQ, it is estimated from the history. It can be zero.
 	Since time.Time `json:"since,omitzero"`
 	// Errors that they have met, the most frequent first. For RabbitMQ, these are the consumer's errors since then.

@@ -107,6 +107,8 @@ func (j *Journey) addUnsent(u Unsent) {
 	switch {
 	case u.Aside != 0:
 		f.What, f.Text, f.Stuck = "refused", fmt.Sprintf("refused by the broker or withheld by a recovery, set aside as %d", u.Aside), true
+	case u.Behind:
+		f.Text = "waits behind a retry of its group"
 	case !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "scheduled", u.SendAt
 	}

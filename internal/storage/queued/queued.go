@@ -47,16 +47,6 @@ func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*sqldb.DB, error
 	return db.WithTimeout(sqldb.ServiceTimeout), errors.Join(err, report.Broken, report.Denied)
 }
 
-// Beside reports whether the database of another component has the table, too.
-func Beside(ctx context.Context, db *sqldb.DB) (bool, error) {
-	_, err := db.Beside(ctx, Table)
-	if errors.Is(err, sqldb.ErrNoTable) {
-		return false, nil
-	}
-
-	return err == nil, err
-}
-
 // Queue is one queue in the table.
 type Queue struct {
 	db            *sqldb.DB

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -190,4 +191,9 @@ func (s *Store) Queued(ctx context.Context, queue string) (n Queued, err error) 
 	}
 
 	return Queued{marked[0], marked[1], all[0] + all[1] - marked[0] - marked[1], all[2]}, nil
+}
+
+// QueuedEvents returns the IDs of the events that table sekali_queued has for a queue. Call it after Queued.
+func (s *Store) QueuedEvents(ctx context.Context, queue string) (map[string]bool, error) {
+	return queued.EventIDs(ctx, s.DB, queue)
 }

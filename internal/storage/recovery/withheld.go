@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -22,12 +23,28 @@ const (
 // Withheld returns a view of the events that wait for a comparison. Only SentPage and Bounds may read a view.
 func (s *Store) Withheld() *Store { return s.viewOf("sekali_outbox_aside", isWithheld+" AND "+isEvent) }
 
-// DeferredRows returns a view of the messages that return to their queues after the recovery.
-func (s *Store) DeferredRows() *Store { return s.viewOf("sekali_outbox_later", isDeferred) }
+// DeferredView has messages that run after the recovery.
+type DeferredView struct {
+	*Store
 
-// WithheldDeferred returns a view of the messages that WithholdDeferred has moved.
+	table string
+}
+
+// DeferredViews returns the deferred rows of the outbox, and the live messages in table sekali_queued.
+func (s *Store) DeferredViews(ctx context.Context) ([]DeferredView, error) {
+	views := []DeferredView{{s.viewOf("sekali_outbox_later", isDeferred), "sekali_outbox_later"}}
+	exists, err := queued.Beside(ctx, s.DB)
+	if exists {
+		live := "NOT " + IsReplayed + " AND NOT " + isEvent + " AND instr(metadata, '" + wire.HeaderReason + "=') = 0"
+		views = append(views, DeferredView{s.viewOf(queued.Table, live), queued.Table})
+	}
+
+	return views, err
+}
+
+// WithheldDeferred returns a view of the messages that DeferredView.Withhold has moved.
 func (s *Store) WithheldDeferred() *Store {
-	return s.viewOf("sekali_outbox_aside", isWithheld+" AND "+isDeferred)
+	return s.viewOf("sekali_outbox_aside", isWithheld+" AND NOT "+isEvent)
 }
 
 // Published returns views of all events, sent or not, in the order in which a relay moves them.
@@ -52,16 +69,16 @@ func (s *Store) SendWithheld(ctx context.Context, ids []int64) error {
 	return s.move(ctx, ids, "sekali_outbox_aside", "sekali_outbox", "", "")
 }
 
-// WithholdDeferred sets rows of DeferredRows aside.
-func (s *Store) WithholdDeferred(ctx context.Context, ids []int64) error {
-	return s.move(ctx, ids, "sekali_outbox_later", "sekali_outbox_aside",
+// Withhold sets rows of the view aside.
+func (v DeferredView) Withhold(ctx context.Context, ids []int64) error {
+	return v.move(ctx, ids, v.table, "sekali_outbox_aside",
 		", created_at, refused_at, reason", ", created_at, now(), '"+outboxrow.WithheldReason+"'")
 }
 
 // move moves rows between the outbox tables. names and values continue the list of columns.
 func (s *Store) move(ctx context.Context, ids []int64, from, to, names, values string) error {
 	columns := "event_id, topic, uuid, metadata, payload"
-	if s.DB.Catalog.Column("sekali_outbox_aside", "sekali_owner") {
+	if s.DB.Catalog.Column("sekali_outbox_aside", "sekali_owner") && from != queued.Table {
 		columns += ", sekali_owner"
 	}
 
@@ -69,7 +86,9 @@ func (s *Store) move(ctx context.Context, ids []int64, from, to, names, values s
 		err := s.DB.Write(ctx, func(q *sqldb.Tx) error {
 			q.Exec("INSERT INTO "+to+" ("+columns+names+") SELECT "+columns+values+" FROM "+from+
 				" WHERE id IN ? ORDER BY id FOR UPDATE", some)
-			q.Exec(q.DeleteByID(from)+"id IN ?", some)
+			if q.Exec(q.DeleteByID(from)+"id IN ?", some); from == queued.Table {
+				queued.Repair(s.DB, q)
+			}
 			return nil
 		})
 		if err != nil {

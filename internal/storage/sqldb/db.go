@@ -67,3 +67,12 @@ func (db *DB) WithTimeout(timeout time.Duration) *DB {
 func (db *DB) Beside(ctx context.Context, table string) (*DB, error) {
 	return Open(ctx, db.pool, table)
 }
+
+// Hidden is CheckHidden for another component on the same pool.
+func (db *DB) Hidden(ctx context.Context, component, table string) error {
+	if !db.MySQL() {
+		return nil
+	}
+
+	return CheckHidden(ctx, db.pool, component, table)
+}

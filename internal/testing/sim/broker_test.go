@@ -18,6 +18,7 @@ import (
 type brokerServer struct {
 	world     *world
 	delays    bool // it can delay retries; otherwise they wait in the outbox
+	noQueues  bool // retries, redrives and dead letters wait in table sekali_queued
 	onPublish func(topic string, msg *message.Message)
 	refusing  atomic.Bool // publishes to topics fail
 

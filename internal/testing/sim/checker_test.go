@@ -84,6 +84,7 @@ const openLetters = "sekali_dead_letters WHERE state IN ('waiting', 'sending', '
 // pendingWork are the rows that must be gone in the end.
 var pendingWork = []string{
 	"sekali_outbox", "sekali_outbox_later", "sekali_outbox_aside", "sekali_order_held", "sekali_calls WHERE state <> 'done'",
+	"sekali_queued",
 	openLetters,
 }
 

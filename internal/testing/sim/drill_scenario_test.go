@@ -38,6 +38,7 @@ type drill struct {
 func newDrill(w *world, files map[string]*storage) *drill {
 	d := &drill{world: w, traits: newTraits(w.seed)}
 	d.provider = newProvider(w, plan{contract: contract{findAfter: 2 * time.Second}, slowCalls: 0.1})
+	w.broker.noQueues = w.seed%3 == 0
 	w.broker.delays, w.broker.onPublish = d.brokerDelays, d.events.add
 
 	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {
@@ -170,7 +171,7 @@ func (d *drill) underWay() error {
 	}
 	for _, s := range d.deployments {
 		left = append(left, s.ready())
-		if n := countRows(s, "sekali_outbox") + countRows(s, "sekali_outbox_later"); n > 0 {
+		if n := countRows(s, "sekali_outbox") + countRows(s, "sekali_outbox_later") + countRows(s, "sekali_queued"); n > 0 {
 			left = append(left, fmt.Errorf("%s has %d messages to send", s.config.Name, n))
 		}
 	}

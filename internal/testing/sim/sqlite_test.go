@@ -15,6 +15,7 @@ import (
 
 	"modernc.org/sqlite"
 
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -52,6 +53,7 @@ func newStorage(path, schema string) *storage {
 	db := sqliteinbox.Database(pool, sqliteinbox.Config{AllowLossOnPowerFailure: true})
 	config := service.Config{Name: "migration", Migrate: true, KeepSent: service.Day, Logger: slog.New(slog.DiscardHandler)}
 	check(must(service.Open(context.Background(), db, service.InProcess, config)).Close())
+	check(sqlqueue.Migrate(context.Background(), pool))
 	must(pool.Exec(schema))
 	s.initial = s.backup()
 

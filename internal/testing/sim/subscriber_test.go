@@ -99,7 +99,7 @@ func (s *subscriber) awaitIdle() {
 			abandonAt := time.Now().Add(s.config.CloseTimeout)
 			for idlePolls := 0; idlePolls < 3; {
 				time.Sleep(67 * time.Millisecond)
-				if idlePolls++; s.process.inFlight.Load() > 0 {
+				if idlePolls++; s.process.inFlight.Load() > 0 || s.server.noQueues { // inFlight lacks the table's rows
 					idlePolls = 0
 				}
 				if time.Now().After(abandonAt) {

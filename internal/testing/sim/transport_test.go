@@ -45,6 +45,10 @@ func (t *transport) ToTopics() broker.Publisher             { return publisher{t
 func (t *transport) ToQueues() broker.Publisher             { return publisher{t, t.server.storeInQueue} }
 func (t *transport) Close() error                           { return nil }
 
+func (t *transport) Capabilities() broker.Capabilities {
+	return broker.Capabilities{DatabaseQueues: t.server.noQueues}
+}
+
 func (t *transport) Ready() error {
 	t.server.mu.Lock()
 	defer t.server.mu.Unlock()

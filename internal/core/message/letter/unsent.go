@@ -9,6 +9,8 @@ type Unsent struct {
 	WrittenAt time.Time `json:"written_at"`
 	// SendAt is when it will be sent, if PublishAt wrote it.
 	SendAt time.Time `json:"send_at,omitzero"`
+	// Behind: it waits behind the retry of an earlier message of its group.
+	Behind bool `json:"behind,omitempty"`
 	// Aside is its id if it was set aside.
 	Aside int64 `json:"aside,omitempty"`
 	// Key of a message that waits for a retry, in stored form.

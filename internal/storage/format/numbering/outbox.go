@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -94,7 +95,12 @@ func (o Outbox) EachUnsent(ctx context.Context, whole bool, visit func(Unsent) e
 		payload, where, limit = "payload", "", 100
 	}
 
-	for _, table := range []string{"sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside"} {
+	tables, err := queued.After(ctx, o.db, "sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside")
+	if err != nil {
+		return err
+	}
+
+	for _, table := range tables {
 		for after, more := int64(0), true; more; {
 			var page []Unsent
 			err := o.db.Poll(ctx, func(q *sqldb.Tx) {

@@ -1,0 +1,54 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+)
+
+// strandedAfter is how long a row may be due in a queue without a consumer, such as a dead letter queue.
+const strandedAfter = time.Minute
+
+// tableQueue is one private queue in the table of a database.
+type tableQueue struct {
+	queued.Summary
+
+	database string
+}
+
+func (t tableQueue) belongsTo(q queues.Queue) bool {
+	return q.Consumer != "" && q.Inbox == t.database && q.Queue == wire.QueueName(t.Broker, t.Queue)
+}
+
+// addTableQueues adds the rows that wait too long. The broker's depth does not show them.
+func (h Health) addTableQueues(p *problem.List) {
+	for _, t := range h.tableQueues {
+		at := slices.IndexFunc(h.Queues, t.belongsTo)
+		if at < 0 {
+			if t.Overdue > strandedAfter {
+				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
+					"%s: table %s has %s for queue %q, which nothing reads: run its service on broker %q, "+
+						"with a collector if they are dead letters",
+					t.database, queued.Table, advice.Plural(t.Rows, "message"), t.Queue, t.Broker)
+			}
+			continue
+		}
+
+		q := h.Queues[at]
+		switch about, limit := q.Problem(problem.InConsumer, problem.KindBehind), cmp.Or(q.Delay.Limit, DefaultMaxDelay); {
+		case limit < 0 || q.Down() || q.Delay.Behind:
+		case t.Blocked > limit:
+			p.Addf(about, "%s: retries hold up %s of their groups, the oldest for %s: %s",
+				q.Label(), advice.Plural(t.Behind, "later message"), t.Blocked.Round(time.Second), advice.Read(causeOf(q)))
+		case t.Overdue > limit:
+			p.Addf(about, "%s: retries or redrives have been due for %s: add instances, or raise Concurrency",
+				q.Label(), t.Overdue.Round(time.Second))
+		}
+	}
+}

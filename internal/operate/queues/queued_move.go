@@ -1,0 +1,36 @@
+package queues
+
+import (
+	"context"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// moveQueued takes the rows of table sekali_queued along to a consumer's new queue. Both names are as in the registry.
+// Another kind of broker may not read that table, so its rows go through the outbox.
+func moveQueued(ctx context.Context, db *sqldb.DB, from, to string) (moved int64, err error) {
+	if exists, err := queued.Beside(ctx, db); !exists || from == to {
+		return 0, err
+	}
+
+	open := func(registered string) (queue queued.Queue, product string) {
+		broker, name := wire.SplitQueueName(registered)
+		product, _, _ = strings.Cut(broker, ":")
+
+		return queued.NewQueue(db, broker, name), product
+	}
+	source, sourceProduct := open(from)
+	target, targetProduct := open(to)
+
+	err = db.Write(ctx, func(q *sqldb.Tx) error {
+		if moved = source.MoveTo(q, target); sourceProduct != targetProduct {
+			target.MoveToOutbox(q)
+		}
+		return nil
+	})
+
+	return moved, err
+}
