@@ -3,6 +3,7 @@ package dlq
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -96,7 +97,15 @@ func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err er
 		return err
 	}
 
-	return v.countDead(ctx, &d, t.DeadLetterQueues, sources)
+	if err := v.countDead(ctx, &d, t.DeadLetterQueues, sources); err != nil || t.Selector == "" {
+		return err
+	}
+
+	// The service collects its letters from the broker's queues, so the ones that stay belong to other readers.
+	maps.DeleteFunc(d.DeadIn, func(name string, _ int) bool { return name != d.DeadLetterQueue })
+	d.Dead = d.DeadIn[d.DeadLetterQueue]
+
+	return nil
 }
 
 // countRetries adds the retry queues of other steps than the default ones, which Depth has counted.

@@ -214,6 +214,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 	if d, ok := PublisherAs[settle.Describer](s.letters); ok {
 		name, all := d.Describe(queue) // topic replaces the first one
 		described.Broker, described.OtherDeadLetterQueues, described.Default = name, all[min(1, len(all)):], false
+		described.Selector = d.Selector()
 	}
 	queue, err := s.registeredQueue(ctx, b, consumer, queue)
 	if err != nil {

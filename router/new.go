@@ -101,10 +101,13 @@ type checkedOutbox struct {
 
 // subscriber returns a new subscriber. Run closes it.
 func (r *Router) subscriber(concurrency, prefetch int, orderBy func(*message.Message) string) (message.Subscriber, error) {
-	sub, err := r.broker.Subscriber(broker.SubscriberConfig{
-		Concurrency: concurrency, Prefetch: prefetch, OrderBy: orderBy,
-		StartTimeout: r.config.StartTimeout, CloseTimeout: r.config.CloseTimeout,
-	})
+	return r.subscriberWith(broker.SubscriberConfig{Concurrency: concurrency, Prefetch: prefetch, OrderBy: orderBy})
+}
+
+// subscriberWith is subscriber for any configuration, to which it adds the router's timeouts.
+func (r *Router) subscriberWith(c broker.SubscriberConfig) (message.Subscriber, error) {
+	c.StartTimeout, c.CloseTimeout = r.config.StartTimeout, r.config.CloseTimeout
+	sub, err := r.broker.Subscriber(c)
 	if err == nil {
 		r.subscribers = append(r.subscribers, sub)
 	}

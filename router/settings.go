@@ -8,7 +8,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -28,8 +30,11 @@ type HandlerConfig struct {
 	// Defaults to that of Config.Stack.
 	Order middleware.Ordering
 	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
-	// value allows any backlog. Defaults to 5 min.
+	// value allows any backlog. Defaults to 5 min, and with a Selector to any backlog.
 	MaxDelay time.Duration
+	// Selector is a JMS message selector, such as "JMSType = 'paid'", for a queue that other applications read, too. It
+	// needs ActiveMQ or Artemis, see docs/guides/jms.md. Defaults to none: all messages.
+	Selector string
 }
 
 // Fingerprinter is middleware.Config.Fingerprint for one handler.
@@ -49,11 +54,18 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 		return fmt.Errorf("configure %q: MaxAttempts is %d, Concurrency %d: must not be negative", topic, c.MaxAttempts, c.Concurrency)
 	case c.Concurrency > 0 && r.handlers[i].batch != nil:
 		return fmt.Errorf("configure %q: the batches of a queue run one after the other: remove Concurrency", topic)
+	case c.Selector != "" && !port.CapabilitiesOf(r.broker).Selectors:
+		return fmt.Errorf("configure %q: this broker has no selectors: remove Selector, and give each application "+
+			"its own queue", topic)
 	}
 
 	h := &r.handlers[i]
+	if c.Selector != "" { // the depth of the queue includes the messages of its other readers
+		c.MaxDelay = cmp.Or(c.MaxDelay, -time.Second)
+	}
+	before := h.config
 	h.config = c
-	if c.Concurrency == 0 {
+	if c.Concurrency == 0 && c.Selector == before.Selector {
 		return nil
 	}
 
@@ -64,12 +76,17 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 		c.Concurrency, h.config.Concurrency = n, n
 	}
 
-	prefetch := r.config.Prefetch
-	if isCall || prefetch < c.Concurrency && prefetch != rabbit.ReadAhead {
-		prefetch = 0
+	config := broker.SubscriberConfig{
+		Concurrency: r.concurrency(r.broker.Queue(topic)), Prefetch: r.config.Prefetch, OrderBy: r.config.OrderBy,
+		Selector: c.Selector,
+	}
+	if h.batch != nil {
+		config = broker.SubscriberConfig{Concurrency: rabbit.BatchPrefetch, Selector: c.Selector}
+	} else if isCall || config.Prefetch < config.Concurrency && config.Prefetch != rabbit.ReadAhead {
+		config.Prefetch = 0
 	}
 
-	sub, err := r.subscriber(c.Concurrency, prefetch, r.config.OrderBy)
+	sub, err := r.subscriberWith(config)
 	if err != nil {
 		return fmt.Errorf("configure %q: %w", topic, err)
 	}
@@ -88,6 +105,17 @@ func (r *Router) concurrency(queue string) int {
 		}
 	}
 	return r.config.Concurrency
+}
+
+// selector returns the Selector of a queue's handler.
+func (r *Router) selector(queue string) string {
+	for _, h := range r.handlers {
+		if r.broker.Queue(h.topic) == queue {
+			return h.config.Selector
+		}
+	}
+
+	return ""
 }
 
 // stackConfig returns Config.Stack with the settings of the queue's handler.

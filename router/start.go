@@ -158,7 +158,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err := r.delay(ctx, queue, &c); err != nil {
 		return nil, err
 	}
-	stack, err := middleware.NewStack(box, port.Queues(r.broker), c)
+	stack, err := middleware.NewStack(box, port.SelectedQueues(r.broker, r.selector(queue)), c)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/selector"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -31,6 +32,8 @@ type comparison struct {
 	queue    string                 // as the broker knows it
 	ordered  *numbering.Consumer    // nil if it is not
 	rule     inbox.Key              // nil for a func
+	// selects reports whether the consumer's selector matches a message.
+	selects func(metadata map[string]string) bool
 	// byKey accounts for a duplicate also if its group still waits for its number.
 	byKey bool
 
@@ -77,7 +80,8 @@ func (c *comparison) subscribe(all []recovery.Subscription) {
 		}
 	}
 
-	var err error
+	var err, selectorErr error
+	c.selects, selectorErr = selector.Parse(c.topology.Selector)
 	c.rule, err = inbox.ParseKey(c.consumer.KeyRule)
 	switch byFunc := errors.Is(err, inbox.ErrFuncKey); {
 	case byFunc && c.sub == nil:
@@ -85,6 +89,10 @@ func (c *comparison) subscribe(all []recovery.Subscription) {
 			"its service")
 	case err != nil && !byFunc:
 		c.NotCompared = advice.Of(err).Mask(secret.Mask)
+	case selectorErr != nil:
+		c.selects = func(map[string]string) bool { return false }
+		c.NotCompared = advice.Textf("%s: select by JMSType or a text property, with =, <>, IN, LIKE or IS NULL",
+			selectorErr.Error())
 	case len(c.Topics) == 0:
 		c.NotCompared = advice.Textf("its topics are not known: set KeepSent in its service, or name them: %s",
 			advice.Reconcile.With(c.Consumer).Flag("--topic", "..."))

@@ -176,10 +176,10 @@ func (c *comparison) merge(feeds []*feed) (page []*sent) {
 			}
 		}
 
-		if m := next.page[0]; c.reaches(m.Broker) {
-			page = append(page, &sent{Sent: m, from: next.producer, at: next.head()})
-		} else {
+		if m := next.page[0]; !c.reaches(m.Broker) {
 			c.elsewhere[m.Topic] = next.producer
+		} else if c.selects(m.Message.Metadata) {
+			page = append(page, &sent{Sent: m, from: next.producer, at: next.head()})
 		}
 		if next.page = next.page[1:]; len(next.page) == 0 {
 			break

@@ -73,7 +73,9 @@ type SubscriberConfig struct {
 	// OrderBy names the lane of a message. A lane must have at most one unsettled message: a transport without lanes
 	// must then deliver one message at a time. Defaults to nil: no lanes.
 	OrderBy func(msg *message.Message) string
-	// Selector is a JMS message selector, see Capabilities. Defaults to "": all messages.
+	// Selector is a JMS message selector, see Capabilities. Subscribe must refuse an invalid one. A copy of a selected
+	// message must reach this service and no other, whatever its properties. With Queues, the selector picks this
+	// service's letters from the ones that the broker has given up. Defaults to "": all messages.
 	Selector string
 	// StartTimeout limits Subscribe. Defaults to the transport's choice.
 	StartTimeout time.Duration

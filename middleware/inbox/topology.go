@@ -19,6 +19,8 @@ type QueueInfo struct {
 	OtherDeadLetterQueues []string
 	// Broker names the broker, unless it is RabbitMQ. Defaults to none.
 	Broker string
+	// Selector is the JMS message selector with which the consumer reads a shared queue. Defaults to none.
+	Selector string
 	// RetrySteps are the delays that have a retry queue. Defaults to none.
 	RetrySteps []time.Duration
 	// Derives says that this process has outbox.Config.KeepSent. Its name in Processes shows that. Defaults to false.
@@ -79,9 +81,11 @@ func updateTopology(ctx context.Context, store driver.TopologyStore, consumer st
 		}
 	}
 	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) &&
-		q.Broker == before.Broker {
+		q.Broker == before.Broker && q.Selector == before.Selector {
 		return nil
 	}
 
-	return store.SetTopology(ctx, consumer, driver.Topology{DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker})
+	return store.SetTopology(ctx, consumer, driver.Topology{
+		DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker, Selector: q.Selector,
+	})
 }

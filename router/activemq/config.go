@@ -24,6 +24,9 @@ type Config struct {
 	// PubSub makes every topic a virtual topic, so that each service gets every event. The broker needs its
 	// statisticsBrokerPlugin. Defaults to false: only topics that begin with "VirtualTopic." are, and others are queues.
 	PubSub bool
+	// Groups handles the messages of each JMSXGroupID in order, and sends an event's group as its JMSXGroupID. Later
+	// messages overtake a delayed retry. Defaults to false, unless the URL has the parameter groups=true.
+	Groups bool
 	// TLS for stomp+ssl URLs. Defaults to the system's certificate authorities.
 	TLS *tls.Config
 	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
@@ -56,9 +59,15 @@ func (c Config) withDefaults() (Config, error) {
 
 // location is what a URL says.
 type location struct {
+	settings
+
 	nodes []stomp.Node
-	name  string
-	dlq   string
+}
+
+// settings are the path and the parameters of a URL.
+type settings struct {
+	name, dlq string
+	groups    bool
 }
 
 // parseURL does not quote the URL in its errors, because of the password.
@@ -71,11 +80,11 @@ func parseURL(list string, c Config) (l location, err error) {
 				"with the port of a STOMP connector, and percent-encode the password")
 		}
 
-		name, dlq, err := settingsOf(u)
+		s, err := settingsOf(u)
 		switch {
 		case err != nil:
 			return l, err
-		case i > 0 && (name != l.name || dlq != l.dlq):
+		case i > 0 && s != l.settings:
 			return l, errors.New("the URLs of the nodes differ in their path or parameters: make those equal")
 		case c.TLS != nil && u.Scheme == "stomp":
 			return l, errors.New("TLS is set, but the URL is not encrypted: begin it with stomp+ssl://")
@@ -88,29 +97,33 @@ func parseURL(list string, c Config) (l location, err error) {
 			port, n.TLS = "61614", cmp.Or(c.TLS, &tls.Config{MinVersion: tls.VersionTLS12})
 		}
 		n.Address = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
-		l = location{append(l.nodes, n), name, dlq}
+		l = location{s, append(l.nodes, n)}
 	}
+	l.groups = l.groups || c.Groups
 
 	return l, nil
 }
 
-func settingsOf(u *url.URL) (name, dlq string, err error) {
-	name = "activemq"
+func settingsOf(u *url.URL) (settings, error) {
+	name := "activemq"
 	if path := strings.Trim(u.Path, "/"); path != "" {
 		name += ":" + path
 	}
 
 	query, err := url.ParseQuery(u.RawQuery)
-	dlq = cmp.Or(query.Get("dlq"), "ActiveMQ.DLQ")
+	dlq, groups := cmp.Or(query.Get("dlq"), "ActiveMQ.DLQ"), cmp.Or(query.Get("groups"), "false")
 	query.Del("dlq")
+	query.Del("groups")
 	switch {
 	case err != nil || len(query) > 0:
-		return "", "", errors.New("the URL has an unknown parameter: there is only dlq")
+		return settings{}, errors.New("the URL has an unknown parameter: there are only dlq and groups")
+	case groups != "true" && groups != "false":
+		return settings{}, errors.New("the parameter groups is not valid: write groups=true")
 	case checkName(strings.Replace(dlq, "*", "queue", 1)) != nil:
-		return "", "", fmt.Errorf("dlq is %q: name one queue, or each one's as in DLQ.*, or write none", dlq)
+		return settings{}, fmt.Errorf("dlq is %q: name one queue, or each one's as in DLQ.*, or write none", dlq)
 	case checkName(name) != nil:
-		return "", "", errors.New("the path of the URL names the broker: keep it short, and to letters and digits")
+		return settings{}, errors.New("the path of the URL names the broker: keep it short, and to letters and digits")
 	}
 
-	return name, dlq, nil
+	return settings{name, dlq, groups == "true"}, nil
 }

@@ -125,7 +125,7 @@ func (n *session) giveBack(f stomp.Frame, why error) {
 
 	log(n.queue)
 	wait := time.Second // for more of them
-	if literal := quote(id); len(n.passedOver) < maxPassedOver && len(literal) <= maxID && stomp.Carries("selector", id) {
+	if literal := quote(id); n.canPassOver(literal) {
 		n.passedOver = append(n.passedOver, literal)
 	} else {
 		wait = time.Minute

@@ -33,7 +33,8 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 	case len(found) == 0:
 		return broker.Count{Missing: s.from == ""}, nil // the broker creates its own when it needs it
 	case s.from == "":
-		return broker.Count{Waiting: found[0].Size, Consumers: found[0].Consumers}, nil
+		private, err := countPrivate(ctx, c, s.queue)
+		return broker.Count{Waiting: found[0].Size + private, Consumers: found[0].Consumers}, err
 	case found[0].Size == 0:
 		return broker.Count{}, nil
 	}
@@ -46,6 +47,20 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 	}
 
 	return broker.Count{Waiting: n}, err
+}
+
+// countPrivate counts the copies that wait for the consumers which read a queue with a selector.
+func countPrivate(ctx context.Context, c *client, queue string) (n int, err error) {
+	if strings.Contains(queue, "."+virtualPrefix) || strings.HasSuffix(queue, ".dlq") { // these have no private queues
+		return 0, nil
+	}
+
+	found, err := c.statistics(ctx, queue+privateMark+"*")
+	for _, s := range found {
+		n += s.Size
+	}
+
+	return n, err
 }
 
 func (b *Broker) countShared(ctx context.Context, s source) (int, error) {

@@ -15,7 +15,8 @@
 //
 // The first node that answers is used. The path names the broker in the database, where it must never change; it is
 // needed only if two brokers share a database. The parameter dlq says where the broker itself puts dead letters: in one
-// queue (ActiveMQ.DLQ, the default), in one for each queue (* is that queue's name), or nowhere (none).
+// queue (ActiveMQ.DLQ, the default), in one for each queue (* is that queue's name), or nowhere (none). The parameter
+// groups=true sets [Config.Groups].
 //
 // # Other settings
 //

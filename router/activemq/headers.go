@@ -20,6 +20,8 @@ import (
 const (
 	// headerUUID carries the UUID, because ActiveMQ gives each message an ID of its own.
 	headerUUID = "_watermill_message_uuid"
+	// headerGroup names the message group.
+	headerGroup = "JMSXGroupID"
 	// headerPacked and a number hold the metadata that cannot be a property: one URL query, in parts.
 	headerPacked = "sekali_packed_"
 	// metadataID is the JMSMessageID of a message that Sekali did not send.
@@ -152,8 +154,8 @@ func outgoing(msg *message.Message, isCopy bool) (stomp.Header, error) {
 		}
 	}
 
-	if group := msg.Metadata["JMSXGroupID"]; group != "" && stomp.Carries("JMSXGroupID", group) {
-		h["JMSXGroupID"] = group // packed, too: STOMP does not show it
+	if group := msg.Metadata[headerGroup]; group != "" && stomp.Carries(headerGroup, group) {
+		h[headerGroup] = group // packed, too: STOMP does not show it
 	}
 	if priority := msg.Metadata[metadataPriority]; isPriority(priority) {
 		h["priority"] = priority

@@ -1,6 +1,7 @@
 package activemq_test
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -34,11 +35,17 @@ type shop struct {
 	java *jms.Client
 	log  *testkit.Log
 	name string // for a queue
+
+	url, parameters string
 }
 
 func newShop(t *testing.T, parameters string, c service.Config) *shop {
 	t.Parallel()
-	s := &shop{t: t, java: jms.New(t, testkit.ActiveMQOpenWireURL(t)), log: new(testkit.Log), name: testkit.Name(t)}
+	return shopOn(t, server{testkit.ActiveMQURL(t), testkit.ActiveMQOpenWireURL(t)}, parameters, c)
+}
+
+func shopOn(t *testing.T, on server, parameters string, c service.Config) *shop {
+	s := &shop{t: t, url: on.url, java: jms.New(t, on.openWire), log: new(testkit.Log), name: testkit.Name(t)}
 	s.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 	testkit.Exec(t, s.db, "CREATE TABLE effects (item text, n bigint)")
 	t.Cleanup(func() {
@@ -52,12 +59,12 @@ func newShop(t *testing.T, parameters string, c service.Config) *shop {
 }
 
 func (s *shop) open(parameters string, c service.Config) {
-	c.Name, c.Migrate, c.Logger = "shop", true, s.log.Logger()
+	c.Name, c.Migrate, c.Logger = cmp.Or(c.Name, "shop"), true, s.log.Logger()
 	c.Router.Stack.Delays = []time.Duration{10 * time.Millisecond}
-	app, err := service.Open(s.t.Context(), pginbox.Database(s.db, pginbox.Config{}), testkit.ActiveMQURL(s.t)+parameters, c)
+	app, err := service.Open(s.t.Context(), pginbox.Database(s.db, pginbox.Config{}), s.url+parameters, c)
 	testkit.Must(s.t, err)
 	s.t.Cleanup(func() { app.Close() })
-	s.App = app
+	s.App, s.parameters = app, parameters
 }
 
 func (s *shop) record(ctx context.Context, o order) error {

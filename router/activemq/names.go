@@ -64,7 +64,12 @@ func (b *Broker) Queue(topic string) string {
 		return topic
 	}
 
-	return "Consumer." + strings.ReplaceAll(url.QueryEscape(b.config.Service), ".", "%2E") + "." + virtual
+	return "Consumer." + b.service() + "." + virtual
+}
+
+// service returns the service's name as one segment of a queue's name.
+func (b *Broker) service() string {
+	return strings.ReplaceAll(url.QueryEscape(b.config.Service), ".", "%2E")
 }
 
 // DeadLetterQueues implements broker.Broker: the queue's name with ".dlq", and the broker's own dead letter queue. If

@@ -2,6 +2,7 @@ package activemq
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,6 +76,7 @@ func (p publisher) destination(topic string, msg *message.Message) (string, erro
 		if _, from, shared := strings.Cut(topic, fromMark); shared && strings.HasSuffix(from, wire.Unstorable) {
 			topic = strings.TrimSuffix(from, wire.Unstorable) + ".dlq" + wire.Unstorable // beside those of our own letters
 		}
+		topic = queueOfCopy(topic, msg)
 	case isAddress(topic) && msg.Metadata[wire.HeaderReply] == topic:
 		return topic, nil
 	case virtual != "":
@@ -94,6 +96,11 @@ func (p publisher) frame(ctx context.Context, c *client, topic string, msg *mess
 		return f, broker.Refused.Errorf("%w", err)
 	}
 	f.Header["destination"] = destination
+
+	group := msg.Metadata[wire.HeaderGroup]
+	if p.broker.groups && !p.sendsCopies() && group != "" && stomp.Carries(headerGroup, group) {
+		f.Header[headerGroup] = cmp.Or(f.Header[headerGroup], group)
+	}
 
 	if !isText(msg) {
 		f.Header["content-length"] = strconv.Itoa(len(f.Body))

@@ -68,3 +68,21 @@ func waitForCount(t *testing.T, b broker.Counter, queue string, want int) {
 		return err == nil && count.Waiting == want
 	})
 }
+
+// server has the URLs of one broker.
+type server struct{ url, openWire string }
+
+// onBothVersions runs a test of the full matrix on ActiveMQ 5 and 6.
+func onBothVersions(t *testing.T, test func(t *testing.T, on server)) {
+	t.Helper()
+	testkit.FullOnly(t)
+	t.Parallel()
+	t.Run("5", func(t *testing.T) {
+		t.Parallel()
+		test(t, server{testkit.ActiveMQURL(t), testkit.ActiveMQOpenWireURL(t)})
+	})
+	t.Run("6", func(t *testing.T) {
+		t.Parallel()
+		test(t, server{testkit.ActiveMQ6URL(t), testkit.ActiveMQ6OpenWireURL(t)})
+	})
+}

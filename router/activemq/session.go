@@ -1,10 +1,9 @@
 package activemq
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -47,27 +46,22 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	n.stopping, n.stop = context.WithCancel(s.feed.Stopping)
 	context.AfterFunc(conn.Ended(), n.stop)
 
-	h := stomp.Header{
-		"destination": "/queue/" + s.queue, "ack": "client-individual", "activemq.prefetchSize": strconv.Itoa(s.prefetch),
-	}
-	if s.transforms {
-		h["transformation"] = transformation
-	}
-	conditions, passedOver := s.conditions(), s.passedOver // receive can add to it from here on
-	if len(passedOver) > 0 {
-		conditions = append(conditions, "JMSMessageID NOT IN ("+strings.Join(passedOver, ",")+")")
-	}
-	if len(conditions) > 0 {
-		h["selector"] = strings.Join(conditions, " AND ")
+	passedOver := s.passedOver // receive can add to it from here on
+	frames := make([]stomp.Frame, len(s.reads))
+	for i, from := range s.reads {
+		h := from.header(passedOver)
+		if s.transforms {
+			h["transformation"] = transformation
+		}
+		frames[i], _ = conn.Subscription(h, func(f stomp.Frame) { n.receive(f, from) })
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, s.broker.config.Timeout)
 	defer cancel()
-	subscribe, _ := conn.Subscription(h, n.receive)
-	if err := conn.Ask(ctx, subscribe)[0]; err != nil {
+	if err := cmp.Or(conn.Ask(ctx, frames...)...); err != nil {
 		n.stop()
 		_ = n.wait()
-		return nil, fmt.Errorf("read queue %q: %w", s.queue, err)
+		return nil, fmt.Errorf("read queue %q: %w", s.queue, s.explainSelector(err))
 	}
 
 	if len(passedOver) > 0 && s.topic != "" {
@@ -78,7 +72,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	return n, nil
 }
 
-func (n *session) receive(f stomp.Frame) {
+func (n *session) receive(f stomp.Frame, from stream) {
 	if !n.enter() {
 		return
 	}
@@ -96,6 +90,8 @@ func (n *session) receive(f stomp.Frame) {
 	if msg.Payload = payload; isText && msg.Metadata[metadataContentType] == "" {
 		msg.Metadata[metadataText] = "true"
 	}
+	n.markSelected(msg.Metadata)
+
 	ack := stomp.Frame{Command: "ACK", Header: stomp.Header{"id": f.Header["ack"]}}
 	n.feed.Push(pump.Item{
 		Message: msg,
@@ -104,7 +100,7 @@ func (n *session) receive(f stomp.Frame) {
 			Redelivered: f.Header["redelivered"] == "true", Stopping: n.stopping,
 		},
 		Done: func(acked bool) {
-			if acked && n.gathersAcks {
+			if acked && n.gathersAcks && !from.grouped {
 				n.conn.SendSoon(ack)
 			} else if acked {
 				n.conn.Send(ack)

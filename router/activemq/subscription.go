@@ -21,6 +21,8 @@ type subscription struct {
 	broker   *Broker
 	feed     *pump.Feed
 	prefetch int
+	selector string // the user's
+	reads    []stream
 	fault    fault
 	// gathersAcks saves the broker work. It needs enough prefetched messages to keep the handlers busy meanwhile.
 	gathersAcks bool
@@ -45,6 +47,11 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 		c.Prefetch = 2 * concurrency
 	}
 	s := &subscription{source: from, broker: b, feed: feed, prefetch: min(c.Prefetch, maxPrefetch)}
+	s.selector = c.Selector
+	if err := s.checkSelector(); err != nil {
+		return nil, err
+	}
+	s.reads = s.streams(concurrency)
 	s.gathersAcks = s.prefetch-concurrency >= 16
 	s.fault = fault{broker: b, what: fmt.Sprintf("reading %q", from.name), minor: c.Queues}
 

@@ -24,7 +24,7 @@ import (
 // InProcess in place of the broker's URL runs a service without RabbitMQ, for demos and tests. The outbox is the
 // queue: its relay passes each message to the handlers that would get it on RabbitMQ, one at a time. A message without
 // a handler is set aside in the outbox. Settings that RabbitMQ refuses cause a warning, and fail a test of package
-// servicetest. Give it a database of its own.
+// servicetest. A Selector is ignored. Give it a database of its own.
 const InProcess = "in-process"
 
 // onURL chooses the transport.
@@ -162,6 +162,7 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 
 	a.newRouter = func() (*router.Router, error) {
 		for i, r := range a.routes {
+			r.config.Selector, a.routes[i].config.Selector = "", "" // no other application shares a queue here
 			if r.callConfig.Logger = production.Logger; refused == nil {
 				refused = cmp.Or(routes.Check(r.topic), r.addTo(unused))
 			}

@@ -29,7 +29,8 @@ type Options struct {
 	// Middleware runs inside that of the Config. [Chain] joins several. Defaults to none.
 	Middleware Middleware
 	// IgnoreOtherTypes acknowledges a message whose type has no handler. A message without a type is never ignored.
-	// Deploy a new handler before its producer. Defaults to false: it becomes a dead letter.
+	// Deploy a new handler before its producer. Other readers of the queue lose an ignored message, so a shared queue
+	// needs a Selector. Defaults to false: it becomes a dead letter.
 	IgnoreOtherTypes bool
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
@@ -40,8 +41,11 @@ type Options struct {
 	// Only Handle can have one. Defaults to none.
 	Order *order.Config
 	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
-	// value allows any backlog. Defaults to 5 min.
+	// value allows any backlog. Defaults to 5 min, and with a Selector to any backlog.
 	MaxDelay time.Duration
+	// Selector is a JMS message selector, such as "JMSType = 'paid'", for a queue that other applications read, too. It
+	// needs ActiveMQ or Artemis, see docs/guides/jms.md. Defaults to none: all messages.
+	Selector string
 }
 
 // route is the consumer of one topic. It has one of the three funcs.
@@ -224,7 +228,7 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 		return err
 	}
 
-	r.config.MaxDelay = o.MaxDelay
+	r.config.MaxDelay, r.config.Selector = o.MaxDelay, o.Selector
 	r.config.MaxAttempts, r.config.Concurrency, r.config.Key = o.MaxAttempts, o.Concurrency, h.key
 	if o.Order != nil {
 		r.config.Order = a.order.By(*o.Order)

@@ -63,6 +63,8 @@ func (q *queue) add(h *handler, o Options) error {
 	case ruleText(h.key) != ruleText(first.key):
 		return fmt.Errorf("its handlers share their claims, but have the key rules %q and %q: give them the same Key, "+
 			"or the same name in KeyBy and each a Type", ruleText(first.key), ruleText(h.key))
+	case o.Selector != shared.Selector:
+		return errors.New("its handlers share a queue: give them the same Selector, which selects all their types")
 	case o.MaxDelay != shared.MaxDelay:
 		return errors.New("its handlers share a queue: give them the same MaxDelay")
 	case !sameOrder || o.MaxAttempts != shared.MaxAttempts || o.Concurrency != shared.Concurrency ||

@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -149,6 +150,17 @@ func (a *App) allDeadLetterQueues() (queues []string) {
 	return slices.Compact(queues)
 }
 
+// selectorOf returns the Selector that tells this service's letters from others in a dead letter queue, or "".
+func (a *App) selectorOf(deadLetterQueue string) string {
+	for _, r := range a.routes {
+		if r.config.Selector != "" && slices.Contains(a.broker.DeadLetterQueues(a.broker.Queue(r.topic)), deadLetterQueue) {
+			return r.config.Selector
+		}
+	}
+
+	return ""
+}
+
 // serveRedrives sends what the CLI records for the queues of this service.
 func (a *App) serveRedrives(ctx context.Context) {
 	if _, inTest := a.broker.(harness.Broker); inTest { // the test decides what is delivered
@@ -187,7 +199,7 @@ const subscribeTimeout = 30 * time.Second
 
 // collect moves the dead letters of one queue. It always returns why it has ended.
 func (a *App) collect(ctx context.Context, l *lifetime, queue string, subscribed chan<- struct{}) error {
-	sub, err := port.DeadLetters(a.broker, 1)
+	sub, err := a.broker.Subscriber(broker.SubscriberConfig{Queues: true, Concurrency: 1, Selector: a.selectorOf(queue)})
 	if err != nil {
 		return err
 	}

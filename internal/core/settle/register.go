@@ -72,6 +72,8 @@ type LaneKeeper interface{ KeepsLanes() bool }
 // letters of a queue.
 type Describer interface {
 	Describe(queue string) (broker string, deadLetterQueues []string)
+	// Selector returns the consumer's message selector, or "".
+	Selector() string
 }
 
 // Describe returns what Register records of a queue.

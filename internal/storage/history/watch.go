@@ -2,6 +2,8 @@ package history
 
 import (
 	"cmp"
+	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -114,7 +116,10 @@ func (r *Recorder) state(skew time.Duration) (all []Stall, running bool) {
 
 // Leftovers is embedded in a broker, which it gives no exported name. It knows the queues with messages that the broker
 // cannot deliver. They need an operator, but must not fail the readiness probe of every instance.
-type Leftovers struct{ queues sync.Map }
+type Leftovers struct {
+	queues  sync.Map // errors
+	deleted sync.Map // times, by queue
+}
 
 func (l *Leftovers) leftovers() *Leftovers { return l }
 
@@ -131,8 +136,25 @@ func LeftoversOf(broker any) *Leftovers {
 // SetLeftover says why messages stay in a queue, or with nil that none does. As a method, it would be public API.
 func SetLeftover(l *Leftovers, queue string, why error) { l.queues.Store(queue, why) }
 
-// Leftover returns what SetLeftover has said.
+// deletionShows is how long status reports a queue that was deleted, and is read again.
+const deletionShows = 15 * time.Minute
+
+// DeletedQueue is the message for a consumer's queue that no longer exists.
+const DeletedQueue = "the queue was deleted, so messages may be lost: find them with sekali reconcile"
+
+// ReportDeleted logs that a queue was deleted under its consumer, and shows that in status for a while.
+func ReportDeleted(l *Leftovers, log *slog.Logger, queue string) {
+	l.deleted.Store(queue, time.Now())
+	log.Error(DeletedQueue, "queue", queue)
+}
+
+// Leftover returns what ReportDeleted or SetLeftover has said.
 func Leftover(l *Leftovers, queue string) (why error) {
+	deleted, _ := l.deleted.Load(queue)
+	if at, ok := deleted.(time.Time); ok && time.Since(at) < deletionShows {
+		return errors.New(DeletedQueue)
+	}
+
 	found, _ := l.queues.Load(queue)
 	why, _ = found.(error)
 	return why

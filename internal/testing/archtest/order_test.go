@@ -39,7 +39,7 @@ var messagePath = [][]string{
 	// One delivery, from its arrival to its ack.
 	{"internal/core/settle"},
 	{"middleware", "internal/transport/scheme"},
-	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "stomp"),
+	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "selector", "stomp"),
 	in("internal/transport", "amqpraw", "jmsmeta", "redial"),
 	{"internal/transport/tablequeue"},
 	{"internal/transport/unread", "middleware/broker/sqlqueue", "middleware/broker/brokertest"},

@@ -57,16 +57,19 @@ func CapabilitiesOf(b broker.Broker) broker.Capabilities {
 }
 
 // Queues returns the publisher for retries, dead letters and redrives.
-func Queues(b broker.Broker) middleware.Confirmed {
+func Queues(b broker.Broker) middleware.Confirmed { return SelectedQueues(b, "") }
+
+// SelectedQueues is Queues for the stack of one consumer, which records its selector.
+func SelectedQueues(b broker.Broker, selector string) middleware.Confirmed {
 	to := b.ToQueues()
 	if isRabbitMQ(to) {
 		return to
 	}
 	if name := b.Name(); name != "" {
-		return namedQueues{queues{to, b}}
+		return namedQueues{queues{to, b, selector}}
 	}
 
-	return queues{to, b}
+	return queues{to, b, selector}
 }
 
 // Unnamed is stored in the place of an empty Name.
@@ -76,8 +79,12 @@ const Unnamed = "(unnamed)"
 type queues struct {
 	broker.Publisher
 
-	broker broker.Broker
+	broker   broker.Broker
+	selector string
 }
+
+// Selector implements settle.Describer.
+func (q queues) Selector() string { return q.selector }
 
 // Describe implements settle.Describer.
 func (q queues) Describe(queue string) (name string, deadLetterQueues []string) {

@@ -71,6 +71,7 @@ var tests = []struct {
 	{name: "QueueOutlivesItsConnection", run: queueOutlivesItsConnection},
 	{name: "DelayedMessageWaits", run: delayedMessageWaits},
 	{name: "OnlyEventsExpire", run: onlyEventsExpire},
+	{name: "SelectorsShareAQueue", run: selectorsShareAQueue},
 	{name: "CountsAreTrue", run: countsAreTrue},
 	{name: "KilledConsumerLosesNothing", run: killedConsumerLosesNothing},
 	{name: "PausedConsumerNacks", run: pausedConsumerNacks},

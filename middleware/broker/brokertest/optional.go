@@ -88,3 +88,39 @@ func onlyEventsExpire(h *harness) {
 		h.Fatalf("an event was delivered %s after its expiration", linger)
 	}
 }
+
+func selectorsShareAQueue(h *harness) {
+	if c, ok := h.broker.(broker.Capable); !ok || !c.Capabilities().Selectors {
+		h.Skip("the transport has no Capabilities.Selectors")
+	}
+	h.needsTwoConnections()
+	neighbour := h.connect("mail")
+	if neighbour.Queue(h.topic) != h.queue {
+		h.Skip("each service has its own queue")
+	}
+
+	ours := h.subscribe(broker.SubscriberConfig{Selector: "kind = 'paid'"})
+	refund, paid := message.NewMessage("refund", nil), message.NewMessage("paid", nil)
+	refund.Metadata["kind"], paid.Metadata["kind"] = "refund", "paid"
+	h.send(h.broker.ToTopics(), h.topic, refund, paid)()
+	got := ours.expect("paid", "the selected message")
+	edited := got.Copy()
+	got.Ack()
+
+	theirs := h.subscribeOn(neighbour, h.topic, broker.SubscriberConfig{Selector: "kind IS NULL OR kind <> 'paid'"})
+	theirs.expect("refund", "the message that the first selector has left").Ack()
+
+	edited.UUID, edited.Metadata["kind"] = "edited", "refund"
+	confirmed := h.send(h.broker.ToQueues(), h.queue, edited)
+	ours.expect("edited", "a copy that no longer matches the selector").Ack()
+	confirmed()
+
+	invalid, err := h.broker.Subscriber(broker.SubscriberConfig{Selector: "kind = = 'paid'"})
+	if err == nil {
+		_, err = invalid.Subscribe(h.Context(), h.topic)
+		h.must("close the subscriber", invalid.Close())
+	}
+	if err == nil {
+		h.Fatalf("an invalid selector was accepted")
+	}
+}

@@ -13,6 +13,8 @@ type Topology struct {
 	RetrySteps []time.Duration `json:"retry_steps"`
 	// Broker names the broker of these queues. It is empty for RabbitMQ, and without a broker.Broker.
 	Broker string `json:"broker,omitempty"`
+	// Selector is the JMS message selector of a consumer that shares its queue, and the broker's dead letter queues.
+	Selector string `json:"selector,omitempty"`
 }
 
 // TopologyStore is a Store that keeps topologies. With other stores, the operators' tools know only default names.
