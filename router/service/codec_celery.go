@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
@@ -103,8 +104,8 @@ func parseCeleryTime(name, text string) (time.Time, error) {
 		return time.Time{}, nil
 	}
 
-	for _, zone := range [...]string{"", "Z"} {
-		if at, err := time.Parse(time.RFC3339, text+zone); err == nil {
+	for _, zone := range [...]string{"Z07:00", "Z0700", ""} {
+		if at, err := time.Parse("2006-01-02T15:04:05"+zone, strings.Replace(text, " ", "T", 1)); err == nil {
 			return at, nil
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -49,7 +50,7 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 		task("/1", with("chord", celerySignature), "would never run"),
 		task("/1", with("callbacks", "["+celerySignature+"]"), "would never run"),
 		task("/1", celeryKwargs, "expired at", "expires", celeryPast),
-		task("/1", celeryKwargs, "", "eta", "2020-01-01T00:00:00", "expires", "2999-01-01T00:00:00+07:00"),
+		task("/1", celeryKwargs, "", "eta", "2020-01-01T00:00:00", "expires", "2999-01-01 00:00:00+0700"),
 		task("/1", celeryKwargs, "RFC 3339", "eta", "soon"),
 		task("", lampJSON, "", "expires", celeryPast), // an event with the headers of the task that caused it
 		errback,
@@ -107,4 +108,18 @@ func TestACeleryTaskWaitsForItsETA(t *testing.T) {
 
 	countdown(200*time.Millisecond, 1)
 	e.ends(0, "early: false", "early: false", "early: false")
+}
+
+func TestARedriveRunsAnExpiredCeleryTask(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	url := testkit.NewVirtualHost(t)
+	e := openEffects(t, url, service.Config{Router: fewQueues()})
+	at("/1")(e, "tasks", service.Options{Key: "header:id"})
+	start(t, e.App)
+
+	e.raw("tasks", celeryKwargs, celeryHeaders("expires", celeryPast)...)
+	e.ends(1)
+	redriveFor(t, e.App, url, "expired")
+	until(t, "the task has run", func() bool { return count(t, e.db, "effects") == 1 })
 }

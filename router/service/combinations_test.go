@@ -140,7 +140,10 @@ func (f features) handle(app *service.App, topic service.Topic[Order], fn func(c
 	}, o)
 }
 
-func redrive(t *testing.T, app *service.App, broker string) {
+func redrive(t *testing.T, app *service.App, broker string) { redriveFor(t, app, broker, "broken") }
+
+// redriveFor redrives the one dead letter whose error has this text.
+func redriveFor(t *testing.T, app *service.App, broker, cause string) {
 	conn, err := rabbit.NewConnection(broker, rabbit.ConnectionConfig{Logger: new(testkit.Log).Logger()})
 	testkit.Must(t, err)
 	defer conn.Close()
@@ -148,7 +151,7 @@ func redrive(t *testing.T, app *service.App, broker string) {
 	testkit.Must(t, err)
 	defer publisher.Close()
 
-	run, err := app.Letters().Redrive(t.Context(), publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{Error: "broken"}})
+	run, err := app.Letters().Redrive(t.Context(), publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{Error: cause}})
 	if err != nil || run.Sent != 1 {
 		t.Fatalf("redrive: %+v, %v", run, err)
 	}

@@ -87,7 +87,7 @@ func handleRequests(e effects) {
 			return o, errors.New("no response")
 		}
 		return o, nil
-	}, service.CallConfig{FindBy: find, FindAfter: time.Millisecond}, none)
+	}, service.CallConfig{FindBy: find, FindAfter: time.Millisecond, Timeout: 200 * time.Millisecond}, none)
 }
 
 func checkReplies(e effects, redrive func()) {
