@@ -44,8 +44,9 @@ type Topic[T any] struct {
 	// rabbit.MetadataExpiration starts when the relay sends. Only RabbitMQ and ActiveMQ have one: on other brokers the
 	// message is set aside, so send a deadline that the handler checks. Defaults to none.
 	Metadata map[string]string
-	// ConsumerDeclares leaves the topic's queue or exchange on RabbitMQ to its consumer, such as a Spring or Celery
-	// application. Publishing declares nothing, and events wait in the outbox, see outbox.Config.UnroutableWait.
+	// ConsumerDeclares leaves the topic's queue or exchange to its consumer, such as a Spring or Celery application.
+	// Publishing declares nothing, and events wait in the outbox, see outbox.Config.UnroutableWait. It applies to
+	// RabbitMQ, and to Artemis with the right "manage"; ActiveMQ's queues have no settings that could differ.
 	// Defaults to false: publishing declares what is missing.
 	ConsumerDeclares bool
 }
