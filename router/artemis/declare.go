@@ -74,6 +74,9 @@ func (b *Broker) attach(ctx context.Context, c *connection, s source) (_ *amqp.R
 	if s.selector != "" {
 		options.Filters = []amqp.LinkFilter{amqp.NewSelectorFilter(s.selector)}
 	}
+	if s.selector != "" && s.routing == "" { // otherwise it would have to equal the filter of a multicast queue
+		options.SourceCapabilities = anycast.capabilities()
+	}
 
 	receiver, err := c.session.NewReceiver(ctx, s.String(), options)
 	switch err = readable(err); {

@@ -87,7 +87,8 @@ func adviceFor(server string) string {
 		return "for ActiveMQ Classic, write stomp://user:password@host:61613"
 	}
 
-	return "use the port of an Artemis acceptor with the protocol AMQP, such as 61616, and artemis+ssl:// if it has TLS"
+	return "use the port of an acceptor with the protocol AMQP, such as 61616, and artemis+ssl:// if it has TLS " +
+		"(ActiveMQ Classic needs stomp://)"
 }
 
 // explainTLS adds the fix to an error from opening a socket with TLS.

@@ -146,6 +146,7 @@ func (m *manager) release() {
 // queueInfo is a row of the operation listQueues.
 type queueInfo struct {
 	Name      string      `json:"name"`
+	Address   string      `json:"address"`
 	Routing   routingType `json:"routingType"`
 	Messages  int         `json:"messageCount,string"`
 	Consumers int         `json:"consumerCount,string"`
@@ -153,10 +154,14 @@ type queueInfo struct {
 
 // queues returns the queues of an address on this node. It creates nothing.
 func (m *manager) queues(ctx context.Context, address string) ([]queueInfo, error) {
+	return m.queuesWith(ctx, "address", address)
+}
+
+func (m *manager) queuesWith(ctx context.Context, field, value string) ([]queueInfo, error) {
 	var page struct {
 		Data []queueInfo `json:"data"`
 	}
-	filter, err := jmsmeta.JSON(map[string]string{"field": "address", "operation": "EQUALS", "value": address})
+	filter, err := jmsmeta.JSON(map[string]string{"field": field, "operation": "EQUALS", "value": value})
 	if err == nil {
 		err = m.callForDocument(ctx, &page, "listQueues", string(filter), 1, 100_000)
 	}
@@ -185,16 +190,16 @@ func (m *manager) createQueue(ctx context.Context, d destination) error {
 		return err
 	}
 
-	var queue struct {
-		Address string `json:"address"`
-	}
-	const ignoreIfExists = true
-	err = m.callForDocument(ctx, &queue, "createQueue", string(config), ignoreIfExists)
-	if err == nil && queue.Address != d.address {
-		return setupErrorf("the queue %q belongs to another address: name the topic %q", d.queue, queue.Address+"::"+d.queue)
+	namesakes, err := m.queuesWith(ctx, "name", d.queue)
+	switch {
+	case err != nil:
+		return err
+	case len(namesakes) > 0 && namesakes[0].Address != d.address:
+		return setupErrorf("the queue belongs to another address: write %q", namesakes[0].Address+"::"+d.queue)
 	}
 
-	return err
+	const ignoreIfExists = true
+	return m.call(ctx, new(string), "broker", "createQueue", string(config), ignoreIfExists)
 }
 
 // fullPolicy returns what a full address does with a message: PAGE, BLOCK, FAIL or DROP.

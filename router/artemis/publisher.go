@@ -51,7 +51,9 @@ func (p publisher) targetOf(topic string, msg *message.Message) target {
 	kind := replyKindOf(topic)
 	if kind < 0 || msg.Metadata[wire.HeaderReply] != topic {
 		d := p.broker.destinationOf(topic)
-		return target{destination: d, mayCreate: d.routing == anycast && !p.broker.config.NoDeclare}
+		declares := !p.broker.config.NoDeclare && msg.Metadata[wire.HeaderConsumerDeclares] != topic
+
+		return target{destination: d, mayCreate: declares && d.routing == anycast}
 	}
 
 	switch name := topic[len(replyPrefixes[kind]):]; kind {

@@ -4,9 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"log/slog"
+	"net"
+	"net/url"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/Azure/go-amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -67,4 +71,57 @@ func waitForCount(t *testing.T, b broker.Counter, queue string, want int) {
 		count, err := b.Count(t.Context(), queue)
 		return err == nil && count.Waiting == want
 	})
+}
+
+// wantError checks the kind of an error, unless that is nil, and its words.
+func wantError(t *testing.T, err, kind error, words ...string) {
+	t.Helper()
+	if err == nil || kind != nil && !errors.Is(err, kind) {
+		t.Fatalf("the error is %v, want %v with %q", err, kind, words)
+	}
+	testkit.Says(t, err.Error(), words...)
+}
+
+// event takes its metadata as pairs of name and value.
+func event(id string, metadata ...string) *message.Message {
+	msg := message.NewMessage(id, []byte(id))
+	for pair := range slices.Chunk(metadata, 2) {
+		msg.Metadata[pair[0]] = pair[1]
+	}
+
+	return msg
+}
+
+// foreign opens a session of an AMQP client without Sekali. crash ends it as the death of its process would.
+func foreign(t *testing.T, address string) (session *amqp.Session, crash func()) {
+	t.Helper()
+	u, _ := url.Parse(address)
+	password, _ := u.User.Password()
+	socket, err := net.Dial("tcp", u.Host)
+	testkit.Must(t, err)
+	conn, err := amqp.NewConn(t.Context(), socket, &amqp.ConnOptions{SASLType: amqp.SASLTypePlain(u.User.Username(), password)})
+	testkit.Must(t, err)
+	t.Cleanup(func() { conn.Close() })
+	session, err = conn.NewSession(t.Context(), nil)
+	testkit.Must(t, err)
+
+	return session, func() { socket.Close() }
+}
+
+// serve runs handle for each connection to the address that it returns.
+func serve(t *testing.T, handle func(net.Conn)) string {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	testkit.Must(t, err)
+	t.Cleanup(func() { listener.Close() })
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			go func() { handle(conn); conn.Close() }()
+		}
+	}()
+
+	return listener.Addr().String()
 }

@@ -48,6 +48,13 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 	if err != nil {
 		return nil, err
 	}
+	if c.Selector != "" && from.routing == multicast {
+		return nil, errors.New("a selector would leave the other events in this service's queue forever: remove it, " +
+			"and set IgnoreOtherTypes, or give the queue a filter on the broker")
+	}
+	if from.selector != "" && c.Selector != "" {
+		from.selector += " AND (" + c.Selector + ")"
+	}
 	from.selector = cmp.Or(from.selector, c.Selector)
 
 	s := &subscription{source: from, broker: b, feed: f}

@@ -1,0 +1,33 @@
+package artemis_test
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"database/sql"
+	"log"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/artemis"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// Two nodes, whose certificates are from a private authority.
+func ExampleNew() {
+	ctx, pool, roots := context.Background(), new(sql.DB), x509.NewCertPool()
+	db := pginbox.Database(pool, pginbox.Config{})
+
+	b, err := artemis.New("artemis+ssl://stock:secret@mq1:61617,mq2:61617", artemis.Config{
+		Service: "stock", PubSub: true, TLS: &tls.Config{RootCAs: roots},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer func() { _ = b.Close() }()
+
+	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock", Concurrency: 1})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer app.Close()
+}
