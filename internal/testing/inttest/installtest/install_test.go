@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"os/exec"
 	"path"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,7 +14,6 @@ import (
 	"testing"
 
 	_ "github.com/lib/pq"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -68,7 +68,8 @@ func installEverything(t *testing.T, r *release) {
 		run(t, t.TempDir(), r.install(t, "examples/quickstart"))
 	})
 
-	t.Run("README", func(t *testing.T) { runReadme(t, r) })
+	t.Run("README", func(t *testing.T) { runReadme(t, r, onRabbitMQ(t)) })
+	t.Run("README on Artemis", func(t *testing.T) { runReadme(t, r, onArtemis(t)) })
 }
 
 // readmeProgram returns the README's program with other URLs, and the SQL for its table.
@@ -93,10 +94,20 @@ func readmeProgram(t *testing.T, database, broker string) (source, schema string
 }
 
 // runReadme sends two orders to the README's program, one of them twice.
-func runReadme(t *testing.T, r *release) {
-	database, broker := testkit.NewPostgresDatabase(t), testkit.NewVirtualHost(t)
-	source, schema := readmeProgram(t, database, broker)
+func runReadme(t *testing.T, r *release, broker readmeBroker) {
+	database := testkit.NewPostgresDatabase(t)
+	source, schema := readmeProgram(t, database, broker.url)
+	if broker.transport != "" {
+		source = strings.Replace(source, "import (", "import (\n_ "+strconv.Quote(owner+"sekali/"+broker.transport), 1)
+	}
 	service := exec.CommandContext(t.Context(), r.build(t, "router/service", source))
+
+	// Tidy also adds what the tests of the imported packages need. With -e, it skips what the module cache lacks.
+	module := filepath.Dir(service.Path)
+	run(t, module, "go", "mod", "tidy", "-e")
+	if got, want := strings.Contains(read(t, module, "go.sum"), "go-amqp"), broker.transport == artemis; got != want {
+		t.Errorf("go.sum has go-amqp: %t, want %t", got, want)
+	}
 
 	db, err := sql.Open("postgres", database)
 	testkit.Must(t, err)
@@ -109,28 +120,13 @@ func runReadme(t *testing.T, r *release) {
 	}
 	want := stock() - 2
 
-	conn, err := amqp.Dial(broker)
-	testkit.Must(t, err)
-	defer conn.Close()
-
 	service.Stderr = t.Output()
 	testkit.Must(t, service.Start())
 	t.Cleanup(func() { service.Wait() })
 
-	testkit.Until(t, "the service consumes", func() bool {
-		channel, err := conn.Channel()
-		testkit.Must(t, err)
-		defer channel.Close()
-		queue, err := channel.QueueDeclarePassive("orders.stock", true, false, false, false, nil)
-
-		return err == nil && queue.Consumers > 0
-	})
-
-	channel, err := conn.Channel()
-	testkit.Must(t, err)
+	testkit.Until(t, "the service consumes", broker.consumed)
 	for _, event := range []string{"order-1", "order-1", "order-2"} {
-		order := amqp.Publishing{Body: []byte(`{"id": "` + event + `", "item": "apple"}`)}
-		testkit.Must(t, channel.PublishWithContext(t.Context(), "", "orders.stock", false, false, order))
+		broker.send(`{"id": "` + event + `", "item": "apple"}`)
 	}
 	testkit.Until(t, "both orders are processed", func() bool { return stock() <= want })
 
