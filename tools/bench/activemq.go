@@ -7,8 +7,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
+
+var activeMQ = &otherBroker{folder: "router/activemq", url: testkit.ActiveMQURL, fill: fillActiveMQ}
 
 // stompPrefetch is what package activemq asks of the broker for 32 workers.
 const stompPrefetch = 2 * workers

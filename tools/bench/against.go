@@ -23,9 +23,16 @@ commit=$(git rev-parse --verify --end-of-options "$1^{commit}")
 mkdir -p "$2/$commit" && cd "$2/$commit"
 git -C "$top" archive "$commit" | tar -x
 rm -r tools/bench && cp -r "$top/tools/bench" tools/bench
+[ -d router/artemis ] || rm tools/bench/artemis.go
 [ -d internal/core ] || sed -i.bak -E 's#(sekali/internal/)[a-z/]+/#\1#' tools/bench/*.go # its packages have no layers
 GOWORK=off go build -C tools/bench -buildvcs=false -o "$PWD/bench"
 echo "$PWD/bench"`
+
+// lacks reports whether a commit has no such folder. An unknown commit is left for the build to report.
+func lacks(ctx context.Context, commit, folder string) bool {
+	out, err := exec.CommandContext(ctx, "git", "ls-tree", "--full-tree", "--end-of-options", commit, folder).Output()
+	return err == nil && len(out) == 0
+}
 
 // baseline is this benchmark, built with the Sekali of another commit. It has its own process, databases and queues,
 // and is idle while the checkout is measured.

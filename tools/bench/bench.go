@@ -80,7 +80,9 @@ func bench(ctx context.Context, t *tool) {
 	}
 	all := trials(names, places)
 	if *against != "" {
-		all = slices.DeleteFunc(all, func(c trial) bool { return c.byHand() || !names.MatchString(c.name) })
+		all = slices.DeleteFunc(all, func(c trial) bool {
+			return c.byHand() || !names.MatchString(c.name) || lacks(ctx, *against, c.transport())
+		})
 	}
 	if len(all) == 0 {
 		t.Fatalf("no system matches %q: see tools/bench/rows.go", *only)
@@ -134,7 +136,7 @@ func shuffled(all []trial) []trial {
 	first := slices.Clone(all)
 	group := func(c trial) int {
 		return slices.IndexFunc(first, func(o trial) bool {
-			return o.place == c.place && o.store == c.store && o.activeMQ == c.activeMQ &&
+			return o.place == c.place && o.store == c.store && o.transport() == c.transport() &&
 				o.fast == c.fast && o.slow == c.slow && o.rows == c.rows
 		})
 	}
@@ -195,13 +197,13 @@ func (r rig) run(ctx context.Context, t *tool, c trial, messages int) {
 	if c.place == far {
 		w.Database = d.far.url
 	}
-	if c.activeMQ {
-		w.Broker, w.Queue = testkit.ActiveMQURL(t), testkit.Name(t)
-		t.must(fillActiveMQ(ctx, w, messages))
+	if c.broker != nil {
+		w.Broker, w.Queue = c.broker.url(t), testkit.Name(t)
+		t.must(c.broker.fill(ctx, w, messages))
 	} else {
 		fill(ctx, t, r.conn, w.Queue, orders(messages, c.apart))
 	}
-	if !c.relays && !c.activeMQ && !mariaDB {
+	if !c.relays && c.broker == nil && !mariaDB {
 		defer d.relayElsewhere(ctx, t, w.Broker)()
 	}
 

@@ -3,23 +3,39 @@ package main
 import (
 	"context"
 	"strings"
+	"testing"
 )
 
 // system consumes until ctx ends.
 type system struct {
-	name  string
-	peer  string // the system that its rate is divided by
-	store string // the key in stores
-	run   func(ctx context.Context, w work) error
+	name   string
+	peer   string       // the system that its rate is divided by
+	store  string       // the key in stores
+	broker *otherBroker // nil for RabbitMQ
+	run    func(ctx context.Context, w work) error
 
-	fast     bool // it gets more messages, or its measurement would be too short
-	slow     bool // it gets fewer messages, or its measurement would be too long
-	oneLoop  bool // it handles one message at a time
-	rows     int  // of the table that a write-back changes; otherwise, each message has its own row
-	activeMQ bool // instead of RabbitMQ
-	relays   bool // it sends its events; otherwise, another process has the lease of the relay
-	apart    int  // with ordering, the distance of a group's events in the queue
-	fails    failing
+	fast    bool // it gets more messages, or its measurement would be too short
+	slow    bool // it gets fewer messages, or its measurement would be too long
+	oneLoop bool // it handles one message at a time
+	rows    int  // of the table that a write-back changes; otherwise, each message has its own row
+	relays  bool // it sends its events; otherwise, another process has the lease of the relay
+	apart   int  // with ordering, the distance of a group's events in the queue
+	fails   failing
+}
+
+// otherBroker is a broker other than RabbitMQ.
+type otherBroker struct {
+	folder string // of its transport
+	url    func(testing.TB) string
+	fill   func(ctx context.Context, w work, messages int) error
+}
+
+// transport returns the folder of the system's transport.
+func (s system) transport() string {
+	if s.broker == nil {
+		return "router/rabbit"
+	}
+	return s.broker.folder
 }
 
 // byHand reports whether the system runs without Sekali.
@@ -49,8 +65,8 @@ var systems = append([]system{
 	{name: "MariaDB by hand", store: onMariaDB, run: byHandSQL},
 	{name: "batches", peer: "batches by hand", store: onPgx, fast: true, run: app{batches: true}.run},
 	{name: "batches by hand", store: onPgx, fast: true, run: batchesByHand},
-	{name: "ActiveMQ", peer: "ActiveMQ by hand", store: onPgx, activeMQ: true, run: app{}.run},
-	{name: "ActiveMQ by hand", store: onPgx, activeMQ: true, run: byHandStomp},
+	{name: "ActiveMQ", peer: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: app{}.run},
+	{name: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: byHandStomp},
 
 	{name: "limit: pipelined by hand", peer: "pgx by hand", store: onPgx, run: byHand(pipelined)},
 	{name: "limit: no claim", peer: "pgx by hand", store: onPgx, run: byHand(withoutClaim)},

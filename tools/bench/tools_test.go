@@ -28,6 +28,9 @@ func TestCommandsLoseAndDoubleNothing(t *testing.T) {
 	testkit.MariaDB(t)
 	testkit.RabbitMQ(t)
 	testkit.ActiveMQURL(t)
+	if testkit.Size(false, true) {
+		testkit.ArtemisURL(t)
+	}
 	for _, args := range runs {
 		t.Run(args, func(t *testing.T) {
 			command := strings.Fields(args)

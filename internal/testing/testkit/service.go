@@ -76,7 +76,9 @@ func need(t testing.TB, variable string) string {
 // needInFullMatrix is need for a server that "make test" does not start.
 func needInFullMatrix(t testing.TB, service, variable string) string {
 	t.Helper()
-	FullOnly(t)
+	if _, isTest := t.(*testing.T); isTest { // tools/bench has no flag -short
+		FullOnly(t)
+	}
 	value := os.Getenv(variable)
 	if value == "" {
 		Missingf(t, `%s is not set: run "make test-full", or scripts/services up %s && eval "$(scripts/services env)"`,
