@@ -53,6 +53,7 @@ func (r *Router) prepareAll(ctx context.Context) error {
 			continue
 		}
 
+		r.reportDeleted(limited, h.topic)
 		err := r.declare(ctx, h.topic)
 		if err == nil {
 			err = r.prepare(limited, h)

@@ -99,7 +99,8 @@ func refusal(err error) error {
 	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
 		return fmt.Errorf("%w: put its authority into activemq.Config.TLS, or into the file SSL_CERT_FILE", err)
 	}
-	if _, refused := errors.AsType[*stomp.Error](err); refused || errors.Is(err, errors.ErrUnsupported) {
+	_, wrongPort := errors.AsType[stomp.WrongPortError](err)
+	if _, refused := errors.AsType[*stomp.Error](err); refused || wrongPort || errors.Is(err, errors.ErrUnsupported) {
 		return err
 	}
 

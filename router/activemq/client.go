@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
@@ -15,6 +16,9 @@ import (
 
 const (
 	answerQueue = "/temp-queue/sekali"
+	// statisticsQueue has a subscription with a transformation. Without one, the broker builds a new XStream for each
+	// answer. answerQueue cannot have it, because it must work on a broker without XStream.
+	statisticsQueue = "/temp-queue/sekali-statistics"
 	// endMark is the type of the message that a client sends to itself after a question.
 	endMark = "sekali-end"
 )
@@ -28,8 +32,9 @@ type client struct {
 	*stomp.Conn
 
 	timeout time.Duration
-	turn    chan struct{} // for one question at a time; it guards the next three fields
-	listens bool
+	largest atomic.Int64    // the size of a large frame that the broker has taken
+	turn    chan struct{}   // for one question at a time; it guards the next three fields
+	listens map[string]bool // by temporary queue
 	// What the broker has shown; nil before it was asked.
 	hasStatistics, keepsText *bool
 
@@ -40,10 +45,10 @@ type client struct {
 }
 
 func newClient(conn *stomp.Conn, timeout time.Duration) *client {
-	return &client{Conn: conn, timeout: timeout, turn: make(chan struct{}, 1)}
+	return &client{Conn: conn, timeout: timeout, turn: make(chan struct{}, 1), listens: make(map[string]bool)}
 }
 
-// inTurn runs fn alone, and with the temporary queue.
+// inTurn runs fn alone.
 func (c *client) inTurn(ctx context.Context, fn func(ctx context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
@@ -55,15 +60,26 @@ func (c *client) inTurn(ctx context.Context, fn func(ctx context.Context) error)
 		return context.Cause(ctx)
 	}
 
-	if !c.listens {
-		subscribe, _ := c.Subscription(stomp.Header{"destination": answerQueue}, c.receive)
-		if err := c.Ask(ctx, subscribe)[0]; err != nil {
-			return fmt.Errorf("open a temporary queue: %w", err)
-		}
-		c.listens = true
+	return fn(ctx)
+}
+
+// listen subscribes to a temporary queue on its first use.
+func (c *client) listen(ctx context.Context, queue string) error {
+	if c.listens[queue] {
+		return nil
 	}
 
-	return fn(ctx)
+	h := stomp.Header{"destination": queue}
+	if queue == statisticsQueue {
+		h["transformation"] = transformation
+	}
+	subscribe, _ := c.Subscription(h, c.receive)
+	if err := c.Ask(ctx, subscribe)[0]; err != nil {
+		return fmt.Errorf("open a temporary queue: %w", err)
+	}
+	c.listens[queue] = true
+
+	return nil
 }
 
 func (c *client) receive(f stomp.Frame) {
@@ -82,14 +98,18 @@ func (c *client) receive(f stomp.Frame) {
 
 // ask sends a message, and returns what arrives for it in the temporary queue. The broker answers before it reads the
 // next frame, so the end mark comes last, and no answer needs no timeout.
-func (c *client) ask(ctx context.Context, destination string, body []byte) ([]stomp.Frame, error) {
+func (c *client) ask(ctx context.Context, destination, replyTo string, body []byte) ([]stomp.Frame, error) {
+	if err := c.listen(ctx, replyTo); err != nil {
+		return nil, err
+	}
+
 	id, answered := c.NewID(), make(chan struct{})
 	c.mu.Lock()
 	c.question, c.answers, c.answered = id, nil, answered
 	c.mu.Unlock()
 
-	question := stomp.Header{"destination": destination, "correlation-id": id, "reply-to": answerQueue}
-	end := stomp.Header{"destination": answerQueue, "correlation-id": id, "type": endMark}
+	question := stomp.Header{"destination": destination, "correlation-id": id, "reply-to": replyTo}
+	end := stomp.Header{"destination": replyTo, "correlation-id": id, "type": endMark}
 	errs := c.Ask(ctx, stomp.Frame{Command: "SEND", Header: question, Body: body}, stomp.Frame{Command: "SEND", Header: end})
 	if err := cmp.Or(errs...); err != nil {
 		return nil, err
@@ -117,7 +137,7 @@ type statistics struct {
 func (c *client) statistics(ctx context.Context, name string) (all []statistics, err error) {
 	err = c.inTurn(ctx, func(ctx context.Context) error {
 		if c.hasStatistics == nil { // without the plug-in, a question to a queue would create that
-			answers, err := c.ask(ctx, "/topic/ActiveMQ.Statistics.Broker", nil)
+			answers, err := c.ask(ctx, "/topic/ActiveMQ.Statistics.Broker", answerQueue, nil)
 			if err != nil {
 				return fmt.Errorf("%w (the user must be allowed to write to ActiveMQ.Statistics.>, and the broker needs XStream)", err)
 			}
@@ -127,7 +147,7 @@ func (c *client) statistics(ctx context.Context, name string) (all []statistics,
 			return errNoStatistics
 		}
 
-		answers, err := c.ask(ctx, "/queue/ActiveMQ.Statistics.Destination."+name, nil)
+		answers, err := c.ask(ctx, "/queue/ActiveMQ.Statistics.Destination."+name, statisticsQueue, nil)
 		for _, answer := range answers {
 			var s statistics
 			text, err := mapToJSON(answer.Body)
@@ -162,7 +182,7 @@ func (c *client) text(ctx context.Context, text []byte) ([]byte, error) {
 	err := c.inTurn(ctx, func(ctx context.Context) error {
 		if c.keepsText == nil {
 			sample := toModifiedUTF8([]byte("\U0001F4E6"))
-			echo, err := c.ask(ctx, answerQueue, sample)
+			echo, err := c.ask(ctx, answerQueue, answerQueue, sample)
 			if err != nil {
 				return fmt.Errorf("find out how the broker encodes text: %w", err)
 			}

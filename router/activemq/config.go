@@ -31,8 +31,8 @@ type Config struct {
 	TLS *tls.Config
 	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
 	Timeout time.Duration
-	// MaxMessageSize limits the body of a message in bytes. A larger one is not sent, or stays in the broker. Keep it below
-	// the broker's maxFrameSize, and the same in all services. Defaults to 32 MiB.
+	// MaxMessageSize limits the body of a message in bytes. A larger one is not sent, or stays in the broker. Keep it the
+	// same in all services. The broker's maxFrameSize applies, too. Defaults to 32 MiB.
 	MaxMessageSize int
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger

@@ -29,6 +29,7 @@ func TestNewRefusesWithTheFixAndWithoutThePassword(t *testing.T) {
 		{url: "stomp://u:secret#1@mq", says: "percent-encode"},
 		{url: "stomp://u:1/secret@mq", says: "percent-encode"},
 		{url: "stomp://u:secret@mq?timeout=1", says: "only dlq"},
+		{url: "stomp://u:secret@mq?groups=yes", says: "groups=true"},
 		{url: "stomp://u:secret@mq?dlq=DLQ.>", says: "DLQ.*"},
 		{url: "stomp://u:secret@a/x,stomp://u:secret@b/y", says: "make those equal"},
 		{url: "stomp://u:secret@mq", says: "stomp+ssl://", config: activemq.Config{TLS: &tls.Config{MinVersion: tls.VersionTLS13}}},
@@ -175,4 +176,43 @@ func TestHeartbeatsKeepAnIdleConnectionAndFindADeadOne(t *testing.T) {
 	testkit.Must(t, publish(t, connect(t, testkit.ActiveMQURL(t), activemq.Config{}), queue, message.NewMessage("1", nil)))
 	next()
 	testkit.Until(t, "it is ready again", func() bool { return b.Ready() == nil })
+}
+
+func refusedAtOnce(t *testing.T, wrong string, says ...string) {
+	t.Helper()
+	_, rest, _ := strings.Cut(wrong, "://")
+	retry, err := connect(t, "stomp://"+rest, activemq.Config{}).Connect(t.Context())
+	for _, words := range says {
+		if retry || err == nil || !strings.Contains(err.Error(), words) {
+			t.Errorf("retry is %t after %v, want %q", retry, err, words)
+		}
+	}
+}
+
+func TestTheOpenWirePortIsRefusedWithTheURLToUse(t *testing.T) {
+	onBothVersions(t, func(t *testing.T, on server) { refusedAtOnce(t, on.openWire, "OpenWire", "stomp://", ":61613") })
+}
+
+func TestArtemisIsRefusedWithTheURLToUse(t *testing.T) {
+	t.Parallel()
+	refusedAtOnce(t, testkit.ArtemisURL(t), "use artemis://", "router/artemis")
+}
+
+func TestStatisticsComeThroughATransformation(t *testing.T) {
+	t.Parallel()
+	sent := new(testkit.Log)
+	through := withHost(t, func(own string) string {
+		return listen(t, func(client net.Conn) {
+			if server, err := new(net.Dialer).DialContext(t.Context(), "tcp", own); err == nil {
+				defer server.Close()
+				go func() { _, _ = io.Copy(client, server) }()
+				_, _ = io.Copy(io.MultiWriter(sent, server), client)
+			}
+		})
+	})
+
+	_, err := connect(t, through, activemq.Config{}).Count(t.Context(), "orders")
+	if err != nil || !strings.Contains(sent.String(), "transformation:") {
+		t.Errorf("the broker builds an XStream for each answer (%v)", err)
+	}
 }

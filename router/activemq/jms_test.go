@@ -438,3 +438,25 @@ func TestRetriesFollowTheirConsumerToItsNewQueue(t *testing.T) {
 	s.start()
 	s.waitFor("effects", 1)
 }
+
+func TestEachBodyTypeIsHandledOrSurvivesWholeOnActiveMQ6(t *testing.T) {
+	t.Parallel()
+	s := shopOn(t, server{testkit.ActiveMQ6URL(t), testkit.ActiveMQ6OpenWireURL(t)}, "?dlq=DLQ.*", service.Config{})
+	queue := "individual." + s.name
+	service.Handle(s.App, service.Topic[order]{Name: queue}, s.record, service.Options{})
+	stop := s.start()
+
+	ids := s.java.SendAll("queue://"+queue, unreadable)
+	s.java.SendAll("queue://"+queue, []jms.Message{
+		text("ä"), {Kind: jms.Bytes, Body: []byte(`{"item": "ä"}`)}, {Kind: jms.Map, Body: map[string]any{"item": jms.Char('ä')}},
+	})
+	s.waitFor("effects WHERE item = 'ä'", 3)
+	stop()
+
+	for i, want := range unreadable {
+		got, _ := s.java.Receive("queue://DLQ."+queue, "JMSMessageID = '"+ids[i]+"'", patience)
+		if got.Kind != want.Kind || !reflect.DeepEqual(got.Body, want.Body) {
+			t.Errorf("the dead letter is %+v, want %+v", got, want)
+		}
+	}
+}

@@ -44,11 +44,13 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 	}
 
 	if len(frames) > 0 {
-		send := c.send
+		send := p.broker.send
 		if virtual := p.broker.virtual(topic); virtual != "" && !p.sendsCopies() && !isAddress(topic) {
-			send = func(ctx context.Context, frames []stomp.Frame) []error { return c.sendVirtual(ctx, virtual, frames) }
+			send = func(ctx context.Context, c *client, frames []stomp.Frame) []error {
+				return p.broker.sendVirtual(ctx, c, virtual, frames)
+			}
 		}
-		for i, err := range send(ctx, frames) {
+		for i, err := range send(ctx, c, frames) {
 			errs[indexes[i]] = err
 		}
 	}
@@ -132,10 +134,15 @@ func isText(msg *message.Message) bool {
 const maxTransaction = 64 << 10
 
 // send puts small messages into transactions, so that they share a write to the broker's disk.
-func (c *client) send(ctx context.Context, frames []stomp.Frame) (errs []error) {
+func (b *Broker) send(ctx context.Context, c *client, frames []stomp.Frame) (errs []error) {
 	const overhead = 1 << 10 // that the broker counts for each message
 
 	for len(frames) > 0 {
+		if len(frames[0].Body) > largeBody && int64(frames[0].Size()) > c.largest.Load() {
+			errs, frames = append(errs, b.sendLarge(ctx, c, frames[0])), frames[1:]
+			continue
+		}
+
 		n := 1
 		for size := overhead + len(frames[0].Body); n < len(frames); n++ {
 			if size += overhead + len(frames[n].Body); size > maxTransaction {
@@ -189,7 +196,7 @@ func (c *client) sendTogether(ctx context.Context, frames []stomp.Frame) []error
 }
 
 // sendVirtual looks at the queues before and after, because a virtual topic confirms what it drops.
-func (c *client) sendVirtual(ctx context.Context, topic string, frames []stomp.Frame) []error {
+func (b *Broker) sendVirtual(ctx context.Context, c *client, topic string, frames []stomp.Frame) []error {
 	all := func(err error) []error { return slices.Repeat([]error{err}, len(frames)) }
 	queues := "Consumer.*." + topic
 
@@ -203,7 +210,7 @@ func (c *client) sendVirtual(ctx context.Context, topic string, frames []stomp.F
 		return all(fmt.Errorf("%w: start a service that reads it, or create a queue named %s", broker.ErrNoRoute, queues))
 	}
 
-	errs := c.send(ctx, frames)
+	errs := b.send(ctx, c, frames)
 	if !slices.Contains(errs, nil) {
 		return errs
 	}
@@ -246,7 +253,7 @@ func resultOf(err error) error {
 	case strings.Contains(answer.Trace, "ResourceAllocationException"):
 		return fmt.Errorf("%w: %w", broker.ErrFull, err)
 	case forbidden(err):
-		return broker.Refused.Errorf("%w", err)
+		return broker.Refused.Errorf("%w", withGrant(err))
 	}
 
 	return err
@@ -259,6 +266,11 @@ func unsent(err error) error {
 	}
 
 	return broker.NotSent.Errorf("%w", err)
+}
+
+// withGrant adds the fix to an error that is forbidden.
+func withGrant(err error) error {
+	return fmt.Errorf("%w: grant that (admin is the right to create), see docs/reference/brokers.md", err)
 }
 
 func forbidden(err error) bool {

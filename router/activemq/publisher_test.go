@@ -1,6 +1,7 @@
 package activemq_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -156,4 +157,25 @@ func TestABatchMayBeLargerThanTheMemoryOfItsQueue(t *testing.T) {
 
 	testkit.Must(t, publish(t, b, queue, msgs...))
 	waitForCount(t, b, queue, len(msgs))
+}
+
+func TestAMessageOverTheBrokersFrameLimitIsRefusedAlone(t *testing.T) {
+	t.Parallel()
+	b, queue := connect(t, testkit.ActiveMQ6URL(t), activemq.Config{}), testkit.Name(t)
+	text := message.NewMessage("1", bytes.Repeat([]byte("x"), 11<<20))
+	text.Metadata["amqp-content-type"] = "text/plain"
+
+	for _, oversize := range []*message.Message{sized(11 << 20), text} {
+		errs := b.ToTopics().PublishEach(t.Context(), queue, sized(1<<20), oversize, sized(1))
+		testkit.Must(t, errors.Join(errs[0], errs[2], b.Ready()))
+
+		err := errs[1]
+		for try := 0; try < 3 && broker.ResultOf(err) == broker.Unknown; try++ { // a reset can overtake the answer
+			err = publish(t, b, queue, oversize)
+		}
+		if broker.ResultOf(err) != broker.Refused || !strings.Contains(err.Error(), "maxFrameSize") {
+			t.Errorf("%s: %v", broker.ResultOf(err), err)
+		}
+	}
+	waitForCount(t, b, queue, 4)
 }

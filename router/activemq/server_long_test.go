@@ -35,6 +35,20 @@ func TestABrokerWithoutStatisticsAndXStream(t *testing.T) {
 	}
 	log.Line(t, ids[0], "XStream")
 
+	const deleted = "VirtualTopic.deleted"
+	messages, err := trySubscribe(t, b, deleted, broker.SubscriberConfig{})
+	testkit.Must(t, err)
+	java.DeleteQueue("queue://" + b.Queue(deleted))
+	testkit.Until(t, "the deleted queue is read again", func() bool {
+		java.Send("topic://"+deleted, text("lamp"))
+		select {
+		case <-messages:
+			return true
+		default:
+			return false
+		}
+	})
+
 	pubSub := connect(t, server.URL(), activemq.Config{Service: "shop", PubSub: true})
 	if _, err := trySubscribe(t, pubSub, "orders", broker.SubscriberConfig{}); err == nil {
 		t.Error("PubSub has started")

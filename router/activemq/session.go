@@ -19,7 +19,8 @@ type session struct {
 	*subscription
 
 	conn        *stomp.Conn
-	transformed bool // as transforms was at its start
+	client      *client // on conn
+	transformed bool    // as transforms was at its start
 	// stopping ends when the connection breaks, the feed stops, or the next session needs other settings.
 	stopping context.Context
 	stop     context.CancelFunc
@@ -46,6 +47,11 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	n.stopping, n.stop = context.WithCancel(s.feed.Stopping)
 	context.AfterFunc(conn.Ended(), n.stop)
 
+	n.client = newClient(conn, s.broker.config.Timeout)
+	if s.queue != s.topic && n.lacksQueue(ctx) {
+		s.broker.config.Logger.Error(history.DeletedQueue, "queue", s.name)
+	}
+
 	passedOver := s.passedOver // receive can add to it from here on
 	frames := make([]stomp.Frame, len(s.reads))
 	for i, from := range s.reads {
@@ -64,6 +70,9 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		return nil, fmt.Errorf("read queue %q: %w", s.queue, s.explainSelector(err))
 	}
 
+	if s.topic != "" {
+		go n.watchQueue()
+	}
 	if len(passedOver) > 0 && s.topic != "" {
 		go n.watchLeftovers(passedOver)
 	} else {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
@@ -26,6 +27,8 @@ type subscription struct {
 	fault    fault
 	// gathersAcks saves the broker work. It needs enough prefetched messages to keep the handlers busy meanwhile.
 	gathersAcks bool
+	// hasStatistics says that the broker has answered a question about the queue of a topic.
+	hasStatistics atomic.Bool
 
 	// A session changes these for the next one.
 	transforms bool     // the broker is asked to write maps as XML, see session.content
@@ -81,6 +84,8 @@ func (s *subscription) start(ctx context.Context) (*session, error) {
 			return nil, errors.Join(context.Cause(ctx), last)
 		case forbidden(err) && s.topic == "":
 			return nil, fmt.Errorf("%w: grant that; the URL's parameter dlq names the broker's dead letter queue, or none", err)
+		case forbidden(err):
+			return nil, withGrant(err)
 		case refusal(err) != nil:
 			return nil, refusal(err)
 		}

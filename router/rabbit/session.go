@@ -186,8 +186,9 @@ func (ses *session) end() {
 }
 
 var (
-	errCancelled = errors.New("the broker cancelled the consumer, because the queue was deleted or moved")
-	errTimedOut  = errors.New("the broker cancelled the consumer, and still lists the queue; unless it was just deleted, " +
+	errCancelled = errors.New("the broker cancelled the consumer, because the queue was deleted or moved: " +
+		"find lost messages with sekali reconcile")
+	errTimedOut = errors.New("the broker cancelled the consumer, and still lists the queue; unless it was just deleted, " +
 		"the cause is its consumer timeout: raise consumer-timeout, or lower Prefetch")
 )
 

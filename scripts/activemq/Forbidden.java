@@ -4,11 +4,15 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.security.AuthorizationMap;
 
 /**
- * Permits everything except the queues and topics under "forbidden.". The broker's own maps only add permissions up, so they
- * cannot express an exception. To the authorization plug-in, null permits all users, and the empty set none.
+ * Takes the queues and topics under "forbidden." out of another map. The broker's own maps only add permissions up, so they
+ * cannot express an exception. To the authorization plug-in, the empty set permits no user.
  */
 public class Forbidden implements AuthorizationMap {
-    private static Set<?> permitted(ActiveMQDestination destination) {
+    private final AuthorizationMap rights;
+
+    public Forbidden(AuthorizationMap rights) { this.rights = rights; }
+
+    private static Set<?> permitted(ActiveMQDestination destination, Set<?> groups) {
         ActiveMQDestination[] parts =
             destination.isComposite() ? destination.getCompositeDestinations() : new ActiveMQDestination[] {destination};
         for (ActiveMQDestination part : parts) {
@@ -16,12 +20,12 @@ public class Forbidden implements AuthorizationMap {
                 return Set.of();
             }
         }
-        return null;
+        return groups;
     }
 
-    public Set<?> getAdminACLs(ActiveMQDestination destination) { return permitted(destination); }
-    public Set<?> getReadACLs(ActiveMQDestination destination) { return permitted(destination); }
-    public Set<?> getWriteACLs(ActiveMQDestination destination) { return permitted(destination); }
+    public Set<?> getAdminACLs(ActiveMQDestination d) { return permitted(d, rights.getAdminACLs(d)); }
+    public Set<?> getReadACLs(ActiveMQDestination d) { return permitted(d, rights.getReadACLs(d)); }
+    public Set<?> getWriteACLs(ActiveMQDestination d) { return permitted(d, rights.getWriteACLs(d)); }
     public Set<?> getTempDestinationAdminACLs() { return null; }
     public Set<?> getTempDestinationReadACLs() { return null; }
     public Set<?> getTempDestinationWriteACLs() { return null; }

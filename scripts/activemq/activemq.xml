@@ -4,7 +4,25 @@
     http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
 
   <bean class="org.springframework.beans.factory.config.PropertyPlaceholderConfigurer"/>
-  <bean id="forbidden" class="Forbidden"/>
+  <bean id="forbidden" class="Forbidden">
+    <constructor-arg>
+      <authorizationMap xmlns="http://activemq.apache.org/schema/core">
+        <authorizationEntries>
+          <authorizationEntry queue=">" read="users" write="users" admin="users"/>
+          <authorizationEntry topic=">" read="users" write="users" admin="users"/>
+          <!-- The user shop has exactly the rights in docs/reference/brokers.md. -->
+          <authorizationEntry queue="reads.>" read="shop" write="shop" admin="shop"/>
+          <authorizationEntry queue="Consumer.shop.VirtualTopic.>" read="shop" write="shop" admin="shop"/>
+          <authorizationEntry queue="writes.*" write="shop" admin="shop"/>
+          <authorizationEntry topic="VirtualTopic.writes.*" write="shop" admin="shop"/>
+          <authorizationEntry queue="ActiveMQ.DLQ" read="shop" admin="shop"/>
+          <authorizationEntry queue="ActiveMQ.Statistics.>" write="shop"/>
+          <authorizationEntry topic="ActiveMQ.Statistics.>" write="shop"/>
+          <authorizationEntry topic="ActiveMQ.Advisory.>" admin="shop"/>
+        </authorizationEntries>
+      </authorizationMap>
+    </constructor-arg>
+  </bean>
 
   <broker xmlns="http://activemq.apache.org/schema/core" brokerName="sekali" dataDirectory="data" useJmx="false"
     schedulerSupport="false">
@@ -39,7 +57,10 @@
       <statisticsBrokerPlugin/>
       <authorizationPlugin map="#forbidden"/>
       <simpleAuthenticationPlugin>
-        <users><authenticationUser username="sekali" password="${PASSWORD}" groups="users"/></users>
+        <users>
+          <authenticationUser username="sekali" password="${PASSWORD}" groups="users"/>
+          <authenticationUser username="shop" password="${PASSWORD}" groups="shop"/>
+        </users>
       </simpleAuthenticationPlugin>
     </plugins>
 

@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
 )
 
 // Node says how to connect. All fields but Login, Passcode and TLS are required.
@@ -31,6 +34,11 @@ const beats = 3
 // ErrUnsent marks a frame that has certainly not left.
 var ErrUnsent = errors.New("not sent")
 
+// ErrTooLarge is why a connection ends after a frame that exceeds a limit of the broker.
+var ErrTooLarge = errors.New("a frame exceeds the broker's maxFrameSize or maxDataLength")
+
+var tooLarge = regexp.MustCompile(`(?i)max(imum)? ?(frame ?size|data ?length)|frame size of`)
+
 // Conn is one connection. It is safe for concurrent use, and does not reconnect.
 type Conn struct {
 	socket  net.Conn
@@ -47,7 +55,7 @@ type Conn struct {
 	receivers map[string]func(Frame)
 }
 
-// Dial connects and logs in. If the broker refuses that, the error is an *Error.
+// Dial connects and logs in. If the broker refuses that, the error is an *Error or a WrongPortError.
 func Dial(ctx context.Context, n Node) (*Conn, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, n.Timeout, fmt.Errorf("no answer within %s", n.Timeout))
 	defer cancel()
@@ -99,10 +107,16 @@ func logIn(in *watched, frames *reader, n Node) error {
 		return err
 	}
 
+	if greeting, _ := frames.in.Peek(len(openWire) + 4); strings.HasSuffix(string(greeting), openWire) {
+		return n.errOpenWire()
+	}
+
 	answer, err := frames.next()
 	switch server := answer.Header["server"]; {
 	case err != nil:
 		return fmt.Errorf("log in: %w", err)
+	case strings.Contains(server, "Artemis"):
+		return n.errArtemis()
 	case answer.Command == "ERROR":
 		return errorOf(answer)
 	case answer.Header["version"] != "1.2" || !strings.HasPrefix(server, "ActiveMQ/"):
@@ -168,6 +182,8 @@ func (c *Conn) read(frames *reader) error {
 			receipt <- nil
 		case f.Command == "ERROR" && receipt != nil:
 			receipt <- errorOf(f)
+		case f.Command == "ERROR" && tooLarge.MatchString(f.Header["message"]):
+			return ErrTooLarge
 		case f.Command == "ERROR" && f.Header["receipt-id"] == "":
 			return fmt.Errorf("%v", errorOf(f)) //nolint:errorlint // it must not pass for the answer to a frame
 		}
@@ -196,6 +212,7 @@ func (c *Conn) write() error {
 		for p := range slices.Chunk(out, part) {
 			_ = c.socket.SetWriteDeadline(time.Now().Add(c.timeout))
 			if _, err := c.socket.Write(p); err != nil {
+				_ = backoff.Sleep(c.ended, 100*time.Millisecond) // the reader may have an ERROR frame that says why
 				return err
 			}
 		}

@@ -42,6 +42,16 @@ func Carries(name, value string) bool {
 		utf8.ValidString(name) && utf8.ValidString(value) && len(name)+1+len(escaper.Replace(value)) <= MaxLine
 }
 
+// Size returns about how many bytes the frame has.
+func (f Frame) Size() int {
+	n := len(f.Body)
+	for name, value := range f.Header {
+		n += len(name) + len(value) + len(":\n")
+	}
+
+	return n
+}
+
 // appendTo encodes the frame. A body with a NUL needs the header content-length.
 func (f Frame) appendTo(b []byte) []byte {
 	b = append(append(b, f.Command...), '\n')

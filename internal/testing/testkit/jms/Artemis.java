@@ -24,6 +24,8 @@ class Provider {
         return (d.isTemporary() ? "temp-" : "") + (d instanceof Topic ? "topic://" : "queue://") + d.getAddress();
     }
 
+    static void delete(Connection connection, Destination queue) { throw new UnsupportedOperationException(); }
+
     static void compress(Connection connection, boolean on) {}
 
     static boolean compressed(Message message) { return false; }

@@ -6,6 +6,7 @@ import javax.jms.*;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.DestinationInfo;
 
 /** What Client needs beyond JMS, for ActiveMQ Classic. */
 class Provider {
@@ -23,6 +24,14 @@ class Provider {
     }
 
     static String name(Destination destination) { return Objects.toString(destination, ""); }
+
+    static void delete(Connection connection, Destination queue) throws JMSException {
+        ActiveMQConnection c = (ActiveMQConnection) connection;
+        DestinationInfo removal = new DestinationInfo(
+            c.getConnectionInfo().getConnectionId(), DestinationInfo.REMOVE_OPERATION_TYPE, (ActiveMQDestination) queue);
+        removal.setTimeout(1000); // as the web console does; with 0, a consumer prevents the removal
+        c.syncSendPacket(removal);
+    }
 
     static void compress(Connection connection, boolean on) { ((ActiveMQConnection) connection).setUseCompression(on); }
 

@@ -70,6 +70,9 @@ public class Client {
                         results.addObject().put("ID", message.getJMSMessageID());
                     }
                     break;
+                case "delete":
+                    Provider.delete(connection, destination);
+                    break;
                 case "receive":
                     add(results, session.createConsumer(destination, selector).receive(timeout));
                     break;

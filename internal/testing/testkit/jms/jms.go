@@ -129,6 +129,12 @@ func (c *Client) Browse(queue, selector string, timeout time.Duration) []Message
 	return c.call(request{Verb: "browse", Destination: queue, Selector: selector, Timeout: timeout.Milliseconds()})
 }
 
+// DeleteQueue deletes a queue of ActiveMQ Classic, also if it has consumers.
+func (c *Client) DeleteQueue(queue string) {
+	c.t.Helper()
+	c.call(request{Verb: "delete", Destination: queue})
+}
+
 // Subscribe opens a consumer until the end of the test, and returns its Receive. A topic keeps nothing for a consumer
 // that comes later.
 func (c *Client) Subscribe(destination, selector string) (receive func(timeout time.Duration) (Message, bool)) {
