@@ -214,7 +214,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 			if err := v.ask(ctx, s, t); err != nil {
 				fail(err)
 			}
-			s.judge(c.Consumer, processes[c.name])
+			s.judge(c.Consumer, processes[c.name], t.Selector != "")
 		})
 	}
 	asking.Wait()
@@ -228,8 +228,8 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 // askAtOnce is how many queues are counted concurrently. Each takes several round trips.
 const askAtOnce = 16
 
-// judge finds out whether the consumer runs.
-func (s *Status) judge(c inbox.Consumer, all []inbox.Process) {
+// judge finds out whether the consumer runs. The connections to a shared queue may belong to its other readers.
+func (s *Status) judge(c inbox.Consumer, all []inbox.Process, shared bool) {
 	var last inbox.Process // that handled its messages
 	for _, p := range all {
 		if p.Consumer != c.Name {
@@ -263,7 +263,7 @@ func (s *Status) judge(c inbox.Consumer, all []inbox.Process) {
 		s.State, s.Since, s.Why = Absent, last.Seen, "no process is connected to the queue: start its service"
 	case s.Processes == 0 && !last.Ended && !last.Seen.IsZero():
 		s.State, s.Since, s.Why = Silent, last.Seen, "its processes ended, or cannot reach the database"
-	case s.Processes == 0 && s.Broker == nil:
+	case s.Processes == 0 && (s.Broker == nil || shared):
 		s.State, s.Since, s.Why = Absent, last.Seen, "no process reports that it does: start its service"
 	default:
 		s.State = Runs

@@ -21,7 +21,7 @@ func (n *session) watchQueue() {
 				n.hasStatistics.Store(false) // or the next session would report the deletion again
 				n.stop()
 			}
-		} else if n.queue != n.topic { // a browser creates the queue, but cannot tell whether it had to
+		} else if n.queue != n.topic { // a browser creates a missing queue, silently
 			_ = n.broker.browse(n.stopping, n.conn, n.queue, stomp.Header{"selector": "1 = 0"}, func(stomp.Frame) {})
 		}
 	}

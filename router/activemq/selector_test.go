@@ -116,7 +116,7 @@ func TestANeighboursBacklogAndLettersAreNoProblemOfOurs(t *testing.T) {
 		})
 
 		service.Handle(s.App, service.Topic[order]{Name: queue}, s.record, service.Options{Selector: "JMSType = 'paid'"})
-		s.start()
+		stop := s.start()
 		s.waitFor("sekali_dead_letters", 1)
 		_, err := s.Letters().Discard(t.Context(), dlq.Filter{All: true}, dlq.Note{Who: "ada", Why: "expired"})
 		testkit.Must(t, err)
@@ -128,6 +128,10 @@ func TestANeighboursBacklogAndLettersAreNoProblemOfOurs(t *testing.T) {
 		if left := s.java.Browse("queue://DLQ."+queue, "JMSType = 'refund'", 0); len(left) != 1 {
 			t.Error("the neighbour's dead letter was taken")
 		}
+
+		s.java.Subscribe("queue://"+queue, "JMSType = 'refund'") // it does not count as our consumer
+		stop()
+		s.waitForProblem("absent")
 	})
 }
 

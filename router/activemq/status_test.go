@@ -98,7 +98,7 @@ func TestAMissingRightAndAFullQueueMakeStatusRed(t *testing.T) {
 		s.start()
 		s.publish("forbidden.receipts", "lamp")
 		s.log.Line(t, "forbidden.receipts: grant that")
-		s.waitForProblem("set aside")
+		s.waitForProblem("the broker refused 1 message")
 
 		s.java.Send("queue://full."+s.name, text("lamp"))
 		s.publish("full."+s.name, "desk")
