@@ -36,14 +36,17 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 		return strings.Replace(celeryKwargs, name+`": null`, name+`": `+value, 1)
 	}
 	const toasted = `{"id":"o-1","item":"__debezium_unavailable_value"}`
-	errback := task("/1", with("errbacks", "["+celerySignature+"]"), "")
-	errback.warns = "link_error"
+	warned := func(pointer, body, warning string) reading {
+		r := task(pointer, body, "")
+		r.warns = warning
+		return r
+	}
 
 	checkReadings(t, []reading{
 		task("/1", `[["o-1", "lamp"], {}, `+celeryEmbed+`]`, "has positional arguments"),
 		task("/1", `[["o-1"], {"item": "lamp"}, `+celeryEmbed+`]`, "has positional arguments"),
-		task("/0/0", `[[`+lampJSON+`], {"express": true}, `+celeryEmbed+`]`, "has keyword arguments"),
-		task("/0/0", `[[`+lampJSON+`, 2], {}, `+celeryEmbed+`]`, "further positional"),
+		warned("/0/0", `[[`+lampJSON+`], {"express": true}, `+celeryEmbed+`]`, "has keyword arguments"),
+		warned("/0/0", `[[`+lampJSON+`, 2], {}, `+celeryEmbed+`]`, "further positional"),
 		task("/0/0", `[[`+lampJSON+`], { }, null]`, ""),
 		task("/1", with("chain", "["+celerySignature+"]"), "would never run"),
 		task("/1", with("chain", "[]"), ""), // the last task of a chain
@@ -53,7 +56,7 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 		task("/1", celeryKwargs, "", "eta", "2020-01-01T00:00:00", "expires", "2999-01-01 00:00:00+0700"),
 		task("/1", celeryKwargs, "RFC 3339", "eta", "soon"),
 		task("", lampJSON, "", "expires", celeryPast), // an event with the headers of the task that caused it
-		errback,
+		warned("/1", with("errbacks", "["+celerySignature+"]"), "link_error"),
 		{name: "a batch of Spring", body: strings.Repeat("\x00\x00\x00\x1a"+lampJSON, 2), refused: "JSON"},
 		{name: "a claim check", body: "{" + attributes + `,"dataref":"/o-1"}`, handler: asEvent, refused: "has no data"},
 		{

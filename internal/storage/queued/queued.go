@@ -50,7 +50,7 @@ func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*sqldb.DB, error
 // Queue is one queue in the table.
 type Queue struct {
 	db            *sqldb.DB
-	broker, topic string // percent-encoded, so they can stand in a statement
+	broker, topic string // percent-encoded, so they are safe as SQL literals
 }
 
 // NewQueue returns a queue of the named broker.
