@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // prepareTable describes a registered consumer to a broker whose private queues are in the database.
@@ -16,9 +19,20 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 		return nil
 	}
 
-	row, _, err := r.inbox.Consumer(ctx, cmp.Or(c.Consumer, queue))
+	all, err := r.inbox.Consumers(ctx)
 	if err != nil {
 		return err
+	}
+
+	var row inbox.Consumer
+	for _, other := range all {
+		switch {
+		case other.Name == cmp.Or(c.Consumer, queue):
+			row = other
+		case other.Queue == wire.QueueName(table.Name(), queue) && other.Service != r.inbox.Service() && !other.Paused():
+			return driver.ConfigErrorf("start", "service %q reads queue %q, too, so each would take the other's retries: "+
+				"give each service its own database or schema", other.Service, queue)
+		}
 	}
 
 	return table.Prepare(ctx, queue, tablequeue.Consumer{

@@ -3,6 +3,7 @@ package phasetest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -116,4 +117,20 @@ func TestAGroupKeepsItsOrderThroughARecovery(t *testing.T) {
 		send("a5")
 		r.ran("a1", "a3", "a4", "a5")
 	})
+}
+
+func TestTwoServicesCannotShareTheRetriesOfAQueue(t *testing.T) {
+	t.Parallel()
+	db := newDatabase(t, "sqlite")
+	withGroups(t, db, failFirst)
+
+	neighbour := open(t, db, func(ctx context.Context, db inbox.Database, c service.Config) (*service.App, error) {
+		c.Name, c.Alongside, c.Router.Stack.Consumer = "mail", []string{"shop"}, "mail"
+		return service.OpenOn(ctx, db, memorybroker.New(memorybroker.Faults{Groups: true}).Connect("shop"), c)
+	})
+	service.Handle(neighbour.App, topic("orders"), neighbour.record, service.Options{})
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	testkit.Says(t, fmt.Sprint(neighbour.Run(ctx)), "the other's retries", "its own database")
 }
