@@ -92,6 +92,8 @@ func (c StackConfig) withDefaults() (StackConfig, error) {
 // has confirmed the retry or dead letter. Add no retry, poison queue or recoverer of your
 // own inside of it. Outside of it, they see no error.
 type Stack struct {
+	linkedSettler
+
 	config  StackConfig
 	inbox   *inbox.Inbox
 	letters Confirmed
@@ -99,6 +101,9 @@ type Stack struct {
 	known   sync.Map // queues that Register has registered
 	ordered sync.Map // the settle.Sequencer of each consumer
 }
+
+// linkedSettler lets a router count crashes.
+type linkedSettler = settle.Link
 
 // NewStack checks the configuration. Its errors name the fields. letters publishes the
 // dead letters.
@@ -123,6 +128,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
 		PublishTimeout: c.PublishTimeout, Recovery: recovery.OfConfigured(c.Outbox, c.Logger), Logger: c.Logger,
 	})
+	s.linkedSettler = settle.LinkTo(s.settler)
 	if c.Delayer == nil && c.Delays == nil {
 		c.Logger.Warn("delayed retry is off: a message that still fails after InPlace becomes a dead letter; set a Delayer to try it again later", "in_place", c.InPlace)
 	}

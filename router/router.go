@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware"
@@ -38,6 +39,7 @@ type Router struct {
 	history   *history.Recorder  // of the inbox
 	leftovers *history.Leftovers // of the broker
 	link      *recovery.Link     // of the outbox, or nil
+	ledger    *crashes.Ledger    // nil unless crashes are counted
 
 	// Package service sets linkedPlan and linkedPermit after New, so Run reads them into these fields.
 	plan   startup.Plan

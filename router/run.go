@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -42,6 +44,9 @@ func (r *Router) Run(ctx context.Context) error {
 	}
 	closeRouter := sync.OnceValue(func() error { r.closing.Store(true); return r.router.Close() })
 	r.others.end = closeRouter
+	if !r.plan.SimulatedCrashes {
+		r.ledger = crashes.Open(r.inbox, r.config.Logger)
+	}
 	err := r.start(ctx)
 	if err != nil { // Watermill's Close would wait for handlers that it has not started
 		closeRouter = func() error { return nil }
@@ -49,6 +54,9 @@ func (r *Router) Run(ctx context.Context) error {
 	stopRelay := func() error { return nil }
 	switch {
 	case err == nil:
+		if r.ledger != nil && !port.CapabilitiesOf(r.broker).Redeliveries {
+			r.ledger.Watch(ctx, r.inbox.Service())
+		}
 		stopRelay = r.relay(ctx, closeRouter)
 		r.history.Watch(r, r.stalls)
 		r.firstHeartbeat(ctx)
@@ -164,6 +172,9 @@ func (r *Router) inboxes() []*inbox.Inbox {
 func (r *Router) ended() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
+	var closing sync.WaitGroup
+	closing.Go(func() { r.ledger.Close(ctx) })
+	defer closing.Wait()
 	r.history.Unwatch(r)
 	r.link.Flush(ctx)
 	consumers := append(slices.Collect(maps.Keys(r.others.stacks)), r.config.Stack.Consumer)

@@ -163,6 +163,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err != nil {
 		return nil, err
 	}
+	settle.CountCrashes(stack, r.ledger)
 	if err := stack.Register(ctx, queue); err != nil {
 		return nil, err
 	}

@@ -63,6 +63,9 @@ type Capabilities struct {
 	// Replies: if "sekali-reply" equals the topic, that is the address from a request's "amqp-reply-to", and the event
 	// goes there. Without it, a reply address must be a topic.
 	Replies bool
+	// Redeliveries: Delivery.Redelivered is set for every message that a killed consumer had received. Without it,
+	// instances watch each other in the database, and suspect every message for 15 minutes after a crash.
+	Redeliveries bool
 	// Selectors: the subscriber obeys SubscriberConfig.Selector. Without it, a handler with a selector is refused.
 	Selectors bool
 	// DatabaseQueues: retries, redrives and Sekali's dead letters wait in the service's database, see package sqlqueue.

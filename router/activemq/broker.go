@@ -74,7 +74,7 @@ func (b *Broker) ToTopics() broker.Publisher { return publisher{b, b.topics} }
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: true, Replies: true, Selectors: true}
+	return broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true, Selectors: true}
 }
 
 // ToQueues implements broker.Broker.

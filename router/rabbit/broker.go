@@ -80,7 +80,7 @@ func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: true, Replies: true}
+	return broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true}
 }
 
 // ToQueues returns a *Publisher, see [Publisher.ToQueues].

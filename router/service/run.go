@@ -48,6 +48,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	direct.Allow(r) // users cannot reach it; their middleware runs inside the claim
 	subscribed := make(chan string, 1)
 	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func(queues string) { subscribed <- queues }}
+	_, startup.PlanOf(r).SimulatedCrashes = a.broker.(harness.Broker)
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)

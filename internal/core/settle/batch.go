@@ -49,6 +49,7 @@ type member[M Message] struct {
 	message    M
 	claim      inbox.Claim
 	partition  string
+	subject    string       // in the ledger of crashes; empty unless it is a suspect
 	done       chan bool    // whether the batch has processed it
 	ran        bool         // the handler got it in the last run
 	blamed     bool         // see Delivery.blamed
@@ -104,7 +105,8 @@ func (b *Batcher[M]) process(ctx context.Context, consumer string, m M) (done bo
 
 func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *member[M], queued bool) {
 	w = new(member[M])
-	if b.settler.breaker(consumer).paused() != nil || wire.Before(m).Attempts > 0 || m.Register(ctx) != nil {
+	facts := wire.Before(m)
+	if b.settler.breaker(consumer).paused() != nil || facts.Attempts > 0 || m.Register(ctx) != nil {
 		return w, false // Delivery.Settle meets the error again
 	}
 	claim, partition, ok := b.claim(ctx, consumer, m)
@@ -112,6 +114,9 @@ func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *memb
 		return w, false // likewise
 	}
 	w = &member[M]{ctx: ctx, message: m, claim: claim, partition: partition, done: make(chan bool, 1)}
+	if b.settler.suspects(ctx, facts) {
+		w.subject = subjectOf(consumer, claim.Key, m)
+	}
 	b.mu.Lock()
 	b.waiting = append(b.waiting, w)
 	if !b.running {

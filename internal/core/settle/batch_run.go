@@ -17,6 +17,12 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 	for i, w := range batch {
 		claims[i], w.ran = w.claim, false
 	}
+	leave := b.enterBatch(batch)
+	if leave == nil {
+		return make([]bool, len(batch)), nil, nil
+	}
+	defer leave()
+
 	consumer := claims[0].Consumer
 	aborted := func(cause error) error {
 		return &inbox.Error{Op: "handle", Claim: inbox.Claim{Consumer: consumer}, Claimed: true, Err: cause}

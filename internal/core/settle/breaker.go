@@ -108,6 +108,13 @@ func (b *breaker) paused() chan struct{} {
 	return b.resumed
 }
 
+// awaitsClaim reports whether the consumer is paused until a claim succeeds.
+func (b *breaker) awaitsClaim() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.resumed != nil && b.claimResets
+}
+
 // probeClaimed ends a probe that has its claim, if a working database is all that it had to prove. The other
 // deliveries then do not wait for its handler.
 func (b *breaker) probeClaimed() (ended bool) {

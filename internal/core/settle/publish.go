@@ -69,6 +69,7 @@ func (d *Delivery) deadLetter(next decision) bool {
 				d.log().Error("message became a dead letter", "attempts", facts.Attempts, "err", facts.Reason)
 				d.tally.Count(history.Counts{Dead: 1})
 				d.callHook(d.hooks.DeadLetter, facts.Reason)
+				d.forgetDeaths()
 			}
 			return err
 		})

@@ -46,6 +46,8 @@ type Delivery struct {
 	lastError string   // of the last failed run, see txn.Attempt
 	position  Turn     // in its group; nil unless it is ordered
 
+	suspect *suspectRun // of the last run; nil for most
+
 	receipt recovery.Receipt // without the key
 
 	blocked bool // a broker alarm held up the last publish
@@ -136,6 +138,12 @@ func (d *Delivery) run(probe bool) (next decision) {
 			return decision{action: pause}
 		}
 	}
+	d.call, d.suspect = nil, nil
+	began := time.Now()
+	entered := d.runs.enter(d.ctx)
+	if entered {
+		defer func() { d.unmarkRun(next); d.runs.leave() }()
+	}
 	defer func() {
 		if v := recover(); v != nil { // nil for a Goexit, which propagates
 			d.log().Error("handler panicked", "attempt", d.facts.Attempts+1, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
@@ -146,7 +154,15 @@ func (d *Delivery) run(probe bool) (next decision) {
 		}
 	}()
 
-	d.call = nil
+	// A probe that only waits for the database or an operator would stop the other queues again and again.
+	if entered && d.suspects(d.ctx, d.facts) && (!probe || !d.breaker.awaitsClaim()) {
+		d.markRun()
+	}
+	if !entered || d.suspect != nil && d.ctx.Err() != nil {
+		return decision{action: requeue, reason: context.Cause(d.ctx)}
+	}
+	d.started = d.started.Add(time.Since(began))
+
 	ctx, handle := d.runContext(), func(ctx context.Context) error {
 		scope := txn.ScopeOf(ctx)
 		if d.enter(scope); d.position != nil && scope.Tx != nil {
@@ -154,6 +170,11 @@ func (d *Delivery) run(probe bool) (next decision) {
 		}
 		if probe && d.breaker.probeClaimed() {
 			probe = false
+		}
+		if s := d.suspect; s != nil {
+			if s.handled = true; s.how == refuseRun {
+				return errCrashes
+			}
 		}
 		return d.handle(ctx)
 	}

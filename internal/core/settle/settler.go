@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -65,6 +66,8 @@ type Settler struct {
 	hooks   inbox.Hooks
 	history *history.Recorder
 	gate    recovery.Gate
+	ledger  *crashes.Ledger // nil unless crashes are counted
+	runs    *runLock
 
 	// Tests replace these two.
 	stopped func(consumer string, why error)                                                                // Inbox.Stopped
@@ -83,7 +86,7 @@ type Settler struct {
 func New(c Config) *Settler {
 	s := &Settler{
 		config: c, hooks: c.Inbox.Hooks(), history: history.Of(c.Inbox), gate: recovery.NewGate(c.Recovery),
-		stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker),
+		stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker), runs: &processRuns,
 	}
 	s.once = s.Once
 	if c.Recovery.On() {

@@ -36,7 +36,7 @@ func (d *database) query(ctx context.Context, statement string) (*content, error
 }
 
 // heartbeats are the tables that the inbox writes on a timer. They are neither compared nor restored.
-var heartbeats = []string{"sekali_processes", "sekali_history", "sekali_instances"}
+var heartbeats = []string{"sekali_processes", "sekali_history", "sekali_instances", "sekali_crashes"}
 
 // list finds the tables and their columns.
 func (d *database) list(ctx context.Context) error {

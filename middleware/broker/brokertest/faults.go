@@ -35,9 +35,15 @@ func killAfter(h *harness, d time.Duration) {
 	sent := numbered("event", backlog)
 	h.send(h.broker.ToTopics(), h.topic, sent...)()
 
-	acked := h.killConsumer(d)
+	held, acked := h.killConsumer(d)
 	left := slices.DeleteFunc(sent, func(msg *message.Message) bool { return slices.Contains(acked, msg.UUID) })
-	h.subscribe(broker.SubscriberConfig{Concurrency: concurrency}).drain("what the killed consumer had not acked", left...)
+	sub := h.subscribe(broker.SubscriberConfig{Concurrency: concurrency})
+	sub.drain("what the killed consumer had not acked", left...)
+
+	if c, ok := h.broker.(broker.Capable); ok && c.Capabilities().Redeliveries && !slices.Contains(sub.flagged, held) {
+		h.Fatalf("a message of the killed consumer lacks Delivery.Redelivered: " +
+			"set it, or remove Capabilities.Redeliveries")
+	}
 }
 
 // longPause returns a time in which the broker gives up waiting for an ack.

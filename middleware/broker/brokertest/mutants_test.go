@@ -51,11 +51,12 @@ func TestFaultyServersFail(t *testing.T) {
 		faults faults
 		want   string // one line for each test
 	}{
-		"none":               {faults{}, ""},
-		"drops known copies": {faults{DropsKnownCopies: true}, ""},
-		"drops known events": {faults{DropsKnownEvents: true}, "EventsMayShareAUUID: waited 30s"},
-		"invents UUIDs":      {faults{InventsUUIDs: true}, "EmptyUUIDIsNotInvented: got message"},
-		"expires nothing":    {faults{ClaimsExpiration: true}, "OnlyEventsExpire: an event was delivered"},
+		"none":                {faults{}, ""},
+		"drops known copies":  {faults{DropsKnownCopies: true}, ""},
+		"drops known events":  {faults{DropsKnownEvents: true}, "EventsMayShareAUUID: waited 30s"},
+		"invents UUIDs":       {faults{InventsUUIDs: true}, "EmptyUUIDIsNotInvented: got message"},
+		"expires nothing":     {faults{ClaimsExpiration: true}, "OnlyEventsExpire: an event was delivered"},
+		"flags no redelivery": {faults{ClaimsRedeliveries: true}, "lacks Delivery.Redelivered"},
 		"replaces dots": {
 			faults{Escape: strings.NewReplacer(".", "_").Replace}, "SimilarNamesStayApart: ",
 		},

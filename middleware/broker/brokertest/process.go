@@ -94,8 +94,9 @@ func startProcess(h *harness) (out io.Reader, kill func()) {
 	return reader, func() { _ = child.Process.Kill() }
 }
 
-// killConsumer starts a consumer process, lets it hold messages for a while, and kills it. It returns what it has acked.
-func (h *harness) killConsumer(after time.Duration) (acked []string) {
+// killConsumer starts a consumer process, lets it hold messages for a while, and kills it. It returns the first
+// message that the process held, and the messages that it acked.
+func (h *harness) killConsumer(after time.Duration) (first string, acked []string) {
 	h.Helper()
 	out, kill := h.start(h)
 
@@ -108,7 +109,8 @@ func (h *harness) killConsumer(after time.Duration) (acked []string) {
 			line, err := lines.ReadString('\n')
 			if _, id, ok := strings.Cut(line, saysAcks); ok {
 				acked = append(acked, strings.TrimSpace(id))
-			} else if strings.Contains(line, saysHolds) {
+			} else if _, id, ok := strings.Cut(line, saysHolds); ok {
+				first = strings.TrimSpace(id)
 				holds <- true
 			}
 			if log.WriteString(line); err != nil {
@@ -136,5 +138,5 @@ func (h *harness) killConsumer(after time.Duration) (acked []string) {
 		h.Fatalf("the consumer process did not hold a message until it was killed:\n%s", log.String())
 	}
 
-	return acked
+	return first, acked
 }

@@ -18,6 +18,7 @@ type subscription struct {
 	subscriber message.Subscriber
 	messages   <-chan *message.Message
 	cancel     context.CancelFunc
+	flagged    []string // the UUIDs that drain got with Delivery.Redelivered
 }
 
 // valueKey is in the context of each Subscribe.
@@ -45,7 +46,7 @@ func (h *harness) subscribeOn(b broker.Broker, name string, c broker.SubscriberC
 	messages, err := subscriber.Subscribe(ctx, name)
 	h.must("subscribe", err)
 
-	return &subscription{h, subscriber, messages, cancel}
+	return &subscription{h, subscriber, messages, cancel, nil}
 }
 
 func (s *subscription) next(what string) *message.Message {
@@ -119,6 +120,9 @@ func (s *subscription) drain(what string, want ...*message.Message) (arrived []s
 				s.h.Fatalf("the subscription ended before %s", what)
 			}
 			arrived = append(arrived, msg.UUID)
+			if d, _ := broker.DeliveryOf(msg.Context()); d.Redelivered {
+				s.flagged = append(s.flagged, msg.UUID)
+			}
 			if missing[msg.UUID] {
 				over = time.After(s.h.config.timeout())
 				if delete(missing, msg.UUID); len(missing) == 0 {

@@ -11,6 +11,8 @@ type Plan struct {
 	// Started is called when every handler has its subscription, with a text about the queues. Defaults to nil: the
 	// router logs that text.
 	Started func(queues string)
+	// SimulatedCrashes turns the counting of crashes off, for a test that injects faults into each statement.
+	SimulatedCrashes bool
 }
 
 // Link is embedded in a router.Router.

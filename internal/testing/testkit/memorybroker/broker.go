@@ -62,7 +62,10 @@ func (b *Broker) ToQueues() broker.Publisher { return publisher{b, true} }
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: b.server.faults.ClaimsExpiration, DatabaseQueues: b.server.faults.Groups}
+	f := b.server.faults
+	return broker.Capabilities{
+		Expiration: f.ClaimsExpiration, Redeliveries: f.ClaimsRedeliveries, DatabaseQueues: f.Groups,
+	}
 }
 
 // Ready implements broker.Broker.

@@ -24,8 +24,8 @@ type Faults struct {
 	InventsUUIDs bool
 	// Groups makes a lane of each ordered group, and has no private queues, as Kafka. Transports may do that.
 	Groups bool
-	// ClaimsExpiration declares an ability that the server lacks.
-	ClaimsExpiration bool
+	// ClaimsExpiration and ClaimsRedeliveries declare abilities that the server lacks.
+	ClaimsExpiration, ClaimsRedeliveries bool
 
 	// AcksEarly acks a message at its delivery, and takes that back unless the consumer dies.
 	AcksEarly bool

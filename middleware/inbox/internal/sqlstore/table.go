@@ -16,6 +16,7 @@ const (
 	ProcessTable  = "sekali_processes"
 	HistoryTable  = "sekali_history"
 	InstanceTable = "sekali_instances"
+	CrashTable    = "sekali_crashes"
 )
 
 // Table holds the names of the store's tables, quoted, and what the live table
@@ -24,7 +25,7 @@ type Table struct {
 	// Schema and Name as given, not quoted. Schema is "" without one.
 	Schema, Name string
 	// These are quoted and qualified.
-	Claims, Consumers, Actions, Processes, History, Instances string
+	Claims, Consumers, Actions, Processes, History, Instances, Crashes string
 	// Fingerprint: the claims table has the column.
 	Fingerprint bool
 	// Content: it has the column content_print, too.
@@ -77,7 +78,7 @@ func (t Table) In(schema string, quote func(string) string) Table {
 	}
 	t.Schema = schema
 	t.Claims, t.Consumers, t.Actions, t.Processes = full(t.Name), full(ConsumerTable), full(ActionTable), full(ProcessTable)
-	t.History, t.Instances = full(HistoryTable), full(InstanceTable)
+	t.History, t.Instances, t.Crashes = full(HistoryTable), full(InstanceTable), full(CrashTable)
 	return t
 }
 

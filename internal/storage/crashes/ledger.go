@@ -1,0 +1,254 @@
+package crashes
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// writeTimeout limits one transaction. A suspect then runs without a mark.
+	writeTimeout = 10 * time.Second
+	// sweepEvery is how often old marks are deleted, and retryEvery how often a missing table or privilege is tried.
+	sweepEvery = time.Hour
+	retryEvery = time.Minute
+)
+
+// process begins the owner of each Ledger in this process. A mark with this prefix is no sign of a death.
+var process = rand.Text()
+
+// Ledger writes the marks of one router. Concurrent requests share a transaction.
+//
+// Its methods return no errors: without the database, a message runs uncounted, and its claim meets the outage.
+// Deletions are repeated until they succeed, so that no outage counts as a death.
+type Ledger struct {
+	store Store
+	log   *slog.Logger
+	owner string
+
+	lifetime context.Context
+	end      context.CancelFunc
+	workers  sync.WaitGroup
+	wake     chan struct{}
+
+	wary    atomic.Bool               // see Watch
+	metMark atomic.Pointer[time.Time] // when MarkFirst last found a mark
+
+	mu   sync.Mutex
+	next *round
+
+	// Only write uses these.
+	swept, refused time.Time
+	marked, warned bool
+}
+
+// round has the requests of one transaction, by subject.
+type round struct {
+	deletes map[string]bool // true for the marks of all owners
+	reads   map[string]bool
+	puts    map[string]put
+
+	done  chan struct{}
+	found map[string][]Mark // of other processes; nil after a failure
+}
+
+type put struct{ alone, onlyFirst bool }
+
+func newRound() *round {
+	return &round{
+		deletes: make(map[string]bool), reads: make(map[string]bool), puts: make(map[string]put),
+		done: make(chan struct{}),
+	}
+}
+
+// Open returns a Ledger that must be closed, or nil if the inbox's store keeps no marks. It sends no statement.
+func Open(box Linked, log *slog.Logger) *Ledger {
+	if box.crashStore() == nil {
+		return nil
+	}
+
+	l := &Ledger{
+		store: box.crashStore(), log: log, owner: process + rand.Text(),
+		wake: make(chan struct{}, 1), next: newRound(),
+	}
+	l.lifetime, l.end = context.WithCancel(context.Background())
+	l.workers.Go(l.run)
+
+	return l
+}
+
+// Close deletes the Ledger's marks, because its end is orderly. l may be nil.
+func (l *Ledger) Close(ctx context.Context) {
+	if l == nil {
+		return
+	}
+
+	l.end()
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		if l.workers.Wait(); l.marked {
+			l.write(ctx, true)
+		}
+	}()
+
+	select {
+	case <-closed:
+	case <-ctx.Done():
+	}
+}
+
+// MarkFirst marks the subjects that no other process has marked, and returns the marks of the remaining subjects.
+// The result is nil if none remains.
+func (l *Ledger) MarkFirst(ctx context.Context, subjects ...string) map[string][]Mark {
+	found := l.await(ctx, l.put(put{onlyFirst: true}, subjects...))
+	if !slices.ContainsFunc(subjects, func(subject string) bool { return found[subject] != nil }) {
+		return nil
+	}
+
+	l.metMark.Store(new(time.Now()))
+	return found
+}
+
+// Mark stores or renews a mark, and returns the subject's marks by other processes.
+func (l *Ledger) Mark(ctx context.Context, subject string, alone bool) (others []Mark, stored bool) {
+	found := l.await(ctx, l.put(put{alone: alone}, subject))
+	return found[subject], found != nil
+}
+
+func (l *Ledger) put(p put, subjects ...string) *round {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for _, subject := range subjects {
+		l.next.reads[subject], l.next.puts[subject] = true, p
+	}
+	return l.next
+}
+
+// Unmark deletes the Ledger's own marks of the subjects, with the next transaction or within RenewEvery.
+func (l *Ledger) Unmark(subjects ...string) { l.remove(false, subjects...) }
+
+// Clear is Unmark for the marks of all processes.
+func (l *Ledger) Clear(subject string) { l.remove(true, subject) }
+
+func (l *Ledger) remove(all bool, subjects ...string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for _, subject := range subjects {
+		l.next.deletes[subject] = all || l.next.deletes[subject]
+		delete(l.next.puts, subject) // its caller has stopped waiting
+	}
+}
+
+// Flush waits until the earlier deletions have been tried.
+func (l *Ledger) Flush(ctx context.Context) { l.await(ctx, l.put(put{})) }
+
+func (l *Ledger) await(ctx context.Context, r *round) map[string][]Mark {
+	select {
+	case l.wake <- struct{}{}:
+	default:
+	}
+
+	select {
+	case <-r.done:
+		return r.found
+	case <-ctx.Done():
+	case <-l.lifetime.Done():
+	}
+	return nil
+}
+
+func (l *Ledger) run() {
+	for {
+		select {
+		case <-l.wake:
+		case <-time.After(RenewEvery):
+		case <-l.lifetime.Done():
+			return
+		}
+		l.write(context.Background(), false) // a cancelled commit could succeed after Close
+	}
+}
+
+// write runs the next round.
+func (l *Ledger) write(ctx context.Context, leave bool) {
+	l.mu.Lock()
+	r := l.next
+	l.next = newRound()
+	l.mu.Unlock()
+
+	defer close(r.done)
+	if len(r.deletes)+len(r.reads) == 0 && !leave || time.Since(l.refused) < retryEvery {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	c := r.change(l.owner, leave)
+	c.Sweep, l.marked = time.Since(l.swept) > sweepEvery, true
+
+	if err := l.store.ChangeMarks(ctx, c); err != nil {
+		r.found, l.swept = nil, time.Time{}
+		l.failed(r, err)
+	} else if c.Sweep {
+		l.swept = time.Now()
+	}
+}
+
+// change returns the transaction of a round. Its subjects are sorted, so all processes lock rows in the same order.
+func (r *round) change(owner string, leave bool) Change {
+	c := Change{Owner: owner, Leave: leave, Read: slices.Sorted(maps.Keys(r.reads))}
+	for _, subject := range slices.Sorted(maps.Keys(r.deletes)) {
+		if r.deletes[subject] {
+			c.Clear = append(c.Clear, subject)
+		} else {
+			c.Unmark = append(c.Unmark, subject)
+		}
+	}
+
+	c.Put = func(found []Mark) (marks []Mark) {
+		r.found = make(map[string][]Mark)
+		for _, m := range found {
+			if !strings.HasPrefix(m.Owner, process) {
+				r.found[m.Subject] = append(r.found[m.Subject], m)
+			}
+		}
+
+		for _, subject := range c.Read {
+			if p, wanted := r.puts[subject]; wanted && !leave && (!p.onlyFirst || r.found[subject] == nil) {
+				marks = append(marks, Mark{Subject: subject, Owner: owner, Alone: p.alone})
+			}
+		}
+		return marks
+	}
+	return c
+}
+
+// failed passes the deletions of a round to the next one, unless the table cannot be used.
+func (l *Ledger) failed(r *round, err error) {
+	denied := errors.Is(err, ErrDenied)
+	if denied && !l.warned { // the inbox's Open has logged a missing table
+		l.warned = true
+		l.log.Warn("crashes are not counted, so a message that crashes the process can block its queue", "err", err)
+	}
+	if denied || errors.Is(err, ErrNoTable) {
+		l.refused = time.Now()
+		return
+	}
+
+	l.log.Debug("the marks that count crashes were not written", "err", err)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for subject, all := range r.deletes {
+		l.next.deletes[subject] = all || l.next.deletes[subject]
+	}
+}

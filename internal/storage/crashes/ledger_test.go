@@ -1,0 +1,86 @@
+package crashes_test
+
+import (
+	"context"
+	"log/slog"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/crashes"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+)
+
+func TestOnlyDeathsLeaveMarks(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		db, box := testinbox.New(t, database)
+		ctx, l := t.Context(), crashes.Open(box, slog.Default())
+		want := func(after string, rows int) {
+			t.Helper()
+			l.Flush(ctx)
+			if n := testkit.Count(t, db, "SELECT count(*) FROM sekali_crashes"); n != rows {
+				t.Errorf("%d marks after %s, want %d", n, after, rows)
+			}
+		}
+
+		old := "'2001-01-01'"
+		if database == "sqlite" {
+			old = "1"
+		}
+		testkit.Exec(t, db, "INSERT INTO sekali_crashes VALUES ('stale', 'dead', TRUE, "+old+")")
+		l.Mark(ctx, "0", true)
+		l.Mark(ctx, "1", false)
+		want("the sweep", 2)
+		testkit.Exec(t, db, "UPDATE sekali_crashes SET owner = 'dead'")
+
+		subjects := make([]string, 1000)
+		for i := range subjects {
+			subjects[i] = strconv.Itoa(i)
+		}
+		for range 2 {
+			found := l.MarkFirst(ctx, subjects...)
+			if len(found) != 2 || !found["0"][0].Alone || found["1"][0].Alone || found["0"][0].Age > time.Hour {
+				t.Fatalf("found %v", found)
+			}
+		}
+		want("MarkFirst", 1000)
+
+		testkit.Exec(t, db, "ALTER TABLE sekali_crashes RENAME COLUMN subject TO broken")
+		l.Unmark(subjects[:500]...)
+		l.Clear("1")
+		want("a failure", 1000)
+		testkit.Exec(t, db, "ALTER TABLE sekali_crashes RENAME COLUMN broken TO subject")
+		want("the repair", 501)
+
+		l.Close(ctx)
+		want("Close", 1)
+
+		testkit.Exec(t, db, "DROP TABLE sekali_crashes")
+		l = crashes.Open(box, slog.Default())
+		defer l.Close(ctx)
+		if l.Watch(ctx, "shop"); l.Wary() || l.MarkFirst(ctx, "0") != nil {
+			t.Error("there are suspects without the table")
+		}
+	})
+}
+
+type denying struct{}
+
+func (denying) ChangeMarks(context.Context, crashes.Change) error { return crashes.ErrDenied }
+
+func TestAMissingPrivilegeIsLoggedOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log testkit.Log
+		l := crashes.Open(crashes.LinkTo(denying{}), slog.New(slog.NewTextHandler(&log, nil)))
+		l.Watch(t.Context(), "shop")
+		time.Sleep(5 * time.Minute)
+		l.Close(t.Context())
+
+		if strings.Count(log.String(), "GRANT") != 1 {
+			t.Error(log.String())
+		}
+	})
+}

@@ -1,0 +1,82 @@
+// Package crashes counts the processes that died while they ran a message. A process stores a mark before it runs a
+// suspect, and deletes the mark afterwards, so each death leaves one. Package settle decides what the marks mean.
+package crashes
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"time"
+)
+
+const (
+	// RenewEvery is how often a process renews a mark, to show that it is alive.
+	RenewEvery = 3 * time.Second
+	// SilentAfter is the age at which a renewable mark shows that its process has died.
+	SilentAfter = 5 * time.Second
+	// Keep is the age at which a mark is deleted.
+	Keep = 7 * 24 * time.Hour
+)
+
+// Mark is one row: a process runs a subject, or has died while it did.
+type Mark struct {
+	// Subject is a result of the func Subject.
+	Subject string
+	// Owner names the Ledger that stored the mark.
+	Owner string
+	// Alone reports that the process ran no other message.
+	Alone bool
+	// Age since the last renewal, by the database's clock. It is ignored as input.
+	Age time.Duration
+}
+
+// Subject returns the stored name of a message or a service. It is a hash, so the table has no personal data.
+func Subject(body []byte, names ...string) string {
+	h := sha256.New()
+	for _, name := range names {
+		fmt.Fprintf(h, "%d:%s", len(name), name)
+	}
+	h.Write(body)
+
+	return hex.EncodeToString(h.Sum(nil)[:16])
+}
+
+// Change is one transaction. Its steps run in the order of the fields.
+type Change struct {
+	// Owner names the Ledger.
+	Owner string
+	// Sweep looks for the table, and deletes the marks that are older than Keep.
+	Sweep bool
+	// Leave deletes all marks of the Owner.
+	Leave bool
+	// Clear lists the subjects that lose all marks, and Unmark the subjects that lose the Owner's mark.
+	Clear, Unmark []string
+	// Read lists the subjects whose marks Put gets.
+	Read []string
+	// Put returns the marks to store or renew.
+	Put func(found []Mark) []Mark
+}
+
+// Store is a store of an inbox that keeps marks.
+type Store interface {
+	ChangeMarks(ctx context.Context, c Change) error
+}
+
+// Errors of a Store that last until an operator acts.
+var (
+	ErrNoTable = errors.New("the table sekali_crashes is missing")
+	ErrDenied  = errors.New("GRANT SELECT, INSERT, UPDATE, DELETE on sekali_crashes")
+)
+
+// Link is embedded in an inbox.Inbox, which it gives no exported name.
+type Link struct{ store Store }
+
+// LinkTo returns the Link of a store, which may be nil.
+func LinkTo(store Store) Link { return Link{store} }
+
+func (l Link) crashStore() Store { return l.store }
+
+// Linked is an *inbox.Inbox.
+type Linked interface{ crashStore() Store }

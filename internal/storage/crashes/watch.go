@@ -1,0 +1,76 @@
+package crashes
+
+import (
+	"context"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+)
+
+const (
+	// waryAfterDeath must exceed the broker's ack deadline. Google Pub/Sub allows 10 minutes.
+	waryAfterDeath = 15 * time.Minute
+	// waryAfterStart lets the redeliveries arrive after a longer downtime.
+	waryAfterStart = time.Minute
+	// waryAfterMark covers the copies of a marked message, which no broker flags: a crash makes a relay send again.
+	waryAfterMark = time.Minute
+	// soleRenewEvery replaces RenewEvery while a service has one instance.
+	soleRenewEvery = 10 * time.Second
+)
+
+// Wary reports that an instance may have died recently, so every message is a suspect.
+func (l *Ledger) Wary() bool {
+	met := l.metMark.Load()
+	return l.wary.Load() || met != nil && time.Since(*met) < waryAfterMark
+}
+
+// Watch is for a broker that does not flag redeliveries. Until Close, it keeps a mark on the service itself, and reads
+// the marks of the other instances. It returns after the first reading.
+func (l *Ledger) Watch(ctx context.Context, service string) {
+	subject := Subject(nil, service)
+	var since time.Time // of the first reading
+
+	look := func(ctx context.Context) (wait time.Duration) {
+		began := time.Now()
+		others, stored := l.Mark(ctx, subject, false)
+		if !stored {
+			return RenewEvery
+		}
+		if since.IsZero() {
+			since = time.Now()
+		}
+
+		wary, expired := judgeInstances(others, began.Sub(since))
+		if l.wary.Store(wary); expired {
+			l.Clear(subject) // running instances store their marks again
+			l.Mark(ctx, subject, false)
+		}
+		if len(others) == 0 {
+			return soleRenewEvery
+		}
+		return RenewEvery
+	}
+
+	wait := look(ctx)
+	l.workers.Go(func() {
+		for backoff.Sleep(l.lifetime, wait) == nil {
+			wait = look(l.lifetime)
+		}
+	})
+}
+
+// judgeInstances reads the marks of a service's other instances. A restart can be quicker than SilentAfter, so an
+// instance counts as alive only if it has renewed its mark while this process watched. expired reports that instances
+// have died, but that all their messages must have come again.
+func judgeInstances(others []Mark, watched time.Duration) (wary, expired bool) {
+	for _, m := range others {
+		switch {
+		case m.Age < min(watched, SilentAfter):
+		case m.Age < waryAfterDeath || watched < waryAfterStart:
+			return true, false
+		default:
+			expired = true
+		}
+	}
+	return false, expired
+}
