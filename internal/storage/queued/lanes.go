@@ -2,16 +2,18 @@ package queued
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // fronts continues a SELECT of the front rows of all lanes.
-func (u Queue) fronts() string { return u.rows() + " AND behind = 0 AND lane > '' ORDER BY lane" }
+func (u Queue) fronts() string { return u.rows(byLane) + " AND behind = 0 AND lane > '' ORDER BY lane" }
 
 // front selects the ID of one front row of a lane.
 func (u Queue) front(lane LaneID) string {
-	return "SELECT id" + u.rows() + " AND behind = 0 AND lane = '" + string(lane) + "' LIMIT 1"
+	return "SELECT id" + u.rows(byLane) + " AND behind = 0 AND lane = '" + string(lane) + "' LIMIT 1"
 }
 
 // HasNoLanes takes one round trip. It is false after an error.
@@ -63,13 +65,13 @@ func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) bool {
 
 // advance gives a lane a front row, unless it has one or is empty.
 func (u Queue) advance(q *sqldb.Tx, lane LaneID) {
-	// The range keeps PostgreSQL from walking the primary key through the rows of all lanes.
-	next := "SELECT id" + u.rows() + " AND behind = 1 AND lane BETWEEN ? AND ? ORDER BY lane, id LIMIT 1"
-	if u.db.MySQL() || u.db.Dialect == sqldb.SQLite {
-		next = "SELECT id" + u.rows() + " AND behind = 1 AND lane = ? ORDER BY id LIMIT 1"
+	oldest := "lane = '%s' ORDER BY id"
+	if u.db.Dialect == sqldb.Postgres { // the range keeps it from walking the primary key through the rows of all lanes
+		oldest = "lane BETWEEN '%[1]s' AND '%[1]s' ORDER BY lane, id"
 	}
+	next := "SELECT id" + u.rows(byLane) + " AND behind = 1 AND " + fmt.Sprintf(oldest, lane) + " LIMIT 1"
 
-	for id := int64(0); q.One([]any{&id}, next, lane, lane) && !u.lockFront(q, lane); {
+	for id := int64(0); q.One([]any{&id}, next) && !u.lockFront(q, lane); {
 		if q.Affected("UPDATE "+Table+" SET behind = 0, due_at = now() WHERE id = ? AND behind = 1", id) == 1 {
 			return
 		}
@@ -91,6 +93,8 @@ func Repair(db *sqldb.DB, q *sqldb.Tx) {
 	}, "SELECT broker, topic, lane FROM "+Table+" GROUP BY broker, topic, lane HAVING min(behind) = 1")
 
 	for _, o := range all {
-		o.queue.advance(q, o.lane)
+		if !strings.ContainsAny(o.queue.broker+o.queue.topic+string(o.lane), `'\?`) { // unless written by hand
+			o.queue.advance(q, o.lane)
+		}
 	}
 }

@@ -32,7 +32,7 @@ type Demand struct {
 
 // Take leases the rows that have been due for longest.
 func (h Holder) Take(ctx context.Context, d Demand) (rows []Row, err error) {
-	due := h.rows() + " AND due_at <= now() AND id NOT IN ?"
+	due := h.rows(byDue) + " AND due_at <= now() AND id NOT IN ?"
 	if d.ReplayedOnly {
 		due += " AND instr(metadata, '" + wire.HeaderReplay + "=') > 0"
 	}

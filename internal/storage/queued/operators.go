@@ -97,7 +97,7 @@ func (u Queue) MoveToOutbox(q *sqldb.Tx) {
 		var id int64
 		scan(&id)
 		ids = append(ids, id)
-	}, "SELECT id"+u.rows()+" ORDER BY behind, id FOR UPDATE")
+	}, "SELECT id"+u.rows(byLane)+" ORDER BY behind, id FOR UPDATE")
 
 	for some := range slices.Chunk(ids, 1000) {
 		q.Exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+" FROM "+Table+" WHERE id IN ? ORDER BY behind, id", some)

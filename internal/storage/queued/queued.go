@@ -58,16 +58,27 @@ func NewQueue(db *sqldb.DB, broker, name string) Queue {
 	return Queue{db, url.QueryEscape(broker), url.QueryEscape(name)}
 }
 
-// rows continues a SELECT, and ends inside its condition.
-func (u Queue) rows() string {
-	return fmt.Sprintf(" FROM %s%s WHERE topic = '%s' AND broker = '%s'", u.db.Schema, Table, u.topic, u.broker)
+// The indexes of the table.
+const (
+	byDue  = "sekali_queued_due"
+	byLane = "sekali_queued_lane"
+)
+
+// rows continues a SELECT, and ends inside its condition. Without a hint, MySQL walks the primary key for an ORDER BY.
+func (u Queue) rows(index string) string {
+	table := u.db.Schema + Table
+	if u.db.MySQL() {
+		table += " FORCE INDEX (" + index + ")"
+	}
+
+	return fmt.Sprintf(" FROM %s WHERE topic = '%s' AND broker = '%s'", table, u.topic, u.broker)
 }
 
 // NoneDue returns the condition that no row of the queues can be taken.
 func NoneDue(queues []Queue) string {
 	parts := make([]string, len(queues))
 	for i, u := range queues { // ORDER BY makes the database use the index
-		parts[i] = "(SELECT id" + u.rows() + " AND due_at <= now() ORDER BY due_at LIMIT 1) IS NULL"
+		parts[i] = "(SELECT id" + u.rows(byDue) + " AND due_at <= now() ORDER BY due_at LIMIT 1) IS NULL"
 	}
 
 	return strings.Join(parts, " AND ")
@@ -76,7 +87,7 @@ func NoneDue(queues []Queue) string {
 // Ready counts the rows that are due, or that a process holds.
 func (u Queue) Ready(ctx context.Context) (n int, err error) {
 	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&n}, "SELECT count(*)"+u.rows()+" AND due_at <= ? AND (due_at <= now() OR holder <> '')", Lease)
+		q.One([]any{&n}, "SELECT count(*)"+u.rows(byDue)+" AND due_at <= ? AND (due_at <= now() OR holder <> '')", Lease)
 	})
 
 	return n, err
