@@ -448,7 +448,8 @@ func TestEachBodyTypeIsHandledOrSurvivesWholeOnActiveMQ6(t *testing.T) {
 
 	ids := s.java.SendAll("queue://"+queue, unreadable)
 	s.java.SendAll("queue://"+queue, []jms.Message{
-		text("ä"), {Kind: jms.Bytes, Body: []byte(`{"item": "ä"}`)}, {Kind: jms.Map, Body: map[string]any{"item": jms.Char('ä')}},
+		text("ä"), {Kind: jms.Bytes, Body: []byte(`{"item": "ä"}`)},
+		{Kind: jms.Map, Body: map[string]any{"item": jms.Char('ä')}},
 	})
 	s.waitFor("effects WHERE item = 'ä'", 3)
 	stop()
