@@ -67,7 +67,7 @@ func cellsOf(h health.Health, q queues.Queue) []any {
 	waiting, retrying, dead := "?", "?", "?"
 	if q.Broker != nil {
 		waiting = strconv.Itoa(q.Broker.Waiting)
-	} else if q.Backlog.Current {
+	} else if q.Backlog.Current && !h.Lacks(system.TheBroker, "") { // the sample may precede the outage
 		waiting = strconv.FormatInt(q.Backlog.Waiting, 10)
 	}
 	if q.Retries.Known || q.Retries.Count > 0 {

@@ -1,0 +1,20 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+func TestStatusShowsNoSampledBacklogOfAnUnreachableBroker(t *testing.T) {
+	var q queues.Queue
+	q.Backlog.Current, q.Backlog.Waiting = true, 7
+
+	for want, h := range map[string]health.Health{"7": {}, "?": {Unknown: []system.Unknown{{Kind: system.TheBroker}}}} {
+		if got := cellsOf(h, q)[2]; got != want {
+			t.Errorf("WAITING is %v, want %s", got, want)
+		}
+	}
+}
