@@ -28,7 +28,8 @@ type Delayer interface {
 	// Delays returns the delays that a queue has, in rising order. wanted is the user's setting; if it is nil, the
 	// transport chooses. No delays turn delayed retry off. Sekali makes a longer wait of several delays.
 	Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error)
-	// Delay is ToQueues for one message that must not arrive before d is over. d is one of the Delays.
+	// Delay is ToQueues for one message that must not arrive before d is over. d is one of the Delays. If the
+	// message has a Delivery.Lane, the later messages of that lane must wait for it.
 	Delay(ctx context.Context, queue string, msg *message.Message, d time.Duration) error
 }
 

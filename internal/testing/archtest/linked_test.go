@@ -63,6 +63,7 @@ var linked = map[string][]string{
 	"middleware/broker":            watermill,
 	"middleware/endpoint":          {"github.com/cenkalti/backoff/v5"},
 	"middleware/broker/brokertest": watermill,
+	"middleware/broker/sqlqueue":   and(watermill, "github.com/cenkalti/backoff/v5"),
 	"middleware/calls":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"middleware/order":             and(watermill, "github.com/cenkalti/backoff/v5"),
 	"middleware/sekalitest":        and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),

@@ -32,7 +32,7 @@ var messagePath = [][]string{
 
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
-	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck"},
+	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
 	{"internal/storage/queued"},
 	in("internal/storage", "format/numbering", "recovery"),
 
@@ -42,7 +42,7 @@ var messagePath = [][]string{
 	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "selector", "stomp"),
 	in("internal/transport", "amqpraw", "jmsmeta", "redial"),
 	{"internal/transport/tablequeue"},
-	{"internal/transport/unread", "middleware/broker/sqlqueue", "middleware/broker/brokertest"},
+	{"internal/transport/unread", "middleware/broker/sqlqueue"},
 
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},

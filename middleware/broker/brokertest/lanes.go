@@ -1,12 +1,12 @@
 package brokertest
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -52,14 +52,16 @@ func groupsKeepTheirOrder(h *harness) {
 }
 
 func groupWaitsBehindItsRetry(h *harness) {
-	table, ok := h.broker.(*tablequeue.Broker)
+	delayer, ok := h.broker.(broker.Delayer)
 	if !ok {
-		h.Skip("the transport is no result of sqlqueue.Open")
+		h.Skip("the transport is no broker.Delayer")
 	}
 	sub, events := h.subscribe(broker.SubscriberConfig{Concurrency: 8}), grouped("a", 4)
 
 	first := firstOfLane(h, sub, events[0])
-	h.must("delay", table.Delay(h.Context(), h.queue, first, time.Millisecond))
+	delays, err := delayer.Delays(h.Context(), h.queue, []time.Duration{time.Millisecond})
+	h.must("delays", err)
+	h.must("delay", delayer.Delay(h.Context(), h.queue, first, cmp.Or(delays...)))
 	first.Ack()
 	retry := sub.expect(first.UUID, "the retry")
 

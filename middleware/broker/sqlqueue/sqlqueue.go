@@ -1,6 +1,6 @@
 // Package sqlqueue keeps a service's retries, redrives and uncollected dead letters in its database, in the table
 // sekali_queued. A consumer then needs only the right to read its topic, and no limit of the broker applies to Sekali's
-// headers.
+// headers. The package is for teams that keep their router or loop.
 //
 // Package service does this by itself for a transport with [broker.Capabilities.DatabaseQueues]. With package router,
 // wrap the transport:
