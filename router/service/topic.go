@@ -41,7 +41,7 @@ type Topic[T any] struct {
 	// keep it when Name changes. Defaults to Name.
 	Stream string
 	// Metadata has headers and AMQP properties for all published messages, such as rabbit.MetadataType. A TTL in
-	// rabbit.MetadataExpiration starts when the relay sends. Only RabbitMQ and ActiveMQ have one: on other brokers the
+	// rabbit.MetadataExpiration starts when the relay sends. Only RabbitMQ and JMS brokers have one: on others the
 	// message is set aside, so send a deadline that the handler checks. Defaults to none.
 	Metadata map[string]string
 	// ConsumerDeclares leaves the topic's queue or exchange to its consumer, such as a Spring or Celery application.
