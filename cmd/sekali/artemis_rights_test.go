@@ -159,7 +159,7 @@ func TestStatusShowsADeletedQueueOfArtemis(t *testing.T) {
 		testkit.Must(t, s.start(topic))
 
 		testkit.ManageArtemis(t, s.admin, "broker", "destroyQueue", "stock."+topic, true)
-		s.log.Line(t, "a queue was deleted", "sekali reconcile")
+		s.log.Line(t, "queue was deleted", "sekali reconcile")
 		s.awaitRed("was deleted", "sekali reconcile")
 		if noDeclare {
 			s.log.Line(t, "create it on the broker")

@@ -2,9 +2,7 @@ package artemis
 
 import (
 	"bytes"
-	"compress/zlib"
 	"encoding/json"
-	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -21,7 +19,7 @@ const encodedType = "message/x-amqp-1.0"
 
 // payloadOf returns a MapMessage as a JSON object, and a StreamMessage as a JSON array. An ObjectMessage stays in
 // Java's serialized form.
-func payloadOf(m *amqpraw.Message, maxSize int) (payload []byte, isText, ok bool) {
+func payloadOf(m *amqpraw.Message) (payload []byte, isText, ok bool) {
 	if m.Partial {
 		return nil, false, false
 	}
@@ -34,9 +32,8 @@ func payloadOf(m *amqpraw.Message, maxSize int) (payload []byte, isText, ok bool
 	switch body := body.(type) {
 	case nil:
 		payload = bytes.Join(m.Data, nil)
-		if compressed, _ := m.ApplicationProperties["_AMQ_LARGE_COMPRESSED"].(bool); compressed {
-			payload, ok = inflate(payload, maxSize)
-			return payload, false, ok
+		if size, ok := inflatedSize(m); ok {
+			payload = payload[:min(size, len(payload))]
 		}
 		return payload, false, true
 	case []byte:
@@ -50,15 +47,24 @@ func payloadOf(m *amqpraw.Message, maxSize int) (payload []byte, isText, ok bool
 	return payload, true, err == nil
 }
 
-// inflate undoes compressLargeMessage of a Core client, unless the broker has done so.
-func inflate(body []byte, maxSize int) (plain []byte, ok bool) {
-	r, err := zlib.NewReader(bytes.NewReader(body))
-	if err != nil {
-		return body, true
-	}
-	plain, err = io.ReadAll(io.LimitReader(r, int64(maxSize)+1))
+// inflatedSize returns the true size of a BytesMessage that a Core client has compressed. The broker inflates its body
+// for AMQP, but then cuts or pads it to the compressed size.
+func inflatedSize(m *amqpraw.Message) (size int, ok bool) {
+	const bytesMessage = int8(3)
 
-	return plain, err == nil && len(plain) <= maxSize
+	compressed, _ := m.ApplicationProperties["_AMQ_LARGE_COMPRESSED"].(bool)
+	if !compressed || m.Annotations["x-opt-jms-msg-type"] != bytesMessage {
+		return 0, false
+	}
+	size, err := strconv.Atoi(propertyText(m.ApplicationProperties["_AMQ_LARGE_SIZE"]))
+
+	return size, err == nil && size >= 0
+}
+
+// truncated reports whether the broker has sent only a part of the body.
+func truncated(m *amqpraw.Message) bool {
+	size, ok := inflatedSize(m)
+	return ok && len(m.GetData()) < size
 }
 
 // forJSON changes a decoded value, so that its JSON is the same as on ActiveMQ.

@@ -32,8 +32,7 @@ type Config struct {
 	TLS *tls.Config
 	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
 	Timeout time.Duration
-	// MaxMessageSize limits the body of an event in bytes, and how far an incoming body is decompressed. Defaults to
-	// 32 MiB.
+	// MaxMessageSize limits the body of an event in bytes. Defaults to 32 MiB.
 	MaxMessageSize int
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger

@@ -16,7 +16,7 @@ import (
 )
 
 // incoming returns a message as a handler sees it.
-func incoming(m *amqpraw.Message, maxSize int) *message.Message {
+func incoming(m *amqpraw.Message) *message.Message {
 	metadata := make(message.Metadata, len(m.ApplicationProperties)+6)
 	for name, value := range m.ApplicationProperties {
 		if value != nil && (!isInternal(name) || name == "_AMQ_DUPL_ID") { // the producer's ID can be a key
@@ -37,7 +37,7 @@ func incoming(m *amqpraw.Message, maxSize int) *message.Message {
 		jmsmeta.Unpack(packed, metadata)
 	}
 
-	payload, isText, ok := payloadOf(m, maxSize)
+	payload, isText, ok := payloadOf(m)
 	if !ok {
 		payload, metadata[jmsmeta.ContentType] = m.Encoded, encodedType
 	} else if isText && metadata[jmsmeta.ContentType] == "" {

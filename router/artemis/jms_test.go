@@ -143,3 +143,26 @@ func TestAnOpenWireMessageKeepsItsProducersID(t *testing.T) {
 		t.Errorf("its UUID is %s", got.UUID)
 	}
 }
+
+func TestABodyThatTheBrokerTruncatesStaysInItsQueue(t *testing.T) {
+	t.Parallel()
+	address, queue, log := testkit.ArtemisURL(t), testkit.Name(t), new(testkit.Log)
+	b := connect(t, address, artemis.Config{Logger: log.Logger()})
+	next := subscribe(t, b, queue, broker.SubscriberConfig{})
+	session, _ := foreign(t, address)
+	sender, err := session.NewSender(t.Context(), queue, nil)
+	testkit.Must(t, err)
+
+	for _, body := range []string{"wh", "whole\x00"} { // as the broker converts a compressed BytesMessage
+		testkit.Must(t, sender.Send(t.Context(), &amqp.Message{
+			Data: [][]byte{[]byte(body)}, Annotations: amqp.Annotations{"x-opt-jms-msg-type": int8(3)},
+			ApplicationProperties: map[string]any{"_AMQ_LARGE_COMPRESSED": true, "_AMQ_LARGE_SIZE": int64(5)},
+		}, nil))
+	}
+
+	if got := next().Payload; string(got) != "whole" {
+		t.Errorf("the handler got %q", got)
+	}
+	waitForCount(t, b, queue, 1)
+	log.Line(t, "compressLargeMessage")
+}

@@ -105,7 +105,12 @@ func foreign(t *testing.T, address string) (session *amqp.Session, crash func())
 	session, err = conn.NewSession(t.Context(), nil)
 	testkit.Must(t, err)
 
-	return session, func() { socket.Close() }
+	return session, func() { failConnection(t, address, socket) }
+}
+
+// failConnection ends a connection so that its deliveries count. After a closed socket, they do so only sometimes.
+func failConnection(t *testing.T, address string, socket net.Conn) {
+	testkit.ManageArtemis(t, address, "broker", "closeConnectionsForAddress", socket.LocalAddr().String())
 }
 
 // serve runs handle for each connection to the address that it returns.

@@ -2,12 +2,14 @@ package artemis
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/Azure/go-amqp"
 
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -18,7 +20,7 @@ import (
 // message with it.
 const suspectAfter = 2
 
-// session is one connection of a subscription. It only ever accepts messages. Closing its link returns the other
+// session is one connection of a subscription. It never rejects a message. Closing its link returns the unsettled
 // messages in their order, and counts no delivery attempt.
 type session struct {
 	*subscription
@@ -32,7 +34,8 @@ type session struct {
 	pending  sync.WaitGroup // messages in the feed
 	accepted atomic.Uint32
 	retiring atomic.Bool // it takes no more messages
-	unpin    sync.Once
+
+	unpin, recheck sync.Once // each ends the session after a while
 }
 
 func (s *subscription) open(ctx context.Context) (*session, error) {
@@ -55,6 +58,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 func (n *session) run() error {
 	defer n.conn.Close()
 
+	history.SetLeftover(&n.broker.leftovers, n.name, nil)
 	n.stopping, n.stop = context.WithCancel(n.feed.Stopping)
 	err := n.receive()
 	n.stop()
@@ -81,6 +85,11 @@ func (n *session) receive() error {
 		}
 
 		m := amqpraw.Decode(received)
+		if truncated(m) {
+			n.passOver(received, m)
+			continue
+		}
+
 		suspect := m.Header.DeliveryCount >= suspectAfter && n.topic != ""
 		if suspect && prefetches {
 			n.retire()
@@ -91,6 +100,21 @@ func (n *session) receive() error {
 			n.grant(n.prefetch - 1)
 		}
 		n.push(received, m, suspect)
+	}
+}
+
+// passOver leaves a truncated message in its queue. Without a dead letter address, the broker would drop a rejected
+// message. The next session shows whether it is still there.
+func (n *session) passOver(received *amqp.Message, m *amqpraw.Message) {
+	const why = "Artemis truncates a compressed BytesMessage for AMQP, so it stays in its queue: take it out with a " +
+		"Core client, and turn its producer's compressLargeMessage off"
+
+	n.broker.config.Logger.Error(why, "queue", n.name, "jms_message_id", idText(m.Properties.MessageID))
+	history.SetLeftover(&n.broker.leftovers, n.name, errors.New(why))
+	n.recheck.Do(func() { time.AfterFunc(5*time.Minute, n.stop) })
+
+	if n.receiver.ModifyMessage(n.conn.ended, received, &amqp.ModifyMessageOptions{UndeliverableHere: true}) == nil {
+		n.grant(1)
 	}
 }
 
@@ -110,14 +134,14 @@ func (n *session) grant(credit uint32) {
 }
 
 func (n *session) push(received *amqp.Message, m *amqpraw.Message, suspect bool) {
-	msg := incoming(m, n.broker.config.MaxMessageSize)
+	msg := incoming(m)
 	if n.diedIn != "" {
 		noteDeath(m, n.source, msg.Metadata)
 	}
 
 	d := broker.Delivery{
 		Broker: n.broker.name, Queue: n.name, Route: n.topic, Stopping: n.stopping,
-		Redelivered: m.Header.DeliveryCount > 0 || n.inDoubt > 0,
+		Redelivered: m.Header.DeliveryCount > 0 || n.inDoubt > 0, // the broker does not count every lost connection
 	}
 	n.inDoubt -= min(1, n.inDoubt)
 	group := m.Properties.GroupID

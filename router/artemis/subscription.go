@@ -17,12 +17,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-const (
-	// lookAgain is the pause between two looks for a dead letter queue that the broker has not created yet.
-	lookAgain = 15 * time.Second
-	// lossShows is how long status reports a queue that was deleted, and is read again.
-	lossShows = 15 * time.Minute
-)
+// lookAgain is the pause between two looks for a dead letter queue that the broker has not created yet.
+const lookAgain = 15 * time.Second
 
 // subscription reads one queue, through one session after the other.
 type subscription struct {
@@ -35,8 +31,6 @@ type subscription struct {
 	prefetch, creditStep uint32
 	// inDoubt is the number of next messages that may have been delivered before. A broker that is killed forgets that.
 	inDoubt uint32
-	// lossEnds takes the report of a deleted queue back.
-	lossEnds *time.Timer
 }
 
 // subscribe is a pump.Source.
@@ -145,16 +139,7 @@ func (s *subscription) pause(err error, waits *backoff.Backoff) {
 
 // reportLoss tells operators that the queue of a topic was deleted.
 func (s *subscription) reportLoss() {
-	const fix = `its messages may be lost: find them with "sekali reconcile"`
-	if s.topic == "" {
-		return
+	if s.topic != "" {
+		history.ReportDeleted(&s.broker.leftovers, s.broker.config.Logger, s.name)
 	}
-
-	if s.lossEnds != nil {
-		s.lossEnds.Stop()
-	}
-	reports, queue := &s.broker.leftovers, s.name
-	history.SetLeftover(reports, queue, fmt.Errorf("the Artemis queue %q was deleted, and %s", queue, fix))
-	s.lossEnds = time.AfterFunc(lossShows, func() { history.SetLeftover(reports, queue, nil) })
-	s.broker.config.Logger.Error("a queue was deleted, and "+fix, "queue", queue)
 }

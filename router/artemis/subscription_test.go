@@ -36,7 +36,11 @@ func proxy(t *testing.T, address string, silent *atomic.Bool) string {
 
 		for buffer := make([]byte, 64<<10); ; {
 			n, err := server.Read(buffer)
-			if err != nil || bytes.Contains(buffer[:n], []byte("poison")) {
+			if err != nil {
+				return
+			}
+			if bytes.Contains(buffer[:n], []byte("poison")) {
+				failConnection(t, address, server)
 				return
 			}
 			if !silent.Load() {
