@@ -5,15 +5,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
-	"sync"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -38,9 +35,7 @@ type Broker struct {
 	close          context.CancelFunc
 	topics, queues *link
 	node           atomic.Int64 // the one that answered last
-
-	mu     sync.Mutex
-	faults map[*fault]string
+	faults         *redial.Faults
 }
 
 // New checks the URL and the configuration. It does not connect yet.
@@ -51,7 +46,7 @@ func New(url string, c Config) (*Broker, error) {
 		return nil, fmt.Errorf("new ActiveMQ broker: %w", err)
 	}
 
-	b := &Broker{location: l, config: c, faults: make(map[*fault]string)}
+	b := &Broker{location: l, config: c, faults: &redial.Faults{Product: "ActiveMQ", Logger: c.Logger}}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.topics, b.queues = newLink(b, "publishing events"), newLink(b, "publishing to queues")
 	b.unreadLink = unread.LinkBroker(unreadProbe{b})
@@ -82,7 +77,7 @@ func (b *Broker) ToQueues() broker.Publisher { return publisher{b, b.queues} }
 
 // Connect implements broker.Connector, with the connection for events.
 func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
-	c, err := b.topics.get(ctx)
+	c, err := b.topics.Get(ctx)
 	if err == nil {
 		err = context.Cause(c.Ended())
 		return err != nil, err
@@ -113,20 +108,14 @@ func (b *Broker) Ready() error {
 		return fmt.Errorf("the connection to ActiveMQ is %w", broker.ErrClosed)
 	}
 
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if len(b.faults) == 0 {
-		return nil
-	}
-
-	return errors.New(strings.Join(slices.Sorted(maps.Values(b.faults)), "\n"))
+	return b.faults.Err()
 }
 
 // Close implements broker.Broker.
 func (b *Broker) Close() error {
 	b.close()
-	b.topics.wait()
-	b.queues.wait()
+	b.topics.Wait()
+	b.queues.Wait()
 
 	return nil
 }
@@ -146,37 +135,4 @@ func (b *Broker) dial(ctx context.Context) (*stomp.Conn, error) {
 	}
 
 	return nil, errors.Join(errs...)
-}
-
-// fault is the state of one connection. It logs changes, and tells Ready.
-type fault struct {
-	broker *Broker
-	what   string
-	minor  bool // Ready is not told
-	last   string
-}
-
-func (f *fault) set(err error) {
-	if text := fmt.Sprintf("ActiveMQ, %s: %v", f.what, err); text != f.last {
-		f.broker.config.Logger.Warn("the connection to ActiveMQ does not work, and is made again", "for", f.what, "err", err)
-		f.tell(text)
-	}
-}
-
-func (f *fault) recovered() {
-	if f.last != "" {
-		f.broker.config.Logger.Info("connected to ActiveMQ again", "for", f.what)
-		f.tell("")
-	}
-}
-
-// tell replaces the fault. An empty text removes it.
-func (f *fault) tell(text string) {
-	f.broker.mu.Lock()
-	defer f.broker.mu.Unlock()
-	if f.last = text; text == "" || f.minor {
-		delete(f.broker.faults, f)
-	} else {
-		f.broker.faults[f] = text
-	}
 }

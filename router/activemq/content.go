@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
 
@@ -81,7 +82,7 @@ func (n *session) browseFor(id string) (found stomp.Frame, err error) {
 		}
 
 		frames := make(chan stomp.Frame, 1)
-		h := stomp.Header{"selector": "JMSMessageID = " + quote(id), "transformation": transformation}
+		h := stomp.Header{"selector": "JMSMessageID = " + jmsmeta.Quote(id), "transformation": transformation}
 		err = n.broker.browse(n.stopping, n.side, n.queue, h, func(f stomp.Frame) {
 			if len(frames) == 0 {
 				frames <- f
@@ -125,11 +126,11 @@ func (n *session) giveBack(f stomp.Frame, why error) {
 
 	log(n.queue)
 	wait := time.Second // for more of them
-	if literal := quote(id); n.canPassOver(literal) {
+	if literal := jmsmeta.Quote(id); n.canPassOver(literal) {
 		n.passedOver = append(n.passedOver, literal)
 	} else {
 		wait = time.Minute
-		n.overflow.tell(fmt.Sprintf("ActiveMQ queue %q has too many messages that STOMP cannot carry, "+
+		n.overflow.Tell(fmt.Sprintf("ActiveMQ queue %q has too many messages that STOMP cannot carry, "+
 			"and they block it: take them out with a JMS client", n.queue))
 	}
 	n.renew(wait)

@@ -21,7 +21,7 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 		return broker.Count{}, err
 	}
 
-	c, err := b.topics.get(ctx)
+	c, err := b.topics.Get(ctx)
 	if err != nil {
 		return broker.Count{}, err
 	}

@@ -30,7 +30,7 @@ func (n *session) watchQueue() {
 // countQueues returns 1 if the queue exists. It leaves the session's connection alone, because a broker without XStream
 // ends the connection that asks.
 func (n *session) countQueues() (int, error) {
-	c, err := n.broker.topics.get(n.stopping)
+	c, err := n.broker.topics.Get(n.stopping)
 	if err != nil {
 		return 0, err
 	}

@@ -3,7 +3,6 @@ package activemq
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -13,25 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
-)
-
-// These names are in queued messages and stored letters, so they must not change.
-const (
-	// headerUUID carries the UUID, because ActiveMQ gives each message an ID of its own.
-	headerUUID = "_watermill_message_uuid"
-	// headerGroup names the message group.
-	headerGroup = "JMSXGroupID"
-	// headerPacked and a number hold the metadata that cannot be a property: one URL query, in parts.
-	headerPacked = "sekali_packed_"
-	// metadataID is the JMSMessageID of a message that Sekali did not send.
-	metadataID = "JMSMessageID"
-	// metadataText marks a TextMessage or MapMessage without a content type, so that its copies are text, too.
-	metadataText = "sekali_jms_text"
-
-	metadataContentType = "amqp-content-type"
-	metadataPriority    = "amqp-priority"
-	metadataReplyTo     = "amqp-reply-to"
 )
 
 // maxProperties stays below the 1,000 headers at which ActiveMQ closes the connection.
@@ -39,12 +21,12 @@ const maxProperties = 800
 
 // fields maps metadata to the headers of STOMP that have its meaning. The names are the same on all brokers.
 var fields = map[string]string{
-	"amqp-type": "type", metadataContentType: "content-type", "amqp-correlation-id": "correlation-id",
-	metadataReplyTo: "reply-to",
+	"amqp-type": "type", jmsmeta.ContentType: "content-type", "amqp-correlation-id": "correlation-id",
+	jmsmeta.ReplyTo: "reply-to",
 }
 
 // ofDelivery are headers that describe one delivery, and are no metadata.
-var ofDelivery = []string{"ack", "subscription", "message-id", "content-length", "transformation", "amq-msg-type", headerUUID}
+var ofDelivery = []string{"ack", "subscription", "message-id", "content-length", "transformation", "amq-msg-type", jmsmeta.PropertyUUID}
 
 // ofBroker are the other headers that ActiveMQ reads or writes. A producer's property with such a name replaces them.
 var ofBroker = []string{
@@ -54,11 +36,11 @@ var ofBroker = []string{
 
 // incoming returns the message of a frame, without its payload.
 func incoming(h stomp.Header, s source) *message.Message {
-	uuid, ours := h[headerUUID]
+	uuid, ours := h[jmsmeta.PropertyUUID]
 	msg := &message.Message{UUID: cmp.Or(uuid, h["message-id"]), Metadata: make(message.Metadata, len(h))}
 	for name, value := range h {
 		switch {
-		case slices.Contains(ofDelivery, name), strings.HasPrefix(name, headerPacked):
+		case slices.Contains(ofDelivery, name), strings.HasPrefix(name, jmsmeta.PropertyPacked):
 		case !ours && value == "null": // that is how the broker writes a null property, which JMS takes for absent
 		case !slices.Contains(ofBroker, name), !ours && !isOfDelivery(name, value):
 			msg.Metadata[name] = value
@@ -71,13 +53,13 @@ func incoming(h stomp.Header, s source) *message.Message {
 		}
 	}
 	if !ours {
-		msg.Metadata[metadataID] = h["message-id"]
-		if priority := h["priority"]; priority != "4" && isPriority(priority) {
-			msg.Metadata[metadataPriority] = priority
+		msg.Metadata[jmsmeta.ID] = h["message-id"]
+		if priority := h["priority"]; priority != "4" && jmsmeta.IsPriority(priority) {
+			msg.Metadata[jmsmeta.Priority] = priority
 		}
 	}
 
-	if h[headerPacked+"0"] != "" {
+	if h[jmsmeta.PropertyPacked+"0"] != "" {
 		unpack(h, msg.Metadata)
 	}
 	if s.ofBroker() {
@@ -108,10 +90,7 @@ func noteDeath(h stomp.Header, metadata message.Metadata) {
 		return
 	}
 
-	if metadata[wire.HeaderQueue] != queue { // they are of another queue, and came with the producer's message
-		maps.DeleteFunc(metadata, func(name, _ string) bool { return wire.Ours(name) })
-	}
-	metadata[wire.HeaderQueue] = queue
+	jmsmeta.DiedIn(queue, metadata)
 	if cause := metadata[failure]; cause != "" {
 		metadata[wire.HeaderLastError] = "ActiveMQ gave it up: " + strings.TrimPrefix(cause, "java.lang.Throwable: ")
 		delete(metadata, failure)
@@ -120,30 +99,23 @@ func noteDeath(h stomp.Header, metadata message.Metadata) {
 
 func unpack(h stomp.Header, into message.Metadata) {
 	var packed strings.Builder
-	for i := 0; h[headerPacked+strconv.Itoa(i)] != ""; i++ {
-		packed.WriteString(h[headerPacked+strconv.Itoa(i)])
+	for i := 0; h[jmsmeta.PropertyPacked+strconv.Itoa(i)] != ""; i++ {
+		packed.WriteString(h[jmsmeta.PropertyPacked+strconv.Itoa(i)])
 	}
 
-	for pair := range strings.SplitSeq(packed.String(), "&") {
-		name, value, ok := strings.Cut(pair, "=")
-		name, nameErr := url.QueryUnescape(name)
-		value, valueErr := url.QueryUnescape(value)
-		if ok && nameErr == nil && valueErr == nil {
-			into[name] = value
-		}
-	}
+	jmsmeta.Unpack(packed.String(), into)
 }
 
 // outgoing returns the headers of a message. A copy must not expire or be scheduled again.
 func outgoing(msg *message.Message, isCopy bool) (stomp.Header, error) {
-	if !stomp.Carries(headerUUID, msg.UUID) {
+	if !stomp.Carries(jmsmeta.PropertyUUID, msg.UUID) {
 		return nil, fmt.Errorf("its UUID %.40q is too long, or is no text", msg.UUID)
 	}
 
-	h, packed := stomp.Header{"persistent": "true", headerUUID: msg.UUID}, url.Values{}
+	h, packed := stomp.Header{"persistent": "true", jmsmeta.PropertyUUID: msg.UUID}, url.Values{}
 	for name, value := range msg.Metadata {
 		header := name
-		if field, ok := fields[name]; ok && (name != metadataReplyTo || isAddress(value)) {
+		if field, ok := fields[name]; ok && (name != jmsmeta.ReplyTo || isAddress(value)) {
 			header = field
 		}
 
@@ -154,10 +126,10 @@ func outgoing(msg *message.Message, isCopy bool) (stomp.Header, error) {
 		}
 	}
 
-	if group := msg.Metadata[headerGroup]; group != "" && stomp.Carries(headerGroup, group) {
-		h[headerGroup] = group // packed, too: STOMP does not show it
+	if group := msg.Metadata[jmsmeta.Group]; group != "" && stomp.Carries(jmsmeta.Group, group) {
+		h[jmsmeta.Group] = group // packed, too: STOMP does not show it
 	}
-	if priority := msg.Metadata[metadataPriority]; isPriority(priority) {
+	if priority := msg.Metadata[jmsmeta.Priority]; jmsmeta.IsPriority(priority) {
 		h["priority"] = priority
 	}
 	if millis, err := strconv.ParseUint(msg.Metadata[wire.HeaderSendExpiration], 10, 48); err == nil && !isCopy {
@@ -167,7 +139,7 @@ func outgoing(msg *message.Message, isCopy bool) (stomp.Header, error) {
 	const part = stomp.MaxLine - 100
 	for i, rest := 0, packed.Encode(); rest != ""; i++ {
 		n := min(part, len(rest))
-		h[headerPacked+strconv.Itoa(i)], rest = rest[:n], rest[n:]
+		h[jmsmeta.PropertyPacked+strconv.Itoa(i)], rest = rest[:n], rest[n:]
 	}
 
 	size := 0
@@ -184,7 +156,5 @@ func outgoing(msg *message.Message, isCopy bool) (stomp.Header, error) {
 // isProperty reports whether ActiveMQ keeps a header of this name as it is, and does not act on it.
 func isProperty(name string, isCopy bool) bool {
 	return !slices.Contains(ofDelivery, name) && !slices.Contains(ofBroker, name) && !strings.HasPrefix(name, "JMS") &&
-		!strings.HasPrefix(name, headerPacked) && (!isCopy || !strings.HasPrefix(name, "AMQ_SCHEDULE"))
+		!strings.HasPrefix(name, jmsmeta.PropertyPacked) && (!isCopy || !strings.HasPrefix(name, "AMQ_SCHEDULE"))
 }
-
-func isPriority(text string) bool { return len(text) == 1 && '0' <= text[0] && text[0] <= '9' }

@@ -1,12 +1,13 @@
 package activemq
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 )
 
 // element is one of the XML in which ActiveMQ writes a MapMessage. Its JSON form would turn the string "007" into 7.
@@ -29,14 +30,12 @@ func mapToJSON(text []byte) ([]byte, error) {
 		return nil, fmt.Errorf("read a MapMessage: %w", err)
 	}
 
-	var out bytes.Buffer
-	encoder := json.NewEncoder(&out)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(value); err != nil { // such as NaN
+	payload, err := jmsmeta.JSON(value)
+	if err != nil { // such as NaN
 		return nil, fmt.Errorf("write a MapMessage as JSON: %w", err)
 	}
 
-	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
+	return payload, nil
 }
 
 // value returns what encoding/json writes for the element.

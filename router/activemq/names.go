@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 )
 
 const (
@@ -133,8 +134,5 @@ func (s source) conditions() []string {
 		return nil
 	}
 
-	return []string{"JMSDestination = " + quote("queue://"+s.from)}
+	return []string{"JMSDestination = " + jmsmeta.Quote("queue://"+s.from)}
 }
-
-// quote returns a string literal for a selector.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }

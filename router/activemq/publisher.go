@@ -1,7 +1,6 @@
 package activemq
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,11 +8,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -29,7 +28,7 @@ func (p publisher) sendsCopies() bool { return p.link == p.broker.queues }
 // PublishEach implements broker.Publisher.
 func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
-	c, err := p.link.get(ctx)
+	c, err := p.link.Get(ctx)
 
 	var frames []stomp.Frame
 	var indexes []int // of the frames' messages
@@ -100,11 +99,11 @@ func (p publisher) frame(ctx context.Context, c *client, topic string, msg *mess
 	f.Header["destination"] = destination
 
 	group := msg.Metadata[wire.HeaderGroup]
-	if p.broker.groups && !p.sendsCopies() && group != "" && stomp.Carries(headerGroup, group) {
-		f.Header[headerGroup] = cmp.Or(f.Header[headerGroup], group)
+	if p.broker.groups && !p.sendsCopies() && group != "" && stomp.Carries(jmsmeta.Group, group) {
+		f.Header[jmsmeta.Group] = cmp.Or(f.Header[jmsmeta.Group], group)
 	}
 
-	if !isText(msg) {
+	if !jmsmeta.IsText(msg) {
 		f.Header["content-length"] = strconv.Itoa(len(f.Body))
 	} else if f.Body, err = c.text(ctx, f.Body); err != nil {
 		return f, unsent(err)
@@ -116,17 +115,6 @@ func (p publisher) frame(ctx context.Context, c *client, topic string, msg *mess
 	}
 
 	return f, nil
-}
-
-// isText reports whether a message becomes a TextMessage. An empty one would look like a message that did not arrive
-// whole.
-func isText(msg *message.Message) bool {
-	media, _, _ := strings.Cut(strings.ToLower(msg.Metadata[metadataContentType]), ";")
-	media = strings.TrimSpace(media)
-	declared := strings.HasPrefix(media, "text/") || strings.HasSuffix(media, "json") || strings.HasSuffix(media, "xml") ||
-		msg.Metadata[metadataText] != ""
-
-	return declared && len(msg.Payload) > 0 && utf8.Valid(msg.Payload) && bytes.IndexByte(msg.Payload, 0) < 0
 }
 
 // maxTransaction limits the bytes of a transaction. Uncommitted messages count against their queue's memory limit,

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
 
@@ -55,7 +56,7 @@ func (s *subscription) selection() []string {
 	}
 
 	// Another Sekali service that reads the shared queue has the same dead letter queue.
-	return []string{fmt.Sprintf("(%[1]s IS NULL OR %[1]s = %[2]s)", metadataSelectedBy, quote(s.broker.service()))}
+	return []string{fmt.Sprintf("(%[1]s IS NULL OR %[1]s = %[2]s)", metadataSelectedBy, jmsmeta.Quote(s.broker.service()))}
 }
 
 // markSelected notes in a received message where its copies go.

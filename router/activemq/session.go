@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -26,9 +28,9 @@ type session struct {
 	stop     context.CancelFunc
 
 	// Only receive uses these.
-	side     *stomp.Conn // for browsing
-	browsed  int         // maps that were read that way
-	overflow fault       // too many messages cannot be read
+	side     *stomp.Conn  // for browsing
+	browsed  int          // maps that were read that way
+	overflow redial.Fault // too many messages cannot be read
 	renewal  *time.Timer
 
 	mu      sync.Mutex
@@ -43,7 +45,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	}
 
 	n := &session{subscription: s, conn: conn, transformed: s.transforms, idle: make(chan struct{}, 1)}
-	n.overflow = fault{broker: s.broker, minor: s.fault.minor}
+	n.overflow = redial.Fault{Of: s.broker.faults, Minor: s.fault.Minor}
 	n.stopping, n.stop = context.WithCancel(s.feed.Stopping)
 	context.AfterFunc(conn.Ended(), n.stop)
 
@@ -96,8 +98,8 @@ func (n *session) receive(f stomp.Frame, from stream) {
 	}
 
 	msg := incoming(f.Header, n.source)
-	if msg.Payload = payload; isText && msg.Metadata[metadataContentType] == "" {
-		msg.Metadata[metadataText] = "true"
+	if msg.Payload = payload; isText && msg.Metadata[jmsmeta.ContentType] == "" {
+		msg.Metadata[jmsmeta.Text] = "true"
 	}
 	n.markSelected(msg.Metadata)
 
@@ -164,8 +166,8 @@ func (n *session) wait() error {
 	if n.renewal != nil {
 		n.renewal.Stop()
 	}
-	if n.overflow.last != "" { // some may be gone by now
-		n.overflow.tell("")
+	if n.overflow.IsSet() { // some may be gone by now
+		n.overflow.Tell("")
 		n.passedOver = nil
 	}
 	n.transforms = n.transforms && broken == nil

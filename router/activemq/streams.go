@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
 
@@ -34,8 +35,8 @@ func (s *subscription) streams(concurrency int) []stream {
 		all = append(all, stream{queue: s.privateQueue(), prefetch: s.prefetch})
 	}
 	if s.broker.groups {
-		all[0].conditions = append(s.selection(), headerGroup+" IS NULL")
-		one := stream{s.queue, append(s.selection(), headerGroup+" IS NOT NULL"), 1, true}
+		all[0].conditions = append(s.selection(), jmsmeta.Group+" IS NULL")
+		one := stream{s.queue, append(s.selection(), jmsmeta.Group+" IS NOT NULL"), 1, true}
 		all = append(all, slices.Repeat([]stream{one}, min(concurrency, maxGroupStreams))...)
 	}
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -24,7 +25,7 @@ type subscription struct {
 	prefetch int
 	selector string // the user's
 	reads    []stream
-	fault    fault
+	fault    redial.Fault
 	// gathersAcks saves the broker work. It needs enough prefetched messages to keep the handlers busy meanwhile.
 	gathersAcks bool
 	// hasStatistics says that the broker has answered a question about the queue of a topic.
@@ -56,11 +57,11 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 	}
 	s.reads = s.streams(concurrency)
 	s.gathersAcks = s.prefetch-concurrency >= 16
-	s.fault = fault{broker: b, what: fmt.Sprintf("reading %q", from.name), minor: c.Queues}
+	s.fault = redial.Fault{Of: b.faults, What: fmt.Sprintf("reading %q", from.name), Minor: c.Queues}
 
 	first, err := s.start(ctx)
 	if err != nil {
-		s.fault.tell("")
+		s.fault.Tell("")
 		return nil, err
 	}
 
@@ -70,7 +71,7 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 // start tries until ctx ends, unless the broker refuses.
 func (s *subscription) start(ctx context.Context) (*session, error) {
 	var last error
-	for waits := backoff.New(reconnectFirst, reconnectLimit); ; {
+	for waits := backoff.New(redial.FirstWait, redial.LongestWait); ; {
 		err := s.checkPubSub(ctx)
 		if err == nil {
 			var first *session
@@ -91,7 +92,7 @@ func (s *subscription) start(ctx context.Context) (*session, error) {
 		}
 
 		last = err
-		s.fault.set(err)
+		s.fault.Set(err)
 		_ = backoff.Sleep(ctx, waits.Next())
 	}
 }
@@ -102,7 +103,7 @@ func (s *subscription) checkPubSub(ctx context.Context) error {
 		return nil
 	}
 
-	c, err := s.broker.topics.get(ctx)
+	c, err := s.broker.topics.Get(ctx)
 	if err == nil {
 		_, err = c.statistics(ctx, s.queue)
 	}
@@ -116,14 +117,14 @@ func (s *subscription) checkPubSub(ctx context.Context) error {
 
 // run reconnects until the feed stops.
 func (s *subscription) run(current *session) {
-	defer s.fault.tell("")
+	defer s.fault.Tell("")
 
-	waits := backoff.New(reconnectFirst, reconnectLimit)
+	waits := backoff.New(redial.FirstWait, redial.LongestWait)
 	for {
-		s.fault.recovered()
+		s.fault.Recovered()
 		began := time.Now()
 		err := current.wait()
-		if time.Since(began) > reconnectLimit {
+		if time.Since(began) > redial.LongestWait {
 			waits.Reset()
 		}
 
@@ -132,7 +133,7 @@ func (s *subscription) run(current *session) {
 				return
 			}
 			if err != nil {
-				s.fault.set(err)
+				s.fault.Set(err)
 				_ = backoff.Sleep(s.feed.Stopping, waits.Next())
 			}
 			current, err = s.open(s.feed.Stopping)

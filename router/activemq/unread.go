@@ -25,7 +25,7 @@ func (p unreadProbe) Pattern(topic string) string {
 }
 
 func (p unreadProbe) Count(ctx context.Context, pattern string) (map[string]broker.Count, error) {
-	c, err := p.broker.topics.get(ctx)
+	c, err := p.broker.topics.Get(ctx)
 	if err != nil {
 		return nil, err
 	}
