@@ -33,7 +33,7 @@ func TestEachBodyTypeArrives(t *testing.T) {
 		{jms.Empty, nil, "", ""},
 		{jms.Bytes, []byte{0, 255}, "\x00\xff", ""},
 		{jms.Map, map[string]any{}, `{}`, ""},
-		{jms.Map, map[string]any{"b": []byte{1}, "f": 2.0, "g": 1e10, "s": "<"}, `{"b":"AQ==","f":2.0,"g":1.0E10,"s":"<"}`, ""},
+		{jms.Map, map[string]any{"b": []byte{1}, "f": 2.0, "<": 1e10}, `{"<":1.0E10,"b":"AQ==","f":2.0}`, ""},
 		{jms.Map, map[string]any{"c": jms.Char('€'), "s": large}, `{"c":"€","s":"` + large + `"}`, ""},
 		{jms.Map, map[string]any{"kept": math.NaN()}, "kept", "message/x-amqp-1.0"},
 		{jms.Stream, []any{int64(7), jms.Char('x'), true}, `[7,"x",true]`, ""},
@@ -84,7 +84,8 @@ func TestEachQueueGetsItsOwnDeadLettersOfASharedGroup(t *testing.T) {
 		services[name] = connect(t, address, artemis.Config{Service: name, PubSub: true})
 		testkit.Must(t, services[name].Declare(t.Context(), topic, ""))
 	}
-	id := jms.New(t, address).Send("topic://"+topic, jms.Message{Kind: jms.Empty, Properties: map[string]any{"JMSXGroupID": topic}})
+	grouped := jms.Message{Kind: jms.Empty, Properties: map[string]any{"JMSXGroupID": topic}}
+	id := jms.New(t, address).Send("topic://"+topic, grouped)
 	testkit.Must(t, publish(t, services["mail"], topic, event("ours")))
 	for name := range services {
 		testkit.ManageArtemis(t, address, "queue."+name+"."+topic, "sendMessagesToDeadLetterAddress", "")

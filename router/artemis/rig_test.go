@@ -31,7 +31,9 @@ func connect(t *testing.T, url string, c artemis.Config) *artemis.Broker {
 	return b
 }
 
-func trySubscribe(t *testing.T, b broker.Broker, name string, c broker.SubscriberConfig) (<-chan *message.Message, error) {
+func trySubscribe(
+	t *testing.T, b broker.Broker, name string, c broker.SubscriberConfig,
+) (<-chan *message.Message, error) {
 	t.Helper()
 	c.CloseTimeout = 10 * time.Millisecond
 	sub, err := b.Subscriber(c)
@@ -99,7 +101,8 @@ func foreign(t *testing.T, address string) (session *amqp.Session, crash func())
 	password, _ := u.User.Password()
 	socket, err := net.Dial("tcp", u.Host)
 	testkit.Must(t, err)
-	conn, err := amqp.NewConn(t.Context(), socket, &amqp.ConnOptions{SASLType: amqp.SASLTypePlain(u.User.Username(), password)})
+	login := amqp.SASLTypePlain(u.User.Username(), password)
+	conn, err := amqp.NewConn(t.Context(), socket, &amqp.ConnOptions{SASLType: login})
 	testkit.Must(t, err)
 	t.Cleanup(func() { conn.Close() })
 	session, err = conn.NewSession(t.Context(), nil)

@@ -61,7 +61,8 @@ func TestTheBrokerGivesUpOnlyTheMessageThatCrashes(t *testing.T) {
 		testkit.Must(t, publish(t, b, queue, event(id, wire.HeaderGroup, "g")))
 	}
 
-	next := subscribe(t, connect(t, proxy(t, address, new(atomic.Bool)), artemis.Config{}), queue, broker.SubscriberConfig{})
+	crashing := connect(t, proxy(t, address, new(atomic.Bool)), artemis.Config{})
+	next := subscribe(t, crashing, queue, broker.SubscriberConfig{})
 	var got []string
 	for len(got) < 5 {
 		if id := next().UUID; !slices.Contains(got, id) {
@@ -168,7 +169,9 @@ func TestAWrongQueueIsRefusedWithTheFix(t *testing.T) {
 	_, err = trySubscribe(t, b, "topic://"+name+"4", broker.SubscriberConfig{Selector: "n = 1"})
 	wantError(t, err, nil, "give the queue a filter")
 
-	for to, existing := range map[string]string{name: name + "::" + name + ".q", "topic://" + name + ".t": name + ".t::" + name + ".sub"} {
+	for to, existing := range map[string]string{
+		name: name + "::" + name + ".q", "topic://" + name + ".t": name + ".t::" + name + ".sub",
+	} {
 		testkit.Must(t, publish(t, b, to, event("1")))
 		subscribe(t, b, existing, broker.SubscriberConfig{})()
 	}
