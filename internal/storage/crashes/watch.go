@@ -3,8 +3,6 @@ package crashes
 import (
 	"context"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 )
 
 const (
@@ -15,7 +13,7 @@ const (
 	// waryAfterMark covers the copies of a marked message, which no broker flags: a crash makes a relay send again.
 	waryAfterMark = time.Minute
 	// soleRenewEvery replaces RenewEvery while a service has one instance.
-	soleRenewEvery = 10 * time.Second
+	soleRenewEvery = 30 * time.Second
 )
 
 // Wary reports that an instance may have died recently, so every message is a suspect.
@@ -53,8 +51,13 @@ func (l *Ledger) Watch(ctx context.Context, service string) {
 
 	wait := look(ctx)
 	l.workers.Go(func() {
-		for backoff.Sleep(l.lifetime, wait) == nil {
-			wait = look(l.lifetime)
+		for {
+			select {
+			case <-time.After(wait):
+				wait = look(l.lifetime)
+			case <-l.lifetime.Done():
+				return
+			}
 		}
 	})
 }
