@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -19,28 +20,37 @@ type linkedPermit = direct.Permit //nolint:unused // package direct calls its me
 // shortcut returns a subscriber that calls the stack itself, if that is allowed, and otherwise that of h. Watermill's
 // router then only starts and stops the subscription.
 func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) message.Subscriber {
-	sub, ok := h.sub.(*rabbit.Subscriber) // a wrapper expects the messages in the channel
-	if !ok || !r.direct || h.publish != nil {
+	s := directSubscriber{Subscriber: h.sub, handler: queue, log: r.config.Logger}
+	switch sub := h.sub.(type) { // a wrapper expects the messages in the channel
+	case *rabbit.Subscriber:
+		s.setHandler = func(topic string, h pump.Handler) { direct.Set(sub, topic, h) }
+	case pump.Direct:
+		s.setHandler = sub.SetHandler
+	}
+	if s.setHandler == nil || !r.direct || h.publish != nil {
 		return h.sub
 	}
 	if h.batch != nil {
-		return directSubscriber{sub, queue, stack.Batch(h.batch), r.config.Logger}
+		s.fn = stack.Batch(h.batch)
+		return s
 	}
 
 	claimed := stack.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, h.fn(msg) })
-	return directSubscriber{sub, queue, func(msg *message.Message) error {
+	s.fn = func(msg *message.Message) error {
 		_, err := claimed(msg)
 		return err
-	}, r.config.Logger}
+	}
+	return s
 }
 
 // directSubscriber does for one handler what Watermill's router would do for each message.
 type directSubscriber struct {
-	*rabbit.Subscriber
+	message.Subscriber
 
-	handler string
-	fn      message.NoPublishHandlerFunc
-	log     *slog.Logger
+	setHandler func(topic string, h pump.Handler)
+	handler    string
+	fn         message.NoPublishHandlerFunc
+	log        *slog.Logger
 }
 
 func (s directSubscriber) String() string { return nameOf(s.Subscriber) }
@@ -59,7 +69,7 @@ func (s directSubscriber) Subscribe(ctx context.Context, topic string) (<-chan *
 		return nil, err
 	}
 
-	direct.Set(s.Subscriber, topic, s.handle)
+	s.setHandler(topic, s.handle)
 	return s.Subscriber.Subscribe(named.Context(), topic)
 }
 

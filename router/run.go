@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -95,11 +96,14 @@ func (r *Router) closeSubscribers() error {
 	return errors.Join(errs...)
 }
 
-// abandoned counts the handlers that outlasted CloseTimeout on RabbitMQ. Elsewhere, Watermill's router reports them.
+// abandoned counts the handlers that outlasted CloseTimeout. For other subscribers, Watermill's router reports them.
 func (r *Router) abandoned() (n int64) {
 	for _, s := range r.subscribers {
-		if s, ok := s.(*rabbit.Subscriber); ok {
+		switch s := s.(type) {
+		case *rabbit.Subscriber:
 			n += s.Stats().Abandoned
+		case pump.Direct:
+			n += s.Abandoned()
 		}
 	}
 	return n

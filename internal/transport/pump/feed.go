@@ -34,25 +34,21 @@ type Feed struct {
 	// Stopping ends when the subscription stops.
 	Stopping context.Context
 
-	config  broker.SubscriberConfig
-	logger  *slog.Logger
-	alive   context.Context // the parent of the messages' contexts
-	abandon context.CancelFunc
-	out     chan *message.Message
-	wake    chan struct{}
-	workers sync.WaitGroup
+	config    broker.SubscriberConfig
+	logger    *slog.Logger
+	alive     context.Context // the parent of the messages' contexts
+	abandon   context.CancelFunc
+	out       chan *message.Message
+	wake      chan struct{}
+	handler   Handler       // takes the place of out, unless it is nil
+	ended     chan struct{} // closed when all items are done
+	abandoned int64         // handlers; valid after ended
 
 	mu        sync.Mutex
 	ready     []*entry
 	lanes     map[lane][]*entry // the entries that are not done, in their order
-	unsettled int
+	unsettled map[*entry]bool
 	stopped   bool
-}
-
-// lane is a group of the broker, or a result of OrderBy. A message can be in one of each.
-type lane struct {
-	name     string
-	ofBroker bool
 }
 
 type entry struct {
@@ -60,15 +56,20 @@ type entry struct {
 
 	lanes  []lane
 	behind int // the number of its lanes in which another entry comes first
+
+	waits *backoff.Backoff // between its deliveries; nil before a nack
+	last  *message.Message // the copy that the handler got last
+	done  sync.Once
 }
 
-func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.Logger) *Feed {
+func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.Logger, h Handler) *Feed {
 	f := &Feed{
-		Stopping: stopping, config: c, logger: logger,
-		out: make(chan *message.Message), wake: make(chan struct{}, 1), lanes: make(map[lane][]*entry),
+		Stopping: stopping, config: c, logger: logger, handler: h,
+		out: make(chan *message.Message), wake: make(chan struct{}, 1), ended: make(chan struct{}),
+		lanes: make(map[lane][]*entry), unsettled: make(map[*entry]bool),
 	}
 	f.alive, f.abandon = context.WithCancel(context.WithoutCancel(stopping))
-	f.workers.Go(f.dispatch)
+	go f.dispatch()
 
 	return f
 }
@@ -88,51 +89,14 @@ func (f *Feed) Push(it Item) {
 	if !stopped {
 		f.enqueue(e)
 	}
+	if len(f.unsettled) < f.config.Concurrency {
+		f.signal()
+	}
 	f.mu.Unlock()
 
 	if stopped {
 		it.Done(false)
 	}
-	f.signal()
-}
-
-// enqueue puts an entry at the end of its lanes. The caller holds mu.
-func (f *Feed) enqueue(e *entry) {
-	for _, l := range e.lanes {
-		if f.lanes[l] = append(f.lanes[l], e); len(f.lanes[l]) > 1 {
-			e.behind++
-		}
-	}
-	if e.behind == 0 {
-		f.ready = append(f.ready, e)
-	}
-}
-
-// dequeue takes a finished entry from the front of its lanes. The caller holds mu.
-func (f *Feed) dequeue(e *entry) {
-	for _, l := range e.lanes {
-		entries := f.lanes[l]
-		if len(entries) <= 1 {
-			delete(f.lanes, l)
-			continue
-		}
-
-		entries[0], f.lanes[l] = nil, entries[1:]
-		if entries[1].behind--; entries[1].behind == 0 {
-			f.ready = append(f.ready, entries[1])
-		}
-	}
-}
-
-// LaneOf calls orderBy. It survives a panic, which would otherwise end the process at each delivery of the message.
-func LaneOf(msg *message.Message, orderBy func(*message.Message) string, logger *slog.Logger) string {
-	defer func() {
-		if v := recover(); v != nil {
-			logger.Error("OrderBy failed, so the message goes into the lane without a name", "panic", v)
-		}
-	}()
-
-	return orderBy(msg)
 }
 
 func (it Item) copyIn(ctx context.Context) *message.Message {
@@ -155,38 +119,44 @@ func (f *Feed) signal() {
 
 // dispatch makes the first delivery of each item. It is one goroutine, so the order stays.
 func (f *Feed) dispatch() {
-	for f.Stopping.Err() == nil {
-		if e, ok := f.next(); ok {
-			await := f.deliver(e.Item)
-			f.workers.Go(func() { f.follow(e, await) })
-			continue
-		}
+	defer close(f.ended)
 
-		select {
-		case <-f.wake:
-		case <-f.Stopping.Done():
+	var following sync.WaitGroup
+	for f.Stopping.Err() == nil {
+		switch e := f.next(); {
+		case e == nil:
+			select {
+			case <-f.wake:
+			case <-f.Stopping.Done():
+			}
+		case f.handler != nil:
+			go f.work(e)
+		default:
+			await := f.deliver(e.Item)
+			following.Go(func() { f.follow(e, await) })
 		}
 	}
 
-	timer := time.AfterFunc(f.config.CloseTimeout, f.abandon)
-	context.AfterFunc(f.alive, func() { timer.Stop() })
+	defer time.AfterFunc(f.config.CloseTimeout, f.abandon).Stop()
 	for _, e := range f.stop() {
 		e.Done(false)
 	}
+	following.Wait()
+	f.awaitHandlers()
 }
 
-func (f *Feed) next() (e *entry, ok bool) {
+// next returns an entry that may be delivered, or nil.
+func (f *Feed) next() (e *entry) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if len(f.ready) == 0 || f.unsettled == f.config.Concurrency {
-		return e, false
+	if len(f.ready) == 0 || len(f.unsettled) == f.config.Concurrency {
+		return nil
 	}
 
 	e, f.ready[0] = f.ready[0], nil
-	f.ready = f.ready[1:]
-	f.unsettled++
+	f.ready, f.unsettled[e] = f.ready[1:], true
 
-	return e, true
+	return e
 }
 
 // stop returns the items that were not delivered.
@@ -236,27 +206,41 @@ func (f *Feed) deliver(it Item) (await func() (acked bool)) {
 	}
 }
 
-// follow delivers a nacked message again. It does not go back to the broker, where a nack can mean a dead letter.
+// follow delivers a nacked message to the channel again.
 func (f *Feed) follow(e *entry, await func() bool) {
 	acked := await()
-	if !acked {
-		e.Delivery.Redelivered = true
-		for waits := backoff.New(againFirst, againLimit); !acked && backoff.Sleep(e.Delivery.Stopping, waits.Next()) == nil; {
-			acked = f.deliver(e.Item)()
-		}
+	for !acked && e.awaitRedelivery() {
+		acked = f.deliver(e.Item)()
 	}
-	e.Done(acked)
+	f.finish(e, acked)
+	f.signal()
+}
+
+// awaitRedelivery waits after a nack, and reports whether the entry may be delivered again. It does not go back to the
+// broker, where a nack can mean a dead letter.
+func (e *entry) awaitRedelivery() bool {
+	if e.waits == nil {
+		e.waits, e.Delivery.Redelivered = backoff.New(againFirst, againLimit), true
+	}
+
+	return backoff.Sleep(e.Delivery.Stopping, e.waits.Next()) == nil
+}
+
+// finish frees the place and the lanes of an entry. The caller must then look for the next entry, or signal.
+func (f *Feed) finish(e *entry, acked bool) {
+	e.done.Do(func() { e.Done(acked) })
 
 	f.mu.Lock()
-	f.unsettled--
-	f.dequeue(e)
-	f.mu.Unlock()
-	f.signal()
+	defer f.mu.Unlock()
+	delete(f.unsettled, e)
+	if f.dequeue(e); f.stopped || min(len(f.ready), f.config.Concurrency-len(f.unsettled)) > 1 {
+		f.signal()
+	}
 }
 
 // wait closes the channel when all items are done. Stopping must have ended.
 func (f *Feed) wait() {
-	f.workers.Wait()
+	<-f.ended
 	f.abandon()
 	close(f.out)
 }

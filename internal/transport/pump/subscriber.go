@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -29,6 +30,9 @@ type Subscriber struct {
 	closing context.Context
 	close   context.CancelFunc
 	running sync.WaitGroup
+
+	handlers  map[string]Handler // by topic; mu guards it
+	abandoned atomic.Int64
 }
 
 // New returns a subscriber that also stops when parent ends.
@@ -37,7 +41,7 @@ func New(parent context.Context, c broker.SubscriberConfig, logger *slog.Logger,
 	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
 	c.CloseTimeout = cmp.Or(c.CloseTimeout, 25*time.Second)
 
-	s := &Subscriber{config: c, source: source, logger: logger}
+	s := &Subscriber{config: c, source: source, logger: logger, handlers: make(map[string]Handler)}
 	s.closing, s.close = context.WithCancel(parent)
 
 	return s
@@ -51,15 +55,17 @@ func (s *Subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 		return nil, fmt.Errorf("subscribe to %q: %w", name, broker.ErrClosed)
 	}
 	s.running.Add(1)
+	handler := s.handlers[name]
 	s.mu.Unlock()
 
 	stopping, stop := context.WithCancel(ctx)
 	unlink := context.AfterFunc(s.closing, stop)
-	feed := newFeed(stopping, s.config, s.logger)
+	feed := newFeed(stopping, s.config, s.logger, handler)
 	end := func() {
 		stop()
 		unlink()
 		feed.wait()
+		s.abandoned.Add(feed.abandoned)
 		s.running.Done()
 	}
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -19,15 +18,40 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 		return nil, err
 	}
 
-	return &subscriber{broker: b, config: c, live: live, table: pump.New(b.lifetime, c, b.logger, b.source(c))}, nil
+	s := &subscriber{broker: b, config: c, live: live, table: pump.New(b.lifetime, c, b.logger, b.source(c))}
+	if direct, ok := live.(pump.Direct); ok {
+		return directSubscriber{s, direct}, nil
+	}
+
+	return s, nil
 }
 
 type subscriber struct {
-	broker      *Broker
-	config      broker.SubscriberConfig
-	live, table message.Subscriber
-	running     sync.RWMutex // each subscription has a read lock until its channel is closed
+	broker  *Broker
+	config  broker.SubscriberConfig
+	live    message.Subscriber
+	table   *pump.Subscriber
+	running sync.RWMutex // each subscription has a read lock until its channel is closed
 }
+
+// directSubscriber is a subscriber whose transport can call handlers.
+type directSubscriber struct {
+	*subscriber
+
+	direct pump.Direct
+}
+
+var _ pump.Direct = directSubscriber{}
+
+// SetHandler implements pump.Direct.
+func (s directSubscriber) SetHandler(topic string, h pump.Handler) {
+	m := s.newMerger(topic, h)
+	s.direct.SetHandler(topic, m.passLive)
+	s.table.SetHandler(topic, m.pass)
+}
+
+// Abandoned implements pump.Direct.
+func (s directSubscriber) Abandoned() int64 { return s.direct.Abandoned() + s.table.Abandoned() }
 
 // Subscribe implements message.Subscriber.
 func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *message.Message, error) {
@@ -47,25 +71,43 @@ func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 		return nil, err
 	}
 
-	m := &merger{
-		subscriber: s, out: make(chan *message.Message), slots: make(chan struct{}, max(1, s.config.Concurrency)),
-		busy: make(map[string]chan struct{}),
-	}
-	var lanes *queue
-	if !s.config.Queues {
-		lanes = s.broker.queue(s.broker.Queue(name))
+	out := make(chan *message.Message)
+	m := s.newMerger(name, func(msg *message.Message) { offer(out, msg) })
+	var workers sync.WaitGroup
+	read := func(half <-chan *message.Message, pass pump.Handler) {
+		defer stop()
+		for msg := range half {
+			workers.Go(func() { pass(msg) })
+		}
 	}
 
 	s.running.RLock()
-	m.workers.Go(func() { defer stop(); m.read(live, lanes) })
-	m.workers.Go(func() { defer stop(); m.read(stored, nil) })
+	workers.Go(func() { read(live, m.passLive) })
+	workers.Go(func() { read(stored, m.pass) })
 	go func() {
 		defer s.running.RUnlock()
-		m.workers.Wait()
-		close(m.out)
+		workers.Wait()
+		close(out)
 	}()
 
-	return m.out, nil
+	return out, nil
+}
+
+// offer returns when the message is settled or abandoned.
+func offer(out chan<- *message.Message, msg *message.Message) {
+	ctx := msg.Context() // the receiver may replace it
+	d, _ := broker.DeliveryOf(ctx)
+	select {
+	case out <- msg:
+	case <-d.Stopping.Done():
+		msg.Nack()
+	}
+
+	select {
+	case <-msg.Acked():
+	case <-msg.Nacked():
+	case <-ctx.Done():
+	}
 }
 
 // Close implements message.Subscriber.
@@ -78,101 +120,4 @@ func (s *subscriber) Close() error {
 	defer s.running.Unlock()
 
 	return err
-}
-
-// merger joins the two halves of a subscription. Each half obeys Concurrency and OrderBy, and the merger makes them hold
-// for both together.
-type merger struct {
-	*subscriber
-
-	out     chan *message.Message
-	slots   chan struct{} // has one entry for each unsettled message
-	workers sync.WaitGroup
-
-	mu   sync.Mutex
-	busy map[string]chan struct{} // by the lane of OrderBy; closed when its latest message is settled
-}
-
-// read passes on the messages of one half. lanes is nil if they need not wait behind rows.
-func (m *merger) read(half <-chan *message.Message, lanes *queue) {
-	for msg := range half {
-		m.workers.Go(func() {
-			d, _ := broker.DeliveryOf(msg.Context())
-			if lanes == nil || lanes.laneOf(msg) == "" || m.admit(lanes, msg, d) {
-				m.deliver(d.Stopping, msg)
-			}
-		})
-	}
-}
-
-// admit reports whether a message is the first of its lane. Otherwise it settles the message.
-func (m *merger) admit(u *queue, msg *message.Message, d broker.Delivery) bool {
-	for {
-		stored, err := u.storeBehind(d.Stopping, msg, d)
-		if err == nil {
-			if stored {
-				msg.Ack()
-			}
-			return !stored
-		}
-
-		if d.Stopping.Err() == nil {
-			m.broker.fail(u, err)
-		}
-		if backoff.Sleep(d.Stopping, pollEvery) != nil {
-			msg.Nack()
-			return false
-		}
-	}
-}
-
-// deliver returns when the message is settled or abandoned.
-func (m *merger) deliver(stopping context.Context, msg *message.Message) {
-	abandoned := msg.Context().Done()
-	if m.config.OrderBy != nil {
-		defer m.enter(pump.LaneOf(msg.CopyWithContext(), m.config.OrderBy, m.broker.logger))()
-	}
-
-	select {
-	case m.slots <- struct{}{}:
-		defer func() { <-m.slots }()
-	case <-stopping.Done():
-	}
-	if stopping.Err() != nil {
-		msg.Nack()
-		return
-	}
-
-	select {
-	case m.out <- msg:
-	case <-stopping.Done():
-		msg.Nack()
-	}
-
-	select {
-	case <-msg.Acked():
-	case <-msg.Nacked():
-	case <-abandoned:
-	}
-}
-
-// enter waits until the other half has no unsettled message in a lane of OrderBy.
-func (m *merger) enter(lane string) (leave func()) {
-	settled := make(chan struct{})
-	m.mu.Lock()
-	earlier := m.busy[lane]
-	m.busy[lane] = settled
-	m.mu.Unlock()
-
-	if earlier != nil {
-		<-earlier
-	}
-
-	return func() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		if close(settled); m.busy[lane] == settled {
-			delete(m.busy, lane)
-		}
-	}
 }
