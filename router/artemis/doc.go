@@ -1,5 +1,5 @@
-// Package artemis is the transport for Apache Artemis, over AMQP 1.0. It exchanges messages with JMS clients. Most
-// programs only import it, and pass an artemis:// URL to service.Open:
+// Package artemis is the transport for Apache Artemis, over AMQP 1.0. It is for every user of that broker.
+// Most programs only import it, and pass an artemis:// URL to service.Open:
 //
 //	import _ "github.com/sekali-mq/sekali/router/artemis"
 //

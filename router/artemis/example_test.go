@@ -12,6 +12,20 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
+// A service on Artemis needs only a blank import of this package, and the URL.
+func Example() {
+	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
+	db := pginbox.Database(pool, pginbox.Config{})
+
+	app, err := service.Open(ctx, db, "artemis://stock:secret@localhost:61616", service.Config{
+		Name: "stock", Concurrency: 1, Migrate: true,
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer app.Close()
+}
+
 // Two nodes, whose certificates are from a private authority.
 func ExampleNew() {
 	ctx, pool, roots := context.Background(), new(sql.DB), x509.NewCertPool()

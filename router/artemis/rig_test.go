@@ -111,7 +111,7 @@ func foreign(t *testing.T, address string) (session *amqp.Session, crash func())
 	return session, func() { failConnection(t, address, socket) }
 }
 
-// failConnection ends a connection so that its deliveries count. After a closed socket, they do so only sometimes.
+// failConnection ends a connection in the broker, which counts its deliveries more often than after a closed socket.
 func failConnection(t *testing.T, address string, socket net.Conn) {
 	testkit.ManageArtemis(t, address, "broker", "closeConnectionsForAddress", socket.LocalAddr().String())
 }

@@ -20,6 +20,10 @@ import (
 // message with it.
 const suspectAfter = 2
 
+// rescanEvery is how long a session reads the broker's dead letters. The broker passes over a letter whose group
+// belongs to the collector of another queue, and may offer it again only to a new link.
+const rescanEvery = 30 * time.Second
+
 // session is one connection of a subscription. It never rejects a message. Closing its link returns the unsettled
 // messages in their order, and counts no delivery attempt.
 type session struct {
@@ -60,6 +64,9 @@ func (n *session) run() error {
 
 	history.SetLeftover(&n.broker.leftovers, n.name, nil)
 	n.stopping, n.stop = context.WithCancel(n.feed.Stopping)
+	if n.diedIn != "" {
+		defer time.AfterFunc(rescanEvery, n.stop).Stop()
+	}
 	err := n.receive()
 	n.stop()
 	if err == nil {

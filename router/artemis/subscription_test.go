@@ -80,17 +80,22 @@ func TestSuspectsOfAnotherInstanceAreHeldOneAtATime(t *testing.T) {
 	address, queue := testkit.ArtemisURL(t), testkit.Name(t)
 	b := connect(t, address, artemis.Config{})
 	testkit.Must(t, publish(t, b, queue, event("a"), event("b"), event("c")))
-	hold := func() (crash func()) {
-		session, crash := foreign(t, address)
+	crash := func() {}
+	testkit.Until(t, "another instance holds three suspects", func() bool {
+		crash()
+		var session *amqp.Session
+		session, crash = foreign(t, address)
 		receiver, err := session.NewReceiver(t.Context(), queue, &amqp.ReceiverOptions{Credit: 3})
-		for i := 0; i < 3 && err == nil; i++ {
-			_, err = receiver.Receive(t.Context(), nil)
-		}
 		testkit.Must(t, err)
-		return crash
-	}
-	hold()()
-	crash := hold()
+
+		suspects := true
+		for range 3 {
+			m, err := receiver.Receive(t.Context(), nil)
+			testkit.Must(t, err)
+			suspects = suspects && m.Header.DeliveryCount >= 2
+		}
+		return suspects
+	})
 
 	testkit.Must(t, publish(t, b, queue, event("harmless")))
 	messages, err := trySubscribe(t, b, queue, broker.SubscriberConfig{Concurrency: 4})
