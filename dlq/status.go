@@ -264,7 +264,7 @@ func (s *Status) judge(c inbox.Consumer, all []inbox.Process, shared bool) {
 	case s.Processes == 0 && !last.Ended && !last.Seen.IsZero():
 		s.State, s.Since, s.Why = Silent, last.Seen, "its processes ended, or cannot reach the database"
 	case s.Processes == 0 && (s.Broker == nil || shared):
-		s.State, s.Since, s.Why = Absent, last.Seen, "no process reports that it does: start its service"
+		s.State, s.Since, s.Why = Absent, last.Seen, "no process reports that it reads the queue: start its service"
 	default:
 		s.State = Runs
 	}

@@ -51,7 +51,8 @@ var errWhichBroker = usagef("which broker? %s", advice.SetBroker("Give --amqp UR
 func (a *app) broker(ctx context.Context) (*broker, error) {
 	b, err := a.namedBroker()
 	if b == nil {
-		return nil, cmp.Or(err, usagef("%w; for ActiveMQ, --broker URL. On other brokers, only the service does this", errWhichBroker))
+		return nil, cmp.Or(err, usagef("%w; for ActiveMQ or Artemis, --broker URL. "+
+			"On other brokers, only the service does this", errWhichBroker))
 	}
 
 	return b, b.connect(ctx)

@@ -205,11 +205,16 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 		case u.Aside != 0:
 			state = advice.Textf("set aside: %s", advice.OutboxShow.ID(a.storeRef(u.Database, u.Aside)))
 		case u.Behind:
-			state = advice.Prose("waits behind a retry of its group")
+			state = advice.Textf("waits behind %q in group %q", u.BlockedBy, u.Group)
+		case u.LastError != "" && !u.SendAt.IsZero():
+			state = advice.Textf("will be retried at %s", report.Time(u.SendAt))
 		case !u.SendAt.IsZero():
 			state = advice.Textf("will be sent at %s", report.Time(u.SendAt))
 		}
 		table.Row(explained{Kind: "unsent", Unsent: &u.Unsent}, report.Time(u.WrittenAt), u.Topic, u.EventID, state)
+		if u.LastError != "" {
+			table.Notef("%s failed. Last error: %s", plural(u.Attempts, "attempt"), report.Printable(u.LastError))
+		}
 		if i == len(all)-1 || u.Database != all[i+1].Database {
 			table.End("")
 		}

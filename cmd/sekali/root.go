@@ -44,8 +44,8 @@ DSN is one of
 Put URLs into the environment: other users of the machine can read flags. The
 variables are SEKALI_INBOX, SEKALI_DB and SEKALI_AMQP_URL. URLs are never printed.
 
-For ActiveMQ, set SEKALI_BROKER_URL to the stomp:// URL of the services. Other brokers
-need no URL: their services send the redrives.
+For ActiveMQ or Artemis, set SEKALI_BROKER_URL to the stomp:// or artemis:// URL of
+the services. Other brokers need no URL: their services send the redrives.
 
 Exit codes
   0  done

@@ -237,6 +237,14 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	}
 	if r.Behind > 0 {
 		table.Notef("Waiting behind earlier messages of their groups: %s.", plural(r.Behind, "message"))
+		for _, g := range r.Groups {
+			state := "which runs now"
+			if !g.Due.IsZero() {
+				state = "due at " + report.Time(g.Due)
+			}
+			table.Notef("Group %q: %s behind %q, %s.", g.Group, plural(g.Behind, "message"), g.Key, state)
+		}
+		table.Notef("To end the backoff after a fix: %s", advice.InboxRetryNow.With(q.Consumer).Why())
 	}
 
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]

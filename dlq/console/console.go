@@ -73,6 +73,10 @@ type Outbox interface {
 //	WrittenAt  time.Time
 //	SendAt     time.Time // when it will be sent, if it is scheduled
 //	Behind     bool      // it waits behind the retry of an earlier message of its group
+//	Group      string    // that group
+//	BlockedBy  string    // the key of that earlier message, in stored form
+//	Attempts   int       // the failed attempts of a retry
+//	LastError  string    // why the last attempt failed
 //	Aside      int64     // its ID, if it was set aside
 //	Key        string    // in stored form, if it waits for a retry
 //	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded

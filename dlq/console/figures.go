@@ -127,6 +127,9 @@ func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
 		}
 		asked[q.Queue] = true
 		f.Retrying.add(float64(q.Retries.Count), q.Retries.Known)
+		if q.Retries.Behind > 0 {
+			f.Backlog.add(float64(q.Retries.Behind), true)
+		}
 		if q.Broker == nil {
 			f.Backlog.add(0, false)
 		} else {

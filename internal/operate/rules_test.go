@@ -98,7 +98,7 @@ func TestAdviceFollowsTheVerdict(t *testing.T) {
 	s.process("done", "1")
 	s.process("changed", "1")
 	want := map[string]struct{ body, next, exception string }{
-		"new":     {"1", "sends it", ""},
+		"new":     {"1", " --why ...", ""},
 		"done":    {"1", "its work is done", ""},
 		"changed": {"2", "--as-new", "as-new"},
 	}

@@ -215,5 +215,6 @@ func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) 
 	}
 
 	return fmt.Sprintf("%s reads %s without a lock, and %s can write there meanwhile", reader, tables, writer),
-		fix + "; if all handlers are right as they are, set " + readCommitted + " (see docs/guides/adopting.md)"
+		fix + "; if all handlers are right as they are, set " + readCommitted +
+			" (as when the broker groups messages by the row's key; see docs/guides/adopting.md)"
 }

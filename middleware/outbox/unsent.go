@@ -18,6 +18,10 @@ import (
 //	WrittenAt  time.Time
 //	SendAt     time.Time // when it will be sent, if it is scheduled
 //	Behind     bool      // it waits behind the retry of an earlier message of its group
+//	Group      string    // that group
+//	BlockedBy  string    // the key of that earlier message, in stored form
+//	Attempts   int       // the failed attempts of a retry
+//	LastError  string    // why the last attempt failed
 //	Aside      int64     // its ID, if it was set aside
 //	Key        string    // in stored form, if it waits for a retry
 //	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded
@@ -38,15 +42,26 @@ func (o *Outbox) Unsent(ctx context.Context, key string) (all []Unsent, err erro
 	}
 
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
+		behind := make(map[int]int64) // row IDs by index in all
 		for table, more := range tables {
 			q.Each(func(scan func(into ...any)) {
 				var r row
 				var u Unsent
-				scan(&r.eventID, &r.topic, &r.metadata, sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt}, &u.Behind)
+				scan(&r.id, &r.eventID, &r.topic, &r.metadata,
+					sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt}, &u.Behind)
 				if outboxrow.Relate(key, r.eventID, r.topic, r.metadata, &u) {
+					if u.Behind {
+						behind[len(all)] = r.id
+					}
 					all = append(all, u)
 				}
-			}, "SELECT event_id, topic, metadata, "+q.Time("created_at")+", "+more+" FROM "+table+" WHERE "+where, args...)
+			}, "SELECT id, event_id, topic, metadata, "+q.Time("created_at")+", "+more+
+				" FROM "+table+" WHERE "+where, args...)
+		}
+
+		for i, id := range behind {
+			b := queued.Blocker(q, id)
+			all[i].Group, all[i].BlockedBy = b.Group, b.Key
 		}
 	})
 	if err != nil {

@@ -28,6 +28,7 @@ var (
 	InboxHorizon       = subcommand("inbox horizon")
 	InboxMigrate       = subcommand("inbox migrate")
 	InboxMode          = subcommand("inbox mode")
+	InboxRetryNow      = subcommand("inbox retry-now")
 	InboxStats         = subcommand("inbox stats")
 	Migrate            = subcommand("migrate")
 	OrderAdvance       = subcommand("order advance")

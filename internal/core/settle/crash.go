@@ -2,7 +2,7 @@ package settle
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"sync"
 	"time"
 
@@ -25,9 +25,10 @@ const (
 	aloneDoublings = 4
 )
 
-var errCrashes = inbox.Permanent(fmt.Errorf("the message crashes the process, which died %d times while it handled "+
-	"no other message: look for a fatal error or an out-of-memory kill of the service, fix it, and then redrive",
-	deathLimit))
+// errCrashes spells out deathLimit, because status masks the digits in errors.
+var errCrashes = inbox.Permanent(errors.New("the message crashes the process, which died three times while it " +
+	"handled no other message: look for a fatal error or an out-of-memory kill of the service, fix it, " +
+	"and then redrive"))
 
 // Link is embedded in a middleware.Stack, which it gives no exported name.
 type Link struct{ settler *Settler }

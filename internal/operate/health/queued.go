@@ -15,11 +15,15 @@ import (
 // strandedAfter is how long a row may be due in a queue without a consumer, such as a dead letter queue.
 const strandedAfter = time.Minute
 
+// shownGroups is how many blocked groups of a queue are named.
+const shownGroups = 3
+
 // tableQueue is one private queue in the table of a database.
 type tableQueue struct {
 	queued.Summary
 
 	database string
+	groups   []queued.Blocked
 }
 
 func (t tableQueue) belongsTo(q queues.Queue) bool {
@@ -44,8 +48,9 @@ func (h Health) addTableQueues(p *problem.List) {
 		switch about, limit := q.Problem(problem.InConsumer, problem.KindBehind), cmp.Or(q.Delay.Limit, DefaultMaxDelay); {
 		case limit < 0 || q.Down() || q.Delay.Behind:
 		case t.Blocked > limit:
-			p.Addf(about, "%s: retries hold up %s of their groups, the oldest for %s: %s",
-				q.Label(), advice.Plural(t.Behind, "later message"), t.Blocked.Round(time.Second), advice.Read(causeOf(q)))
+			p.Addf(about, "%s: retries hold up %s of their groups, the oldest for %s: %s. After you have fixed that: %s",
+				q.Label(), advice.Plural(t.Behind, "later message"), t.Blocked.Round(time.Second),
+				advice.Read(causeOf(q)), advice.InboxRetryNow.With(q.Consumer).Why())
 		case t.Overdue > limit:
 			p.Addf(about, "%s: retries or redrives have been due for %s: add instances, or raise Concurrency",
 				q.Label(), t.Overdue.Round(time.Second))

@@ -52,7 +52,8 @@ func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 	err = link.Outbox.Read(ctx, func(q *sqldb.Tx) {
 		if hasTable && d.Inbox != nil {
 			for _, s := range queued.Summarize(q) {
-				h.tableQueues = append(h.tableQueues, tableQueue{s, d.Name})
+				groups := queued.NewQueue(link.Outbox, s.Broker, s.Queue).MostBlocked(q, shownGroups)
+				h.tableQueues = append(h.tableQueues, tableQueue{s, d.Name, groups})
 			}
 		}
 
@@ -90,7 +91,7 @@ func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 		}
 		for _, t := range h.tableQueues {
 			if t.belongsTo(*q) {
-				q.Retries.Behind = t.Behind
+				q.Retries.Behind, q.Retries.Groups = t.Behind, t.groups
 			}
 		}
 		q.Retries.Known = q.Retries.Known || q.BrokerName != ""

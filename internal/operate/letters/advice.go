@@ -89,10 +89,11 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 			return advice.Textf("it may crash the process again: look for a panic or an out-of-memory kill of its "+
 				"service, and fix that first; then %s", advice.DLQRedrive.ID(id).Why())
 		}
-		return advice.Textf("%s sends it", advice.DLQRedrive.ID(id).Why())
+		return advice.DLQRedrive.ID(id).Why().Advice()
 	case dlq.Processed:
 		if j.Compared {
-			return advice.Textf("%s resolves it without sending it: its work is done", advice.DLQRedrive.ID(id).Why())
+			return advice.Textf("its work is done, so a redrive resolves it without sending it: %s",
+				advice.DLQRedrive.ID(id).Why())
 		}
 		return advice.Textf("if one key always means one content: %s",
 			advice.DLQRedrive.ID(id).Flags("--trust-key").Why())

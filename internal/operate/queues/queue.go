@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -158,7 +159,9 @@ type Retries struct {
 	Count int64 `json:"count"`
 	// Behind counts the later messages of their groups, which wait for them.
 	Behind int64 `json:"behind,omitempty"`
-	// Since is when the oldest of them first failed. For RabbitMQ, it is estimated from the history. It can be zero.
+	// Groups are the few groups with the most messages behind.
+	Groups []queued.Blocked `json:"groups,omitempty"`
+	// Since is when the oldest retry first failed. For RabbitMQ, it is estimated from the history. It can be zero.
 	Since time.Time `json:"since,omitzero"`
 	// Errors that they have met, the most frequent first. For RabbitMQ, these are the consumer's errors since then.
 	Errors []history.Failure `json:"errors,omitempty"`

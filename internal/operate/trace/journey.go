@@ -108,7 +108,9 @@ func (j *Journey) addUnsent(u Unsent) {
 	case u.Aside != 0:
 		f.What, f.Text, f.Stuck = "refused", fmt.Sprintf("refused by the broker or withheld by a recovery, set aside as %d", u.Aside), true
 	case u.Behind:
-		f.Text = "waits behind a retry of its group"
+		f.Text = fmt.Sprintf("waits behind %q in group %q", u.BlockedBy, u.Group)
+	case u.LastError != "" && !u.SendAt.IsZero():
+		f.What, f.Text, f.At = "timer", "retry scheduled", u.SendAt
 	case !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "scheduled", u.SendAt
 	}

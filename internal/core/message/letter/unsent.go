@@ -11,6 +11,12 @@ type Unsent struct {
 	SendAt time.Time `json:"send_at,omitzero"`
 	// Behind: it waits behind the retry of an earlier message of its group.
 	Behind bool `json:"behind,omitempty"`
+	// Group is that group, and BlockedBy the stored key of the earlier message.
+	Group     string `json:"group,omitempty"`
+	BlockedBy string `json:"blocked_by,omitempty"`
+	// Attempts counts the failed attempts of a retry, and LastError says why the last one failed.
+	Attempts  int    `json:"attempts,omitempty"`
+	LastError string `json:"last_error,omitempty"`
 	// Aside is its id if it was set aside.
 	Aside int64 `json:"aside,omitempty"`
 	// Key of a message that waits for a retry, in stored form.

@@ -5,10 +5,12 @@ package outboxrow
 import (
 	"net/url"
 	"slices"
+	"strconv"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -87,6 +89,8 @@ func Relate(key, eventID, topic, metadata string, u *letter.Unsent) bool {
 	header := stored.Get
 	causes := wire.LineageOf(header)
 	u.Topic, u.EventID, u.Key, u.Causes = Decode(topic), Decode(eventID), header(RetryKey), causes.String()
+	u.Attempts, _ = strconv.Atoi(header(wire.HeaderAttempt))
+	u.LastError = secret.Mask(header(wire.HeaderLastError))
 	if u.EventID == key || wire.IsKey(u.Key, key) || len(causes.From(key)) > 0 {
 		return true
 	}

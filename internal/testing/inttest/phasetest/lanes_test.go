@@ -85,10 +85,16 @@ func TestOperatorsFindAndEraseTheMessagesOfABlockedGroup(t *testing.T) {
 			all, _ := r.Inbox().Processes(t.Context())
 			return slices.ContainsFunc(all, inbox.Running)
 		})
-		page := httptest.NewRecorder()
-		r.Handler(func(*http.Request) (string, error) { return "ada", nil }).
-			ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
-		testkit.Says(t, page.Body.String(), "retries hold up 2 later messages", "out of stock")
+		visit := func(path string) string {
+			page := httptest.NewRecorder()
+			r.Handler(func(*http.Request) (string, error) { return "ada", nil }).
+				ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
+			return page.Body.String()
+		}
+		testkit.Says(t, visit("/"), "retries hold up 2 later messages", "out of stock", "inbox retry-now",
+			"<dt>Backlog</dt><dd>2", "2 behind <q>uuid-a1</q>")
+		testkit.Says(t, visit("/key?key=uuid-a1"), "failed. Last error", "out of stock")
+		testkit.Says(t, visit("/key?key=uuid-a2"), "behind <q>uuid-a1</q> in group")
 
 		_, err = r.Outbox().Erase(t.Context(), "uuid-a1", note)
 		testkit.Must(t, err)

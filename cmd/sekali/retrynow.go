@@ -1,0 +1,55 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+func (a *app) inboxRetryNow() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "retry-now CONSUMER --why TEXT",
+		Short: "End the backoff of a consumer's waiting retries",
+		Long: `Makes the retries due that wait in the consumer's database. Fix the cause first: each
+retry uses an attempt, and the last one makes a dead letter. It also ends the waits
+that a handler asked for with RetryAfter. RabbitMQ's retry queues cannot be hurried.
+
+It never changes timers, running retries, or Celery tasks that wait for their eta.`,
+		Example: `  sekali inbox retry-now orders.stock --why "the warehouse is back"`,
+		Args:    exactly("CONSUMER"),
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		ctx := c.Context()
+		note, err := a.note()
+		if err != nil {
+			return err
+		}
+		o, consumer, err := a.consumer(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		if err := a.ask(ctx, "each waiting retry of "+consumer.Name+" will use an attempt now"); err != nil {
+			return err
+		}
+
+		s := new(system.System)
+		a.addDatabase(ctx, s, o)
+		due, err := queues.RetryNow(ctx, s, o.name, consumer, note)
+		if err != nil {
+			return err
+		}
+		if due == 0 {
+			return failf("no retry of %s waits in its database. RabbitMQ's retry queues have fixed delays: "+
+				"to collect and redrive their messages, see %s", consumer.Name, advice.Status)
+		}
+
+		a.out.Object(map[string]any{"inbox": o.name, "consumer": consumer.Name, "due": due}, func() {
+			a.out.Linef("Due now: %s. Next: %s", plural(due, "message"), advice.Status)
+		})
+		return nil
+	}
+
+	return c
+}

@@ -1,0 +1,62 @@
+package queued
+
+import (
+	"cmp"
+	"net/url"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Blocked is a group whose messages wait behind a front row.
+type Blocked struct {
+	Group string `json:"group"`
+	// Behind counts the waiting messages.
+	Behind int64 `json:"behind"`
+	// Key is the stored key of the front row, or its ID if it is no retry.
+	Key string `json:"key"`
+	// Due is when the front row runs. It is zero while a process holds the row.
+	Due time.Time `json:"due,omitzero"`
+}
+
+// MostBlocked returns the lanes with the most rows behind, the largest first.
+func (u Queue) MostBlocked(q *sqldb.Tx, limit int) (blocked []Blocked) {
+	var ids, counts []int64
+	q.Each(func(scan func(...any)) {
+		var id, behind int64
+		scan(&id, &behind)
+		ids, counts = append(ids, id), append(counts, behind)
+	}, "SELECT max(id), count(*)"+u.rows(byLane)+" AND behind = 1 GROUP BY lane ORDER BY count(*) DESC, lane LIMIT ?",
+		limit)
+
+	for i, id := range ids {
+		if b := Blocker(q, id); b.Group != "" { // unless the lane has emptied meanwhile
+			b.Behind = counts[i]
+			blocked = append(blocked, b)
+		}
+	}
+
+	return blocked
+}
+
+// Blocker describes the front row that a row waits for. It does not count Behind.
+func Blocker(q *sqldb.Tx, id int64) (b Blocked) {
+	var eventID, uuid, metadata string
+	q.One([]any{&b.Group, &eventID, &uuid, &metadata, sqldb.Micros{Into: &b.Due}},
+		"SELECT f.lane_name, f.event_id, f.uuid, f.metadata, "+q.Time("CASE WHEN f.holder = '' THEN f.due_at END")+
+			" FROM "+Table+" w JOIN "+Table+" f ON f.topic = w.topic AND f.broker = w.broker AND f.lane = w.lane"+
+			" WHERE w.id = ? AND f.behind = 0 ORDER BY f.due_at DESC LIMIT 1", id)
+
+	stored, _ := url.ParseQuery(metadata)
+	b.Group = outboxrow.Decode(b.Group)
+	b.Key = cmp.Or(stored.Get(outboxrow.RetryKey), outboxrow.Decode(cmp.Or(eventID, uuid)))
+
+	return b
+}
+
+// MakeDue ends the wait of the front rows that meet a condition. The due time of a held row is its lease, and stays.
+func (u Queue) MakeDue(q *sqldb.Tx, condition string) int64 {
+	return q.Affected("UPDATE "+Table+" SET due_at = now() WHERE topic = ? AND broker = ? AND due_at > now() "+
+		"AND holder = '' AND "+condition, u.topic, u.broker)
+}
