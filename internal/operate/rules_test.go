@@ -111,7 +111,11 @@ func TestAdviceFollowsTheVerdict(t *testing.T) {
 		t.Fatal(all, err)
 	}
 	for _, j := range all {
-		has(t, letters.Next(t.Context(), s.System, j.Letter, j.Judgement), want[j.Key].next)
+		next := letters.Next(t.Context(), s.System, j.Letter, j.Judgement)
+		has(t, next, want[j.Key].next)
+		if j.Key == "new" && next.String() != fmt.Sprintf("sekali dlq redrive %d --why ...", j.ID) {
+			t.Errorf("got %v, want only the command", next)
+		}
 		if offer, exception := letters.Offer(j); offer == "" || exception != want[j.Key].exception {
 			t.Errorf("%s: offers %q with the exception %q: %s", j.Key, offer, exception, j.Why)
 		}
