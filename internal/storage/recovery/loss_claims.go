@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,19 +20,37 @@ const clockSlack = time.Minute
 func (w *LossWatch) allExist(sample []txn.Commit) string {
 	byConsumer := make(map[string][]string)
 	for _, c := range sample {
-		byConsumer[c.Consumer] = append(byConsumer[c.Consumer], w.literal(c.Key))
+		byConsumer[c.Consumer] = append(byConsumer[c.Consumer], c.Key)
 	}
 
 	var conditions []string
 	for consumer, keys := range byConsumer {
 		slices.Sort(keys)
 		keys = slices.Compact(keys) // a forgotten key can be committed again
-		conditions = append(conditions, fmt.Sprintf(
-			"(SELECT count(*) FROM %s WHERE consumer_name = %s AND message_key IN (%s)) = %d",
-			w.table.Quoted, w.literal(consumer), strings.Join(keys, ", "), len(keys)))
+		conditions = append(conditions, fmt.Sprintf("(%s) = %d", w.countClaims(consumer, keys), len(keys)))
 	}
 
 	return strings.Join(conditions, " AND ")
+}
+
+// countClaims selects how many of the keys have a claim. PostgreSQL gets one lookup for each key: with a list, it reads
+// all claims of a consumer that its statistics do not know yet.
+func (w *LossWatch) countClaims(consumer string, keys []string) string {
+	from := " FROM " + w.table.Quoted + " WHERE consumer_name = " + w.literal(consumer)
+	list := make([]string, len(keys))
+	if w.db.MySQL() {
+		for i, key := range keys {
+			list[i] = w.literal(key)
+		}
+		return "SELECT count(*)" + from + " AND message_key IN (" + strings.Join(list, ", ") + ")"
+	}
+
+	for i, key := range keys {
+		list[i] = hex.EncodeToString([]byte(key))
+	}
+
+	return "SELECT count(*) FROM unnest(string_to_array('" + strings.Join(list, ",") + "', ',')) AS sampled (digits) " +
+		"WHERE (SELECT TRUE" + from + " AND message_key = " + sqldb.PostgresUTF8("decode(sampled.digits, 'hex')") + ")"
 }
 
 // literal writes every byte of a text in digits, so that no key can change the statement.
