@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -34,6 +35,9 @@ type Broker struct {
 func New(transport broker.Broker, db *sqldb.DB, logger *slog.Logger) *Broker {
 	b := &Broker{Broker: transport, db: db, logger: logger, queues: make(map[string]*queue)}
 	b.lifetime, b.end = context.WithCancel(context.Background())
+	if link := offsets.LinkOf(transport); link != nil {
+		link.SetDB(db)
+	}
 
 	return b
 }
@@ -63,6 +67,10 @@ type Consumer struct {
 func (b *Broker) Prepare(ctx context.Context, name string, c Consumer) error {
 	u := b.queue(name)
 	u.consumer = c
+	if link := offsets.LinkOf(b.Broker); link != nil {
+		link.Describe(name, offsets.Consumer{FormerNames: c.FormerNames, Recovering: c.Recovering})
+	}
+
 	for _, former := range c.FormerNames {
 		if err := u.Adopt(ctx, former); err != nil {
 			return fmt.Errorf("move the retries of queue %q: %w", former, err)

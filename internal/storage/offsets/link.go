@@ -1,0 +1,65 @@
+package offsets
+
+import (
+	"context"
+	"sync"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Consumer is what the router knows about the consumer of a queue.
+type Consumer struct {
+	// FormerNames are the queues whose positions the consumer takes along.
+	FormerNames []string
+	// Recovering reports that only replayed messages may run. It may be nil.
+	Recovering func(ctx context.Context) bool
+}
+
+// Link hands the service's database to a transport. The zero value has no database.
+type Link struct {
+	mu        sync.Mutex
+	db        *sqldb.DB
+	consumers map[string]Consumer // by queue
+}
+
+// Linked is embedded by a transport that keeps positions. It adds no public method, and a wrapper that embeds the
+// transport keeps the link.
+type Linked struct{ link Link }
+
+func (l *Linked) offsetsLink() *Link { return &l.link }
+
+type linked interface{ offsetsLink() *Link }
+
+// LinkOf returns the link of a transport that embeds Linked, or nil.
+func LinkOf(transport any) *Link {
+	if l, ok := transport.(linked); ok {
+		return l.offsetsLink()
+	}
+
+	return nil
+}
+
+// SetDB sets the database that has the table.
+func (l *Link) SetDB(db *sqldb.DB) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.db = db
+}
+
+// Describe sets the consumer of a queue.
+func (l *Link) Describe(queue string, c Consumer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.consumers == nil {
+		l.consumers = make(map[string]Consumer)
+	}
+	l.consumers[queue] = c
+}
+
+// Get returns the database, which is nil before SetDB, and the consumer of a queue.
+func (l *Link) Get(queue string) (*sqldb.DB, Consumer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.db, l.consumers[queue]
+}

@@ -1,0 +1,84 @@
+package offsets
+
+import (
+	"context"
+	"errors"
+	"net/url"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Table is in the schema of sekali_queued.
+const Table = "sekali_offsets"
+
+const columns = "topic, topic_id, first_offset, next_offset, read_again, repeat_until, stopped, " +
+	"found_topic_id, found_group, found_start, found_end, version, broker, queue, part"
+
+// Beside reports whether the database of another component has the table, too.
+func Beside(ctx context.Context, db *sqldb.DB) (bool, error) {
+	_, err := db.Beside(ctx, Table)
+	if errors.Is(err, sqldb.ErrNoTable) {
+		return false, db.Hidden(ctx, "queues", Table)
+	}
+
+	return err == nil, err
+}
+
+// Check returns an error unless this user can write the table.
+func Check(ctx context.Context, db *sqldb.DB) error {
+	report, err := db.Writable(ctx, sqldb.TableSpec{Name: Table, Inserted: columns + ", updated_at", Updated: true})
+	return errors.Join(err, report.Broken, report.Denied)
+}
+
+// All returns the whole table, by broker, queue and partition.
+func All(q *sqldb.Tx) []Position { return read(q, "") }
+
+// OfQueue returns the rows of one queue, by partition.
+func OfQueue(q *sqldb.Tx, broker, queue string) []Position {
+	return read(q, " WHERE broker = ? AND queue = ?", url.QueryEscape(broker), url.QueryEscape(queue))
+}
+
+func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
+	q.Each(func(scan func(...any)) {
+		var p Position
+		var stopped string
+		scan(&p.Topic, &p.TopicID, &p.First, &p.Next, &p.Reread, &p.RepeatUntil, &stopped,
+			&p.Found.TopicID, &p.Found.Group, &p.Found.Start, &p.Found.End, &p.Version,
+			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated})
+
+		p.Broker, p.Queue, p.Stopped = outboxrow.Decode(p.Broker), outboxrow.Decode(p.Queue), Reason(stopped)
+		all = append(all, p)
+	}, "SELECT "+columns+", "+q.Time("updated_at")+" FROM "+Table+where+" ORDER BY broker, queue, part", args...)
+
+	return all
+}
+
+// Save stores p with the next version. It reports false if the row no longer has p.Version. Version 0 inserts the row, so
+// look for the row in the same transaction: DB.Write repeats both after a conflict.
+func Save(q *sqldb.Tx, p Position) bool {
+	reread := 0
+	if p.Reread {
+		reread = 1
+	}
+	values := []any{
+		p.Topic, p.TopicID, p.First, p.Next, reread, p.RepeatUntil, p.Stopped,
+		p.Found.TopicID, p.Found.Group, p.Found.Start, p.Found.End, p.Version + 1,
+		url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition,
+	}
+
+	if p.Version == 0 {
+		return q.Affected("INSERT INTO "+Table+" ("+columns+", updated_at) "+
+			"VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, now())", values...) == 1
+	}
+
+	return q.Affected("UPDATE "+Table+" SET topic = ?, topic_id = ?, first_offset = ?, next_offset = ?, read_again = ?, "+
+		"repeat_until = ?, stopped = ?, found_topic_id = ?, found_group = ?, found_start = ?, found_end = ?, version = ?, "+
+		"updated_at = now() WHERE broker = ? AND queue = ? AND part = ? AND version = ?", append(values, p.Version)...) == 1
+}
+
+// Delete removes a row, whatever its version is.
+func Delete(q *sqldb.Tx, p Position) {
+	q.Exec("DELETE FROM "+Table+" WHERE broker = ? AND queue = ? AND part = ?",
+		url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition)
+}
