@@ -19,6 +19,7 @@ const (
 	// Only the full matrix has these.
 	activeMQ6 = "activemq6"
 	artemis   = "artemis"
+	kafka     = "kafka"
 )
 
 // variables name the URLs in the environment.
@@ -31,6 +32,7 @@ var variables = map[string]string{
 
 	activeMQ6: "SEKALI_ACTIVEMQ6_URL",
 	artemis:   "SEKALI_ARTEMIS_URL",
+	kafka:     "SEKALI_KAFKA_URL",
 }
 
 // managementVariable holds the URL of RabbitMQ's management API, with the credentials in it.
