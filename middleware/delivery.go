@@ -141,6 +141,7 @@ func withoutRoute(msg *message.Message, keepsSent bool) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
+	maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.OfRecord(name) })
 	// A copy has the fingerprint of its original. Only retries on RabbitMQ do not, whose fingerprints are stored.
 	if letter.Ported(msg.Context()) || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
 		maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Ours(name) })

@@ -12,6 +12,7 @@ import (
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	_ "github.com/sekali-mq/sekali/router/artemis" // registers artemis://
+	_ "github.com/sekali-mq/sekali/router/kafka"   // registers kafka://
 )
 
 // linkedTransport is what the CLI needs of the transports that it imports.

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
@@ -100,16 +100,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 func (b *Broker) ToTopics() broker.Publisher { return publisher{b} }
 
 // ToQueues implements broker.Broker. It refuses every message, see broker.Capabilities.DatabaseQueues.
-func (b *Broker) ToQueues() broker.Publisher { return noCopies{} }
-
-type noCopies struct{}
-
-func (noCopies) PublishEach(_ context.Context, queue string, msgs ...*message.Message) []error {
-	err := broker.Refused.Errorf("publish to %q: on Artemis, retries and dead letters wait in the database: "+
-		"wrap the broker with sqlqueue.Open", queue)
-
-	return slices.Repeat([]error{err}, len(msgs))
-}
+func (b *Broker) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Artemis"} }
 
 // Connect implements broker.Connector, with the connection for events.
 func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {

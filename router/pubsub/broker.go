@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -111,7 +112,7 @@ func New(publisher message.Publisher, newSubscriber func(Subscription) (message.
 	if c.Name == "" || len(c.Name) > 255 {
 		errs = append(errs, errors.New(`Name is empty or has more than 255 bytes: name the broker, as in "kafka"`))
 	}
-	if err := errors.Join(append(errs, checkService(c.Service))...); err != nil {
+	if err := errors.Join(append(errs, portable.CheckService(c.Service))...); err != nil {
 		return nil, fmt.Errorf("new pubsub broker: %w", err)
 	}
 
@@ -130,7 +131,9 @@ func (b *Broker) Name() string { return b.config.Name }
 func (b *Broker) Queue(topic string) string { return topic + "." + b.config.Service }
 
 // DeadLetterQueues returns "<queue>.dlq".
-func (b *Broker) DeadLetterQueues(queue string) []string { return []string{queue + deadLetters} }
+func (b *Broker) DeadLetterQueues(queue string) []string {
+	return []string{queue + portable.DeadLetters}
+}
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {

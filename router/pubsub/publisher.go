@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -79,7 +80,7 @@ func (b *Broker) publish(ctx context.Context, topic string, msg *message.Message
 		return broker.NotSent.Errorf("%w", err)
 	}
 
-	out := pack(msg)
+	out := portable.Pack(msg)
 	out.SetContext(ctx)
 	result := make(chan error, 1)
 	go func() {

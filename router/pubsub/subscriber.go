@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -171,7 +172,7 @@ func (r *reader) read(l *link) {
 
 // push hands a message to the feed, and acks it after the handler has.
 func (r *reader) push(l *link, inner *message.Message) {
-	msg, held := unpack(inner), inner.Context()
+	msg, held := portable.Unpack(inner), inner.Context()
 	if r.late.take(msg) {
 		inner.Ack()
 		<-r.taken

@@ -40,14 +40,14 @@ var messagePath = [][]string{
 	{"internal/core/settle"},
 	{"middleware", "internal/transport/scheme"},
 	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "selector", "stomp"),
-	in("internal/transport", "amqpraw", "jmsmeta", "redial"),
+	in("internal/transport", "amqpraw", "jmsmeta", "portable", "redial"),
 	{"internal/transport/tablequeue"},
 	{"internal/transport/unread", "middleware/broker/sqlqueue"},
 
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},
 	{"middleware/order", "router/internal/direct", "router/internal/startup"},
-	in("router", "activemq", "artemis", "pubsub", "rabbit"),
+	in("router", "activemq", "artemis", "kafka", "pubsub", "rabbit"),
 	{"router"},
 }
 

@@ -6,9 +6,11 @@ import (
 	"strings"
 )
 
+const schemes = `(?:amqps?|(?:stomp|artemis|kafka)(?:\+ssl)?)://`
+
 var (
-	nextURL   = regexp.MustCompile(`,\s*((?:amqps?|(?:stomp|artemis)(?:\+ssl)?)://)`)
-	authority = regexp.MustCompile(`^((?:amqps?|(?:stomp|artemis)(?:\+ssl)?)://(?:[^/?#]*@)?)([^/?#@,]+(?:,[^/?#@,]+)+)([/?][^@]*)?$`)
+	nextURL   = regexp.MustCompile(`,\s*(` + schemes + `)`)
+	authority = regexp.MustCompile(`^(` + schemes + `(?:[^/?#]*@)?)([^/?#@,]+(?:,[^/?#@,]+)+)([/?][^@]*)?$`)
 )
 
 // Split returns one URL for each node, and at least one. It takes amqp://user@a,b/vhost, and whole URLs separated by

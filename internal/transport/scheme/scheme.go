@@ -10,6 +10,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
+// transports and a scheme make the import path of the scheme's transport.
+const transports = "github.com/sekali-mq/sekali/router/"
+
 // ImportArtemis is the line that registers the scheme artemis.
 const ImportArtemis = `import _ "github.com/sekali-mq/sekali/router/artemis"`
 
@@ -41,11 +44,11 @@ func Opener(url string) (broker.Opener, error) {
 	}
 
 	switch base, _, _ := strings.Cut(name, "+"); base {
-	case "artemis":
+	case "artemis", "kafka":
 		if broker.Registered(base) != nil {
 			return nil, fmt.Errorf("%w: use %s://, or %[2]s+ssl:// for TLS", ErrOtherURL, base)
 		}
-		return nil, fmt.Errorf("the program lacks the transport for %s://: add %s", name, ImportArtemis)
+		return nil, fmt.Errorf("the program lacks the transport for %s://: add import _ %q", name, transports+base)
 	case "failover", "tcp", "ssl", "nio", "auto":
 		return nil, explainJava(url)
 	case "", "amqp", "amqps", "stomp":
@@ -56,8 +59,8 @@ func Opener(url string) (broker.Opener, error) {
 		return nil, nil
 	}
 
-	return nil, fmt.Errorf("no transport takes %s://: use amqp:// for RabbitMQ, stomp:// for ActiveMQ Classic or "+
-		"artemis:// for Artemis; other brokers run through package pubsub and service.OpenOn", name)
+	return nil, fmt.Errorf("no transport takes %s://: use amqp:// for RabbitMQ, stomp:// for ActiveMQ Classic, "+
+		"artemis:// for Artemis or kafka:// for Kafka; other brokers run through package pubsub and service.OpenOn", name)
 }
 
 // explainJava translates the URL of a JMS client. It quotes hosts only if the URL has no login.

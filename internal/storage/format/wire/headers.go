@@ -86,19 +86,19 @@ const MaxHistory = 4 << 10
 
 // Broker reports whether a header belongs to one delivery and must not be sent again:
 // x-death, x-first-death-*, x-last-death-*, x-delivery-count, x-acquired-count, CC, BCC, the route, and the mark with
-// which watermill-amqp says that a message was redelivered.
+// which watermill-amqp says that a message was redelivered. See also OfRecord.
 func Broker(name string) bool {
 	switch name {
 	case HeaderDeath, headerDeliveryCount, headerAcquiredCount, headerCC, headerBCC, headerRedelivered,
 		MetadataExchange, MetadataRoutingKey:
 		return true
 	}
-	return strings.HasPrefix(name, prefixFirstDeath) || strings.HasPrefix(name, prefixLastDeath)
+	return strings.HasPrefix(name, prefixFirstDeath) || strings.HasPrefix(name, prefixLastDeath) || OfRecord(name)
 }
 
-// Routing reports whether a Broker header is one only because RabbitMQ routes by it. On other brokers, copies keep it.
+// Routing reports whether a Broker header says where a message was sent. Copies keep it, except on RabbitMQ.
 func Routing(name string) bool {
-	return name == headerCC || name == headerBCC || name == MetadataExchange || name == MetadataRoutingKey
+	return name == headerCC || name == headerBCC || name == MetadataExchange || name == MetadataRoutingKey || OfRecord(name)
 }
 
 // Ours reports whether a header is one of Sekali's.

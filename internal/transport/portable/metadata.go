@@ -1,4 +1,6 @@
-package pubsub
+// Package portable has the names and headers that every Pub/Sub can carry. Packages pubsub and kafka share them, so
+// a service can move between the two.
+package portable
 
 import (
 	"crypto/sha256"
@@ -25,8 +27,8 @@ const (
 // maxUUID is the size of watermill-sql's column.
 const maxUUID = 36
 
-// pack returns a copy that every Pub/Sub carries unchanged. Ordinary metadata stays as it is, for other consumers.
-func pack(msg *message.Message) *message.Message {
+// Pack returns a copy that every Pub/Sub carries unchanged. Ordinary metadata stays as it is, for other consumers.
+func Pack(msg *message.Message) *message.Message {
 	out, packed := message.NewMessage(msg.UUID, slices.Clone(msg.Payload)), url.Values{}
 	for name, value := range msg.Metadata {
 		if plainName(name) && plainValue(value) {
@@ -46,9 +48,9 @@ func pack(msg *message.Message) *message.Message {
 	return out
 }
 
-// unpack reverses pack. Headers that pack cannot have made for this message stay as they are: another program may
+// Unpack reverses Pack. Headers that Pack cannot have made for this message stay as they are: another program may
 // have copied them from a message that it consumed.
-func unpack(msg *message.Message) *message.Message {
+func Unpack(msg *message.Message) *message.Message {
 	out := message.NewMessage(msg.UUID, msg.Payload)
 	maps.Copy(out.Metadata, msg.Metadata)
 

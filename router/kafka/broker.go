@@ -1,0 +1,104 @@
+package kafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
+	"github.com/sekali-mq/sekali/internal/transport/redial"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+var (
+	_ broker.Broker    = (*Broker)(nil)
+	_ broker.Connector = (*Broker)(nil)
+	_ broker.Capable   = (*Broker)(nil)
+)
+
+func init() {
+	open := func(url string, c broker.URLConfig) (broker.Broker, error) {
+		b, err := New(url, Config{Service: c.Service, NoDeclare: c.NoDeclare, Logger: c.Logger})
+		if err != nil {
+			return nil, err
+		}
+
+		return b, nil
+	}
+	broker.Register(scheme, open)
+	broker.Register(schemeTLS, open)
+}
+
+// Broker is a service's access to Kafka. It has one client for events and counts, and one for each subscription.
+// Each reconnects by itself.
+type Broker struct {
+	settings
+
+	config  Config
+	options []kgo.Opt
+	closing context.Context
+	close   context.CancelFunc
+	faults  *redial.Faults
+	shared  *redial.Link[*connection]
+}
+
+// New checks the URL and the configuration. It does not connect yet.
+func New(url string, c Config) (*Broker, error) {
+	c.Logger = secret.Logger(c.Logger)
+
+	seeds, s, err := parseURL(url)
+	b := &Broker{settings: s, config: c, faults: &redial.Faults{Product: "Kafka", Logger: c.Logger}}
+	if err == nil {
+		b.options, err = clientOptions(seeds, s, c)
+	}
+	if c.Service != "" {
+		err = errors.Join(err, portable.CheckService(c.Service))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("new Kafka broker: %w", err)
+	}
+
+	b.closing, b.close = context.WithCancel(context.Background())
+	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "reaching the cluster"}, b.dial)
+
+	return b, nil
+}
+
+// Capabilities implements broker.Capable.
+func (b *Broker) Capabilities() broker.Capabilities { return broker.Capabilities{DatabaseQueues: true} }
+
+// ToTopics implements broker.Broker.
+func (b *Broker) ToTopics() broker.Publisher { return publisher{b} }
+
+// ToQueues implements broker.Broker. It refuses every message, see broker.Capabilities.DatabaseQueues.
+func (b *Broker) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Kafka"} }
+
+// Connect implements broker.Connector.
+func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+	c, err := b.shared.Get(ctx)
+	if err == nil {
+		err = context.Cause(c.Ended())
+	}
+
+	return err != nil && !needsOperator(err) && b.closing.Err() == nil, err
+}
+
+// Ready implements broker.Broker.
+func (b *Broker) Ready() error {
+	if b.closing.Err() != nil {
+		return fmt.Errorf("the connection to Kafka is %w", broker.ErrClosed)
+	}
+
+	return b.faults.Err()
+}
+
+// Close implements broker.Broker.
+func (b *Broker) Close() error {
+	b.close()
+	b.shared.Wait()
+
+	return nil
+}

@@ -1,0 +1,79 @@
+package kafka
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// setupError is a fault of the URL, the rights or the cluster's configuration.
+type setupError struct{ error }
+
+func (e setupError) Unwrap() error { return e.error }
+
+func setupErrorf(format string, args ...any) error { return setupError{fmt.Errorf(format, args...)} }
+
+// needsOperator reports whether trying again cannot help.
+func needsOperator(err error) bool {
+	_, ok := errors.AsType[setupError](err)
+	return ok
+}
+
+func isAny(err error, targets ...error) bool {
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
+}
+
+// explainConnect adds the fix to the error of a client's first request. A closed socket alone stays an outage: a proxy
+// in front of a stopped node closes sockets, too.
+func explainConnect(ctx context.Context, client *kgo.Client, err error) error {
+	const listener = "use the port of a Kafka listener for clients, with kafka+ssl:// if it has TLS, and kafka:// if not"
+
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	_, notTLS := errors.AsType[tls.RecordHeaderError](err)
+	socket, _ := errors.AsType[*net.OpError](err)
+
+	switch {
+	case errors.Is(err, kerr.SaslAuthenticationFailed):
+		return setupErrorf("the login is refused: check the user, the password and sasl in the URL (%w)", err)
+	case errors.Is(err, kerr.UnsupportedSaslMechanism):
+		return setupErrorf("the listener has other SASL mechanisms: change sasl in the URL (%w)", err)
+	case errors.Is(err, kerr.IllegalSaslState):
+		return setupErrorf("the listener has no SASL: remove the login from the URL, or use another port (%w)", err)
+	case untrusted:
+		return setupErrorf("%w: use a host name of the certificate, and name its authority with ca=FILE in the URL", err)
+	case socket != nil && socket.Op == "remote error":
+		return fmt.Errorf("%w: if the listener needs a client certificate, set kafka.Config.TLS", err)
+	case notTLS, strings.Contains(err.Error(), "response size"): // franz-go has no type for another protocol's answer
+		return setupErrorf("%s (%w)", listener, err)
+	case socket != nil && socket.Op == "dial", ctx.Err() != nil:
+		return err
+	}
+
+	if offered := offeredMechanisms(ctx, client); offered != "" {
+		return setupErrorf("the listener needs a login: add user:password@ and sasl=%s to the URL", offered)
+	}
+
+	return fmt.Errorf("%w; if this lasts, %s", err, listener)
+}
+
+// offeredMechanisms returns the SASL mechanisms of a listener that still waits for a login, or "".
+func offeredMechanisms(ctx context.Context, client *kgo.Client) string {
+	ctx, cancel := context.WithTimeout(ctx, pingEvery)
+	defer cancel()
+
+	seeds := client.SeedBrokers()
+	answer, err := kmsg.NewPtrSASLHandshakeRequest().RequestWith(ctx, seeds[len(seeds)-1])
+	if err != nil || answer.ErrorCode != kerr.UnsupportedSaslMechanism.Code {
+		return ""
+	}
+
+	return strings.ToLower(strings.Join(answer.SupportedMechanisms, " or sasl="))
+}

@@ -1,0 +1,136 @@
+package kafka
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+)
+
+const (
+	scheme    = "kafka"
+	schemeTLS = "kafka+ssl"
+)
+
+// The values of settings.start, which is empty if the URL makes no choice.
+const (
+	startOldest    = "oldest"
+	startNewest    = "newest"
+	startFromGroup = "group"
+)
+
+// settings are all parts of a URL but its hosts.
+type settings struct {
+	name                 string
+	encrypted            bool
+	caFile               string
+	sasl, user, password string
+	start, startGroup    string
+	groupName            string // may contain queueMark
+	sessionTimeout       time.Duration
+	lanes                bool
+}
+
+var errURL = errors.New("the URL is not valid: write kafka://a:9092,b:9092 or kafka+ssl://user:password@..., " +
+	"and percent-encode the password")
+
+// parseURL does not quote the URL in its errors, because of the password.
+func parseURL(list string) (seeds []string, all settings, err error) {
+	for i, raw := range hostlist.Split(strings.TrimSpace(list)) {
+		u, err := url.Parse(raw)
+		if err != nil || u.Scheme != scheme && u.Scheme != schemeTLS || u.Hostname() == "" ||
+			strings.ContainsAny(u.Host, ",;") || u.Fragment != "" || strings.Contains(u.Path+u.RawQuery, "@") {
+			return nil, all, errURL
+		}
+		port := cmp.Or(u.Port(), "9092")
+		if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
+			return nil, all, errURL
+		}
+
+		own, err := settingsOf(u)
+		if err != nil {
+			return nil, all, err
+		}
+		if i > 0 && own != all {
+			return nil, all, errors.New("the URLs of the nodes differ in more than their hosts: write kafka://a:9092,b:9092")
+		}
+		seeds, all = append(seeds, net.JoinHostPort(u.Hostname(), port)), own
+	}
+
+	return seeds, all, nil
+}
+
+func settingsOf(u *url.URL) (settings, error) {
+	s := settings{name: scheme, encrypted: u.Scheme == schemeTLS, sessionTimeout: 20 * time.Second, lanes: true}
+	s.user = u.User.Username()
+	s.password, _ = u.User.Password()
+
+	query, err := url.ParseQuery(u.RawQuery)
+	if err != nil {
+		return s, errURL
+	}
+
+	var errs []error
+	if path := strings.Trim(u.Path, "/"); path != "" {
+		if s.name += ":" + path; checkTopic(path) != nil {
+			errs = append(errs, errors.New("the path of the URL names the cluster: keep it to a few letters and digits"))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		if len(query[name]) > 1 {
+			return s, errors.New("the URL repeats a parameter: give each once")
+		}
+		errs = append(errs, s.set(name, query.Get(name)))
+	}
+	if hasLogin := u.User != nil || s.sasl != ""; hasLogin && (s.user == "" || s.password == "" || s.sasl == "") {
+		errs = append(errs, errors.New("the URL's login is incomplete: write user:password@ before the hosts, "+
+			"and add sasl=plain, sasl=scram-sha-256 or sasl=scram-sha-512"))
+	}
+
+	return s, errors.Join(errs...)
+}
+
+// set takes one parameter of the URL.
+func (s *settings) set(name, value string) (err error) {
+	var valid bool
+	var want string
+
+	switch name {
+	case "start":
+		s.start, s.startGroup, _ = strings.Cut(value, ":")
+		valid = value == startOldest || value == startNewest || s.start == startFromGroup && s.startGroup != ""
+		want = "oldest, newest or group:NAME"
+	case "sasl":
+		s.sasl = strings.ToLower(value)
+		valid, want = s.mechanism() != nil, "plain, scram-sha-256 or scram-sha-512; others need kafka.Config.ClientOptions"
+	case "ca":
+		s.caFile = value
+		valid, want = value != "" && s.encrypted, "the path of a PEM file, and begin the URL with kafka+ssl://"
+	case "group":
+		s.groupName = value
+		valid = checkTopic(strings.ReplaceAll(value, queueMark, "queue")) == nil
+		want = "letters, digits, '.', '-' and '_', and * for the name of the queue"
+	case "session_timeout":
+		s.sessionTimeout, err = time.ParseDuration(value)
+		valid, want = err == nil && s.sessionTimeout >= time.Second && s.sessionTimeout <= time.Hour, "1s to 1h"
+	case "lanes":
+		s.lanes, err = strconv.ParseBool(value)
+		valid, want = err == nil, "true or false"
+	default:
+		return errors.New("the URL has an unknown parameter: there are start, sasl, ca, group, session_timeout and lanes")
+	}
+
+	if !valid {
+		return fmt.Errorf("the URL's parameter %s is not valid: write %s", name, want)
+	}
+
+	return nil
+}
