@@ -113,7 +113,7 @@ test-delivery: MODE += $(RACE)
 test-million: MODE := -count 1 -v -run AMillion
 
 # The quick tests do without the servers that come from Maven.
-test-full test-race $(LONG_PARTS): SERVERS += activemq6 artemis
+test-full test-race $(LONG_PARTS): SERVERS += activemq6 artemis kafka
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
 test test-full test-race $(LONG_PARTS): chromium prometheus
@@ -176,7 +176,7 @@ sync: ## Give all modules the same versions of their dependencies: then they sha
 
 .PHONY: bench
 bench: ## Measure Sekali beside its peers; BENCHFLAGS='-h' lists the choices
-	scripts/services run --instance bench postgres mariadb rabbitmq activemq artemis -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
+	scripts/services run --instance bench postgres mariadb rabbitmq activemq artemis kafka -- bash -c 'go run -C tools/bench . bench $(value BENCHFLAGS)'
 
 .PHONY: services-up
 services-up: ## Start PostgreSQL, PgBouncer, MariaDB, RabbitMQ and ActiveMQ for tests: then eval "$(scripts/services env)"

@@ -20,6 +20,10 @@
 #   SEKALI_ARTEMIS_URL='artemis://sekali:sekali@127.0.0.1:23616'
 #   SEKALI_ARTEMIS_TLS_URL='artemis+ssl://sekali:sekali@127.0.0.1:23617'
 #   SEKALI_ARTEMIS_CA=/tmp/artemis.pem
+#   SEKALI_KAFKA_URL='kafka://127.0.0.1:29092'
+#   SEKALI_KAFKA_SASL_URL='kafka://sekali:sekali@127.0.0.1:29093'
+#   SEKALI_KAFKA_TLS_URL='kafka+ssl://sekali:sekali@127.0.0.1:29094'
+#   SEKALI_KAFKA_CA=/tmp/kafka.pem
 #
 # No server keeps data of its own: the volumes are anonymous and go with the container.
 services:
@@ -95,7 +99,7 @@ services:
       timeout: 20s
       retries: 40
 
-  # The next three are not tested with a Docker engine yet.
+  # The next four are not tested with a Docker engine yet.
   activemq:
     build:
       context: scripts/activemq
@@ -154,6 +158,31 @@ services:
       interval: 1s
       timeout: 5s
       retries: 60
+
+  kafka:
+    build: { context: scripts, dockerfile: maven/Dockerfile, args: { FOLDER: kafka } }
+    profiles: ["kafka"]
+    command:
+      - Kafka
+      - "advertised.listeners=INTERNAL://127.0.0.1:9095,PLAINTEXT://127.0.0.1:${SEKALI_KAFKA_PORT:-29092},\
+        SASL://127.0.0.1:${SEKALI_KAFKA_SASL_PORT:-29093},TLS://127.0.0.1:${SEKALI_KAFKA_TLS_PORT:-29094}"
+    environment:
+      PASSWORD: ${SEKALI_KAFKA_PASSWORD:-sekali}
+      ADDRESS: 0.0.0.0
+      PORT: "9092"
+      SASL_PORT: "9093"
+      TLS_PORT: "9094"
+      INTERNAL_PORT: "9095"
+      CONTROLLER_PORT: "9096"
+    ports:
+      - "127.0.0.1:${SEKALI_KAFKA_PORT:-29092}:9092"
+      - "127.0.0.1:${SEKALI_KAFKA_SASL_PORT:-29093}:9093"
+      - "127.0.0.1:${SEKALI_KAFKA_TLS_PORT:-29094}:9094"
+    healthcheck:
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/9092 4<>/dev/tcp/127.0.0.1/9093 5<>/dev/tcp/127.0.0.1/9094"]
+      interval: 1s
+      timeout: 5s
+      retries: 120
 
   redis:
     image: redis:8

@@ -13,7 +13,7 @@ jobs:
   # docs/reference/versions.md lists the versions of all jobs.
   #
   # The same as on a new Debian machine: the quick tests, the full matrix with -race, then the linters. It has the oldest servers: PostgreSQL 15,
-  # MariaDB 10.11, RabbitMQ 3.10. In all jobs, the full matrix also runs on Artemis and ActiveMQ 6.
+  # MariaDB 10.11, RabbitMQ 3.10. In all jobs, the full matrix also runs on Kafka, Artemis and ActiveMQ 6.
   debian:
     runs-on: ubuntu-latest
     container: golang:1.26-bookworm

@@ -63,7 +63,7 @@ func TestContainersGetTheVariablesOfTheComposeFile(t *testing.T) {
 	m := newMac(t)
 	m.script("bin/docker", mockDocker)
 
-	m.run("services --instance stock up postgres mariadb rabbitmq redis activemq activemq6 artemis", 0)
+	m.run("services --instance stock up postgres mariadb rabbitmq redis activemq activemq6 artemis kafka", 0)
 	for name, ports := range services {
 		m.contains(m.read(name), "SEKALI_"+strings.ToUpper(name)+"_PASSWORD=sekali-test-")
 		for _, variable := range ports {
