@@ -6,6 +6,7 @@
 package offsets
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -43,11 +44,6 @@ type Position struct {
 
 	// First is where the queue began to read. All records from First to below Next are done.
 	First, Next int64
-	// Reread asks the owner to read from Next even if the group is ahead. The owner answers by clearing Reread, and
-	// setting RepeatUntil to the end of the log.
-	Reread bool
-	// RepeatUntil is the offset below which records may have run before a restore.
-	RepeatUntil int64
 
 	Stopped Reason
 	// Found is what stopped the partition. After Adopt, it stays until the owner has replaced the group's offset.
@@ -59,8 +55,42 @@ type Position struct {
 	Updated time.Time
 }
 
-// Repeating reports whether records still have to be read again.
-func (p Position) Repeating() bool { return p.Reread || p.Next < p.RepeatUntil }
+// Compare returns the position with the Stopped and Found that follow from what Kafka has. While an owner runs, read
+// f.Group before the row, and f.End after the row. Otherwise its progress looks like a fault.
+func (p Position) Compare(f Found) Position {
+	overruled := p.Stopped == "" && f.Group == p.Found.Group
+
+	switch {
+	case f.TopicID != p.TopicID && f.TopicID != "" && p.TopicID != "":
+		return p.stop(Recreated, f)
+	case p.Stopped == GroupAhead: // the group's offsets can expire
+		f.Group = max(f.Group, p.Found.Group)
+		return p.stop(GroupAhead, f)
+	case p.Stopped != "" && p.Stopped != Deleted && p.Stopped != Recreated: // new records hide BeyondEnd
+		return p
+	case f.Group > p.Next && !overruled:
+		return p.stop(GroupAhead, f)
+	case p.Next < f.Start:
+		return p.stop(Deleted, f)
+	case p.Next > f.End:
+		return p.stop(BeyondEnd, f)
+	case !overruled:
+		p.Stopped, p.Found = "", Found{}
+	}
+	p.TopicID = cmp.Or(f.TopicID, p.TopicID)
+
+	return p
+}
+
+// stop does not change a stopped row for new records alone.
+func (p Position) stop(why Reason, f Found) Position {
+	known := p.Found
+	if known.End = f.End; p.Stopped != why || known != f {
+		p.Stopped, p.Found = why, f
+	}
+
+	return p
+}
 
 // Adopt returns the position that accepts what was found. ok is false if the partition is not stopped.
 func (p Position) Adopt() (adopted Position, ok bool) {
@@ -70,25 +100,15 @@ func (p Position) Adopt() (adopted Position, ok bool) {
 	case Deleted:
 		p.Next = p.Found.Start
 	case BeyondEnd:
-		p.Next, p.First, p.RepeatUntil = p.Found.End, min(p.First, p.Found.End), 0
+		p.Next, p.First = p.Found.End, min(p.First, p.Found.End)
 	case Recreated:
-		p.Next, p.First, p.RepeatUntil, p.TopicID = p.Found.Start, p.Found.Start, 0, p.Found.TopicID
+		p.Next, p.First, p.TopicID = p.Found.Start, p.Found.Start, p.Found.TopicID
 	default:
 		return p, false
 	}
 	p.Stopped = ""
 
 	return p, true
-}
-
-// ReadAgain returns the position from which the owner reads records as repeated work. The owner need not have noticed the
-// restore yet. A partition that is stopped for another reason than GroupAhead still needs Adopt.
-func (p Position) ReadAgain() Position {
-	if p.Reread = true; p.Stopped == GroupAhead {
-		p.Stopped, p.Found = "", Found{}
-	}
-
-	return p
 }
 
 // Problem says why the partition is stopped, with topic and offsets. It is empty if the partition is read.

@@ -12,7 +12,7 @@ import (
 // Table is in the schema of sekali_queued.
 const Table = "sekali_offsets"
 
-const columns = "topic, topic_id, first_offset, next_offset, read_again, repeat_until, stopped, " +
+const columns = "topic, topic_id, first_offset, next_offset, stopped, " +
 	"found_topic_id, found_group, found_start, found_end, version, broker, queue, part"
 
 // Beside reports whether the database of another component has the table, too.
@@ -43,7 +43,7 @@ func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
 	q.Each(func(scan func(...any)) {
 		var p Position
 		var stopped string
-		scan(&p.Topic, &p.TopicID, &p.First, &p.Next, &p.Reread, &p.RepeatUntil, &stopped,
+		scan(&p.Topic, &p.TopicID, &p.First, &p.Next, &stopped,
 			&p.Found.TopicID, &p.Found.Group, &p.Found.Start, &p.Found.End, &p.Version,
 			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated})
 
@@ -57,23 +57,19 @@ func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
 // Save stores p with the next version. It reports false if the row no longer has p.Version. Version 0 inserts the row, so
 // look for the row in the same transaction: DB.Write repeats both after a conflict.
 func Save(q *sqldb.Tx, p Position) bool {
-	reread := 0
-	if p.Reread {
-		reread = 1
-	}
 	values := []any{
-		p.Topic, p.TopicID, p.First, p.Next, reread, p.RepeatUntil, p.Stopped,
+		p.Topic, p.TopicID, p.First, p.Next, p.Stopped,
 		p.Found.TopicID, p.Found.Group, p.Found.Start, p.Found.End, p.Version + 1,
 		url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition,
 	}
 
 	if p.Version == 0 {
 		return q.Affected("INSERT INTO "+Table+" ("+columns+", updated_at) "+
-			"VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, now())", values...) == 1
+			"VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, now())", values...) == 1
 	}
 
-	return q.Affected("UPDATE "+Table+" SET topic = ?, topic_id = ?, first_offset = ?, next_offset = ?, read_again = ?, "+
-		"repeat_until = ?, stopped = ?, found_topic_id = ?, found_group = ?, found_start = ?, found_end = ?, version = ?, "+
+	return q.Affected("UPDATE "+Table+" SET topic = ?, topic_id = ?, first_offset = ?, next_offset = ?, "+
+		"stopped = ?, found_topic_id = ?, found_group = ?, found_start = ?, found_end = ?, version = ?, "+
 		"updated_at = now() WHERE broker = ? AND queue = ? AND part = ? AND version = ?", append(values, p.Version)...) == 1
 }
 

@@ -9,8 +9,6 @@ CREATE TABLE IF NOT EXISTS sekali_offsets (
     topic_id       VARBINARY(255)  NOT NULL,
     first_offset   BIGINT          NOT NULL,
     next_offset    BIGINT          NOT NULL,
-    read_again     SMALLINT        NOT NULL,
-    repeat_until   BIGINT          NOT NULL,
     stopped        VARBINARY(255)  NOT NULL,
     found_topic_id VARBINARY(255)  NOT NULL,
     found_group    BIGINT          NOT NULL,

@@ -9,8 +9,6 @@ CREATE TABLE IF NOT EXISTS sekali_offsets (
     topic_id       TEXT    NOT NULL,
     first_offset   INTEGER NOT NULL,
     next_offset    INTEGER NOT NULL,
-    read_again     INTEGER NOT NULL,
-    repeat_until   INTEGER NOT NULL,
     stopped        TEXT    NOT NULL,
     found_topic_id TEXT    NOT NULL,
     found_group    INTEGER NOT NULL,
