@@ -51,7 +51,7 @@ var errWhichBroker = usagef("which broker? %s", advice.SetBroker("Give --amqp UR
 func (a *app) broker(ctx context.Context) (*broker, error) {
 	b, err := a.namedBroker()
 	if b == nil {
-		return nil, cmp.Or(err, usagef("%w; for ActiveMQ or Artemis, --broker URL. "+
+		return nil, cmp.Or(err, usagef("%w; for ActiveMQ, Artemis or Kafka, --broker URL. "+
 			"On other brokers, only the service does this", errWhichBroker))
 	}
 
@@ -80,8 +80,8 @@ func (a *app) namedBroker() (*broker, error) {
 	case errors.Is(err, scheme.ErrOtherURL):
 		return nil, usagef("%s: %s", from, err)
 	case !strings.HasPrefix(url, "amqp") && !strings.Contains(strings.ToLower(from), "amqp"):
-		return nil, usagef("%s: give an amqp:// URL of RabbitMQ, a stomp:// URL of ActiveMQ, or an artemis:// URL; "+
-			"for another broker give none, because its service sends the redrives", from)
+		return nil, usagef("%s: give an amqp:// URL of RabbitMQ, a stomp:// URL of ActiveMQ, "+
+			"or an artemis:// or kafka:// URL; for another broker give none, because its service sends the redrives", from)
 	}
 
 	b := &broker{from: from, timeout: a.flags.timeout}

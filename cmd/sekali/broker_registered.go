@@ -63,7 +63,7 @@ func (a *app) withQueues(ctx context.Context, b *broker, db *sql.DB) (transport.
 // productOf names the broker behind a URL that is not RabbitMQ's.
 func productOf(list string) string {
 	base, _, _ := strings.Cut(scheme.Of(list), "+")
-	return map[string]string{"stomp": "ActiveMQ", "artemis": "Artemis"}[base]
+	return map[string]string{"stomp": "ActiveMQ", "artemis": "Artemis", "kafka": "Kafka"}[base]
 }
 
 // isJMS reports whether the broker has both queues and topics, so that a relay must be told which to use.

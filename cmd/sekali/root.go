@@ -44,7 +44,7 @@ DSN is one of
 Put URLs into the environment: other users of the machine can read flags. The
 variables are SEKALI_INBOX, SEKALI_DB and SEKALI_AMQP_URL. URLs are never printed.
 
-For ActiveMQ or Artemis, set SEKALI_BROKER_URL to the stomp:// or artemis:// URL of
+For ActiveMQ, Artemis or Kafka, set SEKALI_BROKER_URL to the URL of
 the services. Other brokers need no URL: their services send the redrives.
 
 Exit codes
@@ -65,7 +65,8 @@ func (a *app) root() *cobra.Command {
 	}
 	section("Inspect", a.statusCommand(), a.consoleCommand(), a.explainCommand(), a.actionsCommand())
 	section("Messages", a.dlqCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.eraseCommand())
-	section("Consumers and schema", a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.migrateAll())
+	section("Consumers and schema",
+		a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.offsetsCommand(), a.migrateAll())
 	section("Disaster recovery", a.recoverCommand(), a.reconcileCommand(), a.replayCommand())
 
 	root.Version = version()
@@ -131,7 +132,8 @@ func (f *flags) register(root *cobra.Command) {
 	fs.StringVar(&f.in, "in", "", "use only the inbox with this `name`; \"shared\" is the table of --db")
 	fs.StringVar(&f.db, "db", "", "`DSN` of a shared table of dead letters, beside the inboxes' own ($SEKALI_DB)")
 	fs.StringVar(&f.amqp, "amqp", "", "`URL` of RabbitMQ ($SEKALI_AMQP_URL)")
-	fs.StringVar(&f.broker, "broker", "", "`URL` of RabbitMQ (amqp://), ActiveMQ (stomp://) or Artemis (artemis://), instead of --amqp ($SEKALI_BROKER_URL)")
+	fs.StringVar(&f.broker, "broker", "", "`URL` of RabbitMQ (amqp://), ActiveMQ (stomp://), Artemis (artemis://) "+
+		"or Kafka (kafka://), instead of --amqp ($SEKALI_BROKER_URL)")
 	fs.StringVar(&f.table, "table", "", "`name` of the claims table ($SEKALI_TABLE); defaults to processed_messages")
 	fs.StringVar(&f.who, "who", "", "your `name` for the list of changes ($SEKALI_WHO); defaults to your user name")
 	fs.StringVar(&f.why, "why", "", "the `reason` of a change, for the list of changes")

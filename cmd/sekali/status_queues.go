@@ -105,23 +105,27 @@ func atLeastCount(n int64, more bool) string {
 type queueOut struct {
 	dlq.Status
 
-	Tables    []queues.Share    `json:"tables,omitempty"`
-	Service   string            `json:"service,omitempty"`
-	Instances []queues.Instance `json:"instances,omitempty"`
-	Rate      *queues.Rate      `json:"per_minute,omitempty"` // nil if it is not known
-	LastError *history.Failure  `json:"last_error,omitempty"`
-	Retries   queues.Retries    `json:"retries"`
-	Failing   *queues.Failing   `json:"failing,omitempty"`
-	Untouched bool              `json:"untouched,omitempty"`
-	Observes  bool              `json:"observes,omitempty"`
-	Delay     *float64          `json:"delay_seconds,omitempty"` // nil if it is not known
-	Behind    bool              `json:"behind,omitempty"`
+	Tables     []queues.Share    `json:"tables,omitempty"`
+	Service    string            `json:"service,omitempty"`
+	Instances  []queues.Instance `json:"instances,omitempty"`
+	Rate       *queues.Rate      `json:"per_minute,omitempty"` // nil if it is not known
+	LastError  *history.Failure  `json:"last_error,omitempty"`
+	Retries    queues.Retries    `json:"retries"`
+	Failing    *queues.Failing   `json:"failing,omitempty"`
+	Untouched  bool              `json:"untouched,omitempty"`
+	Observes   bool              `json:"observes,omitempty"`
+	Delay      *float64          `json:"delay_seconds,omitempty"` // nil if it is not known
+	Behind     bool              `json:"behind,omitempty"`
+	Partitions []partitionOut    `json:"stopped_partitions,omitempty"`
 }
 
 func newQueueOut(q queues.Queue) queueOut {
 	out := queueOut{
 		q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes,
-		nil, q.Delay.Behind,
+		nil, q.Delay.Behind, nil,
+	}
+	for _, p := range slices.Concat(q.Stops...) {
+		out.Partitions = append(out.Partitions, newPartitionOut(p))
 	}
 	if q.Delay.Known {
 		out.Delay = new(q.Delay.Value.Round(time.Second).Seconds())
@@ -189,7 +193,13 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 				advice.Pause.With(s.Consumer).Why())
 		}
 	}
-	if s.Delay.Behind && !s.Untouched {
+	for _, stop := range s.Stops {
+		table.Notef("Needs a decision: %s.", stop.Cause())
+		for _, choice := range stop.Choices() {
+			table.Notef("%s", choice)
+		}
+	}
+	if s.Delay.Behind && !s.Untouched && len(s.Stops) == 0 {
 		table.Notef("It is %s", s.Delay.Advice())
 	} else if s.Delay.Known && s.Delay.Value >= time.Minute {
 		table.Notef("A new message waits for about %s.", s.Delay.String())

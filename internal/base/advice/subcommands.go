@@ -31,6 +31,8 @@ var (
 	InboxRetryNow      = subcommand("inbox retry-now")
 	InboxStats         = subcommand("inbox stats")
 	Migrate            = subcommand("migrate")
+	OffsetsAccept      = subcommand("offsets accept")
+	OffsetsList        = subcommand("offsets list")
 	OrderAdvance       = subcommand("order advance")
 	OrderList          = subcommand("order list")
 	OrderRelease       = subcommand("order release")
@@ -57,7 +59,7 @@ var CollectAll = DLQCollect.Flags("--until-empty")
 // The first words of subcommands, by whether they get the inbox of a Scope.
 var (
 	forOneInbox = strings.Fields("status dlq explain erase actions pause resume inbox outbox calls order " +
-		"reconcile replay")
+		"offsets reconcile replay")
 	forAllInboxes = strings.Fields("recover migrate console")
 )
 

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -218,5 +219,5 @@ func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) 
 	}
 	h.Outboxes = append(h.Outboxes, o)
 
-	return h.readRetries(ctx, d)
+	return cmp.Or(h.readRetries(ctx, d), h.readStops(ctx, d))
 }

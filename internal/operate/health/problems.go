@@ -35,6 +35,7 @@ func (h Health) hasRows(p *problem.List) {
 // runs states that each consumer and endpoint has a live instance that can read its queue and write its database.
 func (h Health) runs(p *problem.List) {
 	for _, q := range h.Queues {
+		addStops(p, q)
 		stall, stalls := oldestStall(q)
 		switch {
 		case q.Down():
@@ -83,6 +84,7 @@ func (h Health) succeeds(p *problem.List) {
 func (h Health) keepsUp(p *problem.List) {
 	for _, q := range h.Queues {
 		switch {
+		case len(q.Stops) > 0: // more instances would not help
 		case q.Untouched:
 			p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
 				"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Delay.Waiting, "message"))

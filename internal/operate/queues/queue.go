@@ -44,6 +44,8 @@ type Queue struct {
 	// Observes says that its consumer is in mode observe, and so runs duplicates. That is no Problem: it may be meant.
 	Observes bool
 
+	// Stops are its stopped partitions.
+	Stops []Stop `json:"-"`
 	// Idle says that it looks Untouched at this moment.
 	Idle bool `json:"-"`
 	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.

@@ -68,7 +68,7 @@ func (b UnaskedBroker) Advice() advice.Text {
 	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
 	setURL := advice.SetBroker("set SEKALI_BROKER_URL")
 	product, path, named := strings.Cut(b.Name, ":")
-	switch scheme := map[string]string{"activemq": "stomp", "artemis": "artemis"}[product]; {
+	switch scheme := map[string]string{"activemq": "stomp", "artemis": "artemis", "kafka": "kafka"}[product]; {
 	case b.Why != "":
 		return advice.Textf("%s: %s", what, advice.Read(b.Why))
 	case scheme != "" && named:

@@ -1,0 +1,35 @@
+package health
+
+import (
+	"context"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+// readStops gives the queues of a database their stopped partitions.
+func (h *Health) readStops(ctx context.Context, d system.Database) error {
+	onKafka := func(q queues.Queue) bool { return q.Inbox == d.Name && queues.OnKafka(q.Queue) }
+	if !slices.ContainsFunc(h.Queues, onKafka) {
+		return nil
+	}
+
+	all, err := queues.Partitions(ctx, d)
+	for _, stop := range queues.StopsOf(all) {
+		for i, q := range h.Queues {
+			if q.Inbox == d.Name && q.Consumer == stop[0].Consumer.Name && !q.Retired() {
+				h.Queues[i].Stops = append(h.Queues[i].Stops, stop)
+			}
+		}
+	}
+
+	return err
+}
+
+func addStops(p *problem.List, q queues.Queue) {
+	for _, stop := range q.Stops {
+		p.Addf(q.Problem(problem.InConsumer, problem.KindPartition), "%s: %s", q.Label(), stop.Advice())
+	}
+}
