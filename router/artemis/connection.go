@@ -124,3 +124,6 @@ func detach(l link) {
 	defer cancel()
 	_ = l.Close(ctx)
 }
+
+// detachSoon closes a link in the background, also if the caller's context has ended.
+func detachSoon(l link) { go detach(l) }

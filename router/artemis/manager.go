@@ -135,10 +135,10 @@ func (m *manager) attach(ctx context.Context) (err error) {
 // release gives up the links and the temporary queue. The caller has the turn, or is the connection's only user.
 func (m *manager) release() {
 	if m.questions != nil {
-		go detach(m.questions)
+		detachSoon(m.questions)
 	}
 	if m.answers != nil {
-		go detach(m.answers)
+		detachSoon(m.answers)
 	}
 	m.questions, m.answers = nil, nil
 }

@@ -92,7 +92,7 @@ func (p publisher) publish(ctx context.Context, t target, msgs []*message.Messag
 	if b.failed == nil {
 		c.senders.put(t, s)
 	} else {
-		go detach(s)
+		detachSoon(s)
 	}
 
 	return b.errs

@@ -49,7 +49,7 @@ func (p *senderPool) take(t target) *sender {
 
 	s := p.idle[t]
 	if delete(p.idle, t); s != nil && time.Since(s.attached) > senderLasts {
-		go detach(s)
+		detachSoon(s)
 		return nil
 	}
 
@@ -62,7 +62,7 @@ func (p *senderPool) put(t target, s *sender) {
 
 	switch {
 	case p.idle[t] != nil || t.temporary || len(p.idle) == maxSenders:
-		go detach(s)
+		detachSoon(s)
 	case p.idle == nil:
 		p.idle = map[target]*sender{t: s}
 	default:
@@ -120,7 +120,7 @@ func (c *connection) attachSender(ctx context.Context, t target) (*amqp.Sender, 
 
 	t.mayCreate = false // the broker has created no queue if another address has a queue of this name
 	if err := c.checkRoute(ctx, t); err != nil {
-		go detach(link)
+		detachSoon(link)
 		return nil, err
 	}
 
