@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -36,6 +37,7 @@ func init() {
 // Each reconnects by itself.
 type Broker struct {
 	settings
+	linked //nolint:unused // package offsets calls its method
 
 	config  Config
 	options []kgo.Opt
@@ -43,6 +45,8 @@ type Broker struct {
 	close   context.CancelFunc
 	faults  *redial.Faults
 	shared  *redial.Link[*connection]
+
+	seenEmpty sync.Map // the topics that Declare has found empty: a first start reads all their records
 }
 
 // New checks the URL and the configuration. It does not connect yet.

@@ -36,6 +36,9 @@ type Found struct {
 	Start, End int64
 }
 
+// OtherTopic reports whether two topic IDs are known, and differ.
+func OtherTopic(a, b string) bool { return a != b && a != "" && b != "" }
+
 // Position is one row.
 type Position struct {
 	Broker, Queue  string
@@ -61,7 +64,7 @@ func (p Position) Compare(f Found) Position {
 	overruled := p.Stopped == "" && f.Group == p.Found.Group
 
 	switch {
-	case f.TopicID != p.TopicID && f.TopicID != "" && p.TopicID != "":
+	case OtherTopic(f.TopicID, p.TopicID):
 		return p.stop(Recreated, f)
 	case p.Stopped == GroupAhead: // the group's offsets can expire
 		f.Group = max(f.Group, p.Found.Group)

@@ -1,0 +1,82 @@
+package kafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+var _ broker.Counter = (*Broker)(nil)
+
+// Count implements broker.Counter for the queue of any service. Waiting is the lag in offsets, so it includes aborted and
+// compacted records. A queue is missing if its topic is.
+func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
+	if _, ok := topicOf(queue); !ok {
+		return broker.Count{Missing: true}, nil
+	}
+
+	n, err := b.count(ctx, queue)
+	if needsOperator(err) && errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return broker.Count{Missing: true}, nil
+	} else if err != nil {
+		return broker.Count{}, fmt.Errorf("count queue %q: %w", queue, err)
+	}
+
+	return n, nil
+}
+
+func (b *Broker) count(ctx context.Context, queue string) (n broker.Count, err error) {
+	logs, err := b.inspect(ctx, queue)
+	if err != nil {
+		return n, err
+	}
+
+	var rows []offsets.Position
+	if db, _ := offsets.LinkOf(b).Get(queue); db != nil {
+		if err := db.Read(ctx, func(q *sqldb.Tx) { rows = offsets.OfQueue(q, b.Name(), queue) }); err != nil {
+			return n, err
+		}
+	}
+
+	var known bool
+	if n.Waiting, known = lag(logs, rows); !known {
+		return n, fmt.Errorf("group %q has no offsets: start the service, or use its URL", b.groupOf(queue))
+	}
+
+	c, err := b.shared.Get(ctx)
+	if err == nil {
+		n.Consumers, err = countMembers(ctx, c.client, b.groupOf(queue))
+	}
+
+	return n, err
+}
+
+// lag counts from the stored positions, or else from the group's offsets.
+func lag(logs map[int32]offsets.Found, rows []offsets.Position) (records int, known bool) {
+	stored := byPartition(rows)
+	for n, f := range logs {
+		next := f.Group
+		if row, ok := stored[n]; ok && row.TopicID == f.TopicID {
+			next = row.Next
+		}
+		records += int(max(0, f.End-max(next, f.Start)))
+		known = known || next >= 0
+	}
+
+	return records, known || len(rows) > 0 || records == 0
+}
+
+func byPartition(rows []offsets.Position) map[int32]offsets.Position {
+	all := make(map[int32]offsets.Position, len(rows))
+	for _, row := range rows {
+		all[row.Partition] = row
+	}
+
+	return all
+}

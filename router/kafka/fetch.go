@@ -1,0 +1,166 @@
+package kafka
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// The compressed bytes of one answer. Kafka sends a larger batch, too, if it comes first.
+const (
+	fetchBytes          = 1 << 20
+	fetchPartitionBytes = 128 << 10
+)
+
+// fetch reads committed records and transaction markers with a client of its own, until ctx ends.
+func (b *Broker) fetch(ctx context.Context, topic string, from map[int32]int64, each func(kgo.Fetches)) error {
+	starts := make(map[int32]kgo.Offset, len(from))
+	for n, offset := range from {
+		starts[n] = kgo.NewOffset().At(offset)
+	}
+
+	client, err := b.newClient(
+		kgo.WithContext(ctx), kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: starts}),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.KeepControlRecords(), // or a marker at the end would stay as lag
+		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchPartitionBytes),
+	)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+
+	for fetches := client.PollFetches(ctx); ctx.Err() == nil; fetches = client.PollFetches(ctx) {
+		each(fetches)
+	}
+
+	return nil
+}
+
+// updateFetching replaces the fetching client if partitions have started or stopped. So no buffer outlives its partition.
+func (s *subscription) updateFetching() {
+	if s.fetching != nil && maps.Equal(s.fetching, s.reading) {
+		return
+	}
+
+	s.stopFetching()
+	partitions, from := maps.Clone(s.reading), make(map[int32]int64)
+	if s.fetching = partitions; len(partitions) == 0 {
+		return
+	}
+	for n, p := range partitions {
+		from[n] = s.window.progress(p).fetched
+	}
+
+	var running sync.WaitGroup
+	ctx, cancel := context.WithCancel(s.feed.Stopping)
+	s.stopFetching = func() { cancel(); running.Wait() }
+	running.Go(func() {
+		s.read(ctx, partitions, from, func(p *partition, r *kgo.Record) {
+			switch e := s.entryOf(r); s.window.admit(ctx, p, e) {
+			case deliver:
+				s.push(p, e, r)
+			case beginDetour:
+				s.detours.Go(func() { s.detour(p, e.lane, e.offset) })
+			case passOver, quit:
+			}
+		})
+	})
+}
+
+// detour delivers the records of one lane that the partition's reader passes over.
+func (s *subscription) detour(p *partition, lane string, from int64) {
+	defer s.window.endDetour()
+	ctx, cancel := context.WithCancel(p.stopping)
+	defer cancel()
+
+	s.read(ctx, map[int32]*partition{p.number: p}, map[int32]int64{p.number: from}, func(_ *partition, r *kgo.Record) {
+		e, v := s.entryOf(r), quit
+		if !s.window.advanceDetour(p, lane, r.Offset) { // compaction may have removed the reader's last record
+			v = s.window.admitDetour(p, lane, e)
+		}
+		if v == deliver {
+			s.push(p, e, r)
+		}
+		if v == quit || s.window.advanceDetour(p, lane, r.Offset+1) {
+			cancel()
+		}
+	})
+}
+
+// read passes on the records of partitions until ctx ends. It stops a partition whose log does not continue at next.
+func (s *subscription) read(
+	ctx context.Context, partitions map[int32]*partition, next map[int32]int64, each func(*partition, *kgo.Record),
+) {
+	readTopic := func(t kgo.FetchTopic) {
+		for _, got := range t.Partitions {
+			p := partitions[got.Partition]
+			lost, truncated := errors.AsType[*kgo.ErrDataLoss](got.Err)
+
+			switch {
+			case p == nil:
+				s.failFetch(got.Err)
+			case truncated:
+				s.window.truncate(p, lost.ResetTo)
+			case !continues(got, next[p.number]) || offsets.OtherTopic(topicID(t.TopicID), p.topicID):
+				p.stop() // the next check finds the reason
+			default:
+				s.failFetch(got.Err)
+				for _, r := range got.Records {
+					if next[p.number] = r.Offset + 1; ctx.Err() == nil {
+						each(p, r)
+					}
+				}
+			}
+		}
+	}
+
+	s.failFetch(s.broker.fetch(ctx, s.topic, next, func(fetches kgo.Fetches) { fetches.EachTopic(readTopic) }))
+}
+
+// continues reports whether an answer goes on at an offset. Compaction and aborted transactions leave harmless gaps.
+func continues(got kgo.FetchPartition, next int64) bool {
+	if len(got.Records) == 0 {
+		return !errors.Is(got.Err, kerr.OffsetOutOfRange)
+	}
+	first := got.Records[0].Offset
+
+	return first == next || first > next && got.LogStartOffset <= next
+}
+
+func (s *subscription) failFetch(err error) {
+	if err != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.fetchErr = fmt.Errorf("fetch records: %w", explainDenial(err, s.topic, s.group))
+	}
+}
+
+func (s *subscription) entryOf(r *kgo.Record) entry {
+	e := entry{offset: r.Offset, lane: s.broker.laneOf(r), bytes: len(r.Key) + len(r.Value), marker: r.Attrs.IsControl()}
+	for _, header := range r.Headers {
+		e.bytes += len(header.Key) + len(header.Value)
+	}
+
+	return e
+}
+
+func (s *subscription) push(p *partition, e entry, r *kgo.Record) {
+	r.Value = bytes.Clone(r.Value) // or one waiting record would keep its whole answer in memory
+
+	s.feed.Push(pump.Item{
+		Message:  messageOf(r),
+		Delivery: broker.Delivery{Broker: s.broker.Name(), Queue: s.queue, Route: s.topic, Lane: e.lane, Stopping: p.stopping},
+		Done:     func(acked bool) { s.window.finish(p, e, acked) },
+	})
+}

@@ -1,0 +1,119 @@
+package kafka
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+)
+
+// commitNote is the metadata of this transport's commits. It says where a database without the row has to begin.
+const commitNote = "sekali first=%d topic=%q"
+
+// commit is a group's offset in one partition.
+type commit struct {
+	offset int64
+	first  int64 // where this transport began to read; equal to offset if another client has committed
+}
+
+// parseCommit reports false if there is no commit, or if it was made for an earlier topic of the same name.
+func parseCommit(offset int64, note, currentID string) (c commit, ok bool) {
+	var id string
+	if _, err := fmt.Sscanf(note, commitNote, &c.first, &id); err != nil {
+		c.first = offset
+	}
+	c.offset = offset
+
+	return c, offset >= 0 && (id == "" || id == currentID)
+}
+
+// commits returns a group's offsets by partition.
+func (v topicView) commits(ctx context.Context, group string) (map[int32]commit, error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+
+	g := kmsg.NewOffsetFetchRequestGroup()
+	g.Group, g.Topics = group, []kmsg.OffsetFetchRequestGroupTopic{{Topic: v.name, TopicID: v.id, Partitions: v.partitions}}
+	request := kmsg.NewPtrOffsetFetchRequest()
+	request.Groups = append(request.Groups, g)
+
+	all := make(map[int32]commit)
+	answer, err := request.RequestWith(ctx, v.client)
+	if err == nil {
+		err = kerr.ErrorForCode(answer.ErrorCode)
+		for _, t := range answer.Topics {
+			for _, p := range t.Partitions {
+				err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
+				if c, ok := parseCommit(p.Offset, *cmp.Or(p.Metadata, new(string)), topicID(v.id)); ok {
+					all[p.Partition] = c
+				}
+			}
+		}
+	}
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, fmt.Errorf("read the group's offsets: %w", explainDenial(err, v.name, group))
+	}
+
+	return all, nil
+}
+
+// commitRows commits stored positions of one topic as a member of the group. The member's own client would make the
+// request wait behind a rebalance.
+func (b *Broker) commitRows(ctx context.Context, member *kgo.Client, rows []offsets.Position) error {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+
+	c, err := b.shared.Get(ctx)
+	if err != nil {
+		return err
+	}
+
+	topic := kmsg.OffsetCommitRequestTopic{Topic: rows[0].Topic}
+	for _, row := range rows {
+		p := kmsg.NewOffsetCommitRequestTopicPartition()
+		p.Partition, p.Offset, p.Metadata = row.Partition, row.Next, new(fmt.Sprintf(commitNote, row.First, row.TopicID))
+		topic.Partitions = append(topic.Partitions, p)
+	}
+	request := kmsg.NewPtrOffsetCommitRequest()
+	request.Group, request.Topics = b.groupOf(rows[0].Queue), append(request.Topics, topic)
+	request.MemberID, request.Generation = member.GroupMetadata()
+
+	answer, err := request.RequestWith(ctx, c.client)
+	if err != nil {
+		return err
+	}
+	for _, t := range answer.Topics {
+		for _, p := range t.Partitions {
+			err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
+		}
+	}
+
+	return explainDenial(err, topic.Topic, request.Group)
+}
+
+// countMembers knows both of Kafka's group protocols.
+func countMembers(ctx context.Context, client *kgo.Client, group string) (int, error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+
+	classic, err := (&kmsg.DescribeGroupsRequest{Groups: []string{group}}).RequestWith(ctx, client)
+	if err != nil || len(classic.Groups) == 0 {
+		return 0, err
+	}
+	if g := classic.Groups[0]; g.State != "Dead" && g.ErrorCode != kerr.GroupIDNotFound.Code {
+		return len(g.Members), kerr.ErrorForCode(g.ErrorCode)
+	}
+
+	modern, err := (&kmsg.ConsumerGroupDescribeRequest{Groups: []string{group}}).RequestWith(ctx, client)
+	if err != nil || len(modern.Groups) == 0 { // older clusters lack the request, and such groups
+		return 0, ctx.Err()
+	}
+
+	return len(modern.Groups[0].Members), nil
+}
