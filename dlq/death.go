@@ -184,7 +184,7 @@ func (c *registered) keyOf(d *death) (string, error) {
 	if c.keyError != nil {
 		return "", c.keyError
 	}
-	found, err := inbox.ReadKey(c.key, view{d})
+	found, err := letter.ReadKey(c.key, view{d})
 	key := found.Key
 	switch {
 	case errors.Is(err, inbox.Skip):

@@ -59,6 +59,9 @@ type handler struct {
 // that its new instances made. Its own copies keep their UUID.
 func (h *handler) arrive(msg *message.Message) {
 	h.guard.Arrive(msg)
+	if len(msg.Payload) == 0 && msg.Metadata[wire.RecordTombstone] != "" {
+		msg.Payload = nil // the table of dead letters does not tell nil from empty
+	}
 	if queueOf(msg.Context()) == "" && copyid.Restore(msg) {
 		delete(msg.Metadata, copyid.Header)
 	}
@@ -141,7 +144,7 @@ func withoutRoute(msg *message.Message, keepsSent bool) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
-	maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.OfRecord(name) })
+	maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Derived(msg.Metadata, name) })
 	// A copy has the fingerprint of its original. Only retries on RabbitMQ do not, whose fingerprints are stored.
 	if letter.Ported(msg.Context()) || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
 		maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Ours(name) })

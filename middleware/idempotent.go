@@ -43,6 +43,9 @@ type Config struct {
 	// ProcessUnclaimed runs the handler for messages without a key. Their effect happens
 	// once for each delivery. Defaults to false: such a message becomes a dead letter.
 	ProcessUnclaimed bool
+	// Tombstones runs the handler for the tombstones of package kafka, with a nil payload. Defaults to false: they are
+	// skipped.
+	Tombstones bool
 	// Outbox keeps the messages that handlers return, see package outbox. Pass it to
 	// Watermill's AddHandler as the publisher, too. Defaults to nil: handlers cannot return
 	// messages.
@@ -116,7 +119,7 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	}
 	log := secret.Logger(nil)
 	settler := settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Tombstones: c.Tombstones,
 		Recovery: recovery.OfConfigured(c.Outbox, log), Logger: log,
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler}, nil

@@ -125,6 +125,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	_, fixed := c.Delayer.(settle.Stepper)
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
+		Tombstones:     c.Tombstones,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
 		PublishTimeout: c.PublishTimeout, Recovery: recovery.OfConfigured(c.Outbox, c.Logger), Logger: c.Logger,
 	})

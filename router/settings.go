@@ -35,6 +35,8 @@ type HandlerConfig struct {
 	// Selector is a JMS message selector, such as "JMSType = 'paid'", for a queue that other applications read, too. It
 	// needs ActiveMQ or Artemis, see docs/guides/jms.md. Defaults to none: all messages.
 	Selector string
+	// Tombstones runs the handler for Kafka's tombstones, with a nil payload. Defaults to Config.Stack.Tombstones.
+	Tombstones bool
 }
 
 // Fingerprinter is middleware.Config.Fingerprint for one handler.
@@ -127,6 +129,7 @@ func (r *Router) stackConfig(queue string) middleware.StackConfig {
 		}
 
 		c.MaxAttempts = cmp.Or(h.config.MaxAttempts, c.MaxAttempts)
+		c.Tombstones = c.Tombstones || h.config.Tombstones
 		c.Order = cmp.Or(h.config.Order, c.Order)
 		if h.config.Key != nil {
 			c.Key = h.config.Key

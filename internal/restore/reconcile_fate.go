@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,7 +99,7 @@ func (l *lookup) readKey(ctx context.Context, rule inbox.Key, m *sent) string {
 		return ""
 	}
 
-	found, err := inbox.ReadKey(rule, l.view(m))
+	found, err := letter.ReadKey(rule, l.view(m))
 	switch {
 	case err == nil:
 		m.key = inbox.StoredKey(found.Key)
@@ -298,6 +299,13 @@ type sentView struct {
 func (c *comparison) view(m *sent) sentView { return sentView{m, c.topology.Broker == ""} }
 
 func (v sentView) Header(name string) (any, bool) {
+	if wire.OfRecord(name) && !v.amqp {
+		received := maps.Clone(v.Message.Metadata)
+		wire.AsRecord(received)
+		text, ok := received[name]
+
+		return text, ok
+	}
 	if text, ok := v.Message.Metadata[name]; ok || !v.amqp || name != wire.MetadataRoutingKey {
 		return text, ok
 	}

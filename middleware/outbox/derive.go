@@ -25,6 +25,10 @@ func (p publication) derives(c inbox.Claim) bool {
 
 // derivedID is the same when the handler runs again after a restore, whatever else it publishes then.
 func (p publication) derivedID(c inbox.Claim, msg *message.Message) string {
+	if msg.Metadata[wire.HeaderSendTombstone] != "" {
+		return identity.Derive(c.Key, "tombstone", p.tx.Origin, p.topic, msg.Metadata[wire.HeaderSendKey])
+	}
+
 	return identity.Derive(c.Key, "event", p.tx.Origin, p.topic, msg.Metadata.Get(messageType))
 }
 

@@ -281,8 +281,10 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 			if value == topic {
 				metadata.Set(name, value)
 			}
+		case wire.HeaderSendKey, wire.HeaderSendTombstone:
+			metadata.Set(name, value)
 		default:
-			if !wire.Ours(name) && !wire.Broker(name) {
+			if !wire.Ours(name) && !wire.Broker(name) && !wire.Derived(msg.Metadata, name) {
 				metadata.Set(name, value)
 			}
 		}

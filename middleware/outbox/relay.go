@@ -293,12 +293,22 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		if broker.ResultOf(failed) == broker.Unknown {
 			wait = max(wait, r.setback.penalty(took, r.outbox.Sent()))
 		}
-		r.table.skip(left, taken, wait)
+		r.table.skip(left, withoutHeld(taken, page, errs), wait)
 		r.outbox.config.Logger.ErrorContext(ctx, "outbox: messages wait, and will be sent later", "sent", len(sent), "of", len(page), "next_try", wait.Round(time.Millisecond), "err", failed)
 	} else if len(r.table.skipped)+len(r.table.late) == 0 {
 		r.waits.Reset()
 	}
 	return nil
+}
+
+// withoutHeld removes the topics from taken that must wait as a whole, although the broker took some of their rows.
+func withoutHeld(taken map[string]int64, page []*row, errs []error) map[string]int64 {
+	for i, err := range errs {
+		if letter.HoldsTopic(err) {
+			delete(taken, page[i].topic)
+		}
+	}
+	return taken
 }
 
 // noteSent counts rows, and has the queues of their topics watched. Retries, replays and replies have no topic.
@@ -330,7 +340,12 @@ func publish(ctx context.Context, target middleware.Confirmed, topics []string, 
 		return t.PublishTopics(ctx, topics, msgs)
 	}
 	errs := make([]error, 0, len(msgs))
+	held := make(map[string]error) // by topic
 	for start := 0; start < len(msgs); start = len(errs) {
+		if err := held[topics[start]]; err != nil {
+			errs = append(errs, err)
+			continue
+		}
 		if cause := context.Cause(ctx); cause != nil {
 			errs = append(errs, fmt.Errorf("%w: %w", letter.ErrNotBegun, cause))
 			continue
@@ -344,6 +359,9 @@ func publish(ctx context.Context, target middleware.Confirmed, topics []string, 
 		if len(results) != end-start {
 			err := fmt.Errorf("PublishEach of %T returned %d results for %d messages: it must return one for each", target, len(results), end-start)
 			results = slices.Repeat([]error{err}, end-start)
+		}
+		if i := slices.IndexFunc(results, letter.HoldsTopic); i >= 0 {
+			held[topics[start]] = results[i]
 		}
 		errs = append(errs, results...)
 	}

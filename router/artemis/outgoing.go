@@ -44,7 +44,8 @@ func (b *Broker) outgoing(msg *message.Message) (*amqp.Message, error) {
 	if query := packed.Encode(); query != "" {
 		m.ApplicationProperties[propertyPacked], size = query, size+len(query)
 	}
-	if group := cmp.Or(msg.Metadata[jmsmeta.Group], msg.Metadata[wire.HeaderGroup]); group != "" && b.groups {
+	group := cmp.Or(msg.Metadata[wire.HeaderSendKey], msg.Metadata[jmsmeta.Group], msg.Metadata[wire.HeaderGroup])
+	if group != "" && b.groups {
 		m.Properties.GroupID, size = new(strings.ToValidUTF8(group, "?")), size+len(group)
 	}
 
@@ -68,6 +69,8 @@ func (b *Broker) outgoing(msg *message.Message) (*amqp.Message, error) {
 // setHeader makes metadata a JMS header or property. It reports whether the metadata arrives unchanged that way.
 func setHeader(m *amqp.Message, name, value string) bool {
 	switch p := m.Properties; name {
+	case wire.HeaderSendKey: // arrives as the group
+		return true
 	case jmsmeta.Type:
 		p.Subject = &value
 		return true

@@ -33,8 +33,8 @@ func init() {
 	broker.Register(schemeTLS, open)
 }
 
-// Broker is a service's access to Kafka. It has one client for events and counts, and one for each subscription.
-// Each reconnects by itself.
+// Broker is a service's access to Kafka. It has one client for events, one for administration, and one for each
+// subscription. Each reconnects by itself.
 type Broker struct {
 	settings
 	linked //nolint:unused // package offsets calls its method
@@ -47,6 +47,8 @@ type Broker struct {
 	shared  *redial.Link[*connection]
 
 	seenEmpty sync.Map // the topics that Declare has found empty: a first start reads all their records
+
+	producer chan *producer // has the producer while no caller uses it
 }
 
 // New checks the URL and the configuration. It does not connect yet.
@@ -67,6 +69,8 @@ func New(url string, c Config) (*Broker, error) {
 
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "reaching the cluster"}, b.dial)
+	b.producer = make(chan *producer, 1)
+	b.producer <- &producer{}
 
 	return b, nil
 }
@@ -103,6 +107,10 @@ func (b *Broker) Ready() error {
 func (b *Broker) Close() error {
 	b.close()
 	b.shared.Wait()
+
+	p := <-b.producer
+	p.reset()
+	b.producer <- p
 
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 
 const pingEvery = 3 * time.Second
 
-// connection is the client for events and administration. It ends when no node answers: franz-go would hide the outage.
+// connection is the client for administration. It ends when no node answers: franz-go would hide the outage.
 type connection struct {
 	client   *kgo.Client
 	ended    context.Context

@@ -51,6 +51,9 @@ func messageOf(r *kgo.Record) *message.Message {
 	if r.Key != nil {
 		msg.Metadata[MetadataKey] = string(r.Key)
 	}
+	if topic := msg.Metadata[wire.SpringReplyTopic]; topic != "" && msg.Metadata[wire.MetadataReplyTo] == "" {
+		msg.Metadata[wire.MetadataReplyTo] = topic
+	}
 	if tombstone {
 		msg.Metadata[MetadataTombstone] = "true"
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -49,7 +50,7 @@ func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
 			continue
 		}
 
-		single := h.middleware.oneByOne() || isRequest(msg)
+		single := h.middleware.oneByOne() || isRequest(msg) || letter.IsTombstone(viewOf(msg))
 		if n := len(parts); single || n == 0 || parts[n-1].single || parts[n-1].handler != h {
 			parts = append(parts, batchPart{handler: h, first: i, single: single})
 		}

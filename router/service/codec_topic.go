@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -70,6 +71,10 @@ func (t Topic[T]) decode(msg *message.Message) (T, error) {
 // receive decodes a message for a handler, and checks what its envelope asks for. Keys and fingerprints skip that
 // check, because they must not depend on the time.
 func (t Topic[T]) receive(app *App, msg *message.Message) (T, error) {
+	if letter.IsTombstone(viewOf(msg)) {
+		return noValue[T]{}.Decode(nil)
+	}
+
 	v, warning, err := t.read(msg)
 	if err != nil {
 		return v, err

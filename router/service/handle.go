@@ -46,6 +46,9 @@ type Options struct {
 	// Selector is a JMS message selector, such as "JMSType = 'paid'", for a queue that other applications read, too. It
 	// needs ActiveMQ or Artemis, see docs/guides/jms.md. Defaults to none: all messages.
 	Selector string
+	// Tombstones runs the handler for Kafka's tombstones, too, with the zero value: check [Tombstone] first. One handler
+	// of a topic can have it. Defaults to false: they are skipped and counted.
+	Tombstones bool
 }
 
 // route is the consumer of one topic. It has one of the three funcs.
@@ -205,6 +208,8 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 		return errors.New("the handler is nil")
 	case r.call != nil && a.ledgerErr != nil:
 		return a.ledgerErr
+	case o.Tombstones && r.call != nil:
+		return errors.New("a call cannot take Tombstones: use Handle, and publish a request from there")
 	case o.Order != nil && r.single == nil:
 		return errors.New("batches and calls cannot have an Order: use Handle")
 	case o.Order != nil:
@@ -228,6 +233,7 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 		return err
 	}
 
+	r.config.Tombstones = r.queue.tombstones != nil
 	r.config.MaxDelay, r.config.Selector = o.MaxDelay, o.Selector
 	r.config.MaxAttempts, r.config.Concurrency, r.config.Key = o.MaxAttempts, o.Concurrency, h.key
 	if o.Order != nil {

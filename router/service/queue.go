@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -20,11 +21,12 @@ import (
 
 // queue passes each message of a topic to the handler of its type.
 type queue struct {
-	topic     string
-	options   Options // of the first handler; the others agree
-	handlers  []*handler
-	propagate []string
-	fallback  func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
+	topic      string
+	options    Options // of the first handler; the others agree
+	handlers   []*handler
+	tombstones *handler // nil if no handler takes them
+	propagate  []string
+	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
 	logger       *slog.Logger
 	ignored      sync.Map // the types that the log has
@@ -48,6 +50,12 @@ type handler struct {
 
 // add refuses a handler that cannot share the queue with the others.
 func (q *queue) add(h *handler, o Options) error {
+	if o.Tombstones {
+		if q.tombstones != nil {
+			return errors.New("a tombstone has no type: set Tombstones for only one handler of the topic")
+		}
+		q.tombstones = h
+	}
 	if len(q.handlers) == 0 {
 		q.options, q.handlers = o, []*handler{h}
 		return nil
@@ -118,6 +126,12 @@ func (q *queue) typeOf(m inbox.Message) (string, error) {
 
 // handlerFor returns inbox.Skip for a type that is ignored, and a permanent error for any other without a handler.
 func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
+	if letter.IsTombstone(m) {
+		if q.tombstones == nil {
+			return nil, inbox.Skip
+		}
+		return q.tombstones, nil
+	}
 	if !q.typed() {
 		return q.handlers[0], nil
 	}

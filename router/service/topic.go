@@ -37,6 +37,9 @@ type Topic[T any] struct {
 	EventID func(v T) string
 	// Group returns the group in which the outbox numbers a value, for consumers with Options.Order. Defaults to none.
 	Group func(v T) string
+	// RecordKey returns the record key on Kafka, or the JMSXGroupID on Artemis, whose order the broker keeps. Nothing is
+	// numbered. An empty result means the default. Defaults to the Group.
+	RecordKey func(v T) string
 	// Stream names the counter of each Group. Give one name to all topics that reach the same ordered consumer, and
 	// keep it when Name changes. Defaults to Name.
 	Stream string
@@ -46,7 +49,7 @@ type Topic[T any] struct {
 	Metadata map[string]string
 	// ConsumerDeclares leaves the topic's queue or exchange to its consumer, such as a Spring or Celery application.
 	// Publishing declares nothing, and events wait in the outbox, see outbox.Config.UnroutableWait. It applies to
-	// RabbitMQ, and to Artemis with the right "manage"; ActiveMQ's queues have no settings that could differ.
+	// RabbitMQ, Kafka, and Artemis with the right "manage"; ActiveMQ's queues have no settings that could differ.
 	// Defaults to false: publishing declares what is missing.
 	ConsumerDeclares bool
 }
@@ -100,6 +103,9 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 			return nil, fmt.Errorf("encode %T for %q: Group returned nothing: give every value a group", v, t.Name)
 		}
 		msg.Metadata.Set(order.GroupHeader, group)
+	}
+	if t.RecordKey != nil {
+		setDefault(msg, wire.HeaderSendKey, t.RecordKey(v))
 	}
 	if t.Stream != "" {
 		msg.Metadata.Set(order.StreamHeader, t.Stream)

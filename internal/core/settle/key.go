@@ -2,6 +2,8 @@ package settle
 
 import (
 	"context"
+	"strconv"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -16,6 +18,10 @@ const maxKeyWarnings = 1000
 // key returns the key of the message. A key that an operator gave it for this
 // consumer comes before the rule.
 func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
+	if !s.config.Tombstones && letter.IsTombstone(m) {
+		return inbox.Reading{}, inbox.Skip
+	}
+
 	v, ok := m.Header(wire.HeaderKey)
 	if !ok {
 		return s.readKey(ctx, consumer, m)
@@ -37,7 +43,7 @@ func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Re
 
 // readKey applies the rule of a consumer, and logs each of its warnings once.
 func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
-	found, err := inbox.ReadKey(s.rule(consumer), m)
+	found, err := letter.ReadKey(s.rule(consumer), m)
 	if found.Warning == "" || s.keyWarnings.Load() >= maxKeyWarnings {
 		return found, err
 	}
@@ -49,6 +55,18 @@ func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbo
 			"consumer", consumer, "why", found.Warning)
 	}
 	return found, err
+}
+
+// countTombstone counts a skipped message if it is a tombstone, and logs the count at 1, 10, 100 and so on.
+func (s *Settler) countTombstone(ctx context.Context, consumer string, m Message) {
+	if !letter.IsTombstone(m) {
+		return
+	}
+
+	if n := s.tombstones.Add(1); strings.TrimRight(strconv.FormatInt(n, 10), "0") == "1" {
+		secret.Logger(s.config.Logger).InfoContext(ctx, "tombstones are skipped: to handle them, set Options.Tombstones",
+			"consumer", consumer, "skipped", n)
+	}
 }
 
 // claimOf returns the claim of a message that has a key.

@@ -26,6 +26,8 @@ type Config struct {
 	// ProcessUnclaimed runs the handler for messages without a key. Otherwise they
 	// become dead letters.
 	ProcessUnclaimed bool
+	// Tombstones runs the handler for Kafka's tombstones. Defaults to false: they are skipped.
+	Tombstones bool
 	// Ordered says that Bind will be called. Defaults to false.
 	Ordered bool
 	// Policy limits attempts and waits.
@@ -77,6 +79,7 @@ type Settler struct {
 	onFirstDefault sync.Map // names of consumers, see Register
 	keyWarned      sync.Map // see readKey
 	keyWarnings    atomic.Int32
+	tombstones     atomic.Int64 // skipped so far
 
 	mu       sync.Mutex
 	breakers map[string]*breaker
@@ -128,6 +131,7 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 		}
 		return s.config.Inbox.Do(found.Context(ctx), *claim, handle)
 	case errors.Is(err, inbox.Skip):
+		s.countTombstone(ctx, claim.Consumer, m)
 		return inbox.Unclaimed, nil
 	case noKey && s.config.ProcessUnclaimed && !errors.Is(err, inbox.ErrUnreadable), s.config.Inbox.Observes(claim.Consumer):
 		return s.config.Inbox.DoUnclaimed(ctx, claim.Consumer, handle)

@@ -39,6 +39,7 @@ func (m Sent) Replayed(queue string) *message.Message {
 // replayed copies a sent message. It has its topic in wire.HeaderRoutingKey, if that is known.
 func replayed(queue string, sent *message.Message) *message.Message {
 	msg := sent.Copy()
+	wire.AsRecord(msg.Metadata)
 	maps.DeleteFunc(msg.Metadata, func(name, _ string) bool {
 		return wire.Ours(name) && name != wire.HeaderRoutingKey && name != wire.HeaderExpiration && name != wire.HeaderKey
 	})

@@ -242,6 +242,6 @@ func returned[M any](msgs []M) *content {
 
 // readKey returns the key that a consumer finds.
 func readKey(rule inbox.Key, m inbox.Message) (string, error) {
-	found, err := inbox.ReadKey(rule, m)
+	found, err := letter.ReadKey(rule, m)
 	return found.Key, err
 }

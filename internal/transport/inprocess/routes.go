@@ -43,6 +43,7 @@ func (r Routes) Route(subscribed, published string, msg *message.Message) *messa
 	}
 
 	t, routed := r.topics(), msg.Copy()
+	wire.AsRecord(routed.Metadata)
 	if exchange := t.Exchange(published); exchange != "" {
 		routed.Metadata.Set(wire.MetadataExchange, exchange)
 	}

@@ -48,6 +48,26 @@ func Pack(msg *message.Message) *message.Message {
 	return out
 }
 
+// PackReserved is Pack for a broker that carries any header value. It packs only the names that a reader would obey or
+// change. The result may be metadata itself.
+func PackReserved(metadata message.Metadata) message.Metadata {
+	packed := url.Values{}
+	for name, value := range metadata {
+		if name == packedMetadata || name == packedUUID || name == "_watermill_message_uuid" || !utf8.ValidString(name) {
+			packed.Set(name, value)
+		}
+	}
+	if len(packed) == 0 {
+		return metadata
+	}
+
+	out := maps.Clone(metadata)
+	maps.DeleteFunc(out, func(name, _ string) bool { return packed.Has(name) })
+	out[packedMetadata] = packed.Encode()
+
+	return out
+}
+
 // Unpack reverses Pack. Headers that Pack cannot have made for this message stay as they are: another program may
 // have copied them from a message that it consumed.
 func Unpack(msg *message.Message) *message.Message {

@@ -3,6 +3,7 @@ package tablequeue
 import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -13,7 +14,7 @@ func keyOf(rule inbox.Key, msg *message.Message) string {
 		rule = inbox.DefaultKey
 	}
 	defer func() { _ = recover() }()
-	found, _ := inbox.ReadKey(rule, keyed{msg})
+	found, _ := letter.ReadKey(rule, keyed{msg})
 
 	return found.Key
 }

@@ -15,7 +15,7 @@ func replyAddress(ctx context.Context) string {
 	if d, ok := FromContext(ctx); ok {
 		return d.Properties.ReplyTo
 	}
-	return Incoming(ctx, "amqp-reply-to")
+	return Incoming(ctx, wire.MetadataReplyTo)
 }
 
 // IsReply reports whether topic is the reply address of the message that ctx handles.
@@ -28,6 +28,10 @@ func IsReply(ctx context.Context, topic string) bool {
 func ReplyHeaders(ctx context.Context) map[string]string {
 	headers := map[string]string{
 		wire.MetadataCorrelation: replyCorrelation(ctx),
+	}
+	if Incoming(ctx, wire.SpringReplyTopic) == replyAddress(ctx) {
+		headers[wire.SpringCorrelation] = Incoming(ctx, wire.SpringCorrelation)
+		headers[wire.HeaderSendPartition] = Incoming(ctx, wire.SpringReplyPartition)
 	}
 
 	maps.DeleteFunc(headers, func(_, value string) bool { return value == "" })

@@ -26,3 +26,29 @@ const (
 	// HeaderSendPartition is the partition that a reply must reach: 4 bytes, big-endian.
 	HeaderSendPartition = Prefix + "send-partition"
 )
+
+// The headers of a request from Spring Kafka. The correlation ID and the partition are binary.
+const (
+	SpringReplyTopic     = "kafka_replyTopic"
+	SpringReplyPartition = "kafka_replyPartition"
+	SpringCorrelation    = "kafka_correlationId"
+)
+
+// MetadataReplyTo is the reply address of a request on every broker.
+const MetadataReplyTo = "amqp-reply-to"
+
+// Derived reports whether the Kafka transport has added an entry of the metadata, which the producer has not sent.
+func Derived(metadata map[string]string, name string) bool {
+	return OfRecord(name) ||
+		name == MetadataReplyTo && metadata[RecordOffset] != "" && metadata[name] == metadata[SpringReplyTopic]
+}
+
+// AsRecord changes the metadata of an event that bypasses Kafka, so that its handler sees record key and tombstone.
+func AsRecord(metadata map[string]string) {
+	for sent, received := range map[string]string{HeaderSendKey: RecordKey, HeaderSendTombstone: RecordTombstone} {
+		if value := metadata[sent]; value != "" {
+			metadata[received] = value
+			delete(metadata, sent)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package kafka_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/kafka"
+)
+
+func TestConnectNamesTheFix(t *testing.T) {
+	t.Parallel()
+	parse := func(raw string) *url.URL {
+		u, err := url.Parse(raw)
+		testkit.Must(t, err)
+		return u
+	}
+	plain, sasl, secure := parse(testkit.KafkaURL(t)).Host, parse(testkit.KafkaSASLURL(t)), parse(testkit.KafkaTLSURL(t))
+	web := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(web.Close)
+
+	for name, c := range map[string]struct {
+		url, says string
+		retry     bool
+	}{
+		"PLAIN":          {sasl.String() + "?sasl=plain", "<nil>", false},
+		"SCRAM over TLS": {secure.String() + "?sasl=scram-sha-256&ca=" + testkit.KafkaCA(t), "<nil>", false},
+		"wrong password": {"kafka://sekali:wrong@" + sasl.Host + "?sasl=scram-sha-512", "login is refused", false},
+		"no login":       {"kafka://" + sasl.Host, "sasl=scram-sha-512", false},
+		"needless login": {"kafka://a:b@" + plain + "?sasl=plain", "remove the login", false},
+		"no authority":   {secure.String() + "?sasl=plain", "ca=FILE", false},
+		"no TLS":         {"kafka://" + secure.Host, "kafka+ssl://", false},
+		"needless TLS":   {"kafka+ssl://" + plain, "kafka:// if not", true},
+		"web server":     {"kafka+ssl://" + web.Listener.Addr().String(), "port of a Kafka listener", false},
+		"outage":         {"kafka://" + testkit.ClosedAddress(t), "refused", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			retry, err := producerAt(t, c.url, kafka.Config{}).Connect(t.Context())
+			testkit.Says(t, fmt.Sprint(err), c.says)
+			if retry != c.retry {
+				t.Errorf("retry is %t after %v", retry, err)
+			}
+		})
+	}
+}
+
+func TestAnIdleProducerNoticesAnOutage(t *testing.T) {
+	t.Parallel()
+	testkit.FullOnly(t)
+	cluster, address := fakeWith(t, "orders")
+	b := producerAt(t, address, kafka.Config{})
+	wantResult(t, b, "orders", keyedEvent("k", "1"), broker.Confirmed)
+
+	cluster.Close()
+	testkit.Until(t, "Ready reports the outage", func() bool { return b.Ready() != nil })
+	wantResult(t, b, "orders", keyedEvent("k", "2"), broker.NotSent)
+}
