@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/activemq"
+	"github.com/sekali-mq/sekali/router/artemis"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -68,6 +69,14 @@ func TestUnreadQueuesAreRedUntilTheyAreRepaired(t *testing.T) {
 		t.Cleanup(func() { b.Close() })
 
 		newBranch(newShop(t, places[2]), b, testkit.Name(t), 0).repairsMisspeltTopic(testkit.ActiveMQURL(t))
+	})
+	t.Run("Artemis", func(t *testing.T) {
+		t.Parallel()
+		b, err := artemis.New(testkit.ArtemisURL(t), artemis.Config{Logger: silent.Logger})
+		testkit.Must(t, err)
+		t.Cleanup(func() { b.Close() })
+
+		newBranch(newShop(t, places[2]), b, testkit.Name(t), 0).repairsMisspeltTopic(testkit.ArtemisURL(t))
 	})
 	t.Run("RabbitMQ", func(t *testing.T) {
 		t.Parallel()
