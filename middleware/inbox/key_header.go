@@ -98,6 +98,8 @@ func unstableHeader(name string, inJoin bool) string {
 		return "is written by the broker and tells of deliveries, not of the message"
 	case lower == "x-stream-offset" && !inJoin:
 		return "is an offset, which names a message only together with its stream, in a join"
+	case lower == "sekali_record_offset" && !inJoin:
+		return "is an offset, which names a record only together with its partition and time, in a join"
 	case strings.HasPrefix(lower, "sekali-"):
 		return "belongs to Sekali, which reads it before any rule"
 	}

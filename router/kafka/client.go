@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -81,7 +82,7 @@ func tlsConfig(given *tls.Config, caFile string) (*tls.Config, error) {
 		return nil, fmt.Errorf("the URL's parameter ca: %w", err)
 	}
 	config.RootCAs = x509.NewCertPool()
-	if !config.RootCAs.AppendCertsFromPEM(authorities) {
+	if !config.RootCAs.AppendCertsFromPEM(bytes.TrimPrefix(authorities, []byte("\ufeff"))) {
 		return nil, fmt.Errorf("%q has no PEM certificate: export a Java truststore with keytool -list -rfc", caFile)
 	}
 

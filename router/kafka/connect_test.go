@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"net/url"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -59,4 +62,19 @@ func TestAnIdleProducerNoticesAnOutage(t *testing.T) {
 	cluster.Close()
 	testkit.Until(t, "Ready reports the outage", func() bool { return b.Ready() != nil })
 	wantResult(t, b, "orders", keyedEvent("k", "2"), broker.NotSent)
+}
+
+func TestConnectNamesAWrongAdvertisedListener(t *testing.T) {
+	t.Parallel()
+	cluster, address := fakeWith(t, "orders")
+	closed := netip.MustParseAddrPort(testkit.ClosedAddress(t))
+	cluster.ControlKey(kmsg.Metadata.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		answer := r.ResponseKind().(*kmsg.MetadataResponse)
+		answer.Brokers = []kmsg.MetadataResponseBroker{{Host: closed.Addr().String(), Port: int32(closed.Port())}}
+		return answer, nil, true
+	})
+
+	_, err := producerAt(t, address, kafka.Config{}).Connect(t.Context())
+	testkit.Says(t, fmt.Sprint(err), "advertised.listeners")
 }

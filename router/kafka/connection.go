@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -35,6 +36,11 @@ func (b *Broker) dial(ctx context.Context) (*connection, error) {
 		defer c.Close()
 		return nil, fmt.Errorf("connect to Kafka: %w", explainConnect(ctx, c.client, err))
 	}
+	if err := reachAdvertised(ctx, c.client); err != nil {
+		c.Close()
+		return nil, fmt.Errorf("connect to Kafka: no node answers at the address that it advertises: "+
+			"if this lasts, correct advertised.listeners (%w)", err)
+	}
 
 	c.watching.Go(func() {
 		for backoff.Sleep(c.ended, pingEvery) == nil {
@@ -46,6 +52,19 @@ func (b *Broker) dial(ctx context.Context) (*connection, error) {
 	})
 
 	return c, nil
+}
+
+// reachAdvertised returns nil if a node answers at its own address. The hosts of the URL only serve to find the nodes.
+func reachAdvertised(ctx context.Context, client *kgo.Client) (err error) {
+	for _, node := range client.DiscoveredBrokers() {
+		request := kmsg.NewPtrMetadataRequest()
+		request.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
+		if _, err = node.Request(ctx, request); err == nil {
+			break
+		}
+	}
+
+	return err
 }
 
 // Ended implements redial.Conn.

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -9,7 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func TestAnEventArrivesUnchangedFromTheTransportAndFromTheRecipe(t *testing.T) {
@@ -46,4 +49,12 @@ func TestRecordKeysArePartitionedAsInJava(t *testing.T) {
 			t.Errorf("%q is in partition %d, want %d", key, got, want)
 		}
 	}
+}
+
+func TestAnOffsetIsAKeyOnlyInAJoin(t *testing.T) {
+	_, err := inbox.ParseKey("header:" + MetadataOffset)
+	testkit.Says(t, fmt.Sprint(err), "partition and time")
+
+	_, err = inbox.ParseKey(fmt.Sprintf("join(header:%s, header:%s, header:%s)", MetadataPartition, MetadataOffset, MetadataTime))
+	testkit.Must(t, err)
 }

@@ -90,6 +90,11 @@ func (a *recordApp) expect(lines ...string) {
 
 func (a *recordApp) onlyLetter() *dlq.Letter {
 	a.t.Helper()
+	testkit.Until(a.t, "a dead letter is collected", func() bool {
+		n, _ := a.Letters().Count(a.t.Context(), dlq.Filter{})
+		return n > 0
+	})
+
 	letters, err := a.Letters().List(a.t.Context(), dlq.Filter{}, 0, 0)
 	if err != nil || len(letters) != 1 {
 		a.t.Fatalf("%d dead letters, want 1: %v", len(letters), err)
@@ -100,6 +105,7 @@ func (a *recordApp) onlyLetter() *dlq.Letter {
 
 func TestATombstoneKeepsItsOrderAndItsRecordThroughRetryAndRedrive(t *testing.T) {
 	t.Parallel()
+	testkit.FullOnly(t)
 	_, url := fakeWith(t, "orders")
 	a := openRecordApp(t, url)
 	a.produce("\x00\xff", []byte("1"), "id", "1")
@@ -129,6 +135,7 @@ func TestATombstoneKeepsItsOrderAndItsRecordThroughRetryAndRedrive(t *testing.T)
 
 func TestAResendAndATombstoneAreSkippedAndARecordWithoutAKeyIsALetter(t *testing.T) {
 	t.Parallel()
+	testkit.FullOnly(t)
 	_, url := fakeWith(t, "orders")
 	a := openRecordApp(t, url)
 	a.produce("k", []byte("1"), "event_id", "1")
@@ -150,6 +157,7 @@ func TestAResendAndATombstoneAreSkippedAndARecordWithoutAKeyIsALetter(t *testing
 
 func TestAPublishedTombstoneHasItsPlaceInAnOrderedGroup(t *testing.T) {
 	t.Parallel()
+	testkit.FullOnly(t)
 	_, url := fakeWith(t, "orders")
 	a := openRecordApp(t, url)
 

@@ -29,6 +29,7 @@ func TestOpenTranslatesTheURLsOfOtherClients(t *testing.T) {
 		"ssl://a:61617":                                              "stomp+ssl://user:xxxxx@a:61614;",
 		"(tcp://a:61616,tcp://b:61616)?ha=true":                      "artemis://user:xxxxx@a:61616,b:61616,",
 		"tcp://hunter2:hunter2@a:61616":                              "artemis://user:xxxxx@HOST:PORT",
+		"kafka+ssl://ada:hunter2@a":                                  `import _ "github.com/sekali-mq/sekali/router/kafka"`,
 		"artemis://ada:hunter2@a":                                    `import _ "github.com/sekali-mq/sekali/router/artemis"`,
 		"nats://ada:hunter2@a":                                       "package pubsub",
 	} {
