@@ -40,7 +40,11 @@ func (b *Broker) Declare(ctx context.Context, topic, _ string) error {
 // persist repeats a step of the start while the cluster elects leaders and coordinators.
 func persist(ctx context.Context, try func() error) error {
 	for waits := backoff.New(50*time.Millisecond, time.Second); ; {
-		if err := try(); err == nil || needsOperator(err) || backoff.Sleep(ctx, waits.Next()) != nil {
+		err := try()
+		if needsOperator(err) {
+			return broker.Refused.Errorf("%w", err)
+		}
+		if err == nil || backoff.Sleep(ctx, waits.Next()) != nil {
 			return err
 		}
 	}

@@ -97,7 +97,8 @@ func (v topicView) logs(ctx context.Context, group map[int32]commit) (map[int32]
 		start, hasStart := starts[n]
 		end, hasEnd := ends[n]
 		if !hasStart || !hasEnd {
-			err = fmt.Errorf("ask for the offsets of partition %d: %w", n, cmp.Or[error](startErr, endErr, kerr.LeaderNotAvailable))
+			cause := cmp.Or[error](startErr, endErr, kerr.LeaderNotAvailable)
+			err = fmt.Errorf("ask for the offsets of partition %d: %w", n, cause)
 			continue
 		}
 

@@ -106,7 +106,7 @@ func countMembers(ctx context.Context, client *kgo.Client, group string) (int, e
 	if err != nil || len(classic.Groups) == 0 {
 		return 0, err
 	}
-	if g := classic.Groups[0]; g.State != "Dead" && g.ErrorCode != kerr.GroupIDNotFound.Code {
+	if g := classic.Groups[0]; len(g.Members) > 0 || g.ErrorCode != 0 && g.ErrorCode != kerr.GroupIDNotFound.Code {
 		return len(g.Members), kerr.ErrorForCode(g.ErrorCode)
 	}
 

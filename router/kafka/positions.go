@@ -64,8 +64,10 @@ func (s *subscription) drop(n int32) {
 func (s *subscription) store(ctx context.Context, member *kgo.Client) (held bool, err error) {
 	var moved []offsets.Position
 	var ended []int32
+	assigned := s.assignments()
 	for _, n := range slices.Sorted(maps.Keys(s.reading)) {
 		p := s.reading[n]
+		stopped := p.stopping.Err() != nil
 		at, row := s.window.progress(p), p.row
 		if row.Next = at.next; at.truncated >= 0 {
 			row.Stopped, row.Found = offsets.BeyondEnd, offsets.Found{TopicID: row.TopicID, Group: p.committed}
@@ -74,7 +76,9 @@ func (s *subscription) store(ctx context.Context, member *kgo.Client) (held bool
 		if row != p.row {
 			moved = append(moved, row)
 		}
-		if at.ended {
+
+		// A partition that starts again here need not wait for its handlers: the feed keeps the order of their lanes.
+		if _, ours := assigned[n]; stopped && (at.idle || ours && s.feed.Stopping.Err() == nil) {
 			ended = append(ended, n)
 		}
 	}

@@ -35,7 +35,7 @@ type linked = offsets.Linked
 
 // Subscriber implements broker.Broker. Positions are in the database, so the Broker must be inside sqlqueue.Open.
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
-	return pump.New(b.closing, c, b.config.Logger, func(starting context.Context, topic string, feed *pump.Feed) (func(), error) {
+	source := func(starting context.Context, topic string, feed *pump.Feed) (func(), error) {
 		if c.Queues {
 			return nil, fmt.Errorf("Kafka has only topics: %w", errors.ErrUnsupported)
 		}
@@ -49,7 +49,9 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 		s.db, s.consumer = offsets.LinkOf(b).Get(queue)
 
 		return s.run, s.begin(starting)
-	}), nil
+	}
+
+	return pump.New(b.closing, c, b.config.Logger, source), nil
 }
 
 // subscription reads one topic. One client is the member of the group, and another client fetches. So a partition can
@@ -172,7 +174,7 @@ func (s *subscription) assignments() map[int32]assignment {
 }
 
 func (s *subscription) onAssigned(_ context.Context, _ *kgo.Client, added map[string][]int32) {
-	s.unassign(added[s.topic])
+	s.unassign(added[s.topic]) // ends an earlier assignment that was never revoked
 
 	s.mu.Lock()
 	defer s.mu.Unlock()

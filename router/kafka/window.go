@@ -200,7 +200,7 @@ type progress struct {
 	unfetched int64 // the first record that is still needed from Kafka
 	fetched   int64
 	truncated int64
-	ended     bool // next can no longer move
+	idle      bool // the feed has none of its records
 }
 
 func (w *window) progress(p *partition) progress {
@@ -211,7 +211,7 @@ func (w *window) progress(p *partition) progress {
 	for _, offset := range p.detours {
 		at.unfetched = min(at.unfetched, offset)
 	}
-	at.next, at.ended = at.unfetched, p.stopping.Err() != nil && len(p.lanes) == 0
+	at.next, at.idle = at.unfetched, len(p.lanes) == 0
 	for offset := range p.open {
 		at.next = min(at.next, offset)
 	}

@@ -123,10 +123,10 @@ func (s *subscription) exchange(
 	return arrived
 }
 
-// refusesTopic reports whether Subscribe fails with an error that is broker.Refused.
+// refusesTopic reports whether Declare, or else Subscribe, fails with an error that is broker.Refused.
 func (h *harness) refusesTopic(topic string) bool {
-	if _, declares := h.broker.(broker.Declarer); declares {
-		return false
+	if d, ok := h.broker.(broker.Declarer); ok {
+		return broker.ResultOf(d.Declare(h.Context(), topic, h.broker.Queue(topic))) == broker.Refused
 	}
 
 	subscriber, err := h.broker.Subscriber(broker.SubscriberConfig{})
