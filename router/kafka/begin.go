@@ -194,8 +194,8 @@ func (s *subscription) choose(ctx context.Context, found survey) (origin, error)
 	empty = empty || !hasRecords(found.logs)
 
 	if b.start == "" && !empty {
-		return origin{}, setupErrorf("topic %q has records already, so choose where this service begins: add start=oldest, "+
-			"start=newest or start=group:NAME to the URL, where NAME is a consumer group to take over", s.topic)
+		return origin{}, setupErrorf("topic %q has records already, so choose where this service begins: "+
+			"add start=oldest or start=newest to the URL, or start=group:NAME to take over a consumer group", s.topic)
 	}
 	if b.start != startFromGroup {
 		return origin{newest: b.start == startNewest && !empty}, nil

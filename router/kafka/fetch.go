@@ -159,8 +159,10 @@ func (s *subscription) push(p *partition, e entry, r *kgo.Record) {
 	r.Value = bytes.Clone(r.Value) // or one waiting record would keep its whole answer in memory
 
 	s.feed.Push(pump.Item{
-		Message:  messageOf(r),
-		Delivery: broker.Delivery{Broker: s.broker.Name(), Queue: s.queue, Route: s.topic, Lane: e.lane, Stopping: p.stopping},
-		Done:     func(acked bool) { s.window.finish(p, e, acked) },
+		Message: messageOf(r),
+		Delivery: broker.Delivery{
+			Broker: s.broker.Name(), Queue: s.queue, Route: s.topic, Lane: e.lane, Stopping: p.stopping,
+		},
+		Done: func(acked bool) { s.window.finish(p, e, acked) },
 	})
 }
