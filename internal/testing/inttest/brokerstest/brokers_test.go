@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/sekali-mq/sekali/examples/brokers/kafka"
@@ -30,7 +31,7 @@ type server struct {
 	oneAtATime    bool                                                 // its subscriber delivers the next message after the ack
 	connect       func(address, service string) (broker.Broker, error) // nil for a recipe
 
-	// lanes is whether the transport keeps the order of a JMSXGroupID, with its retries in sekali_queued.
+	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, with retries in sekali_queued.
 	lanes bool
 	// flags name the broker to the CLI. Without them, the service sends what the CLI has recorded.
 	flags []string
@@ -40,6 +41,8 @@ type server struct {
 	down, up func()
 	// generation counts the rebalances of the consumer group of a queue.
 	generation func(queue string) int
+	// admin is a client of a real Kafka, with all rights.
+	admin *kgo.Client
 }
 
 func (s *server) open(t *testing.T, service string) broker.Broker {
@@ -56,7 +59,7 @@ func (s *server) open(t *testing.T, service string) broker.Broker {
 
 // recipes open the brokers that have no URL.
 var recipes = map[string]func(address, service string) (broker.Broker, error){
-	"kafka": kafka.Open, "nats": nats.Open, "watermill-sql": postgres.Open,
+	"kafka-recipe": kafka.Open, "nats": nats.Open, "watermill-sql": postgres.Open,
 }
 
 // kind is a broker that the tests run on.
@@ -75,6 +78,7 @@ var (
 		{"nats", startNATS},
 		{"watermill-sql", startPostgres},
 		{"kafka", startKafka},
+		{"kafka-recipe", startKafkaFake},
 		{"rabbitmq", startRabbitMQ},
 	}
 )
@@ -156,7 +160,7 @@ func startPostgres(t *testing.T) *server {
 	return &server{address: private.NewDatabase(), oneAtATime: true, down: private.Kill, up: private.Start}
 }
 
-func startKafka(t *testing.T) *server {
+func startKafkaFake(t *testing.T) *server {
 	k, err := servers.StartKafka()
 	testkit.Must(t, err)
 	t.Cleanup(k.Stop)

@@ -33,6 +33,8 @@ type job struct {
 	Permanent bool `json:"permanent,omitempty"`
 	// Postponed makes each attempt ask for a retry in an hour.
 	Postponed bool `json:"postponed,omitempty"`
+	// Slow lets a trap hold this job alone.
+	Slow bool `json:"slow,omitempty"`
 }
 
 func (j job) broken() bool { return j.Fails >= maxAttempts }
@@ -84,6 +86,9 @@ func (p *program) work(topic, next service.Topic[job]) func(context.Context, job
 			return err
 		}
 		p.reach(beforeCommit)
+		if j.Slow {
+			p.reach(inSlowJob)
+		}
 
 		return p.failure(ctx, j)
 	}

@@ -26,13 +26,11 @@ type instance struct {
 }
 
 // launch starts a process, and does not wait until it is ready.
-func launch(t *testing.T, s settings) *instance {
+func launch(t *testing.T, program string, s settings) *instance {
 	text, err := json.Marshal(s)
 	testkit.Must(t, err)
-	self, err := os.Executable()
-	testkit.Must(t, err)
 
-	in := &instance{t: t, cmd: exec.Command(self), ended: make(chan struct{})}
+	in := &instance{t: t, cmd: exec.Command(program), ended: make(chan struct{})}
 	in.cmd.Env = append(os.Environ(), settingsVariable+"="+string(text))
 	in.cmd.Stdout, in.cmd.Stderr = &in.out, &in.log
 	_, err = in.cmd.StdinPipe() // it is closed if the test dies

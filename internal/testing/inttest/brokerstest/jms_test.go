@@ -104,7 +104,7 @@ func (s jmsStorm) planJobs(round int) (all []outgoing) {
 		}
 
 		s.jobs = append(s.jobs, j)
-		all = append(all, outgoing{topic: jobs.Name, job: j, jmsGroup: true})
+		all = append(all, outgoing{topic: jobs.Name, job: j, laneHeader: "JMSXGroupID"})
 	}
 
 	return all
@@ -112,7 +112,7 @@ func (s jmsStorm) planJobs(round int) (all []outgoing) {
 
 // misordered counts the jobs that took effect after a later job of their group. A dead letter releases its group, so
 // broken jobs do not count.
-func (s jmsStorm) misordered() int {
+func (s *storm) misordered() int {
 	var broken pq.StringArray
 	for _, j := range s.jobs {
 		if j.broken() {

@@ -75,6 +75,7 @@ type point string
 const (
 	nowhere         point = ""
 	beforeCommit    point = "before the commit"
+	inSlowJob       point = "in a slow job"
 	afterCommit     point = "after the commit"
 	afterRetry      point = "after the retry is stored"
 	afterDeadLetter point = "after the dead letter is sent"

@@ -30,12 +30,16 @@ type rig struct {
 	settings settings
 	db       *sql.DB
 	cli      string // the path of the CLI
+	program  string // the path of the test binary that the instances run
 
 	instances []*instance // those that have ended, too
 }
 
 func newRig(t *testing.T, s *server, cli, service string, delay time.Duration) *rig {
-	r := &rig{t: t, server: s, cli: cli, settings: settings{
+	self, err := os.Executable()
+	testkit.Must(t, err)
+
+	r := &rig{t: t, server: s, cli: cli, program: self, settings: settings{
 		Service: service, Database: testkit.NewPostgresDatabase(t), Delay: delay,
 		Broker: s.name, Address: s.address, PubSub: s.pubSub,
 	}}
@@ -86,7 +90,7 @@ func (r *rig) start() *instance {
 }
 
 func (r *rig) launch() *instance {
-	in := launch(r.t, r.settings)
+	in := launch(r.t, r.program, r.settings)
 	r.instances = append(r.instances, in)
 
 	return in
@@ -184,8 +188,8 @@ type outgoing struct {
 	topic   string
 	eventID string // without one, the key is the UUID or the broker's message ID
 
-	firstTime time.Time
-	jmsGroup  bool // the group is a JMSXGroupID, and has no numbers
+	firstTime  time.Time
+	laneHeader string // if set, the group travels in this header, without numbers
 }
 
 func (o outgoing) message(t *testing.T) *message.Message {
@@ -199,8 +203,8 @@ func (o outgoing) message(t *testing.T) *message.Message {
 	if !o.firstTime.IsZero() {
 		msg.Metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(o.firstTime))
 	}
-	if o.Group != "" && o.jmsGroup {
-		msg.Metadata.Set("JMSXGroupID", o.Group)
+	if o.Group != "" && o.laneHeader != "" {
+		msg.Metadata.Set(o.laneHeader, o.Group)
 	} else if o.Group != "" {
 		msg.Metadata.Set(order.GroupHeader, o.Group)
 		msg.Metadata.Set(order.NumberHeader, strconv.Itoa(o.Number))

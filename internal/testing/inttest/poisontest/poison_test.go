@@ -30,6 +30,13 @@ func TestOneMessageOf400CrashesTheProcess(t *testing.T) {
 	}
 }
 
+// The sixth record kills the process, and 19 records with its key wait behind it.
+func TestOneKafkaRecordOf200CrashesTheProcess(t *testing.T) {
+	url := testkit.KafkaURL(t) + "?start=oldest&session_timeout=3s"
+	t.Parallel()
+	scenario{Broker: url, Messages: 200, Poison: []int{195}, RecordKeys: 10}.run(t, 6)
+}
+
 func TestTwoMessagesCrashTheProcessBesideASecondQueue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()

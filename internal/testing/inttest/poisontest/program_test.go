@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	_ "github.com/sekali-mq/sekali/router/artemis"
+	_ "github.com/sekali-mq/sekali/router/kafka"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -32,12 +34,13 @@ const (
 type scenario struct {
 	Database, Broker, Recipe, Topic string
 
-	Handler   string // the kind; empty for an ordinary one
-	Messages  int
-	Poison    []int
-	Neighbors int // slow messages on a second queue
-	Instances int
-	Publish   bool
+	Handler    string // the kind; empty for an ordinary one
+	Messages   int
+	Poison     []int
+	Neighbors  int // slow messages on a second queue
+	RecordKeys int
+	Instances  int
+	Publish    bool
 }
 
 type event struct {
@@ -101,6 +104,9 @@ func (s scenario) serve(ctx context.Context) {
 	defer app.Close()
 
 	first, second := service.Topic[event]{Name: s.Topic}, service.Topic[event]{Name: s.Topic + "-second"}
+	if s.RecordKeys > 0 {
+		first.RecordKey = func(e event) string { return strconv.Itoa(e.N % s.RecordKeys) }
+	}
 	s.addHandlers(app, first, second)
 	if !s.Publish {
 		check(app.Run(ctx))

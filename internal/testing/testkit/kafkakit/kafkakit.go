@@ -81,3 +81,13 @@ func exists(t testing.TB, client *kgo.Client, topic string) bool {
 	testkit.Must(t, err)
 	return response.Topics[0].ErrorCode == 0
 }
+
+// Members counts the members of a consumer group. It returns 0 while the group rebalances or has no coordinator.
+func Members(t testing.TB, client *kgo.Client, group string) int {
+	request := kmsg.DescribeGroupsRequest{Groups: []string{group}}
+	response, err := request.RequestWith(t.Context(), client)
+	if err != nil || response.Groups[0].State != "Stable" {
+		return 0
+	}
+	return len(response.Groups[0].Members)
+}

@@ -1,0 +1,52 @@
+//go:build long
+
+package brokerstest
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+// The control: the storm's first fault is enough to expose a wrong position.
+func TestKafkaStormLosesARecordIfACommitPassesIt(t *testing.T) {
+	testkit.Heavy(t)
+	s := newKafkaStorm(t, startKafka(t))
+	s.program = buildMutant(t, "router/kafka/window.go", "at.next = min(at.next, offset)", "_ = offset")
+	s.startAll()
+
+	s.killInSlowJob()
+	s.finish()
+	if effects := s.effects(jobs.Name); effects[s.jobs[0].ID] > 0 {
+		t.Error("the storm proves nothing: the mutant has not lost the unfinished record")
+	}
+}
+
+// buildMutant returns the binary of these tests with one change to a file, which is given from the checkout's root.
+func buildMutant(t *testing.T, file, right, wrong string) string {
+	original := filepath.Join("../../../..", file)
+	source, err := os.ReadFile(original)
+	testkit.Must(t, err)
+	if n := strings.Count(string(source), right); n != 1 {
+		t.Fatalf("%s has %q %d times: adapt the mutant", file, right, n)
+	}
+
+	dir := t.TempDir()
+	mutant, overlay, program := filepath.Join(dir, "mutant.go"), filepath.Join(dir, "overlay"), filepath.Join(dir, "test")
+	replacements, err := json.Marshal(map[string]map[string]string{"Replace": {original: mutant}})
+	testkit.Must(t, err)
+	testkit.Must(t, os.WriteFile(overlay, replacements, 0o600))
+	testkit.Must(t, os.WriteFile(mutant, []byte(strings.Replace(string(source), right, wrong, 1)), 0o600))
+
+	build := exec.Command("go", "test", "-c", "-vet=off", "-tags", "long", "-overlay", overlay, "-o", program)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+
+	return program
+}
