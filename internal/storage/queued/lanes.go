@@ -3,8 +3,11 @@ package queued
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -34,7 +37,8 @@ func (u Queue) Lanes(ctx context.Context, limit int) (lanes []LaneID, err error)
 	return lanes, err
 }
 
-// PutBehind adds a row to the end of its lane. If the lane is empty, it adds nothing.
+// PutBehind adds a row to the end of its lane. If the lane is empty, it adds nothing. A copy of the retry in front
+// counts as stored: it would block the lane for all its attempts again.
 func (u Queue) PutBehind(ctx context.Context, r Row) (stored bool, err error) {
 	lane := r.LaneID()
 	if u.db.Confirms(ctx, "("+u.front(lane)+") IS NULL") {
@@ -42,7 +46,8 @@ func (u Queue) PutBehind(ctx context.Context, r Row) (stored bool, err error) {
 	}
 
 	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
-		if stored = u.lockFront(q, lane); stored {
+		front := u.lockFront(q, lane)
+		if stored = front != 0; stored && !isCopyOf(q, front, r) {
 			u.insert(q, r, "1, NULL")
 		}
 		return nil
@@ -51,16 +56,28 @@ func (u Queue) PutBehind(ctx context.Context, r Row) (stored bool, err error) {
 	return stored, err
 }
 
-// lockFront keeps one front row of a lane from being deleted, and reports whether there is one. A locking read could miss
+// isCopyOf reports whether a stored row has the key and the payload of r.
+func isCopyOf(q *sqldb.Tx, id int64, r Row) bool {
+	var metadata string
+	if r.Key == "" || !q.One([]any{&metadata}, "SELECT metadata FROM "+Table+" WHERE id = ? AND payload = ?",
+		id, []byte(r.Message.Payload)) {
+		return false
+	}
+	stored, _ := url.ParseQuery(metadata)
+
+	return stored.Get(outboxrow.RetryKey) == wire.StoredKey(r.Key)
+}
+
+// lockFront keeps one front row of a lane from being deleted, and returns its ID, or 0. A locking read could miss
 // the row that replaces a deleted one, and would lock nothing on other nodes of a Galera cluster.
-func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) bool {
+func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) int64 {
 	for id := int64(0); q.One([]any{&id}, u.front(lane)); {
 		if q.Affected("UPDATE "+Table+" SET version = version + 1 WHERE id = ?", id) == 1 {
-			return true
+			return id
 		}
 	}
 
-	return false
+	return 0
 }
 
 // advance gives a lane a front row, unless it has one or is empty.
@@ -71,7 +88,7 @@ func (u Queue) advance(q *sqldb.Tx, lane LaneID) {
 	}
 	next := "SELECT id" + u.rows(byLane) + " AND behind = 1 AND " + fmt.Sprintf(oldest, lane) + " LIMIT 1"
 
-	for id := int64(0); q.One([]any{&id}, next) && !u.lockFront(q, lane); {
+	for id := int64(0); q.One([]any{&id}, next) && u.lockFront(q, lane) == 0; {
 		if q.Affected("UPDATE "+Table+" SET behind = 0, due_at = now() WHERE id = ? AND behind = 1", id) == 1 {
 			return
 		}

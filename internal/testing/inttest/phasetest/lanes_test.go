@@ -53,9 +53,9 @@ func failFirst(v string) error {
 }
 
 func TestADeadLetterReleasesItsGroup(t *testing.T) {
-	onEachDialect(t, false, func(t *testing.T, db inbox.Database) {
+	onEachDialect(t, true, func(t *testing.T, db inbox.Database) {
 		r, send := withGroups(t, db, failFirst)
-		send("a1", "a2", "a3", "b1")
+		send("a1", "a2", "a1", "a3", "b1") // the copy of a1 must not block a3 a second time
 		r.awaitRows(3)
 		r.ran("b1")
 
