@@ -118,7 +118,9 @@ func bench(ctx context.Context, t *tool) {
 func trials(names *regexp.Regexp, places []string) (all []trial) {
 	for _, place := range places {
 		for _, s := range systems {
-			isPeer := func(other system) bool { return other.peer == s.name && names.MatchString(other.name) }
+			isPeer := func(other system) bool {
+				return slices.Contains(other.peers(), s.name) && names.MatchString(other.name)
+			}
 			if names.MatchString(s.name) || slices.ContainsFunc(systems, isPeer) {
 				all = append(all, trial{s, place})
 			}
@@ -148,9 +150,11 @@ func shuffled(all []trial) []trial {
 func (r *report) leadWithRatios(all []trial) {
 	var sorted report
 	for _, c := range all {
-		if own, peer := r.figure(c.label(c.name)), r.figure(c.label(c.peer)); peer != nil {
-			for round, rate := range own.Rounds {
-				sorted.add("ratio, "+own.Name+" to "+c.peer, rate/peer.Rounds[round], "")
+		for _, name := range c.peers() {
+			if own, peer := r.figure(c.label(c.name)), r.figure(c.label(name)); peer != nil {
+				for round, rate := range own.Rounds {
+					sorted.add("ratio, "+own.Name+" to "+name, rate/peer.Rounds[round], "")
+				}
 			}
 		}
 	}
@@ -199,6 +203,9 @@ func (r rig) run(ctx context.Context, t *tool, c trial, messages int) {
 	}
 	if c.broker != nil {
 		w.Broker, w.Queue = c.broker.url(t), testkit.Name(t)
+		if c.broker.queue != nil {
+			w.Queue = c.broker.queue(t)
+		}
 		t.must(c.broker.fill(ctx, w, messages))
 	} else {
 		fill(ctx, t, r.conn, w.Queue, orders(messages, c.apart))

@@ -7,6 +7,7 @@ func init() {
 		"bench -rounds 1 -messages 200 -tolerance inf", "path -messages 500", "purge -claims 5000", "redrive -ramp -messages 200 -kills 2", "soak -for 4s",
 		"bench -rounds 2 -messages 200 -trip 0 -only ^pgx$ -against HEAD",
 		"growth -claims 30000 -rounds 1 -messages 500", "keep -rounds 1 -messages 200",
+		"backlog -small 200 -large 2000 -for 2s",
 		"storm -for 10s -store pginbox", "storm -for 10s -store pginbox-pgx", "storm -for 10s -store mysqlinbox",
 		"storm -for 5s -store sqliteinbox",
 		"storm -for 5s -store pgxinbox", "storm -for 5s -store pgxinbox-queue", "redrive -messages 200 -kills 2")

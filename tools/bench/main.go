@@ -38,7 +38,7 @@ var (
 )
 
 // order of the commands in the list.
-var order = []string{"bench", "path", "storm", "soak", "redrive", "purge", "growth", "night", "outbox", "keep"}
+var order = []string{"bench", "path", "storm", "soak", "redrive", "purge", "growth", "night", "outbox", "keep", "backlog"}
 
 func main() {
 	name := ""
@@ -114,6 +114,9 @@ func (t *tool) Helper() {}
 
 // Name implements testing.TB.
 func (t *tool) Name() string { return "tools_" + t.Command }
+
+// Context implements testing.TB.
+func (t *tool) Context() context.Context { return context.Background() }
 
 // Cleanup implements testing.TB.
 func (t *tool) Cleanup(f func()) { t.cleanup = append(t.cleanup, f) }

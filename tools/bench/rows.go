@@ -10,6 +10,7 @@ import (
 type system struct {
 	name   string
 	peer   string       // the system that its rate is divided by
+	floor  string       // a second such system, which it should far exceed
 	store  string       // the key in stores
 	broker *otherBroker // nil for RabbitMQ
 	run    func(ctx context.Context, w work) error
@@ -27,6 +28,7 @@ type system struct {
 type otherBroker struct {
 	folder string // of its transport
 	url    func(testing.TB) string
+	queue  func(testing.TB) string // creates the queue; nil if fill does
 	fill   func(ctx context.Context, w work, messages int) error
 }
 
@@ -37,6 +39,9 @@ func (s system) transport() string {
 	}
 	return s.broker.folder
 }
+
+// peers returns the names of the systems that its rate is divided by. A name may be empty.
+func (s system) peers() []string { return []string{s.peer, s.floor} }
 
 // byHand reports whether the system runs without Sekali.
 func (s system) byHand() bool {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
@@ -33,6 +34,7 @@ type app struct {
 	ordered  bool
 	held     int // messages of another group wait behind a gap
 
+	waits     time.Duration      // in the handler, after its write
 	isolation sql.IsolationLevel // of a store on database/sql
 }
 
@@ -66,7 +68,8 @@ func (a app) run(ctx context.Context, w work) error {
 
 	statement, results := w.store.text(update), service.Topic[result]{Name: returned(w.Queue)}
 	service.Handle(svc, orders, func(ctx context.Context, e event) error {
-		if err := write(ctx, statement, e.N); err != nil || !a.event {
+		err := write(ctx, statement, e.N)
+		if time.Sleep(a.waits); err != nil || !a.event {
 			return err
 		}
 		return results.Publish(ctx, svc, e.result())

@@ -30,6 +30,7 @@ func TestCommandsLoseAndDoubleNothing(t *testing.T) {
 	testkit.ActiveMQURL(t)
 	if testkit.Size(false, true) {
 		testkit.ArtemisURL(t)
+		testkit.KafkaURL(t)
 	}
 	for _, args := range runs {
 		t.Run(args, func(t *testing.T) {
