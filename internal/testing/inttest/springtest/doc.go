@@ -1,3 +1,3 @@
-// Package springtest runs Spring's JmsTemplate and RabbitTemplate against a service that follows the guides. The
-// package has no code besides the tests.
+// Package springtest runs Spring's JmsTemplate, RabbitTemplate and Kafka templates against a service that follows
+// the guides. The package has no code besides the tests.
 package springtest

@@ -21,6 +21,8 @@ const (
 	requests = 20
 	class    = "sekali.Spring$Order"
 	item     = "lämp 📦"
+
+	converted = "Order[id=o-%d, item=%s]"
 )
 
 type order struct {
@@ -65,18 +67,9 @@ func TestSpringGetsItsRepliesAndReadsOurEvents(t *testing.T) {
 			}
 
 			gets := func(pattern, format string, count int) {
-				t.Run(pattern, func(t *testing.T) {
-					var want []string
-					for n := range count {
-						want = append(want, fmt.Sprintf(format, n, item))
-					}
-					j.Pattern, j.Count = pattern, count
-					if got := spring.run(t, j); !slices.Equal(got, want) {
-						t.Errorf("Spring got %q, want %q", got, want)
-					}
-				})
+				j.Pattern, j.Count = pattern, count
+				spring.gets(t, j, format)
 			}
-			const converted = "Order[id=o-%d, item=%s]"
 			for _, pattern := range p.patterns {
 				gets(pattern, converted, requests)
 			}
@@ -94,6 +87,20 @@ func TestSpringGetsItsRepliesAndReadsOurEvents(t *testing.T) {
 			}
 		})
 	}
+	t.Run("Kafka", func(t *testing.T) { testKafka(t, spring) })
+}
+
+// gets runs a job as a subtest. format makes each expected value of its number and the item.
+func (v jvm) gets(t *testing.T, j job, format string) {
+	t.Run(j.Pattern, func(t *testing.T) {
+		var want []string
+		for n := range j.Count {
+			want = append(want, fmt.Sprintf(format, n, item))
+		}
+		if got := v.run(t, j); !slices.Equal(got, want) {
+			t.Errorf("Spring got %q, want %q", got, want)
+		}
+	})
 }
 
 func (p platform) topic(name string) service.Topic[order] {

@@ -53,6 +53,11 @@ public class Spring {
     }
 
     static void run(Job job, List<String> values) throws Exception {
+        if (job.template.equals("kafka")) {
+            SpringKafka.run(job, values);
+            return;
+        }
+
         var url = "tcp://" + job.broker.getHost() + ":" + job.broker.getPort();
         var login = job.broker.getUserInfo().split(":", 2);
         switch (job.template) {
