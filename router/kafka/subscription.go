@@ -101,6 +101,9 @@ func (s *subscription) begin(ctx context.Context) error {
 	}
 
 	return persist(ctx, func() (err error) {
+		if err := s.checkRecipe(ctx); err != nil {
+			return err
+		}
 		s.last, err = s.survey(ctx, !s.broker.config.NoDeclare)
 		return err
 	})
@@ -206,6 +209,9 @@ func (s *subscription) OnGroupManageError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
+	if errors.Is(err, kerr.InconsistentGroupProtocol) {
+		err = fmt.Errorf("it has members of another program, such as the Kafka recipe: stop them (%w)", err)
+	}
 	if !isRebalance(err) {
 		s.groupErr = fmt.Errorf("join group %q: %w", s.group, explainDenial(err, s.topic, s.group))
 	}

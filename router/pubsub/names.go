@@ -2,10 +2,6 @@ package pubsub
 
 import "github.com/sekali-mq/sekali/internal/transport/portable"
 
-// ownGroup follows the name of a private topic in that of its group. On Kafka, subscriptions that shared a group
-// would interrupt each other with every rebalance.
-const ownGroup = "-own"
-
 // PrivateName returns the name that a queue has in the Pub/Sub, such as "sekali-orders-stock-HASH". It is the topic of
 // the messages that are sent to this queue alone, and the group in which the queue reads its shared topic. The private
 // topic is read in the group with this name and "-own".

@@ -79,7 +79,7 @@ func (b *Broker) readers(name string, c broker.SubscriberConfig, feed *pump.Feed
 		add(name, PrivateName(d.Queue))
 	}
 	if b.config.Queues != InDatabase {
-		add(PrivateName(d.Queue), PrivateName(d.Queue)+ownGroup)
+		add(PrivateName(d.Queue), PrivateName(d.Queue)+portable.OwnGroup)
 	}
 
 	return readers

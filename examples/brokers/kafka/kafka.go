@@ -1,4 +1,6 @@
 // Package kafka is the recipe for Kafka, with watermill-kafka. Copy it, and add your login and TLS.
+//
+// New programs use the transport [github.com/sekali-mq/sekali/router/kafka] instead. Its guide shows how to move.
 package kafka
 
 import (
@@ -22,6 +24,10 @@ import (
 
 // Open connects a service to Kafka. address is "host:port", or several with commas between them.
 func Open(address, service string) (broker.Broker, error) {
+	return openWith(address, service, pubsub.InTopics)
+}
+
+func openWith(address, service string, queues pubsub.Queues) (broker.Broker, error) {
 	brokers, logger := strings.Split(address, ","), watermill.NewSlogLoggerWithLevelMapping(nil, quiet)
 
 	publisher, err := kafka.NewPublisher(kafka.PublisherConfig{
@@ -37,7 +43,7 @@ func Open(address, service string) (broker.Broker, error) {
 			ConsumerGroup: s.Group, // without a group, no position is kept
 		}, logger)
 	}, pubsub.Config{
-		Name: "kafka", Service: service, Classify: classify,
+		Name: "kafka", Service: service, Classify: classify, Queues: queues,
 		CreateTopic: func(_ context.Context, topic string) error { return createTopic(brokers, topic) },
 	})
 	if err != nil {

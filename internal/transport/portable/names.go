@@ -13,6 +13,10 @@ import (
 // DeadLetters ends the name of a dead letter queue.
 const DeadLetters = ".dlq"
 
+// OwnGroup follows the name of a private topic in the name of its group. On Kafka, subscriptions that shared a group
+// would interrupt each other with every rebalance.
+const OwnGroup = "-own"
+
 var (
 	serviceName = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
 	unportable  = regexp.MustCompile(`[^A-Za-z0-9]+`)
