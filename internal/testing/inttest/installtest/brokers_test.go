@@ -7,14 +7,18 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/jms"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
 )
 
 const (
 	readmeQueue = "orders.stock"
 	artemis     = "router/artemis"
+	kafka       = "router/kafka"
 )
 
 // readmeBroker is a broker for the README's program.
@@ -61,5 +65,22 @@ func onArtemis(t *testing.T) readmeBroker {
 			return strings.Contains(testkit.ManageArtemis(t, url, "broker", "listAllConsumersAsJSON"), readmeQueue)
 		},
 		send: func(body string) { java.Send("queue://"+readmeQueue, jms.Message{Kind: jms.Text, Body: body}) },
+	}
+}
+
+// onKafka has an empty topic, and a user that may only read the topic and the group. Deleting the topic at the end of
+// the test also deletes the group's offsets.
+func onKafka(t *testing.T) readmeBroker {
+	admin, group := kafkakit.Client(t, testkit.KafkaURL(t)), portable.PrivateName(readmeQueue+".shop")
+	kafkakit.CreateTopic(t, admin, readmeQueue, 1)
+	user := kafkakit.NewUser(t, "read topic "+readmeQueue, "read group "+group)
+
+	return readmeBroker{
+		url: user.URL() + "?sasl=scram-sha-256", transport: kafka,
+		consumed: func() bool { return kafkakit.Members(t, admin, group) > 0 },
+		send: func(body string) {
+			order := &kgo.Record{Topic: readmeQueue, Value: []byte(body)}
+			testkit.Must(t, admin.ProduceSync(t.Context(), order).FirstErr())
+		},
 	}
 }

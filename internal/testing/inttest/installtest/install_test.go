@@ -3,6 +3,7 @@
 package installtest
 
 import (
+	"context"
 	"database/sql"
 	"os/exec"
 	"path"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	_ "github.com/lib/pq"
 
@@ -70,10 +72,30 @@ func installEverything(t *testing.T, r *release) {
 
 	t.Run("README", func(t *testing.T) { runReadme(t, r, onRabbitMQ(t)) })
 	t.Run("README on Artemis", func(t *testing.T) { runReadme(t, r, onArtemis(t)) })
+	t.Run("README on Kafka", func(t *testing.T) { runReadme(t, r, onKafka(t)) })
+	t.Run("README on Kafka with old records", func(t *testing.T) { askWhereToStart(t, r) })
 }
 
-// readmeProgram returns the README's program with other URLs, and the SQL for its table.
-func readmeProgram(t *testing.T, database, broker string) (source, schema string) {
+// askWhereToStart expects the README's program to refuse a topic that has records, and to name the choices.
+func askWhereToStart(t *testing.T, r *release) {
+	broker := onKafka(t)
+	broker.send(`{"id": "order-0", "item": "apple"}`)
+	source, _ := readmeProgram(t, testkit.NewPostgresDatabase(t), broker)
+	program := r.build(t, "router/service", source)
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	service := exec.CommandContext(ctx, program)
+	out, err := service.CombinedOutput()
+	if service.ProcessState.ExitCode() != 1 {
+		t.Errorf("the program ends with %v, want status 1", err)
+	}
+	t.Logf("%s", out)
+	testkit.Says(t, string(out), readmeQueue, "start=oldest", "start=newest", "start=group:")
+}
+
+// readmeProgram returns the README's program for other servers, and the SQL for its table.
+func readmeProgram(t *testing.T, database string, broker readmeBroker) (source, schema string) {
 	find := func(text, pattern string) string {
 		found := regexp.MustCompile(pattern).FindStringSubmatch(text)
 		if found == nil {
@@ -87,8 +109,11 @@ func readmeProgram(t *testing.T, database, broker string) (source, schema string
 	source = find(readme, "(?s)```go\n(package main\n.*?)```")
 	urls := strings.NewReplacer(
 		find(source, `("postgres://.*?")`), strconv.Quote(database),
-		find(source, `("amqp://.*?")`), strconv.Quote(broker),
+		find(source, `("amqp://.*?")`), strconv.Quote(broker.url),
 	)
+	if broker.transport != "" {
+		source = strings.Replace(source, "import (", "import (\n_ "+strconv.Quote(owner+"sekali/"+broker.transport), 1)
+	}
 
 	return urls.Replace(source), find(readme, "`(CREATE TABLE stock .*?)`")
 }
@@ -96,17 +121,16 @@ func readmeProgram(t *testing.T, database, broker string) (source, schema string
 // runReadme sends two orders to the README's program, one of them twice.
 func runReadme(t *testing.T, r *release, broker readmeBroker) {
 	database := testkit.NewPostgresDatabase(t)
-	source, schema := readmeProgram(t, database, broker.url)
-	if broker.transport != "" {
-		source = strings.Replace(source, "import (", "import (\n_ "+strconv.Quote(owner+"sekali/"+broker.transport), 1)
-	}
+	source, schema := readmeProgram(t, database, broker)
 	service := exec.CommandContext(t.Context(), r.build(t, "router/service", source))
 
 	// Tidy also adds what the tests of the imported packages need. With -e, it skips what the module cache lacks.
 	module := filepath.Dir(service.Path)
 	run(t, module, "go", "mod", "tidy", "-e")
-	if got, want := strings.Contains(read(t, module, "go.sum"), "go-amqp"), broker.transport == artemis; got != want {
-		t.Errorf("go.sum has go-amqp: %t, want %t", got, want)
+	for transport, client := range map[string]string{artemis: "go-amqp", kafka: "franz-go"} {
+		if got, want := strings.Contains(read(t, module, "go.sum"), client), broker.transport == transport; got != want {
+			t.Errorf("go.sum has %s: %t, want %t", client, got, want)
+		}
 	}
 
 	db, err := sql.Open("postgres", database)
