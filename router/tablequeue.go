@@ -36,7 +36,7 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 	}
 
 	return table.Prepare(ctx, queue, tablequeue.Consumer{
-		Numbered: c.Order != nil, FormerNames: row.FormerNames, Key: c.Key,
+		Numbered: c.Order != nil, FormerNames: row.FormerNames, Key: c.Key, CheckCommits: r.link.CheckCommits,
 		Recovering: func(ctx context.Context) bool {
 			restore, err := r.link.Restore(ctx)
 			return err == nil && restore.Phase != recovery.Done // the consumer asks again before each run

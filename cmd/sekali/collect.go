@@ -128,6 +128,9 @@ func (a *app) collecting(ctx context.Context, l *openLetters, b *broker, queues 
 
 // confirmCollect checks the queues, and asks if a retry queue is among them.
 func (a *app) confirmCollect(ctx context.Context, l *openLetters, b *broker, names []string) error {
+	if b.product == "Kafka" {
+		return failf("Kafka has no dead letter queues: a service stores its letters itself, see %s", advice.DLQList)
+	}
 	if err := collect.CheckRegistry(ctx, &l.System, b.name(), names); err != nil {
 		return l.explain(failIfRefused(err))
 	}

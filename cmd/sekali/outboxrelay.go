@@ -33,7 +33,8 @@ one stops.
 
 A topic is the name of a queue, unless you give --pubsub or --topic-exchange. Use
 what the services use. Exchanges and queues must exist. ActiveMQ accepts any name, so
-it needs --pubsub or --pubsub=false. On other brokers, only a service can relay.
+it needs --pubsub or --pubsub=false, as does Artemis. Kafka needs no flag. On other
+brokers, only a service can relay.
 
 It never loses a message: it deletes a row after the broker has stored the message.`,
 		Example: `  sekali outbox relay
@@ -62,6 +63,9 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		if url, _ := a.brokerURL(); isJMS(url) && (exchange != "" || unroutable || !c.Flags().Changed("pubsub")) {
 			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, "+
 				"and neither --topic-exchange nor --allow-unroutable", productOf(url))
+		}
+		if url, _ := a.brokerURL(); productOf(url) == "Kafka" && (exchange != "" || unroutable) {
+			return usagef("Kafka has only topics: give neither --topic-exchange nor --allow-unroutable")
 		}
 		a.virtualTopics = pubSub
 		b, err := a.broker(c.Context())

@@ -43,6 +43,10 @@ until the earlier ones are handled, or have failed; --window is faster, but lets
 swap. Timers wait, because the backup has some that were cancelled since, and the service
 cannot publish other numbered messages meanwhile.
 
+A consumer of Kafka reads its records again, from the positions of the backup, so give
+the service's kafka:// URL. That also works without KeepSent, if the service makes no
+calls and publishes nothing.
+
 Repeat the changes that were accepted after the backup, and start the latest version.
 Messages from before a change of a key rule run under their old keys, so that their
 events keep their IDs. It asks for the time of that change.

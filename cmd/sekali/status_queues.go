@@ -201,7 +201,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	}
 	if s.Delay.Behind && !s.Untouched && len(s.Stops) == 0 {
 		table.Notef("It is %s", s.Delay.Advice())
-	} else if s.Delay.Known && s.Delay.Value >= time.Minute {
+	} else if s.Delay.Known && s.Delay.Value >= time.Minute && len(s.Stops) == 0 {
 		table.Notef("A new message waits for about %s.", s.Delay.String())
 	}
 	if s.Observes && !s.Retired() {

@@ -148,6 +148,11 @@ func Recover(ctx context.Context, s *system.System, c RecoverConfig) error {
 	}
 
 	r := &recoverer{System: new(*s), RecoverConfig: c, drained: make(drainedQueues)}
+	var err error
+	if r.sites, err = r.unheldSites(ctx); err != nil {
+		return fmt.Errorf("%s: %w", stepCheck, err)
+	}
+
 	for _, step := range r.steps() {
 		r.step = step.name
 		if err := step.run(ctx); err != nil {
@@ -167,7 +172,14 @@ type step struct {
 }
 
 func (r *recoverer) steps() []step {
-	switch {
+	switch unheld := len(r.sites) > 0; {
+	case unheld && r.DryRun:
+		return []step{{stepCheck, r.checkUnheld}}
+	case unheld:
+		return []step{
+			{stepCheck, r.checkUnheld}, {stepReplay, r.rereadUnheld}, {stepOvertaken, r.listOvertaken},
+			{stepVerify, r.verifyUnheld},
+		}
 	case r.Abandon:
 		return []step{{stepResume, r.abandon}}
 	case r.LostBroker && r.DryRun:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -38,6 +39,9 @@ type restored struct {
 	running bool
 	// startedEarly is the mark recovery.StartedEarly.
 	startedEarly bool
+
+	// logs has one partition of each consumer that reads Kafka.
+	logs []queues.Partition
 
 	// The comparison of repeated events sets these.
 	audit       *recovery.Audit
@@ -90,6 +94,9 @@ func (r *recoverer) check(ctx context.Context) error {
 	for _, d := range sites {
 		if err := r.examine(ctx, d); err != nil {
 			return err
+		}
+		if len(d.logs) > 0 && d.rereadsAll() {
+			continue
 		}
 		if err := r.checkUnkept(ctx, r.lostBy(d), r.lossOf(d)); err != nil {
 			return err
@@ -173,6 +180,9 @@ func (d *restored) read(ctx context.Context) (err error) {
 	if err := d.readTopics(ctx); err != nil {
 		return err
 	}
+	if _, err := d.readLogs(ctx); err != nil {
+		return err
+	}
 	if d.running, err = d.store.Relaying(ctx); err != nil || d.Inbox == nil {
 		return err
 	}
@@ -242,11 +252,18 @@ func (r *recoverer) examine(ctx context.Context, d *restored) error {
 		if err := r.checkReach(ctx, d, bounds.Now); err != nil {
 			return err
 		}
+		if err := r.checkRepeatable(ctx, d); err != nil {
+			return err
+		}
 		plan, err := r.plan(ctx, d)
 		if err != nil {
 			return err
 		}
 		planned, _ = plan.Total()
+	}
+	if len(d.logs) > 0 && planned == 0 {
+		r.reportf(Result, "%s has %s to advance.", d.Name, advice.Plural(counters.Raised, "counter"))
+		return nil
 	}
 	r.reportf(Result, "%s lacks %s, queued ones included, and has %s to advance.", d.Name, advice.Plural(planned, "message"), advice.Plural(counters.Raised, "counter"))
 
@@ -300,7 +317,7 @@ func wholeSecond(t time.Time) time.Time { return t.Add(time.Second - 1).Truncate
 
 // checkReach refuses a backup that is older than the kept messages.
 func (r *recoverer) checkReach(ctx context.Context, d *restored, now time.Time) error {
-	if len(d.topics) == 0 || d.backup.IsZero() {
+	if d.rereadsAll() || d.backup.IsZero() {
 		return nil
 	}
 
@@ -344,6 +361,7 @@ func (r *recoverer) plan(ctx context.Context, d *restored) (Replayed, error) {
 	sel, c := Selection{}, ReplayConfig{DryRun: true, Force: r.Force, Intact: r.LostBroker}
 	if d != nil {
 		sel, c.assumed = r.lostBy(d), &recovery.Restore{ID: d.former + 1, At: d.restore.At, Phase: recovery.Replay}
+		c.only = func(one *replay, _ *sent) bool { return !d.rereads(one.Consumer) }
 	}
 
 	plan, err := Replay(ctx, r.System, sel, c)

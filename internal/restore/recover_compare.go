@@ -63,7 +63,9 @@ func (r *recoverer) compareReplayed(ctx context.Context) error {
 		return nil
 	}
 	end := time.Now().Add(min(drainBeforeResume, cmp.Or(r.Wait, DefaultRecoverWait)/2))
-	s, err := r.sift(ctx, func(*witness) bool { return time.Now().Before(end) })
+	s, err := r.sift(ctx, func(w *witness) bool {
+		return time.Now().Before(end) && !r.rereads(w.Compared) // it reads nothing from Kafka while it is held
+	})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package restore
 
 import (
+	"cmp"
 	"context"
+	"hash/maphash"
 	"maps"
 	"slices"
 
@@ -15,20 +17,50 @@ import (
 // The queue of a restored consumer may still have events that a restored handler published in the lost period. If the
 // repeated work has published such an original under another ID, the consumer has handled that, and must not get both.
 
-// withholdOriginals sets aside the deferred originals that no restored database has published again.
-func (r *recoverer) withholdOriginals(ctx context.Context, all []*witness) error {
+// originals returns the test for the events that a restored handler has published before the restore.
+func (r *recoverer) originals(ctx context.Context) (func(message.Metadata) bool, error) {
 	consumers, _, err := r.consumers(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var handlers []string
 	for _, c := range consumers {
 		handlers = append(handlers, c.names...)
 	}
-	isOriginal := func(header message.Metadata) bool {
+
+	return func(header message.Metadata) bool {
 		first, dated := wire.ParseFirstTime(header[wire.HeaderFirstTime])
 		return dated && !first.After(r.lostAt()) && header[wire.HeaderRepeated] == "" &&
 			slices.Contains(handlers, header[wire.HeaderCauseConsumer])
+	}, nil
+}
+
+// lostEvents returns the test for the originals that no restored database has now.
+func (r *recoverer) lostEvents(ctx context.Context) (func(message.Metadata) bool, error) {
+	isOriginal, err := r.originals(ctx)
+	known, seed := make(map[uint64]bool), maphash.MakeSeed()
+	add := func(page []recovery.Sent) error {
+		for _, m := range page {
+			known[maphash.String(seed, m.Message.Metadata["event_id"])] = true
+		}
+		return nil
+	}
+	for _, producer := range r.sites {
+		for _, rows := range producer.store.Published() {
+			err = cmp.Or(err, producer.eachPage(ctx, rows, &recovery.SentFilter{Topics: topicsOf(r.sites)}, add))
+		}
+	}
+
+	return func(header message.Metadata) bool {
+		return isOriginal(header) && !known[maphash.String(seed, header["event_id"])]
+	}, err
+}
+
+// withholdOriginals sets aside the deferred originals that no restored database has published again.
+func (r *recoverer) withholdOriginals(ctx context.Context, all []*witness) error {
+	isOriginal, err := r.originals(ctx)
+	if err != nil {
+		return err
 	}
 
 	for _, d := range r.consuming() {

@@ -32,13 +32,17 @@ type failures struct {
 	unrecorded map[consumerEvent]*site
 }
 
-// readFailures loads the messages that earlier runs of this recovery have overtaken.
-func (r *recoverer) readFailures(ctx context.Context) error {
-	r.failures = failures{
+func newFailures() failures {
+	return failures{
 		since:      make(map[consumerEvent]time.Time),
 		overtaken:  make(map[consumerEvent]bool),
 		unrecorded: make(map[consumerEvent]*site),
 	}
+}
+
+// readFailures loads the messages that earlier runs of this recovery have overtaken.
+func (r *recoverer) readFailures(ctx context.Context) error {
+	r.failures = newFailures()
 
 	all, sc, err := r.consumers(ctx)
 	if err != nil {
@@ -68,13 +72,18 @@ func (f *failures) letsPass(one *replay, m *sent) bool {
 		return false
 	}
 
+	return f.overtakes(id, one.site, m.failedAt, later(m.due, one.clock()))
+}
+
+// overtakes gives up the wait for a failed message, unless its retry is due soon.
+func (f *failures) overtakes(id consumerEvent, at *site, failedAt, due time.Time) bool {
 	if f.since[id].IsZero() {
-		f.since[id] = m.failedAt
+		f.since[id] = failedAt
 	}
-	if len(f.overtaken) == 0 && later(m.due, one.clock()).Before(f.since[id].Add(retryWait)) {
+	if len(f.overtaken) == 0 && due.Before(f.since[id].Add(retryWait)) {
 		return false
 	}
-	f.overtaken[id], f.unrecorded[id] = true, one.site
+	f.overtaken[id], f.unrecorded[id] = true, at
 
 	return true
 }
@@ -84,7 +93,8 @@ func (r *recoverer) recordOvertaken(ctx context.Context) error {
 	for _, id := range slices.SortedFunc(maps.Keys(r.failures.unrecorded), consumerEvent.compare) {
 		at := r.failures.unrecorded[id]
 		action := driver.Action{Who: r.Note.Who, Why: r.Note.Why, Action: audit.ActionOvertaken, Consumer: id.consumer, Key: id.event}
-		if err := at.store.DB.Write(ctx, func(q *sqldb.Tx) error { at.audit.RecordIn(q, action); return nil }); err != nil {
+		err := at.Link.Outbox.Write(ctx, func(q *sqldb.Tx) error { at.audit.RecordIn(q, action); return nil })
+		if err != nil {
 			return at.Unreachable(system.PartDatabase, err)
 		}
 		delete(r.failures.unrecorded, id)

@@ -74,6 +74,13 @@ func (r *recoverer) replayInOrder(ctx context.Context, all []*restored) (n int64
 		defer func() { stop(); err = l.end(ctx, err) }()
 		l.next, replays = next, append(replays, l.replay)
 	}
+	n, err = r.reread(ctx, all, func(reached time.Time) error {
+		p.reached = later(p.reached, reached)
+		return p.settle(ctx)
+	})
+	if err != nil {
+		return 0, err
+	}
 	if err := p.run(ctx); err != nil {
 		return 0, err
 	}
@@ -81,7 +88,7 @@ func (r *recoverer) replayInOrder(ctx context.Context, all []*restored) (n int64
 		return 0, err
 	}
 
-	return p.pace.sent, r.recordOvertaken(ctx)
+	return n + p.pace.sent, r.recordOvertaken(ctx)
 }
 
 // addLanes plans the replay to a database.
@@ -89,6 +96,7 @@ func (p *pass) addLanes(ctx context.Context, d *restored) error {
 	planning, config := true, p.replayConfig()
 	config.DryRun, config.only = true, func(one *replay, m *sent) bool {
 		wanted := !p.failures.overtaken[one.eventOf(m)] && !p.isFollowUp(m) // an overtaken message has its own retries
+		wanted = wanted && !d.rereads(one.Consumer)
 		if planning && wanted && one.riskOf(m) == safe {
 			p.setLacking(one, m, true)
 		}
@@ -198,14 +206,20 @@ func (p *pass) settle(ctx context.Context) error {
 }
 
 // sendReady sends the waiting messages whose causes are handled. Concurrent handlers race for a key, so a second message
-// with one key waits, too: a former conflict could win otherwise.
+// with one key waits, too: a former conflict could win otherwise. Events with one record key go one at a time.
 func (p *pass) sendReady(ctx context.Context) (n int, err error) {
 	type laneKey struct {
 		to  *lane
 		key string
 	}
-	taken := make(map[laneKey]bool)
+	taken, seen := make(map[laneKey]bool), make(map[laneKey]bool)
 	p.waiting = slices.DeleteFunc(p.waiting, func(m addressed) bool {
+		record := laneKey{m.to, m.Message.Metadata[wire.HeaderSendKey]}
+		if record.key != "" && seen[record] {
+			return false
+		}
+		seen[record] = true
+
 		key := laneKey{m.to, cmp.Or(m.key, m.eventID())} // the key of a func is not known yet
 		if taken[key] || len(m.to.flying) == lookupRows || m.first().After(p.reached) || slices.ContainsFunc(m.causes, p.lacks) {
 			return false

@@ -79,6 +79,12 @@ func (r *recoverer) replay(ctx context.Context) error {
 		return err
 	}
 
+	for _, d := range all { // the service may have started a consumer that the backup does not know
+		if _, err := d.readLogs(ctx); err != nil {
+			return d.failed(err)
+		}
+	}
+
 	send := r.replayInOrder
 	if slices.Contains(r.Skip, r.step) {
 		send = r.replayAtOnce
@@ -91,14 +97,24 @@ func (r *recoverer) replay(ctx context.Context) error {
 	if r.Window > 0 {
 		r.reportf(Warning, "Messages that were sent within %s of each other may have swapped.", r.Window)
 	}
+	for _, d := range all {
+		if err := r.replayDeleted(ctx, d); err != nil {
+			return err
+		}
+	}
 
 	return nil
 }
 
 // replayAtOnce waits for no handler. It leaves out the messages that have their own retries.
 func (r *recoverer) replayAtOnce(ctx context.Context, all []*restored) (total int64, err error) {
+	if total, err = r.reread(ctx, all, func(time.Time) error { return nil }); err != nil {
+		return 0, err
+	}
 	for _, d := range all {
-		replayed, err := r.send(ctx, r.lostBy(d), func(_ *replay, m *sent) bool { return m.failedAt.Before(d.restore.At) })
+		replayed, err := r.send(ctx, r.lostBy(d), func(one *replay, m *sent) bool {
+			return m.failedAt.Before(d.restore.At) && !d.rereads(one.Consumer)
+		})
 		if err != nil {
 			return 0, err
 		}

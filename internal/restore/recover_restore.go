@@ -245,6 +245,9 @@ func (r *recoverer) advance(ctx context.Context) error {
 		if err := r.guard(ctx, d); err != nil {
 			return err
 		}
+		if err := d.markBackup(ctx, r.firstLostAt()); err != nil {
+			return err
+		}
 		if err := r.enter(ctx, d, recovery.Replay, "recover-replay"); err != nil {
 			return err
 		}

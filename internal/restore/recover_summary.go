@@ -18,15 +18,24 @@ func (r *recoverer) accept(flag ...string) {
 // summarise ends a recovery with what it has proven, what it cannot see, what is left, and the next command.
 func (r *recoverer) summarise(result Reconciliation) {
 	total := result.Total()
-	if lacked := len(result.Problems()) > 0 || len(result.Unknown) > 0; r.problems == 0 {
+	reread := slices.ContainsFunc(r.sites, func(d *restored) bool { return len(d.logs) > 0 })
+	switch lacked := len(result.Problems()) > 0 || len(result.Unknown) > 0; {
+	case reread && total.Sent == 0:
+		if r.problems == 0 {
+			r.reportf(Result, "Recovered: all records that were read again are handled, and no partition is stopped.")
+		}
+	case r.problems == 0:
 		r.reportf(Result, "Recovered: none of %s is missing, and %d are on their way.",
 			advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying)
-	} else if !lacked {
+	case !lacked:
 		r.reportf(Result, "Proven: none of %s is missing. Of these, %d are on their way, %d are held, and %d have died.",
 			advice.Plural(total.Sent, "sent message"), total.Queued+total.Retrying, total.Held, total.Dead)
 	}
 
 	unseen := []string{"messages that no given database keeps"}
+	if reread {
+		unseen[0] = "messages that neither Kafka nor a given database keeps"
+	}
 	if !r.LostBroker {
 		unseen = append(unseen, "requests and jobs of "+namesOf(r.sites)+" since the backup")
 	}

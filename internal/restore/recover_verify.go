@@ -211,7 +211,7 @@ func (r *recoverer) verify(ctx context.Context) error {
 	for _, c := range result.Consumers {
 		r.verifyHistory(c)
 		for _, note := range c.Notes {
-			if r.LostBroker || slices.Contains(r.Restored, c.Database) {
+			if r.LostBroker || slices.Contains(r.Restored, c.Database) && !r.rereads(c) {
 				r.reportf(Warning, "%s: %s", c.Consumer, note)
 			}
 		}
@@ -222,7 +222,8 @@ func (r *recoverer) verify(ctx context.Context) error {
 			advice.Recover.Flags("--lost-broker").Why(), r.commandAt(wholeSecond(time.Now())))
 	}
 
-	if err := errors.Join(r.verifyMoves(ctx), r.verifyRules(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx)); err != nil {
+	err = errors.Join(r.verifyMoves(ctx), r.verifyRules(ctx), r.verifyLogs(ctx), r.verifyCalls(ctx), r.verifyLetters(ctx))
+	if err != nil {
 		return err
 	}
 	r.summarise(result)
@@ -233,7 +234,8 @@ func (r *recoverer) verify(ctx context.Context) error {
 // verifyHistory reports a consumer that the backup does not know. Only an operator knows since when it had been running.
 func (r *recoverer) verifyHistory(c Compared) {
 	for _, d := range r.sites {
-		if d.Name == c.Database && c.earlier > 0 && c.registered.After(d.restore.At.Add(-time.Second)) {
+		if d.Name == c.Database && !d.rereads(c.Consumer) && c.earlier > 0 &&
+			c.registered.After(d.restore.At.Add(-time.Second)) {
 			r.reportf(Left, "%s is newer than the backup, so what it had handled was not replayed. Give the time of its "+
 				"first deployment: %s", c.Consumer, advice.Replay.With(c.Consumer).Flag("--since", "TIME").Why())
 		}

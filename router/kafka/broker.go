@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -67,6 +68,7 @@ func New(url string, c Config) (*Broker, error) {
 		return nil, fmt.Errorf("new Kafka broker: %w", err)
 	}
 
+	offsets.LinkOf(b).Log = rereader{b}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "reaching the cluster"}, b.dial)
 	b.producer = make(chan *producer, 1)

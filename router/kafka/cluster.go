@@ -25,6 +25,7 @@ type topicView struct {
 	id         [16]byte
 	partitions []int32
 	leaderless map[int32]bool
+	isolation  int8
 }
 
 // view describes a topic. With create, it creates a missing topic.
@@ -125,7 +126,7 @@ func (v topicView) listOffsets(ctx context.Context, timestamp int64) (found map[
 		}
 	}
 	request := kmsg.NewPtrListOffsetsRequest()
-	request.Topics = append(request.Topics, topic)
+	request.Topics, request.IsolationLevel = append(request.Topics, topic), v.isolation
 
 	answer, err := request.RequestWith(ctx, v.client)
 	if answer == nil {

@@ -22,9 +22,12 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 	}
 
 	n, err := b.count(ctx, queue)
-	if needsOperator(err) && errors.Is(err, kerr.UnknownTopicOrPartition) {
+	switch {
+	case needsOperator(err) && errors.Is(err, kerr.UnknownTopicOrPartition):
 		return broker.Count{Missing: true}, nil
-	} else if err != nil {
+	case needsOperator(err) && b.config.Service == "": // Kafka is not unreachable; but a service would never ask again
+		return broker.Count{}, fmt.Errorf("%w: %w", errors.ErrUnsupported, err)
+	case err != nil:
 		return broker.Count{}, fmt.Errorf("count queue %q: %w", queue, err)
 	}
 
@@ -46,7 +49,7 @@ func (b *Broker) count(ctx context.Context, queue string) (n broker.Count, err e
 
 	var known bool
 	if n.Waiting, known = lag(logs, rows); !known {
-		return n, fmt.Errorf("group %q has no offsets: start the service, or use its URL", b.groupOf(queue))
+		return n, setupErrorf("group %q has no offsets: start the service, or use its URL", b.groupOf(queue))
 	}
 
 	c, err := b.shared.Get(ctx)

@@ -85,7 +85,7 @@ func (s *subscription) store(ctx context.Context, member *kgo.Client) (held bool
 
 	if held = s.consumer.Recovering != nil && s.consumer.Recovering(ctx); held {
 		ended = slices.Collect(maps.Keys(s.reading))
-	} else if _, err = s.save(ctx, moved); err != nil {
+	} else if err = s.saveProgress(ctx, moved); err != nil {
 		return false, err
 	} else {
 		err = s.commit(ctx, member)
@@ -95,6 +95,18 @@ func (s *subscription) store(ctx context.Context, member *kgo.Client) (held bool
 	}
 
 	return held, err
+}
+
+// saveProgress never moves a position past lost commits, because a recovery reads from there.
+func (s *subscription) saveProgress(ctx context.Context, moved []offsets.Position) (err error) {
+	if len(moved) > 0 && s.consumer.CheckCommits != nil {
+		err = s.consumer.CheckCommits(ctx)
+	}
+	if err == nil {
+		_, err = s.save(ctx, moved)
+	}
+
+	return err
 }
 
 // save returns the rows that it has stored. It drops a partition whose row is stopped, or was changed by someone else.

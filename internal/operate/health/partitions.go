@@ -3,10 +3,12 @@ package health
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // readStops gives the queues of a database their stopped partitions.
@@ -30,6 +32,19 @@ func (h *Health) readStops(ctx context.Context, d system.Database) error {
 
 func addStops(p *problem.List, q queues.Queue) {
 	for _, stop := range q.Stops {
-		p.Addf(q.Problem(problem.InConsumer, problem.KindPartition), "%s: %s", q.Label(), stop.Advice())
+		p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: %s", q.Label(), stop.Advice())
 	}
+}
+
+// showsAsStops reports whether an instance is not ready only because of partitions that are problems already.
+func (h Health) showsAsStops(database string, stall history.Stall) bool {
+	for line := range strings.Lines(stall.Text) {
+		named := func(p queues.Partition) bool { return p.Database == database && strings.Contains(line, p.Problem()) }
+		shows := func(q queues.Queue) bool { return slices.ContainsFunc(slices.Concat(q.Stops...), named) }
+		if !slices.ContainsFunc(h.Queues, shows) {
+			return false
+		}
+	}
+
+	return stall.Text != ""
 }

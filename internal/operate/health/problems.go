@@ -166,7 +166,7 @@ func addInstance(p *problem.List, h Health, in queues.Instance) {
 			return q.Inbox == in.Database && q.Consumer == stall.Consumer &&
 				slices.ContainsFunc(q.Instances, func(o queues.Instance) bool { return o.Process == in.Process })
 		}) || stall.Part == history.Relay && h.outbox(in.Database) != nil
-		if !shown {
+		if !shown && !h.showsAsStops(in.Database, stall) {
 			p.Addf(problem.Problem{Area: problem.InConsumer, Kind: problem.KindStalled, Database: in.Database, Service: in.Service},
 				"%s on %s: not ready since %s: %s", in.Service, in.Process, utc(stall.Since),
 				advice.Read(strings.ReplaceAll(stall.Text, "\n", "; ")))

@@ -47,7 +47,6 @@ const (
 
 	KindFailing       Kind = "failing"
 	KindStalled       Kind = "stalled"
-	KindPartition     Kind = "partition_stopped"
 	KindBacklog       Kind = "backlog"
 	KindBehind        Kind = "behind"
 	KindRestarting    Kind = "restarting"

@@ -13,10 +13,15 @@ type Consumer struct {
 	FormerNames []string
 	// Recovering reports that only replayed messages may run. It may be nil.
 	Recovering func(ctx context.Context) bool
+	// CheckCommits fails if the database may have lost the effects of finished messages. It may be nil.
+	CheckCommits func(ctx context.Context) error
 }
 
 // Link hands the service's database to a transport. The zero value has no database.
 type Link struct {
+	// Log is set by the constructor of the transport.
+	Log Log
+
 	mu        sync.Mutex
 	db        *sqldb.DB
 	consumers map[string]Consumer // by queue

@@ -32,14 +32,15 @@ type Row struct {
 // LaneID is the value of the column lane. It is empty for a message without a lane.
 type LaneID string
 
-// LaneID keeps replayed messages apart from live messages, which cannot run before the replay has ended.
+// LaneID keeps replayed messages apart from live messages, which cannot run before the replay has ended. A record that
+// was read again shares the live lane, because the later records of its key must wait for it.
 func (r Row) LaneID() LaneID {
 	if r.Lane == "" {
 		return ""
 	}
 
 	kind := "live "
-	if r.Message.Metadata[wire.HeaderReplay] != "" {
+	if mark := r.Message.Metadata[wire.HeaderReplay]; mark != "" && mark != wire.Reread {
 		kind = "replay "
 	}
 	sum := sha256.Sum256([]byte(kind + r.Lane))

@@ -74,6 +74,25 @@ func (l *Link) Check(ctx context.Context) error {
 	return r.Phase.Err()
 }
 
+// CheckCommits is Check for this moment, after a new search for lost commits.
+func (l *Link) CheckCommits(ctx context.Context) error {
+	if !l.follows() {
+		return nil
+	}
+	if w := l.losses.Load(); w != nil {
+		w.mu.Lock()
+		w.checked = time.Time{}
+		w.mu.Unlock()
+	}
+
+	r, err := l.RestoreSince(ctx, time.Now())
+	if err != nil {
+		return err
+	}
+
+	return r.Phase.Err()
+}
+
 // RestoreSince is Restore as it was at a time, or later.
 func (l *Link) RestoreSince(ctx context.Context, since time.Time) (Restore, error) {
 	w := &l.watch

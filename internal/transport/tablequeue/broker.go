@@ -59,6 +59,8 @@ type Consumer struct {
 	FormerNames []string
 	// Recovering reports that only replayed messages may run. It may be nil.
 	Recovering func(ctx context.Context) bool
+	// CheckCommits fails if the database may have lost the effects of finished messages. It may be nil.
+	CheckCommits func(ctx context.Context) error
 	// Key is the consumer's rule. Defaults to inbox.DefaultKey.
 	Key inbox.Key
 }
@@ -68,7 +70,9 @@ func (b *Broker) Prepare(ctx context.Context, name string, c Consumer) error {
 	u := b.queue(name)
 	u.consumer = c
 	if link := offsets.LinkOf(b.Broker); link != nil {
-		link.Describe(name, offsets.Consumer{FormerNames: c.FormerNames, Recovering: c.Recovering})
+		link.Describe(name, offsets.Consumer{
+			FormerNames: c.FormerNames, Recovering: c.Recovering, CheckCommits: c.CheckCommits,
+		})
 	}
 
 	for _, former := range c.FormerNames {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -29,6 +30,7 @@ type reader struct {
 	acked    []queued.Row
 	returned []int64
 	renewAt  time.Time
+	rereadAt time.Time // when it last took a record that a recovery had read again
 }
 
 type outcome struct {
@@ -70,7 +72,14 @@ func (r *reader) run() {
 			r.broker.fail(r.queue, err)
 		}
 
+		var soon <-chan time.Time
+		if err == nil && time.Since(r.rereadAt) < 5*pollEvery { // a recovery waits for each of its many small windows
+			soon = time.After(pollEvery / 50)
+		}
+
 		select {
+		case <-soon:
+			look = true
 		case o := <-r.done:
 			r.note(o)
 			look = true
@@ -155,7 +164,9 @@ func (r *reader) take(ctx context.Context) error {
 
 	rows, err := r.holder.Take(ctx, d)
 	for _, row := range rows {
-		r.held[row.ID] = true
+		if r.held[row.ID] = true; row.Message.Metadata[wire.HeaderReplay] == wire.Reread {
+			r.rereadAt = time.Now()
+		}
 		r.feed.Push(pump.Item{
 			Message: row.Message,
 			Delivery: broker.Delivery{

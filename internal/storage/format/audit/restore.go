@@ -11,6 +11,7 @@ import (
 // the other entries, only the time is read back.
 const (
 	ActionReplay       = "replay"
+	ActionReread       = "reread"
 	ActionReplayEnd    = "replay-end"
 	ActionReplayCopies = "replay-copies"
 	ActionKeyRuleTimes = "key-rule-times"

@@ -13,6 +13,9 @@ const HeaderRepeated = "sekali_repeated"
 // HeaderReplay marks a message that a replay sent. Its retries keep the mark, and the messages that it causes do not.
 const HeaderReplay = Prefix + "replay"
 
+// Reread is the value of HeaderReplay in a record that a recovery has read from Kafka again.
+const Reread = "reread"
+
 // MetadataKeep is in an outbox row that must be kept after it is sent, for so many seconds. It is never sent.
 const MetadataKeep = Prefix + "keep"
 

@@ -1,0 +1,27 @@
+package offsets
+
+import (
+	"context"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// Log reads topics for a recovery. It joins no consumer group, and sees only committed records.
+type Log interface {
+	// Partitions returns the bounds of each partition of a topic, without a group's offset. A missing topic
+	// has no partitions.
+	Partitions(ctx context.Context, topic string) (map[int32]Found, error)
+	// Read returns one page of the records from p.Next on, and the offset that follows the page. The page is empty if
+	// it had only aborted or compacted records.
+	Read(ctx context.Context, p Position) (page []Record, next int64, err error)
+}
+
+// Record is a record as its consumer gets it.
+type Record struct {
+	Message *message.Message
+	Lane    string
+	Offset  int64
+	// Time is usually by the producer's clock.
+	Time time.Time
+}
