@@ -67,13 +67,17 @@ func TestTheGroupOfAnEventIsItsJMSXGroupIDOnlyWithTheOption(t *testing.T) {
 		for parameters, want := range map[string]any{"": nil, "?groups=true": "lamp"} {
 			s := shopOn(t, on, parameters, service.Config{})
 			s.start()
-			topic := service.Topic[order]{Name: s.name, Group: func(o order) string { return o.Item }}
-			testkit.Must(t, s.InTx(t.Context(), func(ctx context.Context) error {
-				return topic.Publish(ctx, s.App, order{Item: "lamp"})
-			}))
+			item, other := func(o order) string { return o.Item }, func(order) string { return "other" }
+			for _, topic := range []service.Topic[order]{
+				{Name: s.name, Group: item}, {Name: s.name, Group: other, RecordKey: item},
+			} {
+				testkit.Must(t, s.InTx(t.Context(), func(ctx context.Context) error {
+					return topic.Publish(ctx, s.App, order{Item: "lamp"})
+				}))
 
-			if got, ok := s.java.Receive("queue://"+s.name, "", patience); !ok || got.Properties["JMSXGroupID"] != want {
-				t.Errorf("with %q, Java got %+v", parameters, got)
+				if got, ok := s.java.Receive("queue://"+s.name, "", patience); !ok || got.Properties["JMSXGroupID"] != want {
+					t.Errorf("with %q, Java got %+v", parameters, got)
+				}
 			}
 		}
 	})

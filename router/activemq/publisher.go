@@ -98,7 +98,7 @@ func (p publisher) frame(ctx context.Context, c *client, topic string, msg *mess
 	}
 	f.Header["destination"] = destination
 
-	group := msg.Metadata[wire.HeaderGroup]
+	group := cmp.Or(msg.Metadata[wire.HeaderSendKey], msg.Metadata[wire.HeaderGroup])
 	if p.broker.groups && !p.sendsCopies() && group != "" && stomp.Carries(jmsmeta.Group, group) {
 		f.Header[jmsmeta.Group] = cmp.Or(f.Header[jmsmeta.Group], group)
 	}

@@ -44,7 +44,7 @@ func (b *Broker) outgoing(msg *message.Message) (*amqp.Message, error) {
 	if query := packed.Encode(); query != "" {
 		m.ApplicationProperties[propertyPacked], size = query, size+len(query)
 	}
-	group := cmp.Or(msg.Metadata[wire.HeaderSendKey], msg.Metadata[jmsmeta.Group], msg.Metadata[wire.HeaderGroup])
+	group := cmp.Or(msg.Metadata[jmsmeta.Group], msg.Metadata[wire.HeaderSendKey], msg.Metadata[wire.HeaderGroup])
 	if group != "" && b.groups {
 		m.Properties.GroupID, size = new(strings.ToValidUTF8(group, "?")), size+len(group)
 	}

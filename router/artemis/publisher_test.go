@@ -110,11 +110,11 @@ func TestGroupsCanBeTurnedOff(t *testing.T) {
 	on, off := connect(t, address, artemis.Config{}), connect(t, address+"?groups=false", artemis.Config{})
 
 	for _, c := range []struct {
-		from, to broker.Broker
-		lane     string
-	}{{on, on, "g"}, {on, off, ""}, {off, on, ""}} {
+		from, to  broker.Broker
+		key, lane string
+	}{{on, on, "", "g"}, {on, off, "", ""}, {off, on, "", ""}, {on, on, "k", "k"}, {off, on, "k", ""}} {
 		queue := testkit.Name(t)
-		testkit.Must(t, publish(t, c.from, queue, event("1", wire.HeaderGroup, "g")))
+		testkit.Must(t, publish(t, c.from, queue, event("1", wire.HeaderGroup, "g", wire.HeaderSendKey, c.key)))
 		if d, _ := broker.DeliveryOf(subscribe(t, c.to, queue, broker.SubscriberConfig{})().Context()); d.Lane != c.lane {
 			t.Errorf("the lane is %q, want %q", d.Lane, c.lane)
 		}

@@ -37,8 +37,8 @@ type Topic[T any] struct {
 	EventID func(v T) string
 	// Group returns the group in which the outbox numbers a value, for consumers with Options.Order. Defaults to none.
 	Group func(v T) string
-	// RecordKey returns the record key on Kafka, or the JMSXGroupID on Artemis, whose order the broker keeps. Nothing is
-	// numbered. An empty result means the default. Defaults to the Group.
+	// RecordKey returns the record key on Kafka, or the JMSXGroupID on a JMS broker with groups, whose order the broker
+	// keeps. Other brokers ignore it. Nothing is numbered. An empty result means the default. Defaults to the Group.
 	RecordKey func(v T) string
 	// Stream names the counter of each Group. Give one name to all topics that reach the same ordered consumer, and
 	// keep it when Name changes. Defaults to Name.

@@ -19,7 +19,7 @@ func OfRecord(name string) bool { return strings.HasPrefix(name, prefixRecord) }
 
 // Metadata with which an event instructs its publisher.
 const (
-	// HeaderSendKey is the record key on Kafka, and the JMSXGroupID on Artemis.
+	// HeaderSendKey is the record key on Kafka, and the JMSXGroupID on a JMS broker.
 	HeaderSendKey = Prefix + "send-key"
 	// HeaderSendTombstone makes an event without a payload a tombstone.
 	HeaderSendTombstone = Prefix + "send-tombstone"
