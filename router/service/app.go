@@ -59,7 +59,7 @@ type App struct {
 
 // Open opens the inbox, the outbox, the calls and the dead letters in db. broker is [InProcess], or the URL of RabbitMQ
 // (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
-// artemis. Open does not connect to it yet.
+// artemis or kafka. Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
 	return open(ctx, db, c, func(a *App) error { return a.onURL(ctx, broker) })
 }

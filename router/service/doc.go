@@ -2,7 +2,7 @@
 // every user, and is where a program starts with Sekali: it has typed handlers, a transactional inbox and outbox,
 // timers, calls to other services, retries and dead letters.
 //
-// It works with RabbitMQ, ActiveMQ, Artemis and Watermill's Pub/Subs, on PostgreSQL, MySQL, MariaDB and SQLite.
+// It works with RabbitMQ, ActiveMQ, Artemis, Kafka and Watermill's Pub/Subs, on PostgreSQL, MySQL, MariaDB and SQLite.
 //
 // # Guarantee
 //
