@@ -113,7 +113,7 @@ func (s jmsStorm) planJobs(round int) (all []outgoing) {
 // misordered counts the jobs that took effect after a later job of their group. A dead letter releases its group, so
 // broken jobs do not count.
 func (s *storm) misordered() int {
-	var broken pq.StringArray
+	broken := pq.StringArray{} // nil would be NULL, and match no row
 	for _, j := range s.jobs {
 		if j.broken() {
 			broken = append(broken, j.ID)

@@ -96,10 +96,10 @@ func (s kafkaStorm) awaitMembers(n int) {
 	})
 }
 
-// atEnd reports whether the stored positions are past all records of jobs.
-func (s kafkaStorm) atEnd() bool {
-	const passed = "SELECT coalesce(sum(next_offset), 0) FROM sekali_offsets WHERE topic = $1"
-	return testkit.Count(s.t, s.db, passed, jobs.Name) >= len(s.jobs)+s.twice
+// atEnd reports whether the stored positions are past all Kafka records that the test has sent.
+func (s *storm) atEnd() bool {
+	const passed = "SELECT coalesce(sum(next_offset), 0) FROM sekali_offsets WHERE topic IN ($1, $2)"
+	return testkit.Count(s.t, s.db, passed, jobs.Name, changes.Name) >= len(s.jobs)+len(s.changes)+s.twice
 }
 
 // killInSlowJob kills an instance that has finished all records behind a running record.
@@ -156,9 +156,11 @@ func (s kafkaStorm) checkRecords() {
 		"%d lost, %d doubled, %d out of order", len(s.jobs), s.twice, s.killed(), s.outage.Seconds(), duplicates, late,
 		time.Since(s.began).Seconds(), lost, doubled, misordered)
 
+	// In each round, one resend may meet its own retry, and is then dropped without an outcome.
+	rounds := len(s.jobs) / perRound
 	s.assert(map[string]bool{
 		"each key is in order":             misordered == 0,
-		"each resend was skipped":          duplicates >= s.twice,
+		"each resend was skipped":          duplicates >= s.twice-rounds,
 		"each flaky job passed at a retry": late >= s.flaky,
 		"no record was a dead letter":      s.count("sekali_dead_letters") == 0,
 		"no partition is stopped":          s.count("sekali_offsets WHERE stopped <> ''") == 0,

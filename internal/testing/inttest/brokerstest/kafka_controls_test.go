@@ -27,6 +27,20 @@ func TestKafkaStormLosesARecordIfACommitPassesIt(t *testing.T) {
 	}
 }
 
+// The control for the order: the storm's retries are enough to reorder a key.
+func TestKafkaStormReordersKeysWithoutLanes(t *testing.T) {
+	testkit.Heavy(t)
+	s := newKafkaStorm(t, startKafka(t))
+	s.settings.Address += "&lanes=false"
+	s.start()
+
+	s.sendRound(false)
+	s.finish()
+	if s.checkEffects(); s.misordered() == 0 {
+		t.Error("the storm proves nothing: it reorders no key without lanes")
+	}
+}
+
 // buildMutant returns the binary of these tests with one change to a file, which is given from the checkout's root.
 func buildMutant(t *testing.T, file, right, wrong string) string {
 	original := filepath.Join("../../../..", file)
@@ -36,8 +50,8 @@ func buildMutant(t *testing.T, file, right, wrong string) string {
 		t.Fatalf("%s has %q %d times: adapt the mutant", file, right, n)
 	}
 
-	dir := t.TempDir()
-	mutant, overlay, program := filepath.Join(dir, "mutant.go"), filepath.Join(dir, "overlay"), filepath.Join(dir, "test")
+	program := filepath.Join(t.TempDir(), "mutant")
+	mutant, overlay := program+".go", program+".json"
 	replacements, err := json.Marshal(map[string]map[string]string{"Replace": {original: mutant}})
 	testkit.Must(t, err)
 	testkit.Must(t, os.WriteFile(overlay, replacements, 0o600))
