@@ -17,6 +17,9 @@ import (
 // letters that have failed as new, and those that a replay would run under their own key.
 func (l *Letters) judgeFor(ctx context.Context, c RedriveConfig, page []*Letter) ([]Judgement, error) {
 	judged, err := l.judge(ctx, page)
+	if err == nil && c.AcceptUnknown {
+		err = l.findLateKeys(ctx, page, judged)
+	}
 	if err != nil || !c.AsNew || len(page) == 0 {
 		return judged, err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Limits of one read of messages for their content prints.
+// Limits of one read of messages.
 const (
 	compareLetters = 500
 	compareBytes   = 8 << 20
@@ -23,6 +23,15 @@ func (l *Letter) needsContent(r inbox.Record) bool {
 // older release collected or edited.
 func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]byte, error) {
 	contents := make(map[int64][]byte, len(letters))
+
+	return contents, l.eachWithBody(ctx, letters, func(one *Letter) {
+		custom := !bytes.Equal(one.Fingerprint, one.bodyPrint)
+		contents[one.ID] = identity.ContentPrint(view{&death{Letter: *one}}, custom)
+	})
+}
+
+// eachWithBody loads the messages of letters, a page at a time.
+func (l *Letters) eachWithBody(ctx context.Context, letters []*Letter, visit func(*Letter)) error {
 	for len(letters) > 0 {
 		n := 0
 		for size := int64(0); n < min(len(letters), compareLetters) && size < compareBytes; n++ {
@@ -31,15 +40,14 @@ func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]
 
 		var page []*Letter
 		if err := l.read(ctx, func(q *tx) { page = q.letters(withBody, " WHERE id IN ?", ids(letters[:n])) }); err != nil {
-			return nil, err
+			return err
 		}
 		for _, one := range page {
-			custom := !bytes.Equal(one.Fingerprint, one.bodyPrint)
-			contents[one.ID] = identity.ContentPrint(view{&death{Letter: *one}}, custom)
+			visit(one)
 		}
 		letters = letters[n:]
 	}
-	return contents, nil
+	return nil
 }
 
 // findOfType follows find, which returned the letter found. If that has another type than the envelope, it is no copy:

@@ -48,6 +48,7 @@ type Judgement struct {
 	at         time.Time // by the clock of the inbox's database
 	makesCalls bool      // its consumer does, so only a new key repeats a call
 	keepsKey   bool      // in spite of AsNew, see judgeFor
+	lateKey    string    // in stored form, see findLateKeys
 }
 
 // Judge looks up the claims of letters, as they are now. The letters must come from

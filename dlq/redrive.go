@@ -43,7 +43,7 @@ type RedriveConfig struct {
 	// key while that has no claim, unless its consumer makes calls. Defaults to false.
 	AsNew bool
 	// AcceptUnknown also sends letters with the verdict Unknown. A letter without a key gets
-	// one, so that its consumer recognises copies. Defaults to false.
+	// the key of its consumer's present rule, or else a new one, so that copies are recognised. Defaults to false.
 	AcceptUnknown bool
 	// TrustKey also resolves Processed letters whose content could not be compared. Defaults
 	// to false: they stay.

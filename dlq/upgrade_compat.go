@@ -67,15 +67,12 @@ func (q *tx) findHostless(d *death) (id int64) {
 	return id
 }
 
-// firstOwnKey returns the own key that a letter was first sent under, or ownKey if it never was. Format 1 made
+// firstOwnKey returns the own key that a letter was first sent under, if it was. Format 1 made
 // another one, and the consumer recognises a copy only by that.
-func (q *tx) firstOwnKey(l *Letter) string {
+func (q *tx) firstOwnKey(l *Letter) (key string, ok bool) {
 	prefix, note := redriverow.OwnKeyPrefix(l.ID), ""
 	q.One([]any{&note}, "SELECT note FROM sekali_dead_letter_events WHERE letter_id = ? AND what = 'sending' "+
 		"AND instr(note, ?) > 0 AND instr(note, ?) = 0 ORDER BY id LIMIT 1", l.ID, prefix, wire.RedriveMark)
 
-	if key, ok := redriverow.ReadOwnKey(note, l.ID); ok {
-		return key
-	}
-	return l.ownKey()
+	return redriverow.ReadOwnKey(note, l.ID)
 }

@@ -32,7 +32,8 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 		waiting, lettersErr = n, system.Incomplete(unread)
 	}
 	if waiting > 0 {
-		a.stderr.Linef("sekali: warning: %s with keys of the old rule: redrive or discard them first", plural(waiting, "dead letter"))
+		a.stderr.Linef("sekali: warning: %s with keys of the old rule: redrive or discard them first, "+
+			"except those without a key, which must wait for the new rule", plural(waiting, "dead letter"))
 	}
 
 	if !errors.Is(lettersErr, dlq.ErrNoTable) {
