@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -98,6 +98,68 @@ func TestRecoverReadsTheRecordsOfAForeignProducerAgain(t *testing.T) {
 	s.produce(s.orders.Name, 101, 110)
 	s.awaitEffects(110)
 	s.awaitStatus(exitDone, "Healthy")
+}
+
+func TestRecoverKeepsTheOrderOfKeysThatChangeTheirPartition(t *testing.T) {
+	t.Parallel()
+	const partitions, records = 3, 50
+	s := newKafkaShop(t, partitions, service.Day)
+	s.start()
+	s.backUp()
+	s.start()
+
+	producer := kafkakit.Client(t, s.url, kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	first := time.Now()
+	for n := range int32(records) {
+		record := numbered(s.orders.Name, int(n))
+		record.Partition, record.Timestamp = n/10%partitions, first.Add(time.Duration(n)*time.Millisecond)
+		testkit.Must(t, producer.ProduceSync(t.Context(), record).FirstErr())
+		s.awaitEffects(int(n) + 1)
+	}
+	s.restore()
+
+	s.recoverHeld().wants(exitDone, "Recovered")
+	s.wantsEffects(records)
+}
+
+func TestRecoverDoesNotTakeASecondRestoreForTheFirst(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 2, service.Day)
+	s.loseHalf()
+	s.recoverHeld().wants(exitDone, "Recovered")
+
+	testkit.Exec(t, s.db, "DROP SCHEMA backup CASCADE")
+	s.backUp()
+	s.start()
+	s.produce(s.orders.Name, 101, 110)
+	s.awaitEffects(110)
+	s.restore()
+
+	refused := s.call("recover", "stock", "--why", "restored", "--yes").wants(exitFailed, "another restore", "--at")
+	s.paste(refused, "sekali recover", "--yes", "--wait", "1ms").wants(exitLeft, "Start the service")
+	s.start()
+	s.paste(refused, "sekali recover", "--yes", "--wait", "1m").wants(exitDone, "Recovered")
+	s.wantsEffects(110)
+}
+
+func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 1, 0)
+	options := service.Options{Key: "header:misspelt"}
+	s.handle = func(app *service.App) { service.Handle(app, s.orders, s.store, options) }
+	s.start()
+	s.produce(s.orders.Name, 1, kafkaKeys)
+	s.produce(s.orders.Name, 1, kafkaKeys)
+	s.awaitCount(2*kafkaKeys, "SELECT count(*) FROM sekali_dead_letters")
+	s.stop()
+
+	options.Key = "header:event_id"
+	s.call("inbox", "accept-key-rule", s.consumer(), options.Key, "--why", "typo", "--yes").wants(exitDone)
+	s.start()
+	s.call("dlq", "redrive", "--queue", s.consumer(), "--accept-unknown", "--why", "typo", "--yes").wants(exitDone)
+	s.awaitCount(kafkaKeys, "SELECT count(*) FROM effects")
+	s.awaitCount(1, "SELECT 1 - count(*) FROM sekali_queued")
+	s.wantsEffects(kafkaKeys)
 }
 
 func TestRecoverWithoutKeepSentRefusesToDoubleEvents(t *testing.T) {
@@ -227,10 +289,12 @@ func TestRecoverRefusesRecordsThatKafkaHasDeleted(t *testing.T) {
 func TestAPositionDoesNotPassLostCommits(t *testing.T) {
 	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
-	var lost atomic.Bool
+	lost, lose := context.WithCancel(t.Context())
+	defer lose()
 	s.handle = func(app *service.App) {
 		service.Handle(app, s.orders, func(ctx context.Context, n int) error {
-			for n == 1 && !lost.Load() && backoff.Sleep(ctx, time.Millisecond) == nil {
+			if n == 1 {
+				<-lost.Done()
 			}
 			return s.store(ctx, n)
 		}, service.Options{})
@@ -239,7 +303,7 @@ func TestAPositionDoesNotPassLostCommits(t *testing.T) {
 	s.produce(s.orders.Name, 1, kafkaKeys)
 	s.awaitEffects(kafkaKeys - 1)
 	testkit.Exec(t, s.db, "DELETE FROM effects", "DELETE FROM processed_messages")
-	lost.Store(true)
+	lose()
 
 	s.awaitCount(1, "SELECT count(*) FROM sekali_restores")
 	s.call("recover", "stock", "--why", "failover", "--yes", "--skip", "hold", "--skip", "overtaken").wants(exitDone)

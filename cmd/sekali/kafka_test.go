@@ -77,16 +77,20 @@ func (s *kafkaShop) start() {
 
 func (s *kafkaShop) stop() { s.app.Stop(context.Background()); s.app.Close() }
 
+func numbered(topic string, n int) *kgo.Record {
+	id := []byte(strconv.Itoa(n))
+
+	return &kgo.Record{
+		Topic: topic, Key: fmt.Append(nil, n%kafkaKeys), Value: id, Headers: []kgo.RecordHeader{{Key: "event_id", Value: id}},
+	}
+}
+
 // produce sends the numbers from first to last.
 func (s *kafkaShop) produce(topic string, first, last int) {
 	s.t.Helper()
 	var records []*kgo.Record
 	for n := first; n <= last; n++ {
-		id := []byte(strconv.Itoa(n))
-		records = append(records, &kgo.Record{
-			Topic: topic, Key: fmt.Append(nil, n%kafkaKeys), Value: id,
-			Headers: []kgo.RecordHeader{{Key: "event_id", Value: id}},
-		})
+		records = append(records, numbered(topic, n))
 	}
 	testkit.Must(s.t, s.client.ProduceSync(s.t.Context(), records...).FirstErr())
 }

@@ -235,6 +235,9 @@ func (r *recoverer) examine(ctx context.Context, d *restored) error {
 	if len(counters.Unknown) > 0 {
 		return counters.Unknown[0]
 	}
+	if err := r.refuseSecondRestore(ctx, d, bounds.Now); err != nil {
+		return err
+	}
 	if err := r.choose(d, bounds.Now, counters.Raised); err != nil {
 		return err
 	}

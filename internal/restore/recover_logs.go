@@ -60,6 +60,49 @@ func (d *restored) rereadsAll() bool {
 	})
 }
 
+func (r *recoverer) logOf(p queues.Partition) (offsets.Log, error) {
+	link := offsets.LinkOf(r.Transport)
+	if link == nil || r.Transport.Name() != p.Broker {
+		return nil, advice.Errorf("%s reads broker %q, which has its lost records: %s to the kafka:// URL of "+
+			"its service", p.Consumer.Name, p.Broker, advice.SetBroker("set SEKALI_BROKER_URL"))
+	}
+
+	return link.Log, nil
+}
+
+// refuseSecondRestore fails if a recovery has finished, but a position is behind its group. The record of that recovery
+// then comes from a newer backup.
+func (r *recoverer) refuseSecondRestore(ctx context.Context, d *restored, now time.Time) error {
+	if d.restore.ID == 0 || d.restore.Phase != recovery.Done || r.At.After(d.restore.At) {
+		return nil
+	}
+
+	for _, first := range d.logs {
+		log, err := r.logOf(first)
+		if err != nil {
+			return err
+		}
+		group, err := log.Committed(ctx, first.Topic, first.Queue)
+		if err != nil {
+			return err
+		}
+		stored, err := queues.Partitions(ctx, d.Database) // after the group, which follows a running service's rows
+		if err != nil {
+			return d.failed(err)
+		}
+
+		for _, p := range stored {
+			if at := group[p.Position.Partition]; p.Queue == first.Queue && at > p.Next {
+				return advice.Errorf("%s has finished a recovery, but is behind its group in topic %q, as after another "+
+					"restore. Recover from that: %s",
+					d.Name, p.Topic, r.commandAt(later(wholeSecond(now), d.restore.At.Add(time.Second))))
+			}
+		}
+	}
+
+	return nil
+}
+
 // openLogs returns a cursor for each partition of a database's consumers. It changes nothing.
 func (r *recoverer) openLogs(ctx context.Context, d *restored) (all []*logCursor, err error) {
 	stored, err := d.readLogs(ctx)
@@ -68,12 +111,11 @@ func (r *recoverer) openLogs(ctx context.Context, d *restored) (all []*logCursor
 	}
 
 	for _, first := range d.logs {
-		link := offsets.LinkOf(r.Transport)
-		if link == nil || r.Transport.Name() != first.Broker {
-			return nil, advice.Errorf("%s reads broker %q, which has its lost records: %s to the kafka:// URL of "+
-				"its service", first.Consumer.Name, first.Broker, advice.SetBroker("set SEKALI_BROKER_URL"))
+		log, err := r.logOf(first)
+		if err != nil {
+			return nil, err
 		}
-		found, err := link.Log.Partitions(ctx, first.Topic)
+		found, err := log.Partitions(ctx, first.Topic)
 		if err != nil {
 			return nil, fmt.Errorf("read topic %q: %w", first.Topic, err)
 		}
@@ -82,7 +124,7 @@ func (r *recoverer) openLogs(ctx context.Context, d *restored) (all []*logCursor
 		}
 
 		for _, id := range slices.Sorted(maps.Keys(found)) {
-			c := &logCursor{Partition: first, site: d, log: link.Log}
+			c := &logCursor{Partition: first, site: d, log: log}
 			c.Position = offsets.Position{ // unless the backup knows the partition
 				Broker: first.Broker, Queue: first.Queue, Partition: id, Topic: first.Topic, TopicID: found[id].TopicID,
 			}

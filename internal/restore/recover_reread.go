@@ -124,6 +124,13 @@ func (r *rereader) take(ctx context.Context, window map[*logCursor][]offsets.Rec
 	var end time.Time
 	clear(window)
 
+	// A window is stored by partition, so it ends where a key moves to another partition, as after some were added.
+	type lane struct {
+		site       *restored
+		queue, key string
+	}
+	homes := make(map[lane]*logCursor)
+
 	for rows, bytes := 0, 0; rows < windowRecords && bytes < aheadBytes; rows++ {
 		c, err := r.oldest(ctx)
 		if c == nil {
@@ -131,7 +138,10 @@ func (r *rereader) take(ctx context.Context, window map[*logCursor][]offsets.Rec
 		}
 
 		record := c.page[0]
-		switch {
+		key := lane{c.site, c.Queue, record.Lane}
+		switch homes[key] = cmp.Or(homes[key], c); {
+		case record.Lane != "" && homes[key] != c:
+			return reached, nil
 		case r.isLost(record.Message.Metadata): // it does not run now
 		case topic == "":
 			topic, end = c.Topic, record.Time.Add(r.Window)

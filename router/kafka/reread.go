@@ -32,6 +32,24 @@ func (r rereader) Partitions(ctx context.Context, topic string) (map[int32]offse
 	return v.logs(ctx, nil)
 }
 
+// Committed implements offsets.Log.
+func (r rereader) Committed(ctx context.Context, topic, queue string) (map[int32]int64, error) {
+	all := make(map[int32]int64)
+	v, err := r.broker.view(ctx, topic, false)
+	if errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return all, nil
+	} else if err != nil {
+		return nil, err
+	}
+
+	commits, err := v.commits(ctx, r.broker.groupOf(queue))
+	for n, c := range commits {
+		all[n] = c.offset
+	}
+
+	return all, err
+}
+
 // Read implements offsets.Log. It sends the request itself: franz-go's consumer does not tell when it has passed
 // offsets without records.
 func (r rereader) Read(ctx context.Context, p offsets.Position) (page []offsets.Record, next int64, err error) {
