@@ -77,7 +77,7 @@ func tlsConfig(given *tls.Config, caFile string) (*tls.Config, error) {
 		return config, nil
 	}
 
-	authorities, err := os.ReadFile(caFile) //nolint:gosec // the operator names the file
+	authorities, err := os.ReadFile(caFile)
 	if err != nil {
 		return nil, fmt.Errorf("the URL's parameter ca: %w", err)
 	}

@@ -38,7 +38,7 @@ func (b *Broker) view(ctx context.Context, topic string, create bool) (topicView
 		return topicView{}, err
 	}
 
-	found, err := ensureTopic(ctx, c.client, topic, create)
+	found, err := b.ensureTopic(ctx, c.client, topic, create)
 	v := topicView{client: c.client, name: topic, id: found.TopicID, leaderless: make(map[int32]bool)}
 	for _, p := range found.Partitions {
 		v.partitions, v.leaderless[p.Partition] = append(v.partitions, p.Partition), p.Leader < 0

@@ -86,7 +86,7 @@ func (p topicPartitioner) Partition(r *kgo.Record, n int) int {
 	case r.Partition > anyPartition:
 		return int(r.Partition)
 	case r.Key == nil:
-		return rand.IntN(n) //nolint:gosec // spreads load
+		return rand.IntN(n)
 	}
 
 	return p.java.Partition(r, n)

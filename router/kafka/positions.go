@@ -175,6 +175,10 @@ func (s *subscription) check(ctx context.Context, member *kgo.Client, assigned m
 	if len(found.topic.partitions) != len(s.last.topic.partitions) || s.checkErr != nil {
 		member.ForceMetadataRefresh()
 	}
+	if n := len(found.topic.partitions); n > len(s.last.topic.partitions) && found.topic.id == s.last.topic.id {
+		s.broker.config.Logger.Warn("partitions were added, so keys have moved: their new records can overtake unread ones",
+			"queue", s.queue, "partitions", n)
+	}
 	s.last = found
 
 	var stops []error

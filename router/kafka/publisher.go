@@ -157,7 +157,7 @@ func (s *sending) prepare(ctx context.Context, events []*event) error {
 	found, err := describeTopic(ctx, s.admin, s.topic)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
 		s.broker.seenEmpty.Store(s.topic, true)
-		found, err = ensureTopic(ctx, s.admin, s.topic, s.create)
+		found, err = s.broker.ensureTopic(ctx, s.admin, s.topic, s.create)
 	}
 	if err != nil {
 		return err

@@ -95,9 +95,15 @@ func (a *recordApp) onlyLetter() *dlq.Letter {
 		return n > 0
 	})
 
-	letters, err := a.Letters().List(a.t.Context(), dlq.Filter{}, 0, 0)
-	if err != nil || len(letters) != 1 {
-		a.t.Fatalf("%d dead letters, want 1: %v", len(letters), err)
+	var letters []*dlq.Letter
+	for found, err := range a.Letters().Each(a.t.Context(), dlq.Filter{}, dlq.NewestFirst) {
+		testkit.Must(a.t, err)
+		whole, err := a.Letters().Get(a.t.Context(), found.ID)
+		testkit.Must(a.t, err)
+		letters = append(letters, whole)
+	}
+	if len(letters) != 1 {
+		a.t.Fatalf("%d dead letters, want 1", len(letters))
 	}
 
 	return letters[0]

@@ -31,7 +31,7 @@ const (
 	lastWrite = 3 * time.Second
 )
 
-type linked = offsets.Linked
+type linked = offsets.Linked //nolint:unused // Broker embeds it
 
 // Subscriber implements broker.Broker. Positions are in the database, so the Broker must be inside sqlqueue.Open.
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
@@ -183,7 +183,7 @@ func (s *subscription) onAssigned(_ context.Context, _ *kgo.Client, added map[st
 	defer s.mu.Unlock()
 	s.groupErr = nil
 	for _, n := range added[s.topic] {
-		ctx, end := context.WithCancel(s.feed.Stopping) //nolint:gosec // unassign ends it
+		ctx, end := context.WithCancel(s.feed.Stopping) // unassign ends it
 		s.assigned[n] = assignment{ctx, end}
 	}
 

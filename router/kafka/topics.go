@@ -31,7 +31,9 @@ func describeTopic(ctx context.Context, client *kgo.Client, topic string) (kmsg.
 
 // ensureTopic describes a topic. With create, it creates a missing one. If the topic stays missing, the error needs an
 // operator, and wraps kerr.UnknownTopicOrPartition.
-func ensureTopic(ctx context.Context, client *kgo.Client, topic string, create bool) (kmsg.MetadataResponseTopic, error) {
+func (b *Broker) ensureTopic(
+	ctx context.Context, client *kgo.Client, topic string, create bool,
+) (kmsg.MetadataResponseTopic, error) {
 	found, err := describeTopic(ctx, client, topic)
 	if !errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return found, err
@@ -45,6 +47,7 @@ func ensureTopic(ctx context.Context, client *kgo.Client, topic string, create b
 	} else if failed != nil {
 		return found, fmt.Errorf("create topic %q: %w", topic, failed)
 	}
+	b.config.Logger.Info("the topic did not exist, and was created: check its name if you expected records", "topic", topic)
 
 	for range 200 { // the nodes learn of a topic after the controller
 		if found, err = describeTopic(ctx, client, topic); !kerr.IsRetriable(err) {
