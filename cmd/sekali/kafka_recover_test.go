@@ -20,6 +20,9 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
+// The recoveries are not parallel. They make thousands of round trips in a row, and under the race detector each would
+// wait for this package's tests on SQLite.
+
 // eachTable runs statements in one transaction, with the name of each table for %1$I, and its columns for %2$s.
 func (s *kafkaShop) eachTable(statements string) {
 	s.t.Helper()
@@ -84,7 +87,6 @@ func (s *kafkaShop) recoverHeld(flags ...string) result {
 }
 
 func TestRecoverReadsTheRecordsOfAForeignProducerAgain(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 3, 0)
 	s.loseHalf()
 	s.start()
@@ -101,7 +103,6 @@ func TestRecoverReadsTheRecordsOfAForeignProducerAgain(t *testing.T) {
 }
 
 func TestRecoverKeepsTheOrderOfKeysThatChangeTheirPartition(t *testing.T) {
-	t.Parallel()
 	const partitions, records = 3, 50
 	s := newKafkaShop(t, partitions, service.Day)
 	s.start()
@@ -123,7 +124,6 @@ func TestRecoverKeepsTheOrderOfKeysThatChangeTheirPartition(t *testing.T) {
 }
 
 func TestRecoverDoesNotTakeASecondRestoreForTheFirst(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 2, service.Day)
 	s.loseHalf()
 	s.recoverHeld().wants(exitDone, "Recovered")
@@ -143,7 +143,6 @@ func TestRecoverDoesNotTakeASecondRestoreForTheFirst(t *testing.T) {
 }
 
 func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 1, 0)
 	options := service.Options{Key: "header:misspelt"}
 	s.handle = func(app *service.App) { service.Handle(app, s.orders, s.store, options) }
@@ -163,7 +162,6 @@ func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
 }
 
 func TestRecoverWithoutKeepSentRefusesToDoubleEvents(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 1, 0)
 	stored := service.Topic[int]{Name: kafkakit.Topic(t, s.client, 1)}
 	s.handle = func(app *service.App) {
@@ -183,7 +181,6 @@ func TestRecoverWithoutKeepSentRefusesToDoubleEvents(t *testing.T) {
 }
 
 func TestRecoverOnKafkaChargesOnceAndKeepsCausesFirst(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 2, service.Day)
 	topic := func() service.Topic[int] { return service.Topic[int]{Name: kafkakit.Topic(t, s.client, 1)} }
 	charges, receipts, bonuses := topic(), topic(), topic()
@@ -235,7 +232,6 @@ func TestRecoverOnKafkaChargesOnceAndKeepsCausesFirst(t *testing.T) {
 }
 
 func TestRecoverOnKafkaKeepsTheOrderBehindARetryOfTheBackup(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	var fixed atomic.Bool
 	s.handle = func(app *service.App) {
@@ -267,7 +263,6 @@ func TestRecoverOnKafkaKeepsTheOrderBehindARetryOfTheBackup(t *testing.T) {
 }
 
 func TestRecoverRefusesRecordsThatKafkaHasDeleted(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	other := s.addOther()
 	s.start()
@@ -287,7 +282,6 @@ func TestRecoverRefusesRecordsThatKafkaHasDeleted(t *testing.T) {
 
 // The position is older than the lost commits, so the group is not ahead.
 func TestAPositionDoesNotPassLostCommits(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	lost, lose := context.WithCancel(t.Context())
 	defer lose()
@@ -311,7 +305,6 @@ func TestAPositionDoesNotPassLostCommits(t *testing.T) {
 }
 
 func TestRecoverOnKafkaDoublesNeitherKeptMessagesNorTheirAnswers(t *testing.T) {
-	t.Parallel()
 	s := newKafkaShop(t, 2, service.Day)
 	other := s.addOther()
 

@@ -27,10 +27,11 @@ func TestMigratePrintsAllTablesForADialect(t *testing.T) {
 	t.Parallel()
 	for _, dialect := range dialects {
 		script := migrateWithoutDatabase(t, "migrate --print --dialect "+dialect, exitDone, "processed_messages")
-		if strings.Contains(script, "sekali_sent") {
-			t.Errorf("the script for %s has the tables of KeepSent unasked", dialect)
+		if strings.Contains(script, "sekali_sent") || strings.Contains(script, "sekali_queued") {
+			t.Errorf("the script for %s has optional tables unasked", dialect)
 		}
-		script += migrateWithoutDatabase(t, "migrate replay --print --dialect "+dialect, exitDone, "sekali_sent")
+		script += migrateWithoutDatabase(t, "migrate replay queues --print --dialect "+dialect, exitDone,
+			"sekali_sent", "sekali_queued")
 		db := testinbox.Open(t, dialect, testinbox.NewSource(t, dialect))
 		for statement := range strings.SplitSeq(strings.TrimSuffix(strings.TrimSpace(script), ";"), ";\n") {
 			testkit.Exec(t, db, statement)
