@@ -132,9 +132,12 @@ func simulate(t *testing.T, seed uint64, files map[string]*storage, trace io.Wri
 
 // inWorld calls run in a new world. It panics if a goroutine is left behind.
 func inWorld(t *testing.T, seed uint64, trace io.Writer, run func(*world)) (r result) {
+	var restore func()
+	defer func() { restore() }() // only synctest.Test waits for the handlers of killed processes
+
 	synctest.Test(t, func(*testing.T) {
 		w := newWorld(seed, trace)
-		defer replaceEntropy(w)()
+		restore = replaceEntropy(w)
 
 		run(w)
 		r = w.close()
