@@ -92,7 +92,7 @@ func (r *recoverer) refuseSecondRestore(ctx context.Context, d *restored, now ti
 		}
 
 		for _, p := range stored {
-			if at := group[p.Position.Partition]; p.Queue == first.Queue && at > p.Next {
+			if at := group[p.Partition]; p.Queue == first.Queue && at > p.Next {
 				return advice.Errorf("%s has finished a recovery, but is behind its group in topic %q, as after another "+
 					"restore. Recover from that: %s",
 					d.Name, p.Topic, r.commandAt(later(wholeSecond(now), d.restore.At.Add(time.Second))))

@@ -105,7 +105,7 @@ func (s scenario) run(t *testing.T, mostDeaths int) {
 
 // process runs the service until ctx ends, and returns its exit status.
 func (s scenario) process(ctx context.Context, log *testkit.Log) int {
-	text, err := json.Marshal(s)
+	text, err := json.Marshal(s) //nolint:musttag // only this binary reads it
 	check(err)
 
 	cmd := exec.CommandContext(ctx, os.Args[0])

@@ -58,7 +58,7 @@ func TestMain(m *testing.M) {
 	}
 
 	var s scenario
-	check(json.Unmarshal([]byte(text), &s))
+	check(json.Unmarshal([]byte(text), &s)) //nolint:musttag // this binary wrote it
 	ctx, stop := context.WithCancel(context.Background())
 	go func() { io.Copy(io.Discard, os.Stdin); stop() }()
 	s.serve(ctx)
