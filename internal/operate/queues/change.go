@@ -221,7 +221,7 @@ func MoveRetries(
 
 	consumers, err := d.Inbox.Consumers(ctx)
 	if err != nil || slices.ContainsFunc(consumers, func(o inbox.Consumer) bool { return o.Name != c.Name && bare(o.Queue) == from }) {
-		return rows, d.Explained(err) // the rows may be those of the other consumer
+		return rows, d.Explained(err) // the rows may belong to a second consumer of the old queue
 	}
 	moved, err := moveQueue(ctx, d.Link, from, to, n)
 
