@@ -119,6 +119,9 @@ func (d *desk) handle(msg *message.Message) error {
 	if d.bad && strings.HasPrefix(claim.Key, "retry-") {
 		return errors.New("the carrier is away")
 	}
+	if d.bad && strings.HasPrefix(claim.Key, "cart-") {
+		panic("the cart has no items")
+	}
 	d.runs[claim.Key]++
 	return nil
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -53,20 +52,15 @@ func TestAllGroupsAreReleasedWithOneCommand(t *testing.T) {
 func TestAProducerThatRepeatsNumbersIsRepaired(t *testing.T) {
 	t.Parallel()
 	o := newDesk(t, places[0]).ordered()
-	publish := func(group string, versions ...int64) {
-		for _, v := range versions {
-			o.must(o.app.InTx(t.Context(), func(ctx context.Context) error { return o.topic.Publish(ctx, o.app, Change{group, v}) }))
-		}
-	}
-	publish("hit", 1, 2)
-	publish("spared", 1)
+	o.publishChanges("hit", 1, 2)
+	o.publishChanges("spared", 1)
 	o.applied("hit", 1, 2)
 	o.applied("spared", 1)
 
 	o.exec("DELETE FROM sekali_outbox_numbers")
-	publish("hit", 3)
+	o.publishChanges("hit", 3)
 	o.until("it is a dead letter", func() bool { return o.count() == 1 })
-	publish("hit", 4, 5)
+	o.publishChanges("hit", 4, 5)
 	o.until("the later ones are, too", func() bool { return o.count() == 3 })
 
 	const fix = "sekali order release orders.changes --stopped"
@@ -88,6 +82,6 @@ func TestAProducerThatRepeatsNumbersIsRepaired(t *testing.T) {
 	o.applied("hit", 1, 2, 3, 4, 5)
 	o.holds(0, 0)
 	o.do("order advance stock --json").wants(exitDone, `"raised":1`)
-	publish("spared", 2)
+	o.publishChanges("spared", 2)
 	o.applied("spared", 1, 2)
 }

@@ -85,6 +85,13 @@ func (o *orderedDesk) send(group string, versions ...int64) {
 	}
 }
 
+// publishChanges sends versions through the outbox, which numbers them.
+func (o *orderedDesk) publishChanges(group string, versions ...int64) {
+	for _, v := range versions {
+		o.must(o.app.InTx(o.t.Context(), func(ctx context.Context) error { return o.topic.Publish(ctx, o.app, Change{group, v}) }))
+	}
+}
+
 func (o *orderedDesk) holds(groups, messages int64) {
 	o.t.Helper()
 	o.until(fmt.Sprintf("%d groups hold %d messages", groups, messages), func() bool {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -11,13 +12,23 @@ import (
 
 // Each command in a code block of the runbook is one that TestTheRunbookIsTrue runs under the same heading, in the same
 // order, and each line of output is one that this command prints. A page may leave out commands and lines.
+// The same goes for the sections of other operators' pages that have a session, or a command with its output.
 func TestTheRunbookQuotesItsSessions(t *testing.T) {
 	t.Parallel()
-	const withoutKeepSent = "Without KeepSent" // the drills run the other sections of that page
-
 	sessions := readSessions(t, sessionsFile)
+	maps.Copy(sessions, readSessions(t, kafkaSessionsFile))
+
 	quotes := readSessions(t, "../../docs/operations/runbook.md")
-	quotes[withoutKeepSent] = readSessions(t, "../../docs/reference/recovery.md")[withoutKeepSent]
+	maps.Copy(quotes, readSessions(t, "../../docs/operations/changing-consumers.md"))
+	for _, page := range []string{
+		"operations/dead-letters.md", "operations/migrations.md", "operations/recovery.md", "reference/recovery.md",
+	} {
+		for heading, steps := range readSessions(t, "../../docs/"+page) {
+			if sessions[heading] != nil || slices.ContainsFunc(steps, func(s sessionStep) bool { return len(s.output) > 0 }) {
+				quotes[heading] = steps
+			}
+		}
+	}
 
 	for heading := range sessions {
 		if len(quotes[heading]) == 0 {
@@ -30,7 +41,7 @@ func TestTheRunbookQuotesItsSessions(t *testing.T) {
 		for _, q := range quoted {
 			i := slices.IndexFunc(rest, q.isQuoteOf)
 			if i < 0 {
-				t.Errorf("%s: %s does not have, at this place:\n%s\n%s", heading, sessionsFile, q.command, strings.Join(q.output, "\n"))
+				t.Errorf("%s: its session does not have, at this place:\n%s\n%s", heading, q.command, strings.Join(q.output, "\n"))
 				continue
 			}
 			rest = rest[i+1:]
@@ -58,7 +69,13 @@ func readSessions(t *testing.T, path string) map[string][]sessionStep {
 	testkit.Must(t, err)
 
 	all, heading, block := map[string][]sessionStep{}, "", ""
+	indent := "" // of a code block in a list
 	for line := range strings.SplitSeq(string(text), "\n") {
+		if before, _, isFence := strings.Cut(line, "```"); isFence {
+			indent = before
+		}
+		line = strings.TrimPrefix(line, indent)
+
 		steps := all[heading]
 		switch {
 		case strings.HasPrefix(line, "```"):

@@ -16,59 +16,73 @@ import (
 const sessionsFile = "testdata/sessions.md"
 
 // TestTheRunbookIsTrue runs the commands in sessionsFile and compares their output. With SEKALI_UPDATE_RUNBOOK=1, it
-// writes the output into the file. TestTheRunbookQuotesItsSessions compares the pages with that file.
+// writes changed output into the file. TestTheRunbookQuotesItsSessions compares the pages with that file.
 func TestTheRunbookIsTrue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	text, err := os.ReadFile(sessionsFile)
-	if err != nil {
-		t.Fatal(err)
-	}
+	runSessions(t, sessionsFile, func(heading string) session {
+		setup, ok := situations[heading]
+		if !ok {
+			t.Fatalf("no situation for %q", heading)
+		}
+		d := newDesk(t, places[0])
+		d.env, d.terminal = append(d.env, "SEKALI_MANAGEMENT_URL="), true
+		setup(d)
+
+		return session{call: d.call, meanwhile: func(event string) { meanwhile[event](d) }}
+	})
+}
+
+// session is the system against which the commands under one heading run.
+type session struct {
+	call func(args ...string) result
+	// meanwhile performs the event that a comment between two commands names.
+	meanwhile func(event string)
+}
+
+func runSessions(t *testing.T, file string, begin func(heading string) session) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	testkit.Must(t, err)
+
 	var out []string
-	var d *desk
+	var s session
 	heading, inBlock, run := "", false, ""
 	var printed, shown []string
 	compare := func() {
-		if got, want := normal(printed), normal(shown); got != want && (!varies[heading] || !within(want, got)) {
+		if got, want := normal(printed), normal(shown); got != want && (!varies[heading] || want == "" || !within(want, got)) {
 			t.Errorf("%s: it prints\n%s\nand the session has\n%s", heading, got, want)
+			shown = printed
 		}
-		out = append(out, printed...)
+		out = append(out, shown...)
 		printed, shown = nil, nil
 	}
 	for line := range strings.SplitSeq(string(text), "\n") {
 		switch {
 		case strings.HasPrefix(line, "## "):
-			heading, d, run = strings.TrimPrefix(line, "## "), nil, ""
+			heading, run = strings.TrimPrefix(line, "## "), ""
+			t.Log(heading)
+			s = begin(heading)
 		case line == "```console":
 			inBlock = true
-			if d == nil {
-				t.Log(heading)
-				d = newDesk(t, places[0])
-				d.env, d.terminal = append(d.env, "SEKALI_MANAGEMENT_URL="), true
-				setup, ok := situations[heading]
-				if !ok {
-					t.Fatalf("no situation for %q", heading)
-				}
-				setup(d)
-			}
 		case inBlock && line == "```":
 			compare()
 			inBlock = false
 		case inBlock && strings.HasPrefix(line, "# "):
 			compare()
-			meanwhile[strings.TrimPrefix(line, "# ")](d)
+			s.meanwhile(strings.TrimPrefix(line, "# "))
 		case inBlock && strings.HasPrefix(line, "$ "):
 			compare()
-			if found := lastRun(d); found != "" {
+			if found := s.lastRun(); found != "" {
 				run = found
 			}
 			args := words(strings.TrimPrefix(line, "$ sekali "))
 			for i := range args {
 				if runID.MatchString(args[i]) {
-					line, args[i] = strings.Replace(line, args[i], run, 1), run
+					args[i] = run
 				}
 			}
-			r := d.call(args...)
+			r := s.call(args...)
 			printed = strings.Split(strings.TrimSuffix(asInDefaultHost(instance.ReplaceAllString(r.both, "instance: web-1/7")), "\n"), "\n")
 		case inBlock:
 			shown = append(shown, line)
@@ -78,7 +92,7 @@ func TestTheRunbookIsTrue(t *testing.T) {
 	}
 	if os.Getenv("SEKALI_UPDATE_RUNBOOK") != "" {
 		written := hostAndName.ReplaceAllString(strings.Join(out, "\n"), "PostgreSQL at db:5432/shop ")
-		if err := os.WriteFile(sessionsFile, []byte(vhost.ReplaceAllString(written, "rabbit:5672/")), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(vhost.ReplaceAllString(written, "rabbit:5672/")), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -135,6 +149,44 @@ var situations = map[string]func(d *desk){
 		o.applied("order-7", 1)
 		o.holds(1, 2)
 	},
+	"Release all groups": func(d *desk) {
+		o := d.ordered()
+		for _, group := range []string{"order-7", "order-8", "order-9"} {
+			o.send(group, 2)
+		}
+		o.holds(3, 3)
+		o.exec("UPDATE sekali_order_held SET held_at = held_at - 3600000000")
+	},
+	"Resume a stopped group": func(d *desk) {
+		o := d.ordered()
+		o.publishChanges("order-7", 1, 2)
+		o.applied("order-7", 1, 2)
+		o.exec("DELETE FROM sekali_outbox_numbers")
+		o.publishChanges("order-7", 3)
+		o.until("it is a dead letter", func() bool { return o.count() == 1 })
+	},
+	"A handler panics": func(d *desk) {
+		d.publish(d.queue, "cart-1", "{}")
+		d.until("it is in the DLQ", func() bool { return d.depth(d.queue+".dlq") == 1 })
+		d.collect(d.queue+".dlq", 1)
+	},
+	"Send a letter under a new key": func(d *desk) {
+		d.fix()
+		d.publish(d.queue, "order-1", "lamp")
+		d.processed("order-1")
+		d.publish(d.queue, "order-1", "desk")
+		d.until("it is in the DLQ", func() bool { return d.depth(d.queue+".dlq") == 1 })
+		d.collect(d.queue+".dlq", 1)
+	},
+	"No consumer reads a topic": func(d *desk) {
+		r := besideUnreadQueue(d.shop, d.url)
+		r.fixed.Store(true)
+		r.sendUnread("ships")
+	},
+	"In a deploy job": func(d *desk) {
+		d.call("outbox", "migrate").wants(exitDone)
+		d.exec("DROP INDEX sekali_outbox_later_at")
+	},
 	"Turn ordering on or off": func(d *desk) {
 		d.register(orderedConsumer)
 		d.box.Ended(d.t.Context(), orderedConsumer) // or it reports itself after two seconds
@@ -156,12 +208,22 @@ var situations = map[string]func(d *desk){
 
 // meanwhile is what happens between two commands.
 var meanwhile = map[string]func(d *desk){
-	"the fix is deployed":  func(d *desk) { d.fix() },
-	"the queue is created": func(d *desk) { d.declare("orders.shipped") },
+	"the fix is deployed":      func(d *desk) { d.fix() },
+	"the message is processed": func(d *desk) { d.processed("cart-1") },
+	"the queue is created":     func(d *desk) { d.declare("orders.shipped") },
 }
 
-// varies has the sections whose output depends on the moment of an interrupt.
-var varies = map[string]bool{"Resume an interrupted redrive": true}
+// varies has the sections whose output depends on timing, such as the moment of an interrupt or a heartbeat. Their
+// sessions have only the lines that are always printed.
+var varies = map[string]bool{
+	"Resume an interrupted redrive": true,
+	"No consumer reads a topic":     true,
+	"A Kafka partition is stopped":  true,
+	"A consumer of Kafka":           true,
+	"A handler panics":              true,
+	"Repeated events":               true,
+	"Calls after a restore":         true,
+}
 
 // within reports whether text has all lines, in their order.
 func within(lines, text string) bool {
@@ -208,8 +270,10 @@ func asInDefaultHost(text string) string {
 	return out.String()
 }
 
-func lastRun(d *desk) string {
-	if all := d.call("dlq", "runs", "--limit", "1", "--json").lines(); len(all) > 0 {
+func lastRun(d *desk) string { return session{call: d.call}.lastRun() }
+
+func (s session) lastRun() string {
+	if all := s.call("dlq", "runs", "--limit", "1", "--json").lines(); len(all) > 0 {
 		id, _ := all[0]["run"].(string)
 		return id
 	}

@@ -156,7 +156,7 @@ groups:
         labels: { severity: critical, source: health }
         annotations:
           summary: '{{ or $labels.consumer $labels.queue }} is absent: no instance{{ with $labels.service }} of {{ . }}{{ end }} consumes its queue'
-          description: Its messages wait. Start the service, or retire the consumer as the runbook says.
+          description: Its messages wait. Start the service, or retire the consumer as docs/operations/changing-consumers.md says.
       - alert: SekaliServiceSilent
         expr: kind:sekali_problems:max{kind="silent"}
         for: 2m
