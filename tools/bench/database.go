@@ -21,7 +21,9 @@ type database struct {
 }
 
 // busyTables get a row for each message.
-var busyTables = []string{"effects", "by_hand", "by_hand_outbox", "processed_messages", "sekali_outbox", "sekali_order_groups", "sekali_order_held"}
+var busyTables = []string{
+	"effects", "movements", "by_hand", "by_hand_outbox", "processed_messages", "sekali_outbox", "sekali_order_groups", "sekali_order_held",
+}
 
 func newDatabase(ctx context.Context, t *tool, mariaDB bool, trip time.Duration) *database {
 	d, s := &database{mariaDB: mariaDB}, stores[onStdlib]
@@ -44,6 +46,7 @@ func newDatabase(ctx context.Context, t *tool, mariaDB bool, trip time.Duration)
 
 	t.must(errors.Join(s.migrate(ctx, d.db), outbox.Migrate(ctx, d.db), ordering.Migrate(ctx, d.db)))
 	d.exec(ctx, t, "CREATE TABLE effects (id BIGINT PRIMARY KEY, n BIGINT NOT NULL)",
+		"CREATE TABLE movements (effect BIGINT PRIMARY KEY)",
 		"CREATE TABLE by_hand (event_id VARCHAR(255) PRIMARY KEY, at TIMESTAMP NOT NULL DEFAULT now())",
 		"CREATE TABLE by_hand_outbox (id SERIAL PRIMARY KEY, topic TEXT NOT NULL, event_id TEXT NOT NULL, payload TEXT NOT NULL)")
 	if !mariaDB {

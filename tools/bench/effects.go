@@ -15,6 +15,9 @@ const (
 	updateAll = "UPDATE effects SET n = effects.n + v.n FROM unnest($1::bigint[], $2::bigint[]) v(id, n) WHERE effects.id = v.id"
 )
 
+// record is the second statement of a handler that has two.
+const record = "INSERT INTO movements (effect) VALUES ($1)"
+
 // failing says that one message in so many fails for good. With 0, none does.
 type failing int
 

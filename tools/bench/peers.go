@@ -107,6 +107,14 @@ func withClaim(ctx context.Context, pool *pgxpool.Pool, e event) error {
 	return claimAnd(ctx, pool, e, func(pgx.Tx) error { return nil })
 }
 
+// withClaimAndRecord has a second statement.
+func withClaimAndRecord(ctx context.Context, pool *pgxpool.Pool, e event) error {
+	return claimAnd(ctx, pool, e, func(tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, record, e.N)
+		return err
+	})
+}
+
 // withClaimAndEvent writes to an outbox, too.
 func withClaimAndEvent(ctx context.Context, pool *pgxpool.Pool, e event) error {
 	return claimAnd(ctx, pool, e, func(tx pgx.Tx) error {
@@ -152,34 +160,37 @@ func pipelined(ctx context.Context, pool *pgxpool.Pool, e event) error {
 }
 
 // byHandSQL is withClaim on database/sql, with prepared statements.
-func byHandSQL(ctx context.Context, w work) error {
-	db, err := w.openSQL()
-	if err != nil {
-		return err
-	}
-	defer func() { _ = db.Close() }() // and its statements
-
-	text := claimByHand
-	if w.store.name == onMariaDB {
-		text = "INSERT IGNORE INTO by_hand (event_id) VALUES (?)"
-	}
-	claim, claimErr := db.PrepareContext(ctx, text)
-	write, writeErr := db.PrepareContext(ctx, w.store.text(update))
-	if err := errors.Join(claimErr, writeErr); err != nil {
-		return err
-	}
-
-	unending := context.WithoutCancel(ctx) // a shutdown lets a message finish
-	return consume(ctx, w, w.concurrency(), func(d amqp.Delivery) error {
-		e, err := decode(d.Body)
+func byHandSQL(writes ...string) func(ctx context.Context, w work) error {
+	return func(ctx context.Context, w work) error {
+		db, err := w.openSQL()
 		if err != nil {
 			return err
 		}
-		return withPreparedClaim(unending, db, claim, write, e)
-	})
+		defer func() { _ = db.Close() }() // and its statements
+
+		texts := append([]string{claimByHand}, writes...)
+		if w.store.name == onMariaDB {
+			texts[0] = "INSERT IGNORE INTO by_hand (event_id) VALUES (?)"
+		}
+		prepared := make([]*sql.Stmt, len(texts))
+		for i, text := range texts {
+			if prepared[i], err = db.PrepareContext(ctx, w.store.text(text)); err != nil {
+				return err
+			}
+		}
+
+		unending := context.WithoutCancel(ctx) // a shutdown lets a message finish
+		return consume(ctx, w, w.concurrency(), func(d amqp.Delivery) error {
+			e, err := decode(d.Body)
+			if err != nil {
+				return err
+			}
+			return withPreparedClaim(unending, db, prepared[0], prepared[1:], e)
+		})
+	}
 }
 
-func withPreparedClaim(ctx context.Context, db *sql.DB, claim, write *sql.Stmt, e event) error {
+func withPreparedClaim(ctx context.Context, db *sql.DB, claim *sql.Stmt, writes []*sql.Stmt, e event) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -193,8 +204,10 @@ func withPreparedClaim(ctx context.Context, db *sql.DB, claim, write *sql.Stmt, 
 	if n, err := result.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
-	if _, err := tx.StmtContext(ctx, write).ExecContext(ctx, e.N); err != nil {
-		return err
+	for _, write := range writes {
+		if _, err := tx.StmtContext(ctx, write).ExecContext(ctx, e.N); err != nil {
+			return err
+		}
 	}
 	return tx.Commit()
 }

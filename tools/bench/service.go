@@ -27,6 +27,7 @@ import (
 // differs from that.
 type app struct {
 	event    bool // the handler publishes one
+	records  bool // it has a second statement
 	queues   bool // it writes with pgxinbox.Queue
 	observed bool // with metrics for Prometheus, and spans that are exported to nowhere
 	batches  bool
@@ -66,9 +67,13 @@ func (a app) run(ctx context.Context, w work) error {
 		return svc.Run(ctx)
 	}
 
-	statement, results := w.store.text(update), service.Topic[result]{Name: returned(w.Queue)}
+	statement, second := w.store.text(update), w.store.text(record)
+	results := service.Topic[result]{Name: returned(w.Queue)}
 	service.Handle(svc, orders, func(ctx context.Context, e event) error {
 		err := write(ctx, statement, e.N)
+		if err == nil && a.records {
+			err = write(ctx, second, e.N)
+		}
 		if time.Sleep(a.waits); err != nil || !a.event {
 			return err
 		}
