@@ -2,9 +2,6 @@ package join
 
 import (
 	"slices"
-	"sync"
-
-	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Access is what the text of one of the user's statements shows about its tables. Names are in lower case, without
@@ -46,8 +43,8 @@ func (a *Access) Touches(table string) bool {
 	return slices.Contains(a.Reads, table) || slices.ContainsFunc(a.Changes, func(c Change) bool { return c.Table == table })
 }
 
-// mostAccesses limits the statements that are recorded for a run, and mostCached the texts that are read only once.
-const mostAccesses, mostCached = 256, 1024
+// mostAccesses limits the statements that are recorded for a run.
+const mostAccesses = 256
 
 // observe records the statements of the user. The caller holds the lock.
 func (j *Join) observe(query string) {
@@ -73,40 +70,5 @@ func (j *Join) Accesses() []*Access {
 	return j.accesses
 }
 
-type accessKey struct {
-	dialect *sqldb.Dialect
-	query   string
-}
-
-var accessCache struct {
-	sync.RWMutex
-
-	byText map[accessKey][]*Access
-}
-
 // Accesses reads a text. It leaves out the statements that use no table and take no lock.
-func (w *Words) Accesses(query string) []*Access {
-	key := accessKey{w.Dialect, query}
-	accessCache.RLock()
-	all, cached := accessCache.byText[key]
-	accessCache.RUnlock()
-	if cached {
-		return all
-	}
-
-	for _, p := range w.read(Statement{SQL: query}).parts {
-		if a := w.access(p.tokens); a.Locks || len(a.Reads)+len(a.Changes) > 0 {
-			all = append(all, a)
-		}
-	}
-
-	if len(query) <= LongestKept {
-		accessCache.Lock()
-		defer accessCache.Unlock()
-		if accessCache.byText == nil || len(accessCache.byText) >= mostCached {
-			accessCache.byText = map[accessKey][]*Access{}
-		}
-		accessCache.byText[key] = all
-	}
-	return all
-}
+func (w *Words) Accesses(query string) []*Access { return w.parsed(query).accesses }

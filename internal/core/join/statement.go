@@ -77,10 +77,27 @@ func (w *Words) readTexts(queries []string) statement {
 }
 
 func (w *Words) read(batch ...Statement) (s statement) {
-	s.onlyInserts = true
+	if len(batch) == 1 && len(batch[0].SQL) <= LongestKept {
+		s = w.parsed(batch[0].SQL).statement
+		s.parts = slices.Clone(s.parts)
+		for i := range s.parts {
+			s.parts[i].args = batch[0].Args
+		}
+	} else {
+		s = w.parse(batch...)
+	}
+
 	for _, one := range batch {
 		v := w.Classify(one.SQL)
 		s.refused, s.undoes = cmp.Or(s.refused, v.Refused), s.undoes || v.Undoes
+	}
+	return s
+}
+
+// parse is the part of read that depends only on the dialect.
+func (w *Words) parse(batch ...Statement) (s statement) {
+	s.onlyInserts = true
+	for _, one := range batch {
 		if strings.Contains(one.SQL, `\'`) { // where the literal ends depends on a setting of the session
 			s.effect, s.opaque = max(s.effect, changesState), true
 		}

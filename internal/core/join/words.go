@@ -65,6 +65,9 @@ func (w *Words) Classify(query string) (v Verdict) {
 func matches(phrases, words []string) bool {
 next:
 	for _, phrase := range phrases {
+		if len(words) == 0 || phrase[0]|0x20 != words[0][0]|0x20 {
+			continue
+		}
 		for i := 0; phrase != ""; i++ {
 			word, rest, _ := strings.Cut(phrase, " ")
 			if i == len(words) || !strings.EqualFold(word, words[i]) {
