@@ -23,8 +23,10 @@ type claimer struct {
 	// STATEMENT), and INSERT ... RETURNING.
 	mariaDB bool
 	galera  bool
-	// keep is the number of prepared statements that a connection may keep.
-	keep int
+	// share is the number of prepared statements that a connection may have.
+	share int
+	// prepared is nil if that share is too small for our own statements.
+	prepared *preparedClaim
 	// timestamp: processed_at is a TIMESTAMP. exact: it is a DATETIME(6), as in our own table. local:
 	// it is a DATETIME that others filled in the time zone of their sessions.
 	timestamp, exact, local bool
@@ -37,7 +39,7 @@ func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
 	cl := &claimer{
 		mariaDB:   strings.Contains(v["version"], "MariaDB"),
 		galera:    v.on("wsrep_on"),
-		keep:      v.mayKeep(),
+		share:     v.mayKeep(),
 		timestamp: at.Type == "timestamp",
 		exact:     at.Type == "datetime" && at.Length == 6,
 		local:     at.Type == "datetime" && strings.HasPrefix(at.Default, "current_timestamp"),
@@ -123,7 +125,7 @@ func (c *claimer) insert(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs [
 		if !c.mariaDB {
 			return c.insertMySQL(ctx, tx, t, cs)
 		}
-		at, _, err := c.insertMariaDB(ctx, tx, "", t, cs, wait)
+		at, _, err := sendBlock(ctx, tx, c.claimBlock("", t, cs, wait))
 		return at, err
 	})
 }
@@ -145,15 +147,30 @@ func inserting(ctx context.Context, tx *sql.Tx, cs []driver.Claim, insert func()
 	return at, err
 }
 
-// insertMariaDB sends begin, limits the wait, inserts, and sets the savepoint in one round trip. With begin, it also
-// reads parsedWith.
-func (c *claimer) insertMariaDB(ctx context.Context, tx *sql.Tx, begin string, t sqlstore.Table, cs []driver.Claim, wait time.Duration) (at time.Time, session string, err error) {
-	n, settings := strconv.Itoa(seconds(wait)), "0"
+// claimBlock returns a block of MariaDB that runs begin, inserts the claims, and sets the savepoint. With begin, it
+// also reads parsedWith.
+func (c *claimer) claimBlock(begin string, t sqlstore.Table, cs []driver.Claim, wait time.Duration) string {
+	settings := "0"
 	if begin != "" {
 		settings = parsedWith
 	}
-	rows, err := tx.QueryContext(ctx, block+begin+"SET STATEMENT innodb_lock_wait_timeout = "+n+", lock_wait_timeout = "+n+
-		" FOR "+c.insertion(t, cs, "")+" RETURNING "+c.micros("processed_at")+", "+settings+"; "+savepoint+"; END")
+	return block + begin + limitWaits(wait) + c.insertion(t, cs, "") + c.returning(settings) + "; " + savepoint + "; END"
+}
+
+// limitWaits precedes a statement of MariaDB.
+func limitWaits(wait time.Duration) string {
+	n := strconv.Itoa(seconds(wait))
+	return "SET STATEMENT innodb_lock_wait_timeout = " + n + ", lock_wait_timeout = " + n + " FOR "
+}
+
+// returning selects the columns that sendBlock reads.
+func (c *claimer) returning(settings string) string {
+	return " RETURNING " + c.micros("processed_at") + ", " + settings
+}
+
+// sendBlock runs a block that inserts claims.
+func sendBlock(ctx context.Context, tx *sql.Tx, text string) (at time.Time, session string, err error) {
+	rows, err := tx.QueryContext(ctx, text)
 	if err != nil {
 		return at, "", err
 	}
@@ -194,27 +211,30 @@ func (c *claimer) clock() string {
 
 // insertion of claims. If aside is not empty, the server evaluates that expression, too.
 func (c *claimer) insertion(t sqlstore.Table, cs []driver.Claim, aside string) string {
-	columns := "consumer_name, message_key, processed_at"
-	if t.Fingerprint {
-		columns += ", fingerprint"
-	}
-	if t.Content {
-		columns += ", content_print"
-	}
-	return "INSERT INTO " + t.Claims + " (" + columns + ") VALUES " + sqlstore.Join(cs, ", ", func(_ int, claim driver.Claim) string {
+	return insertInto(t) + sqlstore.Join(cs, ", ", func(_ int, claim driver.Claim) string {
 		consumer := text(claim.Consumer)
 		if aside != "" {
 			consumer = "IF(" + aside + " IS NULL, NULL, " + consumer + ")"
 		}
-		row := "(" + consumer + ", " + text(claim.Key) + ", " + c.clock()
-		if t.Fingerprint {
-			row += ", " + bind().Bytes(claim.Fingerprint)
-		}
-		if t.Content {
-			row += ", " + bind().Bytes(claim.Content)
-		}
-		return row + ")"
+		return "(" + consumer + ", " + text(claim.Key) + ", " + c.clock() +
+			prints(t, binary(claim.Fingerprint), binary(claim.Content)) + ")"
 	})
+}
+
+func insertInto(t sqlstore.Table) string {
+	return "INSERT INTO " + t.Claims + " (consumer_name, message_key, processed_at" +
+		prints(t, "fingerprint", "content_print") + ") VALUES "
+}
+
+// prints continues a list with the items for which the table has a column.
+func prints(t sqlstore.Table, fingerprint, content string) (list string) {
+	if t.Fingerprint {
+		list += ", " + fingerprint
+	}
+	if t.Content {
+		list += ", " + content
+	}
+	return list
 }
 
 // prove releases the savepoint. It disappears with the transaction in which it was set: after COMMIT,
@@ -254,13 +274,18 @@ func bind() *sqldb.Binder {
 		case string:
 			return text(v)
 		case []byte:
-			if v == nil {
-				return "NULL"
-			}
-			return "x'" + hex.EncodeToString(v) + "'"
+			return binary(v)
 		}
 		return fmt.Sprint(v)
 	}}
+}
+
+// binary returns the literal of b. As in Binder.Bytes, nothing is NULL.
+func binary(b []byte) string {
+	if len(b) == 0 {
+		return "NULL"
+	}
+	return "x'" + hex.EncodeToString(b) + "'"
 }
 
 // text of a UTF-8 string, in digits: it means the same with every SQL mode and character set.

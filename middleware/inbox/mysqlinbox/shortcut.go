@@ -18,7 +18,7 @@ const block = "BEGIN NOT ATOMIC "
 
 // shortcuts returns nil for MySQL and wrapped drivers. It also does for Galera, which replays a COMMIT that loses a
 // conflict, and behind a proxy, which would not see that a block begins a transaction or changes settings.
-func (c *claimer) shortcuts(ctx context.Context, db *sql.DB) *sqlstore.Shortcuts {
+func (c *claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *sqlstore.Shortcuts {
 	if !c.mariaDB || c.galera || !isBare(ctx, db) || !sqldb.MySQL.Direct(ctx, db, "SELECT 0 + CONNECTION_ID()") {
 		return nil
 	}
@@ -28,13 +28,21 @@ func (c *claimer) shortcuts(ctx context.Context, db *sql.DB) *sqlstore.Shortcuts
 		end = c.restore + "; END"
 	}
 	rollback, commit, proveAndCommit := block+"ROLLBACK; "+end, block+"COMMIT; "+end, block+release+"; COMMIT; "+end
+	keep := c.share
+	if keep >= 2*ownStatements {
+		keep, c.prepared = keep-ownStatements, c.prepare(t, proveAndCommit)
+	}
+
 	return &sqlstore.Shortcuts{
 		Claim:    c.claimWithBegin,
 		Rollback: func(string) string { return rollback },
-		Commit: func(ctx context.Context, conn sqlstore.DriverConn, _ string, proved bool) error {
+		Commit: func(ctx context.Context, sc *sqlstore.Shortcut, conn sqlstore.DriverConn, _ string, proved bool) error {
 			text := proveAndCommit
 			if proved {
 				text = commit
+			} else if c.prepares(sc) {
+				name, _ := sc.Name(text)
+				text = "EXECUTE " + name + " /* COMMIT */" // for the process list and the slow query log
 			}
 			_, err := conn.ExecContext(context.WithoutCancel(ctx), text, nil) // as with the driver's Commit
 			if number(err) == noSuchSavepoint {
@@ -43,7 +51,7 @@ func (c *claimer) shortcuts(ctx context.Context, db *sql.DB) *sqlstore.Shortcuts
 			return err
 		},
 
-		Keep: c.keep, Skips: true,
+		Keep: min(keep, sqlstore.MostKept), Skips: true,
 		Stale:   func(err error) bool { return number(err) == unknownStatement || number(err) == needsPrepare },
 		Crowded: func(err error) bool { return number(err) == tooManyStatements },
 	}
@@ -54,7 +62,7 @@ func (c *claimer) shortcuts(ctx context.Context, db *sql.DB) *sqlstore.Shortcuts
 func (v variables) mayKeep() int {
 	statements, _ := strconv.Atoi(v["max_prepared_stmt_count"])
 	connections, _ := strconv.Atoi(v["max_connections"])
-	return min(sqlstore.MostKept, statements/max(1, connections)/2)
+	return statements / max(1, connections) / 2
 }
 
 func isBare(ctx context.Context, db *sql.DB) bool {
@@ -69,8 +77,8 @@ func isBare(ctx context.Context, db *sql.DB) bool {
 // parsedWith has the settings that a prepared statement keeps from the time when it was prepared.
 const parsedWith = "CONCAT_WS(' ', DATABASE(), @@sql_mode, @@character_set_client, @@collation_connection, @@time_zone)"
 
-// claimWithBegin sends the settings and START TRANSACTION in the block of the claim.
-func (c *claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
+// begin returns the statements that change the session and begin the transaction.
+func (c *claimer) begin(level sql.IsolationLevel) string {
 	begin := "START TRANSACTION; "
 	if level != sql.LevelDefault {
 		begin = "SET TRANSACTION ISOLATION LEVEL " + strings.ToUpper(level.String()) + "; " + begin
@@ -78,13 +86,25 @@ func (c *claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim 
 	if c.set != "" {
 		begin = c.set + "; " + begin
 	}
+	return begin
+}
+
+// claimWithBegin sends the settings and START TRANSACTION in the block of the claim. It always waits for ShortcutWait,
+// because the server's limits are whole seconds.
+func (c *claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, _ time.Duration) (i sqlstore.Inserted, err error) {
+	cs := []driver.Claim{claim}
+	var text string
+	if c.prepares(sc) {
+		text = c.prepared.claim(sc, t, claim, level)
+	} else {
+		text = c.claimBlock(c.begin(level), t, cs, sqlstore.ShortcutWait)
+	}
 
 	ctx, tx := sc.Tx()
-	cs := []driver.Claim{claim}
 	var session string
 	err = sc.Begin(func() (err error) {
 		i.At, err = inserting(ctx, tx, cs, func() (at time.Time, err error) {
-			at, session, err = c.insertMariaDB(ctx, tx, begin, t, cs, min(wait, sqlstore.ShortcutWait))
+			at, session, err = sendBlock(ctx, tx, text)
 			return at, err
 		})
 		return err

@@ -84,14 +84,14 @@ func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim d
 // commitText fails unless a healthy transaction is open. COMMIT alone would roll a failed one back, without an error.
 const commitText = "SAVEPOINT sekali_end; COMMIT"
 
-func commit(ctx context.Context, conn sqlstore.DriverConn, guards string, _ bool) error {
+func commit(ctx context.Context, _ *sqlstore.Shortcut, conn sqlstore.DriverConn, guards string, _ bool) error {
 	_, err := conn.ExecContext(ctx, guards+commitText, nil)
 	return err
 }
 
 // commitByTag also checks the answer, as lib/pq's Commit does: after a result that was left open, that driver can take
 // the answer to one statement for that of the next.
-func commitByTag(ctx context.Context, conn sqlstore.DriverConn, guards string, _ bool) error {
+func commitByTag(ctx context.Context, _ *sqlstore.Shortcut, conn sqlstore.DriverConn, guards string, _ bool) error {
 	rows, err := conn.QueryContext(ctx, guards+commitText, nil)
 	if err == nil {
 		err = rows.Close()

@@ -23,7 +23,8 @@ func TestDynamicSQLNeitherFillsTheCacheNorDisplacesAStatement(t *testing.T) {
 	each(t, func(t *testing.T, d database) {
 		s, most := d.open(t, inbox.Config{}), 32
 		if d.driver == mariaDB {
-			most = testkit.Count(t, d.admin, "SELECT least(32, @@max_prepared_stmt_count DIV @@max_connections DIV 2)")
+			const forClaims = 6
+			most = min(most, testkit.Count(t, d.admin, "SELECT @@max_prepared_stmt_count DIV @@max_connections DIV 2")-forClaims)
 		}
 		s.warm(take, 1)
 		dynamic := func(from, to, times int) func(context.Context) error {

@@ -46,6 +46,27 @@ func TestTheServersLimitOnStatementsCostsNoAttempt(t *testing.T) {
 	}
 }
 
+func TestAClaimThatCannotBePreparedPausesTheShortcuts(t *testing.T) {
+	t.Parallel()
+	testkit.MariaDB(t)
+	d := newDatabase(t, mariaDB, testkit.Start(t, "mariadb").NewDatabase())
+	s := d.open(t, inbox.Config{})
+	testkit.Exec(t, d.admin, "SET GLOBAL max_prepared_stmt_count = 0")
+
+	const messages = 50
+	before := s.status("CONNECTIONS")
+	for range messages {
+		s.process(func(ctx context.Context) error {
+			_, err := s.joined.ExecContext(ctx, "UPDATE stock SET n = n + 1")
+			return err
+		})
+	}
+	s.wantTaken(messages)
+	if n := s.status("CONNECTIONS") - before; n > messages/5 {
+		t.Errorf("%d messages took %d new connections", messages, n)
+	}
+}
+
 func TestAFrozenServerIsNoticedAtTheClaim(t *testing.T) {
 	each(t, func(t *testing.T, d database) {
 		d, proxy := d.proxied(t)

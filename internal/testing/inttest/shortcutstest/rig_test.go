@@ -232,7 +232,7 @@ func (s *shop) kept() int {
 	if s.driver != mariaDB {
 		return testkit.Count(s.t, s.pool, "SELECT count(*) FROM pg_prepared_statements WHERE NOT from_sql")
 	}
-	return s.status("COM_STMT_PREPARE") - s.status("COM_STMT_CLOSE")
+	return s.status("COM_STMT_PREPARE") - s.status("COM_PREPARE_SQL") - s.status("COM_STMT_CLOSE")
 }
 
 func (s *shop) status(name string) int {

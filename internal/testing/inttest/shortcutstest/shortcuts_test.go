@@ -117,8 +117,12 @@ func TestAShortcutCommitsOnlyWhatIsWhole(t *testing.T) {
 			}
 			_, _ = must(must(inbox.Tx(ctx)).PrepareContext(ctx, fails)).ExecContext(ctx)
 		})
-		retry("COMMIT is lost", driver.Unknown, inbox.Processed, func(context.Context) { proxy.LoseRequest("; COMMIT", 1) })
-		retry("its answer is lost", driver.Unknown, inbox.Duplicate, func(context.Context) { proxy.LoseAnswer("; COMMIT", 1) })
+		commit := "; COMMIT"
+		if d.driver == mariaDB {
+			commit = "/* COMMIT */"
+		}
+		retry("COMMIT is lost", driver.Unknown, inbox.Processed, func(context.Context) { proxy.LoseRequest(commit, 1) })
+		retry("its answer is lost", driver.Unknown, inbox.Duplicate, func(context.Context) { proxy.LoseAnswer(commit, 1) })
 	}, pq, stdlib, mariaDB)
 }
 

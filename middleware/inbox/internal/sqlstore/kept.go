@@ -84,6 +84,9 @@ func keptOf(conn *sqldb.Conn) *kept {
 // NewName returns a name for PREPARE that no other client has.
 func NewName() string { return "sekali_" + strings.ToLower(rand.Text()) }
 
+// CanKeep reports whether the connection keeps prepared statements.
+func (sc *Shortcut) CanKeep() bool { return sc.kept != nil }
+
 // Name returns the name of a claim's statement on this connection, or "" if it keeps nothing. If it is new, the claim
 // must prepare it: a connection whose claim fails is closed.
 func (sc *Shortcut) Name(statement string) (name string, isNew bool) {

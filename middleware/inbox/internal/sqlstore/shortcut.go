@@ -132,7 +132,7 @@ func (c *shortcutConn) Commit() error {
 		ctx = Unwatched(ctx, ctx)
 	}
 	guards := sc.guards()
-	err := sc.shortcuts.Commit(ctx, c.raw, guards, s.proved)
+	err := sc.shortcuts.Commit(ctx, sc, c.raw, guards, s.proved)
 	switch {
 	case err == nil:
 		return nil

@@ -23,7 +23,7 @@ type Shortcuts struct {
 	// Claim is Backend.Claim for a claim with a key, but it also begins the transaction.
 	Claim func(sc *Shortcut, t Table, c driver.Claim, level sql.IsolationLevel, wait time.Duration) (Inserted, error)
 	// Commit sends guards, the proof if there was none, and COMMIT. It fails unless it has committed.
-	Commit func(ctx context.Context, conn DriverConn, guards string, proved bool) error
+	Commit func(ctx context.Context, sc *Shortcut, conn DriverConn, guards string, proved bool) error
 	// Rollback returns a text that rolls back, and then runs guards.
 	Rollback func(guards string) string
 

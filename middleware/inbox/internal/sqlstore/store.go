@@ -73,7 +73,7 @@ func (s *Store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 			return nil, record, Because(ctx, err)
 		case errors.Is(err, driver.ErrBusy):
 			tx.ClaimWait = left
-		case class == driver.Plain, class == driver.Config:
+		case class == driver.Plain, class == driver.Config, shortcuts.Keep > 0 && shortcuts.Crowded(err):
 			shortcuts.suspend()
 		}
 	}
