@@ -199,7 +199,7 @@ func (s *Stack) Register(ctx context.Context, queue string) error {
 
 func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
 	s.warnHiddenHost(ctx)
-	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see the runbook
+	if _, known := s.known.Load(queue); known { // the registry may have another queue by now, see docs/operations/changing-consumers.md
 		return s.config.subscribe(ctx, b, s.settler, consumer, handler, s.virtualHost(ctx))
 	}
 	topic := s.config.DeadLetterTopic(queue)

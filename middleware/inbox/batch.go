@@ -71,6 +71,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 			b.copies.leave(p.record.Claim, p.turn)
 		}
 	}()
+	r.batch = make([]part, 0, len(cs))
 	for i, c := range cs {
 		if !isBlank(c.Key) {
 			r.join(i, Claim{Consumer: consumer, Key: StoredKey(c.Key), Fingerprint: c.Fingerprint, Content: c.Content})
@@ -81,7 +82,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 	}
 	slices.SortFunc(r.batch, func(a, b part) int { return cmp.Compare(a.record.Claim.Key, b.record.Claim.Key) })
 	handle := func(ctx context.Context) error {
-		var claimed []int
+		claimed := make([]int, 0, len(r.batch))
 		for _, p := range r.batch {
 			if p.record.New {
 				claimed = append(claimed, p.index)

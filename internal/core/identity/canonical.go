@@ -22,7 +22,8 @@ const (
 // canonical writes a form that is equal for two JSON documents exactly if their values are equal. Its hash is stored,
 // so it must never change. encoding/json would allocate for each value, and merge invalid characters and repeated names.
 type canonical struct {
-	in      []byte // not read yet
+	in      []byte
+	next    int // the offset in in; storing a shorter slice would cost a write barrier
 	out     []byte
 	members []member // of all open objects
 }
@@ -32,31 +33,31 @@ type member struct{ name, value, end int }
 
 // document reports whether text is one object or array. A bare number may as well be plain text, such as version 1.10.
 func (c *canonical) document(text []byte) bool {
-	c.in, c.out, c.members = text, c.out[:0], c.members[:0]
+	c.in, c.next, c.out, c.members = text, 0, c.out[:0], c.members[:0]
 
 	first := c.peek()
-	ok := (first == '{' || first == '[') && c.value(0) && c.peek() == 0 && len(c.in) == 0
+	ok := (first == '{' || first == '[') && c.value(0) && c.peek() == 0 && c.next == len(text)
 	c.in = nil
 	return ok
 }
 
 // peek skips white space, and returns the next byte or 0.
 func (c *canonical) peek() byte {
-	c.in = c.in[skipSpace(c.in, 0):]
-	return at(c.in, 0)
+	c.next = skipSpace(c.in, c.next)
+	return at(c.in, c.next)
 }
 
 // take reads b if it is the very next byte.
 func (c *canonical) take(b byte) bool {
-	if len(c.in) == 0 || c.in[0] != b {
+	if at(c.in, c.next) != b {
 		return false
 	}
-	c.in = c.in[1:]
+	c.next++
 	return true
 }
 
 // token is take after white space.
-func (c *canonical) token(b byte) bool { return c.peek() == b && c.take(b) }
+func (c *canonical) token(b byte) bool { return c.take(b) || c.peek() == b && c.take(b) }
 
 // words include those that Python writes for floats.
 var words = []string{"true", "false", "null", "NaN", "Infinity", "-Infinity"}
@@ -73,8 +74,9 @@ func (c *canonical) value(depth int) bool {
 	}
 
 	for _, word := range words {
-		if word[0] == first && bytes.HasPrefix(c.in, []byte(word)) {
-			c.in, c.out = c.in[len(word):], append(c.out, word...)
+		if word[0] == first && has(c.in[c.next:], word) {
+			c.next += len(word)
+			c.out = append(c.out, word...)
 			return true
 		}
 	}
@@ -115,22 +117,27 @@ func (c *canonical) object(depth int) bool {
 // sort rewrites the object at start. Repeated names keep their order, because parsers disagree on which one counts.
 func (c *canonical) sort(start int, members []member) {
 	slices.SortStableFunc(members, func(a, b member) int {
+		if longer := (a.value - a.name) - (b.value - b.name); longer != 0 { // a name begins with its length
+			return longer
+		}
 		return bytes.Compare(c.out[a.name:a.value], c.out[b.name:b.value])
 	})
 
-	end := len(c.out)
-	c.out = append(c.out, '{')
+	out := c.out
+	end := len(out)
+	out = append(out, '{')
 	for _, m := range members {
-		c.out = append(c.out, c.out[m.name:m.end]...)
+		out = append(out, out[m.name:m.end]...)
 	}
-	c.out = append(c.out, '}')
+	out = append(out, '}')
 
-	if sorted := c.out[end:]; len(sorted) <= maxInline {
-		c.out = append(c.out[:start], sorted...)
+	if sorted := out[end:]; len(sorted) <= maxInline {
+		out = append(out[:start], sorted...)
 	} else {
 		sum := sha256.Sum256(sorted)
-		c.out = append(append(c.out[:start], '#'), sum[:]...)
+		out = append(append(out[:start], '#'), sum[:]...)
 	}
+	c.out = out
 }
 
 // text reads a string after its opening quote, and writes its length and bytes.
@@ -139,8 +146,9 @@ func (c *canonical) text() bool {
 	start := len(c.out)
 
 	for {
-		n := plainEnd(c.in, 0)
-		c.in, c.out = c.in[n:], append(c.out, c.in[:n]...)
+		end := plainEnd(c.in, c.next)
+		c.out = append(c.out, c.in[c.next:end]...)
+		c.next = end
 
 		if c.take('"') {
 			binary.BigEndian.PutUint32(c.out[start-4:], uint32(len(c.out)-start)) //nolint:gosec // bodies are far below 4 GiB
@@ -156,28 +164,28 @@ func (c *canonical) text() bool {
 const escapes = `"\/bfnrt`
 
 func (c *canonical) escape() bool {
-	if len(c.in) < 2 || c.in[0] != '\\' {
+	if at(c.in, c.next) != '\\' {
 		return false
 	}
-	if i := strings.IndexByte(escapes, c.in[1]); i >= 0 {
-		c.in, c.out = c.in[2:], append(c.out, "\"\\/\b\f\n\r\t"[i])
+	if i := strings.IndexByte(escapes, at(c.in, c.next+1)); i >= 0 {
+		c.next, c.out = c.next+2, append(c.out, "\"\\/\b\f\n\r\t"[i])
 		return true
 	}
 
-	r, rest := codeUnit(c.in)
+	r, rest := codeUnit(c.in[c.next:])
 	if r < 0 {
 		return false
 	}
 	if !utf16.IsSurrogate(r) {
-		c.in, c.out = rest, utf8.AppendRune(c.out, r)
+		c.next, c.out = len(c.in)-len(rest), utf8.AppendRune(c.out, r)
 		return true
 	}
 
 	low, after := codeUnit(rest)
 	if pair := utf16.DecodeRune(r, low); pair != utf8.RuneError {
-		c.in, c.out = after, utf8.AppendRune(c.out, pair)
+		c.next, c.out = len(c.in)-len(after), utf8.AppendRune(c.out, pair)
 	} else { // WTF-8 keeps lone surrogates apart
-		c.in, c.out = rest, append(c.out, 0xed, 0x80|byte(r>>6&0x3f), 0x80|byte(r&0x3f))
+		c.next, c.out = len(c.in)-len(rest), append(c.out, 0xed, 0x80|byte(r>>6&0x3f), 0x80|byte(r&0x3f))
 	}
 	return true
 }
@@ -196,8 +204,8 @@ func codeUnit(in []byte) (r rune, rest []byte) {
 }
 
 func (c *canonical) digits() (digits []byte) {
-	n := digitsEnd(c.in, 0)
-	digits, c.in = c.in[:n], c.in[n:]
+	digits = c.in[c.next:digitsEnd(c.in, c.next)]
+	c.next += len(digits)
 	return digits
 }
 

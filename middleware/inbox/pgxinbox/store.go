@@ -124,6 +124,7 @@ func (s *store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Dur
 		if err != nil {
 			return err
 		}
+		records = make([]driver.Record, 0, len(cs))
 		for _, row := range results[len(results)-2].Rows { // of the claims
 			micros, err := strconv.ParseInt(string(row[1]), 10, 64)
 			if err != nil {

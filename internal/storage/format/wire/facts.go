@@ -114,7 +114,11 @@ func Before(m HeaderReader) (f Facts) {
 // Early reports whether a retry came back before the time that its handler asked for. If so, it returns the facts
 // with which the message goes on waiting.
 func Early(m HeaderReader) (f Facts, early bool) {
-	due, err := time.Parse(time.RFC3339Nano, header(m, HeaderNotBefore))
+	text := header(m, HeaderNotBefore)
+	if text == "" { // most messages; the error of Parse would cost allocations
+		return f, false
+	}
+	due, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil || !time.Now().Before(due) {
 		return f, false
 	}

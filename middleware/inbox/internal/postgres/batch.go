@@ -34,7 +34,9 @@ func (c SyncCommit) StartBatch(t sqlstore.Table, consumer string, wait time.Dura
 // processed_at in microseconds.
 func ClaimAll(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	keys := make([]string, len(cs))
-	var prints, contents []byte // digits and commas need no quoting, which would double their length
+	// Digits and commas need no quoting, which would double their length.
+	prints := make([]byte, 0, len(cs)*(1+2*len(cs[0].Fingerprint)))
+	contents := make([]byte, 0, len(cs)*(1+2*len(cs[0].Content)))
 	for i, c := range cs {
 		keys[i] = c.Key
 		prints = hex.AppendEncode(append(prints, ','), c.Fingerprint)
