@@ -2,7 +2,6 @@ package dlq
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
@@ -25,53 +24,38 @@ type aliasJudge struct {
 }
 
 func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge) error {
-	readers := make(map[int64]pairReader, len(judges))
-	for id, j := range judges {
-		readers[id] = pairReader{j.letter.Size, j.consumer.key}
+	letters := make([]*Letter, 0, len(judges))
+	for _, j := range judges {
+		letters = append(letters, j.letter)
 	}
-	return l.readPairs(ctx, readers, func(id int64, p *keyalias.Keys) error { return judges[id].judge(ctx, l, p) })
+
+	return l.readPairs(ctx, letters, func(id int64) inbox.Key { return judges[id].consumer.key },
+		func(id int64, p *keyalias.Keys) error { return judges[id].judge(ctx, l, p) })
 }
 
-// pairReader is what it takes to read the keys of a letter's message.
-type pairReader struct {
-	size int64
-	rule inbox.Key
-}
-
-// readPairs reads the messages of letters, by their IDs, and visits those that have a Pair. It loads only the bodies
-// that a key rule asks for, and removes from readers what it has read.
-func (l *Letters) readPairs(ctx context.Context, readers map[int64]pairReader, visit func(int64, *keyalias.Keys) error) error {
-	const pageLetters, pageBytes = 500, 16 << 20
-
+// readPairs visits the letters whose messages have a pair of keys. It loads only the bodies that a key rule asks for.
+func (l *Letters) readPairs(
+	ctx context.Context, letters []*Letter, ruleOf func(id int64) inbox.Key, visit func(int64, *keyalias.Keys) error,
+) error {
 	for _, p := range []part{withHeaders, withBody} {
-		for left := slices.Sorted(maps.Keys(readers)); len(left) > 0; {
-			n := 0
-			for size := int64(0); n < min(len(left), pageLetters) && size < pageBytes; n++ {
-				size += readers[left[n]].size
+		var needBody []*Letter
+		err := l.eachLoaded(ctx, p, letters, func(stored *Letter) error {
+			m := &bodyProbe{view: view{&death{Letter: *stored}}}
+			found, _ := inbox.ReadKey(ruleOf(stored.ID), m) // without a key, there is no alias
+			if m.asked && p != withBody {
+				needBody = append(needBody, stored)
+			} else if pair := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
+				return visit(stored.ID, pair)
 			}
 
-			var page []*Letter
-			if err := l.read(ctx, func(q *tx) { page = q.letters(p, " WHERE id IN ?", left[:n]) }); err != nil {
-				return err
-			}
-			left = left[n:]
-
-			for _, stored := range page {
-				m := &bodyProbe{view: view{&death{Letter: *stored}}}
-				found, _ := inbox.ReadKey(readers[stored.ID].rule, m) // without a key, there is no alias
-				if m.asked && p != withBody {
-					continue
-				}
-
-				delete(readers, stored.ID)
-				if pair := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
-					if err := visit(stored.ID, pair); err != nil {
-						return err
-					}
-				}
-			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
+		letters = needBody
 	}
+
 	return nil
 }
 

@@ -24,26 +24,30 @@ func (l *Letter) needsContent(r inbox.Record) bool {
 func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]byte, error) {
 	contents := make(map[int64][]byte, len(letters))
 
-	return contents, l.eachWithBody(ctx, letters, func(one *Letter) {
+	return contents, l.eachLoaded(ctx, withBody, letters, func(one *Letter) error {
 		custom := !bytes.Equal(one.Fingerprint, one.bodyPrint)
 		contents[one.ID] = identity.ContentPrint(view{&death{Letter: *one}}, custom)
+
+		return nil
 	})
 }
 
-// eachWithBody loads the messages of letters, a page at a time.
-func (l *Letters) eachWithBody(ctx context.Context, letters []*Letter, visit func(*Letter)) error {
+// eachLoaded loads a part of the messages of letters, a page at a time.
+func (l *Letters) eachLoaded(ctx context.Context, p part, letters []*Letter, visit func(*Letter) error) error {
 	for len(letters) > 0 {
 		n := 0
 		for size := int64(0); n < min(len(letters), compareLetters) && size < compareBytes; n++ {
 			size += letters[n].Size
 		}
 
-		var page []*Letter
-		if err := l.read(ctx, func(q *tx) { page = q.letters(withBody, " WHERE id IN ?", ids(letters[:n])) }); err != nil {
+		page, err := l.page(ctx, p, " WHERE id IN ?", []any{ids(letters[:n])})
+		if err != nil {
 			return err
 		}
 		for _, one := range page {
-			visit(one)
+			if err := visit(one); err != nil {
+				return err
+			}
 		}
 		letters = letters[n:]
 	}

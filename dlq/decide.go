@@ -61,7 +61,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	default:
 		return s
 	}
-	if c.Ramp && (j.Inbox == "" || l.Key == "" && s.given == "") {
+	if c.Ramp && (j.Inbox == "" || l.Key == "" && s.given == "" || j.consumerFindsKey() && !s.asNew) {
 		s.why = "no inbox can prove its result: redrive it without a ramp"
 		return s
 	}

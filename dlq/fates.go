@@ -68,6 +68,14 @@ func (r *Run) count(q *tx) {
 
 // resolveSent resolves sent letters whose claims prove that they were processed.
 func (l *Letters) resolveSent(ctx context.Context, f Filter) error {
+	return l.resolveSentIf(ctx, f, proven)
+}
+
+func proven(_ *Letter, j Judgement) (why string, done bool) {
+	return j.Why, j.Verdict == Processed && j.Compared
+}
+
+func (l *Letters) resolveSentIf(ctx context.Context, f Filter, isDone func(*Letter, Judgement) (string, bool)) error {
 	f.States = []State{Sent}
 	for page, err := range l.pages(ctx, f, OldestFirst) {
 		if err != nil {
@@ -82,9 +90,9 @@ func (l *Letters) resolveSent(ctx context.Context, f Filter) error {
 			var ids []int64
 			var events []Event
 			for i, letter := range page {
-				if judged[i].Verdict == Processed && judged[i].Compared && !letter.changed(locked[letter.ID]) {
+				if why, done := isDone(letter, judged[i]); done && !letter.changed(locked[letter.ID]) {
 					ids = append(ids, letter.ID)
-					events = append(events, Event{Letter: letter.ID, What: "resolved", State: Resolved, Run: letter.Run, Text: judged[i].Why})
+					events = append(events, Event{Letter: letter.ID, What: "resolved", State: Resolved, Run: letter.Run, Text: why})
 				}
 			}
 			q.close(Resolved, ids)

@@ -49,6 +49,8 @@ type Judgement struct {
 	makesCalls bool      // its consumer does, so only a new key repeats a call
 	keepsKey   bool      // in spite of AsNew, see judgeFor
 	lateKey    string    // in stored form, see findLateKeys
+
+	keyless *registered // the consumer, if the letter has no key
 }
 
 // Judge looks up the claims of letters, as they are now. The letters must come from
@@ -91,7 +93,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 			j.Why = fmt.Sprintf("consumer %q was not registered yet when the letter was collected", c.Name)
 			continue
 		case key == "":
-			j.Why = "no key: " + letter.NoKey
+			j.explainNoKey(letter, c)
 			continue
 		}
 		if c.keyError == nil {

@@ -2,44 +2,62 @@ package dlq
 
 import "context"
 
+// explainNoKey completes the judgement on a letter without a key.
+func (j *Judgement) explainNoKey(l *Letter, c *registered) {
+	j.keyless, j.Why = c, "no key: "+l.NoKey
+	if j.consumerFindsKey() {
+		j.Why += "; a redrive leaves the key to the consumer's func: if that finds none, redrive the letter as new"
+	}
+}
+
+// consumerFindsKey reports whether a letter has no key, and only its consumer can apply the key rule.
+func (j *Judgement) consumerFindsKey() bool { return j.keyless != nil && j.keyless.keyError != nil }
+
 // findLateKeys applies the present key rules to letters that died without a key. After a rule was corrected, a
 // letter's own key would hide that it is a copy of another letter, or of a processed message.
 func (l *Letters) findLateKeys(ctx context.Context, page []*Letter, judged []Judgement) error {
 	var keyless []*Letter
 	byID := make(map[int64]*Judgement)
 	for i, one := range page {
-		if one.Key == "" && one.State == Waiting && judged[i].Inbox != "" {
+		if one.State == Waiting && judged[i].keyless != nil {
 			keyless, byID[one.ID] = append(keyless, one), &judged[i]
 		}
 	}
-	if len(keyless) == 0 {
+
+	return l.eachLoaded(ctx, withBody, keyless, func(one *Letter) error {
+		j := byID[one.ID]
+		j.lateKey, _ = j.keyless.keyOf(&death{Letter: *one})
+
 		return nil
-	}
-
-	all, err := l.consumers(ctx)
-	if err != nil {
-		return err
-	}
-
-	return l.eachWithBody(ctx, keyless, func(one *Letter) {
-		if c, err := consumerOf(all, one.Consumer, one.queueAmong(all), "", one.amqp); err == nil {
-			byID[one.ID].lateKey, _ = c.keyOf(&death{Letter: *one})
-		}
 	})
 }
 
-// keyForSending returns a letter that died without a key as it is sent, and the key to give to it, if any.
-func (q *tx) keyForSending(l *Letter, lateKey string) (_ *Letter, given string) {
-	if key, ok := q.firstOwnKey(l); ok {
+// keyForSending returns a letter that died without a key as it is sent, and the key to give to it, if any. A given key
+// overrides the consumer's rule, so it is only for letters that have had one, or in which the rule surely finds none.
+func (q *tx) keyForSending(l *Letter, j Judgement) (_ *Letter, given string) {
+	switch key, had := q.firstOwnKey(l); {
+	case had:
 		return l, key
-	}
-	if lateKey == "" {
+	case j.lateKey == "" && j.consumerFindsKey():
+		return l, ""
+	case j.lateKey == "":
 		return l, l.ownKey()
 	}
 
 	keyed := *l
-	keyed.Key, keyed.NoKey = lateKey, ""
-	q.update(l.ID, []field{{"message_key", lateKey}, {"no_key", ""}})
+	keyed.Key, keyed.NoKey = j.lateKey, ""
+	q.update(l.ID, []field{{"message_key", j.lateKey}, {"no_key", ""}})
 
 	return &keyed, ""
+}
+
+// isDone also ends the wait for a letter that was sent without a key. No claim can prove its result, and while it is
+// open, all claims of its consumer are kept.
+func (c RetainConfig) isDone(l *Letter, j Judgement) (why string, done bool) {
+	if !j.consumerFindsKey() {
+		return proven(l, j)
+	}
+	purges := !j.keyless.Paused() && (c.Only == nil || c.Only(j.keyless.Consumer))
+
+	return "it was sent without a key, and has not come back", purges && j.at.Sub(l.ChangedAt) > c.Claims
 }

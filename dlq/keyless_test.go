@@ -2,6 +2,7 @@ package dlq_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -36,5 +37,58 @@ func TestALetterWithoutAKeyGetsThatOfTheCorrectedRule(t *testing.T) {
 		if j := r.judge(late); j.Verdict != dlq.Processed {
 			r.Errorf("after its copy was processed: %+v", j)
 		}
+	})
+}
+
+func TestARedriveDoesNotOverrideAKeyFunc(t *testing.T) {
+	each(t, func(r *rig) {
+		c := all()
+		c.AcceptUnknown, c.Note = true, dlq.Note{Who: "ops", Why: "the func was wrong"}
+		found, bare := r.store(r.died("", `{"id":"a"}`)).ID, r.store(r.died("", `{}`)).ID
+		testkit.Exec(r, r.db, "UPDATE sekali_consumers SET key_rule = 'func:order'")
+
+		ramp := c
+		ramp.Ramp = true
+		if plan, err := r.letters.Plan(r.Context(), ramp); err != nil || plan.Sent > 0 {
+			r.Errorf("a ramp would wait for claims whose keys it does not know: %+v, %v", plan, err)
+		}
+
+		r.redrive(c)
+		sent := r.pub.take()
+		if given := sent[0].Metadata[wire.HeaderKey]; given != "" {
+			r.Fatalf("the key %q overrides the func", given)
+		}
+
+		r.store(r.again(sent[0], "a"), r.again(sent[1], ""))
+		if l := r.get(found); l.State != dlq.Waiting || l.Key != "a" {
+			r.Errorf("after it died under the func's key: %+v", l)
+		}
+		r.verdict(bare, dlq.Unknown, "as new")
+
+		c.AsNew, c.Filter = true, dlq.Filter{IDs: []int64{bare}}
+		if r.redrive(c); r.givenKey(r.pub.take()[0]) == "" {
+			r.Error("it has no key as new")
+		}
+	})
+}
+
+func TestALetterThatWasSentWithoutAKeyHoldsClaimsForOnePeriod(t *testing.T) {
+	each(t, func(r *rig) {
+		c := all()
+		c.AcceptUnknown, c.Note = true, dlq.Note{Who: "ops", Why: "the func was wrong"}
+		id := r.store(r.died("", `{}`)).ID
+		testkit.Exec(r, r.db, "UPDATE sekali_consumers SET key_rule = 'func:order'")
+		r.redrive(c)
+		holds := func(claims time.Duration) bool {
+			retained, err := r.letters.Retain(r.Context(), dlq.RetainConfig{Claims: claims})
+			r.must(err)
+			return len(retained.Kept) > 0
+		}
+
+		if !holds(time.Hour) {
+			r.Error("claims are purged while the letter may be on its way")
+		}
+		testkit.Until(r, "claims are purged", func() bool { return !holds(time.Millisecond) })
+		r.want(id, dlq.Resolved)
 	})
 }

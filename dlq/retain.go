@@ -53,7 +53,7 @@ func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err e
 	if err != nil {
 		return r, err
 	}
-	errs := []error{l.resolveSent(ctx, Filter{})}
+	errs := []error{l.resolveSentIf(ctx, Filter{}, c.isDone)}
 	for _, consumer := range consumers {
 		if c.Only != nil && !c.Only(consumer.Consumer) {
 			continue

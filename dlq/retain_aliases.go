@@ -116,12 +116,8 @@ func (a *neededAliases) page(ctx context.Context, after int64) (page []*Letter, 
 
 func (a *neededAliases) read(ctx context.Context, letters []*Letter) error {
 	for _, rule := range a.rules {
-		readers := make(map[int64]pairReader, len(letters))
-		for _, letter := range letters {
-			readers[letter.ID] = pairReader{letter.Size, rule}
-		}
-
-		err := a.letters.readPairs(ctx, readers, func(_ int64, p *keyalias.Keys) error {
+		ruleOf := func(int64) inbox.Key { return rule }
+		err := a.letters.readPairs(ctx, letters, ruleOf, func(_ int64, p *keyalias.Keys) error {
 			for _, row := range p.Rows(a.consumer.Name) {
 				a.keys[row.Key] = true
 			}

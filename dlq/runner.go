@@ -299,7 +299,7 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 					s.given += q.newSuffix(l)
 				}
 				if s.given != "" && s.given == l.ownKey() {
-					l, s.given = q.keyForSending(l, judged[i].lateKey)
+					l, s.given = q.keyForSending(l, judged[i])
 				}
 				e.What, e.State, e.Text = "sending", Sending, redriverow.SendingNote(string(s.verdict), s.given)
 				items = append(items, &item{Letter: l, step: s})

@@ -123,7 +123,9 @@ func (l *Letter) sentAs(d *death) bool {
 		key = inbox.StoredKey(l.sentKey)
 	}
 	same := l.Consumer == d.Consumer || slices.Contains(d.former, l.Consumer) // it may have been renamed since
-	return same && l.sameQueue(d) && key == d.Key && bytes.Equal(l.bodyPrint, d.bodyPrint)
+	sameKey := key == d.Key || key == ""                                      // the consumer may have found one this time
+
+	return same && l.sameQueue(d) && sameKey && bytes.Equal(l.bodyPrint, d.bodyPrint)
 }
 
 // wait sets a letter to waiting, together with other fields. If another letter of the same claim
