@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -26,8 +27,9 @@ func ReadKey(rule inbox.Key, m inbox.Message) (inbox.Reading, error) {
 	}
 
 	found, err := inbox.ReadKey(rule, m)
-	if errors.Is(err, inbox.ErrNoKey) && headerText(m, wire.RecordOffset) != "" {
-		err = fmt.Errorf(`%w, as with Options.Key "json:/id" (a resent record has a new offset, so that is no key)`, err)
+	if errors.Is(err, inbox.ErrNoKey) && headerText(m, wire.RecordOffset) != "" &&
+		registryrow.ParseKeyRule(rule.String()).Rule == inbox.DefaultKey.String() {
+		err = fmt.Errorf(`%w, as with the rule "json:/id" in Options.Key`, err) // errorkind keeps a quoted rule
 	}
 
 	return found, err

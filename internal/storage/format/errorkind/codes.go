@@ -20,13 +20,17 @@ var codes = regexp.MustCompile(strings.Join([]string{
 	`(?:://|dial tcp |->)(?:((?:10\.\d+|127\.\d+|192\.168|172\.(?:1[6-9]|2\d|3[01]))\.\d+\.\d+)|[\w.-]+)` +
 		`(:\d{1,5})?(?:/|` + codeEnd + `)`, // a private address, and any port
 	`\bsekali calls (?:resolve|show) (\d+)` + codeEnd,
+	// The fixes that codecs name. Only the quotes are kept, so numbers and addresses in a pointer are still replaced.
+	`(?:service\.JSONAt\[\S+\]\(|no value at |the (?:value|object) at |the pointer )(")(?:/[\w/]*)?(")`,
+	`(",string"|to "json"|such as "/0"|"application/json; charset=ISO-8859-1")`,
 }, "|"))
 
-// hiddenZero is the first of ten private-use runes that stand for the digits of codes while Error runs.
-const hiddenZero = '\uE000'
+// While Error runs, the digits and quotes of codes are moved by hiddenBy, to private-use runes.
+const hiddenBy = '\uE000'
 
-// WithCodes is Error, but keeps HTTP statuses, the error codes of databases and brokers, private addresses, ports and
-// the IDs of calls. The result is only shown, never compared, so these rules may change. It is empty without a code.
+// WithCodes is Error, but keeps HTTP statuses, the error codes of databases and brokers, private addresses, ports,
+// the IDs of calls, and the fixes of codecs. The result is only shown, never compared, so these rules may change.
+// It is empty without a code.
 func WithCodes(text, key string) string {
 	var hidden strings.Builder
 	end := 0
@@ -36,7 +40,7 @@ func WithCodes(text, key string) string {
 			if from < 0 || inKey(text, key, from, to) {
 				continue
 			}
-			hidden.WriteString(text[end:from] + shiftDigits(text[from:to], '0', hiddenZero))
+			hidden.WriteString(text[end:from] + shift(text[from:to], 0, hiddenBy))
 			end = to
 		}
 	}
@@ -44,7 +48,7 @@ func WithCodes(text, key string) string {
 		return ""
 	}
 
-	return shiftDigits(Error(hidden.String()+text[end:], key), hiddenZero, '0')
+	return shift(Error(hidden.String()+text[end:], key), hiddenBy, 0)
 }
 
 // inKey reports whether text[from:to] lies within an occurrence of the key.
@@ -52,10 +56,10 @@ func inKey(text, key string, from, to int) bool {
 	return len(key) >= to-from && strings.Contains(text[max(0, to-len(key)):min(len(text), from+len(key))], key)
 }
 
-func shiftDigits(text string, oldZero, newZero rune) string {
+func shift(text string, from, to rune) string {
 	return strings.Map(func(r rune) rune {
-		if oldZero <= r && r <= oldZero+9 {
-			return r - oldZero + newZero
+		if strings.ContainsRune(`0123456789"`, r-from) {
+			return r - from + to
 		}
 		return r
 	}, text)

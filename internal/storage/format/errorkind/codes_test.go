@@ -14,6 +14,9 @@ func TestCodesStayAndDataGoes(t *testing.T) {
 		{"run sekali calls resolve 17", "run sekali calls resolve 17"},
 		{`note "Ada has status 404 now"`, `note "#"`},
 		{"status 404@example.com, status 404-555-1234, status 404.50, code 1234", ""},
+		{`no "Ada": use service.JSONAt[main.Order]("/data/4711")`, `no "#": use service.JSONAt[main.Order]("/data/#")`},
+		{`got "1.5": add ",string" to the tag`, `got "#": add ",string" to the tag`},
+		{`no value at "Ada"`, ""},
 		{"key ada status 410 failed", ""},
 	} {
 		if got := WithCodes(c[0], "ada status 410"); got != c[1] {
