@@ -31,6 +31,8 @@ func TestOpenTranslatesTheURLsOfOtherClients(t *testing.T) {
 		"tcp://hunter2:hunter2@a:61616":                              "artemis://user:xxxxx@HOST:PORT",
 		"kafka+ssl://ada:hunter2@a":                                  `import _ "github.com/sekali-mq/sekali/router/kafka"`,
 		"artemis://ada:hunter2@a":                                    `import _ "github.com/sekali-mq/sekali/router/artemis"`,
+		"127.0.0.1:9092":                                             "kafka://",
+		"hunter2:hunter2@a:9092,b:9092":                              "kafka://",
 		"nats://ada:hunter2@a":                                       "package pubsub",
 	} {
 		_, err := openAtURL(t, url)

@@ -51,16 +51,20 @@ func Opener(url string) (broker.Opener, error) {
 		return nil, fmt.Errorf("the program lacks the transport for %s://: add import _ %q", name, transports+base)
 	case "failover", "tcp", "ssl", "nio", "auto":
 		return nil, explainJava(url)
-	case "", "amqp", "amqps", "stomp":
+	case "amqp", "amqps", "stomp":
 		return nil, nil
 	}
 
-	if !strings.Contains(url, "://") { // what looks like a scheme may be a host or a user
+	const choices = "use amqp:// for RabbitMQ, stomp:// for ActiveMQ Classic, artemis:// for Artemis or kafka:// for Kafka"
+	switch {
+	case !strings.Contains(url, "://"): // what looks like a scheme may be a host or a user
+		return nil, errors.New("the broker's URL has no scheme: " + choices)
+	case name == "":
 		return nil, nil
 	}
 
-	return nil, fmt.Errorf("no transport takes %s://: use amqp:// for RabbitMQ, stomp:// for ActiveMQ Classic, "+
-		"artemis:// for Artemis or kafka:// for Kafka; other brokers run through package pubsub and service.OpenOn", name)
+	return nil, fmt.Errorf("no transport takes %s://: %s; other brokers run through package pubsub and service.OpenOn",
+		name, choices)
 }
 
 // explainJava translates the URL of a JMS client. It quotes hosts only if the URL has no login.
