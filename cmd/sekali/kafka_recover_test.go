@@ -143,6 +143,14 @@ func TestRecoverDoesNotTakeASecondRestoreForTheFirst(t *testing.T) {
 }
 
 func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
+	t.Run("Key", func(t *testing.T) { redriveResends(t, "header:event_id", service.Options{Key: "header:event_id"}) })
+	t.Run("KeyBy", func(t *testing.T) {
+		key := service.Topic[int]{}.KeyBy("number", strconv.Itoa)
+		redriveResends(t, key.String(), service.Options{KeyFunc: key})
+	})
+}
+
+func redriveResends(t *testing.T, rule string, corrected service.Options) {
 	s := newKafkaShop(t, 1, 0)
 	options := service.Options{Key: "header:misspelt"}
 	s.handle = func(app *service.App) { service.Handle(app, s.orders, s.store, options) }
@@ -152,8 +160,8 @@ func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
 	s.awaitCount(2*kafkaKeys, "SELECT count(*) FROM sekali_dead_letters")
 	s.stop()
 
-	options.Key = "header:event_id"
-	s.call("inbox", "accept-key-rule", s.consumer(), options.Key, "--why", "typo", "--yes").wants(exitDone)
+	options = corrected
+	s.call("inbox", "accept-key-rule", s.consumer(), rule, "--why", "typo", "--yes").wants(exitDone)
 	s.start()
 	s.call("dlq", "redrive", "--queue", s.consumer(), "--accept-unknown", "--why", "typo", "--yes").wants(exitDone)
 	s.awaitCount(kafkaKeys, "SELECT count(*) FROM effects")
@@ -359,5 +367,55 @@ func TestTheStatementsOfARereadWorkOnEachDatabase(t *testing.T) {
 		if before || !after || len(fronts) != 1 || n != 2 {
 			t.Errorf("%s: published %v, then %v; %d rows, in front %v", p.name, before, after, n, fronts)
 		}
+	}
+}
+
+func TestRecoverDoesNotTakeRedrivesAfterTheBackupForLostEvents(t *testing.T) {
+	testkit.FullOnly(t)
+	const events = 25
+	s := newKafkaShop(t, 1, service.Day)
+	other := s.addOther()
+	other.orders.EventID = strconv.Itoa
+	var fixed atomic.Bool
+	s.handle = func(app *service.App) {
+		service.Handle(app, s.orders, func(ctx context.Context, n int) error {
+			if n > 0 && !fixed.Load() {
+				return service.Permanent(errors.New("frozen"))
+			}
+			err := s.store(ctx, n)
+			for i := range max(1, n*events) {
+				err = errors.Join(err, other.orders.Publish(ctx, app, n+i))
+			}
+			return err
+		}, service.Options{})
+	}
+	s.start()
+	s.produce(s.orders.Name, 0, 1)
+	testkit.Must(t, s.client.ProduceSync(t.Context(), &kgo.Record{Topic: other.orders.Name, Value: []byte("99")}).FirstErr())
+	s.awaitCount(1, "SELECT count(*) FROM sekali_dead_letters")
+	s.awaitCount(1, "SELECT count(*) FROM sekali_sent")
+	other.awaitCount(1, "SELECT count(*) FROM sekali_dead_letters") // it has no key
+	s.backUp()
+
+	redrive := func() {
+		s.call("dlq", "redrive", "--accept-unknown", "--why", "thawed", "--yes").wants(exitDone)
+		s.awaitCount(2, "SELECT count(*) FROM effects")
+	}
+	fixed.Store(true)
+	s.start()
+	redrive()
+	other.awaitCount(events+2, "SELECT count(*) FROM effects")
+	s.restore()
+
+	s.recoverHeld().wants(exitLeft, "received 25 events", "first redrive or discard", "and 5 more")
+	again := []string{"recover", "stock", "--why", "restored", "--yes", "--wait", "1m"}
+	if out := s.call(append(again, "--json")...).wants(exitLeft, "received 25 events").out; strings.Contains(out, "5 more") {
+		t.Errorf("JSON lacks keys: %s", out)
+	}
+
+	redrive()
+	s.call(again...).wants(exitDone, "Recovered")
+	if n := testkit.Count(t, other.db, "SELECT count(*) FROM effects"); n != events+2 {
+		t.Errorf("%d effects, want %d", n, events+2)
 	}
 }

@@ -177,9 +177,10 @@ func (a *app) guide(ctx context.Context, c restore.RecoverConfig) error {
 }
 
 func (a *app) printStep(s restore.RecoverStep) {
+	brief := s.Text.For(advice.Person).Mask(a.secrets.Hide)
 	s.Text = s.Text.Mask(a.secrets.Hide)
 	a.out.Object(s, func() {
-		text := report.PrintableText(s.Text)
+		text := report.PrintableText(brief)
 		if s.Kind != restore.Result {
 			text = advice.Textf("%s: %s", s.Kind, text)
 		}

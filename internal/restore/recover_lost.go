@@ -6,7 +6,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
@@ -51,7 +53,32 @@ func (r *recoverer) listLost(ctx context.Context) error {
 			r.unseen = append(r.unseen, fmt.Sprintf("whether %s got events twice under other IDs (%v)", w.Consumer, w.unlisted))
 		}
 		if len(w.orphans) > 0 {
+			if err := r.putLettersFirst(ctx, w); err != nil {
+				return err
+			}
 			r.reportOrphans(w)
+		}
+	}
+
+	return nil
+}
+
+// putLettersFirst keeps orphans from counting as lost while their sources have letters from before the restore. If
+// these were redriven after the backup, another redrive publishes their events again.
+func (r *recoverer) putLettersFirst(ctx context.Context, w *witness) error {
+	for _, t := range r.Tables() {
+		i := slices.IndexFunc(w.sources, func(d *restored) bool { return d.Name == t.Name })
+		if i < 0 || w.guessed || r.first != "" {
+			continue
+		}
+
+		age := time.Since(w.sources[i].restore.At)
+		n, err := t.Count(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending}, MinAge: age})
+		if err != nil {
+			return t.Unreachable(err)
+		}
+		if n > 0 {
+			r.first = "redrive or discard the dead letters of " + t.Name
 		}
 	}
 
@@ -78,12 +105,20 @@ func (r *recoverer) reportOrphans(w *witness) {
 		what, why, advice.Explain.With("KEY"), listed(slices.Sorted(maps.Keys(w.orphans))))
 }
 
-// listed returns keys as the words of a shell.
-func listed(keys []string) string {
+// listed returns keys as the words of a shell. A person gets only the first ones.
+func listed(keys []string) advice.Text {
+	const most = 20
+
 	words := make([]string, len(keys))
 	for i, key := range keys {
 		words[i] = shell.Word(key)
 	}
 
-	return strings.Join(words, ", ")
+	all := strings.Join(words, ", ")
+	if len(words) <= most {
+		return advice.Prose(all)
+	}
+
+	return advice.Variant(all, advice.Person,
+		advice.Textf("%s, and %d more (--json lists all)", strings.Join(words[:most], ", "), len(words)-most))
 }

@@ -7,12 +7,14 @@ import (
 	"hash/maphash"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -234,7 +236,7 @@ func (w *witness) knownKeys(ctx context.Context, since time.Time) (known func(ke
 
 	return func(key string) bool {
 		_, found := slices.BinarySearch(hashes, maphash.String(w.seed, key))
-		return found || wire.HasRedriveMark(key)
+		return found || wire.HasRedriveMark(key) || strings.HasPrefix(key, redriverow.OwnKeyMark)
 	}, nil
 }
 

@@ -8,6 +8,7 @@ const (
 	CLI         Audience = iota + 1 // runs commands, and cannot call Go functions
 	Checker                         // runs InboxCheck
 	NamedSystem                     // has chosen a system of the configuration file, which ignores variables
+	Person                          // reads text instead of JSON, and has no use for long lists
 )
 
 // Variant returns a fix that reads as usual, except for one audience.

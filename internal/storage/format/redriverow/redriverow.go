@@ -31,13 +31,16 @@ func (o Owner) Encode() string {
 	return o.Process
 }
 
+// OwnKeyMark begins every OwnKey.
+const OwnKeyMark = "sekali-letter:"
+
 // OwnKey returns the key under which a letter without a key is sent.
 func OwnKey(letter int64, collectedAt time.Time) string {
 	return fmt.Sprintf("%s%d", OwnKeyPrefix(letter), collectedAt.UnixMicro())
 }
 
 // OwnKeyPrefix begins the OwnKey of a letter in every release.
-func OwnKeyPrefix(letter int64) string { return fmt.Sprintf("sekali-letter:%d.", letter) }
+func OwnKeyPrefix(letter int64) string { return fmt.Sprintf("%s%d.", OwnKeyMark, letter) }
 
 // SendingNote returns the note of the event "sending". givenKey is empty if the letter keeps its key.
 func SendingNote(verdict, givenKey string) string {
