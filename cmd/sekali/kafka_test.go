@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -164,6 +166,14 @@ func TestStatusShowsTheLagAndRecordsThatWereDeletedUnread(t *testing.T) {
 	s.call("status", "--json").wants(exitLeft, `"stopped_partitions"`)
 	s.call("offsets", "list").wants(exitDone, "records-deleted", suggestedAccept)
 
+	console := s.asOperator("ada")
+	console.sees("", http.StatusOK, "partition 0", "offsets 10 to 779", "offsets accept")
+	stalled := regexp.MustCompile(`sekali_problems\{.*consumer="` + s.consumer() + `".*kind="stalled".*\} 1`)
+	testkit.Until(t, "the metrics have the stop", func() bool {
+		page := console.sees("metrics", http.StatusOK)
+		return stalled.MatchString(page) && strings.Contains(page, `sekali_healthy{scope="system"} 0`)
+	})
+
 	s.call("offsets", "accept", s.consumer(), "group-ahead", "--why", "x", "--yes").wants(exitFailed, "no partition")
 	s.paste(status, suggestedAccept).wants(exitUsage, "goes on at offset 780", "--yes")
 	if got := s.paste(status, suggestedAccept, "--yes", "--json").wants(exitDone).line(); got["next_offset"] != 780.0 {
@@ -249,4 +259,24 @@ func TestTheCLIHandlesALetterOfKafka(t *testing.T) {
 	for _, command := range []string{"explain 1", "reconcile --peek 10", "inbox check"} {
 		s.call(strings.Fields(command)...).wants(exitDone)
 	}
+}
+
+func TestTheCLIRelaysToKafka(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 2, 0)
+	s.start()
+
+	producer := newShop(t, places[0])
+	producer.env = append(producer.env, "SEKALI_BROKER_URL="+s.url)
+	producer.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+	producer.write(s.orders.Name, "a", "b")
+	producer.exec("UPDATE sekali_outbox SET payload = CAST(id AS BLOB)")
+	producer.call("outbox", "relay", "--topic-exchange", "events").wants(exitUsage, "Kafka has only topics")
+
+	relay := (&desk{shop: producer}).spawn("outbox", "relay")
+	s.awaitEffects(2)
+	testkit.Until(t, "the outbox is empty", func() bool {
+		return testkit.Count(t, producer.db, "SELECT count(*) FROM sekali_outbox") == 0
+	})
+	relay.interrupt().wants(exitDone, "to Kafka at", "Sent 2 messages.")
 }
