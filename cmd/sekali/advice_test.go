@@ -131,3 +131,25 @@ func TestMissingTablesNameTheirOwnMigration(t *testing.T) {
 		}
 	}
 }
+
+func TestNoWordFollowsTheNextCommand(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.letters(2)
+	d.exec("UPDATE sekali_dead_letters SET claimed_at = NULL")
+
+	for _, line := range []string{
+		"dlq kinds", "dlq show 1", "dlq park 1 --why x", "dlq show 1", "dlq reopen 1 --why x", "dlq redrive 1 --why x",
+		"dlq redrive 1 --accept-unknown --why x", "dlq discard 2 --why x", "inbox migrate",
+	} {
+		_, next, _ := strings.Cut(d.call(words(line)...).out, "Next: ")
+		if !spellsCommand(next) {
+			t.Errorf("%s suggests no command: %s", line, next)
+		}
+		for printed := range strings.SplitSeq(next, "\n") {
+			if advice.Read(printed).Steps()[0].String() != printed {
+				t.Errorf("%s: cannot paste the end of %q", line, printed)
+			}
+		}
+	}
+}

@@ -201,9 +201,9 @@ It never changes anything.`,
 				}
 				if call.State == "uncertain" {
 					a.out.Linef("\nNext: ask the other service what it did under the key of the call. Then:")
-					a.out.Linef("  %s   it took effect; FILE has the answer",
+					a.out.Linef("  it took effect; FILE has the answer: %s",
 						advice.CallsResolve.ID(id).Flag("--made", "FILE").Why())
-					a.out.Linef("  %s    it did nothing; the call is made again",
+					a.out.Linef("  it did nothing; the call is made again: %s",
 						advice.CallsResolve.ID(id).Flags("--not-made").Why())
 					a.out.Linef("It may not have got the key. Before --not-made, also search by the message's content.")
 				}

@@ -275,7 +275,7 @@ func (a *app) explainLetters(ctx context.Context, sys *system.System, all []trac
 			})
 		}
 		if part, err := sys.In(l.In); err == nil {
-			a.out.Linef("   Next: %s", report.PrintableText(letters.Next(ctx, part, l.Letter, l.Judgement)))
+			a.printNext("   ", letters.Next(ctx, part, l.Letter, l.Judgement))
 		}
 	}
 }

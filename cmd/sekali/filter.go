@@ -17,7 +17,9 @@ import (
 type filter struct {
 	dlq.Filter
 
-	refs                      []ref // instead of IDs, see choose
+	refs                      []ref  // instead of IDs, see choose
+	text                      string // see narrow
+	sends                     bool   // the command is a redrive
 	reason                    string
 	states, verdicts, headers []string
 	given                     func(flag string) bool
@@ -43,6 +45,12 @@ func (f *filter) register(c *cobra.Command, limit int) {
 	fs.StringSliceVar(&f.verdicts, "verdict", nil, "letters with this `verdict`: "+join(dlq.Verdicts()))
 	fs.StringArrayVar(&f.headers, "header", nil, "letters with this header, as `name=value`")
 	fs.IntVar(&f.Limit, "limit", limit, "at most this number; 0 means no limit")
+}
+
+// registerForChange adds the flags of a command that changes letters.
+func (f *filter) registerForChange(c *cobra.Command) {
+	f.register(c, 0)
+	c.Flags().StringVar(&f.text, "text", "", textUsage)
 }
 
 var reasons = []dlq.Reason{dlq.Failed, dlq.Poisoned, dlq.Rejected, dlq.Expired, dlq.MaxLen, dlq.DeliveryLimit, dlq.Unexplained}
@@ -106,7 +114,7 @@ func (a *app) final(ctx context.Context, n int64, all bool, what string) error {
 // chooses reports whether there is any condition but the limit.
 func (f *filter) chooses() bool {
 	return len(f.refs)+len(f.IDs)+len(f.States)+len(f.Verdicts)+len(f.Headers) > 0 || f.MinAge+f.MaxAge > time.Duration(0) ||
-		f.Queue+f.Consumer+f.Kind+f.reason+f.Error+f.Key+f.Run != ""
+		f.Queue+f.Consumer+f.Kind+f.reason+f.text+f.Error+f.Key+f.Run != ""
 }
 
 func allOf[S ~string](flag string, texts []string, all []S) (chosen []S, err error) {

@@ -21,7 +21,7 @@ type letterChange struct {
 
 func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Command {
 	var f filter
-	f.register(c, 0)
+	f.registerForChange(c)
 	c.RunE = func(c *cobra.Command, ids []string) error {
 		if err := f.read(ids); err != nil { // without --state, the library knows the states
 			return err
@@ -83,7 +83,7 @@ It never sends or deletes anything. To undo it, use sekali dlq reopen.`,
 		Example: "  sekali dlq park 4711 4712 --why \"asked the shop, ticket 881\"\n  sekali dlq park --kind K --why \"the fix is on its way\"",
 	}, letterChange{
 		"parks", "parked",
-		advice.Textf("a redrive does not send them. To undo this, call %s with the same choice", advice.DLQReopen),
+		advice.Textf("a redrive does not send them. To undo this, give the same choice to %s", advice.DLQReopen),
 		[]dlq.State{dlq.Waiting, dlq.Sending}, (*dlq.Letters).Park,
 	})
 }
@@ -99,7 +99,7 @@ It never sends anything: use sekali dlq redrive.`,
 		Example: "  sekali dlq reopen 4711 --why \"the shop confirmed\"\n  sekali dlq reopen --state parked --kind K --why \"fixed in 1.4\"",
 	}, letterChange{
 		"reopens", "reopened",
-		advice.Textf("%s sends them.", advice.DLQRedrive),
+		advice.Textf("to send them: %s", advice.DLQRedrive),
 		[]dlq.State{dlq.Parked, dlq.Discarded}, (*dlq.Letters).Reopen,
 	})
 }
@@ -116,7 +116,7 @@ It never deletes anything itself, and does not touch the inbox or the broker.`,
 		Example: "  sekali dlq discard 4711 --why \"test order\"",
 	}, letterChange{
 		"discards", "discarded",
-		advice.Textf("nothing. To undo this, call %s with the same choice", advice.DLQReopen),
+		advice.Textf("nothing. To undo this, give the same choice to %s", advice.DLQReopen),
 		[]dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending}, (*dlq.Letters).Discard,
 	})
 }

@@ -148,7 +148,7 @@ It never changes a letter.`,
 		}
 		if len(kinds) > 0 {
 			table.End("")
-			a.out.Linef("Next: %s, with an id of the last column", advice.DLQShow.With("NEWEST"))
+			a.out.Linef("Next: with an id of the last column: %s", advice.DLQShow.With("NEWEST"))
 		}
 		if len(unread) > 0 {
 			return a.lacking(l, unread)

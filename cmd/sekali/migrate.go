@@ -36,7 +36,7 @@ the statements that create new tables, for your own migration tool.`,
 	}, func(ctx context.Context, o openInbox) error {
 		table, _ := a.either("", a.flags.table, "SEKALI_TABLE")
 		return o.source.Migrate(ctx, o.db, table)
-	}, advice.Textf(`start the services, or run "%s"`, advice.InboxCheck))
+	}, advice.Textf("start the services, or run %s", advice.InboxCheck))
 }
 
 // dialects are the names of databases in the packages calls, dlq and outbox.

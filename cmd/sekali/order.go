@@ -159,7 +159,7 @@ func (a *app) printGaps(gaps []groups.Gap, object func(groups.Gap) any) {
 	table.End("No group holds a message.")
 
 	if len(gaps) > 0 {
-		a.out.Linef("Next: %s says whether messages are retried or dead letters", advice.Status)
+		a.out.Linef("Next: see whether messages are retried or dead letters: %s", advice.Status)
 	}
 }
 

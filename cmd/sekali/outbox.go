@@ -193,7 +193,7 @@ It never changes or sends a message.`,
 			rows++
 		}
 		if rows > 0 {
-			a.out.Linef("Next: fix the cause (%s), then %s",
+			a.out.Linef("Next: %s\nFix the cause, then %s",
 				advice.OutboxShow.With("ID"), advice.OutboxRetry.With("ID"))
 		} else if len(s.unread) == 0 {
 			a.out.Linef("No message is set aside.")

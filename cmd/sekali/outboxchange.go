@@ -33,7 +33,7 @@ It never sends anything itself: the relay does.`,
 		question: "This sends ",
 		change:   (*outbox.Outbox).Retry,
 		done:     "retried",
-		next:     advice.Textf("%s says whether the relay has sent them", advice.OutboxList),
+		next:     advice.Textf("see whether the relay has sent them: %s", advice.OutboxList),
 	})
 }
 

@@ -157,7 +157,7 @@ func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target middle
 			}
 			sent := confirmed.Load()
 			a.out.Object(map[string]int64{"sent": sent}, func() {
-				a.out.Linef("Sent %s. Next: %s says what is left.", plural(sent, "message"), advice.OutboxList)
+				a.out.Linef("Sent %s. Next: see what is left: %s", plural(sent, "message"), advice.OutboxList)
 			})
 			return nil
 		}

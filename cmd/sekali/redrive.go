@@ -64,7 +64,7 @@ Letters that came back 3 times are parked.
 It exits with status 0 if no chosen letter is left, and otherwise with 3.`
 
 func (a *app) dlqRedrive() *cobra.Command {
-	var f redriveFlags
+	f := redriveFlags{filter: filter{sends: true}}
 	c := &cobra.Command{
 		Use:   "redrive [ID...]",
 		Short: "Send letters back to the queues they died in",
@@ -75,7 +75,7 @@ func (a *app) dlqRedrive() *cobra.Command {
   sekali dlq redrive 4711 --as-new --why "the customer wants it twice"
   sekali dlq redrive --resume RUN`,
 	}
-	f.register(c, 0)
+	f.registerForChange(c)
 	fs := c.Flags()
 	fs.BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and change nothing")
 	fs.IntVar(&f.config.Rate, "rate", 200, "letters a second; 0 means no limit")
@@ -251,13 +251,13 @@ func (a *app) cancelRun(ctx context.Context, id string) error {
 
 // became says what became of the letters that a run sent.
 func became(run dlq.Run) advice.Text {
-	next := advice.Textf("Next: %s says what became of them", advice.DLQRuns.ID(run.ID))
+	next := advice.Textf("Next: see what became of them: %s", advice.DLQRuns.ID(run.ID))
 	if run.Processed+run.Back+run.Held == 0 {
 		return next
 	}
 	text := advice.Textf("%d processed, %d came back", run.Processed, run.Back)
 	if run.Held > 0 {
-		text = advice.Textf("%s, %d held (see %s)", text, run.Held, advice.OrderList)
+		text = advice.Textf("%s, %d held: %s", text, run.Held, advice.OrderList)
 	}
 	if n := run.Open - run.Held + run.Other; n > 0 {
 		text = advice.Textf("%s, %d without a result yet.\n%s", text, n, next)
@@ -294,8 +294,8 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 		return leftf("interrupted: run %s stopped, nothing is lost or doubled. To continue: %s; to end it: %s",
 			run.ID, advice.DLQRedrive.Flag("--resume", run.ID), advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 	case errors.Is(err, dlq.ErrPaused):
-		return leftf("the run paused: %s. Next: %s; fix the cause; then %s",
-			pauseReason(run), advice.DLQKinds, advice.DLQRedrive.Flag("--resume", run.ID))
+		return leftf("the run paused: %s. Next: fix the cause, then %s",
+			pauseReason(run), advice.DLQRedrive.Flag("--resume", run.ID))
 	case errors.Is(err, port.ErrUnconfirmed):
 		return leftf("the run paused: %s. To continue: %s",
 			advice.Read(run.Reason), advice.DLQRedrive.Flag("--resume", run.ID))

@@ -66,11 +66,11 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 		return nil, usagef("--as-new must look for copies in the services' own tables: leave out --in, and choose by ids such as %s:7", l.Name)
 	}
 
-	all, err := a.choose(ctx, l, f.filter)
+	all, err := a.choose(ctx, l, f.filter, dlq.Waiting, dlq.Sending)
 	if err != nil {
 		return nil, err
 	}
-	collects := f.config.Ramp && len(f.refs) == 0
+	collects := f.config.Ramp && len(all[0].Filter.IDs) == 0
 	if collects && !f.dryRun {
 		if err := a.collectForRamp(ctx, l, all[0].Filter); err != nil {
 			return nil, err

@@ -95,12 +95,14 @@ func (a *app) findRun(ctx context.Context, id string) (*openLetters, error) {
 }
 
 // choose returns what a filter takes of each table. With ids, these are only the tables that have them.
-func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []letters.Choice, err error) {
+func (a *app) choose(
+	ctx context.Context, l *openLetters, f filter, states ...dlq.State,
+) (all []letters.Choice, err error) {
 	if f.All = !f.chooses(); len(f.refs) == 0 {
 		if all, err = letters.Choose(&l.System, f.Filter); err != nil {
 			return nil, failf("nothing was done: %w; to work with another table, choose it with --in NAME", err)
 		}
-		return all, nil
+		return a.narrow(ctx, all, f, states)
 	}
 
 	for _, r := range f.refs {
@@ -119,7 +121,7 @@ func (a *app) choose(ctx context.Context, l *openLetters, f filter) (all []lette
 		all[i].Filter.IDs = append(all[i].Filter.IDs, r.id)
 	}
 
-	return all, nil
+	return a.narrow(ctx, all, f, states)
 }
 
 func noLetter(ref string) error {
@@ -130,7 +132,7 @@ func noLetter(ref string) error {
 func (a *app) bound(
 	ctx context.Context, l *openLetters, f filter, states ...dlq.State,
 ) ([]letters.Choice, int64, error) {
-	all, err := a.choose(ctx, l, f)
+	all, err := a.choose(ctx, l, f, states...)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -39,7 +39,7 @@ func totals(c dlq.Counts, sent string, after advice.Text) []total {
 			"--trust-key --why ..."),
 		dlq.Conflict: advice.Textf("Next: %s; ask the producer; then --as-new --why ... or discard",
 			advice.DLQList.Flag("--verdict", "conflict")),
-		dlq.Split: advice.Textf("Next: %s; clean up, %s, redrive",
+		dlq.Split: advice.Textf("Next: %s; clean up, then %s; then redrive",
 			advice.DLQList.Flag("--verdict", "split"), advice.InboxForget),
 		dlq.Unknown: advice.Textf("Next: %s; look, then --accept-unknown --why ...",
 			advice.DLQList.Flag("--verdict", "unknown")),
@@ -49,7 +49,7 @@ func totals(c dlq.Counts, sent string, after advice.Text) []total {
 		all = append(all, total{c.Stayed[v], "stayed: " + string(v), next[v]})
 	}
 	return append(all,
-		total{c.Failed, "failed: waiting again", advice.Textf("Next: %s says why; fix it and redrive again",
+		total{c.Failed, "failed: waiting again", advice.Textf("Next: %s; fix the cause and redrive again",
 			advice.DLQShow.With("ID"))},
 		total{c.Unconfirmed, "unconfirmed: sending",
 			advice.Prose("Next: redrive again: consumers recognise the copies")})
@@ -60,7 +60,7 @@ func (a *app) totals(all []total) {
 	for _, r := range all {
 		if r.letters > 0 {
 			table.Row(nil, r.letters, r.state)
-			for _, line := range r.next.Lines() {
+			for _, line := range r.next.Steps() {
 				table.Notef("%s", line)
 			}
 		}

@@ -16,6 +16,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
+const textUsage = "letters with this `text` in key, error, headers or body"
+
 // search is the flags that only a list has.
 type search struct {
 	text, since, until string
@@ -37,7 +39,7 @@ func (p *position) Set(text string) error {
 
 func (s *search) register(c *cobra.Command) {
 	fs := c.Flags()
-	fs.StringVar(&s.text, "text", "", "letters with this `text` in key, error, headers or body")
+	fs.StringVar(&s.text, "text", "", textUsage)
 	fs.StringVar(&s.since, "since", "", "letters that died at this `time` or later, as in \"2h ago\"")
 	fs.StringVar(&s.until, "until", "", "letters that died before this `time`; the default zone is UTC")
 	fs.Var(&s.after, "after", "continue the list after the letter with this `id`, or as the last page has printed")
@@ -96,9 +98,7 @@ func (a *app) search(
 			found++
 		}
 
-		if p.Truncated > 0 {
-			a.stderr.Linef("(%s had a body too large to search in full)", plural(p.Truncated, "other letter"))
-		}
+		a.sayTruncated(p.Truncated)
 		switch next = p.Next; {
 		case f.Limit > 0 && found == f.Limit && !l.Several():
 			return found, number(p.Letters[len(p.Letters)-1].ID), unread, nil
@@ -106,6 +106,59 @@ func (a *app) search(
 			return found, next, unread, nil
 		case len(p.Letters) < q.Filter.Limit && (s.given() || len(f.Headers) > 0):
 			a.stderr.Linef("(searched as far as letter %s, found %d)", next, found)
+		}
+	}
+}
+
+func (a *app) sayTruncated(n int) {
+	if n > 0 {
+		a.stderr.Linef("(%s had a body too large to search in full)", plural(n, "other letter"))
+	}
+}
+
+// narrow turns --text into IDs. A run stores its filter, and a service of an older release would ignore a text in it.
+func (a *app) narrow(
+	ctx context.Context, all []letters.Choice, f filter, states []dlq.State,
+) (found []letters.Choice, err error) {
+	if f.text == "" {
+		return all, nil
+	}
+
+	for _, c := range all {
+		if c.Filter.IDs, err = a.idsWithText(ctx, c, f, states); err != nil {
+			return nil, err
+		} else if len(c.Filter.IDs) > 0 {
+			found = append(found, c)
+		}
+	}
+	if len(found) == 0 {
+		return nil, failf("nothing was done: no chosen letter has this text")
+	}
+
+	return found, nil
+}
+
+func (a *app) idsWithText(ctx context.Context, c letters.Choice, f filter, states []dlq.State) (ids []int64, _ error) {
+	const most = 10_000 // in a dlq.Filter
+
+	for q := (dlq.Query{Filter: c.Within(states...), Text: f.text}); ; {
+		p, err := c.Letters.Search(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		a.sayTruncated(p.Truncated)
+
+		for _, l := range p.Letters {
+			if f.sends && len(f.refs) == 0 && l.CopyOf != 0 && l.Key == "" { // its ID would count as the operator's decision
+				a.stderr.Linef("sekali: letter %s stays, because it may be a copy: redrive it by its id", c.Ref("", l.ID))
+			} else if ids = append(ids, l.ID); len(ids) > most {
+				return nil, usagef("--text finds too many letters for one command: add --limit %d, and repeat it", most)
+			} else if len(ids) == f.Limit {
+				return ids, nil
+			}
+		}
+		if q.After = p.Next; p.Next == 0 {
+			return ids, nil
 		}
 	}
 }

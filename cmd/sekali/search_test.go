@@ -32,3 +32,16 @@ func TestListSearchesAndPages(t *testing.T) {
 	d.call("dlq", "list", "--since", "teatime").wants(exitUsage, "not a time")
 	d.call("dlq", "list", "--since", "now", "--until", "1h ago").wants(exitUsage, "before --until")
 }
+
+func TestChangesChooseLettersByText(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.letters(5)
+	d.exec("UPDATE sekali_dead_letters SET body = 'to Ada@example.com' WHERE id <> 2")
+	d.exec("UPDATE sekali_dead_letters SET message_key = '', copy_of = 4 WHERE id = 5")
+
+	d.call("dlq", "discard", "--text", "bob@", "--why", "x", "--yes").wants(exitFailed, "no chosen letter")
+	d.call("dlq", "discard", "--text", "", "--why", "x", "--yes").wants(exitUsage)
+	d.call("dlq", "park", "--text", "ada@", "--limit", "1", "--why", "x").wants(exitDone, "1 letter parked")
+	d.call("dlq", "redrive", "--text", "ada@", "--accept-unknown", "--why", "x").wants(exitDone, "2 sent", "letter 5 stays")
+}

@@ -171,8 +171,17 @@ func (a *app) show(letter letterOut, events []dlq.Event, next advice.Text) {
 		a.history(events)
 		a.message(l.Message, advice.DLQShow.ID(ref(l.ID)).Flags("--body"))
 		a.out.Linef("")
-		a.out.Wrap("Next: ", report.PrintableText(out.Next))
+		a.printNext("", out.Next)
 	})
+}
+
+// printNext prints what to do with a letter. No word follows a command on its line.
+func (a *app) printNext(indent string, next advice.Text) {
+	label := "Next: "
+	for _, step := range report.PrintableText(next).Steps() {
+		a.out.Wrap(indent+label, step)
+		label = "      "
+	}
 }
 
 // history prints the events of a letter.

@@ -133,6 +133,20 @@ func (t Text) Lines() []Text {
 	return lines
 }
 
+// Steps is Lines, but also ends a line after each command, so that the command can be pasted.
+func (t Text) Steps() []Text {
+	var broken Text
+	for i, p := range t {
+		if i > 0 && t[i-1].command != nil {
+			if p.prose = strings.TrimLeft(p.prose, ".,; \n"); p.prose != "" || i < len(t)-1 {
+				broken = broken.add(part{prose: "\n"})
+			}
+		}
+		broken = broken.add(p)
+	}
+	return broken.Lines()
+}
+
 // Short cuts a text that has more runes than this without a Scope. A command that begins before the cut stays whole.
 func (t Text) Short(runes int) (short Text) {
 	if len([]rune(t.String())) <= runes {

@@ -72,7 +72,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 	case dlq.Resolved:
 		return advice.Prose("nothing, it is done")
 	case dlq.Parked, dlq.Discarded:
-		return advice.Textf("%s lets it wait again", advice.DLQReopen.ID(id).Why())
+		return advice.Textf("to let it wait again: %s", advice.DLQReopen.ID(id).Why())
 	case dlq.Waiting, dlq.Sending:
 	}
 	switch j.Verdict {
