@@ -12,8 +12,6 @@ TESTFLAGS ?=
 BENCHFLAGS ?=
 # Exporting it would expand the $ of a regular expression.
 unexport BENCHFLAGS
-# The folder of MySQL's programs, for test-mysql.
-MYSQL_BIN ?= /var/tmp/mysql84/bin
 GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 ACTIONLINT := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GO_LICENSES := go run github.com/google/go-licenses/v2@v2.0.1
@@ -91,7 +89,7 @@ MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/con
 LONG_PARTS := $(addprefix test-,storms releases recovery repositories delivery features million)
 
 .PHONY: test-long $(LONG_PARTS)
-test-long: mysql test-sim $(LONG_PARTS) test-mysql test-cluster ## Run all of the following parts
+test-long: test-versions test-sim $(LONG_PARTS) test-mysql test-cluster ## Run all of the following parts
 test-storms: ## Kill whole systems on each real server
 test-releases: ## Upgrade from each release, roll back, and install a tagged copy
 test-recovery: ## Restore databases and brokers, and recover
@@ -124,10 +122,32 @@ test test-full test-race $(LONG_PARTS): chromium prometheus
 test-sim: ## Run many seeds of the simulation, which needs no servers
 	$(TEMP_IN_MEMORY) go test -tags long -count 1 -timeout 2h $(SIMULATION) $(TESTFLAGS)
 
+# Runs the command that follows on private SERVERS, after it has installed and checked VERSIONS, which are packages of conda-forge.
+ON_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS='$(VERSIONS)' \
+	SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$$programs scripts/services run --instance $@ $(SERVERS) -- \
+	bash -c 'go test -count 1 -vet=off -v ./internal/testing/testkit -run ServerVersions && exec "$$@"' $@
+
+# The packages whose behaviour depends on the version of a server.
+ON_SERVERS := $(addprefix ./,cmd/sekali/... router/service router dlq/... middleware/outbox router/rabbit middleware/inbox/... \
+	middleware/calls middleware/order internal/core/join internal/storage/... internal/transport/amqpdial internal/testing/inttest/rabbittest)
+
+# docs/reference/versions.md lists these versions.
+.PHONY: test-versions test-oldest test-newest
+test-versions: test-oldest test-newest ## Run the next two parts, which install their servers with micromamba
+test-oldest: ## Run the quick tests that depend on servers on the oldest PostgreSQL, MySQL and RabbitMQ
+test-newest: ## Run them on the newest
+test-oldest: VERSIONS := postgresql=13.23 mysql-server=8.0.33 rabbitmq-server=3.10.5
+test-newest: VERSIONS := postgresql=18.6 mysql-server=9.6.0 rabbitmq-server=4.2.5
+test-oldest test-newest: PACKAGES := $(ON_SERVERS)
+test-oldest test-newest: prometheus
+	@$(ON_VERSIONS) env SEKALI_SERVICES=required \
+		$(GO_TEST) -short -count 1 $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
+
 .PHONY: test-mysql
-test-mysql: mysql ## Compare the joining pool with a plain pool on MySQL, whose mysqld is in the folder MYSQL_BIN
-	$(IN_MEMORY) SEKALI_MARIADB_DSN= SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$(MYSQL_BIN) \
-		scripts/services run --instance mysql mariadb -- bash -c 'go test -count 1 ./internal/core/join -run /mariadb && \
+test-mysql: VERSIONS := mysql-server=8.4.2
+test-mysql: SERVERS := mariadb
+test-mysql: ## Compare the joining pool with a plain pool on MySQL, which it installs with micromamba
+	@$(ON_VERSIONS) bash -c 'go test -count 1 ./internal/core/join -run /mariadb && \
 		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-cluster
@@ -208,12 +228,6 @@ chromium:
 prometheus:
 	@command -v promtool >/dev/null || { scripts/install prometheus && { command -v promtool >/dev/null || scripts/install promtool; }; } || \
 		{ [ $$? = 69 ] && echo "the tests of the alerts are skipped: install promtool, which is part of Prometheus"; }
-
-# Debian has no package of MySQL.
-.PHONY: mysql
-mysql:
-	@"$(MYSQL_BIN)/mysqld" --version 2>/dev/null | grep -v MariaDB || { echo "no MySQL in $(MYSQL_BIN): set MYSQL_BIN, or run"; \
-		echo "  micromamba create -y -p /var/tmp/mysql84 -c conda-forge mysql-server=8.4"; exit 1; }
 
 # The race detector needs cgo, and cgo a C compiler.
 .PHONY: cc

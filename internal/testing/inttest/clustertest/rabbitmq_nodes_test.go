@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -56,18 +55,15 @@ func installRabbitMQ(t *testing.T) string {
 		return bin
 	}
 
-	cache, err := os.UserCacheDir()
-	testkit.Must(t, err)
-	prefix := filepath.Join(cache, "sekali", "rabbitmq-4.2")
-	if _, err := os.Stat(prefix + "/bin/rabbitmq-server"); err != nil {
-		testkit.SkipUnlessInstalling(t, "RabbitMQ 4 (SEKALI_RABBITMQ_BIN)")
-		install := exec.Command("micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", "rabbitmq-server=4.2")
-		if out, err := install.CombinedOutput(); err != nil {
-			t.Fatalf("install micromamba, or set SEKALI_RABBITMQ_BIN to a folder with rabbitmq-server 4 and epmd: %v\n%s", err, out)
-		}
+	testkit.SkipUnlessInstalling(t, "RabbitMQ 4 (SEKALI_RABBITMQ_BIN)")
+	install := exec.Command("../../../../scripts/conda", "rabbitmq-server=4.2.5")
+	install.Stderr = t.Output()
+	bin, err := install.Output()
+	if err != nil {
+		t.Fatalf("install micromamba, or set SEKALI_RABBITMQ_BIN to a folder with rabbitmq-server 4 and epmd: %v", err)
 	}
 
-	return prefix + "/bin"
+	return strings.TrimSpace(string(bin))
 }
 
 // rabbitPorts returns free ports below the ephemeral range, so that no client takes that of a stopped node.

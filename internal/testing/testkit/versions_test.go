@@ -1,0 +1,45 @@
+package testkit_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+// scripts/services falls back to the system's programs, so "make test-versions" first asks the running servers.
+func TestServerVersions(t *testing.T) {
+	wanted := strings.Fields(os.Getenv("SEKALI_VERSIONS"))
+	if len(wanted) == 0 {
+		t.Skip(`runs in "make test-versions"`)
+	}
+
+	for _, pair := range wanted {
+		server, want, _ := strings.Cut(pair, "=")
+		got := reportedVersion(t, server)
+		t.Logf("%s reports %s", server, got)
+		if !regexp.MustCompile(`^` + regexp.QuoteMeta(want) + `\b`).MatchString(got) {
+			t.Errorf("want %s %s: run scripts/services down, which stops the servers of earlier runs", server, want)
+		}
+	}
+}
+
+// reportedVersion takes the name of the server's package in conda-forge.
+func reportedVersion(t *testing.T, server string) (version string) {
+	t.Helper()
+	switch server {
+	case "postgresql":
+		version = connectPostgres(t, testkit.Postgres(t)).PgConn().ParameterStatus("server_version")
+	case "mysql-server":
+		db := openMariaDB(t, testkit.MariaDB(t))
+		testkit.Must(t, db.QueryRowContext(t.Context(), "SELECT VERSION()").Scan(&version))
+	case "rabbitmq-server":
+		version, _ = testkit.Dial(t, testkit.RabbitMQ(t)).Properties["version"].(string)
+	default:
+		t.Fatalf("unknown server %q: use postgresql, mysql-server or rabbitmq-server", server)
+	}
+
+	return version
+}
