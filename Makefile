@@ -128,8 +128,9 @@ ON_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && $(IN_MEMORY) $(TEMP_IN_M
 	bash -c 'go test -count 1 -vet=off -v ./internal/testing/testkit -run ServerVersions && exec "$$@"' $@
 
 # The packages whose behaviour depends on the version of a server.
-ON_SERVERS := $(addprefix ./,cmd/sekali/... router/service router dlq/... middleware/outbox router/rabbit middleware/inbox/... \
-	middleware/calls middleware/order internal/core/join internal/storage/... internal/transport/amqpdial internal/testing/inttest/rabbittest)
+ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabbit \
+	$(addprefix ./middleware/,outbox inbox/mysqlinbox inbox/pginbox inbox/pgxinbox inbox/internal/... inbox calls order) \
+	$(addprefix ./internal/,testing/inttest/rabbittest core/join storage/... transport/amqpdial)
 
 # docs/reference/versions.md lists these versions.
 .PHONY: test-versions test-oldest test-newest

@@ -10,9 +10,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # docs/reference/versions.md lists the versions of all jobs.
-  #
-  # The same as on a new Debian machine: the quick tests, the full matrix with -race, then the linters. It has the oldest servers: PostgreSQL 15,
+  # The same as on a new Debian machine: the quick tests, the full matrix with -race, then the linters. It has Debian's servers: PostgreSQL 15,
   # MariaDB 10.11, RabbitMQ 3.10. In all jobs, the full matrix also runs on Kafka, Artemis and ActiveMQ 6.
   debian:
     runs-on: ubuntu-latest
