@@ -37,7 +37,7 @@ type StackConfig struct {
 	// retry, so no warning says it. Defaults to 5 s, 30 s, 2 min, 10 min, 1 h.
 	Delays []time.Duration
 	// MaxAttempts of a handler over all deliveries of a message. Waits do not count: a
-	// database that is away or undid the transaction, a copy that is running elsewhere, a
+	// database that is unavailable or has rolled the transaction back, a copy that is running elsewhere, a
 	// shutdown. Defaults to 12.
 	MaxAttempts int
 	// InPlace limits the time of retries while the message is unsettled and others may wait

@@ -33,15 +33,16 @@ type Config struct {
 	Concurrency int
 	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
 	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
-	// It does not apply to HandleBatch and HandleCall. Defaults to a quarter more than Concurrency;
-	// on RabbitMQ, up to four times Concurrency while handlers are fast.
+	// It does not apply to HandleBatch and HandleCall. Defaults to a multiple of Concurrency: on RabbitMQ
+	// 1.25, and up to 4 while handlers are fast; on ActiveMQ 2; on Artemis 4, at least 32 messages; on Kafka 4,
+	// at least 2,048 records.
 	Prefetch int
 	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
 	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox retries them
 	// for a while, and Publisher returns an error.
 	AllowUnroutable bool
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
-	// other. Defaults to nil: no lanes.
+	// other. Defaults to nil: only Kafka's record keys and JMS message groups make lanes.
 	OrderBy func(msg *message.Message) string
 	// StartTimeout limits what Run does before the first message: connecting, declaring,
 	// registering. Defaults to 30 s.

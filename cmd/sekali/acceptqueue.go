@@ -29,7 +29,7 @@ error of the service shows how to write QUEUE.
 It refuses to leave messages behind: timers and other unsent ones to the old topic in
 the given outboxes, and those in the old queue and its retry queues unless the old
 version still runs. So give the producers' databases, and the URL of the old broker.
-Retries that wait in the outbox move to the new queue. A new queue of the same Kafka
+Retries that wait in the database move to the new queue. A new queue of the same Kafka
 topic gets the positions of the old one.
 
 If both queues stay in use, give each a consumer of its own instead. It never

@@ -28,7 +28,8 @@ func (a *app) dlqCollect() *cobra.Command {
 		Long: `Takes dead letters out of their queues and stores them, with every property, header
 type and byte. It acknowledges each one after its row is committed. It runs until
 you interrupt it, or with --until-empty until the queues are empty. Several can run
-at once. On ActiveMQ, --until-empty also ends when no message comes within --timeout.
+at once. On ActiveMQ and Artemis, --until-empty also ends when no message comes within
+--timeout. Kafka has nothing to collect.
 
 The letters go into the table of --db, or else into that of their consumer.
 

@@ -34,7 +34,7 @@ The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 Messages that only share a correlation id may be another customer's: it names them and
 exits with status 3. If a database is unreachable, it erases the rest and exits with 1.
 
-It never deletes a claim, so no copy takes effect again. It does not change queues:
+It never deletes a claim, so no copy takes effect again. It does not change the broker:
 collect dead letters first. Your own tables are yours.`,
 		Example: `  sekali erase order-4711 --why "the customer asked for it, ticket 881"`,
 		Args:    exactly("KEY"),

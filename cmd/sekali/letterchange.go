@@ -75,8 +75,8 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 func (a *app) dlqPark() *cobra.Command {
 	return a.changeLetters(&cobra.Command{
 		Use:   "park [ID...] --why TEXT",
-		Short: "Set letters aside, so that no redrive sends them",
-		Long: `Sets letters aside that must not be sent with the others: their bug is not fixed
+		Short: "Keep letters out of redrives",
+		Long: `Parks letters that must not be sent with the others: their bug is not fixed
 yet, or someone must decide. They still count as open.
 
 It never sends or deletes anything. To undo it, use sekali dlq reopen.`,

@@ -36,7 +36,7 @@ A letter is in one of these states:
   sending     a redrive stopped before the broker answered; the next repeats it
   sent        the broker has confirmed it; if it dies again, it waits again
   resolved    it was processed, or merged into another letter
-  parked      set aside by an operator, or because it came back too often
+  parked      left out of redrives, by an operator or after too many of them
   discarded   an operator gave it up
 
 A letter that is sent is a copy like any other: its consumer recognises its key.

@@ -41,7 +41,7 @@ func (a *app) outboxDiscard() *cobra.Command {
 	return a.changeOutbox(&cobra.Command{
 		Use:   "discard ID...|--all --why TEXT",
 		Short: "Delete messages that were set aside",
-		Long: `Deletes messages that were set aside and must not be sent. It asks first, because
+		Long: `Deletes messages that were set aside and must not be sent. At a terminal it asks, because
 this cannot be undone. To keep a copy, use sekali outbox show ID --json.
 
 It never deletes a message that waits to be sent.`,

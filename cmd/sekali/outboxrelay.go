@@ -32,8 +32,8 @@ until you interrupt it. If another relay runs, it waits, and takes over when tha
 one stops.
 
 A topic is the name of a queue, unless you give --pubsub or --topic-exchange. Use
-what the services use. Exchanges and queues must exist. ActiveMQ accepts any name, so
-it needs --pubsub or --pubsub=false, as does Artemis. Kafka needs no flag. On other
+what the services use. On RabbitMQ, exchanges and queues must exist. ActiveMQ and Artemis
+need --pubsub or --pubsub=false. On Kafka, it needs no flag, and creates missing topics. On other
 brokers, only a service can relay.
 
 It never loses a message: it deletes a row after the broker has stored the message.`,
@@ -41,7 +41,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
   sekali outbox relay --topic-exchange events`,
 		Args: noOperands,
 	}
-	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is the name of a fanout exchange, as with rabbit.PubSub, or of a virtual topic")
+	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is a fanout exchange, a virtual topic or a multicast address, as with PubSub")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
 	c.Flags().BoolVar(&unroutable, "allow-unroutable", false, "drop messages for which no queue is bound, instead of setting them aside")
 	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")

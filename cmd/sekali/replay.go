@@ -16,7 +16,7 @@ Messages that may still be queued are sent, too, because the consumer recognises
 It never sends expired ones. With --since, it fills a new consumer with history.
 
 The messages go through the consumer's own outbox, so its service sends them, on any broker.
-Only a consumer without KeepSent needs the broker's URL and --topic. The replay waits while
+Only a consumer without KeepSent needs --topic, and the URL of RabbitMQ or ActiveMQ. The replay waits while
 it is 5,000 messages ahead of the consumer.
 
 It checks all consumers first, and refuses what could double an effect:

@@ -28,7 +28,7 @@ Begin here:
   sekali explain KEY      everything that is known about one message
   sekali calls list       calls to other services that need a decision
 
-Services keep running, whatever you do. Every change needs a reason: --why.
+Services keep running, whatever you do. Most changes need a reason: --why.
 
 A command asks before it changes more than 10 dead letters or messages, and if
 nothing chooses them, such as --queue. Without a terminal, it then needs --yes.
