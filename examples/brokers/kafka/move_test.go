@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -45,6 +46,7 @@ func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	m.await("effects", 2)
 	m.await("sekali_outbox_later", 1)
 	m.refused("still runs on the Kafka recipe", "stop all")
+	m.awaitNoLag()
 	stop()
 	m.send(oldProducer.ToQueues(), m.queue+".dlq", 4)
 	m.refused(pubsub.PrivateName(m.queue+".dlq"), "1 unread", "MovingToDatabase")
@@ -56,6 +58,7 @@ func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	stop = m.start(m.onRecipe(pubsub.MovingToDatabase))
 	m.await("effects", 3)
 	m.await("sekali_dead_letters", 1)
+	m.awaitNoLag()
 	stop()
 
 	t.Log("the transport has the backlog, the claims, the outbox, the retry and the letter")
@@ -85,6 +88,7 @@ func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	stop = m.start(m.onRecipe(pubsub.MovingToDatabase))
 	m.await("effects", 13)
 	m.awaitDuplicates(2)
+	m.awaitNoLag()
 	stop()
 
 	t.Log("the second move checks the private topics again, and needs the operator to accept the group's offsets")
@@ -113,6 +117,7 @@ func TestMoveWarnsIfItMayNotSeeThePrivateTopics(t *testing.T) {
 	stop := m.start(m.onRecipe(pubsub.InTopics))
 	m.send(m.recipe(pubsub.InTopics).ToTopics(), m.topic, 1)
 	m.await("effects", 1)
+	m.awaitNoLag()
 	stop()
 
 	user := kafkakit.NewUser(t, "read topic "+m.topic, "read group "+pubsub.PrivateName(m.queue))
@@ -247,6 +252,34 @@ func (m *move) await(from string, rows int) {
 	testkit.Until(m.t, fmt.Sprint(rows, " rows in ", from), func() bool {
 		return testkit.Count(m.t, m.db, "SELECT count(*) FROM "+from) == rows
 	})
+}
+
+// awaitNoLag returns when the recipe's groups have committed all records. A stop right after an effect can lose its
+// offset, because watermill-kafka then chooses at random between the ack and the end of its context.
+func (m *move) awaitNoLag() {
+	m.t.Helper()
+	client, err := sarama.NewClient([]string{strings.TrimPrefix(m.url, "kafka://")}, newConfig())
+	testkit.Must(m.t, err)
+	defer func() { _ = client.Close() }()
+	admin, err := sarama.NewClusterAdminFromClient(client)
+	testkit.Must(m.t, err)
+
+	retries, letters := pubsub.PrivateName(m.queue), pubsub.PrivateName(m.queue+".dlq")
+	for topic, group := range map[string]string{m.topic: retries, retries: retries + "-own", letters: letters + "-own"} {
+		partitions, err := client.Partitions(topic)
+		testkit.Must(m.t, err)
+		for _, p := range partitions {
+			testkit.Until(m.t, "no lag in "+topic, func() bool {
+				end, endErr := client.GetOffset(topic, p, sarama.OffsetNewest)
+				commits, err := admin.ListConsumerGroupOffsets(group, map[string][]int32{topic: {p}})
+				if endErr != nil || err != nil {
+					return false
+				}
+				commit := commits.GetBlock(topic, p)
+				return end == 0 || commit != nil && commit.Offset == end
+			})
+		}
+	}
 }
 
 func (m *move) awaitDuplicates(n int64) {
