@@ -191,3 +191,28 @@ func TestAckFramesPerMessage(t *testing.T) {
 		})
 	}
 }
+
+func TestABatchSharesAckFramesInWhateverOrderItsGoroutinesWake(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const batch = BatchPrefetch / 2
+		s, l := new(subscription), newLedger(t)
+		s.pace.batchSpare.Store(batch)
+		items := make([]item, BatchPrefetch)
+		for i := range items {
+			items[i].tag = uint64(i + 1)
+			items[i].passage.Batched.Store(true)
+			l.deliver(items[i].tag, true)
+		}
+
+		r := rand.New(rand.NewPCG(1, 0))
+		for _, first := range []int{0, batch} {
+			for _, i := range r.Perm(batch) {
+				l.answer(s.answer(&items[first+i], true))
+			}
+		}
+		if l.frames > 7 || len(l.unsettled) > 0 {
+			t.Errorf("%d frames leave %d unsettled, want at most 7 and none", l.frames, len(l.unsettled))
+		}
+	})
+}

@@ -39,6 +39,8 @@ type pace struct {
 	review  <-chan time.Time // ends a period; nil unless the gear is wide
 	commits atomic.Int64     // in this period
 	spare   atomic.Int64     // for answer.spare
+
+	batchSpare atomic.Int64 // for answer.spare after a batch: the next batch needs half of the prefetch
 }
 
 // widest returns the wide prefetch for a configuration without one, or 0.
@@ -148,6 +150,8 @@ func (s *subscription) answer(it *item, ack bool) answer {
 	if ack && it.passage.Claimed.Load() {
 		s.pace.commits.Add(1)
 		a.spare = int(s.pace.spare.Load())
+	} else if ack && it.passage.Batched.Load() {
+		a.spare = int(s.pace.batchSpare.Load())
 	}
 	return a
 }

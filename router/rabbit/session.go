@@ -82,6 +82,7 @@ func nextTag(name string) string { return fmt.Sprintf("%s-%010d", name, consumer
 
 func (s *subscription) startConsumer(ses *session, prefetch int) (tag string, deliveries <-chan amqp.Delivery, err error) {
 	s.pace.spare.Store(0)
+	s.pace.batchSpare.Store(int64(prefetch / 2))
 	if spare := prefetch - s.owner.config.Concurrency; spare >= s.owner.config.Concurrency {
 		s.pace.spare.Store(int64(spare))
 	}

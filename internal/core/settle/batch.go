@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -72,6 +73,9 @@ func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 	done, w := b.process(ctx, consumer, m)
 	if done {
 		b.settler.Note(w.claim, m, recovery.Receipt{})
+		if p := letter.PassageOf(ctx); p != nil {
+			p.Batched.Store(true)
+		}
 		m.Settle(true)
 		return
 	}
@@ -113,7 +117,7 @@ func (b *Batcher[M]) enqueue(ctx context.Context, consumer string, m M) (w *memb
 	if !ok {
 		return w, false // likewise
 	}
-	w = &member[M]{ctx: ctx, message: m, claim: claim, partition: partition, done: make(chan bool, 1)}
+	*w = member[M]{ctx: ctx, message: m, claim: claim, partition: partition, done: make(chan bool, 1)}
 	if b.settler.suspects(ctx, facts) {
 		w.subject = subjectOf(consumer, claim.Key, m)
 	}

@@ -11,6 +11,8 @@ type Passage struct {
 	Accounted atomic.Bool
 	// Claimed is true if a committed claim would skip another delivery, so that a lost ack costs nothing else.
 	Claimed atomic.Bool
+	// Batched is true if a batch has committed that claim. Its other messages are acknowledged at the same moment.
+	Batched atomic.Bool
 	// Chain is shared by the deliveries of a subscription.
 	Chain *Chain
 }
