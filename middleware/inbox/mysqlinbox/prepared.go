@@ -2,6 +2,7 @@ package mysqlinbox
 
 import (
 	"database/sql"
+	"encoding/hex"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -18,9 +19,9 @@ type preparedClaim struct {
 }
 
 func (c *claimer) prepare(t sqlstore.Table, commit string) *preparedClaim {
-	const name = "CONVERT(? USING utf8mb4)" // the server would convert a text argument to the connection's character set
+	const name, hash = "CONVERT(UNHEX(?) USING utf8mb4)", "UNHEX(?)" // see digits
 
-	row := "(" + name + ", " + name + ", " + c.clock() + prints(t, "?", "?") + ")"
+	row := "(" + name + ", " + name + ", " + c.clock() + prints(t, hash, hash) + ")"
 	p := &preparedClaim{commit: commit, insert: limitWaits(sqlstore.ShortcutWait) + insertInto(t) + row + c.returning("?")}
 	for level := range p.begin {
 		p.begin[level] = block + c.begin(sql.IsolationLevel(level)) + "END"
@@ -45,6 +46,15 @@ func (p *preparedClaim) claim(sc *sqlstore.Shortcut, t sqlstore.Table, c driver.
 	nameOf(p.commit)
 
 	return block + missing + "EXECUTE " + begin + "; EXECUTE " + insert +
-		" USING " + binary([]byte(c.Consumer)) + ", " + binary([]byte(c.Key)) +
-		prints(t, binary(c.Fingerprint), binary(c.Content)) + ", " + parsedWith + "; " + savepoint + "; END"
+		" USING " + digits([]byte(c.Consumer)) + ", " + digits([]byte(c.Key)) +
+		prints(t, digits(c.Fingerprint), digits(c.Content)) + ", " + parsedWith + "; " + savepoint + "; END"
+}
+
+// digits returns an argument in hexadecimal. The server would convert a text to the connection's character set, and a
+// replica would read bytes in that set if the binary log has statements.
+func digits(b []byte) string {
+	if len(b) == 0 {
+		return "NULL"
+	}
+	return "'" + hex.EncodeToString(b) + "'"
 }
