@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -166,6 +167,11 @@ var situations = map[string]func(d *desk){
 		o.until("it is a dead letter", func() bool { return o.count() == 1 })
 	},
 	"A handler panics": func(d *desk) {
+		d.stop()
+		d.retries = []time.Duration{10 * time.Millisecond} // in place, jitter decides whether time or attempts run out first
+		_, err := d.start(d.queue)
+		testkit.Must(d.t, err)
+
 		d.publish(d.queue, "cart-1", "{}")
 		d.until("it is in the DLQ", func() bool { return d.depth(d.queue+".dlq") == 1 })
 		d.collect(d.queue+".dlq", 1)
