@@ -1,11 +1,11 @@
-package kafka_test
+package nats_test
 
 import (
 	"context"
 	"database/sql"
 	"log"
 
-	"github.com/sekali-mq/sekali/examples/brokers/kafka"
+	"github.com/sekali-mq/sekali/examples/brokers/nats"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -19,7 +19,7 @@ func ExampleOpen() {
 	)
 
 	run := func(ctx context.Context) error {
-		b, err := kafka.Open("kafka1:9092,kafka2:9092", "stock")
+		b, err := nats.Open("nats://nats1:4222", "stock")
 		if err != nil {
 			return err
 		}
