@@ -210,11 +210,17 @@ func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) 
 	default:
 		writer, fix = "a concurrent message", "set Concurrency: 1 in service.Config if nothing else writes there, or "+serializable
 	}
-	if rules.Isolation.Declared != 0 { // only a batch runs below the declared level
+	cause = fmt.Sprintf("%s reads %s without a lock, and %s can write there meanwhile", reader, tables, writer)
+
+	switch declared := rules.Isolation.Declared; {
+	case rules.SeemsSafe(declared):
+		return cause, fix + ", or read with FOR UPDATE: REPEATABLE READ does not prevent this on MySQL and MariaDB"
+	case declared != 0 && h.Reader.Consumer == "":
+		return cause, "pass sql.LevelSerializable to InTxAt, or read with FOR UPDATE"
+	case declared != 0: // only a batch runs below the declared level
 		fix = "send the statements of the batch through App.DB, which gives them the level of Isolation"
 	}
 
-	return fmt.Sprintf("%s reads %s without a lock, and %s can write there meanwhile", reader, tables, writer),
-		fix + "; if all handlers are right as they are, set " + readCommitted +
-			" (as when the broker groups messages by the row's key; see docs/guides/adopting.md)"
+	return cause, fix + "; if all handlers are right as they are, set " + readCommitted +
+		" (as when the broker groups messages by the row's key; see docs/guides/adopting.md)"
 }

@@ -75,12 +75,18 @@ func (j *Join) Level() Level { return j.level }
 
 // Isolated reports whether the transaction is SERIALIZABLE, or has a level that its user has chosen. j may be nil.
 func (j *Join) Isolated() bool {
-	if j == nil {
+	if j == nil || j.rules.SeemsSafe(j.level) {
 		return false
 	}
 
 	chosen := j.level == j.rules.Isolation.Declared || !j.tx.Repeatable && j.tx.Isolation != sql.LevelDefault
 	return chosen || j.level == sql.LevelSerializable
+}
+
+// SeemsSafe reports whether users choose a level against lost updates, although it allows them. At REPEATABLE READ,
+// InnoDB lets a transaction overwrite a row that has changed since it was read.
+func (r *Rules) SeemsSafe(level Level) bool {
+	return level == sql.LevelRepeatableRead && r.Words.Dialect == sqldb.MySQL
 }
 
 // Declarations returns the code with which a user of this store declares the two usual levels.

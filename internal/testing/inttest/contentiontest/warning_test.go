@@ -162,6 +162,19 @@ func TestADeclaredLevelEndsTheWarning(t *testing.T) {
 	}, libPQ, pgxNative, mariaDB)
 }
 
+func TestRepeatableReadKeepsTheWarningOnInnoDB(t *testing.T) {
+	each(t, func(t *testing.T, w *world) {
+		in := w.open(0, sql.LevelRepeatableRead).handle(queue, writeBack).start()
+		w.publish(queue, writeBack, w.create(writeBack, 1, 5))
+
+		line := in.log.Line(t, warning)
+		testkit.Says(t, line, "LevelSerializable in mysqlinbox.Config", "REPEATABLE READ does not prevent")
+		if strings.Contains(line, "ReadCommitted") {
+			t.Errorf("it advises a level that the repository's BeginTx could not get: %s", line)
+		}
+	}, mariaDB)
+}
+
 // A developer sees the warning without a broker, although handlers then run one at a time.
 func TestTheWarningFollowsTheSettingsOfProductionInProcess(t *testing.T) {
 	testkit.FullOnly(t)
