@@ -56,7 +56,7 @@ func (a *app) withQueues(ctx context.Context, b *broker, db *sql.DB) (transport.
 		return b.port, nil
 	}
 
-	// The messages come from an outbox in the same database, so they are as safe as before.
+	// The messages are as safe as in the outbox or the table of letters, which is in the same database.
 	return sqlqueue.Open(ctx, db, b.port, sqlqueue.Config{AllowLossOnCrash: true, Logger: a.logger()})
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 func (a *app) dlqCollect() *cobra.Command {
@@ -65,14 +64,14 @@ It never sends a letter back, and never runs a handler.`,
 		b.workers = a.deprecated.concurrency
 		slices.Sort(queues)
 		queues = slices.Compact(queues)
-		if err := a.confirmCollect(c.Context(), l, b, queues); err != nil {
+		sources, err := a.confirmCollect(c.Context(), l, b, queues, diedIn)
+		if err != nil {
 			return err
 		}
 		tables, err := a.collecting(c.Context(), l, b, queues, diedIn)
 		if err != nil {
 			return err
 		}
-		pub := port.Queues(b.port)
 		if !untilEmpty {
 			a.stderr.Linef("sekali: running until it is interrupted (Ctrl-C)")
 		}
@@ -85,13 +84,14 @@ It never sends a letter back, and never runs a handler.`,
 		var total atomic.Int64
 		var running sync.WaitGroup
 		for i, queue := range queues {
-			all[i] = &collector{Collector: collect.Collector{Queue: queue, UntilEmpty: untilEmpty}}
+			all[i] = &collector{Collector: collect.Collector{Queue: queue, UntilEmpty: untilEmpty}, from: sources[i].broker}
 			all[i].Stored = func() { show(total.Add(1), 0) }
 			all[i].Store = tables[i].Collector(dlq.CollectorConfig{
-				Queue: diedIn, Unstorable: countedTopics{pub, &all[i].aside}, Merged: func() { all[i].merged.Add(1) },
+				Queue: diedIn, Unstorable: countedTopics{sources[i].unstorable, &all[i].aside},
+				Merged:  func() { all[i].merged.Add(1) },
 				Confirm: func(queue string) bool { return asked.given(ctx, queue) },
 			})
-			running.Go(func() { errs[i] = b.collect(ctx, &all[i].Collector) })
+			running.Go(func() { errs[i] = sources[i].collect(ctx, &all[i].Collector) })
 		}
 		running.Wait()
 		end()
@@ -127,24 +127,38 @@ func (a *app) collecting(ctx context.Context, l *openLetters, b *broker, queues 
 	return tables, nil
 }
 
-// confirmCollect checks the queues, and asks if a retry queue is among them.
-func (a *app) confirmCollect(ctx context.Context, l *openLetters, b *broker, names []string) error {
+// confirmCollect checks the queues, and asks if a retry queue is among them. It returns the source of each queue.
+func (a *app) confirmCollect(
+	ctx context.Context, l *openLetters, b *broker, names []string, diedIn string,
+) (sources []letterSource, err error) {
 	if b.product == "Kafka" {
-		return failf("Kafka has no dead letter queues: a service stores its letters itself, see %s", advice.DLQList)
+		return nil, failf("Kafka has no dead letter queues: a service stores its letters itself, see %s", advice.DLQList)
 	}
 	if err := collect.CheckRegistry(ctx, &l.System, b.name(), names); err != nil {
-		return l.explain(failIfRefused(err))
+		return nil, l.explain(failIfRefused(err))
 	}
 
-	plan, err := b.asSource().Check(ctx, names)
-	for _, queue := range plan.NoUnstorable {
-		a.logger().Info("there is no queue for letters that the database refuses, so they stay", "queue", queue)
+	endsRetries, retrying := false, 0
+	for _, name := range names {
+		from, err := a.letterSource(ctx, l, b, name, diedIn)
+		if err != nil {
+			return nil, err
+		}
+		plan, err := from.asSource().Check(ctx, []string{name})
+		if err != nil {
+			return nil, failIfRefused(err)
+		}
+		if len(plan.NoUnstorable) > 0 && b.sendsCopies() { // a queue in the database begins with its first row
+			a.logger().Info("there is no queue for letters that the database refuses, so they stay", "queue", plan.NoUnstorable[0])
+		}
+		sources = append(sources, from)
+		endsRetries, retrying = endsRetries || plan.EndsRetries, retrying+plan.Retrying
 	}
-	if err != nil || !plan.EndsRetries {
-		return failIfRefused(err)
+	if !endsRetries {
+		return sources, nil
 	}
 
-	return a.confirm(ctx, "This ends the automatic retries of "+plural(plan.Retrying, "message")+
+	return sources, a.confirm(ctx, "This ends the automatic retries of "+plural(retrying, "message")+
 		": they wait as dead letters until you redrive them")
 }
 
@@ -152,6 +166,7 @@ func (a *app) confirmCollect(ctx context.Context, l *openLetters, b *broker, nam
 type collector struct {
 	collect.Collector
 
+	from   *broker
 	aside  counter      // letters that the database refused
 	merged atomic.Int64 // letters in Done that are copies
 }
@@ -170,12 +185,12 @@ func (b *broker) collect(ctx context.Context, c *collect.Collector) error {
 // collected prints what was moved, and what is left.
 func (a *app) collected(ctx context.Context, b *broker, all []*collector) error {
 	left := make([]collect.Depth, len(all))
-	for i, c := range all {
-		left[i].Queue = c.Queue
-	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), a.flags.timeout)
 	defer cancel()
-	_ = b.look(limited, left) // if it fails, the depth is not known
+	for i, c := range all {
+		left[i].Queue = c.Queue
+		_ = c.from.look(limited, left[i:i+1]) // if it fails, the depth is not known
+	}
 	var failed, refused, stuck int64
 	for i, c := range all {
 		aside := c.aside.Load()
