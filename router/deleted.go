@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -18,7 +19,8 @@ func (r *Router) reportDeleted(ctx context.Context, topic string) {
 
 	queue := r.broker.Queue(topic)
 	counter, ok := r.broker.(broker.Counter)
-	if !ok || r.rabbit != nil || queue == topic || r.broker.Ready() != nil || !r.hasRead(ctx, queue) {
+	direct := queue == strings.TrimPrefix(topic, "queue://") // producers send to the queue itself
+	if !ok || r.rabbit != nil || direct || r.broker.Ready() != nil || !r.hasRead(ctx, queue) {
 		return
 	}
 

@@ -124,8 +124,10 @@ func (c *comparison) movedFrom(t recovery.SentTopic) bool {
 		named := func(topic string) bool {
 			return topic == t.Topic || strings.Replace(c.queue, topic, t.Topic, 1) == queue
 		}
+		leftAddress := slices.Contains(wire.ArtemisTopics(broker, queue), t.Topic) &&
+			!slices.Contains(wire.ArtemisTopics(c.broker, c.queue), t.Topic)
 
-		return (t.Broker == "" || t.Broker == broker) && (queue == t.Topic || slices.ContainsFunc(c.Topics, named))
+		return (t.Broker == "" || t.Broker == broker) && (queue == t.Topic || leftAddress || slices.ContainsFunc(c.Topics, named))
 	})
 }
 

@@ -93,10 +93,14 @@ func (a *App) mayReplace(known registry, c inbox.Consumer, topic string) bool {
 	}
 
 	_, queue := wire.SplitQueueName(c.Queue)
+	former, address := known.topologies[c.Name].Broker, wire.Address(a.broker.Name(), topic)
 	named := func(name string) bool {
-		return a.wasQueueOf(c.Service, topic, name, known.topologies[c.Name].Broker != "")
+		return a.wasQueueOf(c.Service, topic, name, former != "") ||
+			a.wasQueueOf(c.Service, address, wire.Address(former, name), former != "")
 	}
-	recorded := func(s recovery.Subscription) bool { return s.Consumer == c.Name && s.Topic == topic }
+	recorded := func(s recovery.Subscription) bool {
+		return s.Consumer == c.Name && (s.Topic == topic || s.Topic == address)
+	}
 
 	return slices.ContainsFunc(known.subscriptions, recorded) || named(c.Name) || named(queue)
 }

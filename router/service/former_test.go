@@ -72,6 +72,56 @@ func TestAMoveToAnotherQueueDoesNotForgetTheClaims(t *testing.T) {
 	}
 }
 
+// oneQueue is a broker that gives any topic the same queue.
+type oneQueue struct {
+	broker.Broker
+
+	name, queue string
+}
+
+func (o oneQueue) Name() string        { return o.name }
+func (o oneQueue) Queue(string) string { return o.queue }
+
+func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {
+	t.Parallel()
+	type reader struct{ broker, service, topic, queue string }
+	multicast := reader{"artemis:eu", "stock", "orders", "orders::stock.orders"}
+	anycast := reader{"artemis:eu", "stock", "orders", "orders"}
+
+	for name, c := range map[string]struct {
+		from, to reader
+		refusal  string
+	}{
+		"another Name":    {multicast, reader{"artemis:eu", "stock2", "orders", "orders::stock2.orders"}, "set Name back"},
+		"PubSub off":      {multicast, anycast, "sekali inbox rename"},
+		"to queue":        {multicast, reader{"artemis:eu", "stock", "queue://orders", "orders"}, "sekali inbox rename"},
+		"to topic":        {anycast, reader{"artemis:eu", "stock", "topic://orders", multicast.queue}, "sekali inbox rename"},
+		"to Kafka":        {multicast, reader{"kafka", "stock", "orders", "orders.stock"}, "sekali inbox rename"},
+		"another address": {multicast, reader{"artemis:eu", "stock", "bills", "bills::stock.bills"}, ""},
+		"not on Artemis":  {reader{"other", "stock", "a::b", "a::b"}, reader{"other", "stock", "a::c", "a::c"}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db, logger := sqlite(t), new(testkit.Log).Logger()
+			appOf := func(r reader) *service.App {
+				b := oneQueue{inprocess.NewRouted(inprocess.Routes{}, logger), r.broker, r.queue}
+				app, err := service.OpenOn(t.Context(), db, b, service.Config{Name: r.service, Migrate: true, Logger: logger})
+				testkit.Must(t, err)
+				t.Cleanup(func() { app.Close() })
+				service.Handle(app, service.Topic[Order]{Name: r.topic}, ignore, service.Options{})
+				return app
+			}
+
+			start(t, appOf(c.from))()
+			if c.refusal == "" {
+				start(t, appOf(c.to))()
+				return
+			}
+			mentions(t, refusalOf(t, appOf(c.to)), c.refusal)
+		})
+	}
+}
+
 // shopOn opens the service "shop" with a handler for each topic.
 func shopOn(t *testing.T, db inbox.Database, url string, c service.Config, topics ...string) *service.App {
 	c.Name, c.Logger = "shop", cmp.Or(c.Logger, new(testkit.Log).Logger())

@@ -95,7 +95,8 @@ func (h *Health) judgeUnread(database string, q history.UnreadQueue, now time.Ti
 
 func (h *Health) repairUnread(u history.UnreadQueue) advice.Text {
 	const usual = "start its consumer, or add the queue to outbox.Config.AllowUnread if the backlog is deliberate. "
-	if strings.Contains(u.Queue, ".VirtualTopic.") { // the other queues of the topic have their own copies
+	multicast := strings.HasSuffix(u.Queue, "."+wire.Address(u.Broker, u.Queue)) // ADDRESS::SERVICE.ADDRESS
+	if multicast || strings.Contains(u.Queue, ".VirtualTopic.") {                // the other queues of the topic have their own copies
 		return advice.Prose(usual + "If its service is gone, delete the queue on the broker")
 	}
 

@@ -60,7 +60,7 @@ func FindLeftovers(
 			}
 
 			to := "NEW_TOPIC"
-			if topic == bare(c.Queue) && len(next) == 1 {
+			if topic == bare(c.Queue) && next.isOne() {
 				to = next[0]
 			}
 			fix := advice.Textf("move them with %s", advice.OutboxMove.With(topic, to).Why())
@@ -169,10 +169,19 @@ func (t topics) has(topic string) bool {
 	return slices.ContainsFunc(t, func(pattern string) bool { return wire.Matches(pattern, topic) })
 }
 
+// isOne reports whether all are spellings of the first topic.
+func (t topics) isOne() bool {
+	return !slices.ContainsFunc(t, func(topic string) bool { return strings.TrimPrefix(topic, "queue://") != t[0] })
+}
+
 // topicsOf returns the topics for which a transport gives a service a queue of this name. Only KeepSent records the
 // real one.
 func topicsOf(registered, service string) topics {
-	queue := bare(registered)
+	broker, queue := wire.SplitQueueName(registered)
+	if found := wire.ArtemisTopics(broker, queue); found != nil {
+		return found
+	}
+
 	found := topics{queue}
 	for _, suffix := range []string{"_" + strings.ReplaceAll(service, "_", "~"), "." + service} { // PubSub, package pubsub
 		if topic, ok := strings.CutSuffix(queue, suffix); ok {

@@ -1,0 +1,33 @@
+package router
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// anycastBroker reads any topic from the queue "orders".
+type anycastBroker struct {
+	broker.Broker
+	broker.Counter
+
+	asked bool
+}
+
+func (*anycastBroker) Queue(string) string { return "orders" }
+
+func (b *anycastBroker) Ready() error {
+	b.asked = true
+	return broker.ErrClosed
+}
+
+func TestOnlyTheQueueOfASubscriptionIsCheckedForDeletion(t *testing.T) {
+	t.Parallel()
+	for topic, want := range map[string]bool{"orders": false, "queue://orders": false, "events": true} {
+		b := new(anycastBroker)
+		(&Router{broker: b}).reportDeleted(t.Context(), topic)
+		if b.asked != want {
+			t.Errorf("%s: checked is %v, want %v", topic, b.asked, want)
+		}
+	}
+}
