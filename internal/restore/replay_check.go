@@ -6,6 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -194,8 +195,11 @@ func (r *replay) obstacle() string {
 		return "its inbox is in no SQL database, where the replay would be recorded: send the messages with a program of your own"
 	case r.sub != nil:
 	case r.config.Queues == nil || r.system.VirtualHost() != r.broker:
-		return fmt.Sprintf("it does not have KeepSent, so the messages cannot go through its outbox: set that, "+
-			"or give the URL of its broker %q", r.broker)
+		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
+		if product := wire.Product(r.topology.Broker); product != "" && product != "activemq" {
+			return unkept // only its service can publish to its queue
+		}
+		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.broker)
 	case r.state.depth != nil && r.state.depth.Missing:
 		return fmt.Sprintf("its queue %q does not exist: start its service, or create the queue", r.queue)
 	}

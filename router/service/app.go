@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -61,16 +62,16 @@ type App struct {
 // (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
 // artemis or kafka. Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
-	return open(ctx, db, c, func(a *App) error { return a.onURL(ctx, broker) })
+	return open(ctx, db, c, hasDatabaseQueues(broker), func(a *App) error { return a.onURL(ctx, broker) })
 }
 
 // OpenOn is Open on any transport. Close the broker after the App. NoDeclare and RabbitMQ's settings in Config.Router
 // are refused: configure the broker itself.
 func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (*App, error) {
-	return open(ctx, db, c, func(a *App) error { return a.onBroker(ctx, b) })
+	return open(ctx, db, c, port.CapabilitiesOf(b).DatabaseQueues, func(a *App) error { return a.onBroker(ctx, b) })
 }
 
-func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) error) (*App, error) {
+func open(ctx context.Context, db inbox.Database, c Config, databaseQueues bool, connect func(*App) error) (*App, error) {
 	a := &App{config: c.withDefaults(), pool: db.Pool}
 	a.once.first = make(chan struct{}, 1)
 	if db.OwnsPool {
@@ -83,7 +84,7 @@ func open(ctx context.Context, db inbox.Database, c Config, connect func(*App) e
 	}
 	if err == nil {
 		if err = a.openTables(ctx, db); err != nil && !c.Migrate {
-			err = explainTables(ctx, db, a.config.Outbox.KeepSent > 0, err)
+			err = explainTables(ctx, db, a.config.Outbox.KeepSent > 0, databaseQueues, err)
 		}
 	}
 	if err == nil {

@@ -77,11 +77,9 @@ func (a *App) rabbitConfig() router.Config {
 	return c
 }
 
-var errNoDeclare = errors.New("NoDeclare applies only to an AMQP URL: remove it, and configure the broker itself")
-
 func openActiveMQ(url string, c broker.URLConfig) (broker.Broker, error) {
 	if c.NoDeclare {
-		return nil, errNoDeclare
+		return nil, errors.New("NoDeclare does not apply to ActiveMQ Classic: remove it, and configure the broker itself")
 	}
 
 	return activemq.New(url, activemq.Config{Service: c.Service, PubSub: c.PubSub, Logger: c.Logger})
@@ -111,7 +109,7 @@ func (a *App) onBroker(ctx context.Context, b broker.Broker) error {
 		return errors.New("PubSub applies only to a URL: remove it, and configure the broker itself")
 	}
 	if a.config.NoDeclare {
-		return errNoDeclare
+		return errors.New("NoDeclare applies only to a URL: remove it, and configure the broker itself")
 	}
 	_, declares := b.(broker.Declarer)
 	a.mayDropLetters = !declares

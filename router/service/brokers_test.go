@@ -95,3 +95,13 @@ func TestTwoServicesDoNotRelayOneOutboxToTwoBrokers(t *testing.T) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
+
+func TestARefusalOfNoDeclareNamesItsCause(t *testing.T) {
+	t.Parallel()
+	db, c := sqlite(t), service.Config{Name: "shop", Migrate: true, NoDeclare: true}
+	_, err := service.Open(t.Context(), db, "stomp://unused.invalid", c)
+	mentions(t, err, "NoDeclare does not apply to ActiveMQ Classic")
+
+	_, err = service.OpenOn(t.Context(), db, renaming{}, c)
+	mentions(t, err, "NoDeclare applies only to a URL")
+}

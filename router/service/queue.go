@@ -144,6 +144,9 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 	return q.handlerOf(kind)
 }
 
+// typePlaces says where each broker has the type of a message, unless Topic.TypeFrom is set.
+const typePlaces = "the property type (RabbitMQ), JMSType (JMS) or the header " + rabbit.MetadataType + " (other brokers)"
+
 // handlerOf is handlerFor for a type that was read already.
 func (q *queue) handlerOf(kind string) (*handler, error) {
 	for _, h := range q.handlers {
@@ -156,7 +159,7 @@ func (q *queue) handlerOf(kind string) (*handler, error) {
 	case kind == "":
 		return nil, inbox.Permanent(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
-			cmp.Or(ruleText(q.handlers[0].typeFrom), "the AMQP property"), q.topic, q.kinds()))
+			cmp.Or(ruleText(q.handlers[0].typeFrom), typePlaces), q.topic, q.kinds()))
 	case q.options.IgnoreOtherTypes:
 		q.noteIgnored(kind)
 		return nil, inbox.Skip

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -18,11 +20,20 @@ var (
 	optionalFor = map[string]string{"calls": "HandleCall", "order": "Options.Order", "endpoint": "App.Idempotent"}
 )
 
+// hasDatabaseQueues predicts broker.Capabilities.DatabaseQueues, because the tables are opened before the transport.
+func hasDatabaseQueues(url string) bool {
+	base, _, _ := strings.Cut(scheme.Of(url), "+")
+	return base == "artemis" || base == "kafka"
+}
+
 // explainTables adds to err everything that needs a migration, if the service cannot start without one.
-func explainTables(ctx context.Context, db inbox.Database, keepsSent bool, err error) error {
-	needed := components
+func explainTables(ctx context.Context, db inbox.Database, keepsSent, databaseQueues bool, err error) error {
+	needed := slices.Clone(components)
 	if keepsSent {
-		needed = append(slices.Clone(needed), recovery.Component)
+		needed = append(needed, recovery.Component)
+	}
+	if databaseQueues {
+		needed = append(needed, queued.Component)
 	}
 
 	dialect, lags := sqldb.Survey(ctx, db.Pool, db.Table, needed...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -30,6 +31,18 @@ func TestOpenNamesTheTablesOfKeepSentOnlyWithIt(t *testing.T) {
 
 	_, err := service.Open(t.Context(), db, service.InProcess, service.Config{Name: "shop", KeepSent: service.Day})
 	mentions(t, err, "replay (missing);", "sekali migrate replay --print --dialect sqlite")
+}
+
+func TestOpenNamesTheTableOfQueuesIfTheBrokerNeedsIt(t *testing.T) {
+	t.Parallel()
+	db, c := sqlite(t), service.Config{Name: "shop"}
+	for _, url := range []string{"kafka+ssl://unused.invalid", "artemis://unused.invalid"} {
+		_, err := service.Open(t.Context(), db, url, c)
+		mentions(t, err, "queues (missing)", "endpoint queues --print")
+	}
+
+	_, err := service.OpenOn(t.Context(), db, memorybroker.New(memorybroker.Faults{Groups: true}).Connect("shop"), c)
+	mentions(t, err, "endpoint queues --print")
 }
 
 func TestOpenNamesOutdatedTablesWithTheMissingOnes(t *testing.T) {

@@ -34,7 +34,8 @@ func TestEachTypeOfAQueueReachesItsHandler(t *testing.T) {
 		e.raw("orders", `{"id":"3"}`, rabbit.MetadataType, "returned")
 		e.raw("orders", `{"id":"4"}`)
 
-		testkit.Says(t, e.ends(2, "ship 1", "refund 2"), `the type "returned"`, "IgnoreOtherTypes", "has no type", "TypeFrom")
+		testkit.Says(t, e.ends(2, "ship 1", "refund 2"), `the type "returned"`, "IgnoreOtherTypes", "has no type", "TypeFrom",
+			"JMSType", "header amqp-type")
 	})
 }
 
