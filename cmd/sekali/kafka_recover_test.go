@@ -419,3 +419,18 @@ func TestRecoverDoesNotTakeRedrivesAfterTheBackupForLostEvents(t *testing.T) {
 		t.Errorf("%d effects, want %d", n, events+2)
 	}
 }
+
+func TestRecoverFromALostBrokerReportsStoppedPartitions(t *testing.T) {
+	s := newKafkaShop(t, 1, service.Day)
+	s.start()
+	s.publish(s.orders, 1, 10)
+	s.awaitCount(10, "SELECT max(next_offset) FROM sekali_offsets")
+
+	kafkakit.DeleteTopic(t, s.client, s.orders.Name)
+	kafkakit.CreateTopic(t, kafkakit.Client(t, s.url), s.orders.Name, 1)
+	s.awaitStatus(exitLeft, "created again")
+
+	command := []string{"recover", "--lost-broker", "--why", "lost", "--yes", "--wait", "1m"}
+	s.paste(s.call(command...).wants(exitLeft, "topic-recreated"), suggestedAccept, "--yes").wants(exitDone)
+	s.call(command...).wants(exitDone, "Nothing is left")
+}

@@ -277,14 +277,21 @@ func (r *recoverer) replayDeleted(ctx context.Context, d *restored) error {
 
 // verifyLogs reports the partitions that are stopped, and the records that have not taken effect yet.
 func (r *recoverer) verifyLogs(ctx context.Context) error {
-	for _, d := range r.sites {
+	sites := slices.Clone(r.sites)
+	if r.LostBroker { // no database was restored, and each can have lost its topics
+		for _, d := range r.Databases {
+			sites = append(sites, &restored{Database: d})
+		}
+	}
+
+	for _, d := range sites {
 		all, err := d.readLogs(ctx)
 		if err != nil {
 			return d.failed(err)
 		}
 		for _, stop := range queues.StopsOf(all) {
 			text := stop.Advice()
-			if stop[0].Stopped == offsets.GroupAhead {
+			if stop[0].Stopped == offsets.GroupAhead && !r.LostBroker {
 				text = advice.Textf("%s. If it was restored again: %s", stop.Cause(), r.commandAt(wholeSecond(time.Now())))
 			}
 			r.reportf(Left, "%s: %s", stop[0].Consumer.Name, text)
