@@ -88,10 +88,7 @@ func (l *Letters) purge(ctx context.Context, c RetainConfig, consumer registered
 		}
 	}
 	if consumer.keyError != nil {
-		keyless := false
-		err := l.read(ctx, func(q *tx) {
-			keyless = q.One([]any{new(int64)}, "SELECT id FROM sekali_dead_letters WHERE message_key = '' AND consumer_name IN ? AND state IN ? LIMIT 1", names(consumer.Consumer), open)
-		})
+		keyless, err := l.hasKeyless(ctx, consumer.Consumer)
 		if err != nil {
 			return 0, "", err
 		}
@@ -110,6 +107,15 @@ func (l *Letters) purge(ctx context.Context, c RetainConfig, consumer registered
 	return p.Deleted, kept, err
 }
 
+// hasKeyless reports whether the consumer has an open letter without a key.
+func (l *Letters) hasKeyless(ctx context.Context, c inbox.Consumer) (found bool, err error) {
+	err = l.read(ctx, func(q *tx) {
+		found = q.One([]any{new(int64)}, "SELECT id FROM sekali_dead_letters "+
+			"WHERE message_key = '' AND consumer_name IN ? AND state IN ? LIMIT 1", names(c), open)
+	})
+	return found, err
+}
+
 // open are the states of letters that may still need a claim.
 var open = []State{Waiting, Sending, Sent, Parked}
 
@@ -117,7 +123,7 @@ var open = []State{Waiting, Sending, Sent, Parked}
 func names(c inbox.Consumer) []string { return append([]string{c.Name}, c.FormerNames...) }
 
 // Needs returns a func for inbox.PurgeOptions.Stay. It keeps the claims that open letters of the
-// consumer need.
+// consumer need. It keeps all claims if only the service can compute the key of an open letter.
 func (l *Letters) Needs(c inbox.Consumer) func(ctx context.Context, cs []inbox.Claim) (stay []bool, err error) {
 	aliases := &neededAliases{letters: l, consumer: c}
 	return func(ctx context.Context, cs []inbox.Claim) ([]bool, error) {

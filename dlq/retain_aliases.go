@@ -27,6 +27,7 @@ type neededAliases struct {
 	mu            sync.Mutex
 	began, looked time.Time
 	rules         []inbox.Key
+	funcRule      bool // only the service can compute keys
 	keys          map[string]bool
 	recent        map[int64]time.Time // letters that the next look lists again, with their ChangedAt
 }
@@ -45,9 +46,17 @@ func (a *neededAliases) among(ctx context.Context, keys []string) (map[string]bo
 		return nil, err
 	}
 
+	all := false
+	if a.funcRule {
+		var err error
+		if all, err = a.letters.hasKeyless(ctx, a.consumer); err != nil {
+			return nil, err
+		}
+	}
+
 	needed := map[string]bool{}
 	for _, key := range keys {
-		if a.keys[key] {
+		if all || a.keys[key] {
 			needed[key] = true
 		}
 	}
@@ -61,9 +70,13 @@ func (a *neededAliases) reset(ctx context.Context) error {
 		return err
 	}
 
-	a.rules = nil
+	a.rules, a.funcRule = nil, false
 	for _, c := range all {
-		if c.keyError == nil && slices.Contains(names(c.Consumer), a.consumer.Name) {
+		switch {
+		case !slices.Contains(names(c.Consumer), a.consumer.Name):
+		case c.keyError != nil:
+			a.funcRule = true
+		default:
 			a.rules = append(a.rules, c.key)
 		}
 	}

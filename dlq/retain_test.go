@@ -78,6 +78,14 @@ func TestRetentionKeepsAllClaimsIfKeysAreNotKnown(t *testing.T) {
 	if len(got.Kept) != 1 || !strings.Contains(got.Kept[0], "only its service can compute") {
 		t.Errorf("%+v", got)
 	}
+
+	for name, want := range map[string]bool{"custom": true, queue: false} { // the CLI purges with Needs
+		stay, err := r.letters.Needs(inbox.Consumer{Name: name})(t.Context(), []inbox.Claim{{Consumer: name, Key: "k"}})
+		r.must(err)
+		if stay[0] != want {
+			t.Errorf("the claim of %s stays: %t, want %t", name, stay[0], want)
+		}
+	}
 }
 
 func TestOpenSaysWhatIsWrong(t *testing.T) {

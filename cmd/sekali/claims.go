@@ -104,8 +104,10 @@ the services run. Keep claims for longer than any copy of a message can take to
 arrive: the longest wait in a queue, retries, the time in which producers send
 again, and the age of the oldest dead letter.
 
-It keeps the claims that open dead letters need, in all given databases. It also
-keeps split claims. Interrupt it at any time: the next call continues.
+It keeps the claims that open dead letters need, in all given databases: all claims,
+if the key rule is a func: and an open letter has no key. A split claim stays only
+while an open letter or a held message needs it, or if there is no table of dead
+letters. Interrupt it at any time: the next call continues.
 
 It deletes nothing while the broker (--broker) has uncollected dead letters. If --keep
 is shorter than the default retry window, it asks, and a script needs --yes.`,
