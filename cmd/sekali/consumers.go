@@ -235,6 +235,7 @@ the data, a bug that makes a dead letter of every message. It never loses a mess
 and does not resume by itself: use sekali resume.
 
 To retire a consumer that is not needed any more, delete its queues and pause it.
+On Kafka, stop and pause it, and run the accept-queue command that status then shows.
 Then sekali status exits with status 0 again. Its claims stay: if its service comes back, no
 message takes effect twice.`,
 		Example: `  sekali pause orders.stock --why "wrong prices, the fix is on its way"`,

@@ -235,6 +235,25 @@ func TestAnAcceptedQueueKeepsItsPositions(t *testing.T) {
 	s.awaitEffects(20)
 }
 
+func TestAConsumerIsRetiredWhileItsTopicStays(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 1, service.Day)
+	s.start()
+	s.produce(s.orders.Name, 1, 10)
+	s.awaitEffects(10)
+	s.stop()
+	s.produce(s.orders.Name, 11, 20)
+
+	s.call("pause", s.consumer(), "--why", "retired").wants(exitDone)
+	s.paste(s.call("status").wants(exitLeft, "not needed"), "sekali inbox accept-queue").wants(exitDone)
+	s.call("status").wants(exitDone)
+
+	s.call("inbox", "accept-queue", s.consumer(), wire.QueueName("kafka", s.consumer()), "--why", "back").wants(exitDone)
+	s.call("resume", s.consumer(), "--why", "back")
+	s.start()
+	s.awaitEffects(20)
+}
+
 func TestTheCLIHandlesALetterOfKafka(t *testing.T) {
 	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -175,6 +176,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		} else {
 			table.Notef("To continue: %s", advice.Resume.With(s.Consumer).Why())
 		}
+		offerRetirement(table, s)
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
 		}
@@ -300,4 +302,19 @@ func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) 
 	if caution := queues.Uncollectable(s); caution != "" {
 		notef("%s", caution)
 	}
+}
+
+// offerRetirement says how a paused consumer leaves a Kafka topic that stays. A deleted group proves nothing, because
+// groups also expire. No topic has a colon in its name, so the new queue is always missing.
+func offerRetirement(table *report.Table, s queues.Queue) {
+	const prefix = "retired:"
+
+	broker, name := wire.SplitQueueName(s.Queue)
+	unfinished := len(s.Instances) > 0 || s.Dead() > 0 || s.Retries.Count > 0
+	if !queues.OnKafka(s.Queue) || s.Retired() || unfinished || strings.HasPrefix(name, prefix) {
+		return
+	}
+
+	table.Notef("If it is not needed any more: %s",
+		advice.InboxAcceptQueue.With(s.Consumer, wire.QueueName(broker, prefix+name)).Flags("--leave-behind").Why())
 }

@@ -23,6 +23,7 @@ var (
 	Erase              = subcommand("erase")
 	Explain            = subcommand("explain")
 	InboxAcceptKeyRule = subcommand("inbox accept-key-rule")
+	InboxAcceptQueue   = subcommand("inbox accept-queue")
 	InboxCheck         = subcommand("inbox check")
 	InboxForget        = subcommand("inbox forget")
 	InboxHorizon       = subcommand("inbox horizon")
