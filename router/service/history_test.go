@@ -136,3 +136,27 @@ func TestABrokersStallReachesTheLogAndOperators(t *testing.T) {
 type faulty struct{ *memorybroker.Broker }
 
 func (faulty) Ready() error { return errors.New("flow control") }
+
+func TestARefusedStartEndsItsInstanceWithoutClose(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]func(*service.App, context.Context) error{
+		"Run": (*service.App).Run, "Start": (*service.App).Start,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db := sqlite(t)
+			start(t, shopOn(t, db, service.InProcess, service.Config{}, placed.Name))()
+
+			app := shopOn(t, db, service.InProcess, service.Config{})
+			service.Handle(app, placed, ignore, service.Options{Key: "header:other"})
+			app.Idempotent(endpoint.Config{Caller: func(*http.Request) string { return "ana" }})
+			mentions(t, run(app, t.Context()), "accept-key-rule")
+
+			for _, in := range readHistory(t, app).Instances {
+				if in.Running {
+					t.Errorf("an exit now would count as a crash of %+v", in)
+				}
+			}
+		})
+	}
+}

@@ -51,7 +51,17 @@ func (a *App) Run(ctx context.Context) error {
 	}
 
 	l.end(a.run(ctx, l))
-	return l.err
+	return a.endIfFailed(l.err)
+}
+
+// endIfFailed records the end of this instance before its caller gets err. log.Fatal skips a deferred Close, and the
+// exit would count as a crash.
+func (a *App) endIfFailed(err error) error {
+	if err != nil {
+		a.endEndpoints()
+	}
+
+	return err
 }
 
 // Start does the work of [App.Run] in the background, until [App.Stop]. It returns when every handler has its queue,
@@ -88,10 +98,16 @@ func (a *App) Start(ctx context.Context) error {
 		if l.err == nil {
 			return errors.New("start: Stop or Close was called before the service had started")
 		}
-		return l.err
+		return a.endIfFailed(l.err)
 	case <-ctx.Done():
 		l.stop()
-		return fmt.Errorf("start: the database or the broker was too slow, so the service stops: %w", context.Cause(ctx))
+		select {
+		case <-l.done: // the router has recorded the end of its consumers
+		case <-time.After(time.Second):
+		}
+
+		err := fmt.Errorf("start: the database or the broker was too slow, so the service stops: %w", context.Cause(ctx))
+		return a.endIfFailed(err)
 	}
 }
 
@@ -125,7 +141,7 @@ func (a *App) Wait() error {
 	}
 
 	<-l.done
-	return l.err
+	return a.endIfFailed(l.err)
 }
 
 // Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
