@@ -270,7 +270,9 @@ func TestTheCLIHandlesALetterOfKafka(t *testing.T) {
 	s.produce(s.orders.Name, 1, 1)
 
 	s.awaitStatus(exitLeft, "1 dead letter")
-	s.call("dlq", "show", "1").wants(exitDone, "frozen")
+	if r := s.call("dlq", "show", "1").wants(exitDone, "frozen"); strings.Contains(r.both, "sekali-first-id") {
+		t.Error(r.both)
+	}
 	s.call("dlq", "collect", s.consumer()+".dlq").wants(exitFailed, "sekali dlq list")
 	fixed.Store(true)
 	s.call("dlq", "redrive", "--queue", s.consumer(), "--why", "thawed").wants(exitDone, "1 sent")

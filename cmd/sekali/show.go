@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -205,6 +206,7 @@ func (a *app) message(m *dlq.Message, all advice.Command) {
 	}
 	a.out.Fields(append(fields, "  exchange", m.Exchange, "  routing key", m.RoutingKey, "  uuid", m.UUID)...)
 	a.out.Linef("\nHeaders")
+	delete(out.Headers, copyid.Header) // it only encodes the uuid above
 	for _, name := range slices.Sorted(maps.Keys(out.Headers)) {
 		header := out.Headers[name]
 		value := advice.Prose(header.Text)
