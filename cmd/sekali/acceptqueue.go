@@ -122,8 +122,8 @@ func (a *app) checkLeftovers(left queues.Leftovers, leave bool) error {
 		a.stderr.Linef("sekali: warning: %s", text)
 	}
 	if len(left.Stranded) > 0 && !leave {
-		return failf("not accepted, because messages would stay behind: see above. If the new queue gets them anyway, " +
-			"or you will deal with them later, give --leave-behind")
+		return failf("not accepted, because messages could stay behind: see above. If there are none, " +
+			"the new queue gets them anyway, or you will deal with them later, give --leave-behind")
 	}
 
 	return nil

@@ -30,7 +30,8 @@ func TestRetriesInTheTableFollowTheirConsumer(t *testing.T) {
 			{"/artemis:eu/new", "sekali_queued WHERE topic = 'new' AND broker = 'artemis%3Aeu'"},
 			{"rabbit", "sekali_outbox WHERE topic = 'rabbit' AND metadata LIKE '%sekali-queue=rabbit%'"},
 		} {
-			s.call("inbox", "accept-queue", c.Name, move.to, "--why", "x").wants(exitDone, "1 message for the old queue moved")
+			s.call("inbox", "accept-queue", c.Name, move.to, "--leave-behind", "--why", "x").
+				wants(exitDone, "1 message for the old queue moved")
 			if n := testkit.Count(t, s.db, "SELECT count(*) FROM "+move.rows); n != 1 {
 				t.Errorf("%d rows in %s, want 1", n, move.rows)
 			}

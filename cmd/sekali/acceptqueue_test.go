@@ -82,7 +82,8 @@ func TestAcceptingAQueueFindsTheTimersOfItsTopicInOtherDatabases(t *testing.T) {
 		"orders.due", "orders.due_shop", "shop.orders.*@events", "/nats/orders.due.shop", "/activemq/Consumer.shop.VirtualTopic.orders.due",
 	} {
 		accept(queue, "late").wants(exitFailed, "1 scheduled", "sekali outbox move orders.due")
-		accept(queue, "/other/orders.due_shop").wants(exitDone) // the topic stays
+		host, _ := wire.SplitQueueName(queue)
+		accept(queue, wire.QueueName(host, "shop.orders.due@other")).wants(exitDone) // the topic stays
 	}
 	accept("orders.due", "later", "--leave-behind").wants(exitDone, "warning", "1 scheduled")
 
@@ -101,10 +102,12 @@ func TestAcceptingAQueueSaysWhatIsLeftInTheOldRetryQueues(t *testing.T) {
 	blind := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + d.dsn, "SEKALI_WHO=ada"}}
 
 	accept(d.caller, "/activemq/orders").wants(exitDone, retry, "keep the old version running")
+	d.until("its first heartbeat", func() bool { return strings.Contains(blind.call("status", "--json").both, `"state":"running"`) })
 	accept(blind, d.registered(d.queue)).wants(exitDone)
 	stop()
 	accept(d.caller, "/activemq/orders").wants(exitFailed, "1 in its retry queues", retry)
-	accept(blind, "/activemq/orders").wants(exitDone, "was not counted", "orders.stock.retry.*")
+	accept(blind, "/activemq/orders").wants(exitFailed, "was not counted", "orders.stock.retry.*", "--leave-behind")
+	accept(blind, d.registered("v2")).wants(exitDone, "was not counted") // on the same broker
 }
 
 func TestStatusDoesNotDenyTheRetriesOfAFormerQueue(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -53,7 +54,8 @@ func TestAServiceMovesFromRabbitMQToAnotherBroker(t *testing.T) {
 		return app
 	}
 
-	old := version(service.Open(t.Context(), db, testkit.NewVirtualHost(t), c))
+	url := testkit.NewVirtualHost(t)
+	old := version(service.Open(t.Context(), db, url, c))
 	ctx, stopOld := context.WithCancel(t.Context())
 	defer stopOld()
 	ended := make(chan error, 1)
@@ -64,7 +66,7 @@ func TestAServiceMovesFromRabbitMQToAnotherBroker(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "sekali inbox accept-queue") || !strings.Contains(err.Error(), "/nats/stock") {
 		t.Fatal(err)
 	}
-	r.call("inbox", "accept-queue", "stock", "/nats/stock", "--why", "moving").wants(exitDone)
+	r.call("inbox", "accept-queue", "stock", "/nats/stock", "--broker", url, "--why", "moving").wants(exitDone)
 
 	r.start()
 	r.until("its relay stands by", func() bool { return log.Count("stop those instances to finish the move") > 0 })
@@ -74,4 +76,44 @@ func TestAServiceMovesFromRabbitMQToAnotherBroker(t *testing.T) {
 	r.hasHandled(1)
 	r.heard()
 	r.call("status").wants(exitDone, "stock (nats) running")
+}
+
+// The steps are those of docs/operations/changing-consumers.md.
+func TestAServiceMovesFromRabbitMQToKafka(t *testing.T) {
+	t.Parallel()
+	s, log := newKafkaShop(t, 1, 0), new(testkit.Log)
+	rabbitMQ, kafka := testkit.NewVirtualHost(t), s.url+"?start=oldest"
+	s.config.Logger = log.Logger()
+	refused := func(url, want string) {
+		t.Helper()
+		app, err := service.Open(t.Context(), pginbox.Database(s.db, pginbox.Config{}), url, s.config)
+		testkit.Must(t, err)
+		defer app.Close()
+
+		s.handle(app)
+		if err := app.Start(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+
+	s.url = rabbitMQ
+	s.start()
+	s.stop()
+	s.call("pause", s.orders.Name, "--why", "x").wants(exitDone)
+	s.call("inbox", "rename", s.orders.Name, s.consumer(), "--stopped", "--why", "x").wants(exitDone)
+	refused(kafka, "the old broker's URL")
+
+	accept := []string{"inbox", "accept-queue", s.consumer(), "/kafka/" + s.consumer(), "--why", "x"}
+	s.call(accept...).wants(exitFailed, "was not counted", "--broker", "--leave-behind")
+	s.call(append(accept, "--broker", rabbitMQ)...).wants(exitDone)
+	refused(rabbitMQ, "was renamed")
+	if log.Count("unused name") > 0 {
+		t.Errorf("the old version got the advice for a new queue: %s", log)
+	}
+
+	s.call("resume", s.consumer(), "--why", "x").wants(exitDone)
+	s.url = kafka
+	s.start()
+	s.produce(s.orders.Name, 1, 3)
+	s.awaitEffects(3)
 }

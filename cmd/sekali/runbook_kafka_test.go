@@ -46,6 +46,12 @@ var kafkaSituations = map[string]func(s *kafkaSession){
 		s.start()
 		s.awaitStatus(exitLeft, "offsets accept")
 	},
+	"Move a service to another broker": func(s *kafkaSession) {
+		s.url, s.orders.Name, s.topics = testkit.NewVirtualHost(s.t), "orders", nil
+		s.env[1] = "SEKALI_BROKER_URL=" + s.url
+		s.start()
+		s.stop()
+	},
 	"A consumer of Kafka": func(s *kafkaSession) {
 		s.config.KeepSent = 0
 		s.loseHalf()

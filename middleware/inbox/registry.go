@@ -157,7 +157,8 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 }
 
 // movedOrNew is the advice for a name that belongs to another queue.
-const movedOrNew = "if the queue moved, run: %s (only a new consumer needs another name, under which it has no claims)"
+const movedOrNew = "if the queue moved, run: %s (it needs the old broker's URL, to count what is left there; " +
+	"only a new consumer needs another name, under which it has no claims)"
 
 // suggest returns the command that accepts a change of a consumer.
 func suggest(verb, consumer, value string) string {

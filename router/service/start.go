@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -38,7 +39,7 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 	added := slices.DeleteFunc(slices.Clone(a.routes), func(r route) bool {
 		name := a.broker.Queue(r.topic)
 		return slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool {
-			return c.Name == name || slices.Contains(c.FormerNames, name) && c.Queue == wire.QueueName(a.broker.Name(), name)
+			return c.Name == name || slices.Contains(c.FormerNames, name) && a.hasRead(ctx, c, name)
 		})
 	})
 	if len(added) == 0 {
@@ -46,6 +47,24 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 	}
 
 	return errors.Join(a.checkOtherServices(ctx, known, added), a.checkFormerQueues(ctx, known, added), a.checkMode(ctx, known, added))
+}
+
+// hasRead reports whether c has a queue of this broker, or had it until an operator accepted another one.
+func (a *App) hasRead(ctx context.Context, c inbox.Consumer, queue string) bool {
+	queue = wire.QueueName(a.broker.Name(), queue)
+	left := func(action inbox.Action) bool {
+		return action.Action == audit.ActionQueue && action.Consumer == c.Name && audit.ChangedFrom(action.Detail, queue)
+	}
+
+	return c.Queue == queue || c.Service == a.config.Name && slices.ContainsFunc(a.actions(ctx), left)
+}
+
+// actions returns the changes by operators. It returns none after an error, because a service needs no permission on them.
+func (a *App) actions(ctx context.Context) []inbox.Action {
+	const searched = 100_000
+	actions, _ := a.inbox.Actions(ctx, searched)
+
+	return actions
 }
 
 func (a *App) readRegistry(ctx context.Context) (known registry, err error) {
@@ -97,14 +116,12 @@ func (a *App) checkMode(ctx context.Context, known registry, added []route) erro
 		return nil
 	}
 
-	const searched = 100_000
-	actions, _ := a.inbox.Actions(ctx, searched) // a service needs no permission on them
 	switched := func(action inbox.Action) bool {
 		return action.Action == "mode" && slices.ContainsFunc(own, func(c inbox.Consumer) bool {
 			return c.Name == action.Consumer || slices.Contains(c.FormerNames, action.Consumer)
 		})
 	}
-	if !slices.ContainsFunc(actions, switched) {
+	if !slices.ContainsFunc(a.actions(ctx), switched) {
 		return nil
 	}
 

@@ -32,7 +32,7 @@ func FindLeftovers(
 	}
 
 	old := statusOf(ctx, s, database, c.Name, &left)
-	left.addBroker(c.Queue, old)
+	left.addBroker(c.Queue, queue, old)
 	for _, u := range s.Unknown {
 		if u.Kind == system.PartOutbox || u.Kind == system.PartInbox {
 			left.unchecked(u)
@@ -92,16 +92,28 @@ func statusOf(ctx context.Context, s *system.System, database, consumer string, 
 	return dlq.Status{}
 }
 
-func (l *Leftovers) addBroker(queue string, old dlq.Status) {
+// addUncounted takes the old queue for stranded if no instance stays on its broker or virtual host.
+func (l *Leftovers) addUncounted(queue, next string, old dlq.Status) {
+	where := "it and its retry queues (" + bare(queue) + ".retry.*) are"
+	if old.BrokerName != "" { // its retries wait in the outbox
+		where = "it is"
+	}
+	text := advice.Textf("the old queue %q was not counted (%s): check on its broker "+
+		"that %s empty, because the new version does not read what is left",
+		queue, cmp.Or(old.Uncounted, "to count it, give the old broker's URL as --broker"), where)
+
+	from, _ := wire.SplitQueueName(queue)
+	if to, _ := wire.SplitQueueName(next); from == to || old.State == dlq.Runs {
+		l.Warnings = append(l.Warnings, text)
+		return
+	}
+	l.Stranded = append(l.Stranded, text)
+}
+
+func (l *Leftovers) addBroker(queue, next string, old dlq.Status) {
 	d := old.Broker
 	if d == nil {
-		where := "it and its retry queues (" + bare(queue) + ".retry.*) are"
-		if old.BrokerName != "" { // its retries wait in the outbox
-			where = "it is"
-		}
-		l.Warnings = append(l.Warnings, advice.Textf("the old queue %q was not counted (%s): check on its broker "+
-			"that %s empty, because the new version does not read what is left",
-			queue, cmp.Or(old.Uncounted, "that needs its broker's URL"), where))
+		l.addUncounted(queue, next, old)
 		return
 	}
 	if d.Waiting+d.Retrying == 0 {
