@@ -101,7 +101,12 @@ func TestStatusAndTheConsoleShowWhatTheBrokerHasLost(t *testing.T) {
 			t.Errorf("no JSON: %s", line)
 		}
 	}
-	visitConsole(t, producer, "/", "", http.StatusOK, "orders lacks at least 3 sent messages")
+	overview := producer.Handler(func(*http.Request) (string, error) { return "ada", nil })
+	testkit.Until(t, "the overview shows the loss", func() bool { // it finishes a slow comparison in the background
+		w := httptest.NewRecorder()
+		overview.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", http.NoBody))
+		return w.Code == http.StatusOK && strings.Contains(w.Body.String(), "orders lacks at least 3 sent messages")
+	})
 	visitConsole(t, producer, "/missing", "", http.StatusOK, "3 missing messages", "&lt;b&gt;1&lt;/b&gt;")
 	visitConsole(t, producer, "/missing?since=soon", "", http.StatusBadRequest)
 

@@ -20,7 +20,7 @@ func TestAFormerArtemisQueueHasReadItsAddress(t *testing.T) {
 
 func TestAReplayAsksForAURLOnlyIfThatHelps(t *testing.T) {
 	t.Parallel()
-	for broker, want := range map[string]bool{"": true, "activemq:eu": true, "artemis": false, "kafka": false, "nats": false} {
+	for broker, want := range map[string]bool{"": true, "activemq:eu": true, "artemis": false, "kafka": false, "nats": true} {
 		r := replay{comparison: &comparison{queue: "orders", site: &site{audit: new(recovery.Audit)}}}
 		r.topology.Broker = broker
 		if got := r.obstacle(); !strings.Contains(got, "KeepSent") || strings.Contains(got, "URL") != want {

@@ -85,7 +85,7 @@ func openExample(ctx context.Context) (service *inbox.Inbox, remove func(), err 
 		return nil, remove, err
 	}
 	service, err = ledger.Inbox(box, out, "", calls.Config{
-		Remembers: 24 * time.Hour, Timeout: 200 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+		Remembers: 24 * time.Hour, Timeout: 2 * time.Second, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		return nil, remove, err

@@ -81,7 +81,13 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 
 func TestACeleryTaskWaitsForItsETA(t *testing.T) {
 	t.Parallel()
-	e := openEffects(t, service.InProcess, service.Config{})
+	var log testkit.Log
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(&log)
+		}
+	})
+	e := openEffects(t, service.InProcess, service.Config{Logger: log.Logger()})
 	tasks := func(name string) service.Topic[Order] {
 		return service.Topic[Order]{Name: name, Codec: service.JSONAt[Order]("/1")}
 	}

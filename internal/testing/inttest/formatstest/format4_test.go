@@ -57,6 +57,8 @@ func TestKeptMessagesAndResponsesOfFormat4Continue(t *testing.T) {
 		checkNewCalls(t, s)
 
 		// A call whose row a restore has lost gets the key that the release derived.
+		_, err := s.App.Inbox().Forget(t.Context(), shop.Claim("only-transport", "only-transport"), shop.Note)
+		shop.Must(t, err) // without its record, the running service may report a lost commit
 		s.Forget("only-transport")
 		s.Publish("only-transport", format3.Plain("only-transport"))
 		s.AwaitRows(len(format4.Calls), "SELECT id FROM sekali_calls WHERE state = 'done'")
