@@ -43,7 +43,7 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 	case err != nil && inTable:
 		return letterSource{}, err
 	case err != nil: // only a letter that the database refuses needs the table
-		return letterSource{b, refusingPublisher{err}}, nil
+		return letterSource{b, refusingPublisher{err}}, nil //nolint:nilerr // the publisher returns it
 	}
 
 	from := *b

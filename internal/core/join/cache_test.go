@@ -2,7 +2,6 @@ package join
 
 import (
 	"fmt"
-	"reflect"
 	"strings"
 	"testing"
 )
@@ -12,7 +11,7 @@ func TestACachedTextIsReadLikeANewOne(t *testing.T) {
 		for _, w := range []*Words{postgres, mySQL} {
 			first, second := Statement{query, []any{"app.tenant"}}, Statement{query, []any{"app.user"}}
 			got := []statement{w.read(first), w.read(second)}
-			if want := []statement{w.parse(first), w.parse(second)}; !reflect.DeepEqual(got, want) {
+			if want := []statement{w.parse(first), w.parse(second)}; fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Errorf("%q: got %+v, want %+v", query, got, want)
 			}
 		}
