@@ -29,7 +29,7 @@ func TestAPreparedClaimStoresWhatAPlainClaimStores(t *testing.T) {
 
 			for _, s := range []*shop{before, after} {
 				for _, fingerprint := range [][]byte{{1, 0xff, 0, '\'', 0xc3}, nil} {
-					s.wantStoredAsItIs(inbox.Claim{Consumer: "shop", Key: `é日本😀'\?` + newClaim().Key, Fingerprint: fingerprint})
+					s.wantStoredAsItIs(inbox.Claim{Consumer: "shop", Key: `éあЖ😀'\?` + newClaim().Key, Fingerprint: fingerprint})
 				}
 			}
 		}
