@@ -35,7 +35,7 @@ type Options struct {
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
 	// Concurrency is the number of messages that one instance handles at once. A batch handler cannot have one.
-	// Defaults to Config.Concurrency, and for calls to 100.
+	// Defaults to the Concurrency of service.Config, or 100 messages with HandleCall.
 	Concurrency int
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// Only Handle can have one. Defaults to none.
