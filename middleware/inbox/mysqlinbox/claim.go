@@ -280,7 +280,7 @@ func bind() *sqldb.Binder {
 	}}
 }
 
-// binary returns the literal of b. As in Binder.Bytes, nothing is NULL.
+// binary returns the literal of b. As in Binder.Bytes, an empty b is NULL.
 func binary(b []byte) string {
 	if len(b) == 0 {
 		return "NULL"
