@@ -129,8 +129,9 @@ func (b *Inbox) observeStrays(ctx context.Context) {
 		return
 	}
 	b.traffic.strays.Store(int64(len(writes)))
+	onPool := contention.Setting{Isolated: true, Overlaps: true}
 	for i := range writes {
-		found, _ := b.traffic.watch.Observe(contention.Run{Setting: contention.Setting{Isolated: true}, Accesses: writes[i : i+1]})
+		found, _ := b.traffic.watch.Observe(contention.Run{Setting: onPool, Accesses: writes[i : i+1]})
 		b.reportHazards(ctx, found)
 	}
 }

@@ -111,6 +111,26 @@ func TestOneLoopWarnsBesideASecondInstance(t *testing.T) {
 	}, libPQ, mariaDB)
 }
 
+func TestAJobWarnsBesideOtherWriters(t *testing.T) {
+	testkit.FullOnly(t)
+	r := rightInOneLoop[0]
+	for writer, begin := range map[string]func(*world, *instance, order){
+		"a second instance": func(w *world, _ *instance, _ order) { w.open(1, sql.LevelDefault).serve(r).start() },
+		"code outside of handlers": func(_ *world, in *instance, o order) {
+			testkit.Must(in.t, r.apply(service.AllowPool(in.t.Context()), in, o))
+		},
+	} {
+		t.Run(writer, func(t *testing.T) {
+			each(t, func(t *testing.T, w *world) {
+				in, o := w.open(1, sql.LevelDefault).handle(queue, r).start(), w.create(r, 2, 5)
+				testkit.Must(t, in.InTx(t.Context(), func(ctx context.Context) error { return r.apply(ctx, in, o) }))
+				begin(w, in, o)
+				in.log.Line(t, warning, "InTx reads", writer)
+			}, libPQ)
+		})
+	}
+}
+
 // steps returns a repository that sends statements, each with the row for its arguments.
 func steps(name string, queries ...string) repository {
 	return repository{name: name, keyed: true, stocked: true, apply: func(ctx context.Context, in *instance, o order) (err error) {

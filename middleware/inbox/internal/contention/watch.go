@@ -103,11 +103,9 @@ func (w *Watch) compare(found []Hazard, reader, writer *pattern) []Hazard {
 		return w.report(found, h)
 	}
 
-	if who := h.handler(); reader.Consumer != "" {
-		h.Races = unreported(append(w.dormant[who].Races, h.Races...), w.reported[who])
-		if len(h.Races) > 0 {
-			w.dormant[who] = h
-		}
+	who := h.handler()
+	if h.Races = unreported(append(w.dormant[who].Races, h.Races...), w.reported[who]); len(h.Races) > 0 {
+		w.dormant[who] = h
 	}
 	return found
 }
