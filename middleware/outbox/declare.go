@@ -72,12 +72,34 @@ func passedTopics(source context.Context, id string) []string {
 // of consumers only suggest their topics, and the duplicate may be meant, so the ID stays.
 func (p publication) warnOfRound(cause context.Context, id string) {
 	for _, c := range wire.LineageOf(func(name string) string { return letter.Incoming(cause, name) }) {
-		queue, _, _ := strings.Cut(path.Base(c.Consumer), "@")
-		if c.Key == inbox.StoredKey(id) && (queue == p.topic || strings.HasSuffix(queue, "."+p.topic)) {
+		if c.Key == inbox.StoredKey(id) && isNamedAfter(c.Consumer, p.topic, serviceSeparator(cause)) {
 			p.warn(cause, eventID, "outbox: an event_id returns to a consumer that has handled it, so the message is a "+
 				"duplicate there: if it is a new round, give it its own ID")
 		}
 	}
+}
+
+// serviceSeparator returns what stands between topic and service in the name of the current consumer, or "".
+func serviceSeparator(cause context.Context) string {
+	claim, _ := inbox.Current(cause)
+	for _, separator := range []string{".", "_"} {
+		if strings.HasPrefix(path.Base(claim.Consumer), message.SubscribeTopicFromCtx(cause)+separator) {
+			return separator
+		}
+	}
+	return ""
+}
+
+// isNamedAfter reports whether a consumer has a default name for reading a topic.
+func isNamedAfter(consumer, topic, separator string) bool {
+	queue, _, _ := strings.Cut(path.Base(consumer), "@")
+	if separator != "" {
+		service, ok := strings.CutPrefix(queue, topic+separator)
+		return ok && !strings.Contains(service, separator)
+	}
+
+	topic = strings.TrimPrefix(strings.TrimPrefix(topic, "queue://"), "topic://")
+	return queue == topic || strings.HasSuffix(queue, "."+topic)
 }
 
 // warnOfGuess logs once for each consumer and header that a value was taken for a copy, although the message lacks
