@@ -94,7 +94,7 @@ func isJSON(contentType string) bool {
 }
 
 func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err error) {
-	codec, absent := orDefault(c.Data), len(body) == 0
+	codec, absent, elsewhere := orDefault(c.Data), len(body) == 0, false
 	if _, binary := binaryType(h); !binary {
 		var e structuredEvent
 		if e, err = parseEvent(body, h); err != nil {
@@ -106,12 +106,13 @@ func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err e
 			return v, "", err
 		}
 		h, absent = headers{rabbit.MetadataContentType: e.text("datacontenttype")}, body == nil
+		elsewhere = e.text("dataref") != ""
 	}
 
 	if t := reflect.TypeFor[T](); absent && t.Size() == 0 {
 		return v, "", nil
 	}
-	if v, warning, err = readWith(codec, body, h); err != nil && absent {
+	if v, warning, err = readWith(codec, body, h); absent && (err != nil || elsewhere) {
 		err = errors.New("the CloudEvent has no data: correct the producer, or give the topic the type struct{}")
 	} else if err != nil {
 		err = fmt.Errorf("the data of the CloudEvent, whose Codec is CloudEvents.Data: %w", err)

@@ -60,6 +60,10 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 		{name: "a batch of Spring", body: strings.Repeat("\x00\x00\x00\x1a"+lampJSON, 2), refused: "JSON"},
 		{name: "a claim check", body: "{" + attributes + `,"dataref":"/o-1"}`, handler: asEvent, refused: "has no data"},
 		{
+			name: "a claim check for bytes", body: "{" + attributes + `,"dataref":"/o-1"}`,
+			handler: as[[]byte](service.CloudEvents[[]byte]{}), refused: "has no data",
+		},
+		{
 			name: "the whole task", body: `[[1], {"a": 2}]`, headers: celeryHeaders(),
 			handler: as(service.JSONAt[[]any]("")), gets: `[[1],{"a":2}]`,
 		},
