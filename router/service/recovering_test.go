@@ -5,11 +5,13 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -79,4 +81,23 @@ func TestARequestThatFailsAsARecoveryBeginsGets503(t *testing.T) {
 	if got := postWithKey(h, "k"); got != "503 " || !errors.Is(err, recovery.ErrInProgress) {
 		t.Errorf("POST got %q, and Publish returned %v", got, err)
 	}
+}
+
+func TestAHoldIsNotBlamedOnTheHandler(t *testing.T) {
+	t.Parallel()
+	var cause atomic.Pointer[string]
+	db, config := sqlite(t), service.Config{Name: "shop", KeepSent: time.Hour, Logger: new(testkit.Log).Logger()}
+	config.Hooks.State = func(_ context.Context, e inbox.Event) {
+		if e.Err != nil {
+			cause.Store(new(e.Cause()))
+		}
+	}
+	app := open(t, db, service.InProcess, config)
+	service.Handle(app, ofOrder("placed"), func(context.Context, Order) error { return nil }, service.Options{})
+	restoredNow(t, app)
+	start(t, app)
+
+	testkit.Exec(t, db.Pool, "UPDATE sekali_restores SET phase = '"+string(recovery.Hold)+"'")
+	until(t, "the consumer is paused", func() bool { return cause.Load() != nil })
+	testkit.Says(t, *cause.Load(), "database")
 }

@@ -48,7 +48,7 @@ func (s *Settler) followPhase(ctx context.Context, consumer string) error {
 		if p.Admits(true) {
 			b.hold(nil)
 		} else {
-			b.hold(p.Err())
+			b.hold(&driver.Error{Op: "on hold", Class: driver.Down, Err: p.Err()})
 		}
 	})
 	return nil
