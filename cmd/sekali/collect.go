@@ -28,13 +28,14 @@ func (a *app) dlqCollect() *cobra.Command {
 type and byte. It acknowledges each one after its row is committed. It runs until
 you interrupt it, or with --until-empty until the queues are empty. Several can run
 at once. On ActiveMQ and Artemis, --until-empty also ends when no message comes within
---timeout. Kafka has nothing to collect.
+--timeout. On Kafka, these queues are in table sekali_queued.
 
 The letters go into the table of --db, or else into that of their consumer.
 
 Alarms on the depth of these queues see nothing any more: use "sekali dlq count
 --fail-over N" instead. If the database refuses a letter, it goes to
-<DLQ>.unstorable. Without such a queue, it stays.
+<DLQ>.unstorable. Without such a queue, it stays. Collect from that queue when the
+cause is fixed.
 
 Known work queues are refused. If neither a message nor the name of its queue shows
 that it is dead, it asks; in a script, it stops and leaves the message, unless you
@@ -131,9 +132,6 @@ func (a *app) collecting(ctx context.Context, l *openLetters, b *broker, queues 
 func (a *app) confirmCollect(
 	ctx context.Context, l *openLetters, b *broker, names []string, diedIn string,
 ) (sources []letterSource, err error) {
-	if b.product == "Kafka" {
-		return nil, failf("Kafka has no dead letter queues: a service stores its letters itself, see %s", advice.DLQList)
-	}
 	if err := collect.CheckRegistry(ctx, &l.System, b.name(), names); err != nil {
 		return nil, l.explain(failIfRefused(err))
 	}

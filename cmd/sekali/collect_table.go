@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -26,6 +27,11 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 		return letterSource{b, port.Queues(b.port)}, nil
 	}
 
+	inTable := strings.HasSuffix(queue, ".dlq") || strings.HasSuffix(queue, wire.Unstorable)
+	if b.product == "Kafka" && !inTable {
+		return letterSource{}, failf("Kafka has no dead letter topics: a service stores its letters itself, see %s", advice.DLQList)
+	}
+
 	part, err := collect.Table(ctx, a.lettersSystem(l, b), queue, diedIn)
 	if err != nil {
 		return letterSource{}, l.explain(err)
@@ -37,7 +43,6 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 	}
 	a.opened = append(a.opened, db)
 
-	inTable := strings.HasSuffix(queue, ".dlq") || strings.HasSuffix(queue, wire.Unstorable)
 	wrapped, err := a.withQueues(ctx, b, db)
 	switch {
 	case err != nil && inTable:

@@ -301,3 +301,20 @@ func TestTheCLIRelaysToKafka(t *testing.T) {
 	})
 	relay.interrupt().wants(exitDone, "to Kafka at", "Sent 2 messages.")
 }
+
+func TestStatusLeadsToALetterThatTheDatabaseRefusedOnKafka(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 1, 0)
+	s.start()
+	testkit.Exec(t, s.db, "ALTER TABLE sekali_dead_letters ADD CONSTRAINT picky CHECK (queue = '')")
+	malformed := numbered(s.orders.Name, 1)
+	malformed.Value = []byte("{")
+	testkit.Must(t, s.client.ProduceSync(t.Context(), malformed).FirstErr())
+	status := s.awaitStatus(exitLeft, "the database refused 1 dead letter")
+
+	testkit.Exec(t, s.db, "ALTER TABLE sekali_dead_letters DROP CONSTRAINT picky")
+	s.call("dlq", "collect", s.orders.Name).wants(exitFailed, "no dead letter topics")
+	s.paste(status, "sekali dlq collect").wants(exitDone, "Collected 1 letter")
+	s.call("dlq", "redrive", "--queue", s.consumer(), "--dry-run").wants(exitDone, "1 would be sent")
+	s.awaitCount(1, "SELECT 1 - count(*) FROM sekali_queued")
+}

@@ -26,6 +26,7 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 		return nil, err
 	}
 	var homes []string
+	source := strings.TrimSuffix(queue, wire.Unstorable)
 	for name, box := range s.Letters.Inboxes() {
 		topologies, err := box.Topologies(ctx)
 		if err != nil {
@@ -34,7 +35,7 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 		if slices.ContainsFunc(consumers, func(c dlq.Status) bool {
 			_, own := wire.SplitQueueName(c.Queue)
 			return c.Inbox == name && c.Queue == s.RegistryName(own) && (own == diedIn || diedIn == "" &&
-				(slices.Contains(topologies[c.Consumer].DeadLetterQueues, queue) || ownedBy(queue, own)))
+				(slices.Contains(topologies[c.Consumer].DeadLetterQueues, source) || ownedBy(source, own)))
 		}) {
 			homes = append(homes, cmp.Or(s.Aliases[name], name))
 		}
@@ -62,6 +63,5 @@ var ErrNoHome = errors.New("name a table")
 
 // ownedBy reports whether a queue has one of the default names that belong to a work queue.
 func ownedBy(queue, work string) bool {
-	queue = strings.TrimSuffix(queue, wire.Unstorable)
 	return queue == work+deadSuffix || strings.HasPrefix(queue, work+".retry.")
 }

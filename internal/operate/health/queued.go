@@ -3,6 +3,7 @@ package health
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -30,9 +31,21 @@ func (t tableQueue) belongsTo(q queues.Queue) bool {
 	return q.Consumer != "" && q.Inbox == t.database && q.Queue == wire.QueueName(t.Broker, t.Queue)
 }
 
+// isCountedIn reports whether the depth of q has these unstorable letters. Only a service's broker counts the table.
+func (t tableQueue) isCountedIn(q queues.Queue) bool {
+	return q.Broker != nil && q.Broker.UnstorableIn[t.Queue] > 0
+}
+
 // addTableQueues adds the rows that wait too long. The broker's depth does not show them.
 func (h Health) addTableQueues(p *problem.List) {
 	for _, t := range h.tableQueues {
+		if strings.HasSuffix(t.Queue, wire.Unstorable) {
+			if !slices.ContainsFunc(h.Queues, t.isCountedIn) {
+				*p = append(*p, queues.Unstorable(t.Queue, int(t.Rows)))
+			}
+			continue
+		}
+
 		at := slices.IndexFunc(h.Queues, t.belongsTo)
 		if at < 0 {
 			if t.Overdue > strandedAfter {

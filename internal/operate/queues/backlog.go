@@ -110,12 +110,20 @@ func Named(s *system.System, all []dlq.Status) (queues []Queue) {
 	return queues
 }
 
+// Unstorable is the problem of a queue with n letters that the database refused.
+func Unstorable(queue string, n int) problem.Problem {
+	return problem.Problem{
+		Area: problem.InLetters, Kind: problem.KindUnstorable, Queue: queue,
+		Text: advice.Textf("%s: the database refused %s: fix the error in the collector's log, then %s",
+			queue, advice.Plural(n, "dead letter"), advice.CollectAll.With(queue)),
+	}
+}
+
 // Problems are those that collecting does not solve.
 func (b Backlog) Problems() []problem.Problem {
 	var p problem.List
 	for _, queue := range slices.Sorted(maps.Keys(b.Unstorable)) {
-		p.Addf(problem.Problem{Area: problem.InLetters, Kind: problem.KindUnstorable, Queue: queue},
-			"%s: the database refused %s, see the collector's log", queue, advice.Plural(b.Unstorable[queue], "dead letter"))
+		p = append(p, Unstorable(queue, b.Unstorable[queue]))
 	}
 	for _, q := range b.Blind {
 		p.Addf(q.Problem(problem.InLetters, problem.KindUncounted), "%s: dead letters are not counted, because there is no queue %s: "+
