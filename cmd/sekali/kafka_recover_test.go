@@ -434,3 +434,22 @@ func TestRecoverFromALostBrokerReportsStoppedPartitions(t *testing.T) {
 	s.paste(s.call(command...).wants(exitLeft, "topic-recreated"), suggestedAccept, "--yes").wants(exitDone)
 	s.call(command...).wants(exitDone, "Nothing is left")
 }
+
+func TestReconcileIgnoresPeekOnKafka(t *testing.T) {
+	s := newKafkaShop(t, 1, service.Day)
+	s.start()
+	s.publish(s.orders, 1, 1)
+	s.awaitEffects(1)
+	s.stop()
+	s.produce(s.orders.Name, 2, 3)
+
+	s.awaitStatus(exitLeft, "absent 2")
+	s.call("reconcile", s.consumer(), "--peek", "10").wants(exitDone)
+}
+
+func TestRecoverSaysThatAKafkaConsumerWithoutKeepSentGoesAlone(t *testing.T) {
+	s := newKafkaShop(t, 1, 0)
+	s.loseHalf()
+	s.addOther().stop()
+	s.call("recover", "stock", "other", "--dry-run").wants(exitFailed, "in a command of its own")
+}

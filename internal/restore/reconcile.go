@@ -199,7 +199,7 @@ func (c *comparison) conclude(q *queueState) {
 		c.Fix = c.command(c.sel.Since).Why().Advice()
 	}
 	switch {
-	case c.Missing == 0 || !q.unattended() || q.unseen() == 0:
+	case c.Missing == 0 || !q.unattended() || q.unseen() == 0 || !q.canPeek():
 	case q.peeked == 0:
 		c.notef("the count is exact, but after a crash the list may not be: check with %s",
 			advice.Reconcile.With(c.Consumer).Flag("--peek", "1000"))

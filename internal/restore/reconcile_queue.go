@@ -149,10 +149,13 @@ func (q *queueState) recount(ctx context.Context) error {
 	return nil
 }
 
+// canPeek is false on Kafka, where no message returns to the head of a queue.
+func (q *queueState) canPeek() bool { return wire.Product(q.topology.Broker) != "kafka" }
+
 // peek reads the head of the queue. A crash returns messages there that are older than some which were acknowledged.
 func (q *queueState) peek(ctx context.Context) error {
 	n := min(q.sel.Peek, q.depth.Waiting)
-	if n == 0 || q.system.Transport == nil {
+	if n == 0 || q.system.Transport == nil || !q.canPeek() {
 		return nil
 	}
 

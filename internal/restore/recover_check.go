@@ -159,7 +159,7 @@ func (r *recoverer) open(ctx context.Context) (all []*restored, err error) {
 
 		d := &restored{Database: r.Databases[at]}
 		if d.store, err = d.SentStore(ctx); d.store == nil && err == nil {
-			return nil, d.byHand("lacks the tables of KeepSent")
+			return nil, d.byHand(ctx, "lacks the tables of KeepSent")
 		}
 		if err == nil {
 			err = d.read(ctx)
@@ -210,7 +210,11 @@ func (d *restored) readTopics(ctx context.Context) error {
 }
 
 // byHand is the refusal of a database whose services would not obey a recovery.
-func (d *restored) byHand(why string) error {
+func (d *restored) byHand(ctx context.Context, why string) error {
+	if logs, _ := d.readLogs(ctx); len(logs) > 0 { // only for the hint
+		return fmt.Errorf("%s %s, but can read Kafka again: recover it in a command of its own", d.Name, why)
+	}
+
 	return advice.Errorf("%s %s, so its repeated work would get new event IDs and call keys, and take effect twice. "+
 		"To recover by hand, before its service starts: for each consumer %s then %s and, if you accept those "+
 		"doubled effects, %s",
@@ -225,7 +229,7 @@ func (r *recoverer) examine(ctx context.Context, d *restored) error {
 		return d.Unreachable(system.PartDatabase, err)
 	}
 	if len(d.topics) == 0 && bounds.Last == 0 && !r.Force {
-		return d.byHand("shows no sign of KeepSent, neither a subscription nor a sent message")
+		return d.byHand(ctx, "shows no sign of KeepSent, neither a subscription nor a sent message")
 	}
 
 	counters, err := groups.AdvanceCounters(ctx, r.System, d.Name, true, r.Note)

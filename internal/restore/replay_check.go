@@ -196,7 +196,7 @@ func (r *replay) obstacle() string {
 	case r.sub != nil:
 	case r.config.Queues == nil || r.system.VirtualHost() != r.broker:
 		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
-		if product := wire.Product(r.topology.Broker); product == "artemis" || product == "kafka" {
+		if wire.HasDatabaseQueues(r.topology.Broker) {
 			return unkept // only its service can publish to its queue
 		}
 		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.broker)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -23,7 +24,7 @@ var (
 // hasDatabaseQueues predicts broker.Capabilities.DatabaseQueues, because the tables are opened before the transport.
 func hasDatabaseQueues(url string) bool {
 	base, _, _ := strings.Cut(scheme.Of(url), "+")
-	return base == "artemis" || base == "kafka"
+	return wire.HasDatabaseQueues(base)
 }
 
 // explainTables adds to err everything that needs a migration, if the service cannot start without one.

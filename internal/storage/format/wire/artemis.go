@@ -8,6 +8,11 @@ func Product(broker string) string {
 	return product
 }
 
+// HasDatabaseQueues predicts broker.Capabilities.DatabaseQueues from a broker's name, for callers without a transport.
+func HasDatabaseQueues(broker string) bool {
+	return Product(broker) == "artemis" || Product(broker) == "kafka"
+}
+
 // Address returns X for Artemis' topics and queues queue://X, topic://X and X::QUEUE. On another broker, it returns name.
 func Address(broker, name string) string {
 	if Product(broker) != "artemis" {
