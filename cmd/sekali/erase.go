@@ -26,8 +26,8 @@ func (a *app) eraseCommand() *cobra.Command {
 		Short: "Delete the personal data of one message",
 		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
 in every given database: dead letters in every state with their history, timers, unsent and held messages,
-those that KeepSent has kept, and answers that operators gave to calls. It cannot be undone.
-The list of changes keeps the key, your name and the reason.
+retries in the database, messages that KeepSent has kept, and answers that operators gave to calls.
+It cannot be undone. The list of changes keeps the key, your name and the reason.
 
 The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 
@@ -58,6 +58,7 @@ collect dead letters first. Your own tables are yours.`,
 func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.Note) error {
 	system := a.system(ctx, l)
 	a.addResponses(ctx, system, l)
+	a.addProducers(ctx, system)
 	would, err := trace.PlanErase(ctx, system, key)
 	if err != nil {
 		return l.explain(err)

@@ -187,12 +187,13 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 		}
 
 		for _, component := range components {
+			// Tables that belong elsewhere are not created, but those that exist are upgraded.
 			elsewhere := ownLetters && (component == "dlq") != (o.name == "")
-			if elsewhere || len(named) > 0 && !slices.Contains(named, component) {
+			if elsewhere && (m.print || isGivenTwice(targets, o)) || len(named) > 0 && !slices.Contains(named, component) {
 				continue
 			}
 
-			r, err := a.migrateComponent(ctx, m, o, component, len(named) > 0)
+			r, err := a.migrateComponent(ctx, m, o, component, len(named) > 0 && !elsewhere)
 			if err != nil {
 				return err
 			}
@@ -213,6 +214,13 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 		return leftf("migrations are due: add --apply to run them, or --print for your migration tool")
 	}
 	return nil
+}
+
+// isGivenTwice reports whether the database of o is both an inbox and that of --db.
+func isGivenTwice(targets []openInbox, o openInbox) bool {
+	return slices.ContainsFunc(targets, func(other openInbox) bool {
+		return (other.name == "") != (o.name == "") && other.source.String() == o.source.String()
+	})
 }
 
 // migrateComponent returns nil for a component that is not named and has no tables.

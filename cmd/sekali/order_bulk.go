@@ -26,8 +26,9 @@ of discarded letters. It cannot be undone: a message that comes after all
 becomes a dead letter. With several gaps, it waits for the consumer to catch up.
 
 It never passes a number whose message is an open dead letter, is in the outbox
-of a given database, or is kept for a replay. It lists those groups, with what
-to do. Name the producers' databases and the broker, so that it can look there.
+of a given database, or is kept and newer than the consumer's horizon. It lists
+those groups, with what to do.
+Name the producers' databases and the broker, so that it can look there.
 
 With --stopped, it resumes each stopped group at the first of its dead letters.
 Redrive these afterwards: they are applied once, and in order.
@@ -84,12 +85,20 @@ func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *system.System, no
 	if _, err := a.sources(); err != nil {
 		return nil, note, err
 	}
+	a.tolerant = true // of producers without an inbox
 	l, err := a.lettersIfAny(ctx)
 	if err != nil {
 		return nil, note, err
 	}
 
 	s = a.system(ctx, l)
+	a.addProducers(ctx, s)
+	for _, u := range a.unreachable {
+		if s.Lacks(u.Kind, u.Name) {
+			return nil, note, u
+		}
+	}
+
 	if err := a.addBroker(ctx, s); err != nil {
 		s.AddUnknown(system.TheBroker, "", err)
 	}
@@ -147,8 +156,9 @@ PRODUCER is the name of its database, as given to --inbox. Give the databases
 of all consumers, too. Run it while the producer is stopped, after the queues
 have drained.
 
-It exits with status 3 if it has left out groups that may be the producer's, or
-if their queues still have messages, and with 1 if a database is unreachable.`,
+It exits with status 3 if it finds no ordered consumer, if it has left out groups
+that may be the producer's, or if their queues still have messages. It exits
+with 1 if a database is unreachable.`,
 		Example: `  sekali order advance shop --dry-run
   sekali order advance shop --stream orders --why "restored from the backup of 03:00"`,
 		Args: exactly("PRODUCER"),

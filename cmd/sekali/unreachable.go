@@ -11,7 +11,7 @@ import (
 
 // tolerantCommands go on without a database that does not answer, and say so.
 var tolerantCommands = []string{
-	"status", "explain", "pause", "resume", "console", "actions",
+	"status", "explain", "pause", "resume", "console", "actions", "erase",
 	"dlq kinds", "dlq list", "dlq count", "dlq runs",
 }
 
