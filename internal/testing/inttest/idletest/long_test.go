@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// TestIdleOnBrokers reports the figures of docs/design/performance.md with -v. It mostly waits, so give it a -parallel of 4.
+// TestIdleOnBrokers reports its figures with -v. It mostly waits, so give it a -parallel of 4.
 func TestIdleOnBrokers(t *testing.T) {
 	for name, c := range map[string]struct {
 		broker  func(testing.TB) string
