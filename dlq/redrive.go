@@ -87,6 +87,7 @@ func (c RedriveConfig) withDefaults() (RedriveConfig, error) {
 	for _, s := range c.Filter.States {
 		if s != Waiting && s != Sending {
 			errs = append(errs, fmt.Errorf("letters that are %s cannot be sent: reopen them first", s))
+			break
 		}
 	}
 	if c.AsNew || c.AcceptUnknown || c.TrustKey {

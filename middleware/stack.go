@@ -29,8 +29,8 @@ type StackConfig struct {
 	// DeadLetterTopic names where the dead letters of a queue go. Defaults to the queue's
 	// name and ".dlq".
 	DeadLetterTopic func(queue string) string
-	// Delayer sends failed messages again after a while. Defaults to none: if a message
-	// still fails after InPlace, it becomes a dead letter.
+	// Delayer sends failed messages again after a while. Defaults to the retry queues or the database in packages
+	// router and service, and otherwise to none: a message that still fails after InPlace becomes a dead letter.
 	Delayer Delayer
 	// Delays of the Delayer, in rising order. Each is used for two attempts in a row, the
 	// last one for all others. An empty list without a Delayer declares that there is no delayed

@@ -25,7 +25,7 @@ type Config struct {
 	// queue.
 	Topics rabbit.Topics
 	// Topology declares queues, dead letter queues and retry queues that are missing. Defaults
-	// to nil: nothing is declared.
+	// to nil: nothing is declared, but package service sets one unless it has NoDeclare.
 	Topology *rabbit.Topology
 	// Concurrency is the number of messages of one queue that are handled at once. With more
 	// than one, messages overtake each other. It is lowered to the number of connections that
@@ -34,8 +34,8 @@ type Config struct {
 	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
 	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
 	// It does not apply to HandleBatch and HandleCall. Defaults to a multiple of Concurrency: on RabbitMQ
-	// 1.25, and up to 4 while handlers are fast; on ActiveMQ 2; on Artemis 4, at least 32 messages; on Kafka 4,
-	// at least 2,048 records.
+	// 1.25, up to 4 while handlers are fast, and 20 messages if service.Config.Concurrency is 1; on ActiveMQ 2;
+	// on Artemis 4, at least 32 messages; on Kafka 4, at least 2,048 records.
 	Prefetch int
 	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
 	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox retries them

@@ -54,7 +54,8 @@ func (a *app) inboxForget() *cobra.Command {
 		Short: "Forget one claim, so that the next copy runs again",
 		Long: `Deletes the claim of one key. For this consumer, the message was then never
 processed. The next copy runs, no matter if a redrive, the producer or the broker
-sends it.
+sends it. It refuses a consumer that makes calls. At an ordered consumer, the copy
+becomes a dead letter, because its number is used.
 
 Do this if you know that the work was not done, or was undone: after the writes of a
 split claim were removed, or if a correction must run again. It never undoes what

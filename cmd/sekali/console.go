@@ -33,8 +33,8 @@ func (a *app) consoleCommand() *cobra.Command {
 		Short: "Serve the web console",
 		Long: `Serves the web console for all given databases, until you interrupt it. It prints a link
 with a secret, with which others can use the console under your name. The secret is new at each
-start, unless you set SEKALI_CONSOLE_SECRET or give --secret-file. As a bearer token, it lets
-Prometheus scrape the page "metrics".
+start. If you set SEKALI_CONSOLE_SECRET or give --secret-file, add ?secret= and yours to the
+link. As a bearer token, it lets Prometheus scrape the page "metrics".
 
 For a team, put an authenticating proxy with TLS in front, and give --url and --user-header. Users
 are then viewers unless --operator or --operator-group names them, and the audit log has their names.

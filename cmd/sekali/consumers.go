@@ -227,12 +227,12 @@ func (a *app) pauseCommand() *cobra.Command {
 		Use:   "pause CONSUMER --why TEXT",
 		Short: "Pause a consumer in all its processes, without a deployment",
 		Long: `A paused consumer takes no new messages. They wait in the queue: no attempt is
-counted, and none becomes a dead letter. All processes of the consumer stop within
-10 seconds; running handlers finish.
+counted, but the broker's retention, TTL and length limits still apply. All
+processes of the consumer stop within 10 seconds; running handlers finish.
 
 Pause a consumer before work that must not meet its handlers: a rename, a repair of
-the data, a bug that makes a dead letter of every message. It never loses a message,
-and does not resume by itself: use sekali resume.
+the data, a bug that makes a dead letter of every message. It does not resume
+by itself: use sekali resume.
 
 To retire a consumer that is not needed any more, delete its queues and pause it.
 On Kafka, stop and pause it, and run the accept-queue command that status then shows.

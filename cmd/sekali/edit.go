@@ -43,7 +43,7 @@ proves that it was not processed. Look, then redrive it with --accept-unknown.`,
   sekali dlq edit 4711 --body order.json --why "the price was missing, ticket 881"
   sekali dlq edit --queue orders.stock --to orders.stock.v2 --why "the queue was replaced"`,
 	}
-	f.registerForChange(c)
+	f.registerForChange(c, dlq.Waiting, dlq.Parked, dlq.Discarded)
 	fs := c.Flags()
 	fs.StringVar(&body, "body", "", "the new body is in this `file`; - means standard input")
 	fs.BoolVar(&raw, "raw", false, rawUsage)

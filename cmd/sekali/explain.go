@@ -30,7 +30,7 @@ what operators changed, and the dead letters with that key and their history.
 It follows the message through all services to the dead letters, timers and unsent
 messages that it caused, and prints that journey as a tree. KEY can be a correlation id,
 or a group of an ordered consumer. With KeepSent, it also shows sent messages. It searches
-all of them, the newest first, for as long as --timeout allows.
+the newest first, for as long as --timeout allows, and shows up to 100 of each database.
 Give the key as it is in the message, or as sekali prints it.
 
 It exits with status 1 if nothing is known about the key. It never changes anything, and takes

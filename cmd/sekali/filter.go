@@ -47,9 +47,10 @@ func (f *filter) register(c *cobra.Command, limit int) {
 	fs.IntVar(&f.Limit, "limit", limit, "at most this number; 0 means no limit")
 }
 
-// registerForChange adds the flags of a command that changes letters.
-func (f *filter) registerForChange(c *cobra.Command) {
+// registerForChange adds the flags of a command that can change letters in these states.
+func (f *filter) registerForChange(c *cobra.Command, states ...dlq.State) {
 	f.register(c, 0)
+	c.Flag("state").Usage = "letters in this `state`: " + join(states)
 	c.Flags().StringVar(&f.text, "text", "", textUsage)
 }
 

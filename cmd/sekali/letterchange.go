@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,12 +17,13 @@ type letterChange struct {
 	verb, done string
 	next       advice.Text
 	from       []dlq.State // that it changes, unless --state says others
+	also       []dlq.State // that --state can name, too
 	change     func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
 }
 
 func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Command {
 	var f filter
-	f.registerForChange(c)
+	f.registerForChange(c, slices.Concat(change.from, change.also)...)
 	c.RunE = func(c *cobra.Command, ids []string) error {
 		if err := f.read(ids); err != nil { // without --state, the library knows the states
 			return err
@@ -84,7 +86,9 @@ It never sends or deletes anything. To undo it, use sekali dlq reopen.`,
 	}, letterChange{
 		"parks", "parked",
 		advice.Textf("a redrive does not send them. To undo this, give the same choice to %s", advice.DLQReopen),
-		[]dlq.State{dlq.Waiting, dlq.Sending}, (*dlq.Letters).Park,
+		[]dlq.State{dlq.Waiting, dlq.Sending},
+		nil,
+		(*dlq.Letters).Park,
 	})
 }
 
@@ -100,7 +104,9 @@ It never sends anything: use sekali dlq redrive.`,
 	}, letterChange{
 		"reopens", "reopened",
 		advice.Textf("to send them: %s", advice.DLQRedrive),
-		[]dlq.State{dlq.Parked, dlq.Discarded}, (*dlq.Letters).Reopen,
+		[]dlq.State{dlq.Parked, dlq.Discarded},
+		[]dlq.State{dlq.Resolved, dlq.Sent, dlq.Sending},
+		(*dlq.Letters).Reopen,
 	})
 }
 
@@ -117,7 +123,9 @@ It never deletes anything itself, and does not touch the inbox or the broker.`,
 	}, letterChange{
 		"discards", "discarded",
 		advice.Textf("nothing. To undo this, give the same choice to %s", advice.DLQReopen),
-		[]dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending}, (*dlq.Letters).Discard,
+		[]dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending},
+		nil,
+		(*dlq.Letters).Discard,
 	})
 }
 

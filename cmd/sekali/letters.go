@@ -268,7 +268,8 @@ func (a *app) dlqList() *cobra.Command {
 		Short: "List letters with their verdicts",
 		Long: `Lists the letters that need an operator (waiting, sending, parked), the newest
 first, each with its verdict as of now. With --state all, it lists the others, too.
-With --body, it also prints the bodies. In JSON, they are in the field "text".
+With --body, it also prints the bodies. In JSON, they are in the field "text",
+or "base64" if they are binary.
 
 --text searches keys, errors, header values and bodies, in any case. A long search
 says every second how far it got. --after continues a list that --limit has cut.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"maps"
 	"slices"
@@ -174,7 +175,12 @@ It never changes or sends a message.`,
 		if err != nil {
 			return err
 		}
-		rows := 0
+		const widestID = 999999
+		rows, width := 0, 0
+		for _, in := range s.all {
+			width = max(width, len(system.Ref(in.label, widestID)))
+		}
+		padded := func(id string) string { return fmt.Sprintf("%-*s", width, id) }
 		each := func(o *openOutbox) iter.Seq2[outbox.Aside, error] { return eachAside(c.Context(), o, topic) }
 		for m := range merged(&s, each, func(m outbox.Aside) time.Time { return m.RefusedAt }) {
 			if rows == limit && limit > 0 {
@@ -184,9 +190,9 @@ It never changes or sends a message.`,
 			out := newAsideOut(m.row, m.in.label)
 			a.out.Object(out, func() {
 				if rows == 0 {
-					a.out.Linef("ID      SINCE                 EVENT ID")
+					a.out.Linef("%s  SINCE                 EVENT ID", padded("ID"))
 				}
-				a.out.Linef("%-6s  %s  %s", system.Ref(out.In, out.ID), report.Time(out.RefusedAt),
+				a.out.Linef("%s  %s  %s", padded(system.Ref(out.In, out.ID)), report.Time(out.RefusedAt),
 					a.out.Short(report.Printable(out.EventID), 50))
 				a.out.Linef("        %s", a.out.ShortText(advice.Read(out.cause()), 72))
 			})

@@ -14,8 +14,9 @@ func (a *app) outboxMove() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "move FROM TO --why TEXT",
 		Short: "Give the unsent messages of a topic another topic",
-		Long: `Changes the topic of timers, and of messages that wait or were set aside, in all given
-databases. Use it after a topic was renamed. The messages keep their IDs, times and
+		Long: `Changes the topic of timers, and of messages that wait or were set aside, in the outbox
+of --db, or else in those of all inboxes.
+Use it after a topic was renamed. The messages keep their IDs, times and
 names. Queues that read only FROM do not get them.
 
 It never sends anything itself: the relay does.`,

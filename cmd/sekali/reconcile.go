@@ -34,11 +34,12 @@ queue: --peek tells them from lost ones. Give it more than the consumer had pref
 The number of missing messages is exact without it. A broker that cannot count shows a
 loss only after later traffic.
 
-The period begins at the consumer's last purge, or else at its first registration. If a
-queue is bound by a pattern, or to several topics, name them with --topic.
+The period begins at the consumer's horizon: its first registration, unless a purge or an
+operator has moved it. If a queue is bound by a pattern, or to several topics, name
+them with --topic.
 
 It exits with status 3 if a message is missing or a claim is split, and with 1 if
-something is unreachable or the named consumer cannot be compared.`
+something is unreachable or no chosen consumer can be compared.`
 
 // selection is the flags that choose consumers and sent messages.
 type selection struct {
@@ -115,7 +116,7 @@ func (a *app) reconcileCommand() *cobra.Command {
 		},
 	}
 	sel.register(c)
-	c.Flags().IntVar(&sel.Peek, "peek", 0, "read so many messages of a stopped consumer's queue, and return them; each counts as a delivery")
+	c.Flags().IntVar(&sel.Peek, "peek", 0, "read so many messages of a stopped consumer's queue, and return them; each counts as a delivery; not on Kafka")
 	c.Flags().IntVar(&limit, "limit", 100, "list at most so many messages, and count all; 0 means no limit, as with --json")
 
 	return c

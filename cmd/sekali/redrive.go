@@ -31,9 +31,9 @@ inbox decides: new letters are sent, and processed ones are resolved without sen
 them; conflict, split and unknown stay. If a letter is sent twice, its consumer
 recognises the copy.
 
-Before it sends anything, it checks that the inboxes answer and the queues exist,
-and prints what will happen. With --dry-run, it stops there. Choose letters by their
-ids or by flags.
+Before it sends anything, it checks that the inboxes answer and, unless a service
+sends the letters, that the queues exist. --dry-run stops there, and prints what would
+happen. Choose letters by their ids or by flags.
 
 With --ramp, it sends ten letters first, and waits until their consumer has
 processed them. Then it continues in growing steps. It stops as soon as more than
@@ -61,7 +61,8 @@ Interrupt it at any time: it never loses or doubles a letter, and says how to
 continue. It pauses if 20 letters in a row came back (not with --keep-going).
 Letters that came back 3 times are parked.
 
-It exits with status 0 if no chosen letter is left, and otherwise with 3.`
+It exits with status 0 if no chosen letter is left, and otherwise with 3. A dry run
+exits with 3 only if the redrive would be refused.`
 
 func (a *app) dlqRedrive() *cobra.Command {
 	f := redriveFlags{filter: filter{sends: true}}
@@ -75,7 +76,7 @@ func (a *app) dlqRedrive() *cobra.Command {
   sekali dlq redrive 4711 --as-new --why "the customer wants it twice"
   sekali dlq redrive --resume RUN`,
 	}
-	f.registerForChange(c)
+	f.registerForChange(c, dlq.Waiting, dlq.Sending)
 	fs := c.Flags()
 	fs.BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and change nothing")
 	fs.IntVar(&f.config.Rate, "rate", 200, "letters a second; 0 means no limit")

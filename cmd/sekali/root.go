@@ -30,8 +30,8 @@ Begin here:
 
 Services keep running, whatever you do. Most changes need a reason: --why.
 
-A command asks before it changes more than 10 dead letters or messages, and if
-nothing chooses them, such as --queue. Without a terminal, it then needs --yes.
+Most commands ask before they change more than 10 dead letters or messages, and if
+nothing chooses them, such as --queue. Without a terminal, they then need --yes.
 
 Name your systems in a configuration file, and choose one with --system: see
 docs/operations/cli.md. Without a file, give the databases and the broker.

@@ -32,7 +32,7 @@ const DefaultTimeout = 10 * time.Second
 type Config struct {
 	// Timeout is the longest time in which a request can still take effect, from the start of the handler. The
 	// context of the handler ends then. A message whose result is not known waits so long. It must be shorter than the
-	// router's CloseTimeout. Defaults to DefaultTimeout.
+	// router's CloseTimeout. Defaults to 10 s.
 	Timeout time.Duration
 	// Remembers is how long the service promises to remember a key: it answers a second request with the same
 	// key as the first one, and does nothing. Defaults to 0: it ignores keys.
@@ -46,7 +46,8 @@ type Config struct {
 	Find func(ctx context.Context, key string) (*message.Message, error)
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
-	// Header is where the service reads the key, for example "PayPal-Request-Id". Defaults to "Idempotency-Key".
+	// Header is where the service reads the key. Defaults to "Idempotency-Key", and for PayPal's hosts also
+	// "PayPal-Request-Id".
 	Header string
 	// StableKey declares that each request has a key of its own, the same in every attempt, such as the ID of a
 	// payment. Transport never replaces it. Defaults to false: Remembers and Find count only for keys of Key and

@@ -70,7 +70,7 @@ type Config struct {
 	// Of the writer's and the relay's setting, the longer counts; a relay of an older release keeps nothing. Delayed
 	// retries, replayed messages and replies to a reply address are not kept. Messages that AllowUnroutable drops are
 	// kept, and those set aside once they are sent. If sekali_sent is missing or refuses rows, the relay stops after one
-	// page until it can keep that page. Defaults to 0: none of this.
+	// page until it can keep that page. Defaults to 0: sent messages are not kept.
 	KeepSent time.Duration
 }
 

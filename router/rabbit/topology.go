@@ -41,10 +41,10 @@ type Topology struct {
 	// queues have none. Defaults to 20.
 	DeliveryLimit int
 	// DeadLetterQueue names the dead letter queue of a queue. Empty means none. Defaults to
-	// DeadLetterQueue.
+	// the queue's name and ".dlq".
 	DeadLetterQueue func(queue string) string
 	// RetrySteps are the delays that have a retry queue. An empty slice that is not nil means
-	// none. Defaults to DefaultRetrySteps.
+	// none. Defaults to DefaultRetrySteps: 5 s, 30 s, 2 min, 10 min and 1 h.
 	RetrySteps []time.Duration
 }
 

@@ -37,7 +37,8 @@ type Config struct {
 	Hooks inbox.Hooks
 	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
 	// and consumers. On RabbitMQ it is short for rabbit.PubSub(Name) in Router.Topics. It makes virtual topics on
-	// ActiveMQ, and multicast addresses on Artemis. Defaults to false: a topic is one queue, except on Kafka.
+	// ActiveMQ, and multicast addresses on Artemis. Defaults to false: a topic is one queue, except on Kafka and with
+	// package pubsub.
 	PubSub bool
 	// Alongside names the other services in this database that read one of this service's topics. It can also name
 	// consumers of this service that read the topic from another queue, and hand-written ones with rows in the table of
@@ -48,7 +49,8 @@ type Config struct {
 	// Propagate names headers, such as a tenant's, that follow from a message to all messages that its handler causes,
 	// see [Header] and [WithHeader]. They are no part of a key. Defaults to none.
 	Propagate []string
-	// NoDeclare leaves queues, exchanges and topics to operators. Defaults to false: missing ones are declared.
+	// NoDeclare leaves queues, exchanges and topics to operators, with a URL of RabbitMQ, Artemis or Kafka.
+	// Defaults to false: missing ones are declared.
 	NoDeclare bool
 	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
 	DB inbox.DBConfig

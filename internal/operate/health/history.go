@@ -79,7 +79,8 @@ type inboxFacts struct {
 
 // complete adds them to the row of a consumer, and judges it.
 func (in inboxFacts) complete(q *queues.Queue, c inbox.Consumer, span history.Span) {
-	q.Service, q.Instances, q.Observes = c.Service, in.running[c.Name], c.Mode == inbox.Observe
+	q.Service, q.Instances = c.Service, in.running[c.Name]
+	q.Observes = c.Mode == inbox.Observe && !registryrow.ParseKeyRule(c.KeyRule).MakesCalls // calls ignore the mode
 	if !in.known || len(q.Instances) > 0 && !slices.ContainsFunc(q.Instances, recorded) {
 		q.Failing = failing(nil, q.Retries)
 		return

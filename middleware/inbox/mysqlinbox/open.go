@@ -32,8 +32,8 @@ type Config struct {
 	// repositories on Inbox.DB rely on a stronger default of the pool: see docs/guides/databases.md.
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server that can lose commits in a crash, although their messages
-	// were acknowledged: innodb_flush_log_at_trx_commit is not 1, or sync_binlog is not 1. Defaults to
-	// false: Open refuses such a server.
+	// were acknowledged: innodb_flush_log_at_trx_commit is 0 or 2, or the binary log is on and sync_binlog is not 1.
+	// Defaults to false: Open refuses such a server.
 	AllowLossOnCrash bool
 }
 
