@@ -5,6 +5,7 @@ package sdktest
 import (
 	"bytes"
 	"database/sql"
+	"errors"
 	"flag"
 	"fmt"
 	"net/http/httptest"
@@ -153,10 +154,14 @@ func (w *world) operate(ledger *calls.Ledger) {
 		case found[0].State != "uncertain":
 			continue
 		case charges > 0:
-			w.must(ledger.ResolveMade(w.t.Context(), found[0].ID, []byte(paymentID(order)), note))
+			err = ledger.ResolveMade(w.t.Context(), found[0].ID, []byte(paymentID(order)), note)
 		default:
-			w.must(ledger.ResolveNotMade(w.t.Context(), found[0].ID, note))
+			err = ledger.ResolveNotMade(w.t.Context(), found[0].ID, note)
 		}
+		if errors.Is(err, calls.ErrNotUncertain) { // since List, a copy has repeated the call under its key
+			continue
+		}
+		w.must(err)
 		w.resolved++
 		w.publish(order)
 	}

@@ -164,6 +164,10 @@ func (s *storm) disturb() {
 		return
 	}
 
+	for _, in := range s.running() { // Run gives up a start after 30 s, and a server's restart can take longer
+		in.until("the instance has started", func() bool { return in.log.Count("the service runs") > 0 })
+	}
+
 	began := time.Now()
 	s.server.down()
 	s.release()
