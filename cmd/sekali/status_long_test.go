@@ -114,8 +114,8 @@ func TestRealServicesAreRedWithTheirCause(t *testing.T) {
 	t.Log(status.both)
 
 	views := new(views)
-	views.add(t, status, operator.pages(), "invoices: 30 of 90 messages failed: the tax service says no|"+
-		`refunds: stalled|outbox stock: 1 unsent message since *, topic "shipped": `, "1 consumer failing, 2 other problems")
+	views.add(t, status, operator.pages(), "refunds: stalled|invoices: 30 of 90 messages failed: the tax service says no|"+
+		`outbox stock: 1 unsent message since *, topic "shipped": `, "1 consumer failing, 2 other problems")
 	views.checkAlerts(t)
 
 	fixed.Store(true)
