@@ -27,9 +27,8 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 		return letterSource{b, port.Queues(b.port)}, nil
 	}
 
-	inTable := strings.HasSuffix(queue, ".dlq") || strings.HasSuffix(queue, wire.Unstorable)
-	if b.product == "Kafka" && !inTable {
-		return letterSource{}, failf("Kafka has no dead letter topics: a service stores its letters itself, see %s", advice.DLQList)
+	if b.product == "Kafka" && !strings.HasSuffix(queue, wire.Unstorable) {
+		return letterSource{}, failf("Kafka has no dead letter queues: a service stores its letters itself, see %s", advice.DLQList)
 	}
 
 	part, err := collect.Table(ctx, a.lettersSystem(l, b), queue, diedIn)
@@ -43,6 +42,7 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 	}
 	a.opened = append(a.opened, db)
 
+	inTable := strings.HasSuffix(queue, ".dlq") || strings.HasSuffix(queue, wire.Unstorable)
 	wrapped, err := a.withQueues(ctx, b, db)
 	switch {
 	case err != nil && inTable:

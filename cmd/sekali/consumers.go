@@ -231,7 +231,7 @@ counted, but the broker's retention, TTL and length limits still apply. All
 processes of the consumer stop within 10 seconds; running handlers finish.
 
 Pause a consumer before work that must not meet its handlers: a rename, a repair of
-the data, a bug that makes a dead letter of every message. It does not resume
+the data, a bug that makes a dead letter of every message. It never resumes
 by itself: use sekali resume.
 
 To retire a consumer that is not needed any more, delete its queues and pause it.

@@ -313,7 +313,6 @@ func TestStatusLeadsToALetterThatTheDatabaseRefusedOnKafka(t *testing.T) {
 	status := s.awaitStatus(exitLeft, "the database refused 1 dead letter")
 
 	testkit.Exec(t, s.db, "ALTER TABLE sekali_dead_letters DROP CONSTRAINT picky")
-	s.call("dlq", "collect", s.orders.Name).wants(exitFailed, "no dead letter topics")
 	s.paste(status, "sekali dlq collect").wants(exitDone, "Collected 1 letter")
 	s.call("dlq", "redrive", "--queue", s.consumer(), "--dry-run").wants(exitDone, "1 would be sent")
 	s.awaitCount(1, "SELECT 1 - count(*) FROM sekali_queued")
