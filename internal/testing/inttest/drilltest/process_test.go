@@ -61,15 +61,30 @@ func (p *process) kill() {
 
 func (p *process) both() string { return p.out.String() + p.log.String() }
 
-// until waits for a condition that must come true before the process has ended.
+// progress counts the different lines of the step "replay", whose duration depends on the machine.
+func (p *process) progress() int {
+	seen := make(map[string]bool)
+	for line := range strings.Lines(p.both()) {
+		if strings.HasPrefix(line, "replay ") {
+			seen[line] = true
+		}
+	}
+
+	return len(seen)
+}
+
+// until waits for a condition that must come true before the process has ended. Progress renews its patience.
 func (p *process) until(what string, condition func() bool) {
 	p.t.Helper()
 	var met bool
-	testkit.Poll(patience, func() bool {
+	decided := func() bool {
 		alive := p.alive()
 		met = condition()
 		return met || !alive
-	})
+	}
+	for before := p.progress(); !testkit.Poll(patience, decided) && p.progress() > before; {
+		before = p.progress()
+	}
 	if !met {
 		p.t.Fatalf("%q, in state %v, did not get to: %s\n%s", p.cmd.Args[1:], p.cmd.ProcessState, what, p.both())
 	}
