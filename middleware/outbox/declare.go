@@ -92,8 +92,8 @@ func serviceSeparator(cause context.Context) string {
 
 // isNamedAfter reports whether a consumer has a default name for reading a topic.
 func isNamedAfter(consumer, topic, separator string) bool {
-	queue, _, _ := strings.Cut(path.Base(consumer), "@")
-	if separator != "" {
+	queue, _, onExchange := strings.Cut(path.Base(consumer), "@")
+	if separator != "" && !onExchange {
 		service, ok := strings.CutPrefix(queue, topic+separator)
 		return ok && !strings.Contains(service, separator)
 	}

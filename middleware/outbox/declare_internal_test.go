@@ -14,6 +14,7 @@ func TestARoundIsRecognizedInTheNamesOfEachBroker(t *testing.T) {
 		{"charge.shop", "charge", ".", true},
 		{"charge.requests.shop", "charge", ".", false},
 		{"orders.charge", "charge", ".", false},
+		{"orders.charge@events", "charge", ".", true},
 	} {
 		if got := isNamedAfter(c.consumer, c.topic, c.separator); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
