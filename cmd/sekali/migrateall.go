@@ -216,7 +216,7 @@ func (a *app) migrateDatabases(ctx context.Context, m migration, named []string)
 	return nil
 }
 
-// isGivenTwice reports whether the database of o is both an inbox and that of --db.
+// isGivenTwice reports whether both --inbox and --db name the database of o.
 func isGivenTwice(targets []openInbox, o openInbox) bool {
 	return slices.ContainsFunc(targets, func(other openInbox) bool {
 		return (other.name == "") != (o.name == "") && other.source.String() == o.source.String()

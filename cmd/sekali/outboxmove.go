@@ -15,7 +15,7 @@ func (a *app) outboxMove() *cobra.Command {
 		Use:   "move FROM TO --why TEXT",
 		Short: "Give the unsent messages of a topic another topic",
 		Long: `Changes the topic of timers, and of messages that wait or were set aside, in the outbox
-of --db, or else in those of all inboxes.
+of --db, or else in the outbox of each inbox's database.
 Use it after a topic was renamed. The messages keep their IDs, times and
 names. Queues that read only FROM do not get them.
 
