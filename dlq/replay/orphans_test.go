@@ -70,3 +70,38 @@ func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
 		})
 	}
 }
+
+// The restored producer has no consumers, so the recovery does not wait for stock, which is stopped.
+func TestRecoverWarnsOfLostRequestsInTheQueueOfAStoppedConsumer(t *testing.T) {
+	t.Parallel()
+	for name, on := range map[string]func(*testing.T) connect{"uncounted": uncounted, "RabbitMQ": onRabbitMQ} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, "sqlite", on).start()
+			recoverOrders := func(c replay.Recovery) *testkit.Log {
+				var log testkit.Log
+				r.config.Logger, c.Restored = log.Logger(), []string{"orders"}
+				if err := replay.Recover(t.Context(), r.config, c, note, r.services()...); err != nil {
+					t.Fatalf("error %v after:\n%s", err, log.String())
+				}
+				return &log
+			}
+
+			r.process(1)
+			r.stock.stop()
+			lost := r.place(1)[0]
+			r.orders.stop()
+			testkit.Exec(t, r.orders.db, "DELETE FROM sekali_sent WHERE event_id = '"+lost+"'")
+
+			log := recoverOrders(replay.Recovery{Start: func(context.Context) error { r.orders.start(); return nil }})
+			log.Line(t, "WARN", r.consumer()+" has yet to drain its queue", "sekali recover orders --at")
+			log.Line(t, "Not seen", "the events in the queue of "+r.consumer())
+
+			r.stock.start()
+			log = recoverOrders(replay.Recovery{})
+			log.Line(t, "WARN", "received 1 event that orders does not know of", lost)
+			if log.Count("may wait there") > 0 {
+				t.Errorf("the warning stays after the queue has drained:\n%s", log.String())
+			}
+		})
+	}
+}

@@ -96,13 +96,17 @@ func (r *recoverer) compareAll(ctx context.Context) (*sieve, error) {
 	if err := r.awaitRepeatedWork(ctx); err != nil {
 		return nil, err
 	}
-	s, err := r.sift(ctx, func(w *witness) bool { return len(topicsOf(w.sources)) > 0 || w.state.stopped == "" })
+	s, err := r.sift(ctx, (*witness).isAwaited)
 	if err != nil {
 		return nil, err
 	}
 
 	return s, r.awaitArrival(ctx)
 }
+
+// isAwaited reports whether the last comparison waits for the witness's queue. It does not wait for a stopped consumer
+// whose producers repeat no work, because no event can reach that consumer twice.
+func (w *witness) isAwaited() bool { return len(topicsOf(w.sources)) > 0 || w.state.stopped == "" }
 
 // awaitArrival waits until the running consumers have what the restored databases sent, so that their conflicts show.
 func (r *recoverer) awaitArrival(ctx context.Context) error {

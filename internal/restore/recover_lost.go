@@ -58,9 +58,23 @@ func (r *recoverer) listLost(ctx context.Context) error {
 			}
 			r.reportOrphans(w)
 		}
+		r.reportUndrained(w)
 	}
 
 	return nil
+}
+
+// reportUndrained warns of a stopped consumer whose queue may have events of lost requests. They become orphans only
+// when it receives them.
+func (r *recoverer) reportUndrained(w *witness) {
+	empty := w.state.unattended() && w.state.depth.Waiting == 0
+	if w.isAwaited() || empty || r.drained[w.id()] || slices.Contains(r.Skip, r.step) {
+		return
+	}
+
+	r.unseen = append(r.unseen, "the events in the queue of "+w.Consumer)
+	r.reportf(Warning, "%s has yet to drain its queue: %s. Events of requests that %s has lost may wait there. "+
+		"To list them after it has run: %s", w.Consumer, w.state.stopped, namesOf(w.sources), r.command())
 }
 
 // putLettersFirst keeps orphans from counting as lost while their sources have letters from before the restore. If

@@ -49,6 +49,9 @@ type entry struct {
 	redelivered bool
 }
 
+// hasTableQueues chooses the seeds that set noQueues.
+func hasTableQueues(seed uint64) bool { return seed%3 == 0 }
+
 func newBrokerServer(w *world) *brokerServer {
 	b := &brokerServer{world: w, queues: map[string]*queue{}, bindings: map[string][]*queue{}}
 	b.up, b.down = context.WithCancel(w.ctx)

@@ -54,6 +54,11 @@ func (r *recoverReport) pointsTo(l list) bool {
 	})
 }
 
+// asksForAnotherRun reports whether a warning says that a stopped consumer's events are not listed yet.
+func (r *recoverReport) asksForAnotherRun() bool {
+	return slices.ContainsFunc(r.warnings, func(text string) bool { return strings.Contains(text, "To list them after") })
+}
+
 // eventIndex knows the order of each event ID that the broker has seen. A sequence can give two orders one ID.
 type eventIndex struct {
 	mu     sync.Mutex

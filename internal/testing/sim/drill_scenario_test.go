@@ -38,7 +38,7 @@ type drill struct {
 func newDrill(w *world, files map[string]*storage) *drill {
 	d := &drill{world: w, traits: newTraits(w.seed)}
 	d.provider = newProvider(w, plan{contract: contract{findAfter: 2 * time.Second}, slowCalls: 0.1})
-	w.broker.noQueues = w.seed%3 == 0
+	w.broker.noQueues = hasTableQueues(w.seed)
 	w.broker.delays, w.broker.onPublish = d.brokerDelays, d.events.add
 
 	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {
@@ -75,6 +75,9 @@ func (d *drill) run() ending {
 	d.runRecover(resume)
 	d.startCustomer("o99", r.upTo(time.Second))
 	d.settle(2 * time.Second)
+	if d.recoverErr == nil && d.report.asksForAnotherRun() {
+		d.runRecover(nil)
+	}
 
 	return d.judge()
 }

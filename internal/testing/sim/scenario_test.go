@@ -64,7 +64,7 @@ type scenario struct {
 func newScenario(w *world, p plan, files map[string]*storage) *scenario {
 	s := &scenario{world: w, plan: p}
 	s.provider = newProvider(w, p)
-	w.broker.noQueues = w.seed%3 == 0
+	w.broker.noQueues = hasTableQueues(w.seed)
 	w.broker.delays, w.broker.onPublish = p.brokerDelays, s.checkPublish
 
 	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {
