@@ -206,5 +206,9 @@ func (s *shift) pause() func() {
 	set(true)
 	s.sleep(inbox.ReportEvery) // until all instances know
 
-	return func() { set(false) }
+	return func() {
+		const resumesWithin = 10 * time.Second // as the CLI says
+		s.redFrom.Store(int64(s.elapsed() + resumesWithin))
+		set(false)
+	}
 }

@@ -85,6 +85,7 @@ func (s *shift) look(reader string, read func() health.Health) health.Health {
 	s.tracef("operator", "HEALTH in %s, work has waited for %s: %s", reader, waited, describeHealth(h))
 
 	switch {
+	case int64(s.elapsed()) < s.redFrom.Load():
 	case waited > stallLimit:
 		if s.count("look: must be red"); len(h.Problems()) == 0 {
 			s.failf("false green at %s: work is %s old, and %s says: %s", began, waited, reader, describeHealth(h))

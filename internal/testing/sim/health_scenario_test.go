@@ -47,6 +47,7 @@ type shift struct {
 	defects   sync.Map     // a defect by the kind of work
 	due       sync.Map     // since when, by work
 	greenFrom atomic.Int64 // the elapsed time from which health must be green
+	redFrom   atomic.Int64 // the elapsed time from which stalled work must make health red
 }
 
 func newShift(w *world, p shiftPlan, files map[string]*storage) *shift {
