@@ -2,6 +2,7 @@ package dlq
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
@@ -25,8 +26,8 @@ type aliasJudge struct {
 
 func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge) error {
 	letters := make([]*Letter, 0, len(judges))
-	for _, j := range judges {
-		letters = append(letters, j.letter)
+	for _, id := range slices.Sorted(maps.Keys(judges)) {
+		letters = append(letters, judges[id].letter)
 	}
 
 	return l.readPairs(ctx, letters, func(id int64) inbox.Key { return judges[id].consumer.key },

@@ -48,7 +48,8 @@
 //   - Nothing is charged or applied twice, and no request got a 500.
 //   - After exit status 0, no order that the shop has is wrong, or waits for a decision.
 //   - After exit status 3, a problem names an event of each such order, or points to a list that has the order.
-//   - If another service has the effect of a request that the shop has lost, at least a warning names the order.
+//   - If another service has the effect of a request that the shop has lost, at least a warning names the order. The
+//     operator repeats the command if a warning asks for that.
 //   - With repeatable handlers that declare StableReference, the status is 0. The exception is the loss of requests
 //     when the shop has consumers, or billing is restored with it.
 //
@@ -60,6 +61,7 @@
 // a routine, such as a rolling deploy, or an incident that lasts for minutes. Operators read the health as the console
 // does, and as "sekali status" does. The customers and the services' own tables say which work is due:
 //   - Whenever work has been due for five minutes, there is a problem. One has the kind that names the incident.
+//     The exception is the time that instances need to learn of "sekali resume".
 //   - Before an incident, and throughout rolling deploys, bursts and idle periods, the headline is "Healthy".
 //   - It is "Healthy" again 30 s after a restart of 3 s, and 150 s after an incident's work is done.
 //
@@ -87,7 +89,8 @@
 //
 // A seed belongs to one version of the code: one more statement shifts all later times and faults. So give each bug that
 // a seed finds a test of its own. Go's scheduler and select are not seeded. They matter only if goroutines compete at the
-// same simulated nanosecond, which gives a few seeds more than one history. If a failure does not repeat, use -count 10.
+// same simulated nanosecond, which gives a few seeds more than one history. So it is with each third seed, whose queues
+// are in a table. If a failure does not repeat, use -count 10.
 //
 // # What it needs from Sekali
 //

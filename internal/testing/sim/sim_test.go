@@ -103,9 +103,12 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 		t.Skip("the race detector randomises the scheduler")
 	}
 
-	files, wanted, tolerated := newFiles(t, schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(5, 12)
+	files, wanted, tolerated := newFiles(t, schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(4, 8)
 	var differ []uint64
 	for seed := *firstSeed; wanted > 0; seed++ {
+		if hasTableQueues(seed) { // their readers start at one instant, in the order of a map in Watermill
+			continue
+		}
 		if first := simulate(t, seed, files, nil); first.digest == simulate(t, seed, files, nil).digest {
 			wanted--
 		} else if differ = append(differ, seed); len(differ) > tolerated {
