@@ -94,7 +94,8 @@ func isJSON(contentType string) bool {
 }
 
 func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err error) {
-	codec, absent, elsewhere := orDefault(c.Data), len(body) == 0, false
+	codec, absent := orDefault(c.Data), len(body) == 0
+	elsewhere := absent && hasDataRef(h)
 	if _, binary := binaryType(h); !binary {
 		var e structuredEvent
 		if e, err = parseEvent(body, h); err != nil {
@@ -149,6 +150,17 @@ func binaryType(h headers) (kind string, binary bool) {
 	}
 
 	return text("type"), text("specversion") != ""
+}
+
+// hasDataRef reports whether an event in binary mode has the attribute dataref.
+func hasDataRef(h headers) bool {
+	has := func(prefix string) bool {
+		v, _, _ := identity.Header(h, prefix+"dataref")
+		text, _ := v.(string)
+		return text != ""
+	}
+
+	return has("") || slices.ContainsFunc(identity.EventPrefixes, has)
 }
 
 // structuredEvent has the members of an event in JSON.

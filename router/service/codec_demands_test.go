@@ -64,6 +64,10 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 			handler: as[[]byte](service.CloudEvents[[]byte]{}), refused: "has no data",
 		},
 		{
+			name: "a claim check in binary mode", headers: []string{"ce_type", "placed", "ce_dataref", "/o-1"},
+			handler: as[[]byte](service.CloudEvents[[]byte]{}), refused: "has no data",
+		},
+		{
 			name: "the whole task", body: `[[1], {"a": 2}]`, headers: celeryHeaders(),
 			handler: as(service.JSONAt[[]any]("")), gets: `[[1],{"a":2}]`,
 		},
