@@ -58,7 +58,8 @@ Interrupt it at any time, and run it again to continue. A restore is known by it
 without --at, it never records a second one, and continues only a recovery of the last
 hour. For a later restore, give a later --at.
 
-It exits with status 3 if a wait has timed out, or something is left for you.`
+It exits with status 3 if a wait has timed out, or it reports a problem. The lost
+requests of a service without consumers are only a warning: read the last line.`
 
 func (a *app) recoverCommand() *cobra.Command {
 	config, at, backupAt := restore.RecoverConfig{Wait: restore.DefaultRecoverWait}, "", ""

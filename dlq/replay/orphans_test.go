@@ -93,12 +93,13 @@ func TestRecoverWarnsOfLostRequestsInTheQueueOfAStoppedConsumer(t *testing.T) {
 			testkit.Exec(t, r.orders.db, "DELETE FROM sekali_sent WHERE event_id = '"+lost+"'")
 
 			log := recoverOrders(replay.Recovery{Start: func(context.Context) error { r.orders.start(); return nil }})
-			log.Line(t, "WARN", r.consumer()+" has yet to drain its queue", "sekali recover orders --at")
-			log.Line(t, "Not seen", "the events in the queue of "+r.consumer())
+			log.Line(t, "WARN", r.consumer()+" has yet to drain its queue")
+			log.Line(t, "Left: the lost requests", r.consumer()+" in stock", "sekali recover orders --at")
 
 			r.stock.start()
 			log = recoverOrders(replay.Recovery{})
 			log.Line(t, "WARN", "received 1 event that orders does not know of", lost)
+			log.Line(t, "Left: the lost requests above")
 			if log.Count("may wait there") > 0 {
 				t.Errorf("the warning stays after the queue has drained:\n%s", log.String())
 			}

@@ -134,6 +134,10 @@ type recoverer struct {
 	unseen    []string
 	first     string     // what an operator must do before lost events can be judged, or empty
 	accepting [][]string // flags with their values
+	// stoppedConsumers have queues in which events of lost requests may wait.
+	stoppedConsumers []string
+	// lostRequests says that a warning has listed events of lost requests.
+	lostRequests bool
 }
 
 // Recover takes restored databases, or a broker that has lost its messages, back to ordinary operation. Its state is in

@@ -72,9 +72,9 @@ func (r *recoverer) reportUndrained(w *witness) {
 		return
 	}
 
-	r.unseen = append(r.unseen, "the events in the queue of "+w.Consumer)
-	r.reportf(Warning, "%s has yet to drain its queue: %s. Events of requests that %s has lost may wait there. "+
-		"To list them after it has run: %s", w.Consumer, w.state.stopped, namesOf(w.sources), r.command())
+	r.stoppedConsumers = append(r.stoppedConsumers, w.Consumer+" in "+w.Database)
+	r.reportf(Warning, "%s has yet to drain its queue: %s. Events of requests that %s has lost may wait there.",
+		w.Consumer, w.state.stopped, namesOf(w.sources))
 }
 
 // putLettersFirst keeps orphans from counting as lost while their sources have letters from before the restore. If
@@ -110,6 +110,7 @@ func (r *recoverer) reportOrphans(w *witness) {
 		return
 	case w.guessed || len(topicsOf(w.sources)) == 0:
 		kind, why = Warning, "Their requests or jobs were lost, or another producer sent them."
+		r.lostRequests = r.lostRequests || !w.guessed
 	case r.first == "":
 		why = "Their requests or jobs were lost, or a handler now publishes other events, or another producer sent them."
 		r.accept("--skip", r.step)

@@ -54,6 +54,12 @@ func (r *recoverer) summarise(result Reconciliation) {
 	case r.problems > 0:
 		r.reportf(Result, "Left: the %s above. No service is held. First %s. Then: %s", advice.Plural(r.problems, "problem"),
 			cmp.Or(r.first, "check and repair"), r.command(slices.Concat(r.accepting...)...))
+	case len(r.stoppedConsumers) > 0:
+		r.reportf(Result, "Left: the lost requests, whose list is incomplete. First let %s run. Then: %s",
+			strings.Join(r.stoppedConsumers, ", "), r.command())
+	case r.lostRequests:
+		r.reportf(Result, "Left: the lost requests above. Enter them into your tables, or cancel their effects. Next: %s",
+			advice.Status)
 	case total.Retrying > 0:
 		r.reportf(Result, "Left: %s with a pending retry or call. Next: %s", advice.Plural(total.Retrying, "message"), advice.Status)
 	default:

@@ -49,7 +49,7 @@
 //   - After exit status 0, no order that the shop has is wrong, or waits for a decision.
 //   - After exit status 3, a problem names an event of each such order, or points to a list that has the order.
 //   - If another service has the effect of a request that the shop has lost, at least a warning names the order. The
-//     operator repeats the command if a warning asks for that.
+//     operator repeats the command if its summary asks for that.
 //   - With repeatable handlers that declare StableReference, the status is 0. The exception is the loss of requests
 //     when the shop has consumers, or billing is restored with it.
 //

@@ -54,9 +54,9 @@ func (r *recoverReport) pointsTo(l list) bool {
 	})
 }
 
-// asksForAnotherRun reports whether a warning says that a stopped consumer's events are not listed yet.
+// asksForAnotherRun reports whether the summary says that a stopped consumer's events are not listed yet.
 func (r *recoverReport) asksForAnotherRun() bool {
-	return slices.ContainsFunc(r.warnings, func(text string) bool { return strings.Contains(text, "To list them after") })
+	return slices.ContainsFunc(r.steps, func(text string) bool { return strings.Contains(text, "list is incomplete") })
 }
 
 // eventIndex knows the order of each event ID that the broker has seen. A sequence can give two orders one ID.
