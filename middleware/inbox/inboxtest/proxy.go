@@ -61,7 +61,8 @@ func (p *Proxy) CutRequest(statement string) { p.arm(statement, false) }
 
 func (p *Proxy) arm(statement string, deliver bool) {
 	text := regexp.QuoteMeta(statement)
-	c := &cut{regexp.MustCompile(`(?i)[\x00-\x1f]` + text + `[\x00;]*$|; ` + text + `(\x00|;|$)`), deliver}
+	alone, later, prepared := `[\x00-\x1f]`+text+`[\x00;]*$`, `; `+text+`(\x00|;|$)`, `EXECUTE \w+ /\* `+text+` \*/$`
+	c := &cut{regexp.MustCompile(`(?i)` + alone + `|` + later + `|` + prepared), deliver}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.armed = c
@@ -182,7 +183,7 @@ func pump(from io.Reader, to func([]byte) error) error {
 }
 
 // take disarms the cut and returns it if b has its statement: alone in a message of the PostgreSQL or
-// MySQL protocol, or after another one in the same text.
+// MySQL protocol, after another one in the same text, or as the comment of an EXECUTE.
 func (p *Proxy) take(b []byte) *cut {
 	p.mu.Lock()
 	defer p.mu.Unlock()
