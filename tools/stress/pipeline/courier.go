@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
@@ -50,17 +52,21 @@ func (r *run) countCalls(ctx context.Context) error {
 		r.report.Labels++
 		r.report.Doubled += n - 1
 	}
-	rows, err := r.stages[1].db.QueryContext(ctx, "SELECT call_key FROM sekali_calls WHERE state = 'uncertain'")
+	rows, err := r.stages[1].db.QueryContext(ctx,
+		"SELECT call_key, requests, answer FROM sekali_calls WHERE state = 'uncertain'")
 	if err != nil {
 		return err
 	}
 	defer func() { _ = rows.Close() }()
 	for rows.Next() {
 		var key string
-		if err := rows.Scan(&key); err != nil {
+		var requests int
+		var journal []byte
+		if err := rows.Scan(&key, &requests, &journal); err != nil {
 			return err
 		}
 		r.report.Uncertain++
+		r.report.FirstUncertain = cmp.Or(r.report.FirstUncertain, fmt.Sprintf("%d requests, journal %q", requests, journal))
 		switch r.requests[key] {
 		case "":
 			r.report.UncertainBefore++

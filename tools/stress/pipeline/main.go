@@ -128,6 +128,7 @@ type report struct {
 	Uncertain         int      `json:"uncertain"`
 	UncertainBefore   int      `json:"uncertain_before_request"`
 	UncertainAfter    int      `json:"uncertain_after_answer"` // and before its commit
+	FirstUncertain    string   `json:"first_uncertain,omitempty"`
 	Labels            int      `json:"labels"`
 	Restarts          []string `json:"restarts"`
 	Seconds           float64  `json:"seconds"`
