@@ -138,29 +138,27 @@ func binaryType(h headers) (kind string, binary bool) {
 		return "", false
 	}
 
-	text := func(name string) string {
-		v, _, _ := identity.Header(h, name)
-		s, _ := v.(string)
-		return s
-	}
 	for _, prefix := range identity.EventPrefixes {
-		if kind = text(prefix + "type"); kind != "" || text(prefix+"id") != "" {
+		if kind = h.text(prefix + "type"); kind != "" || h.text(prefix+"id") != "" {
 			return kind, true
 		}
 	}
 
-	return text("type"), text("specversion") != ""
+	return h.text("type"), h.text("specversion") != ""
 }
 
 // hasDataRef reports whether an event in binary mode has the attribute dataref.
 func hasDataRef(h headers) bool {
-	has := func(prefix string) bool {
-		v, _, _ := identity.Header(h, prefix+"dataref")
-		text, _ := v.(string)
-		return text != ""
-	}
-
+	has := func(prefix string) bool { return h.text(prefix+"dataref") != "" }
 	return has("") || slices.ContainsFunc(identity.EventPrefixes, has)
+}
+
+// text returns a header's value as identity.Header finds it, or "".
+func (h headers) text(name string) string {
+	v, _, _ := identity.Header(h, name)
+	s, _ := v.(string)
+
+	return s
 }
 
 // structuredEvent has the members of an event in JSON.
