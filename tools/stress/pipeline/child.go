@@ -4,7 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"net/http"
+	"strconv"
 	"syscall"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -129,7 +131,7 @@ func hooks(c *fleet.Child) inbox.Hooks {
 		if d, ok := ctx.Value(callKey{}).(*call); ok && e.Outcome == inbox.Later {
 			d.end(c)
 		}
-	}}
+	}, DeadLetter: func(_ context.Context, e inbox.Event) { c.Tell(buried, strconv.Quote(fmt.Sprint(e.Err))) }}
 }
 
 // openRequests is how many requests a process has sent to the courier without an answer.
@@ -144,6 +146,7 @@ const (
 	broken   = "broken"  // the connection, and so the answer is lost
 	sending  = "sending" // and the event_id of the first message: a batch goes to the broker
 	sent     = "sent"    // the broker has it, and its rows can be deleted
+	buried   = "buried"  // and the reason: a message became a dead letter
 )
 
 // watchedOutbox tells the parent what the relay does. A service does not need that.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // callQueue is the queue of the handler that calls the courier.
@@ -43,6 +44,12 @@ func (r *run) restartCourier() error {
 	r.report.OpenCalls += open
 	_, err := r.courier.Start(r.address)
 	return err
+}
+
+// looksPoisoned reports that a process works on nothing but a call that was interrupted three times. With further kills,
+// Sekali would rightly conclude that the message crashes the process, and leave the call to an operator.
+func (r *run) looksPoisoned(p *fleet.Process) bool {
+	return openRequests(p) == 1 && r.asked[r.lastCall[p]] > 3
 }
 
 // countCalls looks for orders with several labels, and for calls that need an operator.

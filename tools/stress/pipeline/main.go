@@ -129,6 +129,7 @@ type report struct {
 	UncertainBefore   int      `json:"uncertain_before_request"`
 	UncertainAfter    int      `json:"uncertain_after_answer"` // and before its commit
 	FirstUncertain    string   `json:"first_uncertain,omitempty"`
+	FirstLetter       string   `json:"first_dead_letter,omitempty"` // its reason
 	Labels            int      `json:"labels"`
 	Restarts          []string `json:"restarts"`
 	Seconds           float64  `json:"seconds"`

@@ -36,6 +36,8 @@ type run struct {
 	stages   []*stage
 	batch    map[*fleet.Process]string // the event_id that the relay told last
 	requests map[string]string         // the last word about each request to the courier, by the key of its call
+	asked    map[string]int            // how many requests each call has had, by its key
+	lastCall map[*fleet.Process]string // the key of its last request
 	courier  *courier.Courier
 	address  string // of the courier
 	pub      *rabbit.Publisher
@@ -46,11 +48,15 @@ type run struct {
 
 // sell sends orders through all services and counts the effects.
 func sell(ctx context.Context, o options) (rep report, err error) {
-	r := &run{options: o, batch: make(map[*fleet.Process]string), requests: make(map[string]string), stages: []*stage{
-		{service: "stock", table: "reservations", queue: "orders_stock"},
-		{service: "shipping", table: "shipments", queue: "labels_shipping"},
-		{service: "mail", table: "mails", queue: "orderShipped_mail"},
-	}}
+	r := &run{
+		options: o, batch: map[*fleet.Process]string{}, lastCall: map[*fleet.Process]string{},
+		requests: map[string]string{}, asked: map[string]int{},
+		stages: []*stage{
+			{service: "stock", table: "reservations", queue: "orders_stock"},
+			{service: "shipping", table: "shipments", queue: "labels_shipping"},
+			{service: "mail", table: "mails", queue: "orderShipped_mail"},
+		},
+	}
 	var restart []string
 	if o.restartBroker {
 		restart = []string{"rabbitmq"}
@@ -100,8 +106,13 @@ func sell(ctx context.Context, o options) (rep report, err error) {
 		switch word {
 		case sending:
 			r.batch[from] = more
-		case asking, answered, broken:
+		case asking:
+			r.requests[more], r.lastCall[from] = word, more
+			r.asked[more]++
+		case answered, broken:
 			r.requests[more] = word
+		case buried:
+			r.report.FirstLetter = cmp.Or(r.report.FirstLetter, more)
 		case foreign:
 			r.report.ForeignBodies++
 		case serving, spanned:
@@ -244,6 +255,8 @@ func (r *run) left(ctx context.Context) (n int, err error) {
 func (r *run) kill(ctx context.Context, all []*fleet.Process, i int) error {
 	busy := func(p *fleet.Process) bool {
 		switch {
+		case r.looksPoisoned(p):
+			return false
 		case r.sold == r.messages:
 			return p.AtWork()
 		case i%2 == 0:
