@@ -3,63 +3,47 @@
 package router_test
 
 import (
-	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
+	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
-// A slow courier holds no connection and no transaction, and no backlog builds up: 50 messages a second, and
-// each call takes 2 s.
+// A slow courier holds no connection and no transaction, and only CallConcurrency limits its open requests. So no
+// backlog builds up below CallConcurrency messages in the time of one request.
 func TestSlowCallsHoldNoTransaction(t *testing.T) {
-	fast := measureCalls(t, 0)
-	slow := measureCalls(t, 2*time.Second)
-	t.Logf("courier that answers at once: %s", fast)
-	t.Logf("courier that takes 2 s:       %s", slow)
-	// If calls held a transaction, the oldest would be 2 s old. A busy machine has more of them, but no older ones.
-	if slow.oldest > max(time.Second, 2*fast.oldest) {
-		t.Error("calls hold transactions")
-	}
-	if slow.late > fast.late+6*time.Second {
-		t.Error("a backlog built up")
-	}
-}
+	const n, concurrency, connections = 300, 200, 8
+	s := newRig(t).shipping(courier.Config{})
+	s.call.Timeout = 2 * time.Minute
+	held := &heldAnswers{release: make(chan struct{})}
+	s.client.HTTP.Transport = calls.Transport{Base: held}
+	s.process(connections)
+	release := sync.OnceFunc(func() { close(held.release) })
+	defer release()
 
-// load is what the database and the last message see of many calls.
-type load struct {
-	average float64       // number of connections with an open transaction
-	most    int           // of them
-	oldest  time.Duration // transaction
-	late    time.Duration // from the last message to the last answer
-}
-
-func (l load) String() string {
-	return fmt.Sprintf("%.1f transactions at once, at most %d, the oldest %s; the last answer came %s after the last message",
-		l.average, l.most, l.oldest, l.late.Round(time.Millisecond))
-}
-
-func measureCalls(t *testing.T, takes time.Duration) (l load) {
-	t.Helper()
-	s := newRig(t).shipping(courier.Config{Takes: takes})
-	defer s.process(8)()
-	const n, rate, every = 300, 50, 5
-	tick := time.NewTicker(time.Second / rate)
-	defer tick.Stop()
-	sum := 0
-	for i := range n {
-		<-tick.C
-		s.send(event(fmt.Sprintf("event-%d", i), fmt.Sprintf("order-%d", i)))
-		if i%every != 0 {
-			continue
-		}
-		open := s.count("SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND xact_start IS NOT NULL AND pid <> pg_backend_pid()")
-		oldest := s.count("SELECT coalesce(max(extract(epoch FROM clock_timestamp() - xact_start) * 1000), 0)::int FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
-		sum, l.most, l.oldest = sum+open, max(l.most, open), max(l.oldest, time.Duration(oldest)*time.Millisecond)
-	}
-	l.average = float64(sum) / (n / every)
-	sent := time.Now()
+	s.sendEvents(n, 1)
+	s.reaches("open requests", concurrency, func() int { return int(held.count.Load()) })
+	s.eventually("no open transaction", func() bool { // those of the relay come and go
+		return s.count(`SELECT count(*) FROM pg_stat_activity
+			WHERE datname = current_database() AND xact_start IS NOT NULL AND pid <> pg_backend_pid()`) == 0
+	})
+	release()
 	s.labels(n)
-	l.late = time.Since(sent)
-	return l
+}
+
+// heldAnswers is a transport that keeps the responses back until release is closed.
+type heldAnswers struct {
+	count   atomic.Int64
+	release chan struct{}
+}
+
+func (h *heldAnswers) RoundTrip(req *http.Request) (*http.Response, error) {
+	res, err := http.DefaultTransport.RoundTrip(req)
+	h.count.Add(1)
+	<-h.release
+	return res, err
 }
