@@ -91,8 +91,8 @@ func TestAPageThatCannotRefreshSaysSo(t *testing.T) {
 func TestARefreshKeepsAFormInUse(t *testing.T) {
 	s := newSite(t)
 	s.open("")
-	s.do("look closer", chromedp.Click(`//td/a[.="`+queue+`"]`))
-	s.click("Pause")
+	s.follow("look closer", chromedp.Click(`//td/a[.="`+queue+`"]`))
+	s.unfold("Pause")
 	s.fill("why", "wrong pri")
 	s.do("scroll", chromedp.Evaluate[chromedp.Void](`window.marked = true; scrollTo(0, 60); window.field = document.activeElement`))
 	const kept = `field === document.activeElement && field.value === "wrong pri" && field.checkVisibility() && scrollY > 0`

@@ -36,7 +36,7 @@ func TestAnOperatorClearsAnIncidentInTheBrowser(t *testing.T) {
 
 func (b *tab) search() {
 	b.Helper()
-	b.do("search", chromedp.Click(`//button[.="Search"]`))
+	b.follow("search", chromedp.Click(`//button[.="Search"]`))
 }
 
 func (b *tab) searchAndSendTwo() {
@@ -126,7 +126,7 @@ func (b *tab) resolveCalls() {
 	requests := b.courier(3)
 	b.click("Overview")
 	b.sees("3 dead letters not collected")
-	b.do("collect", chromedp.Click(`//button[.="Collect"]`))
+	b.follow("collect", chromedp.Click(`//button[.="Collect"]`))
 	b.sees("courier.book · since")
 	b.click("3 uncertain calls")
 	b.sees("shop: 3 uncertain calls")
@@ -175,7 +175,7 @@ func (b *tab) clearTheOutbox() {
 	b.sees("The broker refused 3 messages")
 	b.check("label-1")
 	b.fits("outbox")
-	b.click("Delete selected")
+	b.unfold("Delete selected")
 	b.press("Delete permanently")
 	b.sees("The broker refused 2 messages")
 

@@ -53,8 +53,8 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			}
 
 			// While Bob has paused the consumer, Ada cannot send the rest.
-			bob.do("look closer", chromedp.Click(`//td/a[.="orders.stock"]`))
-			bob.click("Pause")
+			bob.follow("look closer", chromedp.Click(`//td/a[.="orders.stock"]`))
+			bob.unfold("Pause")
 			bob.press("Pause orders.stock")
 			bob.sees("by bob: fixed in 1.4")
 			bob.shoot("paused")

@@ -61,9 +61,24 @@ type tab struct {
 
 func (b *tab) do(what string, steps ...chromedp.Action[chromedp.Void]) {
 	b.Helper()
+	b.try(what, func(ctx context.Context) error { return chromedp.Do(ctx, steps...) })
+}
+
+// follow is do for steps that lead to another page. It waits for that page, because its arrival invalidates the nodes
+// that a next step may have found.
+func (b *tab) follow(what string, steps ...chromedp.Action[chromedp.Void]) {
+	b.Helper()
+	b.try(what, func(ctx context.Context) error {
+		_, err := chromedp.RunResponse(ctx, steps...)
+		return err
+	})
+}
+
+func (b *tab) try(what string, run func(context.Context) error) {
+	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, time.Minute)
 	defer cancel()
-	if err := chromedp.Do(ctx, steps...); err != nil {
+	if err := run(ctx); err != nil {
 		text, _ := chromedp.Run(b.ctx, chromedp.Text("body"))
 		b.Fatalf("%s: %s: %v, on the page:\n%s", b.name, what, err, text)
 	}
@@ -73,18 +88,23 @@ func (b *tab) do(what string, steps ...chromedp.Action[chromedp.Void]) {
 func (b *tab) press(button string) {
 	b.Helper()
 	xpath := fmt.Sprintf(`//button[contains(., "%s")]`, button)
-	b.do("press "+button, chromedp.SendKeys(xpath+`/ancestor::form//input[@name="why"]`, "fixed in 1.4"), chromedp.Click(xpath))
+	b.follow("press "+button, chromedp.SendKeys(xpath+`/ancestor::form//input[@name="why"]`, "fixed in 1.4"), chromedp.Click(xpath))
 }
 
 func (b *tab) click(text string) {
 	b.Helper()
-	b.do("click "+text, chromedp.Click(fmt.Sprintf(`//*[self::a or self::summary][contains(., "%s")]`, text)))
+	b.follow("click "+text, chromedp.Click(fmt.Sprintf(`//a[contains(., "%s")]`, text)))
+}
+
+func (b *tab) unfold(summary string) {
+	b.Helper()
+	b.do("unfold "+summary, chromedp.Click(fmt.Sprintf(`//summary[contains(., "%s")]`, summary)))
 }
 
 // openKind follows the link to the dead letters with an error, which a problem may quote, too.
 func (b *tab) openKind(text string) {
 	b.Helper()
-	b.do("open "+text, chromedp.Click(fmt.Sprintf(`//ul[@class="kinds"]//a[contains(., "%s")]`, text)))
+	b.follow("open "+text, chromedp.Click(fmt.Sprintf(`//ul[@class="kinds"]//a[contains(., "%s")]`, text)))
 }
 
 // sees waits until the page shows a text.
