@@ -75,9 +75,11 @@ func TestStormLosesAndDoublesNothing(t *testing.T) {
 		s.settle("all broken jobs are dead letters", func() bool {
 			return s.count("sekali_dead_letters") >= s.broken && s.count("effects WHERE handler = $1", done.Name) >= s.sound()
 		})
-		if server.admin != nil { // a record that came again after the fix would resolve its letter without a redrive
-			s.settle("the records of killed instances have come again", func() bool {
-				return s.atEnd() && s.count("sekali_queued") == 0
+		// A killed instance keeps its partitions and the leases of its retries for a while. A copy that came after the fix
+		// would resolve its letter without a redrive.
+		if server.lanes {
+			s.settle("the messages of killed instances have come again", func() bool {
+				return (server.admin == nil || s.atEnd()) && s.count("sekali_queued") == 0
 			})
 		}
 		s.step("the backlog")
