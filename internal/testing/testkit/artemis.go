@@ -121,7 +121,7 @@ func ManageArtemis(t testing.TB, brokerURL, resource, operation string, args ...
 	reply := exchange("_AMQ_OperationSucceeded:true", "SEND\ndestination:activemq.management\nreply-to:"+replies+
 		"\n_AMQ_ResourceName:"+resource+"\n_AMQ_OperationName:"+operation+"\n\n"+string(body))
 
-	// Artemis holds back a receipt while writes to its journal are pending, but closes the connection at once.
+	// No receipt is asked for, because Artemis does not wait for its sending before it closes the connection.
 	_, err = conn.Write([]byte("DISCONNECT\n\n\x00"))
 	Must(t, err)
 	_, err = io.Copy(io.Discard, frames)
