@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -309,9 +310,8 @@ const (
 
 // repeat runs fn until it succeeds.
 func (m *caller) repeat(ctx context.Context, c inbox.Claim, fn func(ctx context.Context) error) {
-	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	lasting, cancel := linger.Context(ctx, finish)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(finish, cancel) })()
 	for waits := backoff.New(repeatFirst, repeatLimit); ; {
 		err := fn(lasting)
 		if err == nil {

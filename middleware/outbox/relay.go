@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -370,7 +371,7 @@ func publish(ctx context.Context, target middleware.Confirmed, topics []string, 
 
 // lasting returns a context for one step, which ends a while after ctx.
 func lasting(ctx context.Context) (context.Context, context.CancelFunc) {
-	step, cancel := context.WithTimeout(context.WithoutCancel(ctx), stepTimeout)
-	stop := context.AfterFunc(ctx, func() { time.AfterFunc(finish, cancel) })
-	return step, func() { stop(); cancel() }
+	later, stop := linger.Context(ctx, finish)
+	step, cancel := context.WithTimeout(later, stepTimeout)
+	return step, func() { cancel(); stop() }
 }

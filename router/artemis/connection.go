@@ -13,15 +13,15 @@ import (
 
 	"github.com/Azure/go-amqp"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
 )
 
 // goodbye limits the wait for the broker when a link or a connection is closed.
 const goodbye = 3 * time.Second
 
-// grace is how long an exchange with the broker may continue after its caller's context has ended. A wait for
-// credit ends sooner, so only a write that hangs costs the connection.
+// grace is how long an exchange with the broker may continue after its caller's context has ended. A write that
+// hangs for longer costs the connection. So does a wait for credit, which lasts that long only for a body above 500 kB.
 const grace = 2 * creditWait
 
 // connection is a connection to one node, with one AMQP session.
@@ -111,24 +111,19 @@ func (c *connection) Close() {
 // drop ends the connection at once. Nothing else interrupts a write of the library.
 func (c *connection) drop() { c.socket.Close() }
 
-// afterGrace calls interrupt when grace has passed after the end of ctx, unless stop was called before.
-func afterGrace(ctx context.Context, interrupt func()) (stop func()) {
-	running, finished := context.WithCancel(context.WithoutCancel(ctx))
-	unwatch := context.AfterFunc(ctx, func() {
-		if backoff.Sleep(running, grace) == nil {
-			interrupt()
-		}
-	})
+// dropAfterGrace drops the connection when grace has passed after the end of ctx, unless stop was called before.
+func (c *connection) dropAfterGrace(ctx context.Context) (stop func()) {
+	later, cancel := linger.Context(ctx, grace)
+	unwatch := context.AfterFunc(later, c.drop)
 
-	return func() { unwatch(); finished() }
+	return func() { unwatch(); cancel() }
 }
 
 // withGrace runs an exchange on a connection that others use, and lets it finish if ctx ends. The library does not
 // write a frame whose context has ended, but it has numbered the delivery, and the broker ends the connection at the gap.
 func withGrace[T any](ctx context.Context, exchange func(context.Context) (T, error)) (T, error) {
-	later, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	later, cancel := linger.Context(ctx, grace)
 	defer cancel()
-	defer afterGrace(ctx, cancel)()
 
 	result, err := exchange(later)
 	if errors.Is(err, context.Canceled) {

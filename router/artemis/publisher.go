@@ -82,7 +82,7 @@ func (p publisher) publish(ctx context.Context, t target, msgs []*message.Messag
 	}
 
 	b := batch{sender: s, errs: all(nil), receipts: make([]*amqp.SendReceipt, len(msgs))}
-	written := afterGrace(ctx, c.drop)
+	written := c.dropAfterGrace(ctx)
 	b.sendAll(ctx, p.broker, msgs)
 	written()
 	for i := range msgs {

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -114,9 +115,8 @@ func (s *subscription) run() {
 	defer ticker.Stop()
 
 	// A write that the shutdown interrupted would leave its row's version unknown, so a step gets a moment to finish.
-	ctx, cancel := context.WithCancel(context.WithoutCancel(s.feed.Stopping))
+	ctx, cancel := linger.Context(s.feed.Stopping, lastWrite)
 	defer cancel()
-	context.AfterFunc(s.feed.Stopping, func() { time.AfterFunc(lastWrite, cancel) })
 
 	for s.feed.Stopping.Err() == nil {
 		if err := s.attend(ctx, ticker.C); err != nil {

@@ -14,7 +14,7 @@ var order = slices.Concat(messagePath, operatorsRules, entryPoints)
 var messagePath = [][]string{
 	// Utilities, and the encodings that need nothing else.
 	{"internal/secret", "internal/gauges"},
-	in("internal/base", "jitter", "shell", "stall", "textfile"),
+	in("internal/base", "jitter", "linger", "shell", "stall", "textfile"),
 	in("internal/base", "advice", "backoff"),
 	in("internal/storage/format", "callanswer", "errorkind", "errortext", "redriverow", "registryrow", "relaylease"),
 	in("internal/core/message", "copyid", "inbound"),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -63,7 +64,7 @@ func (s *localSubscriber) Subscribe(ctx context.Context, queue string) (<-chan *
 // deliver returns nil if a handler has acknowledged the message.
 func (s *localSubscriber) deliver(stopping context.Context, queue string, o offer, out chan<- *message.Message) error {
 	msg := o.msg
-	ctx, abandon := context.WithCancel(context.WithoutCancel(stopping))
+	ctx, abandon := linger.Context(stopping, s.closeTimeout)
 	defer abandon()
 	msg.SetContext(ctx)
 	broker.SetDelivery(msg, broker.Delivery{Queue: queue, Route: o.route, Stopping: stopping})
@@ -75,7 +76,6 @@ func (s *localSubscriber) deliver(stopping context.Context, queue string, o offe
 		return errStopped(queue)
 	}
 
-	defer context.AfterFunc(stopping, func() { time.AfterFunc(s.closeTimeout, abandon) })()
 	select {
 	case <-msg.Acked():
 		return nil

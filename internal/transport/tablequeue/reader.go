@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -59,9 +60,8 @@ func (r *reader) run() {
 
 	// A transaction that the shutdown interrupted could leave rows leased, so statements get a moment to finish.
 	stopping := r.feed.Stopping
-	ctx, cancel := context.WithCancel(context.WithoutCancel(stopping))
+	ctx, cancel := linger.Context(stopping, lastWrite)
 	defer cancel()
-	context.AfterFunc(stopping, func() { time.AfterFunc(lastWrite, cancel) })
 
 	for look := true; stopping.Err() == nil; {
 		err := r.settle(ctx)
