@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
@@ -44,6 +45,7 @@ func init() {
 
 type (
 	leftovers  = history.Leftovers
+	risks      = port.LaneRisks
 	unreadLink = unread.BrokerLink
 )
 
@@ -52,6 +54,7 @@ type (
 type Broker struct {
 	settings
 	leftovers
+	risks
 	unreadLink
 
 	config   Config

@@ -6,8 +6,9 @@
 // # Guarantee
 //
 // Each event is durable, and counts as sent only after the broker has accepted it. An event for a topic without a
-// queue is refused, so the outbox keeps it. The messages of one JMSXGroupID run in order. Retries and dead letters
-// wait in the service's database, see [github.com/sekali-mq/sekali/middleware/broker/sqlqueue].
+// queue is refused, so the outbox keeps it. The messages of one JMSXGroupID run in order; through a crash of one of
+// several instances, only on an exclusive queue. Retries and dead letters wait in the service's database, see
+// [github.com/sekali-mq/sekali/middleware/broker/sqlqueue].
 //
 // # URLs
 //

@@ -155,6 +155,7 @@ type queueInfo struct {
 	Routing   routingType `json:"routingType"`
 	Messages  int         `json:"messageCount,string"`
 	Consumers int         `json:"consumerCount,string"`
+	Exclusive bool        `json:"exclusive,string"`
 }
 
 // queues returns the queues of an address on this node. It creates nothing.

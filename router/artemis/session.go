@@ -3,6 +3,7 @@ package artemis
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -53,9 +55,24 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		conn.Close()
 		return nil, err
 	}
+	if s.broker.groups && s.topic != "" {
+		port.SetLaneRisk(&s.broker.risks, s.name, n.groupRisk(ctx))
+	}
 	conn.manager.release()
 
 	return n, nil
+}
+
+// groupRisk returns the warning for a queue that is not exclusive. There, Artemis passes on the groups of a consumer
+// that has ended without waiting until the consumer's messages are back in the queue.
+func (n *session) groupRisk(ctx context.Context) string {
+	queues, _ := n.conn.manager.queues(ctx, n.address) // without an answer, nothing is known
+	if !slices.ContainsFunc(queues, func(q queueInfo) bool { return n.isQueue(q) && !q.Exclusive }) {
+		return ""
+	}
+
+	return "Artemis can reorder a message group when one of several instances crashes: " +
+		"make the queue exclusive on the broker, or number the messages and set Options.Order"
 }
 
 // run returns why the link broke, or nil after an orderly end. Only an orderly end waits for running handlers.

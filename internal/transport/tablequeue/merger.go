@@ -6,6 +6,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -39,6 +40,10 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 func (m *merger) passLive(msg *message.Message) {
 	for m.lanes != nil && m.lanes.laneOf(msg) != "" {
 		d, _ := broker.DeliveryOf(msg.Context())
+		if risk := port.TakeLaneRisk(m.broker.Broker, d.Queue); risk != "" {
+			m.broker.logger.Warn(risk, "queue", d.Queue)
+		}
+
 		stored, err := m.lanes.storeBehind(d.Stopping, msg, d)
 		if err == nil && stored {
 			msg.Ack()

@@ -33,6 +33,8 @@ type server struct {
 
 	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, with retries in sekali_queued.
 	lanes bool
+	// exclusive is whether Artemis gives all jobs to one instance. Otherwise it can reorder groups at a kill.
+	exclusive bool
 	// flags name the broker to the CLI. Without them, the service sends what the CLI has recorded.
 	flags []string
 	// foreign sends as a producer that knows nothing of Watermill. Nil if there is none.

@@ -4,6 +4,7 @@ package brokerstest
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,6 +25,15 @@ var jmsBrokers = []kind{
 	{"artemis", func(t *testing.T) *server { return startArtemis(t, false) }},
 }
 
+func startExclusiveArtemis(t *testing.T) *server {
+	s := startArtemis(t, false)
+	s.exclusive = true
+	testkit.ManageArtemis(t, s.address, "broker", "createQueue",
+		fmt.Sprintf(`{"name":%q,"address":%[1]q,"routing-type":"ANYCAST","exclusive":true}`, jobs.Name))
+
+	return s
+}
+
 // jmsStorm has three instances, and a Java producer that knows nothing of Sekali: the key is the JMSMessageID, and the
 // only order is the JMSXGroupID.
 type jmsStorm struct{ *storm }
@@ -36,7 +46,8 @@ func newJMSStorm(t *testing.T, server *server, cli string) jmsStorm {
 }
 
 func TestJMSStormLosesAndDoublesNothing(t *testing.T) {
-	eachBroker(t, jmsBrokers, func(t *testing.T, server *server, cli string) {
+	kinds := append([]kind{{"artemis-exclusive", startExclusiveArtemis}}, jmsBrokers...)
+	eachBroker(t, kinds, func(t *testing.T, server *server, cli string) {
 		s := newJMSStorm(t, server, cli)
 		s.run()
 		s.checkJobs()
@@ -134,12 +145,14 @@ func (s jmsStorm) checkJobs() {
 		time.Since(s.began).Seconds(), lost, doubled, misordered)
 
 	keyed := s.count("processed_messages WHERE consumer_name = $1 AND message_key LIKE 'ID:%'", s.queue(jobs.Name))
+	warned := slices.ContainsFunc(s.instances, func(in *instance) bool { return in.log.Count("make the queue exclusive") > 0 })
 	s.assert(map[string]bool{
-		"each group is in order":           misordered == 0 || !s.server.lanes,
-		"each key is a JMSMessageID":       keyed >= messages,
-		"a tenth of the messages fails":    s.flaky+s.broken == messages/10,
-		"the instances were killed":        s.killed() == jmsKills,
-		"each flaky job passed at a retry": late >= s.flaky,
-		"each broken job was one letter":   letters == s.broken,
+		"each group is in order":            misordered == 0 || !s.server.exclusive,
+		"only a shared queue has a warning": warned == (s.server.lanes && !s.server.exclusive),
+		"each key is a JMSMessageID":        keyed >= messages,
+		"a tenth of the messages fails":     s.flaky+s.broken == messages/10,
+		"the instances were killed":         s.killed() == jmsKills,
+		"each flaky job passed at a retry":  late >= s.flaky,
+		"each broken job was one letter":    letters == s.broken,
 	})
 }
