@@ -55,8 +55,9 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		conn.Close()
 		return nil, err
 	}
-	if s.broker.groups && s.topic != "" {
-		port.SetLaneRisk(&s.broker.risks, s.name, n.groupRisk(ctx))
+	if risk := n.groupRisk(ctx); risk != s.risk {
+		s.risk = risk
+		port.SetLaneRisk(&s.broker.risks, s.name, risk)
 	}
 	conn.manager.release()
 
@@ -66,13 +67,16 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 // groupRisk returns the warning for a queue that is not exclusive. There, Artemis passes on the groups of a consumer
 // that has ended without waiting until the consumer's messages are back in the queue.
 func (n *session) groupRisk(ctx context.Context) string {
+	if !n.broker.groups || n.topic == "" {
+		return ""
+	}
 	queues, _ := n.conn.manager.queues(ctx, n.address) // without an answer, nothing is known
 	if !slices.ContainsFunc(queues, func(q queueInfo) bool { return n.isQueue(q) && !q.Exclusive }) {
 		return ""
 	}
 
 	return "Artemis can reorder a message group when one of several instances crashes: " +
-		"make the queue exclusive on the broker, or number the messages and set Options.Order"
+		"stop them all and make the queue exclusive on the broker, or number the messages and set Options.Order"
 }
 
 // run returns why the link broke, or nil after an orderly end. Only an orderly end waits for running handlers.

@@ -31,6 +31,8 @@ type subscription struct {
 	prefetch, creditStep uint32
 	// inDoubt is the number of next messages that may have been delivered before. A broker that is killed forgets that.
 	inDoubt uint32
+	// risk is the last result of groupRisk, so that a new session does not repeat the warning.
+	risk string
 }
 
 // subscribe is a pump.Source.

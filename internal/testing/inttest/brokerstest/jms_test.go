@@ -4,7 +4,6 @@ package brokerstest
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -145,10 +144,14 @@ func (s jmsStorm) checkJobs() {
 		time.Since(s.began).Seconds(), lost, doubled, misordered)
 
 	keyed := s.count("processed_messages WHERE consumer_name = $1 AND message_key LIKE 'ID:%'", s.queue(jobs.Name))
-	warned := slices.ContainsFunc(s.instances, func(in *instance) bool { return in.log.Count("make the queue exclusive") > 0 })
+	warnings := 0 // the most of one instance
+	for _, in := range s.instances {
+		warnings = max(warnings, in.log.Count("make the queue exclusive"))
+	}
 	s.assert(map[string]bool{
 		"each group is in order":            misordered == 0 || !s.server.exclusive,
-		"only a shared queue has a warning": warned == (s.server.lanes && !s.server.exclusive),
+		"only a shared queue has a warning": (warnings > 0) == (s.server.lanes && !s.server.exclusive),
+		"no instance repeats the warning":   warnings <= 1,
 		"each key is a JMSMessageID":        keyed >= messages,
 		"a tenth of the messages fails":     s.flaky+s.broken == messages/10,
 		"the instances were killed":         s.killed() == jmsKills,
