@@ -22,6 +22,9 @@ import (
 
 const timeout = 2 * time.Minute
 
+// StartTimeout replaces the default of 30 s, which a start can exceed when many run at once with the race detector.
+const StartTimeout = timeout
+
 // Note is what the operator says about each change.
 var Note = inbox.Note{Who: "Dewi O'Neil", Why: `harga "salah" \ 100% ☕?`}
 
@@ -58,7 +61,8 @@ func (s *Shop) Consume(check func(name string, msg *message.Message) error) {
 
 	service, err := router.New(s.URL, s.Inbox, router.Config{
 		Topology: topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
-		Logger: slog.New(slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+		StartTimeout: StartTimeout,
+		Logger:       slog.New(slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	Must(s.t, err)
 	Must(s.t, service.Handle(Orders, func(msg *message.Message) error {

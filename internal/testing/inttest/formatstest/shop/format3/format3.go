@@ -83,7 +83,10 @@ func Open(t testing.TB, base *shop.Shop) *Service {
 	var err error
 	s.App, err = service.Open(t.Context(), Database(s.Database), s.URL, service.Config{
 		Name: "shop", Hooks: inbox.Hooks{Done: s.done}, Outbox: outbox.Config{Owner: "shop"},
-		Router: router.Config{Topology: Topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond}},
+		Router: router.Config{
+			Topology: Topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
+			StartTimeout: shop.StartTimeout,
+		},
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	shop.Must(t, err)

@@ -75,6 +75,7 @@ func Open(t testing.TB, base *shop.Shop) *Service {
 		Name: "shop", KeepSent: format2.Century, Propagate: []string{"tenant"}, Logger: s.logger(),
 		Router: router.Config{
 			Topology: format3.Topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
+			StartTimeout: shop.StartTimeout,
 		},
 	})
 	shop.Must(t, err)
