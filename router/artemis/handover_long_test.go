@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"net"
-	"net/url"
 	"slices"
 	"strconv"
 	"sync"
@@ -80,7 +79,10 @@ func (h *handover) fill() {
 // start returns the function that crashes the instance.
 func (h *handover) start() (crash func()) {
 	alive, kill := context.WithCancel(h.t.Context())
-	b := connect(h.t, h.networkUntil(alive), artemis.Config{})
+	b := connect(h.t, forward(h.t, h.address, func(client, server net.Conn) {
+		context.AfterFunc(alive, func() { server.Close() })
+		io.Copy(client, server)
+	}), artemis.Config{})
 	sub, err := b.Subscriber(broker.SubscriberConfig{Concurrency: 8})
 	testkit.Must(h.t, err)
 
@@ -106,7 +108,7 @@ func (h *handover) start() (crash func()) {
 
 // handle notes the first run of a message, unless its instance is dead.
 func (h *handover) handle(alive context.Context, queue string, msg *message.Message) bool {
-	time.Sleep(5 * time.Millisecond) // the handler's work, which keeps a backlog
+	time.Sleep(5 * time.Millisecond) // the handler's work, so that the other instances are busy at a crash
 
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -131,21 +133,4 @@ func (h *handover) counts() (handled, overtaken int) {
 	defer h.mu.Unlock()
 
 	return len(h.handled), h.overtaken
-}
-
-// networkUntil returns a URL whose connections all break when alive ends.
-func (h *handover) networkUntil(alive context.Context) string {
-	u, _ := url.Parse(h.address)
-	upstream := u.Host
-	u.Host = serve(h.t, func(client net.Conn) {
-		server, err := new(net.Dialer).DialContext(alive, "tcp", upstream)
-		if err != nil {
-			return
-		}
-		context.AfterFunc(alive, func() { server.Close() })
-		go func() { io.Copy(server, client); server.Close() }()
-		io.Copy(client, server)
-	})
-
-	return u.String()
 }

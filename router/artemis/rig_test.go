@@ -3,6 +3,7 @@ package artemis_test
 import (
 	"cmp"
 	"errors"
+	"io"
 	"log/slog"
 	"net"
 	"net/url"
@@ -114,6 +115,25 @@ func foreign(t *testing.T, address string) (session *amqp.Session, crash func())
 // failConnection ends a connection in the broker, which counts its deliveries more often than after a closed socket.
 func failConnection(t *testing.T, address string, socket net.Conn) {
 	testkit.ManageArtemis(t, address, "broker", "closeConnectionsForAddress", socket.LocalAddr().String())
+}
+
+// forward returns a URL whose connections lead to the broker. relay passes the broker's bytes to the client, and the
+// connection ends when it returns.
+func forward(t *testing.T, address string, relay func(client, server net.Conn)) string {
+	u, _ := url.Parse(address)
+	upstream := u.Host
+	u.Host = serve(t, func(client net.Conn) {
+		server, err := net.Dial("tcp", upstream)
+		if err != nil {
+			return
+		}
+		defer server.Close()
+
+		go func() { io.Copy(server, client); server.Close() }()
+		relay(client, server)
+	})
+
+	return u.String()
 }
 
 // serve runs handle for each connection to the address that it returns.

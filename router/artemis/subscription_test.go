@@ -3,9 +3,7 @@ package artemis_test
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"net"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,16 +22,7 @@ import (
 // proxy returns a URL whose connections hear nothing while silent is set. It cuts a connection on which the broker
 // sends the word "poison".
 func proxy(t *testing.T, address string, silent *atomic.Bool) string {
-	u, _ := url.Parse(address)
-	upstream := u.Host
-	u.Host = serve(t, func(client net.Conn) {
-		server, err := net.Dial("tcp", upstream)
-		if err != nil {
-			return
-		}
-		defer server.Close()
-		go func() { io.Copy(server, client); server.Close() }()
-
+	return forward(t, address, func(client, server net.Conn) {
 		for buffer := make([]byte, 64<<10); ; {
 			n, err := server.Read(buffer)
 			if err != nil {
@@ -48,8 +37,6 @@ func proxy(t *testing.T, address string, silent *atomic.Bool) string {
 			}
 		}
 	})
-
-	return u.String()
 }
 
 func TestTheBrokerGivesUpOnlyTheMessageThatCrashes(t *testing.T) {
