@@ -58,13 +58,20 @@ func persist(ctx context.Context, try func() error) error {
 	}
 }
 
-// attach returns a receiver without credit, and reports whether it has created the queue.
-func (b *Broker) attach(ctx context.Context, c *connection, s source) (_ *amqp.Receiver, created bool, err error) {
+// lookup is the result of ensure.
+type lookup struct {
+	queues  []queueInfo // of the address, before any creation; none without the right manage
+	created bool
+}
+
+// attach returns a receiver without credit.
+func (b *Broker) attach(ctx context.Context, c *connection, s source) (*amqp.Receiver, lookup, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Timeout)
 	defer cancel()
 
-	if created, err = b.ensure(ctx, c.manager, s); err != nil {
-		return nil, false, err
+	found, err := b.ensure(ctx, c.manager, s)
+	if err != nil {
+		return nil, lookup{}, err
 	}
 
 	options := &amqp.ReceiverOptions{
@@ -94,14 +101,15 @@ func (b *Broker) attach(ctx context.Context, c *connection, s source) (_ *amqp.R
 		err = setupErrorf("%w: %s", err, s.otherType())
 	}
 
-	return receiver, created, err
+	return receiver, found, err
 }
 
 // ensure looks for the queue before an attach, which would create a queue that the broker may delete again.
-func (b *Broker) ensure(ctx context.Context, m *manager, s source) (created bool, err error) {
+func (b *Broker) ensure(ctx context.Context, m *manager, s source) (lookup, error) {
 	mayCreate := !b.config.NoDeclare && s.topic != "" && s.routing != ""
 
 	queues, err := m.queues(ctx, s.address)
+	found := lookup{queues: queues}
 	sibling := slices.IndexFunc(queues, func(q queueInfo) bool { return q.Routing == s.routing })
 	switch {
 	case err != nil, slices.ContainsFunc(queues, s.isQueue):
@@ -113,17 +121,17 @@ func (b *Broker) ensure(ctx context.Context, m *manager, s source) (created bool
 		err = s.missing()
 	default:
 		err = m.createQueue(ctx, s.destination)
-		created = err == nil
+		found.created = err == nil
 	}
 
 	switch {
 	case !errors.Is(err, errNoManage):
-		return created, err
+		return found, err
 	case mayCreate && s.routing == multicast:
-		return false, setupErrorf("%s; or create the multicast queue %q, and set NoDeclare", err.Error(), s.String())
+		return lookup{}, setupErrorf("%s; or create the multicast queue %q, and set NoDeclare", err.Error(), s.String())
 	}
 
-	return false, nil
+	return lookup{}, nil
 }
 
 func (s source) missing() error {

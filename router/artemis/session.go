@@ -50,33 +50,41 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		return nil, err
 	}
 
-	n := &session{subscription: s, conn: conn}
-	if n.receiver, n.createdQueue, err = s.broker.attach(ctx, conn, s.source); err != nil {
+	receiver, found, err := s.broker.attach(ctx, conn, s.source)
+	if err != nil {
 		conn.Close()
 		return nil, err
 	}
-	if risk := n.groupRisk(ctx); risk != s.risk {
-		s.risk = risk
-		port.SetLaneRisk(&s.broker.risks, s.name, risk)
+
+	n := &session{subscription: s, conn: conn, receiver: receiver, createdQueue: found.created}
+	if s.broker.groups && s.topic != "" {
+		n.noteGroupRisk(ctx, found)
 	}
 	conn.manager.release()
 
 	return n, nil
 }
 
-// groupRisk returns the warning for a queue that is not exclusive. There, Artemis passes on the groups of a consumer
+// noteGroupRisk records a warning for a queue that is not exclusive. There, Artemis passes on the groups of a consumer
 // that has ended without waiting until the consumer's messages are back in the queue.
-func (n *session) groupRisk(ctx context.Context) string {
-	if !n.broker.groups || n.topic == "" {
-		return ""
+func (n *session) noteGroupRisk(ctx context.Context, found lookup) {
+	if found.created { // the broker's address settings decide whether a new queue is exclusive
+		found.queues, _ = n.conn.manager.queues(ctx, n.address)
 	}
-	queues, _ := n.conn.manager.queues(ctx, n.address) // without an answer, nothing is known
-	if !slices.ContainsFunc(queues, func(q queueInfo) bool { return n.isQueue(q) && !q.Exclusive }) {
-		return ""
+	i := slices.IndexFunc(found.queues, n.isQueue)
+	if i < 0 {
+		return // the broker has not answered, so its last answer stands
 	}
 
-	return "Artemis can reorder a message group when one of several instances crashes: " +
-		"stop them all and make the queue exclusive on the broker, or number the messages and set Options.Order"
+	risk := ""
+	if !found.queues[i].Exclusive {
+		risk = "Artemis can reorder a message group when one of several instances crashes: " +
+			"stop them all and make the queue exclusive on the broker, or number the messages and set Options.Order"
+	}
+	if risk != n.risk {
+		n.risk = risk
+		port.SetLaneRisk(&n.broker.risks, n.name, risk)
+	}
 }
 
 // run returns why the link broke, or nil after an orderly end. Only an orderly end waits for running handlers.

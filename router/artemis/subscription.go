@@ -31,7 +31,7 @@ type subscription struct {
 	prefetch, creditStep uint32
 	// inDoubt is the number of next messages that may have been delivered before. A broker that is killed forgets that.
 	inDoubt uint32
-	// risk is the last result of groupRisk, so that a new session does not repeat the warning.
+	// risk is the last warning of noteGroupRisk, so that a new session does not repeat it.
 	risk string
 }
 
