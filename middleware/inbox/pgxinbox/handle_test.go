@@ -480,17 +480,17 @@ func TestResultsLeftOpen(t *testing.T) {
 func TestCommitOfTheHandlerUnderWay(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, inbox.Config{})
-	// The commit ends a second after the client has given it up.
-	b.exec(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ DECLARE
-		done timestamptz := clock_timestamp() + interval '2 minutes';
-	BEGIN
-		WHILE clock_timestamp() < done LOOP
-			BEGIN
-				PERFORM pg_sleep(extract(epoch FROM done - clock_timestamp()));
-			EXCEPTION WHEN query_canceled THEN
-				done := least(done, clock_timestamp() + interval '1 second');
-			END;
-		END LOOP;
+	// The commit ends a second after the client has given it up. PostgreSQL signals each cancel to the backend and to
+	// its process group, so a second one can interrupt the first handler.
+	b.exec(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+		BEGIN
+			PERFORM pg_sleep(120);
+		EXCEPTION WHEN query_canceled THEN
+			PERFORM pg_sleep(1);
+		END;
+		RETURN NULL;
+	EXCEPTION WHEN query_canceled THEN
+		PERFORM pg_sleep(1);
 		RETURN NULL;
 	END $$`)
 	b.exec("CREATE CONSTRAINT TRIGGER slow AFTER INSERT ON effects DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION slow()")
