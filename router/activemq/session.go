@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -54,6 +55,13 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		s.broker.config.Logger.Error(history.DeletedQueue, "queue", s.name)
 	}
 
+	// The first delivery lifts the time limit, because the receipts can wait behind a whole prefetch of deliveries.
+	limit, cancel := context.WithTimeout(ctx, s.broker.config.Timeout)
+	defer cancel()
+	wait, lift, release := linger.Liftable(s.feed.Stopping, limit)
+	defer release()
+	lift = sync.OnceFunc(lift)
+
 	passedOver := s.passedOver // receive can add to it from here on
 	frames := make([]stomp.Frame, len(s.reads))
 	for i, from := range s.reads {
@@ -61,12 +69,10 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		if s.transforms {
 			h["transformation"] = transformation
 		}
-		frames[i], _ = conn.Subscription(h, func(f stomp.Frame) { n.receive(f, from) })
+		frames[i], _ = conn.Subscription(h, func(f stomp.Frame) { lift(); n.receive(f, from) })
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, s.broker.config.Timeout)
-	defer cancel()
-	if err := cmp.Or(conn.Ask(ctx, frames...)...); err != nil {
+	if err := cmp.Or(conn.Ask(wait, frames...)...); err != nil {
 		n.stop()
 		_ = n.wait()
 		return nil, fmt.Errorf("read queue %q: %w", s.queue, s.explainSelector(err))

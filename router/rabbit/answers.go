@@ -11,8 +11,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// linger is how long acks wait for others after the last frame, or after the first of them.
-const linger = 25 * time.Millisecond
+// ackLinger is how long acks wait for others after the last frame, or after the first of them.
+const ackLinger = 25 * time.Millisecond
 
 // answers settles the deliveries of one channel, many with one frame: the broker's work depends more on the number of
 // frames than on that of messages.
@@ -104,10 +104,10 @@ func (s *answers) urgency(a answer) urgency {
 // wait starts the timer anew.
 func (s *answers) wait(late *atomic.Int64) {
 	if s.timer != nil {
-		s.timer.Reset(linger)
+		s.timer.Reset(ackLinger)
 		return
 	}
-	s.timer = time.AfterFunc(linger, func() {
+	s.timer = time.AfterFunc(ackLinger, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.flush(dueAll, late)

@@ -146,13 +146,13 @@ func TestAckWaitsOnlyWithAClaimAndWhileOthersAreAtWork(t *testing.T) {
 
 		ack(3, true)
 		ack(4, true)
-		time.Sleep(linger - 1)
+		time.Sleep(ackLinger - 1)
 		l.expect("with a claim", 2, 6)
 		time.Sleep(time.Nanosecond)
 		l.expect("after linger", 3, 4)
 
 		ack(6, true)
-		time.Sleep(linger)
+		time.Sleep(ackLinger)
 		l.expect("behind a slow message", 4, 3)
 
 		ack(5, true)

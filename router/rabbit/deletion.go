@@ -1,7 +1,6 @@
 package rabbit
 
 import (
-	"fmt"
 	"maps"
 	"strings"
 
@@ -54,19 +53,24 @@ func (g deletionGuard) refusedBy(err error) bool {
 	return g == classicGuard && isCode(err, amqp.PreconditionFailed) && strings.Contains(err.Error(), cancelOnFailover)
 }
 
-// consume starts a guarded consumer. The user's arguments win over the guard's.
-func (g deletionGuard) consume(ch *amqp.Channel, queue, tag string, prefetch int, own amqp.Table) (<-chan amqp.Delivery, error) {
+// consume starts a guarded consumer, and calls accepted when the broker has confirmed it. The user's arguments win
+// over the guard's.
+func (g deletionGuard) consume(
+	ch *amqp.Channel, queue, tag string, prefetch int, own amqp.Table, accepted func(),
+) (<-chan amqp.Delivery, error) {
 	args := amqp.Table{}
 	if g == classicGuard {
 		args[cancelOnFailover] = true
 	}
 	maps.Copy(args, own)
 
-	if err := ch.Qos(prefetch, 0, false); err != nil {
-		return nil, fmt.Errorf("set prefetch: %w", err)
-	}
 	deliveries, err := ch.Consume(queue, tag, false, false, false, false, args)
-	if err == nil && g == quorumGuard {
+	if err != nil {
+		return nil, err
+	}
+
+	accepted()
+	if g == quorumGuard {
 		err = ch.Qos(prefetch, 0, true)
 	}
 	return deliveries, err

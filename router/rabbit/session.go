@@ -8,6 +8,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/base/linger"
 )
 
 // session is one channel with a consumer. Delivery tags belong to it.
@@ -36,11 +38,14 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	s.pace.shift(usual)
 	ses, prefetch := &session{conn: conn, since: time.Now()}, s.window()
 	ses.guard = s.owner.conn.firstGuard(conn, s.queue)
-	err = bounded(ctx, func() error {
-		err := s.openChannel(ses, prefetch)
+
+	wait, accepted, release := linger.Liftable(s.stopping, ctx)
+	defer release()
+	err = bounded(wait, func() error {
+		err := s.openChannel(wait, ses, prefetch, accepted)
 		if ses.guard.refusedBy(err) {
 			ses.guard = quorumGuard
-			err = s.openChannel(ses, prefetch)
+			err = s.openChannel(wait, ses, prefetch, accepted)
 		}
 		return err
 	}, func() { _ = ses.ch.Close() })
@@ -56,7 +61,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 }
 
 // openChannel gives a session its channel and its first consumer.
-func (s *subscription) openChannel(ses *session, prefetch int) (err error) {
+func (s *subscription) openChannel(ctx context.Context, ses *session, prefetch int, accepted func()) (err error) {
 	if ses.ch, err = ses.conn.Channel(); err != nil {
 		return fmt.Errorf("open channel: %w", err)
 	}
@@ -65,7 +70,7 @@ func (s *subscription) openChannel(ses *session, prefetch int) (err error) {
 	ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
 	// The connection's reader waits for room here, and during replace the broker can cancel two consumers.
 	ses.cancelled = ses.ch.NotifyCancel(make(chan string, 2))
-	if ses.tag, ses.deliveries, err = s.startConsumer(ses, prefetch); err != nil {
+	if ses.tag, ses.deliveries, err = s.startConsumer(ctx, ses, prefetch, accepted); err != nil {
 		_ = ses.ch.Close()
 	}
 	return err
@@ -80,14 +85,25 @@ var consumerNumber atomic.Uint64
 // channel in the order of its tags, and those of a replaced consumer are the older ones.
 func nextTag(name string) string { return fmt.Sprintf("%s-%010d", name, consumerNumber.Add(1)) }
 
-func (s *subscription) startConsumer(ses *session, prefetch int) (tag string, deliveries <-chan amqp.Delivery, err error) {
+// startConsumer calls accepted when the broker has confirmed the consumer. No time limit may apply from then on: later
+// answers wait behind a whole prefetch of deliveries, which a new attempt would only fetch again.
+func (s *subscription) startConsumer(
+	ctx context.Context, ses *session, prefetch int, accepted func(),
+) (tag string, deliveries <-chan amqp.Delivery, err error) {
+	if err := ses.ch.Qos(prefetch, 0, false); err != nil {
+		return "", nil, fmt.Errorf("set prefetch: %w", err)
+	}
+	if ctx.Err() != nil { // the deliveries of an abandoned attempt would delay the next attempt
+		return "", nil, context.Cause(ctx)
+	}
+
 	s.pace.spare.Store(0)
 	s.pace.batchSpare.Store(int64(prefetch / 2))
 	if spare := prefetch - s.owner.config.Concurrency; spare >= s.owner.config.Concurrency {
 		s.pace.spare.Store(int64(spare))
 	}
 	tag = nextTag(s.owner.conn.config.Name)
-	deliveries, err = ses.guard.consume(ses.ch, s.queue, tag, prefetch, s.owner.config.ConsumeArguments)
+	deliveries, err = ses.guard.consume(ses.ch, s.queue, tag, prefetch, s.owner.config.ConsumeArguments, accepted)
 	return tag, deliveries, err
 }
 
@@ -100,8 +116,10 @@ func (s *subscription) widen(ses *session) error {
 // replace replaces the consumer by one with the present prefetch. Of the deliveries that were not taken yet, those
 // that keep chooses come first; the others go back.
 func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) error {
-	ctx, cancel := context.WithTimeout(s.stopping, s.owner.config.StartTimeout)
+	limit, cancel := context.WithTimeout(s.stopping, s.owner.config.StartTimeout)
 	defer cancel()
+	ctx, accepted, release := linger.Liftable(s.stopping, limit)
+	defer release()
 
 	prefetch := s.window()
 	var tag string
@@ -110,11 +128,14 @@ func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) err
 	ses.needed.Add(1)
 	err := bounded(ctx, func() (err error) {
 		defer ses.needed.Done()
-		if tag, deliveries, err = s.startConsumer(ses, prefetch); err == nil {
+		if tag, deliveries, err = s.startConsumer(ctx, ses, prefetch, accepted); err == nil {
 			kept, err = ses.retire(ses.ch, ses.tag, ses.deliveries, keep)
 		}
 		return err
 	}, nil)
+	if errors.Is(err, context.DeadlineExceeded) {
+		s.log.Warn("the broker has not changed the prefetch in time: for large messages on a slow network, lower Prefetch")
+	}
 	if err != nil {
 		return err
 	}

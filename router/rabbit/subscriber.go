@@ -192,6 +192,7 @@ var errNoConnection = errors.New("connection is nil: make one with NewConnection
 // the returned channel is closed.
 //
 // It returns when the broker has accepted the consumer, and reconnects for that within StartTimeout.
+// On a slow network, it can also wait for the first deliveries, without limit.
 // After that, it repairs and logs everything that breaks, without limit.
 func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
 	start, cancel := context.WithTimeout(ctx, s.config.StartTimeout)

@@ -1,12 +1,9 @@
 package testkit
 
 import (
-	"context"
 	"encoding/binary"
 	"io"
 	"net"
-	"net/url"
-	"sync"
 	"sync/atomic"
 	"testing"
 )
@@ -44,31 +41,9 @@ func (tap *Tap) Fail(method uint32, times int64) {
 // NewTap listens until the end of the test.
 func NewTap(t testing.TB, broker string) *Tap {
 	t.Helper()
-	u, err := url.Parse(broker)
-	Must(t, err)
-	ctx, cut := context.WithCancel(context.Background())
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
-	Must(t, err)
+	tap := &Tap{}
+	tap.URL, tap.Cut = relay(t, broker, tap.forward, func(client, server net.Conn) { _, _ = io.Copy(client, server) })
 
-	server := u.Host
-	u.Host = listener.Addr().String()
-	var running sync.WaitGroup
-	tap := &Tap{URL: u.String(), Cut: func() { cut(); _ = listener.Close(); running.Wait() }}
-	t.Cleanup(tap.Cut)
-
-	running.Go(func() {
-		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
-			to, err := new(net.Dialer).DialContext(ctx, "tcp", server)
-			if err != nil {
-				_ = client.Close()
-				continue
-			}
-			end := func() { _, _ = client.Close(), to.Close() }
-			context.AfterFunc(ctx, end)
-			running.Go(func() { defer end(); _, _ = io.Copy(client, to) })
-			running.Go(func() { defer end(); tap.forward(client, to) })
-		}
-	})
 	return tap
 }
 

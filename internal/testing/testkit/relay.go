@@ -1,0 +1,60 @@
+package testkit
+
+import (
+	"context"
+	"net"
+	"net/url"
+	"sync"
+	"testing"
+	"time"
+)
+
+// SlowLink returns a URL through which each connection carries at most bytesPerSecond in each direction.
+func SlowLink(t testing.TB, address string, bytesPerSecond int) string {
+	t.Helper()
+	carry := func(from, to net.Conn) {
+		for buffer := make([]byte, 1+bytesPerSecond/100); ; {
+			n, err := from.Read(buffer)
+			if _, failed := to.Write(buffer[:n]); err != nil || failed != nil {
+				return
+			}
+			time.Sleep(time.Duration(n) * time.Second / time.Duration(bytesPerSecond))
+		}
+	}
+	slow, _ := relay(t, address, carry, func(client, server net.Conn) { carry(server, client) })
+
+	return slow
+}
+
+// relay returns a URL that leads to the server at address, until cut or the end of the test. A connection ends when
+// the function of either direction returns.
+func relay(t testing.TB, address string, up, down func(client, server net.Conn)) (through string, cut func()) {
+	t.Helper()
+	u, err := url.Parse(address)
+	Must(t, err)
+	ctx, cancel := context.WithCancel(context.Background())
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	Must(t, err)
+
+	var running sync.WaitGroup
+	cut = func() { cancel(); _ = listener.Close(); running.Wait() }
+	t.Cleanup(cut)
+
+	upstream := u.Host
+	u.Host = listener.Addr().String()
+	running.Go(func() {
+		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
+			server, err := new(net.Dialer).DialContext(ctx, "tcp", upstream)
+			if err != nil {
+				_ = client.Close()
+				continue
+			}
+			end := func() { _, _ = client.Close(), server.Close() }
+			context.AfterFunc(ctx, end)
+			running.Go(func() { defer end(); up(client, server) })
+			running.Go(func() { defer end(); down(client, server) })
+		}
+	})
+
+	return u.String(), cut
+}
