@@ -25,6 +25,8 @@ const (
 	Format3 Version = "dcf79826d98873f1acb211629259689c8a418f29"
 	// Format4 is the release that wrote storage format 4.
 	Format4 Version = "412048956cd7844e810bf3f1b82695b80b307e32"
+	// Format5 is the release that wrote storage format 5.
+	Format5 Version = "39ef692bc7109f87e5da2e00193ca4bd85167463"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )
