@@ -4,12 +4,14 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -25,6 +27,8 @@ type Item struct {
 	Message *message.Message
 	// Delivery needs a Stopping that ends with that of the Feed, or earlier. The item is not delivered after that.
 	Delivery broker.Delivery
+	// Settlement may be nil.
+	Settlement *inbound.Settlement
 	// Done is called once. Unless the message was acked, the broker must deliver it again.
 	Done func(acked bool)
 }
@@ -54,8 +58,12 @@ type Feed struct {
 type entry struct {
 	Item
 
+	feed   *Feed
 	lanes  []lane
 	behind int // the number of its lanes in which another entry comes first
+
+	reserved bool // as one of Followers, whose Settle ends it after a stop
+	stored   bool // as one of Followers, so it is done
 
 	waits *backoff.Backoff // between its deliveries; nil before a nack
 	last  *message.Message // the copy that the handler got last
@@ -76,13 +84,11 @@ func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.L
 
 // Push never blocks, so the transport must limit how many items are not done.
 func (f *Feed) Push(it Item) {
-	e := &entry{Item: it}
-	if f.config.OrderBy != nil {
-		e.lanes = append(e.lanes, lane{name: LaneOf(it.copyIn(f.alive), f.config.OrderBy, f.logger)})
-	}
+	e := &entry{Item: it, feed: f}
 	if it.Delivery.Lane != "" {
-		e.lanes, e.Delivery.Received = append(e.lanes, lane{it.Delivery.Lane, true}), time.Now()
+		e.Delivery.Received = time.Now()
 	}
+	e.lanes = f.lanesOf(e)
 
 	f.mu.Lock()
 	stopped := f.stopped
@@ -99,13 +105,14 @@ func (f *Feed) Push(it Item) {
 	}
 }
 
-func (it Item) copyIn(ctx context.Context) *message.Message {
-	msg := message.NewMessage(it.Message.UUID, it.Message.Payload)
-	if it.Message.Metadata != nil {
-		msg.Metadata = maps.Clone(it.Message.Metadata)
+func (e *entry) copyIn(ctx context.Context) *message.Message {
+	msg := message.NewMessage(e.Message.UUID, e.Message.Payload)
+	if e.Message.Metadata != nil {
+		msg.Metadata = maps.Clone(e.Message.Metadata)
 	}
 	msg.SetContext(ctx)
-	broker.SetDelivery(msg, it.Delivery)
+	broker.SetDelivery(msg, e.Delivery)
+	inbound.Attach(msg.Context(), e.Settlement, e)
 
 	return msg
 }
@@ -132,7 +139,7 @@ func (f *Feed) dispatch() {
 		case f.handler != nil:
 			go f.work(e)
 		default:
-			await := f.deliver(e.Item)
+			await := f.deliver(e)
 			following.Go(func() { f.follow(e, await) })
 		}
 	}
@@ -146,17 +153,24 @@ func (f *Feed) dispatch() {
 }
 
 // next returns an entry that may be delivered, or nil.
-func (f *Feed) next() (e *entry) {
+func (f *Feed) next() *entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if len(f.ready) == 0 || len(f.unsettled) == f.config.Concurrency {
-		return nil
+
+	for len(f.ready) > 0 && len(f.unsettled) < f.config.Concurrency {
+		e := f.ready[0]
+		f.ready[0] = nil
+		f.ready = f.ready[1:]
+		if !e.stored {
+			f.unsettled[e] = true
+			return e
+		}
+
+		f.dequeue(e)
+		f.signal() // each of its lanes may have an entry ready now
 	}
 
-	e, f.ready[0] = f.ready[0], nil
-	f.ready, f.unsettled[e] = f.ready[1:], true
-
-	return e
+	return nil
 }
 
 // stop returns the items that were not delivered.
@@ -174,18 +188,18 @@ func (f *Feed) stop() []*entry {
 	}
 	f.stopped, f.ready, f.lanes = true, nil, nil
 
-	return left
+	return slices.DeleteFunc(left, func(e *entry) bool { return e.reserved || e.stored })
 }
 
 // deliver offers a copy of the message, and returns the wait for its ack.
-func (f *Feed) deliver(it Item) (await func() (acked bool)) {
-	stopping := it.Delivery.Stopping
+func (f *Feed) deliver(e *entry) (await func() (acked bool)) {
+	stopping := e.Delivery.Stopping
 	if stopping.Err() != nil {
 		return func() bool { return false }
 	}
 
 	ctx, cancel := context.WithCancel(f.alive)
-	msg := it.copyIn(ctx)
+	msg := e.copyIn(ctx)
 	select {
 	case f.out <- msg:
 	case <-stopping.Done():
@@ -210,7 +224,7 @@ func (f *Feed) deliver(it Item) (await func() (acked bool)) {
 func (f *Feed) follow(e *entry, await func() bool) {
 	acked := await()
 	for !acked && e.awaitRedelivery() {
-		acked = f.deliver(e.Item)()
+		acked = f.deliver(e)()
 	}
 	f.finish(e, acked)
 	f.signal()

@@ -12,6 +12,24 @@ type lane struct {
 	ofBroker bool
 }
 
+// hasLanes is false for a single loop. It keeps the order of all messages, whereas lanes overtake each other.
+func (f *Feed) hasLanes() bool { return f.config.Concurrency > 1 }
+
+func (f *Feed) lanesOf(e *entry) (lanes []lane) {
+	if !f.hasLanes() {
+		return nil
+	}
+
+	if f.config.OrderBy != nil {
+		lanes = append(lanes, lane{name: LaneOf(e.copyIn(f.alive), f.config.OrderBy, f.logger)})
+	}
+	if e.Delivery.Lane != "" {
+		lanes = append(lanes, lane{e.Delivery.Lane, true})
+	}
+
+	return lanes
+}
+
 // enqueue puts an entry at the end of its lanes. The caller holds mu.
 func (f *Feed) enqueue(e *entry) {
 	for _, l := range e.lanes {

@@ -110,3 +110,90 @@ func TestCloseGivesUpOnAHandlerAfterItsTimeout(t *testing.T) {
 		}
 	})
 }
+
+func TestOneLoopKeepsTheOrderBetweenLanes(t *testing.T) {
+	byLane := func(msg *message.Message) string {
+		d, _ := broker.DeliveryOf(msg.Context())
+		return d.Lane
+	}
+
+	for _, c := range []broker.SubscriberConfig{{}, {OrderBy: byLane}} {
+		synctest.Test(t, func(t *testing.T) {
+			order := ""
+			pushed := make(chan struct{})
+			s, _ := start(t, c, []string{"a", "a", "a", "a", "b", ""}, func(msg *message.Message) {
+				<-pushed
+				order += msg.UUID
+				msg.Ack()
+			})
+			close(pushed)
+			synctest.Wait()
+
+			if err := s.Close(); err != nil || order != "012345" {
+				t.Errorf("the messages ran as %s: %v", order, err)
+			}
+		})
+	}
+}
+
+// The subscriber closes at a random moment, often while followers are reserved.
+func TestEachFollowerIsStoredOrDeliveredOnceAndInOrder(t *testing.T) {
+	followed := 0
+	for seed := range uint64(60) {
+		synctest.Test(t, func(t *testing.T) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			lanes := make([]string, 100)
+			left := make(map[string][]string)
+			for i := range lanes {
+				lanes[i] = strconv.Itoa(random.IntN(4))
+				left[lanes[i]] = append(left[lanes[i]], strconv.Itoa(i))
+			}
+			closing := time.After(time.Duration(random.IntN(60)) * time.Second)
+
+			c := broker.SubscriberConfig{Concurrency: 1 + int(seed%3)}
+			if seed%2 == 0 {
+				c.OrderBy = func(msg *message.Message) string { return msg.UUID[:1] }
+			}
+
+			var mu sync.Mutex
+			taken := 0
+			s, done := start(t, c, lanes, func(msg *message.Message) {
+				followers := pump.FollowersOf(msg, 5)
+				<-time.After(time.Second)
+
+				mu.Lock()
+				defer mu.Unlock()
+				stored := random.IntN(len(followers.Messages) + 1)
+				d, _ := broker.DeliveryOf(msg.Context())
+				for _, m := range append([]*message.Message{msg}, followers.Messages[:stored]...) {
+					if m.UUID != left[d.Lane][0] {
+						t.Errorf("seed %d: got %s, and lane %s has %v left", seed, m.UUID, d.Lane, left[d.Lane])
+					}
+					left[d.Lane] = left[d.Lane][1:]
+				}
+				taken += 1 + stored
+				followed += stored
+				followers.Settle(stored)
+				msg.Ack()
+			})
+
+			<-closing
+			if err := s.Close(); err != nil || len(done) != len(lanes) {
+				t.Fatalf("seed %d: %d messages are done: %v", seed, len(done), err)
+			}
+			acks := 0
+			for range lanes {
+				if <-done {
+					acks++
+				}
+			}
+			if acks != taken {
+				t.Errorf("seed %d: %d acks for %d messages", seed, acks, taken)
+			}
+		})
+	}
+
+	if followed == 0 {
+		t.Error("no message had followers")
+	}
+}

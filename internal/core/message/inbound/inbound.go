@@ -16,6 +16,10 @@ type Message struct {
 	Delivery any
 	// AMQP is a *letter.Delivery if the message came from package rabbit, and otherwise nil.
 	AMQP any
+	// Settlement is nil unless the transport needs to know more than the ack.
+	Settlement *Settlement
+	// Entry is the place of the message in a feed of package pump, or nil.
+	Entry any
 	// Redelivered is that of the Delivery.
 	Redelivered bool
 	// UUID is the ID of the first delivery, also in a retry or redrive. Only broker.SetDelivery sets it.

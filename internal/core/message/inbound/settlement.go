@@ -1,0 +1,27 @@
+package inbound
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+)
+
+// Settlement is what a transport and the middleware tell each other about one message, besides its ack. The transport
+// sets all fields but Claimed before the delivery.
+type Settlement struct {
+	// Claimed is true if a committed claim would skip another delivery.
+	Claimed atomic.Bool
+	// Due is the time of the next attempt if a retry runs early, as a probe. Otherwise it is zero.
+	Due time.Time
+	// BlocksAll reports that stored messages wait behind this message, while no new message waits for a run. It is nil
+	// if no stored message waits behind it.
+	BlocksAll func() bool
+}
+
+// Attach completes the message that broker.SetDelivery has just put into ctx, before anyone else reads it.
+func Attach(ctx context.Context, s *Settlement, entry any) {
+	if m, ok := ctx.Value(Key{}).(*Message); ok {
+		m.Settlement = s
+		m.Entry = entry
+	}
+}
