@@ -108,6 +108,7 @@ type linkedSettler = settle.Link
 // NewStack checks the configuration. Its errors name the fields. letters publishes the
 // dead letters.
 func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) {
+	defaultDelays := len(c.Delays) == 0
 	c, err := c.withDefaults()
 	if b == nil {
 		err = errors.Join(err, errNoInbox)
@@ -126,7 +127,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Tombstones:     c.Tombstones,
-		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays},
+		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays, Probes: defaultDelays},
 		PublishTimeout: c.PublishTimeout, Recovery: recovery.OfConfigured(c.Outbox, c.Logger), Logger: c.Logger,
 	})
 	s.linkedSettler = settle.LinkTo(s.settler)

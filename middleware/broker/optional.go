@@ -73,4 +73,7 @@ type Capabilities struct {
 	// ToQueues may then refuse every message. For a queue that the broker cannot have, Subscribe must return
 	// errors.ErrUnsupported, and Count must report it as Missing.
 	DatabaseQueues bool
+	// LaneMetadata names the metadata whose value is the Delivery.Lane. With DatabaseQueues, the dead letters of one lane
+	// are then redriven one at a time.
+	LaneMetadata string
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -87,7 +88,12 @@ func (b *Broker) Name() string { return b.name }
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: true, Replies: true, Selectors: true, DatabaseQueues: true}
+	can := broker.Capabilities{Expiration: true, Replies: true, Selectors: true, DatabaseQueues: true}
+	if b.groups {
+		can.LaneMetadata = jmsmeta.Group
+	}
+
+	return can
 }
 
 // Subscriber implements broker.Broker.

@@ -78,7 +78,14 @@ func New(url string, c Config) (*Broker, error) {
 }
 
 // Capabilities implements broker.Capable.
-func (b *Broker) Capabilities() broker.Capabilities { return broker.Capabilities{DatabaseQueues: true} }
+func (b *Broker) Capabilities() broker.Capabilities {
+	can := broker.Capabilities{DatabaseQueues: true}
+	if b.lanes {
+		can.LaneMetadata = MetadataKey
+	}
+
+	return can
+}
 
 // ToTopics implements broker.Broker.
 func (b *Broker) ToTopics() broker.Publisher { return publisher{b} }

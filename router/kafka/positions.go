@@ -180,6 +180,7 @@ func (s *subscription) check(ctx context.Context, member *kgo.Client, assigned m
 			"queue", s.queue, "partitions", n)
 	}
 	s.last = found
+	s.partitions.Store(int64(len(found.topic.partitions)))
 
 	var stops []error
 	for _, row := range found.rows {

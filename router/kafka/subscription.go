@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -48,6 +49,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 			reading: make(map[int32]*partition), assigned: make(map[int32]assignment), stopFetching: func() {},
 		}
 		s.db, s.consumer = offsets.LinkOf(b).Get(queue)
+		offsets.LinkOf(b).SetOwner(queue, s)
 
 		return s.run, s.begin(starting)
 	}
@@ -66,6 +68,7 @@ type subscription struct {
 	window              *window
 	wake                chan struct{}
 	detours             sync.WaitGroup
+	partitions          atomic.Int64 // of the topic, at the last survey
 
 	stepping     sync.Mutex // held during I/O; guards this group of fields
 	reading      map[int32]*partition
@@ -106,6 +109,8 @@ func (s *subscription) begin(ctx context.Context) error {
 			return err
 		}
 		s.last, err = s.survey(ctx, !s.broker.config.NoDeclare)
+		s.partitions.Store(int64(len(s.last.topic.partitions)))
+
 		return err
 	})
 }
@@ -246,6 +251,7 @@ func (s *subscription) release(member *kgo.Client, numbers []int32) {
 	for _, p := range gone {
 		s.window.awaitIdle(waiting, p)
 	}
+	s.window.awaitRedrives(waiting, numbers)
 
 	s.stepping.Lock()
 	defer s.stepping.Unlock()

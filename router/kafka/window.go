@@ -33,6 +33,7 @@ type window struct {
 	changed     sync.Cond
 	held        load
 	freeDetours int
+	redrives    map[int32]int // by the partition that they hold
 }
 
 func newWindow(c broker.SubscriberConfig) *window {

@@ -25,6 +25,8 @@ type Policy struct {
 	// Delays of the retry queues, in rising order. Each is used for two attempts in a
 	// row, the last one for all others. Empty if there is no delayed retry.
 	Delays []time.Duration
+	// Probes lets a retry run early if it holds up its lane. It is false for Delays that the user has set.
+	Probes bool
 }
 
 // maxWaits limits the delayed waits in a row that are not attempts: another copy
@@ -54,10 +56,11 @@ const (
 )
 
 type decision struct {
-	action  action
-	wait    time.Duration // of retry and delay
-	attempt bool          // the run counts as an attempt
-	reason  error         // of everything but ack
+	action   action
+	wait     time.Duration // of retry and delay
+	attempt  bool          // the run counts as an attempt
+	reason   error         // of everything but ack
+	mayProbe bool          // the delayed retry may run early
 }
 
 // runResult is what is known about a delivery after one run.

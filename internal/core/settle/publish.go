@@ -29,7 +29,7 @@ func (d *Delivery) delay(next decision) bool {
 	facts := d.facts
 	facts.LastError, facts.NotBefore = next.reason, d.notBefore(next)
 	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
-		wait, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, next.wait)
+		wait, err := d.message.Delay(letter.Resend{Key: d.claim.Key, MayProbe: next.mayProbe}.In(ctx), facts, next.wait)
 		if err != nil {
 			return err
 		}

@@ -243,11 +243,15 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	r.trial = d.facts.Trial
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	next := d.config.Policy.decide(r)
+	if d.failedEarly(r, next) {
+		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true} // neither an attempt nor a wait
+	}
+	next.mayProbe = next.action == delay && d.config.Policy.Probes && d.onlyBacksOff(err)
 	// These dead letters do not count for the breaker: a conflict or a missing key, which are the producer's fault;
 	// a redrive or replay, which may fail again; and those that a batch blamed while its other messages succeeded.
 	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.blamed &&
 		!d.inReplay() && d.breaker.countDeadLetter(err) {
-		next = d.config.Policy.whileTripped(r, next)
+		next = d.spare(r, next)
 	}
 	d.count(out, err, next)
 	switch {
@@ -270,7 +274,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		return next
 	case next.attempt:
 		d.facts.Attempts, d.facts.Waits = d.facts.Attempts+1, 0
-	case next.action == delay:
+	case next.action == delay && d.earlyBy() <= 0:
 		d.facts.Waits++
 	}
 	if d.facts.FirstFailure.IsZero() {

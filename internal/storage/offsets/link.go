@@ -25,6 +25,7 @@ type Link struct {
 	mu        sync.Mutex
 	db        *sqldb.DB
 	consumers map[string]Consumer // by queue
+	owners    map[string]Owner    // by queue
 }
 
 // Linked is embedded by a transport that keeps positions. It adds no public method, and a wrapper that embeds the

@@ -2,21 +2,40 @@ package queued
 
 import (
 	"context"
-	"fmt"
-	"net/url"
+	"strconv"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // fronts continues a SELECT of the front rows of all lanes.
 func (u Queue) fronts() string { return u.rows(byLane) + " AND behind = 0 AND lane > '' ORDER BY lane" }
 
-// front selects the ID of one front row of a lane.
+// inLane continues a SELECT of the rows on one side of a lane, the oldest first. lane is an SQL expression.
+func (u Queue) inLane(behind, lane string) string {
+	from := u.rows(byLane) + " AND behind = " + behind
+	if u.db.Dialect == sqldb.Postgres { // the range keeps it from walking the primary key through the rows of all lanes
+		return from + " AND lane BETWEEN " + lane + " AND " + lane + " ORDER BY lane, id"
+	}
+
+	return from + " AND lane = " + lane + " ORDER BY id"
+}
+
+// behind continues a SELECT of the rows that wait in a lane.
+func (u Queue) behind(lane string) string { return u.inLane("1", lane) }
+
+// front selects the ID of the oldest front row of a lane.
 func (u Queue) front(lane LaneID) string {
-	return "SELECT id" + u.rows(byLane) + " AND behind = 0 AND lane = '" + string(lane) + "' LIMIT 1"
+	return "SELECT id" + u.inLane("0", lane.literal()) + " LIMIT 1"
+}
+
+// occupied returns the lanes among the given ones that have rows.
+func (u Queue) occupied(q *sqldb.Tx, lanes []LaneID) []LaneID {
+	if len(lanes) == 0 {
+		return nil
+	}
+
+	return column[LaneID](q, "SELECT lane"+u.rows(byLane)+" AND behind = 0 AND lane IN ? ORDER BY lane", lanes)
 }
 
 // HasNoLanes takes one round trip. It is false after an error.
@@ -27,45 +46,48 @@ func (u Queue) HasNoLanes(ctx context.Context) bool {
 // Lanes returns the lane of each front row, but at most limit.
 func (u Queue) Lanes(ctx context.Context, limit int) (lanes []LaneID, err error) {
 	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
-		q.Each(func(scan func(...any)) {
-			var lane LaneID
-			scan(&lane)
-			lanes = append(lanes, lane)
-		}, "SELECT lane"+u.fronts()+" LIMIT ?", limit)
+		forceIndexes(q)
+		lanes = column[LaneID](q, "SELECT lane"+u.fronts()+" LIMIT ?", limit)
 	})
 
 	return lanes, err
 }
 
-// PutBehind adds a row to the end of its lane. If the lane is empty, it adds nothing. A copy of the retry in front
-// counts as stored: it would block the lane for all its attempts again.
-func (u Queue) PutBehind(ctx context.Context, r Row) (stored bool, err error) {
-	lane := r.LaneID()
-	if u.db.Confirms(ctx, "("+u.front(lane)+") IS NULL") {
-		return false, nil
-	}
-
-	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
-		front := u.lockFront(q, lane)
-		if stored = front != 0; stored && !isCopyOf(q, front, r) {
-			u.insert(q, r, "1, NULL")
-		}
-		return nil
-	})
-
-	return stored, err
+// Head is the beginning of a lane.
+type Head struct {
+	// Front is the ID of the front row, or 0 if the lane is empty.
+	Front int64
+	// Due reports that the front row waits for a holder, and Running that it has one.
+	Due, Running bool
+	// Next has the IDs of the first rows behind a running front row that the caller did not know.
+	Next []int64
 }
 
-// isCopyOf reports whether a stored row has the key and the payload of r.
-func isCopyOf(q *sqldb.Tx, id int64, r Row) bool {
-	var metadata string
-	if r.Key == "" || !q.One([]any{&metadata}, "SELECT metadata FROM "+Table+" WHERE id = ? AND payload = ?",
-		id, []byte(r.Message.Payload)) {
-		return false
+// Head reads at most limit IDs for Head.Next. For an empty lane, it takes one round trip.
+func (u Queue) Head(ctx context.Context, lane LaneID, knownFront int64, limit int) (h Head, err error) {
+	if u.db.Confirms(ctx, "("+u.front(lane)+") IS NULL") {
+		return h, nil
 	}
-	stored, _ := url.ParseQuery(metadata)
 
-	return stored.Get(outboxrow.RetryKey) == wire.StoredKey(r.Key)
+	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
+		var held bool
+		q.One([]any{&h.Front, &h.Due, &held},
+			"SELECT id, due_at <= now(), holder <> ''"+u.inLane("0", lane.literal())+" LIMIT 1")
+
+		h.Running = held && !h.Due
+		if h.Running && h.Front != knownFront {
+			forceIndexes(q)
+			h.Next = column[int64](q, "SELECT id"+u.behind(lane.literal())+" LIMIT ?", limit)
+		}
+	})
+
+	return h, err
+}
+
+// IsHeld reports whether a row exists and has a holder. It takes one round trip, and is false after an error.
+func (u Queue) IsHeld(ctx context.Context, id int64) bool {
+	return u.db.Confirms(ctx,
+		"EXISTS (SELECT id FROM "+u.table(byID)+" WHERE holder <> '' AND id = "+strconv.FormatInt(id, 10)+")")
 }
 
 // lockFront keeps one front row of a lane from being deleted, and returns its ID, or 0. A locking read could miss
@@ -82,12 +104,7 @@ func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) int64 {
 
 // advance gives a lane a front row, unless it has one or is empty.
 func (u Queue) advance(q *sqldb.Tx, lane LaneID) {
-	oldest := "lane = '%s' ORDER BY id"
-	if u.db.Dialect == sqldb.Postgres { // the range keeps it from walking the primary key through the rows of all lanes
-		oldest = "lane BETWEEN '%[1]s' AND '%[1]s' ORDER BY lane, id"
-	}
-	next := "SELECT id" + u.rows(byLane) + " AND behind = 1 AND " + fmt.Sprintf(oldest, lane) + " LIMIT 1"
-
+	next := "SELECT id" + u.behind(lane.literal()) + " LIMIT 1"
 	for id := int64(0); q.One([]any{&id}, next) && u.lockFront(q, lane) == 0; {
 		if q.Affected("UPDATE "+Table+" SET behind = 0, due_at = now() WHERE id = ? AND behind = 1", id) == 1 {
 			return

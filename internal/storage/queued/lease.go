@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -20,41 +18,40 @@ type Holder struct {
 	Name string
 }
 
-// Demand says which rows to take.
-type Demand struct {
-	// Rows is the most.
-	Rows int
-	// Held are the IDs that the holder has already. Their lease can run out during an outage.
-	Held []int64
-	// ReplayedOnly leaves live messages in the table during a recovery.
-	ReplayedOnly bool
+// Page is a leased front row, and the next rows of its lane. Only the front row records the lease: no other holder
+// reaches the rows behind it.
+type Page struct {
+	// Row is the front row.
+	Row
+	// Next are the rows that follow it, in order.
+	Next []Row
+	// Blocks reports that rows waited behind the front row when it was taken, whether or not Next has them.
+	Blocks bool
+	// Abandoned reports that the lease of an earlier holder has run out.
+	Abandoned bool
+	// Due is the end of a probe's backoff, by the clock of this process. It is zero if the row was due.
+	Due time.Time
 }
 
-// Take leases the rows that have been due for longest.
-func (h Holder) Take(ctx context.Context, d Demand) (rows []Row, err error) {
-	due := h.rows(byDue) + " AND due_at <= now() AND id NOT IN ?"
-	if d.ReplayedOnly {
-		due += " AND instr(metadata, '" + wire.HeaderReplay + "=') > 0"
+func frontIDs(pages []Page) []int64 {
+	ids := make([]int64, len(pages))
+	for i, p := range pages {
+		ids[i] = p.ID
+	}
+
+	return ids
+}
+
+// Exchange deletes the rows of finished pages, advances their lanes, and leases further pages, in one transaction.
+func (h Holder) Exchange(ctx context.Context, finished []Page, d Demand) (taken []Page, err error) {
+	if len(finished) == 0 && d.Pages <= 0 {
+		return nil, nil
 	}
 
 	err = h.db.Write(ctx, func(q *sqldb.Tx) error {
-		var ids []int64
-		rows = nil
-		q.Each(func(scan func(...any)) {
-			var r Row
-			var holder, eventID, uuid, metadata string
-			var payload []byte
-			scan(&r.ID, &r.Lane, &holder, &eventID, &uuid, &metadata, &payload)
-
-			r.Message, _ = outboxrow.Message(eventID, uuid, metadata, payload)
-			r.Lane, r.Abandoned = outboxrow.Decode(r.Lane), holder != ""
-			rows, ids = append(rows, r), append(ids, r.ID)
-		}, "SELECT id, lane_name, holder, event_id, uuid, metadata, payload"+due+
-			" ORDER BY due_at, id LIMIT ? FOR UPDATE SKIP LOCKED", append([]int64{0}, d.Held...), d.Rows)
-
-		if len(ids) > 0 {
-			q.Exec("UPDATE "+Table+" SET holder = ?, due_at = ? WHERE id IN ?", h.Name, Lease, ids)
-		}
+		forceIndexes(q)
+		h.finish(q, finished)
+		taken = h.take(q, d)
 
 		return nil
 	})
@@ -62,41 +59,67 @@ func (h Holder) Take(ctx context.Context, d Demand) (rows []Row, err error) {
 		return nil, err
 	}
 
-	return rows, nil
+	return taken, nil
 }
 
-// Renew extends the lease of the rows that no other holder has taken.
-func (h Holder) Renew(ctx context.Context, ids []int64) error { return h.hand(ctx, ids, h.Name, Lease) }
+// finish leaves a page that another holder has taken: after a failover, that can be a new row with the same ID.
+func (h Holder) finish(q *sqldb.Tx, pages []Page) {
+	deleteHeld := q.DeleteByID(Table) + "id IN ? AND holder = ?"
 
-// Release makes unfinished rows due again.
-func (h Holder) Release(ctx context.Context, ids []int64) error { return h.hand(ctx, ids, "", 0) }
+	var alone []Page
+	for _, p := range pages {
+		if !p.Blocks {
+			alone = append(alone, p)
+			continue
+		}
 
-func (h Holder) hand(ctx context.Context, ids []int64, to string, due time.Duration) error {
+		if q.Affected(deleteHeld, []int64{p.ID}, h.Name) == 1 && len(p.Next) > 0 {
+			q.Exec(q.DeleteByID(Table)+"id IN ?", idsOf(p.Next))
+		}
+		h.advance(q, p.LaneID())
+	}
+
+	// Whoever puts a row behind a front row raises its version. So these lanes are empty, unless a row is left.
+	ids := frontIDs(alone)
+	if len(ids) == 0 || q.Affected(deleteHeld+" AND version = 0", ids, h.Name) == int64(len(ids)) {
+		return
+	}
+
+	q.Exec(deleteHeld, ids, h.Name)
+	for _, p := range alone {
+		if p.Lane != "" {
+			h.advance(q, p.LaneID())
+		}
+	}
+}
+
+// Renew extends the lease of the front rows that no other holder has taken.
+func (h Holder) Renew(ctx context.Context, ids []int64) error {
 	if len(ids) == 0 {
 		return nil
 	}
 
 	return h.db.Write(ctx, func(q *sqldb.Tx) error {
-		q.Exec("UPDATE "+Table+" SET holder = ?, due_at = ? WHERE id IN ? AND holder = ?", to, due, ids, h.Name)
+		q.Exec("UPDATE "+Table+" SET due_at = ? WHERE id IN ? AND holder = ?", Lease, ids, h.Name)
 		return nil
 	})
 }
 
-// Finish deletes rows, and advances their lanes. It leaves a row that another holder has taken: after a failover, that
-// can be a new row with the same ID.
-func (h Holder) Finish(ctx context.Context, rows []Row) error {
-	ids := make([]int64, len(rows))
-	for i, r := range rows {
-		ids[i] = r.ID
+// Release makes unfinished pages due again. A probe goes on with its backoff.
+func (h Holder) Release(ctx context.Context, pages []Page) error {
+	if len(pages) == 0 {
+		return nil
 	}
 
+	const release = "UPDATE " + Table + " SET holder = '', due_at = ? WHERE id IN ? AND holder = ?"
+
 	return h.db.Write(ctx, func(q *sqldb.Tx) error {
-		q.Exec(q.DeleteByID(Table)+"id IN ? AND holder = ?", ids, h.Name)
-		for _, r := range rows {
-			if r.Lane != "" {
-				h.advance(q, r.LaneID())
+		for _, p := range pages {
+			if !p.Due.IsZero() {
+				q.Exec(release, time.Until(p.Due), []int64{p.ID}, h.Name)
 			}
 		}
+		q.Exec(release, time.Duration(0), frontIDs(pages), h.Name)
 
 		return nil
 	})

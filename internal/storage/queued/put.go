@@ -2,12 +2,10 @@ package queued
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
-
-	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -15,70 +13,124 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Row is one message of a queue.
-type Row struct {
-	Message *message.Message
-	// Lane is the broker's group of the message, or "".
-	Lane string
-	// Key is the idempotency key of a retry, by which operators find it. Take does not set it.
-	Key string
+// insertBytes limits the rows that share an INSERT, well below MySQL's max_allowed_packet.
+const insertBytes = 256 << 10
 
-	// Only Take sets the fields below.
-	ID int64
-	// Abandoned reports that the lease of an earlier holder has run out.
-	Abandoned bool
-}
-
-// LaneID is the value of the column lane. It is empty for a message without a lane.
-type LaneID string
-
-// LaneID keeps replayed messages apart from live messages, which cannot run before the replay has ended. A record that
-// was read again shares the live lane, because the later records of its key must wait for it.
-func (r Row) LaneID() LaneID {
-	if r.Lane == "" {
-		return ""
-	}
-
-	kind := "live "
-	if mark := r.Message.Metadata[wire.HeaderReplay]; mark != "" && mark != wire.Reread {
-		kind = "replay "
-	}
-	sum := sha256.Sum256([]byte(kind + r.Lane))
-
-	return LaneID(hex.EncodeToString(sum[:16]))
-}
-
-// content returns the values of event_id, uuid, metadata and payload.
-func (r Row) content() []any {
-	const eventID = "event_id"
-
-	metadata := make(url.Values, len(r.Message.Metadata)+1)
-	for name, value := range r.Message.Metadata {
-		if name != eventID || value == "" {
-			metadata.Set(name, value)
-		}
-	}
-	if r.Key != "" {
-		metadata.Set(outboxrow.RetryKey, wire.StoredKey(r.Key))
-	}
-
-	payload := []byte(r.Message.Payload)
-	if payload == nil {
-		payload = []byte{}
-		metadata.Set(outboxrow.NilPayload, "1")
-	}
-
-	return []any{url.QueryEscape(r.Message.Metadata[eventID]), url.QueryEscape(r.Message.UUID), metadata.Encode(), payload}
-}
+// The values of the columns behind and due_at.
+const (
+	inFrontNow   = "0, now()"
+	inFrontLater = "0, ?"
+	behindFront  = "1, NULL"
+)
 
 // Put adds front rows that are due after wait, in one transaction. The error is broker.Refused if the database does not
 // take their content.
 func (u Queue) Put(ctx context.Context, wait time.Duration, rows ...Row) error {
+	return u.write(ctx, rows, func(q *sqldb.Tx) { u.insert(q, rows, inFrontLater, wait) })
+}
+
+// PutLast is Put for rows that go to the end of their lanes. In an empty lane, or without a lane, a row is due at once.
+// Pass one result of Batches.
+func (u Queue) PutLast(ctx context.Context, rows ...Row) error {
+	return u.write(ctx, rows, func(q *sqldb.Tx) {
+		var fronts, behind []Row
+		occupied := u.occupied(q, lanesOf(rows))
+		for _, indexes := range groupBy(rows, Row.LaneID) {
+			same := Pick(rows, indexes)
+			lane := same[0].LaneID()
+
+			inFront := 1
+			if lane == "" {
+				inFront = len(same)
+			} else if slices.Contains(occupied, lane) {
+				if front := u.lockFront(q, lane); front != 0 {
+					inFront = passing(q, front, same)
+				}
+			}
+			fronts = append(fronts, same[:inFront]...)
+			behind = append(behind, same[inFront:]...)
+		}
+
+		u.insert(q, fronts, inFrontNow)
+		u.insert(q, behind, behindFront)
+	})
+}
+
+// Batches divides the indexes of rows for PutLast. Each lane that has rows in the table gets a batch of its own, because a
+// transaction that locked several front rows would deadlock with their holder.
+func (u Queue) Batches(ctx context.Context, rows []Row) [][]int {
+	var occupied []LaneID
+	if lanes := lanesOf(rows); len(lanes) > 1 {
+		_ = u.db.Poll(ctx, func(q *sqldb.Tx) { occupied = u.occupied(q, lanes) }) // PutLast meets an error again
+	}
+
+	return groupBy(rows, func(r Row) LaneID {
+		if lane := r.LaneID(); slices.Contains(occupied, lane) {
+			return lane
+		}
+		return ""
+	})
+}
+
+// groupBy returns the indexes of the rows with the same lane, in the order of the rows.
+func groupBy(rows []Row, laneOf func(Row) LaneID) (groups [][]int) {
+	places := make(map[LaneID]int)
+	for i, r := range rows {
+		lane := laneOf(r)
+		if _, known := places[lane]; !known {
+			places[lane] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[places[lane]] = append(groups[places[lane]], i)
+	}
+
+	return groups
+}
+
+// Pick returns the rows at the indexes.
+func Pick(rows []Row, indexes []int) []Row {
+	picked := make([]Row, len(indexes))
+	for n, i := range indexes {
+		picked[n] = rows[i]
+	}
+
+	return picked
+}
+
+// PutBehind adds rows of one lane to its end. If the lane is empty, it adds nothing. A copy of the retry in front counts
+// as stored: it would block the lane for all its attempts again.
+func (u Queue) PutBehind(ctx context.Context, rows ...Row) (stored bool, err error) {
+	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
+		front := u.lockFront(q, rows[0].LaneID())
+		stored = front != 0
+		if stored {
+			u.insert(q, withoutCopiesOf(q, front, rows), behindFront)
+		}
+
+		return nil
+	})
+
+	return stored && err == nil, err
+}
+
+// withoutCopiesOf leaves out the rows that have the key and the payload of a stored row.
+func withoutCopiesOf(q *sqldb.Tx, id int64, rows []Row) []Row {
+	var metadata string
+	q.One([]any{&metadata}, "SELECT metadata FROM "+Table+" WHERE id = ?", id)
+	stored, _ := url.ParseQuery(metadata)
+
+	return slices.DeleteFunc(slices.Clone(rows), func(r Row) bool {
+		sameKey := r.Key != "" && stored.Get(outboxrow.RetryKey) == wire.StoredKey(r.Key)
+		return sameKey &&
+			q.One([]any{new(int64)}, "SELECT id FROM "+Table+" WHERE id = ? AND payload = ?", id, []byte(r.Message.Payload))
+	})
+}
+
+// write runs the transaction that inserts rows, and gives its error a broker.Result.
+func (u Queue) write(ctx context.Context, rows []Row, insert func(q *sqldb.Tx)) error {
 	committing := false
 	err := u.db.Write(ctx, func(q *sqldb.Tx) error {
-		for _, r := range rows {
-			u.insert(q, r, "0, ?", wait)
-		}
+		insert(q)
 		committing = q.Err == nil
 
 		return nil
@@ -98,9 +150,33 @@ func (u Queue) Put(ctx context.Context, wait time.Duration, rows ...Row) error {
 	return broker.NotSent.Errorf("write to table %s: %w", Table, err)
 }
 
-// insert adds a row. place has the values of behind and due_at, and args its arguments.
-func (u Queue) insert(q *sqldb.Tx, r Row, place string, args ...any) {
-	args = append([]any{u.broker, u.topic, r.LaneID(), url.QueryEscape(r.Lane)}, args...)
-	q.Exec("INSERT INTO "+Table+" ("+inserted+") VALUES (?, ?, ?, ?, "+place+", ?, ?, ?, ?, now())",
-		append(args, r.content()...)...)
+// insert adds rows with rising IDs. place has the values of behind and due_at, and placeArgs its arguments.
+func (u Queue) insert(q *sqldb.Tx, rows []Row, place string, placeArgs ...any) {
+	columns := inserted
+	values := "?, ?, ?, ?, " + place + ", ?, ?, ?, ?, now()"
+	if u.HasVersion3() {
+		columns += ", may_probe, owner_part"
+		values += ", ?, ?"
+	}
+
+	var lists []string
+	var args []any
+	size := 0
+	for i, r := range rows {
+		lists = append(lists, "("+values+")")
+		args = append(args, u.broker, u.topic, r.LaneID(), url.QueryEscape(r.Lane))
+		args = append(args, placeArgs...)
+		args = append(args, r.content()...)
+		if u.HasVersion3() {
+			args = append(args, r.version3()...)
+		}
+		size += SizeOf(r)
+
+		if i == len(rows)-1 || size+SizeOf(rows[i+1]) > insertBytes {
+			q.Exec("INSERT INTO "+Table+" ("+columns+") VALUES "+strings.Join(lists, ", "), args...)
+			lists = nil
+			args = nil
+			size = 0
+		}
+	}
 }

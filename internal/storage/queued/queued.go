@@ -10,7 +10,6 @@ import (
 	"database/sql"
 	"embed"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/url"
 	"strings"
@@ -60,19 +59,47 @@ func NewQueue(db *sqldb.DB, broker, name string) Queue {
 
 // The indexes of the table.
 const (
+	byID   = "PRIMARY"
 	byDue  = "sekali_queued_due"
 	byLane = "sekali_queued_lane"
 )
 
-// rows continues a SELECT, and ends inside its condition. Without a hint, MySQL walks the primary key for an ORDER BY.
-func (u Queue) rows(index string) string {
-	table := u.db.Schema + Table
+// table names the table. Without a hint, MySQL walks the primary key for an ORDER BY.
+func (u Queue) table(index string) string {
 	if u.db.MySQL() {
-		table += " FORCE INDEX (" + index + ")"
+		return u.db.Schema + Table + " FORCE INDEX (" + index + ")"
 	}
 
-	return fmt.Sprintf(" FROM %s WHERE topic = '%s' AND broker = '%s'", table, u.topic, u.broker)
+	return u.db.Schema + Table
 }
+
+// rows continues a SELECT, and ends inside its condition.
+func (u Queue) rows(index string) string {
+	return " FROM " + u.table(index) + " WHERE " + u.Condition()
+}
+
+// forceIndexes is the hint for PostgreSQL. A backlog grows faster than its statistics, by which the planner would sort all
+// rows of a queue to find the first one.
+func forceIndexes(q *sqldb.Tx) {
+	if q.Dialect == sqldb.Postgres {
+		q.Exec("SELECT set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true), " +
+			"set_config('jit', 'off', true)")
+	}
+}
+
+// column reads a result of one column.
+func column[T any](q *sqldb.Tx, text string, args ...any) (values []T) {
+	q.Each(func(scan func(...any)) {
+		var value T
+		scan(&value)
+		values = append(values, value)
+	}, text, args...)
+
+	return values
+}
+
+// HasVersion3 reports whether the table had the columns for probes and owners at Open.
+func (u Queue) HasVersion3() bool { return u.db.Catalog.Column(Table, "owner_part") }
 
 // NoneDue returns the condition that no row of the queues can be taken.
 func NoneDue(queues []Queue) string {

@@ -16,9 +16,9 @@ const isReread = " AND instr(metadata, '" + wire.HeaderReplay + "=" + wire.Rerea
 // Append adds a row to the end of its lane. In an empty lane, the row is due at once.
 func (u Queue) Append(q *sqldb.Tx, r Row) {
 	if r.Lane != "" && u.lockFront(q, r.LaneID()) != 0 {
-		u.insert(q, r, "1, NULL")
+		u.insert(q, []Row{r}, behindFront)
 	} else {
-		u.insert(q, r, "0, now()")
+		u.insert(q, []Row{r}, inFrontNow)
 	}
 }
 

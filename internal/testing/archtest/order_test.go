@@ -33,7 +33,7 @@ var messagePath = [][]string{
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
 	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
-	in("internal/storage", "queued", "offsets"),
+	in("internal/storage", "offsets", "queued"),
 	in("internal/storage", "format/numbering", "recovery"),
 
 	// One delivery, from its arrival to its ack.

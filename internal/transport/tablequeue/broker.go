@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -91,7 +92,10 @@ type queue struct {
 	name     string
 	consumer Consumer
 	lanes    laneCache
-	wake     chan struct{}
+	paces    paces
+	live     atomic.Int64  // the transport's messages that run, or wait for their run
+	wake     chan struct{} // rows may be due
+	probe    chan struct{} // it is time for a probe
 
 	// Broker.mu guards these fields.
 	readers  int
@@ -105,7 +109,10 @@ func (b *Broker) queue(name string) *queue {
 
 	u := b.queues[name]
 	if u == nil {
-		u = &queue{Queue: queued.NewQueue(b.db, b.Name(), name), name: name, wake: make(chan struct{}, 1)}
+		u = &queue{
+			Queue: queued.NewQueue(b.db, b.Name(), name), name: name,
+			wake: make(chan struct{}, 1), probe: make(chan struct{}, 1),
+		}
 		b.queues[name] = u
 	}
 
@@ -113,9 +120,11 @@ func (b *Broker) queue(name string) *queue {
 }
 
 // signal makes a reader of the queue look for rows.
-func (u *queue) signal() {
+func (u *queue) signal() { notify(u.wake) }
+
+func notify(c chan<- struct{}) {
 	select {
-	case u.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -26,25 +26,12 @@ func (u *queue) laneOf(msg *message.Message) string {
 	return d.Lane
 }
 
-// storeBehind stores a message of the broker if earlier messages of its lane are in the table.
-func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.Delivery) (stored bool, err error) {
-	row := queued.Row{Message: msg, Lane: d.Lane}
-	if maybe, err := u.lanes.mayHave(ctx, u.Queue, row, d.Received); !maybe || err != nil {
-		return false, err
-	}
-
-	row.Key, row.Message = keyOf(u.consumer.Key, msg), msg.Copy()
-	row.Message.Metadata[wire.HeaderQueue], row.Message.Metadata[wire.HeaderRoutingKey] = d.Queue, d.Route
-
-	return u.PutBehind(ctx, row)
-}
-
 // laneCache knows which lanes of a queue may have rows, so that most messages need no query.
 //
 // A broker gives a lane to one process at a time, and that process stores a retry before its ack. So the rows that a
 // message must wait for were either stored before the message was received, or are stored by this process.
 type laneCache struct {
-	reading sync.Mutex // one lookup at a time
+	reading sqldb.Mutex // one lookup at a time
 
 	mu      sync.Mutex
 	readAt  time.Time                   // when the last lookup began

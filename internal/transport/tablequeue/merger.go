@@ -6,13 +6,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// merger joins the two halves of a subscription. Each half obeys Concurrency and OrderBy, and the merger makes them hold
-// for both together.
+// merger joins the two halves of a subscription. Each half obeys Concurrency and its lanes, and the merger makes them
+// hold for both together.
 type merger struct {
 	*subscriber
 
@@ -20,14 +21,18 @@ type merger struct {
 	handler pump.Handler
 	slots   chan struct{} // has one entry for each unsettled message
 
-	mu   sync.Mutex
-	busy map[string]chan struct{} // by the lane of OrderBy; closed when its latest message is settled
+	storeLimit int       // of the messages that are stored together
+	byOrder    laneLocks // for the lanes of OrderBy
+	byKey      laneLocks // keeps a redrive apart from the live messages of its key
 }
 
 func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 	m := &merger{
 		subscriber: s, handler: h, slots: make(chan struct{}, max(1, s.config.Concurrency)),
-		busy: make(map[string]chan struct{}),
+		storeLimit: 1,
+	}
+	if _, unwrapped := s.live.(pump.Direct); unwrapped { // a wrapper must see each message
+		m.storeLimit = storeRows
 	}
 	if !s.config.Queues {
 		m.lanes = s.broker.queue(s.broker.Queue(name))
@@ -44,7 +49,7 @@ func (m *merger) passLive(msg *message.Message) {
 			m.broker.logger.Warn(risk, "queue", d.Queue)
 		}
 
-		stored, err := m.lanes.storeBehind(d.Stopping, msg, d)
+		stored, err := m.lanes.storeBehind(d.Stopping, msg, d, m.storeLimit)
 		if err == nil && stored {
 			msg.Ack()
 			return
@@ -61,16 +66,24 @@ func (m *merger) passLive(msg *message.Message) {
 		}
 	}
 
+	if m.lanes != nil {
+		m.lanes.live.Add(1)
+		defer m.lanes.live.Add(-1)
+	}
 	m.pass(msg)
 }
 
 // pass calls the handler when the message may run.
 func (m *merger) pass(msg *message.Message) {
 	if m.config.OrderBy != nil {
-		defer m.enter(pump.LaneOf(msg.CopyWithContext(), m.config.OrderBy, m.broker.logger))()
+		defer m.byOrder.enter(pump.LaneOf(msg.CopyWithContext(), m.config.OrderBy, m.broker.logger))()
 	}
 
 	d, _ := broker.DeliveryOf(msg.Context())
+	if d.Lane != "" && m.config.Concurrency > 1 {
+		defer m.byKey.enter(queued.Row{Message: msg, Lane: d.Lane}.LiveLane())()
+	}
+
 	select {
 	case m.slots <- struct{}{}:
 		defer func() { <-m.slots }()
@@ -84,23 +97,34 @@ func (m *merger) pass(msg *message.Message) {
 	m.handler(msg)
 }
 
-// enter waits until the other half has no unsettled message in a lane of OrderBy.
-func (m *merger) enter(lane string) (leave func()) {
+// laneLocks lets the messages of a lane run one at a time, in the order in which they enter.
+type laneLocks struct {
+	mu   sync.Mutex
+	busy map[string]chan struct{} // closed when the lane's latest message is settled
+}
+
+// enter waits until the lane has no unsettled message.
+func (l *laneLocks) enter(lane string) (leave func()) {
 	settled := make(chan struct{})
-	m.mu.Lock()
-	earlier := m.busy[lane]
-	m.busy[lane] = settled
-	m.mu.Unlock()
+	l.mu.Lock()
+	if l.busy == nil {
+		l.busy = make(map[string]chan struct{})
+	}
+	earlier := l.busy[lane]
+	l.busy[lane] = settled
+	l.mu.Unlock()
 
 	if earlier != nil {
 		<-earlier
 	}
 
 	return func() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		if close(settled); m.busy[lane] == settled {
-			delete(m.busy, lane)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+
+		close(settled)
+		if l.busy[lane] == settled {
+			delete(l.busy, lane)
 		}
 	}
 }

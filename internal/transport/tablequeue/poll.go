@@ -18,8 +18,8 @@ const (
 
 // poller is the work that all readers of a Broker share.
 type poller struct {
-	mu               sync.Mutex
-	pollAt, repairAt time.Time
+	mu                        sync.Mutex
+	pollAt, probeAt, repairAt time.Time
 }
 
 // watch includes a queue in the polls until stop is called.
@@ -61,8 +61,20 @@ func (b *Broker) poll(ctx context.Context) {
 	}
 	b.mu.Unlock()
 
-	if !b.db.Confirms(ctx, queued.NoneDue(all)) {
-		for _, u := range watched {
+	idle := queued.NoneDue(all)
+	probes := now.After(p.probeAt)
+	if probes {
+		p.probeAt = now.Add(probeEvery - pollEvery/2)
+		idle += " AND " + queued.NoneBehind(all)
+	}
+	if b.db.Confirms(ctx, idle) {
+		return
+	}
+
+	for _, u := range watched {
+		if probes {
+			notify(u.probe) // its reader looks for due rows, too
+		} else {
 			u.signal()
 		}
 	}

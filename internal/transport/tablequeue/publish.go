@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -16,26 +17,41 @@ import (
 // putRows limits the rows of one transaction.
 const putRows = 100
 
-// ToQueues implements broker.Broker. Its messages are in no lane: a redrive or replay waits for nothing.
+// ToQueues implements broker.Broker. Only a redrive gets a lane, in which it waits for earlier redrives of its key.
 func (b *Broker) ToQueues() broker.Publisher { return publisher{b} }
 
 type publisher struct{ broker *Broker }
 
 // PublishEach implements broker.Publisher.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) (errs []error) {
-	u := p.broker.queue(name)
+	s := sender{broker: p.broker, queue: p.broker.queue(name)}
 	for some := range slices.Chunk(msgs, putRows) {
-		rows := make([]queued.Row, len(some))
-		for i, msg := range some {
-			rows[i].Message = msg
-		}
+		errs = append(errs, s.sendEach(ctx, some)...)
+	}
 
-		together := p.broker.put(ctx, u, 0, rows...)
-		for _, r := range rows {
-			if broker.ResultOf(together) == broker.Refused && len(rows) > 1 { // only some rows may be at fault
-				errs = append(errs, p.broker.put(ctx, u, 0, r))
-			} else {
-				errs = append(errs, together)
+	return errs
+}
+
+// sender is one call of PublishEach.
+type sender struct {
+	broker *Broker
+	queue  *queue
+	outage error // ends the call, or later messages would pass the ones that are sent again
+}
+
+func (s *sender) sendEach(ctx context.Context, msgs []*message.Message) []error {
+	rows := make([]queued.Row, len(msgs))
+	for i, msg := range msgs {
+		rows[i] = queued.Row{Message: msg, Lane: s.redriveLane(msg)}
+	}
+
+	errs := make([]error, len(rows))
+	for _, batch := range s.queue.Batches(ctx, rows) {
+		together := s.send(ctx, queued.Pick(rows, batch)...)
+		for _, i := range batch {
+			errs[i] = together
+			if broker.ResultOf(together) == broker.Refused && len(batch) > 1 { // only some rows may be at fault
+				errs[i] = s.send(ctx, rows[i])
 			}
 		}
 	}
@@ -43,12 +59,41 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 	return errs
 }
 
-func (b *Broker) put(ctx context.Context, u *queue, wait time.Duration, rows ...queued.Row) error {
+func (s *sender) send(ctx context.Context, rows ...queued.Row) error {
+	if s.outage != nil {
+		return s.outage
+	}
+
+	err := s.broker.put(ctx, s.queue, 0, func() error { return s.queue.PutLast(ctx, rows...) })
+	switch broker.ResultOf(err) {
+	case broker.NotSent:
+		s.outage = err
+	case broker.Unknown:
+		s.outage = broker.NotSent.Errorf("an earlier message got no answer: %s", err.Error())
+	case broker.Confirmed, broker.Refused:
+	}
+
+	return err
+}
+
+// redriveLane returns "" unless the message is the redrive of a lane's message.
+func (s *sender) redriveLane(msg *message.Message) string {
+	name := s.broker.Capabilities().LaneMetadata
+	redrive := msg.Metadata[wire.HeaderRedrive] != "" && msg.Metadata[wire.HeaderReason] == "" // and no dead letter again
+	if !redrive || s.queue.consumer.Numbered || name == "" || msg.Metadata[name] == "" {
+		return ""
+	}
+
+	return queued.RedriveLane(msg.Metadata[name])
+}
+
+// put writes rows that are due after wait.
+func (b *Broker) put(ctx context.Context, u *queue, wait time.Duration, write func() error) error {
 	if b.lifetime.Err() != nil {
 		return broker.NotSent.Errorf("publish to queue %q: %w", u.name, broker.ErrClosed)
 	}
 
-	err := u.Put(ctx, wait, rows...)
+	err := write()
 	switch {
 	case err != nil && ctx.Err() == nil:
 		b.fail(u, err)
@@ -71,12 +116,13 @@ func (*Broker) Delays(_ context.Context, _ string, wanted []time.Duration) ([]ti
 // Delay implements broker.Delayer. If msg has the Delivery of a lane, the lane's later messages wait behind the retry.
 func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d time.Duration) error {
 	u := b.queue(name)
-	row := queued.Row{Message: msg, Lane: u.laneOf(msg), Key: letter.ResendOf(ctx).Key}
+	resend := letter.ResendOf(ctx)
+	row := queued.Row{Message: msg, Lane: u.laneOf(msg), Key: resend.Key, MayProbe: resend.MayProbe}
 	if row.Lane != "" {
 		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
 	}
 
-	return b.put(ctx, u, d, row)
+	return b.put(ctx, u, d, func() error { return u.Put(ctx, d, row) })
 }
 
 // Delayer is the middleware.Delayer of one queue.

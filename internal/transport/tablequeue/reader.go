@@ -9,42 +9,57 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// lastWrite limits each write at a shutdown. Rows that it leaves behind come again after their lease.
-const lastWrite = 2 * time.Second
+const (
+	// lastWrite limits each write at a shutdown. Rows that it leaves behind come again after their lease.
+	lastWrite = 2 * time.Second
+	// A reader holds as many pages ahead as it has finished within aheadTime, but at most aheadPages. So quick handlers
+	// share the reader's transactions, and slow handlers keep no work from other instances.
+	aheadTime  = 100 * time.Millisecond
+	aheadPages = 128
+	// nextBytes limits the rows that a reader holds behind front rows.
+	nextBytes = 16 << 20
+)
 
 // reader passes the due rows of one queue to a feed. One goroutine does all its work, so it needs one connection at most,
-// and rows that end together share a transaction.
+// and pages that end together share a transaction.
 type reader struct {
-	broker *Broker
-	queue  *queue
-	holder queued.Holder
-	feed   *pump.Feed
-	route  string
+	broker      *Broker
+	queue       *queue
+	holder      queued.Holder
+	feed        *pump.Feed
+	route       string // empty for a queue of dead letters
+	concurrency int
+	done        chan *pageRun // has room for all running pages
 
-	held     map[int64]bool // the rows in the feed, in acked and in returned
-	done     chan outcome   // has room for all held rows
-	acked    []queued.Row
-	returned []int64
-	renewAt  time.Time
-	rereadAt time.Time // when it last took a record that a recovery had read again
-}
+	running  map[int64]*pageRun // by the ID of the front row
+	finished []queued.Page      // not deleted yet
+	returned []queued.Page      // not released yet
+	lately   []time.Time        // when pages were finished within aheadTime
+	nextRows int                // the length of the next pages
+	probes   prober
 
-type outcome struct {
-	row   queued.Row
-	acked bool
+	exchangeAt time.Time // zero while there is no reason for an exchange
+	renewAt    time.Time
+	rereadAt   time.Time // when it last took a record that a recovery had read again
 }
 
 // source returns the pump.Source for the table's half of a subscription.
 func (b *Broker) source(c broker.SubscriberConfig) pump.Source {
 	return func(_ context.Context, name string, feed *pump.Feed) (func(), error) {
-		r := &reader{broker: b, feed: feed, held: make(map[int64]bool), done: make(chan outcome, max(1, c.Concurrency))}
+		r := &reader{
+			broker: b, feed: feed, concurrency: max(1, c.Concurrency), nextRows: pageRows,
+			running: make(map[int64]*pageRun), exchangeAt: time.Now(),
+		}
+		r.done = make(chan *pageRun, r.concurrency+aheadPages)
 		if !c.Queues {
-			r.route, name = name, b.Queue(name)
+			r.route = name
+			name = b.Queue(name)
 		}
 		r.queue = b.queue(name)
 		r.holder = queued.Holder{Queue: r.queue.Queue, Name: rand.Text()}
@@ -63,30 +78,27 @@ func (r *reader) run() {
 	ctx, cancel := linger.Context(stopping, lastWrite)
 	defer cancel()
 
-	for look := true; stopping.Err() == nil; {
-		err := r.settle(ctx)
-		if err == nil && look {
-			err = r.take(ctx)
-		}
-		if err != nil && ctx.Err() == nil {
+	for stopping.Err() == nil {
+		if err := r.work(ctx); err != nil && ctx.Err() == nil {
 			r.broker.fail(r.queue, err)
+			r.exchangeAt = time.Now().Add(pollEvery / 2)
 		}
 
-		var soon <-chan time.Time
-		if err == nil && time.Since(r.rereadAt) < 5*pollEvery { // a recovery waits for each of its many small windows
-			soon = time.After(pollEvery / 50)
+		var exchangeDue <-chan time.Time
+		if !r.exchangeAt.IsZero() {
+			exchangeDue = time.After(time.Until(r.exchangeAt))
 		}
 
 		select {
-		case <-soon:
-			look = true
-		case o := <-r.done:
-			r.note(o)
-			look = true
+		case <-exchangeDue:
+		case run := <-r.done:
+			r.note(run)
 		case <-r.queue.wake:
-			look = true
+			r.refill()
+		case <-r.queue.probe:
+			r.probes.allowOne()
+			r.refill()
 		case <-ticker.C:
-			look = err != nil
 			r.broker.poll(stopping)
 		case <-stopping.Done():
 		}
@@ -95,87 +107,152 @@ func (r *reader) run() {
 	r.drain(context.WithoutCancel(ctx), ticker.C)
 }
 
-// drain settles rows until the feed has none.
+// drain settles pages until the feed has none.
 func (r *reader) drain(ctx context.Context, ticks <-chan time.Time) {
 	for {
 		limited, cancel := context.WithTimeout(ctx, lastWrite)
-		_ = r.settle(limited) // the leases run out
+		_ = r.work(limited) // the leases run out
 		cancel()
-		if len(r.held) == len(r.acked)+len(r.returned) {
+		if len(r.running) == 0 {
 			return
 		}
 
 		select {
-		case o := <-r.done:
-			r.note(o)
+		case run := <-r.done:
+			r.note(run)
 		case <-ticks:
 		}
 	}
 }
 
-func (r *reader) note(o outcome) {
-	if o.acked {
-		r.acked = append(r.acked, o.row)
-	} else {
-		r.returned = append(r.returned, o.row.ID)
+// note takes a page back from the feed.
+func (r *reader) note(run *pageRun) {
+	page := run.page
+	delete(r.running, page.ID)
+	r.probes.note(run)
+	if run.acked == 0 {
+		r.returned = append(r.returned, page)
+		r.refill()
+
+		return
+	}
+
+	if len(page.Next) > 0 { // rows that a page does not reach were read in vain
+		r.nextRows = min(pageRows, 4*run.acked)
+	}
+	page.Next = page.Next[:run.acked-1]
+	r.finished = append(r.finished, page)
+
+	if !run.claimed { // until its row is deleted, a crash would run the message again
+		r.exchangeWithin(0)
+		return
+	}
+	r.lately = append(r.lately, time.Now())
+	r.exchangeWithin(aheadTime)
+	r.refill()
+}
+
+// ahead returns how many pages the reader may hold beyond its concurrency.
+func (r *reader) ahead() int {
+	for len(r.lately) > aheadPages || len(r.lately) > 0 && time.Since(r.lately[0]) > aheadTime {
+		r.lately = r.lately[1:]
+	}
+
+	return len(r.lately)
+}
+
+// refill looks for rows unless the feed has enough. Then the end of a page will.
+func (r *reader) refill() {
+	if len(r.running) < r.concurrency+r.ahead()/2 {
+		r.exchangeWithin(0)
 	}
 }
 
-// settle deletes the acked rows, releases the returned rows, and renews the lease of the rest.
-func (r *reader) settle(ctx context.Context) error {
+func (r *reader) exchangeWithin(wait time.Duration) {
+	if at := time.Now().Add(wait); r.exchangeAt.IsZero() || at.Before(r.exchangeAt) {
+		r.exchangeAt = at
+	}
+}
+
+// work releases, exchanges and renews what is due.
+func (r *reader) work(ctx context.Context) error {
 	for len(r.done) > 0 {
 		r.note(<-r.done)
-	}
-
-	if len(r.acked) > 0 {
-		if err := r.holder.Finish(ctx, r.acked); err != nil {
-			return err
-		}
-		for _, row := range r.acked {
-			delete(r.held, row.ID)
-		}
-		r.acked = nil
 	}
 
 	if err := r.holder.Release(ctx, r.returned); err != nil {
 		return err
 	}
-	for _, id := range r.returned {
-		delete(r.held, id)
-	}
 	r.returned = nil
 
-	if time.Now().Before(r.renewAt) {
+	if !time.Now().Before(r.renewAt) {
+		r.renewAt = time.Now().Add(queued.Lease / 4)
+		if err := r.holder.Renew(ctx, slices.Sorted(maps.Keys(r.running))); err != nil {
+			return err
+		}
+	}
+
+	if r.feed.Stopping.Err() != nil {
+		return r.exchange(ctx, queued.Demand{})
+	}
+	if r.exchangeAt.IsZero() || time.Now().Before(r.exchangeAt) {
 		return nil
 	}
-	r.renewAt = time.Now().Add(queued.Lease / 4)
 
-	return r.holder.Renew(ctx, slices.Sorted(maps.Keys(r.held)))
+	return r.exchange(ctx, r.demand(ctx))
 }
 
-func (r *reader) take(ctx context.Context) error {
-	d := queued.Demand{Rows: cap(r.done) - len(r.held), Held: slices.Collect(maps.Keys(r.held))}
-	if d.Rows == 0 {
-		return nil
+func (r *reader) demand(ctx context.Context) queued.Demand {
+	d := queued.Demand{
+		Pages: r.concurrency + r.ahead() - len(r.running), NextRows: r.nextRows, NextBytes: nextBytes,
+		Held: slices.Sorted(maps.Keys(r.running)),
+	}
+	if d.Pages <= 0 {
+		return d
+	}
+
+	for _, run := range r.running {
+		d.NextBytes -= run.nextBytes
+	}
+	if owner := r.owner(); owner != nil {
+		d.Share = owner.Share()
 	}
 	if recovering := r.queue.consumer.Recovering; recovering != nil {
 		d.ReplayedOnly = recovering(ctx)
 	}
-
-	rows, err := r.holder.Take(ctx, d)
-	for _, row := range rows {
-		if r.held[row.ID] = true; row.Message.Metadata[wire.HeaderReplay] == wire.Reread {
-			r.rereadAt = time.Now()
-		}
-		r.feed.Push(pump.Item{
-			Message: row.Message,
-			Delivery: broker.Delivery{
-				Broker: r.broker.Name(), Queue: r.queue.name, Route: r.route, Lane: row.Lane,
-				Redelivered: row.Abandoned, Stopping: r.feed.Stopping,
-			},
-			Done: func(acked bool) { r.done <- outcome{row, acked} },
-		})
+	if !d.ReplayedOnly {
+		d.Probes = r.probes.find(ctx, r.queue.Queue, d.Pages)
 	}
 
-	return err
+	return d
+}
+
+// owner is nil unless the transport has partitions.
+func (r *reader) owner() offsets.Owner {
+	if link := offsets.LinkOf(r.broker.Broker); link != nil {
+		return link.Owner(r.queue.name)
+	}
+
+	return nil
+}
+
+func (r *reader) exchange(ctx context.Context, d queued.Demand) error {
+	pages, err := r.holder.Exchange(ctx, r.finished, d)
+	if err != nil {
+		return err
+	}
+	r.finished = nil
+	r.exchangeAt = time.Time{}
+
+	for _, page := range pages {
+		if page.Message.Metadata[wire.HeaderReplay] == wire.Reread {
+			r.rereadAt = time.Now()
+		}
+		r.running[page.ID] = r.start(page)
+	}
+	if time.Since(r.rereadAt) < 5*pollEvery { // a recovery waits for each of its many small windows
+		r.exchangeWithin(pollEvery / 50)
+	}
+
+	return nil
 }

@@ -22,11 +22,12 @@ func BenchmarkLane(b *testing.B) {
 				for b.Loop() {
 					lanes, lanesErr := holder.Lanes(b.Context(), 10)
 					stored, putErr := holder.PutBehind(b.Context(), row)
-					taken, takeErr := holder.Take(b.Context(), queued.Demand{Rows: 10})
+					taken, takeErr := holder.Exchange(b.Context(), nil, queued.Demand{Pages: 10})
 					if err := errors.Join(lanesErr, putErr, takeErr); len(lanes) != 2 || !stored || len(taken) != 1 {
 						b.Fatalf("%d lanes, stored: %t, %d taken: %v", len(lanes), stored, len(taken), err)
 					}
-					testkit.Must(b, holder.Finish(b.Context(), taken))
+					_, err := holder.Exchange(b.Context(), taken, queued.Demand{})
+					testkit.Must(b, err)
 				}
 			})
 		}

@@ -23,6 +23,8 @@ type Resend struct {
 	Direct bool
 	// Key is the idempotency key of a delayed retry, by which operators find it while it waits.
 	Key string
+	// MayProbe lets a delayed retry run early if it holds up its lane.
+	MayProbe bool
 }
 
 // In returns the context for the publish.

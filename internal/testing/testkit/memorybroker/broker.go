@@ -65,6 +65,7 @@ func (b *Broker) Capabilities() broker.Capabilities {
 	f := b.server.faults
 	return broker.Capabilities{
 		Expiration: f.ClaimsExpiration, Redeliveries: f.ClaimsRedeliveries, DatabaseQueues: f.Groups,
+		LaneMetadata: wire.HeaderGroup,
 	}
 }
 

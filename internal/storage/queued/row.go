@@ -1,0 +1,127 @@
+package queued
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"net/url"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+// Row is one message of a queue.
+type Row struct {
+	Message *message.Message
+	// Lane is the broker's group of the message, or "".
+	Lane string
+	// Key is the idempotency key of a retry, by which operators find it. It is only written.
+	Key string
+	// MayProbe lets a retry run before it is due, see FindProbes. It is only written.
+	MayProbe bool
+	// ID is only read.
+	ID int64
+}
+
+// LaneID is the value of the column lane. It is empty for a message without a lane.
+type LaneID string
+
+// LaneID keeps replayed messages apart from live messages, which cannot run before the replay has ended. A record that
+// was read again shares the live lane, because the later records of its key must wait for it.
+func (r Row) LaneID() LaneID {
+	if r.Lane == "" {
+		return ""
+	}
+
+	if mark := r.Message.Metadata[wire.HeaderReplay]; mark != "" && mark != wire.Reread {
+		return hashLane(replayKind, r.Lane)
+	}
+
+	return hashLane(liveKind, r.Lane)
+}
+
+const (
+	liveKind   = "live "
+	replayKind = "replay "
+)
+
+func hashLane(kind, name string) LaneID {
+	sum := sha256.Sum256([]byte(kind + name))
+	return LaneID(hex.EncodeToString(sum[:16]))
+}
+
+func (l LaneID) literal() string { return "'" + string(l) + "'" }
+
+// content returns the values of event_id, uuid, metadata and payload.
+func (r Row) content() []any {
+	const eventID = "event_id"
+
+	metadata := make(url.Values, len(r.Message.Metadata)+1)
+	for name, value := range r.Message.Metadata {
+		if name != eventID || value == "" {
+			metadata.Set(name, value)
+		}
+	}
+	if r.Key != "" {
+		metadata.Set(outboxrow.RetryKey, wire.StoredKey(r.Key))
+	}
+
+	payload := []byte(r.Message.Payload)
+	if payload == nil {
+		payload = []byte{}
+		metadata.Set(outboxrow.NilPayload, "1")
+	}
+
+	return []any{url.QueryEscape(r.Message.Metadata[eventID]), url.QueryEscape(r.Message.UUID), metadata.Encode(), payload}
+}
+
+// version3 returns the values of may_probe and owner_part.
+func (r Row) version3() []any {
+	values := []any{nil, nil}
+	if r.MayProbe {
+		values[0] = 1
+	}
+	if partition, ok := r.OwnerPartition(); ok {
+		values[1] = partition
+	}
+
+	return values
+}
+
+func (r Row) isRetry() bool { return r.Message.Metadata[wire.HeaderLastError] != "" }
+
+// SizeOf estimates the memory of rows.
+func SizeOf(rows ...Row) (bytes int) {
+	const overhead = 1 << 10
+	for _, r := range rows {
+		bytes += overhead + len(r.Message.Payload)
+		for name, value := range r.Message.Metadata {
+			bytes += len(name) + len(value)
+		}
+	}
+
+	return bytes
+}
+
+func idsOf(rows []Row) []int64 {
+	ids := make([]int64, len(rows))
+	for i, r := range rows {
+		ids[i] = r.ID
+	}
+
+	return ids
+}
+
+// lanesOf returns each lane of the rows once.
+func lanesOf(rows []Row) (lanes []LaneID) {
+	for _, r := range rows {
+		if r.Lane != "" {
+			lanes = append(lanes, r.LaneID())
+		}
+	}
+	slices.Sort(lanes)
+
+	return slices.Compact(lanes)
+}

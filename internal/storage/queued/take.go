@@ -1,0 +1,139 @@
+package queued
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// largeRow is the size above which a payload is read only with a front row. That bounds the memory of a page.
+const largeRow = 128 << 10
+
+// Demand says which pages to take.
+type Demand struct {
+	// Pages is the most.
+	Pages int
+	// NextRows limits Page.Next. When all pages together have NextBytes there, further pages have only a front row.
+	NextRows, NextBytes int
+	// Probes are rows of FindProbes. They come before the rows that are due.
+	Probes []int64
+	// Held are the front rows that the holder has already. Their lease can run out during an outage.
+	Held []int64
+	// Share leaves the redrives of other processes' partitions in the table.
+	Share offsets.Share
+	// ReplayedOnly leaves live messages in the table during a recovery.
+	ReplayedOnly bool
+}
+
+// take leases the probes, and the rows that have been due for longest.
+func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
+	wanted := " AND id NOT IN ?" + h.inShare(d.Share)
+	if d.ReplayedOnly {
+		wanted += " AND instr(metadata, '" + wire.HeaderReplay + "=') > 0"
+	}
+	held := append([]int64{0}, d.Held...)
+
+	if len(d.Probes) > 0 && d.Pages > 0 { // it waits for locks: arrivals mostly hold the front row of a busy lane
+		from := " FROM " + h.table(byID) + " WHERE id IN ? AND holder = '' AND behind = 0" + wanted
+		pages = readFronts(q, from+" LIMIT ? FOR UPDATE", d.Probes, held, d.Pages)
+		held = append(held, d.Probes...)
+	}
+	if room := d.Pages - len(pages); room > 0 {
+		from := h.rows(byDue) + " AND due_at <= now()" + wanted
+		pages = append(pages, readFronts(q, from+" ORDER BY due_at, id LIMIT ? FOR UPDATE SKIP LOCKED", held, room)...)
+	}
+
+	if !d.ReplayedOnly {
+		pages = h.keepKeysApart(q, pages)
+		h.fill(q, pages, d)
+	} else {
+		h.markBlocking(q, pages)
+	}
+	if len(pages) > 0 {
+		q.Exec("UPDATE "+h.table(byID)+" SET holder = ?, due_at = ? WHERE id IN ?", h.Name, Lease, frontIDs(pages))
+	}
+
+	return pages
+}
+
+func readFronts(q *sqldb.Tx, from string, args ...any) (pages []Page) {
+	q.Each(func(scan func(...any)) {
+		var p Page
+		var lane, holder, eventID, uuid, metadata string
+		var payload []byte
+		var due, now time.Time
+		scan(&p.ID, &lane, &holder, &eventID, &uuid, &metadata, &payload, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
+
+		p.Message, _ = outboxrow.Message(eventID, uuid, metadata, payload)
+		p.Lane = outboxrow.Decode(lane)
+		p.Abandoned = holder != ""
+		if due.After(now) {
+			p.Due = time.Now().Add(due.Sub(now))
+		}
+		pages = append(pages, p)
+	}, "SELECT id, lane_name, holder, event_id, uuid, metadata, payload, "+q.Time("due_at")+", "+q.Now()+from, args...)
+
+	return pages
+}
+
+// markBlocking sets Page.Blocks.
+func (u Queue) markBlocking(q *sqldb.Tx, pages []Page) {
+	if !slices.ContainsFunc(pages, func(p Page) bool { return p.Lane != "" }) {
+		return
+	}
+
+	anyBehind := "SELECT id" + u.rows(byLane) + " AND behind = 1 AND lane = f.lane"
+	if u.db.Dialect == sqldb.Postgres {
+		anyBehind = "SELECT id" + u.behind("f.lane")
+	}
+	blocking := column[int64](q,
+		"SELECT f.id FROM "+Table+" f WHERE f.id IN ? AND ("+anyBehind+" LIMIT 1) IS NOT NULL", frontIDs(pages))
+
+	for i := range pages {
+		pages[i].Blocks = slices.Contains(blocking, pages[i].ID)
+	}
+}
+
+// fill sets Page.Blocks and Page.Next. A retry gets no further rows, because it may well fail again.
+func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
+	u.markBlocking(q, pages)
+
+	room := d.NextBytes
+	for i, p := range pages {
+		if p.Blocks && !p.isRetry() && room > 0 {
+			pages[i].Next = u.readNext(q, p.Row, d.NextRows)
+			room -= SizeOf(pages[i].Next...)
+		}
+	}
+}
+
+// readNext returns the rows that follow a front row. It returns none if the lane has a second front row: a process has
+// then died after it stored a retry, which the rows must not pass.
+func (u Queue) readNext(q *sqldb.Tx, front Row, limit int) (rows []Row) {
+	lane := front.LaneID()
+	small := fmt.Sprintf("length(payload) <= %d", largeRow)
+	usable := small + " AND (" + u.front(lane) + " OFFSET 1) IS NULL"
+
+	ended := false
+	q.Each(func(scan func(...any)) {
+		r := Row{Lane: front.Lane}
+		var eventID, uuid, metadata string
+		var payload []byte
+		var ok bool
+		scan(&r.ID, &eventID, &uuid, &metadata, &payload, &ok)
+
+		ended = ended || !ok
+		if !ended {
+			r.Message, _ = outboxrow.Message(eventID, uuid, metadata, payload)
+			rows = append(rows, r)
+		}
+	}, "SELECT id, event_id, uuid, metadata, CASE WHEN "+small+" THEN payload END, "+usable+
+		u.behind(lane.literal())+" LIMIT ?", limit)
+
+	return rows
+}

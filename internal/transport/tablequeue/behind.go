@@ -1,0 +1,77 @@
+package tablequeue
+
+import (
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// storeBytes limits the followers that are stored with a message.
+const storeBytes = 1 << 20
+
+// storeBehind stores a message of the broker if earlier messages of its lane are in the table. The same transaction takes
+// up to limit-1 later messages of the lane that the transport has fetched, so a busy lane does not hold up the others.
+func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.Delivery, limit int) (bool, error) {
+	row := queued.Row{Message: msg, Lane: d.Lane}
+	if maybe, err := u.lanes.mayHave(ctx, u.Queue, row, d.Received); !maybe || err != nil {
+		return false, err
+	}
+
+	lane := row.LaneID()
+	pace := u.paces.take(lane)
+	room, err := u.awaitRoom(ctx, lane, &pace)
+	if room == 0 || err != nil {
+		return false, err
+	}
+
+	followers := pump.FollowersOf(msg, min(room, limit)-1)
+	rows := u.rowsOf(msg, followers.Messages)
+
+	// If a shutdown interrupted the commit, the messages could be both stored and delivered again.
+	lasting, cancel := linger.Context(ctx, lastWrite)
+	defer cancel()
+	stored, err := u.PutBehind(lasting, rows...)
+	if !stored {
+		followers.Settle(0)
+		return false, err
+	}
+
+	followers.Settle(len(rows) - 1)
+	pace.spend(len(rows))
+	u.paces.put(lane, pace)
+
+	return true, nil
+}
+
+// rowsOf returns the row of a message, and the rows of as many followers as can be stored with it.
+func (u *queue) rowsOf(first *message.Message, followers []*message.Message) []queued.Row {
+	rows := []queued.Row{u.rowOf(first)}
+	lane := rows[0].LaneID()
+
+	size := 0
+	for _, msg := range followers {
+		row := u.rowOf(msg)
+		size += queued.SizeOf(row)
+		if size > storeBytes || row.LaneID() != lane {
+			break
+		}
+		rows = append(rows, row)
+	}
+
+	return rows
+}
+
+func (u *queue) rowOf(msg *message.Message) queued.Row {
+	d, _ := broker.DeliveryOf(msg.Context())
+	row := queued.Row{Message: msg.Copy(), Lane: d.Lane, Key: keyOf(u.consumer.Key, msg)}
+	row.Message.Metadata[wire.HeaderQueue] = d.Queue
+	row.Message.Metadata[wire.HeaderRoutingKey] = d.Route
+
+	return row
+}

@@ -1,0 +1,82 @@
+package tablequeue
+
+import (
+	"context"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+const (
+	// pageRows limits the rows of a page behind its front row.
+	pageRows = 64
+	// pageTime is how long after its lease a page may begin further rows. Then other lanes get their turn.
+	pageTime = time.Second
+)
+
+// pageRun delivers the rows of a page, one after the other.
+//
+// A crash repeats the whole page, so the page goes on only after a row has its claim. A row that was skipped, or became a
+// retry or a dead letter, is deleted before the next row runs.
+type pageRun struct {
+	reader    *reader
+	page      queued.Page
+	nextBytes int
+	began     time.Time
+	stopping  context.Context
+	release   func()
+
+	// The reader reads these fields after it has received the run.
+	acked   int  // rows, the front row included
+	claimed bool // the last acked row has a claim
+}
+
+func (r *reader) start(page queued.Page) *pageRun {
+	run := &pageRun{
+		reader: r, page: page, nextBytes: queued.SizeOf(page.Next...), began: time.Now(),
+		stopping: r.feed.Stopping, release: func() {},
+	}
+	if partition, ok := page.OwnerPartition(); ok && r.queue.HasVersion3() && r.owner() != nil {
+		run.stopping, run.release = r.owner().Hold(r.feed.Stopping, partition)
+	}
+	run.push(page.Row, &inbound.Settlement{Due: page.Due}, page.Blocks)
+
+	return run
+}
+
+// push delivers a row. blocks says that further rows wait behind it.
+func (p *pageRun) push(row queued.Row, s *inbound.Settlement, blocks bool) {
+	r := p.reader
+	if blocks {
+		s.BlocksAll = func() bool { return r.queue.live.Load() == 0 }
+	}
+
+	r.feed.Push(pump.Item{
+		Message: row.Message,
+		Delivery: broker.Delivery{
+			Broker: r.broker.Name(), Queue: r.queue.name, Route: r.route, Lane: row.Lane,
+			Redelivered: p.page.Abandoned, Stopping: p.stopping,
+		},
+		Settlement: s,
+		Done:       func(acked bool) { p.next(acked, s.Claimed.Load()) },
+	})
+}
+
+// next follows each delivery. It pushes the next row, or returns the run to its reader.
+func (p *pageRun) next(acked, claimed bool) {
+	if acked {
+		rest := p.page.Next[p.acked:]
+		p.acked++
+		p.claimed = claimed
+		if claimed && len(rest) > 0 && time.Since(p.began) < pageTime {
+			p.push(rest[0], new(inbound.Settlement), len(rest) > 1)
+			return
+		}
+	}
+
+	p.release()
+	p.reader.done <- p
+}
