@@ -168,14 +168,16 @@ func (c *logCursor) begin(found offsets.Found, force bool) error {
 	return nil
 }
 
-// fill leaves the page empty only at the end.
+// fill leaves the page empty only at the end. It leaves out the records that the backup has finished.
 func (c *logCursor) fill(ctx context.Context) error {
 	for len(c.page) == 0 && c.Next < c.Found.End {
 		page, next, err := c.log.Read(ctx, c.Position)
 		if err != nil {
 			return fmt.Errorf("read partition %d of topic %q at offset %d: %w", c.Position.Partition, c.Topic, c.Next, err)
 		}
-		c.page = slices.DeleteFunc(page, func(r offsets.Record) bool { return r.Offset >= c.Found.End })
+		c.page = slices.DeleteFunc(page, func(r offsets.Record) bool {
+			return r.Offset >= c.Found.End || c.Settled.Has(r.Offset, r.Key, r.Stamp)
+		})
 		c.Next = min(next, c.Found.End)
 	}
 

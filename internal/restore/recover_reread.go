@@ -192,7 +192,7 @@ func (r *rereader) store(ctx context.Context, c *logCursor, records []offsets.Re
 			}
 			saved = offsets.Save(q, p)
 			for _, record := range records {
-				if saved && record.Offset >= passed {
+				if saved && record.Offset >= passed && !p.Settled.Has(record.Offset, record.Key, record.Stamp) {
 					queue.Append(q, r.rowOf(c, record))
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -59,7 +60,8 @@ type consumerRig struct {
 	client              *kgo.Client
 	db                  *sql.DB
 	consumer            tablequeue.Consumer
-	before              func(n int) // runs in the handler
+	before              func(n int)  // runs in the handler
+	refusedBelow        atomic.Int64 // the handler nacks the records with lower numbers
 	sent                int
 
 	mu  sync.Mutex
@@ -105,6 +107,10 @@ func (r *consumerRig) try(query string) (consumerInstance, error) {
 
 	sub.(pump.Direct).SetHandler(r.topic, func(msg *message.Message) {
 		n, _ := strconv.Atoi(string(msg.Payload))
+		if int64(n) < r.refusedBelow.Load() {
+			msg.Nack()
+			return
+		}
 		r.before(n)
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -147,7 +148,10 @@ func (s *subscription) failFetch(err error) {
 }
 
 func (s *subscription) entryOf(r *kgo.Record) entry {
-	e := entry{offset: r.Offset, lane: s.broker.laneOf(r), bytes: len(r.Key) + len(r.Value), marker: r.Attrs.IsControl()}
+	e := entry{
+		offset: r.Offset, key: string(r.Key), lane: s.broker.laneOf(r), stamp: stampOf(r),
+		bytes: len(r.Key) + len(r.Value), marker: r.Attrs.IsControl(),
+	}
 	for _, header := range r.Headers {
 		e.bytes += len(header.Key) + len(header.Value)
 	}
@@ -158,11 +162,13 @@ func (s *subscription) entryOf(r *kgo.Record) entry {
 func (s *subscription) push(p *partition, e entry, r *kgo.Record) {
 	r.Value = bytes.Clone(r.Value) // or one waiting record would keep its whole answer in memory
 
+	settlement := new(inbound.Settlement)
 	s.feed.Push(pump.Item{
 		Message: messageOf(r),
 		Delivery: broker.Delivery{
 			Broker: s.broker.Name(), Queue: s.queue, Route: s.topic, Lane: e.lane, Stopping: p.stopping,
 		},
-		Done: func(acked bool) { s.window.finish(p, e, acked) },
+		Settlement: settlement,
+		Done:       func(acked bool) { s.window.finish(p, e, acked, settlement.Claimed.Load()) },
 	})
 }

@@ -73,6 +73,9 @@ func (s *subscription) store(ctx context.Context, member *kgo.Client) (held bool
 			row.Stopped, row.Found = offsets.BeyondEnd, offsets.Found{TopicID: row.TopicID, Group: p.committed}
 			row.Found.End = min(at.next, at.truncated)
 		}
+		if row.KeepsSettled && !at.settled.Equal(row.Settled) {
+			row.Settled = at.settled
+		}
 		if row != p.row {
 			moved = append(moved, row)
 		}
@@ -228,6 +231,7 @@ func (s *subscription) checkPartition(ctx context.Context, a assignment, row off
 		s.reading[n] = newPartition(a.ctx, row)
 	}
 	s.reading[n].committed = log.Group
+	s.reading[n].row.KeepsSettled = row.KeepsSettled // a migration needs no restart
 
 	return nil
 }

@@ -68,6 +68,7 @@ func (r rereader) Read(ctx context.Context, p offsets.Position) (page []offsets.
 	for _, record := range got.Records {
 		page = append(page, offsets.Record{
 			Message: messageOf(record), Lane: r.broker.laneOf(record), Offset: record.Offset, Time: record.Timestamp,
+			Key: string(record.Key), Stamp: stampOf(record),
 		})
 	}
 

@@ -63,12 +63,14 @@ type partition struct {
 	lanes     map[string]load  // what the feed has; "" is for records without a lane
 	detours   map[string]int64 // the next offset of each lane that the reader passes over
 	truncated int64            // the offset from which Kafka has lost fetched records, or -1
+	marks     marks
 }
 
 func newPartition(assigned context.Context, row offsets.Position) *partition {
 	p := &partition{
 		number: row.Partition, topicID: row.TopicID, row: row, fetched: row.Next, truncated: -1,
 		open: make(map[int64]bool), lanes: make(map[string]load), detours: make(map[string]int64),
+		marks: inheritMarks(row.Settled),
 	}
 	p.stopping, p.stop = context.WithCancel(assigned)
 
@@ -78,7 +80,9 @@ func newPartition(assigned context.Context, row offsets.Position) *partition {
 // entry is what the window knows about a record.
 type entry struct {
 	offset int64
-	lane   string
+	key    string
+	lane   string // the key, or "" without lanes
+	stamp  offsets.Stamp
 	bytes  int
 	marker bool // the end of a transaction
 }
@@ -118,8 +122,9 @@ func (w *window) admit(ctx context.Context, p *partition, e entry) verdict {
 		return quit
 	}
 	p.fetched = e.offset + 1
+	p.marks.noteRead(e)
 
-	if _, diverted := p.detours[e.lane]; diverted || e.marker {
+	if _, diverted := p.detours[e.lane]; diverted || e.marker || p.marks.finishedEarlier(e) {
 		return passOver
 	}
 	if e.lane != "" && w.freeDetours > 0 && !p.lanes[e.lane].below(w.share) {
@@ -137,7 +142,7 @@ func (w *window) admitDetour(p *partition, lane string, e entry) verdict {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if e.lane != lane || e.marker {
+	if e.lane != lane || e.marker || p.marks.finishedEarlier(e) {
 		return passOver
 	}
 	if !w.await(p.stopping, func() bool { return p.lanes[lane].below(w.share) }) {
@@ -172,13 +177,17 @@ func (w *window) hold(p *partition, e entry) verdict {
 	return deliver
 }
 
-// finish frees the room of a record. The position never passes a record that was not acked.
-func (w *window) finish(p *partition, e entry, acked bool) {
+// finish frees the room of a record. The position never passes a record that was not acked. claimed says that a claim
+// would skip another delivery.
+func (w *window) finish(p *partition, e entry, acked, claimed bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	if acked {
 		delete(p.open, e.offset)
+	}
+	if acked && !claimed {
+		p.marks.noteUnclaimed(e)
 	}
 	w.held, p.lanes[e.lane] = w.held.plus(-1, -e.bytes), p.lanes[e.lane].plus(-1, -e.bytes)
 	if p.lanes[e.lane].records == 0 {
@@ -202,6 +211,7 @@ type progress struct {
 	fetched   int64
 	truncated int64
 	idle      bool // the feed has none of its records
+	settled   *offsets.Settled
 }
 
 func (w *window) progress(p *partition) progress {
@@ -216,6 +226,7 @@ func (w *window) progress(p *partition) progress {
 	for offset := range p.open {
 		at.next = min(at.next, offset)
 	}
+	at.settled = p.settledAbove(at.next)
 
 	return at
 }

@@ -20,7 +20,7 @@ func TestThePositionStaysBelowTheFirstUnfinishedRecord(t *testing.T) {
 		acked  bool
 		next   int64
 	}{{4, true, 3}, {3, true, 7}, {7, false, 7}, {8, true, 7}} {
-		if w.finish(p, entry{offset: step.offset}, step.acked); w.progress(p).next != step.next {
+		if w.finish(p, entry{offset: step.offset}, step.acked, true); w.progress(p).next != step.next {
 			t.Fatalf("after %+v, the progress is %+v", step, w.progress(p))
 		}
 	}
@@ -49,7 +49,7 @@ func TestTheWindowIsBounded(t *testing.T) {
 			synctest.Wait()
 
 			for offset := range p.open {
-				w.finish(p, entry{offset: offset, lane: c.record.lane, bytes: c.record.bytes}, true)
+				w.finish(p, entry{offset: offset, lane: c.record.lane, bytes: c.record.bytes}, true, true)
 			}
 			if at := w.progress(p); at.next != int64(c.held) || w.held != (load{}) {
 				t.Errorf("%s: the progress is %+v with %+v held, want %d records done", name, at, w.held, c.held)

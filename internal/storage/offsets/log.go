@@ -24,6 +24,9 @@ type Record struct {
 	Message *message.Message
 	Lane    string
 	Offset  int64
+	// Key is the record key, also without lanes.
+	Key   string
+	Stamp Stamp
 	// Time is usually by the producer's clock.
 	Time time.Time
 }

@@ -61,11 +61,77 @@ func TestOnlyTheLatestVersionIsSaved(t *testing.T) {
 				t.Fatal("exactly the first of two changes must succeed:", q.Err)
 			}
 
+			p.KeepsSettled = true
 			got := offsets.OfQueue(q, p.Broker, p.Queue)[0]
 			if p.Version, p.Updated = 2, got.Updated; got != p {
 				t.Errorf("read %+v, want %+v", got, p)
 			}
 			return nil
 		}))
+	})
+}
+
+func TestSettledRecordsStayOnlyWithTheirLog(t *testing.T) {
+	for name, c := range map[string]struct {
+		found offsets.Found
+		next  int64
+		kept  bool
+	}{
+		"in step":                 {found("a", 50, 0, 80), 50, true},
+		"group ahead":             {found("a", 60, 0, 90), 60, true},
+		"deleted":                 {found("a", 50, 60, 90), 60, true},
+		"cut below the position":  {found("a", 50, 0, 40), 40, false},
+		"cut above the position":  {found("a", 50, 0, 79), 50, false},
+		"created again, and full": {found("b", -1, 0, 90), 0, false},
+	} {
+		p := offsets.Position{TopicID: "a", Next: 50, Settled: &offsets.Settled{Until: 80, Open: []int64{50}}}
+		p, _ = p.Compare(c.found).Adopt()
+		if p.Next != c.next || p.Settled.Has(70, "", offsets.Stamp{}) != c.kept || p.Compare(c.found).Stopped != "" {
+			t.Errorf("%s: %+v", name, p)
+		}
+	}
+}
+
+func TestSettledNeedsItsColumnAndAWriterThatKnowsIt(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		pool, _ := testinbox.New(t, database)
+		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
+		testkit.Exec(t, pool, "ALTER TABLE sekali_offsets DROP COLUMN settled")
+		log := new(testkit.Log)
+		db, err := queued.Open(t.Context(), pool, log.Logger())
+		testkit.Must(t, err)
+		testkit.Must(t, offsets.Check(t.Context(), db))
+		testkit.Says(t, log.String(), "sekali migrate", "sekali_offsets.settled")
+
+		p := offsets.Position{Broker: "kafka", Queue: "t.s", Topic: "t", Next: 5}
+		settled := &offsets.Settled{Until: 9, Open: []int64{5, 7}}
+		save := func(when string, want *offsets.Settled) {
+			t.Helper()
+			p.Settled = settled
+			testkit.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
+				if !offsets.Save(q, p) {
+					t.Fatalf("%s, the row was not saved: %v", when, q.Err)
+				}
+				p = offsets.OfQueue(q, p.Broker, p.Queue)[0]
+				return nil
+			}))
+			if !p.Settled.Equal(want) {
+				t.Errorf("%s, the row has %+v, want %+v", when, p.Settled, want)
+			}
+		}
+
+		save("at the first start", nil)
+		save("before the migration", nil)
+
+		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
+		testkit.Must(t, db.Read(t.Context(), func(q *sqldb.Tx) { p = offsets.All(q)[0] }))
+		save("after the migration", settled)
+
+		p.Queue = "t.renamed"
+		p.Version = 0
+		save("under a new name", settled)
+
+		p.KeepsSettled = false
+		save("after an older release's write", nil)
 	})
 }

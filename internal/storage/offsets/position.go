@@ -47,6 +47,10 @@ type Position struct {
 
 	// First is where the queue began to read. All records from First to below Next are done.
 	First, Next int64
+	// Settled has further records that are done. It may be nil.
+	Settled *Settled
+	// KeepsSettled says that the row was read from a table with the column for Settled. Otherwise Save ignores Settled.
+	KeepsSettled bool
 
 	Stopped Reason
 	// Found is what stopped the partition. After Adopt, it stays until the owner has replaced the group's offset.
@@ -77,6 +81,9 @@ func (p Position) Compare(f Found) Position {
 		return p.stop(Deleted, f)
 	case p.Next > f.End:
 		return p.stop(BeyondEnd, f)
+	case p.Settled != nil && p.Settled.Until > f.End:
+		f.End = p.Next // where Adopt goes on: the records that are left may be unfinished
+		return p.stop(BeyondEnd, f)
 	case !overruled:
 		p.Stopped, p.Found = "", Found{}
 	}
@@ -104,8 +111,10 @@ func (p Position) Adopt() (adopted Position, ok bool) {
 		p.Next = p.Found.Start
 	case BeyondEnd:
 		p.Next, p.First = p.Found.End, min(p.First, p.Found.End)
+		p.Settled = nil
 	case Recreated:
 		p.Next, p.First, p.TopicID = p.Found.Start, p.Found.Start, p.Found.TopicID
+		p.Settled = nil
 	default:
 		return p, false
 	}

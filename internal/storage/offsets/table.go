@@ -2,8 +2,10 @@ package offsets
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"net/url"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -12,8 +14,12 @@ import (
 // Table is in the schema of sekali_queued.
 const Table = "sekali_offsets"
 
-const columns = "topic, topic_id, first_offset, next_offset, stopped, " +
-	"found_topic_id, found_group, found_start, found_end, version, broker, queue, part"
+const (
+	stateColumns = "topic, topic_id, first_offset, next_offset, stopped, " +
+		"found_topic_id, found_group, found_start, found_end, version"
+	keyColumns  = "broker, queue, part"
+	baseColumns = stateColumns + ", " + keyColumns
+)
 
 // Beside reports whether the database of another component has the table, too.
 func Beside(ctx context.Context, db *sqldb.DB) (bool, error) {
@@ -27,7 +33,7 @@ func Beside(ctx context.Context, db *sqldb.DB) (bool, error) {
 
 // Check returns an error unless this user can write the table.
 func Check(ctx context.Context, db *sqldb.DB) error {
-	report, err := db.Writable(ctx, sqldb.TableSpec{Name: Table, Inserted: columns + ", updated_at", Updated: true})
+	report, err := db.Writable(ctx, sqldb.TableSpec{Name: Table, Inserted: baseColumns + ", updated_at", Updated: true})
 	return errors.Join(err, report.Broken, report.Denied)
 }
 
@@ -40,16 +46,25 @@ func OfQueue(q *sqldb.Tx, broker, queue string) []Position {
 }
 
 func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
+	migrated := q.HasColumn(Table, settledColumn)
+	optional := "NULL"
+	if migrated {
+		optional = settledColumn
+	}
+
 	q.Each(func(scan func(...any)) {
-		var p Position
+		p := Position{KeepsSettled: migrated}
 		var stopped string
+		var settled sql.NullString
 		scan(&p.Topic, &p.TopicID, &p.First, &p.Next, &stopped,
 			&p.Found.TopicID, &p.Found.Group, &p.Found.Start, &p.Found.End, &p.Version,
-			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated})
+			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated}, &settled)
 
 		p.Broker, p.Queue, p.Stopped = outboxrow.Decode(p.Broker), outboxrow.Decode(p.Queue), Reason(stopped)
+		p.Settled = parseSettled(settled.String, p.Version, p.Next)
 		all = append(all, p)
-	}, "SELECT "+columns+", "+q.Time("updated_at")+" FROM "+Table+where+" ORDER BY broker, queue, part", args...)
+	}, "SELECT "+baseColumns+", "+q.Time("updated_at")+", "+optional+
+		" FROM "+Table+where+" ORDER BY broker, queue, part", args...)
 
 	return all
 }
@@ -57,20 +72,24 @@ func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
 // Save stores p with the next version. It reports false if the row no longer has p.Version. Version 0 inserts the row, so
 // look for the row in the same transaction: DB.Write repeats both after a conflict.
 func Save(q *sqldb.Tx, p Position) bool {
+	columns := stateColumns
 	values := []any{
 		p.Topic, p.TopicID, p.First, p.Next, p.Stopped,
 		p.Found.TopicID, p.Found.Group, p.Found.Start, p.Found.End, p.Version + 1,
-		url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition,
 	}
+	if p.KeepsSettled {
+		columns += ", " + settledColumn
+		values = append(values, formatSettled(p.Settled, p.Version+1, p.Next))
+	}
+	values = append(values, url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition)
 
 	if p.Version == 0 {
-		return q.Affected("INSERT INTO "+Table+" ("+columns+", updated_at) "+
-			"VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, now())", values...) == 1
+		return q.Affected("INSERT INTO "+Table+" ("+columns+", "+keyColumns+", updated_at) "+
+			"VALUES ("+strings.Repeat("?, ", len(values))+"now())", values...) == 1
 	}
 
-	return q.Affected("UPDATE "+Table+" SET topic = ?, topic_id = ?, first_offset = ?, next_offset = ?, "+
-		"stopped = ?, found_topic_id = ?, found_group = ?, found_start = ?, found_end = ?, version = ?, "+
-		"updated_at = now() WHERE broker = ? AND queue = ? AND part = ? AND version = ?", append(values, p.Version)...) == 1
+	return q.Affected("UPDATE "+Table+" SET "+strings.ReplaceAll(columns, ",", " = ?,")+" = ?, updated_at = now() "+
+		"WHERE broker = ? AND queue = ? AND part = ? AND version = ?", append(values, p.Version)...) == 1
 }
 
 // Delete removes a row, whatever its version is.

@@ -44,6 +44,16 @@ func (d *Dialect) Find(ctx context.Context, q Querier, schema, table, column str
 	return Present, err
 }
 
+// HasColumn reports whether one of our tables has a column now. It is for the transactions of Read and Write.
+func (q *Tx) HasColumn(table, column string) bool {
+	presence := Missing
+	if q.Err == nil {
+		presence, q.Err = q.Find(q.ctx, q.sql, "", table, column)
+	}
+
+	return presence == Present
+}
+
 // ErrMayBeMissing marks a refused statement whose table may not exist: MySQL gives a user without a privilege the same
 // answer in both cases.
 var ErrMayBeMissing = errors.New("the table may also be missing")

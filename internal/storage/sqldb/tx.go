@@ -192,6 +192,7 @@ func (d *Dialect) Within(ctx context.Context, conn *sql.Conn) *Tx {
 
 // openTx is a *sql.Tx, or a *sql.Conn after BEGIN. It is never a pool.
 type openTx interface {
+	Querier
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
