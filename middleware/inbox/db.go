@@ -136,12 +136,6 @@ func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
 		defer txn.EnterRequest(&r.tx)()
 	}
 
-	defer func() {
-		if r.tx.Repeats() && recover() != nil { // it may not expect the error that says so
-			err = r.tx.Aborted()
-		}
-	}()
-
 	mark := join.RefusalMark()
 	err = fn(r)
 	if join.RefusedSince(mark) && acknowledges(err) {

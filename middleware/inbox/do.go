@@ -56,7 +56,8 @@ type run struct {
 //
 // The error is nil exactly for Processed, Duplicate and Unclaimed. Otherwise it is an
 // *Error, whose class says what can be done. If fn panics or calls runtime.Goexit,
-// the transaction is rolled back and the panic propagates.
+// the transaction is rolled back and the panic propagates. But a panic with or after a conflict, a deadlock, a lock
+// timeout or a lost connection of this transaction counts as if fn had returned that error.
 //
 // If ctx ends, Do stops to wait for a connection or for another copy. But once fn
 // runs, only Config.Deadline ends its context: a handler that runs during a shutdown
@@ -225,7 +226,7 @@ func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err err
 	if err == nil {
 		r.called = time.Now()
 		r.tx.TakeUsage() // that of Already
-		err = r.unlessAborted(r.callStrictly(fn))
+		err = r.callHandler(session, fn)
 		r.took = time.Since(r.called)
 	}
 	if err = r.afterHandler(err); errors.Is(err, errAlready) {
