@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
@@ -23,22 +24,28 @@ func (r *Router) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
 	}
 }
 
+// lastEvents is how long the relay may send after handlers that have used up CloseTimeout.
+const lastEvents = time.Second
+
 // relay announces the start, and sends the messages of the outbox until stop is called. If it cannot, it closes the router.
 func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func() error) {
-	relaying, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	relaying, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	go func() {
-		subscribed := r.subscribed(ctx, relaying.Done())
-		if subscribed {
-			r.announce()
+		if !r.subscribed(ctx, relaying.Done()) {
+			<-relaying.Done()
+			r.countUnsent(ctx)
+			ended <- nil
+			return
 		}
-		if !subscribed || r.config.Outbox == nil {
+		r.announce()
+		if r.config.Outbox == nil {
 			ended <- nil
 			return
 		}
 
 		stopWatching := unread.Watch(ctx, r.config.Outbox, r.broker, r.inbox)
-		err := r.config.Outbox.Relay(port.WithService(relaying, r.inbox.Service()), port.Topics(r.broker, r.inbox))
+		err := r.runRelay(relaying)
 		stopWatching()
 		if err != nil {
 			err = fmt.Errorf("run: outbox: %w", err)
@@ -47,7 +54,25 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 		ended <- err
 	}()
 	return sync.OnceValue(func() error {
-		cancel()
+		left := max(r.config.CloseTimeout-time.Since(r.closedAt), lastEvents)
+		how := port.StopOf(ctx).By(time.Now().Add(left))
+		how.CountOnly = r.plan.InProcess
+		cancel(how)
 		return <-ended
 	})
+}
+
+func (r *Router) runRelay(ctx context.Context) error {
+	return r.config.Outbox.Relay(port.WithService(ctx, r.inbox.Service()), port.Topics(r.broker, r.inbox))
+}
+
+// countUnsent has the outbox warn of its messages if the router was stopped before its relay could begin.
+func (r *Router) countUnsent(ctx context.Context) {
+	if r.config.Outbox == nil || ctx.Err() == nil {
+		return
+	}
+
+	how := port.StopOf(ctx).By(time.Now().Add(r.config.CloseTimeout))
+	how.CountOnly = true
+	_ = r.runRelay(how.Context(ctx)) // it sends nothing
 }

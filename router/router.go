@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -34,6 +35,7 @@ type Router struct {
 	others   *others
 	ran      atomic.Bool
 	closing  atomic.Bool     // Watermill's IsClosed would wait for running handlers
+	closedAt time.Time       // when the shutdown began
 	lifetime context.Context // ends when Run returns
 
 	history   *history.Recorder  // of the inbox

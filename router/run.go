@@ -25,7 +25,7 @@ import (
 
 // Run checks the queues, registers the consumers, and handles messages until ctx ends. Then
 // running handlers can finish within CloseTimeout, and all other messages return to their
-// queues.
+// queues. In the rest of that time, the relay sends what is committed and due, or a warning counts it.
 //
 // It returns nil when ctx has ended, even if that was before the first message. It returns an
 // error if it could not start, if all consumers have ended before ctx,
@@ -43,7 +43,11 @@ func (r *Router) Run(ctx context.Context) error {
 		r.link = recovery.OfConfigured(c.Outbox, c.Logger)
 		c.Stack.Outbox = checkedOutbox{c.Outbox, recovery.LinkedTo(r.link)}
 	}
-	closeRouter := sync.OnceValue(func() error { r.closing.Store(true); return r.router.Close() })
+	closeRouter := sync.OnceValue(func() error {
+		r.closedAt = time.Now()
+		r.closing.Store(true)
+		return r.router.Close()
+	})
 	r.others.end = closeRouter
 	if !r.plan.SimulatedCrashes {
 		r.ledger = crashes.Open(r.inbox, r.config.Logger)
@@ -72,6 +76,7 @@ func (r *Router) Run(ctx context.Context) error {
 		}
 	case ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())):
 		r.config.Logger.Info("stopped before it was ready", "err", err)
+		r.countUnsent(ctx)
 		err = nil
 	}
 	closing := errors.Join(closeRouter(), r.closeSubscribers())

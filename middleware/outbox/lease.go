@@ -157,6 +157,7 @@ func (l *lease) release(ctx context.Context) {
 	if l.renewed.IsZero() {
 		return
 	}
+	l.renewed = time.Time{}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finish)
 	defer cancel()
 	_ = l.db.Write(ctx, func(q *sqldb.Tx) error { // if it fails, the lease ends by itself

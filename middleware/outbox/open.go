@@ -103,6 +103,8 @@ type Outbox struct {
 	progress stall.Meter            // of the relay
 	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
 
+	published atomic.Bool // this process may have committed a message since a relay of it last stopped
+
 	maxPacket int // MySQL's limit for a statement
 
 	refusing atomic.Bool // the last probe found a table unwritable

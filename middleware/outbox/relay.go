@@ -26,6 +26,8 @@ const (
 	// poll is how often a busy relay looks for messages of other processes, and idlePoll how often an idle one does.
 	poll     = 30 * time.Millisecond
 	idlePoll = 400 * time.Millisecond
+	// standbyPoll is how often a relay without the lease asks for it.
+	standbyPoll = leaseTime / 5
 	// replayPoll replaces poll during a recovery, whose replay waits for the relay in each window.
 	replayPoll = 3 * time.Millisecond
 	// The waits after a failure of the database or the broker.
@@ -51,6 +53,12 @@ const (
 // it, however long that takes.
 //
 // Close the database only after Relay has returned. It holds about 32 MB of messages in memory, or a single larger one.
+//
+// # Shutdown
+//
+// When ctx ends, Relay sends the messages that are committed and due, for at most 10 s, and logs a warning that counts
+// the rest. It returns as soon as another relay has sent them, or has taken or renewed the lease. So end ctx after your
+// last commit, and close target after Relay has returned.
 //
 // # Latency
 //
@@ -81,6 +89,8 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	defer o.sends.Leads.Store(false)
 	defer r.flushReceipts(ctx)
 	defer r.expiry.follow(ctx, o, false)
+	stoppedAt := make(chan time.Time, 1)
+	defer context.AfterFunc(ctx, func() { stoppedAt <- time.Now() })()
 	waits := backoff.New(failFirst, failLimit)
 	for ctx.Err() == nil {
 		idle, err := r.watchedStep(ctx)
@@ -104,12 +114,14 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 			r.wait(ctx, idle)
 		}
 	}
+	r.drain(ctx, <-stoppedAt)
 	return nil
 }
 
 // Wake makes the relay of this process look for messages at once. After a handler's commit, this
 // happens by itself.
 func (o *Outbox) Wake() {
+	o.published.Store(true)
 	select {
 	case o.woken <- struct{}{}:
 	default: // it will look anyway
@@ -147,6 +159,7 @@ type relay struct {
 	failover failover
 	expiry   expiry
 	unkept   unkeptTopics
+	withheld bool // it has set messages aside for a recovery
 }
 
 // step sends the next messages. It returns how long to wait before the next step.
@@ -161,7 +174,7 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	leads, err := r.renew(begun)
 	if err != nil || !leads {
 		r.table.restart()
-		return leaseTime / 5, err
+		return standbyPoll, err
 	}
 	began := time.Now()
 	page, err := r.table.page(begun, r.phase)
@@ -227,8 +240,7 @@ func (r *relay) setAside(ctx context.Context, rows []*row, reasons []error, why 
 // send publishes the messages of rows, and removes the rows that need nothing more.
 func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*message.Message) error {
 	began := time.Now()
-	begun, stop := lasting(ctx)
-	publishing, cancel := context.WithTimeout(begun, publishTimeout)
+	publishing, cancel := confirming(ctx)
 	var done func(errs []error)
 	if hook := r.outbox.config.Hooks.Publish; hook != nil {
 		r.protect(func() { done = hook(topics, msgs) })
@@ -239,7 +251,6 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.protect(func() { done(errs) })
 	}
 	cancel()
-	stop()
 	took := time.Since(began)
 	if r.table.limit = min(2*r.table.limit, pageRows); took > leaseTime/3 {
 		r.table.limit = max(1, r.table.limit/4) // or another relay takes over, and sends the same

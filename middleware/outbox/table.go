@@ -65,6 +65,21 @@ func (t *table) restart() {
 	t.throttles, t.busyAt = make(throttles), time.Now()
 }
 
+// lookEverywhere makes the next page include due timers, and the rows of transactions that were open for long.
+func (t *table) lookEverywhere() {
+	t.sweepAt = time.Time{}
+	t.dueAt = time.Time{}
+	t.busyAt = time.Now()
+}
+
+// endPauses makes the next page include the messages that wait after a failure.
+func (t *table) endPauses() {
+	t.retryAt = time.Time{}
+	for _, throttle := range t.throttles {
+		throttle.retryAt = time.Time{}
+	}
+}
+
 // page returns the messages to send now.
 func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err error) {
 	now := time.Now()

@@ -39,6 +39,7 @@ func (r *relay) withhold(ctx context.Context, page []*row) (rest []*row, err err
 		return rest, nil
 	}
 
+	r.withheld = true
 	return rest, r.table.withhold(ctx, withheld)
 }
 

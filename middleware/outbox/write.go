@@ -51,6 +51,7 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 		return t.ownTransaction(msgs[0].Context(), func(inside *Tx) error { return inside.write(later, topic, msgs) })
 	}
 
+	t.outbox.published.Store(true)
 	t, release := t.bound()
 	defer release()
 

@@ -45,6 +45,7 @@ type App struct {
 
 	// mayDropLetters: a dead letter queue may exist only from its first subscription on, as on Google Cloud Pub/Sub.
 	mayDropLetters bool
+	local          bool // the broker is InProcess
 
 	routes    []route
 	endpoints []string // consumers of Idempotent
@@ -102,16 +103,19 @@ func open(ctx context.Context, db inbox.Database, c Config, databaseQueues bool,
 	return a, nil
 }
 
-// Close releases what Open made. Call it after Run or Stop has returned. Your own pool stays open.
+// Close releases what Open made. Call it after Run or Stop has returned. Your own pool stays open: close it afterwards.
+//
+// Close first sends the events that endpoints and jobs have published since the stop, as [App.Stop] does. After a Start
+// without Stop, it stops the service, and waits up to 5 s for that.
 func (a *App) Close() error {
-	if l := a.life.Load(); l != nil && l.patience != nil { // nothing else would end it
-		l.stop()
+	var errs []error
+	if l := a.life.Load(); l != nil {
+		l.finished.Do(func() { errs = append(errs, a.finish(l)) })
 	}
 	if a.closers != nil {
 		a.endEndpoints()
 	}
 
-	var errs []error
 	for _, closer := range slices.Backward(a.closers) {
 		errs = append(errs, closer.Close())
 	}

@@ -136,6 +136,7 @@ func (a *App) inProcess() error {
 		a.config.Logger.Warn("this service runs in process, but must be corrected for production", "err", err)
 		return nil
 	})
+	a.local = true
 	a.broker = inprocess.NewRouted(routes, a.config.Logger)
 	a.closers = append(a.closers, a.broker)
 

@@ -22,7 +22,10 @@ const maxSilence = 5 * time.Second
 // lifetime is the one run of an App, by Run or by Start.
 type lifetime struct {
 	patience *startup.Patience // nil for Run
-	stop     context.CancelFunc
+	stop     context.CancelCauseFunc
+	stopping <-chan struct{} // closed when the service is told to stop
+	started  atomic.Bool     // its queues exist
+	finished sync.Once       // by Close
 
 	up      chan struct{} // closed when the service consumes, or waits for its broker
 	markUp  func()
@@ -100,7 +103,7 @@ func (a *App) Start(ctx context.Context) error {
 		}
 		return a.endIfFailed(l.err)
 	case <-ctx.Done():
-		l.stop()
+		l.stop(nil)
 		select {
 		case <-l.done: // the router has recorded the end of its consumers
 		case <-time.After(time.Second):
@@ -113,13 +116,16 @@ func (a *App) Start(ctx context.Context) error {
 
 // Stop ends the service, and waits for its running handlers until ctx ends. It returns the result of [App.Wait], or an
 // error if ctx ends first. Endpoints and InTx work until [App.Close]. Before Start, Stop does nothing.
+//
+// Events that are committed and due are sent first, within Router.CloseTimeout and the deadline of ctx. A warning counts
+// those that stay in the outbox, unless the relay of another instance takes them over.
 func (a *App) Stop(ctx context.Context) error {
 	l := a.life.Load()
 	if l == nil {
 		return nil
 	}
 
-	l.stop()
+	l.stop(stopWithin(ctx))
 	select {
 	case <-l.done:
 	case <-ctx.Done():
@@ -169,12 +175,13 @@ func (a *App) Ready() error {
 func (a *App) begin(ctx context.Context, silence time.Duration) (context.Context, *lifetime, error) {
 	l := &lifetime{up: make(chan struct{}), done: make(chan struct{})}
 	l.markUp = sync.OnceFunc(func() { close(l.up) })
-	ctx, l.stop = context.WithCancel(ctx)
+	ctx, l.stop = context.WithCancelCause(ctx)
+	l.stopping = ctx.Done()
 	if silence != 0 {
 		l.patience = &startup.Patience{Silence: silence, Waits: func(cause error) { a.noteWait(ctx, l, cause) }}
 	}
 	if !a.life.CompareAndSwap(nil, l) {
-		l.stop()
+		l.stop(nil)
 		return nil, nil, errors.New("run: this service has been started before: open a new one")
 	}
 
@@ -196,12 +203,13 @@ func (a *App) started(ctx context.Context, l *lifetime, queues string) {
 	a.config.Logger.InfoContext(ctx, "the service runs", "service", a.config.Name, "queues", cmp.Or(queues, "none"),
 		"endpoints", cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(a.endpoints))), ", "), "none"),
 		"isolation", txn.IsolationOf(a.inbox))
+	l.started.Store(true)
 	l.waiting.Store(nil)
 	l.markUp()
 }
 
 func (l *lifetime) end(err error) {
-	l.stop()
+	l.stop(nil)
 	l.err = secret.Error(err)
 	close(l.done)
 	l.waiting.Store(nil)

@@ -49,6 +49,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	subscribed := make(chan string, 1)
 	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func(queues string) { subscribed <- queues }}
 	_, startup.PlanOf(r).SimulatedCrashes = a.broker.(harness.Broker)
+	startup.PlanOf(r).InProcess = a.local
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)
@@ -78,7 +79,7 @@ func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
 	defer unread.Watch(ctx, a.outbox, a.broker, a.inbox)()
 
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return a.config.Router.Outbox.Relay(ctx, port.Topics(a.broker, a.inbox)) })
+	group.Go(func() error { return a.relay(ctx) })
 	group.Go(func() error {
 		if len(a.endpoints) > 0 || a.awaitOnce(ctx) {
 			a.retain(ctx)

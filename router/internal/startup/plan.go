@@ -13,6 +13,8 @@ type Plan struct {
 	Started func(queues string)
 	// SimulatedCrashes turns the counting of crashes off, for a test that injects faults into each statement.
 	SimulatedCrashes bool
+	// InProcess says that the relay passes messages to the handlers, so it can send none after they have stopped.
+	InProcess bool
 }
 
 // Link is embedded in a router.Router.

@@ -1,0 +1,57 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/router/internal/startup"
+)
+
+// closeWait limits how long Close waits for a service that no one has stopped.
+const closeWait = 5 * time.Second
+
+// stopWithin returns a Stop that leaves the relay time for its warning before ctx ends.
+func stopWithin(ctx context.Context) port.Stop {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return port.Stop{}
+	}
+
+	reserve := min(time.Second, time.Until(deadline)/2)
+	return port.Stop{Deadline: deadline.Add(-reserve)}
+}
+
+// closeDeadline is the end of a shutdown that begins now.
+func (a *App) closeDeadline() time.Time {
+	return time.Now().Add(cmp.Or(a.config.Router.CloseTimeout, startup.DefaultCloseTimeout))
+}
+
+// relay runs a relay without a router until ctx ends.
+func (a *App) relay(ctx context.Context) error {
+	relaying, stop := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer stop(nil)
+	defer context.AfterFunc(ctx, func() { stop(port.StopOf(ctx).By(a.closeDeadline())) })()
+
+	return a.config.Router.Outbox.Relay(relaying, port.Topics(a.broker, a.inbox))
+}
+
+// finish is the part of Close that needs the database and the broker. It sends what endpoints and jobs have published
+// since the relay stopped.
+func (a *App) finish(l *lifetime) error {
+	if l.patience != nil && !closed(l.stopping) { // nothing else would end it
+		ctx, cancel := context.WithTimeout(context.Background(), closeWait)
+		defer cancel()
+		_ = a.Stop(ctx) // Wait has the result
+	}
+
+	stop := port.Stop{Deadline: a.closeDeadline(), IfPublished: true}
+	ctx := context.Background()
+	if len(a.routes) > 0 {
+		stop.CountOnly = a.local || !l.started.Load()
+		ctx = port.WithService(ctx, a.inbox.Service())
+	}
+
+	return a.config.Router.Outbox.Relay(stop.Context(ctx), port.Topics(a.broker, a.inbox))
+}
