@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/pinned"
 )
@@ -183,6 +184,9 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		"order advance": groups.Advanced{}, "order advance .readers[]": groups.Reader{},
 		"order advance .unmapped[]": groups.Unmapped{},
 		"order release":             restore.ReleasedGroups{}, "order release .left[]": restore.LeftGroups{},
+		"offsets": partitionOut{}, "status, endpoint": endpointOut{}, "status, notice": health.Notice{},
+		"status, restarts": health.Restarts{}, "status, unread topic": health.UnreadTopic{},
+		"status .notices[]": history.Notice{}, "status, blocked group": queued.Blocked{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" && tag != "-" {
@@ -194,7 +198,7 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 	for _, kind := range []problem.Kind{ // alerts select them as the label "kind"
 		problem.KindFailing, problem.KindStalled, problem.KindBacklog, problem.KindDeadLetters, problem.KindUnstorable, problem.KindUncounted,
 		problem.KindOutboxStuck, problem.KindOutboxRefused, problem.KindUncertain, problem.KindOrderGap, problem.KindRecovering,
-		problem.KindMissing, problem.KindUnreachable,
+		problem.KindMissing, problem.KindUnreachable, problem.KindBehind, problem.KindRestarting, problem.KindUnread,
 	} {
 		facts.Addf("status, kinds of problems", "%s", kind)
 	}

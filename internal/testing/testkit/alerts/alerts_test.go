@@ -30,7 +30,7 @@ func TestReleasedAlertsStay(t *testing.T) {
 		"SekaliOutboxWaits", "SekaliMessagesRefused", "SekaliCallUncertain", "SekaliGroupWaits",
 		"SekaliServiceAbsent", "SekaliServiceSilent", "SekaliExporterDown", "SekaliExporterEmpty", "SekaliUnreachable",
 		"SekaliBacklog", "SekaliDeadLettersUnstorable", "SekaliDeadLettersUncounted", "SekaliRecoveryUnfinished",
-		"SekaliMessagesMissing",
+		"SekaliMessagesMissing", "SekaliBehind", "SekaliRestarting", "SekaliUnread",
 	} {
 		if !slices.Contains(all, name) {
 			t.Errorf("there is no alert %s", name)

@@ -1,0 +1,48 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// These commands read only tables, so they need no Kafka.
+func TestReleasedOutputForStoredLanesAndPositions(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+
+	shop := newShop(t, places[0])
+	s := transcriptOf(shop.caller)
+	s.run("migrate outbox dlq queues --apply")
+	c := inbox.Consumer{Name: "bank.shop", Service: "shop", Queue: "/kafka/bank.shop", KeyRule: "header:event_id"}
+	testkit.Must(t, shop.box.Register(t.Context(), c))
+	s.run("offsets list # none", "inbox retry-now bank.shop --why x # none")
+
+	shop.exec(`INSERT INTO sekali_queued
+		(broker, topic, lane, lane_name, behind, due_at, event_id, uuid, metadata, payload, created_at) VALUES
+		('kafka', 'bank.shop', 'a', 'ada', 0, (unixepoch() + 3600) * 1000, 'a1', 'a1',
+			'sekali-attempt=2&sekali-last-error=frozen', '', unixepoch() * 1000),
+		('kafka', 'bank.shop', 'a', 'ada', 1, NULL, 'a2', 'a2', '', '', unixepoch() * 1000)`)
+	shop.exec(`INSERT INTO sekali_offsets (broker, queue, part, topic, topic_id, first_offset, next_offset, stopped,
+		found_topic_id, found_group, found_start, found_end, version, updated_at) VALUES
+		('kafka', 'bank.shop', 0, 'bank', 'a', 0, 5, 'group-ahead', 'a', 7, 0, 9, 1, unixepoch() * 1000),
+		('kafka', 'bank.shop', 1, 'bank', 'a', 0, 5, 'records-deleted', 'a', 5, 7, 9, 1, unixepoch() * 1000),
+		('kafka', 'bank.shop', 2, 'bank', 'a', 0, 5, 'beyond-end', 'a', 5, 0, 3, 1, unixepoch() * 1000),
+		('kafka', 'bank.shop', 3, 'bank', 'a', 0, 5, 'topic-recreated', 'b', -1, 0, 9, 1, unixepoch() * 1000)`)
+
+	s.run(
+		"status", "explain a1", "explain a2",
+		"inbox retry-now bank.shop", "inbox retry-now bank.shop --why x",
+		"offsets list",
+		"offsets accept bank.shop group-ahead --why x",
+		"offsets accept bank.shop group-ahead --why x --yes",
+		"offsets accept bank.shop group-ahead --why x --yes # again",
+		"offsets accept bank.shop records-deleted --why x --yes",
+		"offsets accept bank.shop beyond-end --why x --yes",
+		"offsets accept bank.shop topic-recreated --why x --yes",
+		"actions",
+	)
+
+	s.facts.Check(t, "testdata/released/queues.txt")
+}
