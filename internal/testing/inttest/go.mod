@@ -23,6 +23,7 @@ require (
 	github.com/sekali-mq/sekali/middleware/sekaliotel v0.1.0
 	github.com/sekali-mq/sekali/middleware/sekaliprom v0.1.0
 	github.com/twmb/franz-go v1.22.4
+	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c
 	github.com/twmb/franz-go/pkg/kmsg v1.15.2
 	github.com/uptrace/bun/driver/pgdriver v1.3.0
 	github.com/uptrace/opentelemetry-go-extra/otelsql v0.3.2
@@ -59,7 +60,6 @@ require (
 	github.com/nats-io/nuid v1.0.1 // indirect
 	github.com/pierrec/lz4/v4 v4.1.34 // indirect
 	github.com/rcrowley/go-metrics v0.0.0-20250401214520-65e299d6c5c9 // indirect
-	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c // indirect
 	golang.org/x/net v0.65.0 // indirect
 )
 

@@ -35,75 +35,79 @@ func (r recording) openFormat4(t *testing.T, d shop.Database) *format4.Service {
 func TestKeptMessagesAndResponsesOfFormat4Continue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	beforeAndAfterMigrate(t, kept4, func(t *testing.T, r recording, d shop.Database) {
-		s := r.openFormat4(t, d)
-		const callKey = "SELECT call_key FROM sekali_calls WHERE consumer = 'only-transport'"
-		derived := s.Column(t, callKey)
-		stop := s.Run()
-		checkResponses(t, s)
+	beforeAndAfterMigrate(t, kept4, continueKept)
+}
 
-		s.SendVersions(0, 1)
-		s.Write(format4.Moves, format4.Event{Name: "moved", Version: 4})
-		s.Write(format4.Parcels, format4.Event{Name: "parcel"})
-		s.Sell("processed")
-		wanted := []string{
-			"processed 0", "retried 0", "unsent 0", "due 0", "parcel 0", "moved 1", "moved 2", "moved 3", "moved 4",
-			"from zero 0", "from zero 1", "from zero 2",
-		}
-		for _, request := range format4.Requests {
-			wanted = append(wanted, "POST "+request.Key+" 0")
-		}
-		awaitEffects(t, s, wanted)
-		checkNewCalls(t, s)
+func continueKept(t *testing.T, r recording, d shop.Database) {
+	s := r.openFormat4(t, d)
+	const callKey = "SELECT call_key FROM sekali_calls WHERE consumer = 'only-transport'"
+	derived := s.Column(t, callKey)
+	stop := s.Run()
+	checkResponses(t, s)
 
-		// A call whose row a restore has lost gets the key that the release derived.
-		_, err := s.App.Inbox().Forget(t.Context(), shop.Claim("only-transport", "only-transport"), shop.Note)
-		shop.Must(t, err) // without its record, the running service may report a lost commit
-		s.Forget("only-transport")
-		s.Publish("only-transport", format3.Plain("only-transport"))
-		s.AwaitRows(len(format4.Calls), "SELECT id FROM sekali_calls WHERE state = 'done'")
-		want(t, "derived key of a call", s.Column(t, callKey), derived)
+	s.SendVersions(0, 1)
+	s.Write(format4.Moves, format4.Event{Name: "moved", Version: 4})
+	s.Write(format4.Parcels, format4.Event{Name: "parcel"})
+	s.Sell("processed")
+	wanted := []string{
+		"processed 0", "retried 0", "unsent 0", "due 0", "parcel 0", "moved 1", "moved 2", "moved 3", "moved 4",
+		"from zero 0", "from zero 1", "from zero 2",
+	}
+	for _, request := range format4.Requests {
+		wanted = append(wanted, "POST "+request.Key+" 0")
+	}
+	awaitEffects(t, s, wanted)
+	checkNewCalls(t, s)
 
-		s.AwaitRows(2, "SELECT id FROM sekali_sent WHERE event_id IN ('unsent', 'due')")
+	// A call whose row a restore has lost gets the key that the release derived.
+	_, err := s.App.Inbox().Forget(t.Context(), shop.Claim("only-transport", "only-transport"), shop.Note)
+	shop.Must(t, err) // without its record, the running service may report a lost commit
+	s.Forget("only-transport")
+	s.Publish("only-transport", format3.Plain("only-transport"))
+	s.AwaitRows(len(format4.Calls), "SELECT id FROM sekali_calls WHERE state = 'done'")
+	want(t, "derived key of a call", s.Column(t, callKey), derived)
 
-		// Only the lost sale is replayed: claims, receipts and the dead letter account for the others.
-		c, service := s.Services()
-		c.Consumer = format4.Sales.Name
-		results, err := replay.Replay(t.Context(), c, replay.Options{Intact: true}, shop.Note, service)
-		shop.Must(t, err)
-		want(t, "replayed sales", results[0].Replayed, 1)
-		wanted = append(wanted, "lost 0")
-		awaitEffects(t, s, wanted)
+	s.AwaitRows(2, "SELECT id FROM sekali_sent WHERE event_id IN ('unsent', 'due')")
 
-		s.AwaitRows(0, "SELECT id FROM sekali_outbox")
-		stop()
-		want(t, "effects", sorted(s.Applied()), sorted(wanted))
-		want(t, "dead letters", s.Column(t, "SELECT message_key FROM sekali_dead_letters"), []string{"dead"})
-		checkEventIDs(t, s, append([]string{"processed", "retried", "unsent", "due", "lost"}, format4.Calls...))
-	})
+	// Only the lost sale is replayed: claims, receipts and the dead letter account for the others.
+	c, service := s.Services()
+	c.Consumer = format4.Sales.Name
+	results, err := replay.Replay(t.Context(), c, replay.Options{Intact: true}, shop.Note, service)
+	shop.Must(t, err)
+	want(t, "replayed sales", results[0].Replayed, 1)
+	wanted = append(wanted, "lost 0")
+	awaitEffects(t, s, wanted)
+
+	s.AwaitRows(0, "SELECT id FROM sekali_outbox")
+	stop()
+	want(t, "effects", sorted(s.Applied()), sorted(wanted))
+	want(t, "dead letters", s.Column(t, "SELECT message_key FROM sekali_dead_letters"), []string{"dead"})
+	checkEventIDs(t, s, append([]string{"processed", "retried", "unsent", "due", "lost"}, format4.Calls...))
 }
 
 func TestRecoveryOfFormat4Continues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	eachRecording(t, recovering4, func(t *testing.T, r recording) {
-		d := r.loadTables(t)
-		s := r.openFormat4(t, d)
-		stop := s.Run()
-		awaitEffects(t, s, []string{"retried 0"})
-		want(t, "effects during the recovery", sorted(s.Applied()), []string{"processed 0", "retried 0"})
+	eachRecording(t, recovering4, continueRecovery)
+}
 
-		c, service := s.Services()
-		restore := replay.Recovery{Restored: []string{"shop"}, At: restoredAt(t, d), Wait: time.Minute}
-		shop.Must(t, replay.Recover(t.Context(), c, restore, shop.Note, service))
-		awaitEffects(t, s, []string{"deferred 0"})
+func continueRecovery(t *testing.T, r recording) {
+	d := r.loadTables(t)
+	s := r.openFormat4(t, d)
+	stop := s.Run()
+	awaitEffects(t, s, []string{"retried 0"})
+	want(t, "effects during the recovery", sorted(s.Applied()), []string{"processed 0", "retried 0"})
 
-		s.AwaitRows(0, "SELECT id FROM sekali_outbox")
-		stop()
-		want(t, "restores", s.Column(t, "SELECT phase FROM sekali_restores"), []string{"done"})
-		want(t, "effects", sorted(s.Applied()), []string{"deferred 0", "processed 0", "retried 0"})
-		checkEventIDs(t, s, []string{"deferred", "processed", "retried"})
-	})
+	c, service := s.Services()
+	restore := replay.Recovery{Restored: []string{"shop"}, At: restoredAt(t, d), Wait: time.Minute}
+	shop.Must(t, replay.Recover(t.Context(), c, restore, shop.Note, service))
+	awaitEffects(t, s, []string{"deferred 0"})
+
+	s.AwaitRows(0, "SELECT id FROM sekali_outbox")
+	stop()
+	want(t, "restores", s.Column(t, "SELECT phase FROM sekali_restores"), []string{"done"})
+	want(t, "effects", sorted(s.Applied()), []string{"deferred 0", "processed 0", "retried 0"})
+	checkEventIDs(t, s, []string{"deferred", "processed", "retried"})
 }
 
 // restoredAt returns the time of the recorded restore.
@@ -190,6 +194,17 @@ func (h atItsTime) ReadHistory(context.Context) (history.Stored, error) {
 	return history.Stored{Now: h.now, Rows: h.rows}, nil
 }
 
+func historyAt(t *testing.T, s *shop.Shop, now time.Time) history.Link {
+	stored := atItsTime{now: now}
+	for _, consumer := range s.Column(t, "SELECT consumer FROM sekali_history") {
+		row := history.Row{Consumer: consumer}
+		query := "SELECT buckets, errors FROM sekali_history WHERE consumer = '" + consumer + "'"
+		shop.Must(t, s.DB.QueryRow(query).Scan(&row.Buckets, &row.Errors))
+		stored.rows = append(stored.rows, row)
+	}
+	return history.New(stored, "", "", slog.Default())
+}
+
 func TestHistoryOfFormat4IsReadable(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
@@ -202,15 +217,7 @@ func TestHistoryOfFormat4IsReadable(t *testing.T) {
 			t.Fatalf("got the instances %+v; want one of the shop", today.Instances)
 		}
 
-		stored := atItsTime{now: today.Instances[0].Seen}
-		for _, consumer := range s.Column(t, "SELECT consumer FROM sekali_history") {
-			row := history.Row{Consumer: consumer}
-			query := "SELECT buckets, errors FROM sekali_history WHERE consumer = '" + consumer + "'"
-			shop.Must(t, s.DB.QueryRow(query).Scan(&row.Buckets, &row.Errors))
-			stored.rows = append(stored.rows, row)
-		}
-		then := history.New(stored, "", "", slog.Default())
-
+		then := historyAt(t, s, today.Instances[0].Seen)
 		for _, span := range []history.Span{history.Hour, history.Day} {
 			report, err := history.Read(t.Context(), then, span)
 			shop.Must(t, err)

@@ -4,9 +4,11 @@ import (
 	"database/sql"
 	"encoding/json"
 	"os"
+	"path"
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -29,6 +31,7 @@ const (
 	release2 = "e3ebfa9"
 	release3 = "dcf7982"
 	release4 = "41204895"
+	release5 = "39ef692b"
 
 	// The recordings of the program in shop/format3.
 	service3 = release3 + "/service"
@@ -36,21 +39,25 @@ const (
 	// The recordings of the program in shop/format4.
 	kept4       = release4 + "/kept"
 	recovering4 = release4 + "/recovering"
+	// The recording of the program in shop/format5.
+	lanes5 = release5 + "/lanes"
 )
 
-var releases = []string{release1, release2, release3, release4}
+var releases = []string{release1, release2, release3, release4, release5}
 
 // recording is what one release left on one database.
 type recording struct {
 	release, driver string
-	backdated       bool // see backdate
+	backdated       bool              // see backdate
+	topicIDs        *strings.Replacer // see loadKafka; nil without Kafka
 }
 
 func eachRecording(t *testing.T, release string, test func(t *testing.T, r recording)) {
 	for _, driver := range testkit.Sample(t, shop.Drivers...) {
 		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
-			test(t, recording{release, driver, release == kept4 || release == recovering4})
+			backdated := slices.Contains([]string{"kept", "recovering", "lanes"}, path.Base(release))
+			test(t, recording{release: release, driver: driver, backdated: backdated})
 		})
 	}
 }
@@ -59,6 +66,9 @@ func (r recording) file(t *testing.T, ending string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", r.release, r.driver+ending))
 	shop.Must(t, err)
+	if r.topicIDs != nil {
+		text = []byte(r.topicIDs.Replace(string(text)))
+	}
 	if r.backdated {
 		return backdate(text)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/erase"
 	"github.com/sekali-mq/sekali/dlq/replay"
-	"github.com/sekali-mq/sekali/internal/history"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/formatstest/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/formatstest/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/formatstest/shop/format4"
@@ -53,7 +52,7 @@ func TestWriteKept(t *testing.T) {
 		writeResponses(t, s)
 		writeSent(t, s)
 		stop()
-		history.Of(s.App.Inbox()).Flush(t.Context())
+		recorderOf(s.App.Inbox()).Flush(t.Context())
 
 		// One move is in its queue, and one is in the outbox. The broker loses a sale.
 		s = format4.Open(t, base)

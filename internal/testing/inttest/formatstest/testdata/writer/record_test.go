@@ -33,10 +33,14 @@ func record(t *testing.T, folder string, s *shop.Shop, view shop.View, names ...
 		}
 	}
 
-	files := map[string]string{".sql": dump(t, s.Database), ".queues.json": lines(t, queues), ".view.json": lines(t, view)}
+	writeFiles(t, folder, s.Database, view, lines(t, queues))
+}
+
+func writeFiles(t *testing.T, folder string, d shop.Database, view shop.View, queues string) {
+	files := map[string]string{".sql": dump(t, d), ".queues.json": queues, ".view.json": lines(t, view)}
 	shop.Must(t, os.MkdirAll(filepath.Join(*out, folder), 0o755))
 	for ending, text := range files {
-		shop.Must(t, os.WriteFile(filepath.Join(*out, folder, s.Driver+ending), []byte(text), 0o644))
+		shop.Must(t, os.WriteFile(filepath.Join(*out, folder, d.Driver+ending), []byte(text), 0o644))
 	}
 }
 
