@@ -39,6 +39,8 @@ func TestContentPrintsAreSharedWithFormat3(t *testing.T) { sharePrints(t, releas
 
 func TestContentPrintsAreSharedWithFormat4(t *testing.T) { sharePrints(t, release.Format4) }
 
+func TestContentPrintsAreSharedWithFormat5(t *testing.T) { sharePrints(t, release.Format5) }
+
 func sharePrints(t *testing.T, v release.Version) {
 	program := release.Build(t, v, "testdata/old")
 

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,7 +54,13 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 
 	byFormat4 := []sent{zipped("7", "8"), plain("8", "r"), plain("10", "s"), zipped("9", "10")}
 	format4("ran ran ran ran", byFormat4...)
-	for _, s := range append(all, byFormat4...) {
+
+	format5 := build(release.Format5)
+	format5("duplicate duplicate duplicate duplicate duplicate duplicate duplicate", all...)
+	byFormat5 := []sent{zipped("11", "12"), plain("12", "u"), plain("14", "v"), zipped("13", "14")}
+	format5("ran ran ran ran", byFormat5...)
+
+	for _, s := range slices.Concat(all, byFormat4, byFormat5) {
 		r.ran(0, r.send(s))
 	}
 }

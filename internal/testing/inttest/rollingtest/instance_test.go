@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 type build struct{ name, executable string }
@@ -36,30 +37,36 @@ func (o *output) has(line string) bool {
 	return ok
 }
 
-func (w *world) launch(b build, flags []string) *instance {
-	fixes := w.fixes
-	if b.name == "new" { // the second fix comes with the rollback, so only the old build can finish what waits for it
-		fixes = min(fixes, 1)
-	}
-	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(fixes)})
-	if w.keeps && (w.sinceFormat4() || b.name == "new" && slices.Contains(flags, "-migrate")) {
-		args = append(args, "-keep")
-	}
-	in := &instance{build: b, cmd: exec.CommandContext(w.t.Context(), b.executable, args...)}
+// fleet has the processes of one deployment.
+type fleet struct {
+	t *testing.T
+	// arguments completes the flags of a new process.
+	arguments func(b build, flags []string) []string
+	// await keeps up the load until done reports true.
+	await func(what string, done func() bool)
+
+	instances []*instance
+	reports   output
+}
+
+func (f *fleet) must(err error) { f.t.Helper(); testkit.Must(f.t, err) }
+
+func (f *fleet) launch(b build, flags []string) *instance {
+	in := &instance{build: b, cmd: exec.CommandContext(f.t.Context(), b.executable, f.arguments(b, flags)...)}
 
 	log := &in.log
 	in.cmd.Stderr = log
 	stdout, err := in.cmd.StdoutPipe()
-	w.must(err)
+	f.must(err)
 	in.stdin, err = in.cmd.StdinPipe()
-	w.must(err)
-	w.must(in.cmd.Start())
-	w.instances = append(w.instances, in)
+	f.must(err)
+	f.must(in.cmd.Start())
+	f.instances = append(f.instances, in)
 
 	var reader sync.WaitGroup
 	reader.Go(func() {
 		for lines := bufio.NewScanner(stdout); lines.Scan(); {
-			w.reports.lines.Store(lines.Text(), true)
+			f.reports.lines.Store(lines.Text(), true)
 			if lines.Text() == "ready" {
 				in.ready.Store(true)
 			}
@@ -68,50 +75,50 @@ func (w *world) launch(b build, flags []string) *instance {
 		in.exited.Store(true)
 	})
 
-	w.t.Cleanup(func() {
+	f.t.Cleanup(func() {
 		reader.Wait() // the end of the test's context has killed it
-		if w.t.Failed() && log.Len() > 0 {
-			w.t.Logf("end of the log of %s %v:\n%s", b.name, flags, log.Bytes()[max(0, log.Len()-2000):])
+		if f.t.Failed() && log.Len() > 0 {
+			f.t.Logf("end of the log of %s %v:\n%s", b.name, flags, log.Bytes()[max(0, log.Len()-2000):])
 		}
 	})
 	return in
 }
 
-func (w *world) start(b build, flags ...string) *instance {
-	in := w.launch(b, flags)
-	w.until(b.name+" to start", in.ready.Load)
+func (f *fleet) start(b build, flags ...string) *instance {
+	in := f.launch(b, flags)
+	f.await(b.name+" to start", in.ready.Load)
 	return in
 }
 
 // run runs a process that exits by itself.
-func (w *world) run(b build, flags ...string) { w.awaitExit(w.launch(b, flags), 0) }
+func (f *fleet) run(b build, flags ...string) { f.awaitExit(f.launch(b, flags), 0) }
 
-func (w *world) stop(in *instance) {
-	w.must(in.stdin.Close())
-	w.awaitExit(in, 0)
+func (f *fleet) stop(in *instance) {
+	f.must(in.stdin.Close())
+	f.awaitExit(in, 0)
 }
 
 // crash has the instance send itself SIGKILL when a message next reaches the point.
-func (w *world) crash(in *instance, point string) {
+func (f *fleet) crash(in *instance, point string) {
 	const signalled = -1
 
 	_, err := fmt.Fprintln(in.stdin, point)
-	w.must(err)
-	w.awaitExit(in, signalled)
+	f.must(err)
+	f.awaitExit(in, signalled)
 }
 
-func (w *world) awaitExit(in *instance, status int) {
+func (f *fleet) awaitExit(in *instance, status int) {
 	in.mayExit = true
-	w.until(in.build.name+" to exit", in.exited.Load)
+	f.await(in.build.name+" to exit", in.exited.Load)
 	if got := in.cmd.ProcessState.ExitCode(); got != status {
-		w.t.Fatalf("%s exited with status %d, want %d", in.build.name, got, status)
+		f.t.Fatalf("%s exited with status %d, want %d", in.build.name, got, status)
 	}
 }
 
-func (w *world) checkInstances() {
-	for _, in := range w.instances {
+func (f *fleet) checkInstances() {
+	for _, in := range f.instances {
 		if in.exited.Load() && !in.mayExit {
-			w.t.Fatalf("%s exited by itself: %s", in.build.name, in.cmd.ProcessState)
+			f.t.Fatalf("%s exited by itself: %s", in.build.name, in.cmd.ProcessState)
 		}
 	}
 }

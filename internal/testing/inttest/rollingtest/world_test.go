@@ -6,6 +6,8 @@ import (
 	"database/sql"
 	"fmt"
 	"net/http/httptest"
+	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -26,7 +28,8 @@ const (
 
 // world is one deployment, with its producer and its payment provider.
 type world struct {
-	t        *testing.T
+	*fleet
+
 	began    time.Time
 	db       *sql.DB
 	channel  *amqp.Channel
@@ -39,10 +42,8 @@ type world struct {
 	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
 	charges  []string // of each order
 
-	flags     []string // of all instances
-	fixes     int      // that the next instance has
-	instances []*instance
-	reports   output
+	flags []string // of all instances
+	fixes int      // that the next instance has
 
 	loaded  bool // the producer sends orders
 	orders  []string
@@ -58,9 +59,10 @@ func newWorld(t *testing.T, from release.Version, wiring string, d database) *wo
 	testkit.Heavy(t)
 	dsn := d.create(t)
 	w := &world{
-		t: t, began: time.Now(), db: testinbox.Open(t, d.driver, dsn), from: from, database: d, ordered: wiring == "service",
+		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), from: from, database: d, ordered: wiring == "service",
 		steps: []string{"ordered", "shipped", "reminded", "charged"}, charges: []string{"price"},
 	}
+	w.fleet = &fleet{t: t, arguments: w.flagsOf, await: w.until}
 	if w.ordered {
 		w.steps, w.charges = append(w.steps, "changed"), append(w.charges, "deposit")
 		w.exec("CREATE TABLE changes (group_key TEXT, number INTEGER, place INTEGER)")
@@ -77,6 +79,18 @@ func newWorld(t *testing.T, from release.Version, wiring string, d database) *wo
 
 	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
 	return w
+}
+
+func (w *world) flagsOf(b build, flags []string) []string {
+	fixes := w.fixes
+	if b.name == "new" { // the second fix comes with the rollback, so only the old build can finish what waits for it
+		fixes = min(fixes, 1)
+	}
+	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(fixes)})
+	if w.keeps && (w.sinceFormat4() || b.name == "new" && slices.Contains(flags, "-migrate")) {
+		args = append(args, "-keep")
+	}
+	return args
 }
 
 // sinceFormat4 reports whether the old build has KeepSent and HTTP endpoints.
@@ -178,5 +192,3 @@ func (w *world) count(query string) int {
 	w.t.Helper()
 	return testkit.Count(w.t, w.db, query)
 }
-
-func (w *world) must(err error) { w.t.Helper(); testkit.Must(w.t, err) }
