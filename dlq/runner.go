@@ -124,12 +124,13 @@ func (r *runner) conclude(ctx context.Context) (err error) {
 func (r *runner) resend(ctx context.Context) error {
 	r.run.Unconfirmed = 0
 	for more, after := true, int64(0); more; {
-		page, err := r.l.page(ctx, withoutMessage, " WHERE state = ? AND run_id = ? AND id > ? ORDER BY id LIMIT ?",
-			[]any{Sending, r.run.ID, after, r.config.Batch})
+		page, left, err := r.l.readBatch(ctx, withoutMessage, " WHERE state = ? AND run_id = ? AND id > ? ORDER BY id",
+			[]any{Sending, r.run.ID, after}, r.config.Batch, neighbours)
 		if err != nil {
 			return err
 		}
-		if page, more = fit(page, r.config.Batch); len(page) > 0 {
+		more = left
+		if len(page) > 0 {
 			after = page[len(page)-1].ID
 		}
 		if err := r.batch(ctx, page, r.last); err != nil {
@@ -139,7 +140,7 @@ func (r *runner) resend(ctx context.Context) error {
 	return nil
 }
 
-// next reads at most size letters. The run has then looked at its letters up to last.
+// next reads a batch of about size letters. The run has then looked at its letters up to last.
 func (r *runner) next(ctx context.Context, size int) (page []*Letter, last int64, more bool, err error) {
 	f, end := r.config.Filter, r.bound
 	again := r.last < r.newest
@@ -152,14 +153,18 @@ func (r *runner) next(ctx context.Context, size int) (page []*Letter, last int64
 		}
 	}
 	where, args := f.where(Waiting, Sending)
+	extra := neighbours
+	if f.Limit > 0 {
+		extra = min(extra, f.Limit-int(r.run.Looked)-size)
+	}
 	// Letters of other queues may have come back since, and belong to another run.
-	page, err = r.l.page(ctx, f.needs(), where+" AND id > ? AND id <= ? AND queue IN ? ORDER BY id LIMIT ?",
-		append(args, r.last, end, append([]string{""}, r.run.Queues...), size))
+	page, more, err = r.l.readBatch(ctx, f.needs(), where+" AND id > ? AND id <= ? AND queue IN ? ORDER BY id",
+		append(args, r.last, end, append([]string{""}, r.run.Queues...)), size, extra)
 	if err != nil {
 		return nil, 0, false, err
 	}
 	last = r.last
-	if page, more = fit(page, size); len(page) > 0 {
+	if len(page) > 0 {
 		last = page[len(page)-1].ID
 	}
 	if again && !more {

@@ -133,6 +133,7 @@ func (r *runner) publish(ctx context.Context, items []*item) error {
 	}
 	for _, queue := range slices.Sorted(maps.Keys(queues)) {
 		items := queues[queue]
+		sortLanes(items, messages)
 		r.warnHiddenHost(items[0].VirtualHost)
 		out := make([]*message.Message, len(items))
 		for i, it := range items {

@@ -167,7 +167,7 @@ func (a *app) show(letter letterOut, events []dlq.Event, next advice.Text) {
 			"Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Claim held at", moment(l.ClaimedAt),
 			"Collected at", moment(l.CollectedAt), "Seen", number(l.Seen), "Redrives", strconv.Itoa(l.Redrives), "Last run", l.Run,
-			"Copy of", ref(l.CopyOf), "Merged into", ref(l.MergedInto))
+			"Copy of", ref(l.CopyOf), "Merged into", ref(l.MergedInto), "Order", letters.Passed(l))
 		a.out.Linef("\nHistory")
 		a.history(events)
 		a.message(l.Message, advice.DLQShow.ID(ref(l.ID)).Flags("--body"))

@@ -30,6 +30,7 @@ type letterPage struct {
 	Edit    *editForm   // nil if it cannot be edited now
 	Offer   string      // what a redrive does with it
 	Option  string      // the exception that it needs
+	Passed  string      // warns about the order of its lane
 	Gap     *groups.Gap // that it leaves in an ordered group
 }
 
@@ -68,6 +69,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 			p.Unknown, err = append(p.Unknown, system.Unknown{Kind: system.PartOrdering, Err: err}), nil
 		}
 	}
+	p.Passed = letters.Passed(l)
 	p.Offer, p.Option = letters.Offer(p.Judged)
 	if slices.Contains(edits, l.State) && l.MergedInto == 0 {
 		p.Edit, err = h.editForm(ctx, l)

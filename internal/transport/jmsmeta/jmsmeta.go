@@ -25,7 +25,7 @@ const (
 	// Text marks a TextMessage or MapMessage without a content type, so that its copies are text, too.
 	Text = "sekali_jms_text"
 
-	Group       = "JMSXGroupID"
+	Group       = wire.JMSGroup
 	Type        = "amqp-type"
 	ContentType = "amqp-content-type"
 	Priority    = "amqp-priority"

@@ -14,6 +14,19 @@ const (
 	RecordTombstone = prefixRecord + "tombstone"
 )
 
+// JMSGroup is the metadata with the message group of a JMS broker.
+const JMSGroup = "JMSXGroupID"
+
+// LaneOf returns the record key or the message group in the headers of a dead letter, or "".
+func LaneOf(headers map[string]any) string {
+	if key, ok := headers[RecordKey].(string); ok {
+		return key
+	}
+	group, _ := headers[JMSGroup].(string)
+
+	return group
+}
+
 // OfRecord reports whether metadata of this name describes a received Kafka record.
 func OfRecord(name string) bool { return strings.HasPrefix(name, prefixRecord) }
 

@@ -1,0 +1,78 @@
+package letters
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// groupSample is how many letters of a queue the plan of a redrive searches for a message group.
+const groupSample = 500
+
+// Passed warns that a redrive would run a letter out of its lane's order. It is empty unless the letter has a lane and
+// can still be sent. The letter needs its Message.
+func Passed(l *dlq.Letter) string {
+	lane := wire.LaneOf(l.Message.Headers)
+	if lane == "" || l.State == dlq.Sent || l.State == dlq.Resolved {
+		return ""
+	}
+
+	return fmt.Sprintf("later messages of %q may have passed this letter: check that it still applies", lane)
+}
+
+// warnSharedGroups warns if a redrive from the table can run in one instance while the broker gives its group to another.
+// Kafka's records are exempt, because the owner of their partition runs them.
+func warnSharedGroups(ctx context.Context, s *system.System, p *Preflight, f dlq.Filter) error {
+	for _, t := range p.Targets {
+		instances := t.status.Processes
+		if t.Depth != nil {
+			instances = t.Depth.Consumers
+		}
+		if instances < 2 || t.Letters == 0 || !wire.HasDatabaseQueues(s.VirtualHost()) {
+			continue
+		}
+
+		f.Queue = t.Queue
+		grouped, err := hasGroups(ctx, s, f)
+		if err != nil {
+			return err
+		}
+		if grouped {
+			p.Warnings = append(p.Warnings, advice.Textf("queue %q has %d instances, so a letter can run beside a new "+
+				"message of its group: if the handler relies on groups instead of row locks, redrive with one instance",
+				t.Queue, instances))
+		}
+	}
+
+	return nil
+}
+
+func hasGroups(ctx context.Context, s *system.System, f dlq.Filter) (found bool, err error) {
+	if len(f.States) == 0 {
+		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
+	}
+	if f.Limit == 0 || f.Limit > groupSample {
+		f.Limit = groupSample
+	}
+
+	var sample []*dlq.Letter
+	for l, err := range s.Letters.Each(ctx, f, dlq.OldestFirst) {
+		if err != nil {
+			return false, err
+		}
+		sample = append(sample, l)
+	}
+
+	err = s.Letters.ReadMessages(ctx, sample, func(_ *dlq.Letter, m inbox.Message) {
+		_, grouped := m.Header(wire.JMSGroup)
+		_, record := m.Header(wire.RecordPartition)
+		found = found || grouped && !record
+	})
+
+	return found, err
+}
