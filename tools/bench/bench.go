@@ -61,6 +61,14 @@ type trial struct {
 
 func (c trial) label(system string) string { return c.place + ": " + system }
 
+// scenario is a measurement without a peer, which makes its own rounds.
+type scenario struct {
+	name string
+	run  func(ctx context.Context, t *tool, rounds, messages int)
+}
+
+var scenarios []scenario
+
 func bench(ctx context.Context, t *tool) {
 	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
 	messages := t.flags.Int("messages", 10_000, "messages of each measurement; batches get four times as many, and slow systems a fifth")
@@ -84,7 +92,10 @@ func bench(ctx context.Context, t *tool) {
 			return c.byHand() || !names.MatchString(c.name) || lacks(ctx, *against, c.transport())
 		})
 	}
-	if len(all) == 0 {
+	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
+		return *against != "" || !names.MatchString(s.name)
+	})
+	if len(all)+len(chosen) == 0 {
 		t.Fatalf("no system matches %q: see tools/bench/rows.go", *only)
 	}
 
@@ -104,6 +115,10 @@ func bench(ctx context.Context, t *tool) {
 			}
 		}
 		slices.Reverse(builds) // neither build always goes first
+	}
+
+	for _, s := range chosen {
+		s.run(ctx, t, *rounds, *messages)
 	}
 
 	if *against != "" {
