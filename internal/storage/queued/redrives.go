@@ -27,9 +27,9 @@ const (
 // RedriveLane names the lane for the redrives of a live lane.
 func RedriveLane(live string) string { return redrivesOf + live }
 
-// LiveLane returns the broker's group of a row, also for a redrive.
+// LiveLane returns the broker's group of a row, also for a redrive or replay.
 func (r Row) LiveLane() string {
-	if r.Message.Metadata[wire.HeaderRedrive] == "" {
+	if r.Message.Metadata[wire.HeaderRedrive] == "" && r.Message.Metadata[wire.HeaderReplay] == "" {
 		return r.Lane
 	}
 

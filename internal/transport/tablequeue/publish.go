@@ -1,6 +1,7 @@
 package tablequeue
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -17,7 +18,7 @@ import (
 // putRows limits the rows of one transaction.
 const putRows = 100
 
-// ToQueues implements broker.Broker. Only a redrive gets a lane, in which it waits for earlier redrives of its key.
+// ToQueues implements broker.Broker. A redrive or replay waits for the earlier ones of its key, but for no live retry.
 func (b *Broker) ToQueues() broker.Publisher { return publisher{b} }
 
 type publisher struct{ broker *Broker }
@@ -42,7 +43,7 @@ type sender struct {
 func (s *sender) sendEach(ctx context.Context, msgs []*message.Message) []error {
 	rows := make([]queued.Row, len(msgs))
 	for i, msg := range msgs {
-		rows[i] = queued.Row{Message: msg, Lane: s.redriveLane(msg)}
+		rows[i] = queued.Row{Message: msg, Lane: s.laneOf(ctx, msg)}
 	}
 
 	errs := make([]error, len(rows))
@@ -76,15 +77,30 @@ func (s *sender) send(ctx context.Context, rows ...queued.Row) error {
 	return err
 }
 
-// redriveLane returns "" unless the message is the redrive of a lane's message.
-func (s *sender) redriveLane(msg *message.Message) string {
+// laneOf returns "" unless the message is the redrive or replay of a lane's message.
+func (s *sender) laneOf(ctx context.Context, msg *message.Message) string {
 	name := s.broker.Capabilities().LaneMetadata
-	redrive := msg.Metadata[wire.HeaderRedrive] != "" && msg.Metadata[wire.HeaderReason] == "" // and no dead letter again
-	if !redrive || s.queue.consumer.Numbered || name == "" || msg.Metadata[name] == "" {
+	dead := msg.Metadata[wire.HeaderReason] != ""
+	if name == "" || dead || s.queue.consumer.Numbered {
 		return ""
 	}
 
-	return queued.RedriveLane(msg.Metadata[name])
+	key := msg.Metadata[name]
+	replay := msg.Metadata[wire.HeaderReplay] != ""
+	if replay { // the event has not passed the transport, which would have made a key of these
+		key = cmp.Or(key, msg.Metadata[wire.RecordKey], msg.Metadata[wire.HeaderGroup])
+	}
+
+	switch recovering := s.queue.consumer.Recovering; {
+	case key == "":
+		return ""
+	case msg.Metadata[wire.HeaderRedrive] != "":
+		return queued.RedriveLane(key)
+	case replay && recovering != nil && !recovering(ctx): // a recovery keeps the order itself, and waits for each run
+		return queued.RedriveLane(key)
+	}
+
+	return ""
 }
 
 // put writes rows that are due after wait.
