@@ -17,8 +17,9 @@ import (
 // brokerServer has the queues. It duplicates and reorders messages, as the contract of broker.Broker allows.
 type brokerServer struct {
 	world     *world
-	delays    bool // it can delay retries; otherwise they wait in the outbox
-	noQueues  bool // retries, redrives and dead letters wait in table sekali_queued
+	delays    bool     // it can delay retries; otherwise they wait in the outbox
+	noQueues  bool     // retries, redrives and dead letters wait in table sekali_queued
+	lanes     *laneLog // takes the place of all queues, unless it is nil
 	onPublish func(topic string, msg *message.Message)
 	refusing  atomic.Bool // publishes to topics fail
 

@@ -65,8 +65,26 @@
 //   - Before an incident, and throughout rolling deploys, bursts and idle periods, the headline is "Healthy".
 //   - It is "Healthy" again 30 s after a restart of 3 s, and 150 s after an incident's work is done.
 //
+// # Lanes
+//
+// The files lanes_*_test.go are a fourth scenario. Its broker gives each lane to one process at a time, as Kafka and
+// Artemis do, and retries wait in a table. The handler reads a balance and may refuse a withdrawal, so its result depends
+// on the order. The producer never stops.
+//   - A message runs only after each earlier one of its lane has committed, was skipped, or is a dead letter (I20).
+//   - Each committed balance equals a model's. Before any failure, one loop keeps the order of each partition.
+//   - After the seed's setback, the table becomes empty, and no message is older than a second.
+//
+// The limits are on the simulated clock. A rebalance, deploy or kill while the lanes drain adds 30 s.
+//
+//	setback                                               messages a second   limit
+//	one failed attempt of a busy key                      40                  30 s
+//	30 bad messages in a row                              2                   2 min
+//	all runs fail for 1 or 5 min, with default backoffs   1.4                 90 s
+//	random faults of faults_test.go                       5                   3 min
+//
 // # What it cannot see
 //
+//   - The dead letters of lanes are not redriven, and Kafka's stored positions are not used.
 //   - Health is checked with one incident at a time, with retries in the outbox, and without unread topics.
 //   - SQLite has one writer, so there are no row locks, deadlocks, isolation levels or commits out of ID order.
 //   - The other stores and the real transports do not run.
@@ -77,12 +95,13 @@
 //
 // # Running and repeating seeds
 //
-//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills, 4 episodes
-//	go test ./internal/testing/sim -tags long                                            # 300, 1,000 and 100
+//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills, 4 episodes, 4 setbacks
+//	go test ./internal/testing/sim -tags long                                            # 300, 1,000, 100 and 300
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 301 -sim.seeds 500 -sim.counts
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 7 -sim.seeds 1 -sim.trace
 //	go test ./internal/testing/sim -run Truth -v -sim.seed 101 -sim.seeds 100            # only drills
 //	go test ./internal/testing/sim -run Health -v -sim.seeds 19 -sim.counts              # each episode once
+//	go test ./internal/testing/sim -run Lanes -v -sim.seeds 300 -sim.counts              # only lanes
 //
 // A process uses one core, so give each core its own range. A failure prints the command that repeats it. In the trace,
 // search for VIOLATION, FAULT and the order's ID.

@@ -22,7 +22,7 @@ func seedsOr(short, long uint64) uint64 {
 }
 
 func TestRecoverTellsTheTruthAboutTheBooks(t *testing.T) {
-	files, counts, ran := newFiles(t, drillSchema, "shop", "billing", "ledger"), map[ending]int{}, 0
+	files, counts, ran := filesOf(drillSchema, "shop", "billing", "ledger"), map[ending]int{}, 0
 	for i := range seedsOr(6, 1000) {
 		seed := *firstSeed + i
 		repeat := command(t.Name(), seed)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestHealthIsRedOnlyWhenWorkStalls(t *testing.T) {
-	files, counts, ran := newFiles(t, schema, "shop", "billing"), map[string]int{}, 0
+	files, counts, ran := filesOf(schema, "shop", "billing"), map[string]int{}, 0
 	for i := range seedsOr(4, 100) {
 		seed := *firstSeed + i
 		repeat := command(t.Name(), seed)

@@ -134,7 +134,12 @@ func (s *scenario) apply(ctx context.Context, in *instance, kind string, e event
 		return pick(r, errInjected, inbox.Permanent(errInjected))
 	}
 
-	switch f, r := in.operation(site{atHandler, kind}, e.ID); f {
+	return in.handlerFault(ctx, kind, e.ID)
+}
+
+// handlerFault may fail or delay a handler that has written its effect.
+func (in *instance) handlerFault(ctx context.Context, kind, id string) error {
+	switch f, r := in.operation(site{atHandler, kind}, id); f {
 	case errorAfter:
 		return errInjected
 	case panics:

@@ -63,11 +63,17 @@ func TestMain(m *testing.M) {
 	runtime.GOMAXPROCS(1) // hardly two goroutines run at the same simulated instant
 	debug.SetGCPercent(800)
 	go watchClock()
+
+	sharedDir = must(os.MkdirTemp("", "sim"))
+	defer os.RemoveAll(sharedDir)
 	m.Run()
+	for _, file := range sharedFiles {
+		file.close()
+	}
 }
 
 func TestInvariantsHoldUnderFaults(t *testing.T) {
-	files, counts, ran := newFiles(t, schema, "shop", "billing"), map[string]int{}, 0
+	files, counts, ran := filesOf(schema, "shop", "billing"), map[string]int{}, 0
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		repeat := command(t.Name(), seed)
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -103,7 +109,7 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 		t.Skip("the race detector randomises the scheduler")
 	}
 
-	files, wanted, tolerated := newFiles(t, schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(4, 8)
+	files, wanted, tolerated := filesOf(schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(4, 8)
 	var differ []uint64
 	for seed := *firstSeed; wanted > 0; seed++ {
 		if hasTableQueues(seed) { // their readers start at one instant, in the order of a map in Watermill
@@ -117,12 +123,21 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 	}
 }
 
-// newFiles returns the storage of each service.
-func newFiles(t *testing.T, schema string, services ...string) map[string]*storage {
+// The tests run one after another, and share their files, which saves migrations and the parsing of statements.
+var (
+	sharedDir   string
+	sharedFiles = map[[2]string]*storage{} // by schema and service
+)
+
+// filesOf returns the storage of each service. Each seed resets it.
+func filesOf(schema string, services ...string) map[string]*storage {
 	files := map[string]*storage{}
 	for _, name := range services {
-		files[name] = newStorage(filepath.Join(t.TempDir(), name), schema)
-		t.Cleanup(files[name].close)
+		key := [2]string{schema, name}
+		if sharedFiles[key] == nil {
+			sharedFiles[key] = newStorage(filepath.Join(sharedDir, fmt.Sprint(name, len(sharedFiles))), schema)
+		}
+		files[name] = sharedFiles[key]
 	}
 
 	return files

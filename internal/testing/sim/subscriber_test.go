@@ -22,6 +22,10 @@ type subscriber struct {
 }
 
 func (t *transport) Subscriber(config broker.SubscriberConfig) (message.Subscriber, error) {
+	if log := t.server.lanes; log != nil {
+		return log.subscriber(t, config), nil
+	}
+
 	config.CloseTimeout = cmp.Or(config.CloseTimeout, 25*time.Second)
 	if config.Concurrency == 0 || config.OrderBy != nil {
 		config.Concurrency = 1

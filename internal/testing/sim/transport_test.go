@@ -67,6 +67,9 @@ func (t *transport) Count(_ context.Context, name string) (broker.Count, error) 
 
 	t.server.mu.Lock()
 	defer t.server.mu.Unlock()
+	if log := t.server.lanes; log != nil && name == t.Queue(transfers.Name) {
+		return log.count(), nil
+	}
 	q := t.server.queues[name]
 	if q == nil {
 		return broker.Count{Missing: true}, nil
