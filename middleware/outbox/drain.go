@@ -22,8 +22,8 @@ const (
 
 // drain is the end of a relay: it sends the messages that were committed and due at the stop, or warns of them.
 //
-// Whoever takes or renews the lease answers for all that was committed before, also during its own drain. So a drain
-// may end once it sees another relay write the lease, and the last of several relays that stop together sends or
+// A relay that takes or renews the lease answers for all that was committed before, also during its own drain. So a
+// drain may end once it sees another relay write the lease. The last of several relays that stop together sends or
 // warns. A lease that is merely held proves nothing: its holder may have died, or may have finished its drain.
 type drain struct {
 	relay    *relay
