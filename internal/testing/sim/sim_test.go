@@ -72,6 +72,9 @@ func TestMain(m *testing.M) {
 	}
 }
 
+// digests has the history of each seed that has run, which saves TestSeedsRepeatTheirHistory its first run.
+var digests = map[uint64]uint64{}
+
 func TestInvariantsHoldUnderFaults(t *testing.T) {
 	files, counts, ran := filesOf(schema, "shop", "billing"), map[string]int{}, 0
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
@@ -86,6 +89,7 @@ func TestInvariantsHoldUnderFaults(t *testing.T) {
 			}
 
 			ran++
+			digests[seed] = r.digest
 			for what, n := range r.counts {
 				counts[what] += n
 			}
@@ -115,7 +119,10 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 		if hasTableQueues(seed) { // their readers start at one instant, in the order of a map in Watermill
 			continue
 		}
-		if first := simulate(t, seed, files, nil); first.digest == simulate(t, seed, files, nil).digest {
+		if _, known := digests[seed]; !known {
+			digests[seed] = simulate(t, seed, files, nil).digest
+		}
+		if digests[seed] == simulate(t, seed, files, nil).digest {
 			wanted--
 		} else if differ = append(differ, seed); len(differ) > tolerated {
 			t.Fatalf("seeds %v had two histories; compare two runs of: %s -sim.trace", differ, command("Invariants", seed))
