@@ -8,12 +8,13 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // firstHeartbeat writes the first heartbeat before the first message, which may kill the process. It waits briefly at most.
 func (r *Router) firstHeartbeat(ctx context.Context) {
-	_ = r.sampleQueues(ctx, nil) // for the limits; only a counter can fail
+	_ = r.sampleQueues(ctx, nil, nil) // for the limits; only a counter can fail
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 
@@ -28,15 +29,25 @@ func (r *Router) firstHeartbeat(ctx context.Context) {
 // watchQueues records the depths of the handlers' queues until ctx ends.
 func (r *Router) watchQueues(ctx context.Context) {
 	counter, _ := r.broker.(broker.Counter)
+	behind := make(map[string]*tablequeue.BehindCounter)
+	if table, ok := r.broker.(*tablequeue.Broker); ok {
+		for _, h := range r.handlers {
+			queue := r.broker.Queue(h.topic)
+			behind[queue] = table.BehindCounter(queue)
+		}
+	}
+
 	for pause := history.Every / 2; backoff.Sleep(ctx, pause) == nil; pause = history.SampleEvery {
-		if err := r.sampleQueues(ctx, counter); errors.Is(err, errors.ErrUnsupported) {
+		if err := r.sampleQueues(ctx, counter, behind); errors.Is(err, errors.ErrUnsupported) {
 			counter = nil
 		}
 	}
 }
 
 // sampleQueues returns the last error of the counter, which may be nil.
-func (r *Router) sampleQueues(ctx context.Context, counter broker.Counter) (last error) {
+func (r *Router) sampleQueues(
+	ctx context.Context, counter broker.Counter, behind map[string]*tablequeue.BehindCounter,
+) (last error) {
 	ctx, cancel := context.WithTimeout(ctx, history.Every)
 	defer cancel()
 
@@ -49,7 +60,12 @@ func (r *Router) sampleQueues(ctx context.Context, counter broker.Counter) (last
 				s.Waiting = int64(n.Waiting)
 			}
 		}
-		if s.At = time.Now(); s.Waiting >= 0 || s.MaxDelay != 0 {
+		if stored := behind[queue]; stored != nil {
+			s.Behind = stored.Count(ctx)
+		}
+
+		s.At = time.Now()
+		if s.Waiting >= 0 || s.Behind > 0 || s.MaxDelay != 0 {
 			r.history.Sample(cmp.Or(r.stackConfig(queue).Consumer, queue), s)
 		}
 	}

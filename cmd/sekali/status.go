@@ -31,7 +31,10 @@ to do next. It also shows outboxes, ordering gaps and uncertain calls. With
 KeepSent, it reconciles the latest messages of each producer. It counts the dead
 letters of --db and of all inboxes.
 
-On Kafka, WAITING is the lag. Without the broker's URL, WAITING is the latest
+WAITING includes the messages that are due in table sekali_queued, or stored
+there behind an earlier message of their group.
+
+On Kafka, the rest is the lag. Without the broker's URL, WAITING is the latest
 count of a running service, and RETRYING on RabbitMQ is not known:
 give --broker, or set SEKALI_BROKER_URL. What is not known is shown as "?", and
 the last line then does not say "Healthy".

@@ -64,13 +64,22 @@ func serviceHeading(s health.Service) string {
 	return text
 }
 
-func cellsOf(h health.Health, q queues.Queue) []any {
-	waiting, retrying, dead := "?", "?", "?"
-	if q.Broker != nil {
-		waiting = strconv.Itoa(q.Broker.Waiting)
-	} else if q.Backlog.Current && !h.Lacks(system.TheBroker, "") { // the sample may precede the outage
-		waiting = strconv.FormatInt(q.Backlog.Waiting, 10)
+func waitingCell(h health.Health, q queues.Queue) string {
+	n, complete := q.Waiting()
+	if q.Broker == nil && q.Backlog.Current && !h.Lacks(system.TheBroker, "") { // the sample may precede the outage
+		n = max(n, q.Backlog.Waiting+q.Retries.Behind) // a service's count has the rows that are due
+		complete = !q.Stored.Unread
 	}
+	if n == 0 && !complete {
+		return "?"
+	}
+
+	return atLeastCount(n, !complete)
+}
+
+func cellsOf(h health.Health, q queues.Queue) []any {
+	retrying := "?"
+	dead := "?"
 	if q.Retries.Known || q.Retries.Count > 0 {
 		retrying = atLeastCount(q.Retries.Count, !q.Retries.Known)
 	}
@@ -89,7 +98,7 @@ func cellsOf(h health.Health, q queues.Queue) []any {
 	}
 
 	return []any{
-		q.Label(), cmp.Or(q.KnownState(), "?"), waiting, retrying, dead,
+		q.Label(), cmp.Or(q.KnownState(), "?"), waitingCell(h, q), retrying, dead,
 		rate(q.Rate.Processed), rate(q.Rate.Duplicate), rate(q.Rate.Failed),
 	}
 }
@@ -118,12 +127,17 @@ type queueOut struct {
 	Delay      *float64          `json:"delay_seconds,omitempty"` // nil if it is not known
 	Behind     bool              `json:"behind,omitempty"`
 	Partitions []partitionOut    `json:"stopped_partitions,omitempty"`
+	Backlog    *int64            `json:"backlog,omitempty"` // in the broker and in the table; nil if it is not known
+	StoredAge  float64           `json:"stored_age_seconds,omitempty"`
 }
 
 func newQueueOut(q queues.Queue) queueOut {
 	out := queueOut{
 		q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes,
-		nil, q.Delay.Behind, nil,
+		nil, q.Delay.Behind, nil, nil, q.Stored.Age.Round(time.Second).Seconds(),
+	}
+	if n, complete := q.Waiting(); complete {
+		out.Backlog = &n
 	}
 	for _, p := range slices.Concat(q.Stops...) {
 		out.Partitions = append(out.Partitions, newPartitionOut(p))
@@ -190,7 +204,9 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		table.Notef("%s", h.Caution(s))
 		restarts := slices.ContainsFunc(h.Restarts, func(r health.Restarts) bool { return r.Service == s.Service })
 		gone := len(s.Instances) == 0 && !restarts
-		if gone && s.Consumer != "" && s.Broker != nil && !s.Broker.RetriesUnknown && s.Broker.Waiting+s.Broker.Retrying == 0 && s.Dead() == 0 {
+		waiting, complete := s.Waiting()
+		empty := complete && waiting == 0 && !s.Broker.RetriesUnknown && s.Retries.Count == 0
+		if gone && s.Consumer != "" && empty && s.Dead() == 0 {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
 				advice.Pause.With(s.Consumer).Why())
 		}
@@ -201,9 +217,11 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 			table.Notef("%s", choice)
 		}
 	}
-	if s.Delay.Behind && !s.Untouched && len(s.Stops) == 0 {
+	switch {
+	case len(s.Stops) > 0, s.Delay.OfStored:
+	case s.Delay.Behind && !s.Untouched:
 		table.Notef("It is %s", s.Delay.Advice())
-	} else if s.Delay.Known && s.Delay.Value >= time.Minute && len(s.Stops) == 0 {
+	case s.Delay.Known && s.Delay.Value >= time.Minute:
 		table.Notef("A new message waits for about %s.", s.Delay.String())
 	}
 	if s.Observes && !s.Retired() {
@@ -247,6 +265,10 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 		}
 		table.Notef("%s.", text)
 	}
+	if r.Behind > 0 || q.Stored.Age >= time.Minute {
+		table.Notef("WAITING includes messages that are stored in the database. The oldest has waited for %s.",
+			q.Stored.Age.Round(time.Second))
+	}
 	if r.Behind > 0 {
 		table.Notef("Waiting behind earlier messages of their groups: %s.", plural(r.Behind, "message"))
 		for _, g := range r.Groups {
@@ -256,6 +278,8 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 			}
 			table.Notef("Group %q: %s behind %q, %s.", g.Group, plural(g.Behind, "message"), g.Key, state)
 		}
+	}
+	if r.Behind > 0 && r.Count > 0 {
 		table.Notef("To end the backoff after a fix: %s", advice.InboxRetryNow.With(q.Consumer).Why())
 	}
 
@@ -310,7 +334,7 @@ func offerRetirement(table *report.Table, s queues.Queue) {
 	const prefix = "retired:"
 
 	broker, name := wire.SplitQueueName(s.Queue)
-	unfinished := len(s.Instances) > 0 || s.Dead() > 0 || s.Retries.Count > 0
+	unfinished := len(s.Instances) > 0 || s.Dead() > 0 || s.Retries.Count+s.Retries.Behind+s.Stored.Ready > 0
 	if !queues.OnKafka(s.Queue) || s.Retired() || unfinished || strings.HasPrefix(name, prefix) {
 		return
 	}

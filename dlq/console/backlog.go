@@ -13,7 +13,7 @@ import (
 // backlogGraph shows waiting messages. It has bars, because a line would claim zero where no instance has counted.
 type backlogGraph struct {
 	Axes *graph
-	// Waiting has the highest count of each step. The last step has the broker's present count, if that is known.
+	// Waiting has the highest count of each step. The last step has the present count, if that is known.
 	Waiting []int64
 }
 
@@ -23,7 +23,8 @@ func (s *snapshot) backlogGraph(statuses []queues.Queue) *backlogGraph {
 
 	byQueue := make(map[string][]int64) // consumers can share a queue
 	for _, q := range statuses {
-		if q.Broker == nil && !q.Backlog.Current && len(q.Backlog.Points) == 0 {
+		waiting, complete := q.Waiting()
+		if !complete && waiting == 0 && !q.Backlog.Current && len(q.Backlog.Points) == 0 {
 			continue
 		}
 		name := cmp.Or(q.Queue, q.Label())
@@ -37,8 +38,8 @@ func (s *snapshot) backlogGraph(statuses []queues.Queue) *backlogGraph {
 				counts[i] = max(counts[i], p.Waiting)
 			}
 		}
-		if q.Broker != nil {
-			counts[axes.Last()] = int64(q.Broker.Waiting)
+		if complete || waiting > counts[axes.Last()] {
+			counts[axes.Last()] = waiting
 		}
 	}
 	if len(byQueue) == 0 {

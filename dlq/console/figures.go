@@ -127,14 +127,8 @@ func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
 		}
 		asked[q.Queue] = true
 		f.Retrying.add(float64(q.Retries.Count), q.Retries.Known)
-		if q.Retries.Behind > 0 {
-			f.Backlog.add(float64(q.Retries.Behind), true)
-		}
-		if q.Broker == nil {
-			f.Backlog.add(0, false)
-		} else {
-			f.Backlog.add(float64(q.Broker.Waiting), true)
-		}
+		waiting, counted := q.Waiting()
+		f.Backlog.add(float64(waiting), counted)
 	}
 
 	f.Instances.N, f.Dead.some = float64(len(instances)), f.Dead.some || f.Dead.N > 0

@@ -108,7 +108,7 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 
 	for _, d := range s.Databases {
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
-		if err := h.readOutbox(limited, d); err != nil {
+		if err := h.readOutbox(limited, d, memory); err != nil {
 			h.Unknown = append(h.Unknown, d.Unreachable(system.PartOutbox, err))
 		}
 		uncertain, err := ledgers.Uncertain(limited, d)
@@ -136,6 +136,7 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 	h.explainAbsence()
 	h.noteUncounted()
 	h.confirmSuspicions(memory)
+	h.judgeStored()
 	for _, d := range s.Databases {
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		h.explainSilence(limited, d)
@@ -182,7 +183,7 @@ func (h Health) Lacks(kind system.Part, name string) bool {
 	return slices.ContainsFunc(h.Unknown, func(u system.Unknown) bool { return u.About(kind, name) })
 }
 
-func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) {
+func (h *Health) readOutbox(ctx context.Context, d system.Database, memory *Memory) (err error) {
 	if d.Outbox == nil {
 		return nil
 	}
@@ -219,5 +220,5 @@ func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) 
 	}
 	h.Outboxes = append(h.Outboxes, o)
 
-	return cmp.Or(h.readRetries(ctx, d), h.readStops(ctx, d))
+	return cmp.Or(h.readRetries(ctx, d, memory), h.readStops(ctx, d))
 }

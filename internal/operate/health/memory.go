@@ -17,6 +17,8 @@ const (
 	smallSystem = 10
 	// slowEvery is how often the costly facts of a larger one are read.
 	slowEvery = 30 * time.Second
+	// largeTable is the number of rows from which table sekali_queued is such a costly fact.
+	largeTable = 50_000
 	// compareLimit is how long a comparison with sent messages may take in the background.
 	compareLimit = 2 * time.Minute
 )
@@ -31,6 +33,7 @@ type Memory struct {
 	looked     time.Time
 	queues     int      // at the last look
 	absent     sync.Map // until when a queue is taken not to exist, by name
+	large      sync.Map // the last retryReading of a largeTable, by database
 	compared   sample
 	due        time.Time     // of the next comparison
 	comparing  chan struct{} // closed at its end; nil if none runs
@@ -70,6 +73,28 @@ func (m *Memory) lacks(queue string) bool {
 	until, _ := found.(time.Time)
 
 	return m.queues > smallSystem && time.Now().Before(until)
+}
+
+// retriesOf calls scan, unless the database had a largeTable a moment ago.
+func (m *Memory) retriesOf(database string, scan func() (retryReading, error)) (retryReading, error) {
+	if m == nil {
+		return scan()
+	}
+	kept, _ := m.large.Load(database)
+	if last, ok := kept.(retryReading); ok && time.Since(last.at) < slowEvery {
+		return last, nil
+	}
+
+	found, err := scan()
+	var rows int64
+	for _, t := range found.tables {
+		rows += t.Rows
+	}
+	if err == nil && rows >= largeTable {
+		m.large.Store(database, found)
+	}
+
+	return found, err
 }
 
 // comparesSlowly reports whether a comparison runs in the background, or the last one there has exceeded a budget.

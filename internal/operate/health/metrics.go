@@ -83,8 +83,8 @@ func (m *metrics) addQueue(q queues.Queue) {
 	if q.Consumer != "" {
 		add(gauges.QueueInstances, float64(q.Processes))
 	}
-	if q.Broker != nil && !q.Broker.Missing {
-		add(gauges.Waiting, float64(q.Broker.Waiting))
+	if waiting, complete := q.Waiting(); complete && (waiting > 0 || !q.Broker.Missing) {
+		add(gauges.Waiting, float64(waiting))
 	}
 	if q.Retries.Known {
 		add(gauges.Retrying, float64(q.Retries.Count))

@@ -6,11 +6,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // strandedAfter is how long a row may be due in a queue without a consumer, such as a dead letter queue.
@@ -25,6 +28,55 @@ type tableQueue struct {
 
 	database string
 	groups   []queued.Blocked
+}
+
+func readTableQueues(q *sqldb.Tx, d system.Database) (tables []tableQueue) {
+	all := queued.Summarize(q)
+	for _, s := range all {
+		t := tableQueue{Summary: s, database: d.Name}
+		if s.Behind > 0 {
+			sharesName := slices.ContainsFunc(all, func(o queued.Summary) bool { return o.Queue == s.Queue && o.Broker != s.Broker })
+			t.groups = queued.NewQueue(d.Link.Outbox, s.Broker, s.Queue).MostBlocked(q, shownGroups, sharesName)
+		}
+		tables = append(tables, t)
+	}
+
+	return tables
+}
+
+// addStored gives a queue its rows.
+func (h Health) addStored(q *queues.Queue, t tableQueue) {
+	q.Retries.Behind = t.Behind
+	q.Retries.Groups = t.groups
+	q.Stored.Age = max(t.Blocked, t.Overdue)
+
+	if inDepth := h.embedded && q.Broker != nil; !inDepth { // only a service's broker counts the table
+		q.Stored.Ready = t.Ready
+	}
+}
+
+// judgeStored raises each delay to the age of the queue's stored messages. It follows the rules about depth and rate,
+// because a consumer whose lanes wait for retries is neither idle nor slow.
+func (h *Health) judgeStored() {
+	for i := range h.Queues {
+		q := &h.Queues[i]
+		d := &q.Delay
+		hasTable := queues.OnKafka(q.Queue) || strings.HasPrefix(q.BrokerName, "artemis")
+		q.Stored.Unread = hasTable && !q.Retries.Known && h.Lacks(system.PartOutbox, q.Inbox)
+
+		switch {
+		case d.Behind:
+			d.Value = max(d.Value, q.Stored.Age)
+		case q.Stored.Unread:
+			d.Known = false
+		case q.State == dlq.Runs && q.Stored.Age > d.Value:
+			d.Known = true
+			d.OfStored = true
+			d.Value = q.Stored.Age
+			d.Limit = cmp.Or(d.Limit, DefaultMaxDelay)
+			d.Behind = d.Exceeded()
+		}
+	}
 }
 
 func (t tableQueue) belongsTo(q queues.Queue) bool {
@@ -59,7 +111,11 @@ func (h Health) addTableQueues(p *problem.List) {
 
 		q := h.Queues[at]
 		switch about, limit := q.Problem(problem.InConsumer, problem.KindBehind), cmp.Or(q.Delay.Limit, DefaultMaxDelay); {
-		case limit < 0 || q.Down() || q.Delay.Behind:
+		case limit < 0 || q.Down() || q.Delay.Behind && !q.Delay.OfStored:
+		case t.Blocked > limit && q.Retries.Count == 0:
+			p.Addf(about, "%s: its groups have yet to catch up on %s, of which the oldest has waited for %s: "+
+				"find what slows its handler, because a group runs one message at a time",
+				q.Label(), advice.Plural(t.Behind, "stored message"), t.Blocked.Round(time.Second))
 		case t.Blocked > limit:
 			p.Addf(about, "%s: retries hold up %s of their groups, the oldest for %s: %s. After you have fixed that: %s",
 				q.Label(), advice.Plural(t.Behind, "later message"), t.Blocked.Round(time.Second),

@@ -31,16 +31,18 @@ func (h *Health) countRetryQueues() {
 	}
 }
 
-// readRetries adds the retries that wait in a database, as they do for all other brokers.
-func (h *Health) readRetries(ctx context.Context, d system.Database) error {
-	link := d.Link
-	if link == nil || link.Outbox == nil {
-		return nil
-	}
+// retryReading is what one database has of retries and private queues. It never changes.
+type retryReading struct {
+	at      time.Time
+	retries map[string]queues.Retries // by queue
+	tables  []tableQueue
+}
 
-	hasTable, err := queued.Beside(ctx, link.Outbox)
+// scanRetries reads all of table sekali_queued.
+func scanRetries(ctx context.Context, d system.Database) (retryReading, error) {
+	hasTable, err := queued.Beside(ctx, d.Link.Outbox)
 	if err != nil {
-		return err
+		return retryReading{}, err
 	}
 
 	rows := "SELECT topic, metadata, created_at, send_at FROM sekali_outbox_later WHERE name = ?"
@@ -49,12 +51,10 @@ func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 	}
 	retries := " FROM (" + rows + ") AS retries WHERE instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
 	counts, found := make(map[string]int64), make(map[string]queues.Retries)
-	err = link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+	var tables []tableQueue
+	err = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {
 		if hasTable && d.Inbox != nil {
-			for _, s := range queued.Summarize(q) {
-				groups := queued.NewQueue(link.Outbox, s.Broker, s.Queue).MostBlocked(q, shownGroups)
-				h.tableQueues = append(h.tableQueues, tableQueue{s, d.Name, groups})
-			}
+			tables = readTableQueues(q, d)
 		}
 
 		q.Each(func(scan func(...any)) {
@@ -77,21 +77,33 @@ func (h *Health) readRetries(ctx context.Context, d system.Database) error {
 			found[outboxrow.Decode(topic)] = r
 		}
 	})
+
+	return retryReading{at: time.Now(), retries: found, tables: tables}, err
+}
+
+// readRetries adds the retries that wait in a database, as they do for all other brokers. The memory can be nil.
+func (h *Health) readRetries(ctx context.Context, d system.Database, memory *Memory) error {
+	if d.Link == nil || d.Link.Outbox == nil {
+		return nil
+	}
+
+	found, err := memory.retriesOf(d.Name, func() (retryReading, error) { return scanRetries(ctx, d) })
 	if err != nil {
 		return err
 	}
+	h.tableQueues = append(h.tableQueues, found.tables...)
 
 	for i := range h.Queues {
 		q := &h.Queues[i]
 		if q.Consumer == "" || d.Inbox != nil && q.Inbox != d.Name { // without an inbox, it can be anyone's outbox
 			continue
 		}
-		if r, ok := found[q.Name]; ok {
+		if r, ok := found.retries[q.Name]; ok {
 			q.Retries = queues.Retries{Known: q.Retries.Known, Count: q.Retries.Count + r.Count, Since: r.Since, Errors: r.Errors}
 		}
 		for _, t := range h.tableQueues {
 			if t.belongsTo(*q) {
-				q.Retries.Behind, q.Retries.Groups = t.Behind, t.groups
+				h.addStored(q, t)
 			}
 		}
 		q.Retries.Known = q.Retries.Known || q.BrokerName != ""

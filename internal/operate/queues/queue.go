@@ -35,6 +35,7 @@ type Queue struct {
 	// LastError in the Span, or nil.
 	LastError *history.Failure
 	Retries   Retries
+	Stored    Stored `json:"-"`
 	// Failing is nil unless too many of its messages fail.
 	Failing *Failing
 	// Former is the queue that a Failing consumer has left lately, if any. Retries does not count its retry queues.
@@ -52,7 +53,7 @@ type Queue struct {
 	Unheard bool `json:"-"`
 }
 
-// Delay is how long a new message would wait in a queue.
+// Delay is how long a new message would wait in a queue, or how long a stored message has waited if that is longer.
 type Delay struct {
 	// Known is false if the depth or the rate is not known, or the consumer does not run.
 	Known bool
@@ -63,6 +64,8 @@ type Delay struct {
 	PerMinute float64
 	// Behind says that the Limit is exceeded for more than a moment.
 	Behind bool
+	// OfStored says that Value and Behind follow from Stored.Age, and not from Waiting and PerMinute.
+	OfStored bool
 }
 
 // Exceeded reports whether the delay is above its limit at this moment.
@@ -92,7 +95,9 @@ func (d Delay) Advice() advice.Text {
 // Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
 // have nowhere to go then, so they need the operator.
 func (q Queue) Retired() bool {
-	return q.State == dlq.PausedByOperator && q.Broker != nil && q.Broker.Missing && q.Broker.Retrying == 0
+	waiting, _ := q.Waiting()
+
+	return q.State == dlq.PausedByOperator && q.Broker != nil && q.Broker.Missing && q.Broker.Retrying == 0 && waiting == 0
 }
 
 // Down reports whether the consumer should run, and does not.

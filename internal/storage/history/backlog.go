@@ -38,6 +38,9 @@ type Sample struct {
 	Waiting  int64         `json:"waiting"`
 	MaxDelay time.Duration `json:"max_delay,omitempty"`
 	At       time.Time     `json:"at"`
+	// Behind counts the messages that are stored behind the fronts of lanes. Only the Points include them: readers find
+	// the present number in the table.
+	Behind int64 `json:"-"`
 }
 
 // storedBacklog follows the buckets of a row, as JSON. Older releases drop it when they write.
@@ -54,7 +57,7 @@ func (r *Recorder) Sample(consumer string, s Sample) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if last := r.sampled[consumer]; s.Waiting > 0 || s.Waiting != last.Waiting || s.At.Sub(last.At) >= emptyEvery {
+	if last := r.sampled[consumer]; s.Waiting > 0 || s.Behind > 0 || s.Waiting != last.Waiting || s.At.Sub(last.At) >= emptyEvery {
 		r.sampled[consumer], r.samples[consumer] = s, s
 	}
 }
@@ -84,7 +87,7 @@ func (b *storedBacklog) add(s Sample) {
 			b.Peaks[i] = make(map[int64]int64)
 		}
 		step := s.At.Truncate(span.Step()).Unix() / 60
-		b.Peaks[i][step] = max(b.Peaks[i][step], s.Waiting)
+		b.Peaks[i][step] = max(b.Peaks[i][step], max(0, s.Waiting)+s.Behind)
 		maps.DeleteFunc(b.Peaks[i], func(minute, n int64) bool { return n == 0 || !span.has(time.Unix(minute*60, 0), s.At) })
 	}
 }

@@ -2,6 +2,7 @@ package queued
 
 import (
 	"cmp"
+	"context"
 	"net/url"
 	"time"
 
@@ -20,15 +21,39 @@ type Blocked struct {
 	Due time.Time `json:"due,omitzero"`
 }
 
-// MostBlocked returns the lanes with the most rows behind, the largest first.
-func (u Queue) MostBlocked(q *sqldb.Tx, limit int) (blocked []Blocked) {
+// behindByName continues a SELECT of the rows behind fronts, in the queues of this name on all brokers. The index has no
+// broker, so the database need not read the rows themselves.
+func (u Queue) behindByName() string {
+	return " FROM " + u.db.Schema + Table + " WHERE topic = '" + u.topic + "' AND behind = 1"
+}
+
+// CountBehind counts the rows behind fronts in the queues of this name. It stops at limit, unless that is 0.
+func (u Queue) CountBehind(ctx context.Context, limit int64) (n int64, err error) {
+	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
+		if limit == 0 {
+			q.One([]any{&n}, "SELECT count(*)"+u.behindByName())
+		} else {
+			q.One([]any{&n}, "SELECT count(*) FROM (SELECT id"+u.behindByName()+" ORDER BY lane LIMIT ?) AS found", limit)
+		}
+	})
+
+	return n, err
+}
+
+// MostBlocked returns the lanes with the most rows behind, the largest first. sharesName says that the table has a queue
+// of this name on another broker.
+func (u Queue) MostBlocked(q *sqldb.Tx, limit int, sharesName bool) (blocked []Blocked) {
+	rows := u.behindByName()
+	if sharesName {
+		rows += " AND " + u.Condition()
+	}
+
 	var ids, counts []int64
 	q.Each(func(scan func(...any)) {
 		var id, behind int64
 		scan(&id, &behind)
 		ids, counts = append(ids, id), append(counts, behind)
-	}, "SELECT max(id), count(*)"+u.rows(byLane)+" AND behind = 1 GROUP BY lane ORDER BY count(*) DESC, lane LIMIT ?",
-		limit)
+	}, "SELECT max(id), count(*)"+rows+" GROUP BY lane ORDER BY count(*) DESC, lane LIMIT ?", limit)
 
 	for i, id := range ids {
 		if b := Blocker(q, id); b.Group != "" { // unless the lane has emptied meanwhile

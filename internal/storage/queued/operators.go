@@ -38,6 +38,8 @@ type Summary struct {
 	Broker, Queue string
 	// Rows counts all rows, and Behind the rows that wait for their lanes.
 	Rows, Behind int64
+	// Ready counts the front rows that are due, or that a process holds.
+	Ready int64
 	// Blocked is the age of the oldest row that waits for its lane.
 	Blocked time.Duration
 	// Overdue is how long the first due row has waited for a holder.
@@ -49,13 +51,15 @@ func Summarize(q *sqldb.Tx) (all []Summary) {
 	q.Each(func(scan func(...any)) {
 		var s Summary
 		var stored, due, now time.Time
-		scan(&s.Broker, &s.Queue, &s.Rows, &s.Behind,
+		scan(&s.Broker, &s.Queue, &s.Rows, &s.Behind, &s.Ready,
 			sqldb.Micros{Into: &stored}, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
 
 		s.Broker, s.Queue = outboxrow.Decode(s.Broker), outboxrow.Decode(s.Queue)
 		s.Blocked, s.Overdue = now.Sub(cmp.Or(stored, now)), max(0, now.Sub(cmp.Or(due, now)))
 		all = append(all, s)
-	}, "SELECT broker, topic, count(*), count(*) - count(due_at), "+q.Time("min(CASE WHEN behind = 1 THEN created_at END)")+
+	}, "SELECT broker, topic, count(*), count(*) - count(due_at), "+
+		"count(CASE WHEN behind = 0 AND (due_at <= now() OR holder <> '') THEN 1 END), "+
+		q.Time("min(CASE WHEN behind = 1 THEN created_at END)")+
 		", "+q.Time("min(due_at)")+", "+q.Now()+" FROM "+Table+" GROUP BY broker, topic ORDER BY broker, topic")
 
 	return all

@@ -43,7 +43,8 @@ func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
 	return nil
 }
 
-// Count implements broker.Counter. It adds the rows that are due, and leaves out retries that wait.
+// Count implements broker.Counter. It adds the rows that are due, and leaves out retries that wait and the rows
+// behind a lane's front: callers wait for this count to fall, and no consumer can take those rows. See BehindCounter.
 func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
 	c, ok := b.Broker.(broker.Counter)
 	if !ok {

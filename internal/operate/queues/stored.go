@@ -1,0 +1,25 @@
+package queues
+
+import "time"
+
+// Stored describes the messages of a queue that wait in table sekali_queued. Retries.Behind counts the messages behind
+// the fronts of lanes.
+type Stored struct {
+	// Ready counts the messages that are due or running, unless the broker's depth includes them.
+	Ready int64
+	// Age is the longest time that a message has been due, or behind the front of its lane.
+	Age time.Duration
+	// Unread says that the table could not be read.
+	Unread bool
+}
+
+// Waiting counts the messages in the broker and in the table, except retries that are not due. Unless the count is
+// complete, more may wait.
+func (q Queue) Waiting() (n int64, complete bool) {
+	n = q.Retries.Behind + q.Stored.Ready
+	if q.Broker == nil {
+		return n, false
+	}
+
+	return n + int64(q.Broker.Waiting), !q.Stored.Unread
+}

@@ -1,0 +1,54 @@
+package queued_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+)
+
+func TestRowsAreCountedByTheirPlaceInTheLane(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		pool, _ := testinbox.New(t, database)
+		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
+		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		testkit.Must(t, err)
+
+		row := func(lane rune) queued.Row {
+			return queued.Row{Message: message.NewMessage("1", nil), Lane: string(lane)}
+		}
+		fill := func(u queued.Queue, lanes string) {
+			testkit.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
+				for _, lane := range lanes {
+					u.Append(q, row(lane))
+				}
+				return nil
+			}))
+		}
+		orders := queued.NewQueue(db, "artemis", "orders")
+		testkit.Must(t, orders.Put(t.Context(), time.Hour, row('a')))
+		fill(orders, "aaabb")
+		fill(queued.NewQueue(db, "artemis", "refunds"), "aa")
+
+		for limit, want := range map[int64]int64{0: 4, 2: 2, 9: 4} {
+			if n, err := orders.CountBehind(t.Context(), limit); n != want || err != nil {
+				t.Errorf("with the limit %d, counted %d, %v", limit, n, err)
+			}
+		}
+
+		fill(queued.NewQueue(db, "kafka", "orders"), "aa")
+		testkit.Must(t, db.Read(t.Context(), func(q *sqldb.Tx) {
+			if all := queued.Summarize(q); len(all) != 3 || all[0].Ready != 1 || all[0].Behind != 4 {
+				t.Errorf("the summary is %+v", all)
+			}
+			if most := orders.MostBlocked(q, 1, true); len(most) != 1 || most[0].Behind != 3 {
+				t.Errorf("the most blocked are %+v", most)
+			}
+		}))
+	})
+}

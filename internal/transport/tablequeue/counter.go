@@ -1,0 +1,43 @@
+package tablequeue
+
+import (
+	"context"
+	"time"
+)
+
+// rowsPerSecond is about how many index entries of a queue a BehindCounter reads in the long run.
+const rowsPerSecond = 10_000
+
+// BehindCounter repeatedly counts the rows behind the fronts of a queue's lanes. The table has no bound, so it repeats a
+// large count less often: a million rows every 100 seconds. It is not safe for concurrent use.
+type BehindCounter struct {
+	count   func(ctx context.Context, limit int64) (int64, error)
+	rows    int64 // at the last full count
+	countAt time.Time
+}
+
+// BehindCounter returns a new counter for a queue.
+func (b *Broker) BehindCounter(queue string) *BehindCounter {
+	return &BehindCounter{count: b.queue(queue).CountBehind}
+}
+
+// Count is current if there are few rows, so the end of a backlog shows at once. After an error, it returns the latest count.
+func (c *BehindCounter) Count(ctx context.Context) int64 {
+	first, err := c.count(ctx, rowsPerSecond)
+	switch {
+	case err != nil:
+	case first < rowsPerSecond:
+		c.rows = first
+		c.countAt = time.Time{}
+	case time.Now().After(c.countAt):
+		c.rows = max(c.rows, first)
+		pause := 5 * time.Minute // after a count that has timed out
+		if all, err := c.count(ctx, 0); err == nil {
+			c.rows = all
+			pause = time.Duration(all/rowsPerSecond) * time.Second
+		}
+		c.countAt = time.Now().Add(pause)
+	}
+
+	return c.rows
+}
